@@ -55,6 +55,9 @@ export interface AgentHost {
   readonly heapLimitBytes?: number | undefined;
 }
 
+/** Runs work that leaves the event loop for Node's thread pool, such as compression. */
+export type Offload = <Value>(work: () => Promise<Value>) => Promise<Value>;
+
 /** A host with all its parts. Without a network, each listener uses the machine's sockets. */
 export interface Host {
   readonly clock: Clock;
@@ -64,7 +67,7 @@ export interface Host {
   readonly probeNetwork?: Network | undefined;
   readonly heap?: HostHeap | undefined;
   readonly heapLimitBytes?: number | undefined;
-  readonly offload: <Value>(work: () => Promise<Value>) => Promise<Value>;
+  readonly offload: Offload;
 }
 
 /** Fills in the parts of the real machine. */
@@ -81,7 +84,10 @@ export function resolveHost(host: AgentHost = {}): Host {
   };
 }
 
-/** Dates are stored as integers, and a `Clock` may give fractions. */
+/**
+ * Dates are stored as integers, and a `Clock` may give fractions. The new object also gives each agent
+ * its own queue of turns, even if several are given the same clock.
+ */
 function withWholeDates(clock: Clock): Clock {
   return {
     nowMs: () => clock.nowMs(),

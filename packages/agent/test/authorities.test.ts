@@ -10,13 +10,7 @@ import {
   createTlsCredentials,
   type TlsMaterial,
 } from '@konsul/rpc';
-import {
-  formatEndpoint,
-  seededRng,
-  silentLogger,
-  silentMetrics,
-  systemClock,
-} from '@konsul/runtime';
+import { formatEndpoint, seededRng, silentLogger, silentMetrics, systemClock, TurnQueue } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { createSwim, type Swim } from '@konsul/swim';
 import { afterEach, describe, expect, test } from 'vitest';
@@ -27,7 +21,6 @@ import type { AgentConfig } from '../src/config/agent-config.js';
 import { defaultSettings } from '../src/config/defaults.js';
 import { createFetchDocument } from '../src/features/access/auth-methods/server/fetch-document.js';
 import { createMachineTrust } from '../src/outgoing/machine-trust.js';
-import { Turns } from '../src/request/turns.js';
 import { createHttpListeners } from '../src/surfaces/http/http-listeners.js';
 import { createFakeLocal } from './http/fake-local.js';
 import { defaultConfig } from './http/http-harness.js';
@@ -108,7 +101,8 @@ async function startHttps(files: Awaited<ReturnType<typeof writtenFiles>>): Prom
     local: createFakeLocal(),
     context: {
       ...{ clock, rng: seededRng(1), logger: silentLogger, metrics: silentMetrics },
-      turns: new Turns(),
+      turns: new TurnQueue(),
+offload: (work) => work(),
     },
   });
   await listeners.start();

@@ -1,5 +1,5 @@
 import { createReplicator, MemoryPeers, type Replicator } from '@konsul/replicator';
-import { seededRng, silentLogger, systemClock } from '@konsul/runtime';
+import { seededRng, silentLogger, systemClock, TurnQueue } from '@konsul/runtime';
 import { afterEach, describe, expect, test } from 'vitest';
 import { ReplicatedState } from '../src/cluster/replicated-state.js';
 import { kvTable } from '../src/features/data/kv/table.js';
@@ -11,7 +11,6 @@ import {
   type StateImagesOptions,
 } from '../src/features/operations/snapshots/server/state-images.js';
 import { stateRules, stateSchema } from '../src/features/state-machine.js';
-import { Turns } from '../src/request/turns.js';
 import type { CommandResult } from '../src/store/command-failure.js';
 import { encodeSnapshot } from '../src/store/snapshot.js';
 import { treeOf } from '../src/store/state.js';
@@ -36,7 +35,7 @@ afterEach(async () => {
 
 /** A datacenter with one server. */
 class Site {
-  readonly replicated: ReplicatedState = new ReplicatedState(stateRules, new Turns());
+  readonly replicated: ReplicatedState = new ReplicatedState(stateRules, new TurnQueue());
   readonly store: FederationStore;
   readonly name: string;
   #last: Promise<unknown> = Promise.resolve();
@@ -141,7 +140,7 @@ describe('no turn of the event loop handles more than a few large values', () =>
         },
       } as unknown as StateImagesOptions['raft'],
       holder: target.replicated.holder,
-      turns: new Turns(),
+      turns: new TurnQueue(),
       clock: systemClock,
       drawId: () => '00000000000000ff',
     });

@@ -7,7 +7,7 @@ import {
   createRaft,
   createWalLogStore,
 } from '@konsul/raft';
-import { nodeDisk } from '@konsul/runtime';
+import { nodeDisk, TurnQueue } from '@konsul/runtime';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import {
   RELEASES,
@@ -28,7 +28,6 @@ import {
 import { openImage } from '../src/features/operations/snapshots/archive.js';
 import { stateRules } from '../src/features/state-machine.js';
 import { createDiskStore } from '../src/machine/persistence.js';
-import { Turns } from '../src/request/turns.js';
 import { encodeSnapshot } from '../src/store/snapshot.js';
 import { defaultConfig, type HarnessOptions, HttpHarness } from './http/http-harness.js';
 import { LocalRig, localConfig } from './local/local-rig.js';
@@ -46,7 +45,7 @@ afterEach(() => rm(directory, { recursive: true, force: true }));
 async function openState(path: string): Promise<ReplicatedState> {
   const { nodeId, datacenter } = JSON.parse(await readFile(join(path, 'konsul.json'), 'utf8'));
   const identity = { clusterId: datacenter, nodeId };
-  const replicated = new ReplicatedState(stateRules, new Turns());
+  const replicated = new ReplicatedState(stateRules, new TurnQueue());
   const raft = createRaft({
     id: nodeId,
     address: '127.0.8.1:8300',
@@ -175,7 +174,7 @@ describe.each(recordedServers)('in %s of the recorded %s of %s', (datacenter, pa
 
   test('the backup gives a server all objects', async () => {
     const image = await backup();
-    const replicated = new ReplicatedState(stateRules, new Turns());
+    const replicated = new ReplicatedState(stateRules, new TurnQueue());
     await replicated.restore(
       { id: 'backup', index: 1 },
       (async function* () {

@@ -23,3 +23,26 @@ it('continues at once until the turn has lasted long enough, and then in the nex
   await work;
   expect([counts, count]).toEqual([[2, 3], 4]);
 });
+
+it('gives several pieces of work together one slice in each turn', async () => {
+  const turns: (() => void)[] = [];
+  const clock = { nowMs: () => 0, defer: (callback: () => void) => void turns.push(callback) };
+  let sliceCount = 0;
+  const work = async (): Promise<void> => {
+    const pace = paceOf(clock, { itemsMax: 1 });
+    for (let item = 0; item < 3; item += 1) {
+      await pace.spend();
+      sliceCount += 1;
+    }
+  };
+  const all = Promise.all(Array.from({ length: 10 }, work));
+  const slicesByTurn: number[] = [];
+  while (turns.length > 0) {
+    sliceCount = 0;
+    for (const callback of turns.splice(0)) callback();
+    await new Promise(setImmediate);
+    slicesByTurn.push(sliceCount);
+  }
+  await all;
+  expect(slicesByTurn).toEqual(Array(30).fill(1));
+});

@@ -1,6 +1,6 @@
 import type { FederationRouter } from '@konsul/federation-router';
 import type { ConnectionPool, TlsCredentials } from '@konsul/rpc';
-import { randomUuid } from '@konsul/runtime';
+import { randomUuid, turnsOf } from '@konsul/runtime';
 import type { AgentContext } from '../cluster/agent-context.js';
 import { Client } from '../cluster/client.js';
 import { openKeyrings } from '../cluster/gossip/keyrings.js';
@@ -24,7 +24,6 @@ import type { LocalServicesRuntime } from '../machine/local-services-options.js'
 import type { OwnProxies } from '../machine/proxies/own-proxies.js';
 import { SidecarStates } from '../machine/proxies/sidecar-states.js';
 import { RequestError } from '../request/request-error.js';
-import { Turns } from '../request/turns.js';
 import { createDnsListeners, type DnsListeners } from '../surfaces/dns/dns-listeners.js';
 import { createHttpListeners, type HttpListeners } from '../surfaces/http/http-listeners.js';
 import type { XdsListeners } from '../surfaces/xds/xds-listeners.js';
@@ -82,7 +81,8 @@ export async function runAgent(config: AgentConfig, options: RunOptions): Promis
     metrics: raisingLimits(telemetry.metrics, options.conditions),
     conditions: options.conditions,
     tracer: telemetry.tracer,
-    turns: new Turns(host),
+    turns: turnsOf(clock),
+    offload: host.offload,
     heap: host.heap,
     heapLimitBytes: host.heap?.limitBytes ?? host.heapLimitBytes,
     cacheShare: config.isServer ? host.heap && cacheShareOf(host.heap.limitBytes) : undefined,

@@ -1,8 +1,7 @@
-import type { Clock, Disk, Logger, Metrics, Network, Rng } from '@konsul/runtime';
+import type { Clock, Disk, Logger, Metrics, Network, Rng, TurnQueue } from '@konsul/runtime';
 import type { AgentConfig } from '../config/agent-config.js';
-import type { HostHeap } from '../host.js';
+import type { HostHeap, Offload } from '../host.js';
 import type { Tracer } from '../request/tracer.js';
-import type { Turns } from '../request/turns.js';
 import type { AgentConditions } from '../telemetry/conditions.js';
 import type { Keyrings } from './gossip/keyrings.js';
 
@@ -27,6 +26,7 @@ export interface AgentContext {
   readonly conditions: AgentConditions;
   /** Sends traces. If it is absent, the agent sends none. */
   readonly tracer?: Tracer | undefined;
-  /** Divides long work into turns of the event loop. */
-  readonly turns: Turns;
+  /** The queue of `clock`, in which all long work waits for its turns of the event loop. */
+  readonly turns: TurnQueue;
+  readonly offload: Offload;
 }

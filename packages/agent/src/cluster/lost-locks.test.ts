@@ -1,10 +1,10 @@
+import { TurnQueue } from '@konsul/runtime';
 import { describe, expect, it } from 'vitest';
 import { type Command, encodeCommand } from '../../test/support/commands.js';
 import { kvTable, lockTable } from '../features/data/kv/table.js';
 import { lockDelayTable } from '../features/data/sessions/lock-delays.js';
 import { sessionTable } from '../features/data/sessions/table.js';
 import { stateRules } from '../features/state-machine.js';
-import { Turns } from '../request/turns.js';
 import type { CommandResult } from '../store/command-failure.js';
 import { treeOf } from '../store/state.js';
 import { ReplicatedState, STEPS_PER_TURN } from './replicated-state.js';
@@ -49,7 +49,7 @@ const lock = (key: string, session: string): Command => ({
  * A minimal server that applies commands to a real replicated state, as consecutive log entries.
  */
 class Server {
-  readonly turns: Turns = new Turns();
+  readonly turns: TurnQueue = new TurnQueue();
   readonly replicated: ReplicatedState = new ReplicatedState(stateRules, this.turns);
   #index = 0;
 

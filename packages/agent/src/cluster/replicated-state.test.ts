@@ -1,8 +1,8 @@
+import { TurnQueue } from '@konsul/runtime';
 import { describe, expect, test } from 'vitest';
 import { encodeCommand } from '../../test/support/commands.js';
 import { tombstoneTable } from '../features/data/kv/table.js';
 import { stateRules, stateSchema } from '../features/state-machine.js';
-import { Turns } from '../request/turns.js';
 import { PART_WEIGHT_MAX } from '../request/weight.js';
 import { hashState } from '../store/snapshot.js';
 import { treeOf } from '../store/state.js';
@@ -38,7 +38,7 @@ async function* inOneGo(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Arra
 
 describe('long work leaves turns of the event loop to other work', () => {
   test('when many entries of the log are applied', async () => {
-    const replicated = new ReplicatedState(stateRules, new Turns());
+    const replicated = new ReplicatedState(stateRules, new TurnQueue());
     const applied = Promise.resolve(replicated.apply(entries));
     const most = await mostInOneTurn(applied, () => replicated.holder.appliedIndex);
     expect(most).toBeLessThanOrEqual(STEPS_PER_TURN);
@@ -47,7 +47,7 @@ describe('long work leaves turns of the event loop to other work', () => {
   });
 
   test('when a few large entries of the log are applied', async () => {
-    const replicated = new ReplicatedState(stateRules, new Turns());
+    const replicated = new ReplicatedState(stateRules, new TurnQueue());
     const value = new Uint8Array(524_288).fill(7);
     const large = entries.slice(0, 32).map(({ index }) => ({
       index,
@@ -61,7 +61,7 @@ describe('long work leaves turns of the event loop to other work', () => {
   });
 
   test('when old tombstones are removed', async () => {
-    const turns = new Turns();
+    const turns = new TurnQueue();
     const replicated = new ReplicatedState(stateRules, turns);
     const deleted = entries.map(({ index }) => {
       const data = encodeCommand({ type: 'kv-delete', key: `app/${index - 1}` });
@@ -76,7 +76,7 @@ describe('long work leaves turns of the event loop to other work', () => {
   });
 
   test('when a snapshot is written and read', async () => {
-    const turns = new Turns();
+    const turns = new TurnQueue();
     const source = new ReplicatedState(stateRules, turns);
     await source.apply(entries);
     const { data } = source.snapshot();
@@ -102,7 +102,7 @@ describe('long work leaves turns of the event loop to other work', () => {
   });
 
   test('an unreadable backup is refused before it replaces any data', async () => {
-    const replicated = new ReplicatedState(stateRules, new Turns());
+    const replicated = new ReplicatedState(stateRules, new TurnQueue());
     await replicated.apply(entries.slice(0, 3));
     const { state } = replicated.holder;
     await expect(replicated.checkBackup(inOneGo([Buffer.from('nonsense')]))).rejects.toThrow();

@@ -5,8 +5,7 @@ import {
   type StateMachine,
   type StateMachineSnapshot,
 } from '@konsul/raft';
-import { TurnBudget, type TurnLimits } from '@konsul/runtime';
-import type { Turns } from '../request/turns.js';
+import { TurnBudget, type TurnLimits, type TurnQueue } from '@konsul/runtime';
 import { PART_WEIGHT_MAX } from '../request/weight.js';
 import { applyInSteps } from '../store/apply-entry.js';
 import type { CommandResult } from '../store/command-failure.js';
@@ -25,6 +24,8 @@ import { entryCost } from './heap/heap-rule.js';
  * it is applied in one turn.
  */
 export const STEPS_PER_TURN = 128;
+/** Every write waits for the log, so the log does not queue behind answers or background work. */
+const LOG_GROUP = 'log';
 
 /** The commands and rules of the state that a Raft group keeps. */
 export interface StateRules {
@@ -61,7 +62,7 @@ export class ReplicatedState implements StateMachine<CommandResult> {
   restoredShare: number | undefined;
   readonly #nowMs: () => number;
   readonly #rules: StateRules;
-  readonly #turns: Pick<Turns, 'next'>;
+  readonly #turns: Pick<TurnQueue, 'next'>;
   readonly #budget: TurnBudget;
 
   /**
@@ -70,7 +71,7 @@ export class ReplicatedState implements StateMachine<CommandResult> {
    */
   constructor(
     rules: StateRules,
-    turns: Pick<Turns, 'next'>,
+    turns: Pick<TurnQueue, 'next'>,
     { nowMs = () => 0, ...limits }: Partial<TurnLimits> & { readonly nowMs?: () => number } = {},
   ) {
     this.#rules = rules;
@@ -158,7 +159,7 @@ export class ReplicatedState implements StateMachine<CommandResult> {
 
   async #stepThrough<Outcome>(steps: Generator<Step, Outcome>): Promise<Outcome> {
     for (;;) {
-      await this.#turns.next();
+      await this.#turns.next(LOG_GROUP);
       const outcome = this.#stepOn(steps);
       if (outcome !== undefined) return outcome;
     }
@@ -169,7 +170,7 @@ export class ReplicatedState implements StateMachine<CommandResult> {
       chunkBytes: PART_WEIGHT_MAX,
     })) {
       yield chunk;
-      await this.#turns.next();
+      await this.#turns.next(LOG_GROUP);
     }
   }
 
@@ -183,7 +184,7 @@ export class ReplicatedState implements StateMachine<CommandResult> {
       for (let at = 0; at < chunk.length; at += PART_WEIGHT_MAX) {
         const failure = reader.push(chunk.subarray(at, at + PART_WEIGHT_MAX));
         if (failure !== undefined) throw new Error(failure.message);
-        await this.#turns.next();
+        await this.#turns.next(LOG_GROUP);
       }
       readBytes += chunk.length;
       onProgress?.(readBytes);

@@ -1,5 +1,6 @@
+import type { TurnQueue } from '@konsul/runtime';
+import type { Offload } from '../host.js';
 import type { AnswerContext } from '../kit/http/route.js';
-import type { Turns } from '../request/turns.js';
 
 /**
  * The parts of the agent that routes need to answer requests.
@@ -10,5 +11,6 @@ import type { Turns } from '../request/turns.js';
 export interface RouteContext<Local = unknown> extends AnswerContext {
   readonly local: Local;
   /** Limits the total time for which long-running tasks keep the event loop busy. */
-  readonly turns: Turns;
+  readonly turns: TurnQueue;
+  readonly offload: Offload;
 }

@@ -1,11 +1,10 @@
-import { seededRng, silentLogger } from '@konsul/runtime';
+import { seededRng, silentLogger, TurnQueue } from '@konsul/runtime';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { LocalRig, localConfig, registrationOf, settle } from '../../test/local/local-rig.js';
 import { serviceWith } from '../../test/support/definitions.js';
 import type { RegisterCommand } from '../features/data/catalog/commands.js';
 import { catalogDeregister, catalogRegister } from '../features/data/catalog/endpoints.js';
 import { RequestError } from '../request/request-error.js';
-import { Turns } from '../request/turns.js';
 
 let rig: LocalRig;
 beforeEach(() => {

@@ -1,7 +1,6 @@
-import type { Cancel, Clock, Logger, Metrics } from '@konsul/runtime';
+import type { Cancel, Clock, Logger, Metrics, TurnQueue } from '@konsul/runtime';
 import { isElsewhere } from '../features/data/catalog/node-claims.js';
 import { hasReason } from '../request/request-error.js';
-import type { Turns } from '../request/turns.js';
 import type { Conditions } from '../telemetry/conditions.js';
 import { CatalogSender, type CatalogSenderOptions } from './catalog-sender.js';
 import { probeLeader } from './leader-probe.js';
@@ -47,7 +46,7 @@ export interface AntiEntropyOptions extends Omit<CatalogSenderOptions, 'signal'>
   /** Gets the catalogue's entries before each comparison, and may change `state`. */
   readonly onCatalog: (remote: RemoteCatalog) => void;
   /** Limits the total time for which long-running tasks keep the event loop busy. */
-  readonly turns: Turns;
+  readonly turns: TurnQueue;
   readonly clock: Clock;
   readonly metrics: Metrics;
 }
@@ -318,7 +317,7 @@ export class AntiEntropy {
     for (let count = 1; ; count += 1) {
       const step = steps.next();
       if (step.done === true) return state.applyComparison(step.value, local);
-      if (count % STEPS_A_TURN === 0) await this.#options.turns.next();
+      if (count % STEPS_A_TURN === 0) await this.#options.turns.next('background');
     }
   }
 

@@ -1,8 +1,7 @@
-import type { Clock, Disk, Logger, Metrics, Network, Rng } from '@konsul/runtime';
+import type { Clock, Disk, Logger, Metrics, Network, Rng, TurnQueue } from '@konsul/runtime';
 import type { AgentConfig } from '../config/agent-config.js';
 import type { LocalServices } from '../features/data/catalog/local-services.js';
 import type { Requester } from '../request/requester.js';
-import type { Turns } from '../request/turns.js';
 import type { Conditions } from '../telemetry/conditions.js';
 import type { ReloadedDefinitions } from './definitions.js';
 
@@ -41,7 +40,7 @@ export interface LocalServicesOptions {
    * Limits the total time for which long-running tasks keep the event loop busy. Default: a
    * separate limit for the local services.
    */
-  readonly turns?: Turns;
+  readonly turns?: TurnQueue;
   /** The token of an enrolled machine; empty or absent: there is none. */
   readonly machineToken?: () => string;
   /** Carries HTTP and TCP probes without TLS. Default: the real machine's network. */

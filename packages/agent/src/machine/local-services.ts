@@ -1,4 +1,4 @@
-import type { Cancel } from '@konsul/runtime';
+import { type Cancel, TurnQueue } from '@konsul/runtime';
 import type { CheckRegistration } from '../config/definitions.js';
 import { agentTokenOf, defaultTokenOf } from '../config/own-tokens.js';
 import { NODE_MAINTENANCE_CHECK_ID } from '../features/data/catalog/check-ids.js';
@@ -14,7 +14,6 @@ import { unknownCheck, unknownService } from '../features/operations/agent/local
 import { createMachineTrust } from '../outgoing/machine-trust.js';
 import { headOf } from '../outgoing/program-output.js';
 import { RequestError } from '../request/request-error.js';
-import { Turns } from '../request/turns.js';
 import { AntiEntropy } from './anti-entropy.js';
 import { CheckSupervisor } from './check-supervisor.js';
 import type { AliasSource } from './checks/alias-check.js';
@@ -99,7 +98,7 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
       onCatalog: (remote) => this.#unread.compare(remote),
       state: this.#state,
       timing,
-      turns: options.turns ?? new Turns(),
+      turns: options.turns ?? new TurnQueue(),
       agentToken: () => agentTokenOf(config),
       defaultToken: () => defaultTokenOf(config),
     });

@@ -1,5 +1,5 @@
 import { routeProblem } from '@konsul/federation-router/core';
-import type { CancelSignal } from '@konsul/runtime';
+import type { CancelSignal, TurnSource } from '@konsul/runtime';
 import { isMalformed } from '../store/codec.js';
 import type { Endpoint } from './endpoint.js';
 import type { AnswerEnvelope, AnswerMetadata, RequestEnvelope } from './envelope.js';
@@ -7,7 +7,6 @@ import type { Job } from './load/job.js';
 import { cutLongAnswer, type LongAnswer, wholeMessage, wholeValue } from './long-answer.js';
 import { RequestError } from './request-error.js';
 import type { CacheOptions, ReadOptions } from './requester.js';
-import type { TurnSource } from './turns.js';
 import { askedWaitMs } from './wait-time.js';
 import { PART_WEIGHT_MAX } from './weight.js';
 

@@ -1,4 +1,4 @@
-import { seededRng, systemClock } from '@konsul/runtime';
+import { seededRng } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, expect, test } from 'vitest';
 import { encodeCommand } from '../../test/support/commands.js';
@@ -7,7 +7,6 @@ import type { KvPair } from '../features/data/kv/table.js';
 import { stateSchema } from '../features/state-machine.js';
 import type { State } from '../store/state.js';
 import { StateHolder } from '../store/state-holder.js';
-import { Crowd } from './crowd.js';
 import { readLocally, type StateRead } from './local-read.js';
 import type { ServerRole } from './server-role.js';
 
@@ -20,7 +19,7 @@ function put(key: string, value: number, index: number): void {
 }
 
 function read(key: string, minIndex: number): Promise<StateRead<readonly KvPair[] | unknown>> {
-  const world = { clock: new VirtualClock(), rng: seededRng(1), crowd: new Crowd(systemClock) };
+  const world = { clock: new VirtualClock(), rng: seededRng(1) };
   const role = {
     get state() {
       return holder.state;

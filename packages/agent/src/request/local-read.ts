@@ -1,7 +1,6 @@
-import type { CancelSignal, Clock, Rng } from '@konsul/runtime';
+import { type CancelSignal, type Clock, type Rng, turnsOf } from '@konsul/runtime';
 import type { QueryAnswer, State } from '../store/state.js';
 import { ignoredWatches, type WaitableWatchSet } from '../store/watch-set.js';
-import type { Crowd } from './crowd.js';
 import type { ReadEndpoint } from './endpoint.js';
 import { RequestError } from './request-error.js';
 import type { ServerRole } from './server-role.js';
@@ -11,6 +10,8 @@ export interface WaitingRead {
   readonly onWake?: () => void;
   /** Replaces `waitForFire`. */
   readonly wait?: typeof waitForFire | undefined;
+  /** When one change wakes many reads, this one waits only behind those of its group. */
+  readonly group?: string | undefined;
   readonly minIndex: number;
   /** Whether this server has read `minIndex` itself, so that a lower index means a change. */
   readonly isOwnIndex?: boolean;
@@ -23,8 +24,6 @@ export interface WaitingRead {
 export interface WaitingWorld {
   readonly clock: Clock;
   readonly rng: Rng;
-  /** Spreads reads that are woken together over time. */
-  readonly crowd: Crowd;
 }
 
 /** The result of a read, and the state that it comes from. */
@@ -74,7 +73,7 @@ export async function readLocally<Request, Found>(
   if (!('watch' in result)) return result;
   while ('watch' in result) {
     const isFired = await wait(result.watch, { untilMs, signal, clock: world.clock });
-    if (isFired) await world.crowd.enter();
+    if (isFired) await turnsOf(world.clock).admit(options.group);
     onWake?.();
     // The index can go back after a restore, and after tombstones were deleted. Answer in these
     // cases, since the caller would otherwise wait for an index that may never come.

@@ -1,4 +1,4 @@
-import type { CancelSignal } from '@konsul/runtime';
+import type { CancelSignal, TurnSource } from '@konsul/runtime';
 import type { Codec } from '../store/codec.js';
 import { isMalformed } from '../store/codec.js';
 import { filteredOut } from '../store/filtered.js';
@@ -7,7 +7,6 @@ import { cutRepeated } from './cut-repeated.js';
 import { cancelled } from './local-read.js';
 import { RequestError } from './request-error.js';
 import type { ReadAnswer } from './requester.js';
-import type { TurnSource } from './turns.js';
 import { PART_WEIGHT_MAX, weightOf } from './weight.js';
 
 /**
@@ -46,6 +45,15 @@ export function isList(value: unknown): value is Iterable<unknown> {
  * processing this many bytes of an answer.
  */
 export const PASSED_OVER_WEIGHT = 128;
+
+/** Waits for the next turn of some work. Rejects with RequestError CANCELLED if its caller has left. */
+export async function nextTurn(
+  turns: TurnSource,
+  signal: Pick<CancelSignal, 'aborted'> | undefined,
+): Promise<void> {
+  await turns.next();
+  if (signal?.aborted === true) throw cancelled();
+}
 
 /** Cuts a list into parts that are small enough for one turn of the event loop. */
 export class ListParts {
@@ -108,8 +116,7 @@ export function ownLongList(options: LongListOptions): LongAnswer {
         yield shown;
       }
       if (rest.isDone) break;
-      await turns.next();
-      if (signal?.aborted === true) throw cancelled();
+      await nextTurn(turns, signal);
     }
     if (!hasShown) yield [];
   };

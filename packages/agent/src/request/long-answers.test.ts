@@ -8,7 +8,7 @@ import {
   type PortListener,
   type RpcHandler,
 } from '@konsul/rpc';
-import { createSystemRng, systemClock } from '@konsul/runtime';
+import { createSystemRng, systemClock, TurnQueue } from '@konsul/runtime';
 import { afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { encodeCommand } from '../../test/support/commands.js';
 import { kvList } from '../features/data/kv/endpoints.js';
@@ -26,7 +26,6 @@ import { toMethodError } from './remote-failure.js';
 import { RequestError } from './request-error.js';
 import { RequestPath } from './request-path.js';
 import type { ServerRole } from './server-role.js';
-import { Turns } from './turns.js';
 
 const endpoints = stateEndpoints as ReadonlyMap<string, Endpoint>;
 const VALUE_BYTES = 262_144;
@@ -56,7 +55,7 @@ interface AgentParts {
   readonly role?: Partial<ServerRole>;
   /** The servers that the agent knows, by datacenter. */
   readonly servers?: Readonly<Record<string, { readonly host: string; readonly port: number }>>;
-  readonly turns?: Turns;
+  readonly turns?: TurnQueue;
   readonly authorizer?: Authorizer;
   readonly cacheShare?: number;
 }
@@ -187,7 +186,7 @@ describe('lists that are longer than a frame', () => {
   });
 
   test('are read only as fast as their reader takes them', async () => {
-    const turns = new Turns();
+    const turns = new TurnQueue();
     const leader = await listen(createPath({ role: {}, turns }));
     const client = createPath({ servers: { dc1: leader } });
     const { value, rest } = await client.read(kvList, everything, { inParts: true });
@@ -219,7 +218,7 @@ describe('lists that are longer than a frame', () => {
   });
 
   test('are no longer read when the reader stops', async () => {
-    const turns = new Turns();
+    const turns = new TurnQueue();
     const leader = await listen(createPath({ role: {}, turns }));
     // The list is too large for this agent to hold, so it is streamed.
     const client = createPath({ servers: { dc1: leader }, cacheShare: 0.5 });

@@ -1,5 +1,5 @@
 import type { ConnectionPool, Peer } from '@konsul/rpc';
-import { Cancellation, type CancelSignal } from '@konsul/runtime';
+import { Cancellation, type CancelSignal, type TurnSource } from '@konsul/runtime';
 import { isMalformed } from '../store/codec.js';
 import { cutMessages, joinMessages } from './answer-parts.js';
 import { Answer, type Call } from './call.js';
@@ -7,7 +7,6 @@ import { answerEnvelopeCodec } from './envelope-codec.js';
 import { foreignLongAnswer } from './long-answer.js';
 import { fromRpcError, toMethodError } from './remote-failure.js';
 import { RequestError } from './request-error.js';
-import type { TurnSource } from './turns.js';
 
 /** The method by which agents ask for answers that are too long for one message. */
 export const LONG_REQUEST_METHOD = 'konsul.request-long';

@@ -1,6 +1,6 @@
 import type { Attempt } from '@konsul/federation-router';
 import { type ConnectionPool, isRpcError, type Peer } from '@konsul/rpc';
-import type { Endpoint as NetworkEndpoint } from '@konsul/runtime';
+import type { Endpoint as NetworkEndpoint, TurnQueue } from '@konsul/runtime';
 import { isMalformed } from '../store/codec.js';
 import { Answer, type Call } from './call.js';
 import { isShared } from './endpoint.js';
@@ -10,7 +10,6 @@ import { askForParts } from './long-call.js';
 import type { RepeatedWrites } from './repeated-writes.js';
 import { RequestError } from './request-error.js';
 import type { Tracer } from './tracer.js';
-import type { Turns } from './turns.js';
 import { longestWaitMs } from './wait-time.js';
 
 /** The method by which agents pass requests on to each other. */
@@ -26,7 +25,7 @@ export interface PeerCallsOptions {
    */
   readonly callTimeoutMs: () => number;
   readonly usesTls: boolean;
-  readonly turns: Turns;
+  readonly turns: TurnQueue;
   readonly lists: ListCalls;
   readonly tracer?: Tracer | undefined;
   readonly writes: RepeatedWrites;

@@ -21,7 +21,6 @@ import { stateSchema } from '../features/state-machine.js';
 import { isMalformed } from '../store/codec.js';
 import { StateHolder } from '../store/state-holder.js';
 import { Admission } from './admission.js';
-import { CROWD_PER_TURN } from './crowd.js';
 import type { Endpoint, ServerEndpoint } from './endpoint.js';
 import type { RequestEnvelope } from './envelope.js';
 import { answerEnvelopeCodec, requestEnvelopeCodec } from './envelope-codec.js';
@@ -260,8 +259,9 @@ describe('on the leader', () => {
   test('blocking reads that one change wakes are answered a few in each turn of the event loop', async () => {
     const path = createPath({ isServer: true });
     await path.write(kvApply, put('k', 'v1'));
+    const wakeUpsPerTurn = 16;
     let answerCount = 0;
-    const waiting = Array.from({ length: 10 * CROWD_PER_TURN }, async () => {
+    const waiting = Array.from({ length: 10 * wakeUpsPerTurn }, async () => {
       const { index } = await path.read(kvGet, { key: 'k' }, { minIndex: 1 });
       answerCount += 1;
       return index;
@@ -271,7 +271,7 @@ describe('on the leader', () => {
       await new Promise((resolve) => setImmediate(resolve));
       clock.runNext();
       // Allow two batches of answers: the first one is not delayed.
-      expect(answerCount - before).toBeLessThanOrEqual(2 * CROWD_PER_TURN);
+      expect(answerCount - before).toBeLessThanOrEqual(2 * wakeUpsPerTurn);
     }
     expect(new Set(await Promise.all(waiting))).toEqual(new Set([2]));
   });

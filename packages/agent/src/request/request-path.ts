@@ -1,3 +1,4 @@
+import { TurnQueue } from '@konsul/runtime';
 import { routeProblem } from '@konsul/federation-router/core';
 import { isMalformed } from '../store/codec.js';
 import { type Asked, isTrackedElsewhere, mayAnswerHere } from './answering-server.js';
@@ -8,7 +9,6 @@ import { LocalValidator } from './cache/local-validator.js';
 import { RemoteReads } from './cache/remote-reads.js';
 import type { ReadWatch } from './cache/watched-read.js';
 import { type Answer, Call, isKeepable, isRepeatable, type LongAnswerUse } from './call.js';
-import { Crowd } from './crowd.js';
 import { DefaultReads } from './default-reads.js';
 import type { Endpoint, ReadEndpoint, ServerEndpoint, WriteEndpoint } from './endpoint.js';
 import type { AnswerEnvelope, RequestEnvelope } from './envelope.js';
@@ -43,7 +43,6 @@ import type { ServerRole } from './server-role.js';
 import { believedEnvelope, errorForTenant } from './tenant-calls/arriving-call.js';
 import { TenantRoom } from './tenant-calls/tenant-room.js';
 import { tenantCountOf } from './tenants.js';
-import { Turns } from './turns.js';
 import { WAITING_COUNT_MAX, WaitingRoom } from './waiting-room.js';
 import { PART_WEIGHT_MAX } from './weight.js';
 
@@ -56,8 +55,8 @@ export interface RequestPathOptions
   readonly authorizer?: Authorizer;
   /** Answers for a datacenter that still runs Consul; undefined for any other. */
   readonly byLink?: (call: Call, datacenter: string) => Promise<Answer> | undefined;
-  /** The scheduler that shares the event loop among all long-running work of the agent. */
-  readonly turns?: Turns;
+  /** The queue that shares the event loop among all long-running work of the agent. */
+  readonly turns?: TurnQueue;
   /** Raised while the agent refuses work, or lets it wait long. */
   readonly overloaded?: SchedulerOptions['overloaded'];
   /**
@@ -116,7 +115,7 @@ export class RequestPath implements Requester {
   constructor(options: RequestPathOptions) {
     this.#options = options;
     const { role, clock, rng, authorizer = openAuthorizer, tracer } = options;
-    const { turns = new Turns(), partWeightMax = PART_WEIGHT_MAX } = options;
+    const { turns = new TurnQueue(), partWeightMax = PART_WEIGHT_MAX } = options;
     const parts = { turns, partWeightMax };
     const exitRefusal = (call: Call, to: string): string | undefined =>
       (role && residencyOf(role.state, options.datacenter)?.exitRefusal(call, to)) ??
@@ -139,7 +138,7 @@ export class RequestPath implements Requester {
         ? undefined
         : new LocalService(
             role,
-            { clock, rng, crowd: new Crowd(clock) },
+            { clock, rng },
             {
               authorizer,
               parts,

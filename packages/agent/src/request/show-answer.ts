@@ -1,11 +1,9 @@
-import type { CancelSignal } from '@konsul/runtime';
+import type { CancelSignal, TurnSource } from '@konsul/runtime';
 import type { AccessRule, AclPermissions, Visible } from './access-rule.js';
 import { Answer, type Call } from './call.js';
 import type { AnswerMetadata } from './envelope.js';
 import { Hidden, type ItemFilter } from './lists/sharing.js';
-import { cancelled } from './local-read.js';
-import { isList, ListParts, ownLongList } from './long-answer.js';
-import type { TurnSource } from './turns.js';
+import { isList, ListParts, nextTurn, ownLongList } from './long-answer.js';
 
 /** Options for splitting a long answer into parts. */
 export interface PartOptions {
@@ -128,7 +126,6 @@ async function findMark(
   for (;;) {
     const mark = markIn(list.take());
     if (mark !== undefined || list.isDone) return mark;
-    await turns.next();
-    if (signal?.aborted === true) throw cancelled();
+    await nextTurn(turns, signal);
   }
 }

@@ -81,11 +81,10 @@ export class StateReads {
     call: Call,
     waiting: Waiting,
   ): Promise<Answer | Unchanged> {
-    const { tenant } = call.options;
-    const world = this.#world;
     const read = await readLocally(endpoint, call.request, {
       role: this.#role,
-      world: tenant === undefined ? world : { ...world, crowd: world.crowd.of(tenant) },
+      world: this.#world,
+      group: call.options.tenant,
       wait: this.#options.waitOf(call),
       minIndex: waiting.index ?? call.options.minIndex,
       isOwnIndex: waiting.index !== undefined,

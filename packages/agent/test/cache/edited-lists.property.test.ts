@@ -200,9 +200,8 @@ function byName(services: readonly unknown[]): unknown[] {
 }
 
 function listsOn(holder: StateHolder): SharedLists {
-  const world = { clock: stillClock(), crowd: { enter: () => undefined } as never };
   const options = { turns: { next: async () => {} }, partWeightMax: 8000 };
-  return new SharedLists(holder as unknown as ServerRole, world, options, 1e8);
+  return new SharedLists(holder as unknown as ServerRole, stillClock(), options, 1e8);
 }
 
 const lengthsOf = (list: CutList | undefined) => list?.parts.map(({ items }) => items.length);

@@ -1,4 +1,4 @@
-import { silentMetrics } from '@konsul/runtime';
+import { silentMetrics, TurnQueue } from '@konsul/runtime';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import {
   healthChecksInState,
@@ -8,7 +8,6 @@ import { kvList } from '../../src/features/data/kv/endpoints.js';
 import { RECHECK_MS } from '../../src/request/lists/shared-reads.js';
 import { NOTICE_AFTER_MS, REJOIN_MS } from '../../src/request/lists/slow-answer.js';
 import { LIST_WEIGHT_MAX } from '../../src/request/lists/wire.js';
-import { Turns } from '../../src/request/turns.js';
 import { PART_WEIGHT_MAX } from '../../src/request/weight.js';
 import { type Command, encodeCommand } from '../support/commands.js';
 import * as make from './commands.js';
@@ -28,7 +27,7 @@ afterEach(() => vi.restoreAllMocks());
 
 /** All nodes run `web`, and two of them `db`. */
 class Scene {
-  readonly turns = new Turns();
+  readonly turns = new TurnQueue();
   readonly whole: string[] = [];
   readonly cluster: SmallCluster;
   readonly client: Surfaces;

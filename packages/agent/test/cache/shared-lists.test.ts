@@ -1,12 +1,12 @@
+import { TurnQueue } from '@konsul/runtime';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { healthServiceNodes } from '../../src/features/data/health/endpoints.js';
 import { kvList } from '../../src/features/data/kv/endpoints.js';
-import { AgentCache } from '../../src/request/agent-cache.js';
+import { AgentCache } from '../../src/kit/http/agent-cache.js';
 import type { AnswerEnvelope } from '../../src/request/envelope.js';
 import { stepsCodec } from '../../src/request/lists/wire.js';
 import { RequestError } from '../../src/request/request-error.js';
 import type { ReadOptions } from '../../src/request/requester.js';
-import { Turns } from '../../src/request/turns.js';
 import { PART_WEIGHT_MAX } from '../../src/request/weight.js';
 import { type Command, encodeCommand } from '../support/commands.js';
 import * as make from './commands.js';
@@ -24,7 +24,7 @@ afterEach(() => vi.restoreAllMocks());
 
 /** A cluster with parts of the real size, and a list that is too long for one message. */
 class Scene {
-  readonly turns = new Turns();
+  readonly turns = new TurnQueue();
   readonly cluster: SmallCluster;
   readonly client: Surfaces;
 

@@ -1,22 +1,14 @@
 import type { IncomingMessage } from 'node:http';
 import { gunzipSync } from 'node:zlib';
-import {
-  type DatagramHandler,
-  type DatagramTransport,
-  type Metrics,
-  type StreamTransport,
-  seededRng,
-  silentLogger,
-  silentMetrics,
-} from '@konsul/runtime';
+import { type DatagramHandler, type DatagramTransport, type Metrics, type StreamTransport, seededRng, silentLogger, silentMetrics, TurnQueue } from '@konsul/runtime';
 import { decode, encode, type RecordType } from 'dns-packet';
 import { defaultSettings } from '../../src/config/defaults.js';
 import { catalogRoutes } from '../../src/features/data/catalog/routes.js';
 import { healthRoutes } from '../../src/features/data/health/routes.js';
+import { resolveHost } from '../../src/host.js';
 import { kvRoutes } from '../../src/features/data/kv/routes.js';
 import type { HttpConfig } from '../../src/kit/http/route.js';
 import type { Requester } from '../../src/request/requester.js';
-import { Turns } from '../../src/request/turns.js';
 import { catalogBackends } from '../../src/surfaces/dns/catalog-backend.js';
 import { DnsCache } from '../../src/surfaces/dns/dns-cache.js';
 import { DnsResolver } from '../../src/surfaces/dns/resolver.js';
@@ -51,7 +43,7 @@ export interface SurfaceOptions {
 
 /** The HTTP and DNS surfaces of one agent, without sockets. */
 export class Surfaces {
-  readonly turns: Turns = new Turns();
+  readonly turns: TurnQueue = new TurnQueue();
   readonly #cluster: SmallCluster;
   readonly #responder: Responder;
   readonly #questions: DnsCache;
@@ -70,8 +62,8 @@ export class Surfaces {
         return { ...defaultConfig.acl, tokens: { default: settings.defaultToken } };
       },
     };
-    const parts = { local: createFakeLocal(), turns: this.turns, logger: silentLogger };
-    const context = { ...shared, ...parts, config };
+    const context = {
+...shared, local: createFakeLocal(), turns: this.turns, offload: resolveHost().offload, logger: silentLogger, config };
     const routes = [kvRoutes, catalogRoutes, healthRoutes].flatMap((of) => of(context));
     const dispatcher = new Dispatcher(context, { routes, metrics });
     const caching = { configVersion, responseCacheBytesMax, audit: undefined };

@@ -7,7 +7,6 @@ import { createAuthority } from '../../../../test-support/certificate-authority.
 import { nodeHttpTransport } from '../../src/cli/http-transport.js';
 import { FakeHost } from '../../src/cli/testing/fake-host.js';
 import { LoginHandler } from '../../src/features/access/auth-methods/server/login-handler.js';
-import { Turns } from '../../src/request/turns.js';
 import { AclHarness } from './acl-harness.js';
 
 const page = readFileSync(new URL('../../../../docs/guides/access.md', import.meta.url), 'utf8');
@@ -33,7 +32,7 @@ test('the commands of the guide work as described, in its order', async () => {
   const keys = { keys: [await exportJWK(publicKey)] };
   const handler = new LoginHandler({
     rng: createSystemRng(),
-    turns: new Turns(),
+    offload: (work) => work(),
     ...acl.log,
     datacenter: 'dc1',
     clock: acl.api.clock,

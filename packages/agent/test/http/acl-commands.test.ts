@@ -9,7 +9,6 @@ import { nodeHttpTransport } from '../../src/cli/http-transport.js';
 import { type CliResult, FakeHost } from '../../src/cli/testing/fake-host.js';
 import { writeSecret } from '../../src/cli/write-secret.js';
 import { LoginHandler } from '../../src/features/access/auth-methods/server/login-handler.js';
-import { Turns } from '../../src/request/turns.js';
 import { AclHarness } from './acl-harness.js';
 
 const rules = 'key_prefix "a/" {\n  policy = "read"\n}';
@@ -288,7 +287,7 @@ describe('login', () => {
   beforeEach(async () => {
     const handler = new LoginHandler({
       rng: createSystemRng(),
-      turns: new Turns(),
+      offload: (work) => work(),
       datacenter: 'dc1',
       ...acl.log,
       clock: acl.api.clock,

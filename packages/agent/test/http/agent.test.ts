@@ -1,10 +1,10 @@
+import { TurnQueue } from '@konsul/runtime';
 import { request as sendRequest } from 'node:http';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { plainPart } from '../../src/config/plain-fields.js';
 import { serviceFields } from '../../src/config/service-fields.js';
 import { plainView } from '../../src/kit/plain-views.js';
 import { RequestError } from '../../src/request/request-error.js';
-import { Turns } from '../../src/request/turns.js';
 import { serviceWith } from '../support/definitions.js';
 import { HttpHarness, parse, until } from './http-harness.js';
 
@@ -169,7 +169,7 @@ describe('the services of the agent', () => {
   });
 
   test('are read and written in several turns of the event loop if there are thousands', async () => {
-    const turns = new Turns();
+    const turns = new TurnQueue();
     const crowded = await new HttpHarness({ turns }).start();
     onTestFinished(() => crowded.stop());
     const ids = Array.from({ length: 3000 }, (_, at) => `web-${at}`);

@@ -7,7 +7,6 @@ import { exportJWK, type JWTPayload, SignJWT, UnsecuredJWT } from 'jose';
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { type Authority, createAuthority } from '../../../../test-support/certificate-authority.js';
 import { LoginHandler } from '../../src/features/access/auth-methods/server/login-handler.js';
-import { Turns } from '../../src/request/turns.js';
 import { AclHarness } from './acl-harness.js';
 import { parse } from './http-harness.js';
 
@@ -38,7 +37,7 @@ beforeEach(async () => {
   };
   const handler = new LoginHandler({
     rng: createSystemRng(),
-    turns: new Turns(),
+    offload: (work) => work(),
     datacenter: 'dc1',
     ...acl.log,
     clock: acl.api.clock,

@@ -10,7 +10,6 @@ import { Authority } from '../../src/features/mesh/authority/server/authority.js
 import { requestIntermediate } from '../../src/features/mesh/authority/server/intermediate.js';
 import type { Root, SignerDefinition } from '../../src/features/mesh/authority/table.js';
 import { openAuthorizer } from '../../src/request/authorizer.js';
-import { Turns } from '../../src/request/turns.js';
 import { AgentConditions } from '../../src/telemetry/conditions.js';
 import { type HarnessOptions, HttpHarness } from './http-harness.js';
 
@@ -46,7 +45,7 @@ export class AuthorityHarness extends HttpHarness {
       propose: async (entry) => holder.apply(entry, holder.appliedIndex + 1),
       writeGlobally: () => Promise.reject(new Error('there is no federation')),
       requester: () => requester,
-      turns: new Turns(),
+      offload: (work) => work(),
       clock,
       rng: seededRng(2),
       logger: silentLogger,
@@ -66,7 +65,7 @@ export class AuthorityHarness extends HttpHarness {
   intermediateBelow(root: Root): Promise<SignerDefinition> {
     return requestIntermediate(root, {
       datacenter: 'dc2',
-      turns: new Turns(),
+      offload: (work) => work(),
       certify: (request) => this.requester.serve(caSignIntermediate, request),
     });
   }

@@ -1,16 +1,9 @@
 import { request as sendRequest } from 'node:http';
-import {
-  createSystemRng,
-  type Endpoint,
-  type Logger,
-  type Metrics,
-  seededRng,
-} from '@konsul/runtime';
+import { createSystemRng, type Endpoint, type Logger, type Metrics, seededRng, type TurnQueue } from '@konsul/runtime';
 import type { VirtualClock } from '@konsul/simulation';
 import { problemOfAnswer } from '../../../../test-support/openapi-check.mjs';
 import type { HttpConfig } from '../../src/kit/http/route.js';
 import type { Authorizer } from '../../src/request/authorizer.js';
-import type { Turns } from '../../src/request/turns.js';
 import type { StateHolder } from '../../src/store/state-holder.js';
 import { createAuditor } from '../../src/surfaces/http/auditor.js';
 import type { HttpLimits } from '../../src/surfaces/http/http-options.js';
@@ -49,7 +42,7 @@ export interface HarnessOptions {
   /** Records who did what. */
   readonly trail?: AuditTrail;
   readonly logsReads?: boolean;
-  readonly turns?: Turns;
+  readonly turns?: TurnQueue;
   /** Serves HTTPS, which the harness's own requests do not speak. */
   readonly tls?: { readonly cert: string; readonly key: string };
 }

@@ -10,13 +10,12 @@ import { request as sendRequest } from 'node:https';
 import { connect, type Socket } from 'node:net';
 import { networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Endpoint, seededRng, silentLogger, silentMetrics } from '@konsul/runtime';
+import { type Endpoint, seededRng, silentLogger, silentMetrics, TurnQueue } from '@konsul/runtime';
 import * as x509 from '@peculiar/x509';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { connectAtOnce } from '../../../../test-support/connect-at-once.js';
 import type { AgentConfig, ClientListeners } from '../../src/config/agent-config.js';
 import { defaultSettings } from '../../src/config/defaults.js';
-import { Turns } from '../../src/request/turns.js';
 import { createHttpListeners, type HttpListeners } from '../../src/surfaces/http/http-listeners.js';
 import { stillClock } from '../support/still-clock.js';
 import { createFakeLocal } from './fake-local.js';
@@ -94,7 +93,8 @@ function listenersOf(
       rng: seededRng(1),
       logger: silentLogger,
       metrics: silentMetrics,
-      turns: new Turns(),
+      turns: new TurnQueue(),
+offload: (work) => work(),
     },
   });
 }

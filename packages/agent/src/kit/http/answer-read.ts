@@ -1,8 +1,8 @@
-import type { AgeBounds, CachedAnswer } from '../../request/agent-cache.js';
+import type { TurnSource } from '@konsul/runtime';
+import type { AgeBounds, CachedAnswer } from './agent-cache.js';
 import type { ReadEndpoint } from '../../request/endpoint.js';
 import { forgoRest, type ListParts } from '../../request/long-answer.js';
 import type { ReadAnswer } from '../../request/requester.js';
-import type { TurnSource } from '../../request/turns.js';
 import { askedWaitMs } from '../../request/wait-time.js';
 import type { ApiRequest } from './api-request.js';
 import { type ApiResponse, json, type ListPart, withHeaders } from './api-response.js';

@@ -1,6 +1,5 @@
-import type { CancelSignal } from '@konsul/runtime';
+import type { CancelSignal, TurnQueue } from '@konsul/runtime';
 import { ListParts } from '../../request/long-answer.js';
-import type { Turns } from '../../request/turns.js';
 import { PART_WEIGHT_MAX } from '../../request/weight.js';
 import type { Filtered } from '../../store/filtered.js';
 import type { HttpHeaders } from './http-error.js';
@@ -52,7 +51,7 @@ export type ApiResponse<Body = unknown> =
       /** Never set. It lets the compiler compare the whole body with the API's types. */
       readonly body?: Body;
       /** For a long list: the items after those of `value`, in parts. */
-      readonly rest?: (turns: Turns) => AsyncIterable<ListPart>;
+      readonly rest?: (turns: TurnQueue) => AsyncIterable<ListPart>;
       /** Whether `rest` comes from shared parts, which are all in memory. */
       readonly isShared?: boolean;
       /** Whether its index often rises while its content stays. Servers then let queries wait on. */
@@ -114,7 +113,7 @@ export function jsonList<Item, View>(
   const next = (): readonly unknown[] => (parts.take() as readonly Item[]).map(view);
   const value = next();
   if (parts.isDone && Array.isArray(rest)) return { type: 'json', value };
-  const further = async function* (turns: Turns): AsyncGenerator<readonly unknown[]> {
+  const further = async function* (turns: TurnQueue): AsyncGenerator<readonly unknown[]> {
     for (; !parts.isDone; await turns.next()) yield next();
     for await (const part of rest) yield part.map(view);
   };

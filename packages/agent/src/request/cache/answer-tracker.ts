@@ -1,3 +1,4 @@
+import { turnsOf } from '@konsul/runtime';
 import type { Call } from '../call.js';
 import type { AnswerMetadata } from '../envelope.js';
 import { type WaitingWorld, waitForFire } from '../local-read.js';
@@ -93,10 +94,11 @@ export class AnswerTracker {
     for (const answerId of forgotten) this.#forget(session, answerId);
     session.seenCount += session.reports.splice(0, seenCount - session.seenCount).length;
     if (options.minIndex > 0 && session.reports.length === 0) {
-      const { clock, rng, crowd } = this.#world;
+      const { clock, rng } = this.#world;
       const untilMs = clock.nowMs() + jitteredWaitMs(options.waitMs, rng);
       const onFire = (wake: () => void): (() => void) => this.#onNews(session, wake);
-      if (await (wait ?? waitForFire)({ onFire }, { untilMs, signal, clock })) await crowd.enter();
+      const isFired = await (wait ?? waitForFire)({ onFire }, { untilMs, signal, clock });
+      if (isFired) await turnsOf(clock).admit();
     }
     const isEnded = this.#sessions.get(subscriber) !== session;
     const mayConfirm = isStale || wait !== undefined || this.#role.isReadyLeader;

@@ -1,16 +1,16 @@
+import { TurnQueue } from '@konsul/runtime';
 import { fc, test } from '@fast-check/vitest';
 import { expect } from 'vitest';
 import { kvList } from '../../features/data/kv/endpoints.js';
 import type { SharedEndpoint } from '../endpoint.js';
-import { Turns } from '../turns.js';
 import { type CutList, cutList } from './cut-list.js';
 import { EncodedParts } from './encoded-parts.js';
-import { Pace } from './pace.js';
+import { paceByWeight } from './pace.js';
 
 const partWeightMax = 8000;
 
 function cut(items: readonly unknown[], former?: CutList): Promise<CutList | undefined> {
-  const pace = new Pace({ turns: new Turns(), partWeightMax }, undefined);
+  const pace = paceByWeight({ turns: new TurnQueue(), partWeightMax });
   return cutList(items, {
     endpoint: kvList as SharedEndpoint,
     encoded: new EncodedParts(0),

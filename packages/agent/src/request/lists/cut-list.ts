@@ -1,7 +1,7 @@
+import type { Pace } from '@konsul/runtime';
 import { filteredOut } from '../../store/filtered.js';
 import { PASSED_OVER_WEIGHT } from '../long-answer.js';
 import { Chunker, type ChunkerOptions, REUSE_WORK } from './chunker.js';
-import type { Pace } from './pace.js';
 import type { Part } from './part.js';
 import { Hidden } from './sharing.js';
 

@@ -1,9 +1,9 @@
+import type { Pace } from '@konsul/runtime';
 import { type Codec, isMalformed } from '../../store/codec.js';
 import type { Endpoint } from '../endpoint.js';
 import { RequestError } from '../request-error.js';
 import { weightOf } from '../weight.js';
 import type { HeldLists, HeldPart } from './held-lists.js';
-import type { Pace } from './pace.js';
 import { hashOf, type Step, stepsCodec } from './wire.js';
 
 /** A list may exceed the sender's limit by this factor, because items may weigh more in another release. */

@@ -1,15 +1,15 @@
+import { TurnQueue } from '@konsul/runtime';
 import { expect, test } from 'vitest';
 import { kvList } from '../../features/data/kv/endpoints.js';
 import { type Answer, Call } from '../call.js';
 import { HELD_PARTS_BYTES_MAX } from '../call-limits.js';
 import type { Endpoint } from '../endpoint.js';
-import { Turns } from '../turns.js';
 import { ListCalls } from './list-calls.js';
 
 /** Passes on calls that stay unanswered. @returns the bytes of hashes that each was sent with. */
 function passOn(hops: readonly { to: string; next: string }[], bytes: number): unknown[] {
   const isOutside = (datacenter: string): boolean => datacenter === 'us';
-  const lists = new ListCalls({ turns: new Turns(), partWeightMax: 1, isOutside });
+  const lists = new ListCalls({ turns: new TurnQueue(), partWeightMax: 1, isOutside });
   const heldParts = new Uint8Array(bytes);
   const sent: unknown[] = [];
   const send = ({ options }: Call): Promise<Answer> =>

@@ -6,7 +6,7 @@ import { RequestError } from '../request-error.js';
 import { type PartOptions, partOptionsOf } from '../show-answer.js';
 import { HeldLists, type HeldPart } from './held-lists.js';
 import { joinParts } from './join-parts.js';
-import { Pace, valuesInTurns } from './pace.js';
+import { paceByWeight, valuesInTurns } from './pace.js';
 import { encodeHashes, LIST_WEIGHT_MAX, latin1, PARTS_WEIGHT_MAX } from './wire.js';
 
 /** One attempt to have a call answered by another agent. */
@@ -91,7 +91,7 @@ export class ListCalls {
       this.#options.metrics?.increment('rpc.lists.whole', 1, labels);
     }
     const named = offered.map((part) => (typeof part === 'string' ? held.part(part) : part));
-    const pace = new Pace(partOptionsOf(call, this.#options));
+    const pace = paceByWeight(partOptionsOf(call, this.#options));
     const weightMax = this.#weightMax;
     const joining = { endpoint: call.endpoint, named, held, key: keyOf(call), weightMax, pace };
     const parts = await joinParts(answer.messages(), joining).catch(throwRpcError);

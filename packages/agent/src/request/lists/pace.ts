@@ -1,33 +1,23 @@
-import type { CancelSignal } from '@konsul/runtime';
-import { cancelled } from '../local-read.js';
-import type { LongAnswer } from '../long-answer.js';
+import { type CancelSignal, type TurnSource, Pace } from '@konsul/runtime';
+import { type LongAnswer, nextTurn } from '../long-answer.js';
 import type { PartOptions } from '../show-answer.js';
-import type { TurnSource } from '../turns.js';
 import type { Run } from './part.js';
 
-/** Divides one piece of work into turns of the event loop, and ends it when nobody waits for it. */
-export class Pace {
-  readonly #options: PartOptions;
-  readonly #signal: Pick<CancelSignal, 'aborted'> | undefined;
-  #work = 0;
-
-  constructor(options: PartOptions, signal?: Pick<CancelSignal, 'aborted'>) {
-    this.#options = options;
-    this.#signal = signal;
-  }
-
-  /** Counts work, as the weight that takes as long to encode. @returns whether to call `next`. */
-  isDue(work: number): boolean {
-    this.#work += work;
-    return this.#work >= this.#options.partWeightMax;
-  }
-
-  /** Waits for the next turn. Rejects with RequestError CANCELLED. */
-  async next(): Promise<void> {
-    this.#work = 0;
-    await this.#options.turns.next();
-    if (this.#signal?.aborted === true) throw cancelled();
-  }
+/**
+ * A pace that counts work as the weight that takes as long to encode, and pauses after that of one
+ * part. Its `next` rejects with RequestError CANCELLED once nobody waits for the work.
+ */
+export function paceByWeight(
+  { turns, partWeightMax }: PartOptions,
+  signal?: Pick<CancelSignal, 'aborted'>,
+): Pace {
+  return new Pace({
+    bytesMax: partWeightMax,
+    itemsMax: Infinity,
+    // The weight bounds the time, and reading a clock would cost more than a reused item.
+    nowMs: () => 0,
+    next: () => nextTurn(turns, signal),
+  });
 }
 
 /**
@@ -47,7 +37,7 @@ export function valuesInTurns(
   const nextPace = (): Pace => {
     const turns = unusedJob ?? options.turns;
     unusedJob = undefined;
-    return new Pace({ turns, partWeightMax: options.partWeightMax });
+    return paceByWeight({ turns, partWeightMax: options.partWeightMax });
   };
   return {
     sharedWeight: runs.reduce((sum, { weight }) => sum + weight, 0),

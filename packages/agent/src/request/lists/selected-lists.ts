@@ -1,15 +1,14 @@
-import type { Clock } from '@konsul/runtime';
+import { type Clock, turnsOf } from '@konsul/runtime';
 import type { AclPermissions } from '../access-rule.js';
 import { AnswerCache } from '../cache/answer-cache.js';
 import type { Call } from '../call.js';
-import type { Crowd } from '../crowd.js';
 import type { SharedEndpoint } from '../endpoint.js';
 import { cancelled } from '../local-read.js';
 import { type PartOptions, partOptionsOf } from '../show-answer.js';
 import type { CutList } from './cut-list.js';
 import type { EncodedParts } from './encoded-parts.js';
 import { Callers, type Cut, ListVersion } from './list-version.js';
-import { Pace } from './pace.js';
+import { paceByWeight } from './pace.js';
 import { rightsKeyOf } from './rights-key.js';
 import { type Selection, selectItems } from './select-items.js';
 import { latin1 } from './wire.js';
@@ -27,7 +26,6 @@ export interface WantedList {
 
 /** The things that selections share with the whole lists. */
 interface Shared {
-  readonly crowd: Crowd;
   readonly encoded: EncodedParts;
   readonly clock: Clock;
 }
@@ -72,12 +70,12 @@ export class SelectedLists {
         await admitting;
       } else if (running.version.number === whole.number && running.callers.join(call.signal)) {
         const version = await running.done;
-        await this.#shared.crowd.enter();
+        await turnsOf(this.#shared.clock).admit();
         return version.list;
       } else {
         // Its results save most of the work. Its failure is reported to its own callers.
         await running.done.catch(() => undefined);
-        await this.#shared.crowd.enter();
+        await turnsOf(this.#shared.clock).admit();
       }
     }
   }
@@ -98,7 +96,7 @@ export class SelectedLists {
       encoded,
       partWeightMax: this.#options.partWeightMax,
       former: former?.list,
-      pace: new Pace(isQueued ? partOptionsOf(call, this.#options) : this.#options, callers),
+      pace: paceByWeight(isQueued ? partOptionsOf(call, this.#options) : this.#options, callers),
       may,
       filter: endpoint.sharing.filtering?.compile(call.request),
       selections: version.results as WeakMap<object, Selection>,

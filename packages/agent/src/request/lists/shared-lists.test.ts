@@ -1,4 +1,4 @@
-import { Cancellation } from '@konsul/runtime';
+import { Cancellation, TurnQueue } from '@konsul/runtime';
 import { expect, test } from 'vitest';
 import { encodeCommand } from '../../../test/support/commands.js';
 import { isCollected } from '../../../test/support/is-collected.js';
@@ -7,12 +7,10 @@ import { kvList } from '../../features/data/kv/endpoints.js';
 import { stateSchema } from '../../features/state-machine.js';
 import { StateHolder } from '../../store/state-holder.js';
 import { Call } from '../call.js';
-import { Crowd } from '../crowd.js';
 import type { SharedEndpoint } from '../endpoint.js';
 import { Job } from '../load/job.js';
 import { Scheduler } from '../load/scheduler.js';
 import type { ServerRole } from '../server-role.js';
-import { Turns } from '../turns.js';
 import { OUTDATED_MS_MAX } from './list-version.js';
 import { SharedLists } from './shared-lists.js';
 
@@ -37,9 +35,9 @@ function setUp(): {
     } as const;
     holder.apply(encodeCommand(command), holder.appliedIndex + 1);
   };
-  const options = { turns: new Turns(), partWeightMax: 1000 };
+  const options = { turns: new TurnQueue(), partWeightMax: 1000 };
   const role = holder as unknown as ServerRole;
-  const lists = new SharedLists(role, { clock, crowd: new Crowd(clock) }, options, 250_000);
+  const lists = new SharedLists(role, clock, options, 250_000);
   return { holder, clock, lists, put };
 }
 
@@ -85,7 +83,7 @@ test('a cut goes on for other callers if the one that began it leaves before its
   for (const key of ['a1', 'a2', 'a3']) put(key);
   const signal = new Cancellation();
   const first = Call.ofRequest(endpoint, { prefix: 'a', separator: '' }, { signal });
-  const scheduler = new Scheduler({ clock, turns: new Turns() });
+  const scheduler = new Scheduler({ clock, turns: new TurnQueue() });
   first.job = new Job(scheduler, endpoint, first.options, signal);
   const left = lists.present(wanted(first)).catch((error: unknown) => error);
   const staying = lists.present(wanted(callOf('a')));

@@ -1,11 +1,10 @@
-import type { Clock } from '@konsul/runtime';
+import { type Clock, turnsOf, type Pace } from '@konsul/runtime';
 import type { State } from '../../store/state.js';
 import type { AclDemand } from '../access-rule.js';
 import { AnswerCache } from '../cache/answer-cache.js';
 import type { Call } from '../call.js';
-import type { Crowd } from '../crowd.js';
 import type { SharedEndpoint } from '../endpoint.js';
-import { cancelled, type WaitingWorld } from '../local-read.js';
+import { cancelled } from '../local-read.js';
 import type { ServerRole } from '../server-role.js';
 import { type PartOptions, partOptionsOf } from '../show-answer.js';
 import { REUSE_WORK } from './chunker.js';
@@ -13,7 +12,7 @@ import { type CutList, type CutOptions, cutList } from './cut-list.js';
 import { editList, editsOf } from './edit-list.js';
 import { EncodedParts } from './encoded-parts.js';
 import { Callers, type Cut, ListVersion } from './list-version.js';
-import { Pace } from './pace.js';
+import { paceByWeight } from './pace.js';
 import { rightsKeyOf } from './rights-key.js';
 import { SelectedLists, type WantedList } from './selected-lists.js';
 import type { Memo } from './sharing.js';
@@ -29,7 +28,6 @@ const FURTHER_SHARE = 1 / 4;
 export class SharedLists {
   readonly #role: ServerRole;
   readonly #clock: Clock;
-  readonly #crowd: Crowd;
   readonly #options: PartOptions;
   readonly #bytesMax: number;
   readonly #versions: AnswerCache<ListVersion>;
@@ -43,18 +41,17 @@ export class SharedLists {
 
   constructor(
     role: ServerRole,
-    { clock, crowd }: Pick<WaitingWorld, 'clock' | 'crowd'>,
+    clock: Clock,
     options: PartOptions,
     bytesMax: number,
   ) {
     this.#role = role;
     this.#clock = clock;
-    this.#crowd = crowd;
     this.#options = options;
     this.#bytesMax = bytesMax;
     this.#versions = new AnswerCache(bytesMax);
     this.#encoded = new EncodedParts(bytesMax * FURTHER_SHARE);
-    const shared = { encoded: this.#encoded, clock, crowd };
+    const shared = { encoded: this.#encoded, clock };
     this.#selected = new SelectedLists(options, shared, bytesMax * FURTHER_SHARE);
   }
 
@@ -107,7 +104,7 @@ export class SharedLists {
     const running = this.#cuts.get(key ?? '');
     const hasJoined = running?.version.isCurrent === true && running.callers.join(signal);
     const version = await (hasJoined ? running : this.#begin(wanted, key, known)).done;
-    await this.#crowd.enter();
+    await turnsOf(this.#clock).admit();
     if (signal?.aborted) throw cancelled();
     return version;
   }
@@ -132,7 +129,7 @@ export class SharedLists {
       encoded: this.#encoded,
       partWeightMax: this.#options.partWeightMax,
       former: former?.list,
-      pace: new Pace(isQueued ? partOptionsOf(call, this.#options) : this.#options, callers),
+      pace: paceByWeight(isQueued ? partOptionsOf(call, this.#options) : this.#options, callers),
     };
     const memo = summing && { results: former?.results ?? new WeakMap(), bytes: 0 };
     const making = memo

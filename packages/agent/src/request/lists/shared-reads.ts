@@ -1,4 +1,4 @@
-import type { Cancel, Metrics } from '@konsul/runtime';
+import { type Cancel, type Metrics, turnsOf } from '@konsul/runtime';
 import { ignoredWatches } from '../../store/watch-set.js';
 import type { AclPermissions } from '../access-rule.js';
 import type { Answer, Call } from '../call.js';
@@ -65,7 +65,7 @@ export class SharedReads {
     this.#role = role;
     this.#world = world;
     this.#options = options;
-    this.#lists = new SharedLists(role, world, options.parts, options.bytesMax);
+    this.#lists = new SharedLists(role, world.clock, options.parts, options.bytesMax);
   }
 
   /** Answers a short list from the first read, and any other from the shared lists. */
@@ -103,11 +103,11 @@ export class SharedReads {
     { untilMs }: Unchanged,
     wait: typeof waitForFire = waitForFire,
   ): Promise<void> {
-    const { clock, crowd } = this.#world;
+    const { clock } = this.#world;
     const nextMs = (Math.floor(clock.nowMs() / RECHECK_MS) + 1) * RECHECK_MS;
     const onFire = (wake: () => void): Cancel => clock.schedule(nextMs, wake);
     await wait({ onFire }, { untilMs, signal: call.signal, clock });
-    await crowd.enter();
+    await turnsOf(clock).admit();
   }
 
   /** A short list does not wait in the queue of long answers. */

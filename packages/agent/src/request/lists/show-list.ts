@@ -1,10 +1,11 @@
+import type { Pace } from '@konsul/runtime';
 import { concatenate } from '../../store/snapshot.js';
 import type { AclPermissions } from '../access-rule.js';
 import { Answer, type Call } from '../call.js';
 import type { AnswerMetadata } from '../envelope.js';
 import { markFor, type PartOptions, partOptionsOf } from '../show-answer.js';
 import type { CutList } from './cut-list.js';
-import { Pace, valuesInTurns } from './pace.js';
+import { paceByWeight, valuesInTurns } from './pace.js';
 import { Part } from './part.js';
 import { LIST_WEIGHT_MAX, PARTS_WEIGHT_MAX, positionsIn, stepsCodec } from './wire.js';
 
@@ -40,14 +41,13 @@ export async function showList(
   common: PartOptions,
 ): Promise<Answer> {
   const { endpoint } = call;
-  const options = partOptionsOf(call, common);
-  const pace = new Pace(options, call.signal);
   const metadata = hidden === undefined ? unmarked : { ...unmarked, ...markFor(hidden, may) };
   const { values, sharedWeight } = valuesInTurns(parts, common, call.job);
-  if (sharedWeight < options.partWeightMax) {
+  if (sharedWeight < common.partWeightMax) {
     const items = parts.flatMap((part) => part.items);
     return Answer.ofValue(endpoint, items, metadata);
   }
+  const pace = paceByWeight(partOptionsOf(call, common), call.signal);
   const encode = (part: Part): Uint8Array =>
     sharedWeight > LIST_WEIGHT_MAX ? part.passingBytes() : part.bytes();
   const whole = (): AsyncIterable<Uint8Array> => messagesOf(parts, encode, pace);

@@ -1,9 +1,8 @@
-import type { CancelSignal } from '@konsul/runtime';
+import type { CancelSignal, TurnSource } from '@konsul/runtime';
 import type { AclPermissions } from '../access-rule.js';
 import { type Endpoint, isWrite } from '../endpoint.js';
 import type { RequestEnvelope } from '../envelope.js';
 import { RequestError } from '../request-error.js';
-import type { TurnSource } from '../turns.js';
 import type { Cost, CostSource } from './cost-ledger.js';
 import type { LaneTicket } from './lane.js';
 import type { Scheduler, TimedWaiter } from './scheduler.js';

@@ -1,6 +1,6 @@
 import { createFederationRouter } from '@konsul/federation-router';
 import type { ConnectionPool } from '@konsul/rpc';
-import { Cancellation, type Clock, seededRng } from '@konsul/runtime';
+import { Cancellation, type Clock, seededRng, turnsOf } from '@konsul/runtime';
 import { expect, test } from 'vitest';
 import { encodeCommand } from '../../../test/support/commands.js';
 import { healthCheckOutputs } from '../../features/data/health/check-outputs.js';
@@ -14,7 +14,6 @@ import type { ReadEndpoint, ServerEndpoint, WriteEndpoint } from '../endpoint.js
 import { RequestError } from '../request-error.js';
 import { RequestPath } from '../request-path.js';
 import type { ServerRole } from '../server-role.js';
-import { Turns } from '../turns.js';
 import { callerOf } from './cost-ledger.js';
 
 type Size = { readonly size: number };
@@ -94,7 +93,7 @@ class Scene {
       usesTls: false,
       clock,
       rng,
-      turns: new Turns({ clock, offload: (work) => work() }),
+      turns: turnsOf(clock),
       role: role as unknown as ServerRole,
       authorizer: { permissionsOf },
       overloaded: { raise: (evidence) => this.evidence.push(evidence) },

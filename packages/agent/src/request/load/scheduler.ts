@@ -1,6 +1,5 @@
 import { nextTick } from 'node:process';
-import type { Clock, Metrics } from '@konsul/runtime';
-import type { Turns } from '../turns.js';
+import type { Clock, Metrics, TurnQueue } from '@konsul/runtime';
 import { CostLedger } from './cost-ledger.js';
 import { Lane, type LaneName, type LaneTicket, type Step, type Waiter } from './lane.js';
 import { overloadEvidence } from './overload-evidence.js';
@@ -17,7 +16,7 @@ const EVIDENCE_INTERVAL_MS = 1000;
 
 export interface SchedulerOptions {
   readonly clock: Clock;
-  readonly turns: Turns;
+  readonly turns: TurnQueue;
   readonly metrics?: Metrics | undefined;
   /** Raised while work is refused or waits long. */
   readonly overloaded?: { raise(evidence: string): void } | undefined;
@@ -35,7 +34,7 @@ export interface TimedWaiter extends Waiter {
 export class Scheduler {
   readonly ledger: CostLedger;
   readonly clock: Clock;
-  readonly turns: Turns;
+  readonly turns: TurnQueue;
   readonly #options: SchedulerOptions;
   readonly #lanes: Readonly<Record<LaneName, Lane>>;
   /** The time of first steps since the event loop was last seen to turn. */

@@ -1,6 +1,6 @@
 import { createFederationRouter } from '@konsul/federation-router';
 import type { ConnectionPool } from '@konsul/rpc';
-import { Cancellation, type Clock, seededRng, silentLogger } from '@konsul/runtime';
+import { Cancellation, type Clock, seededRng, silentLogger, turnsOf } from '@konsul/runtime';
 import { CountingMetrics } from '@konsul/runtime/testing';
 import { expect, test } from 'vitest';
 import { encodeCommand } from '../../../test/support/commands.js';
@@ -14,7 +14,6 @@ import { RequestError } from '../request-error.js';
 import { createRequestLimits } from '../request-limits.js';
 import { RequestPath, type RequestPathOptions } from '../request-path.js';
 import type { ServerRole } from '../server-role.js';
-import { Turns } from '../turns.js';
 
 const times = <Value>(length: number, make: (at: number) => Value): Value[] =>
   Array.from({ length }, (_, at) => make(at));
@@ -84,7 +83,7 @@ class Hub {
       usesTls: false,
       clock,
       rng,
-      turns: new Turns({ clock, offload: (work) => work() }),
+      turns: turnsOf(clock),
       role: role as unknown as ServerRole,
       authorizer: {
         permissionsOf: () => Object.assign(() => true, { bearer }),

@@ -37,7 +37,7 @@ export interface HttpListenersOptions {
   readonly requester: Requester;
   readonly local: LocalAgent;
   readonly context: Required<
-    Pick<HttpServerOptions, 'clock' | 'rng' | 'logger' | 'metrics' | 'turns'>
+    Pick<HttpServerOptions, 'clock' | 'rng' | 'logger' | 'metrics' | 'turns' | 'offload'>
   > &
     Pick<HttpServerOptions, 'tracer' | 'network' | 'cacheShare'>;
 }

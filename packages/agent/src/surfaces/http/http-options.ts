@@ -1,10 +1,10 @@
 import type { ServerOptions as TlsServerOptions } from 'node:https';
-import type { Clock, Logger, Metrics, Network, Rng } from '@konsul/runtime';
+import type { Clock, Logger, Metrics, Network, Rng, TurnQueue } from '@konsul/runtime';
+import type { Offload } from '../../host.js';
 import type { LocalAgent } from '../../features/operations/agent/local-agent.js';
 import type { HttpConfig } from '../../kit/http/route.js';
 import type { Requester } from '../../request/requester.js';
 import type { Tracer } from '../../request/tracer.js';
-import type { Turns } from '../../request/turns.js';
 import { WAITING_COUNT_MAX } from '../../request/waiting-room.js';
 import type { AgentLogger } from '../../telemetry/agent-logger.js';
 import type { Auditor } from './auditor.js';
@@ -79,7 +79,9 @@ export interface HttpServerOptions {
   /** Records requests and their callers. */
   readonly audit?: Auditor | undefined;
   /** Limits how long the long-running tasks, all taken together, may keep the event loop busy. */
-  readonly turns?: Turns;
+  readonly turns?: TurnQueue;
+  /** Default: runs the work directly. */
+  readonly offload?: Offload;
 }
 
 /** The limits where none are given. */

@@ -2,19 +2,12 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { createServer as createTlsServer, Server as TlsServer } from 'node:https';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import {
-  createOccasionalLog,
-  hostOutputs,
-  type Logger,
-  type Metrics,
-  type OccasionalLog,
-} from '@konsul/runtime';
+import { createOccasionalLog, hostOutputs, type Logger, type Metrics, type OccasionalLog, TurnQueue } from '@konsul/runtime';
 import { allRoutes } from '../../features/registry.js';
 import { text } from '../../kit/http/api-response.js';
 import type { UrlTarget } from '../../kit/http/url-path.js';
 import { openListener } from '../../kit/open-listener.js';
-import { AgentCache } from '../../request/agent-cache.js';
-import { Turns } from '../../request/turns.js';
+import { AgentCache } from '../../kit/http/agent-cache.js';
 import { waitingRefusal } from '../../request/waiting-room.js';
 import { pathWithoutSecret, queryWithoutSecret } from '../../telemetry/audit-line.js';
 import { breachOf, refuseExpectation, refuseWithoutHost } from './breaches.js';
@@ -101,11 +94,16 @@ class NodeHttpServer implements HttpServer {
     const { requester, local, config, clock, rng, cacheShare = 1 } = options;
     this.#occasionalLog = createOccasionalLog({ logger, clock });
     this.#agentCache = new AgentCache(requester, clock, options);
-    const { turns = new Turns(), audit, configVersion = () => config } = options;
+    const { turns = new TurnQueue(), audit, configVersion = () => config } = options;
     const context = {
-      ...{ requester, local, config, clock, rng },
+      requester,
+      local,
+      config,
+      clock,
+      rng,
       agentCache: this.#agentCache,
       turns,
+      offload: options.offload ?? (<Value>(work: () => Promise<Value>) => work()),
       logger: this.#logger,
     };
     const dispatcher = new Dispatcher(context, {

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
 import type { Transport } from '@konsul/client/fetch';
-import type { CancelSignal } from '@konsul/runtime';
+import type { CancelSignal, TurnQueue } from '@konsul/runtime';
 import type { AgentRouteContext } from '../../features/operations/agent/local-agent.js';
 import { allRoutes } from '../../features/registry.js';
 import type { ApiResponse } from '../../kit/http/api-response.js';
@@ -9,7 +9,6 @@ import { wholeValue } from '../../kit/http/api-response.js';
 import type { HttpHeaders } from '../../kit/http/http-error.js';
 import { jsonListPieces, jsonPieces, partsOf } from '../../kit/http/json-text.js';
 import { splitTarget } from '../../kit/http/url-path.js';
-import type { Turns } from '../../request/turns.js';
 import { Dispatcher } from './dispatcher.js';
 
 /** A request that the agent sends to its own HTTP API. */
@@ -36,7 +35,7 @@ export interface InnerAnswer {
  */
 export type InnerClient = (request: InnerRequest) => Promise<InnerAnswer>;
 
-export function createInnerClient(context: AgentRouteContext, turns: Turns): InnerClient {
+export function createInnerClient(context: AgentRouteContext, turns: TurnQueue): InnerClient {
   const dispatcher = new Dispatcher(context, { routes: allRoutes(context) });
   return async ({ method = 'GET', body = '', target, token, signal }) => {
     const headers = token === '' ? {} : { 'x-consul-token': token };
@@ -75,7 +74,7 @@ export function innerTransport(ask: InnerClient, token: () => string): Transport
   };
 }
 
-async function bodyOf(response: ApiResponse, turns: Turns): Promise<string> {
+async function bodyOf(response: ApiResponse, turns: TurnQueue): Promise<string> {
   if (response.type === 'bytes') return Buffer.from(response.bytes).toString();
   if (response.type !== 'json') return '';
   const { value, rest, frame } = response;

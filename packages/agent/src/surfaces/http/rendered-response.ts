@@ -1,3 +1,4 @@
+import type { TurnQueue } from '@konsul/runtime';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { errorCodeOfStatus } from '@konsul/client/fetch';
@@ -12,7 +13,6 @@ import {
   partsOf,
   type ReuseText,
 } from '../../kit/http/json-text.js';
-import type { Turns } from '../../request/turns.js';
 import { COMPRESSION_LEVEL } from './text-writer.js';
 
 const compress = promisify(gzip);
@@ -35,7 +35,7 @@ export interface RenderOptions {
   readonly layout: JsonLayout;
   readonly acceptsGzip: boolean;
   /** Limits how long the long-running tasks, all taken together, may keep the event loop busy. */
-  readonly turns: Turns;
+  readonly turns: TurnQueue;
   /** Called for a list of shared parts. */
   readonly reuseTexts?: () => ReuseText | undefined;
 }
@@ -164,7 +164,7 @@ function textOf(
   return isHeavy(body) ? inTurns(jsonPieces(body, layout), turns) : jsonText(body, layout);
 }
 
-async function* inTurns(pieces: Iterable<string>, turns: Turns): AsyncGenerator<string> {
+async function* inTurns(pieces: Iterable<string>, turns: TurnQueue): AsyncGenerator<string> {
   for (const piece of pieces) {
     yield piece;
     await turns.next();

@@ -1,10 +1,4 @@
-import {
-  Cancellation,
-  type Clock,
-  type Metrics,
-  parseGoDurationMs,
-  type Rng,
-} from '@konsul/runtime';
+import { Cancellation, type Clock, type Metrics, parseGoDurationMs, type Rng, type TurnQueue } from '@konsul/runtime';
 import { failedRead } from '../../kit/http/answer-read.js';
 import { type ApiResponse, text } from '../../kit/http/api-response.js';
 import { errorHeader, type HttpHeaders } from '../../kit/http/http-error.js';
@@ -12,8 +6,7 @@ import type { ReuseText } from '../../kit/http/json-text.js';
 import { parseWait } from '../../kit/http/read-options.js';
 import type { HttpConfig } from '../../kit/http/route.js';
 import { splitTarget, type UrlTarget } from '../../kit/http/url-path.js';
-import { CombinedReads } from '../../request/cache/combined-reads.js';
-import type { Turns } from '../../request/turns.js';
+import { CombinedReads } from '../combined-reads.js';
 import { jitteredWaitMs } from '../../request/wait-time.js';
 import type { Auditor } from './auditor.js';
 import type { CachedHttpResponse } from './cached-response.js';
@@ -39,7 +32,7 @@ export interface ResponderOptions {
   /** Memory limit for cached answers; 0 turns the cache off. */
   readonly responseCacheBytesMax: number;
   readonly audit: Auditor | undefined;
-  readonly turns: Turns;
+  readonly turns: TurnQueue;
   readonly metrics: Metrics;
   readonly clock: Clock;
   readonly rng: Rng;

@@ -1,6 +1,5 @@
-import type { Clock } from '@konsul/runtime';
+import { type Clock, turnsOf } from '@konsul/runtime';
 import type { AnswerCache } from '../../request/cache/answer-cache.js';
-import { Crowd } from '../../request/crowd.js';
 import type { CachedHttpResponse } from './cached-response.js';
 
 /**
@@ -71,11 +70,9 @@ export class SharedWaits {
    * handled individually.
    */
   readonly #unkept = new Map<string, number>();
-  readonly #crowd: Crowd;
 
   constructor(options: SharedWaitsOptions) {
     this.#options = options;
-    this.#crowd = new Crowd(options.clock);
   }
 
   /**
@@ -98,7 +95,7 @@ export class SharedWaits {
     if (known.index < request.minIndex || request.isCancelled) return undefined;
     const outcome = await this.#join(request, known);
     if (outcome === 'timeout') return await this.#present(request, 0);
-    await this.#crowd.enter();
+    await turnsOf(this.#options.clock).admit(this);
     return outcome;
   }
 
@@ -212,7 +209,7 @@ export class SharedWaits {
     for (let count = 1; group.requests.size > 0 && hasChanged(group.answer); count += 1) {
       // Yield before reading, so that the read does not run inside the code that reported the
       // change. That code may be in the middle of applying the log.
-      await this.#crowd.enter();
+      await turnsOf(this.#options.clock).admit(this);
       const answer = await this.#read(key, group.read, true);
       const requests = [...group.requests];
       // Compare the bodies only if the index does not decide, since they may have megabytes.

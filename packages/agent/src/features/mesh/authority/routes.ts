@@ -5,7 +5,7 @@ import { type ApiResponse, done, json, withHeaders } from '../../../kit/http/api
 import { HttpError } from '../../../kit/http/http-error.js';
 import { readOptionsOf } from '../../../kit/http/read-options.js';
 import type { TypedRoute } from '../../../kit/http/typed-route.js';
-import type { CachedAnswer } from '../../../request/agent-cache.js';
+import type { CachedAnswer } from '../../../kit/http/agent-cache.js';
 import type { RouteContext } from '../../route-context.js';
 import { changeOf, configurationBody } from './configuration-body.js';
 import { caConfiguration, caConfigure, caFound, caRoots } from './endpoints.js';

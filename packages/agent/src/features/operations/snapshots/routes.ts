@@ -60,7 +60,7 @@ export function snapshotRoutes(context: RouteContext): readonly TypedRoute[] {
 }
 
 async function save(
-  { requester, clock, turns }: RouteContext,
+  { requester, clock, offload }: RouteContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'GET /v1/snapshot'>> {
   const pieces = await requester.serve(snapshotSave, {}, request.serveOptions);
@@ -75,7 +75,7 @@ async function save(
   const origin = { datacenter, clusterId, index, term, madeAt };
   return {
     type: 'bytes',
-    bytes: await turns.offload(() => packImage({ origin, state })),
+    bytes: await offload(() => packImage({ origin, state })),
     contentType: 'application/x-gzip',
     headers: { 'X-Consul-Index': String(index) },
   };
@@ -170,9 +170,9 @@ async function check(
   return done();
 }
 
-async function openOrRefuse({ turns }: RouteContext, archive: Uint8Array): Promise<Image> {
+async function openOrRefuse({ offload }: RouteContext, archive: Uint8Array): Promise<Image> {
   try {
-    return await turns.offload(() => openImage(archive));
+    return await offload(() => openImage(archive));
   } catch (error) {
     if (error instanceof ArchiveError) throw new HttpError(500, error.message);
     throw error;

@@ -1,7 +1,6 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { SignJWT } from 'jose';
 import { expect, test } from 'vitest';
-import { Turns } from '../../../../request/turns.js';
 import type { JwtConfig } from '../proof/jwt-config.js';
 import { signedClaims } from './jwt-proof.js';
 import type { KeySets } from './key-sets.js';
@@ -20,7 +19,7 @@ test('an RSA key that is too small does not prevent the use of the other keys', 
     signedClaims(
       token,
       { keys: { type: 'keys', pems: known }, algorithms: [] } as unknown as JwtConfig,
-      { keySets: {} as KeySets, turns: new Turns() },
+      { keySets: {} as KeySets, offload: (work) => work() },
     );
   expect(await claimsBy(pems)).toEqual({ sub: 'web' });
   expect(await claimsBy(pems.slice(0, 2))).toMatch(/2048 bits/);

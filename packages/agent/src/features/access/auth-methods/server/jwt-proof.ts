@@ -1,6 +1,6 @@
 import { createPublicKey } from 'node:crypto';
 import type { CompactVerifyGetKey, JSONWebKeySet, JWK } from 'jose';
-import type { Turns } from '../../../../request/turns.js';
+import type { Offload } from '../../../../host.js';
 import type { Claims } from '../proof/claims.js';
 import { type JwtConfig, SIGNATURE_ALGORITHMS } from '../proof/jwt-config.js';
 import type { KeySets } from './key-sets.js';
@@ -12,11 +12,11 @@ import type { KeySets } from './key-sets.js';
 export async function signedClaims(
   token: string,
   config: JwtConfig,
-  { keySets, turns }: { readonly keySets: KeySets; readonly turns: Pick<Turns, 'offload'> },
+  { keySets, offload }: { readonly keySets: KeySets; readonly offload: Offload },
 ): Promise<Claims | string> {
   const { keys } = config;
   const verify = (set: JSONWebKeySet): Promise<Claims | string> =>
-    turns.offload(() => claimsBy(set, token, config));
+    offload(() => claimsBy(set, token, config));
   if (keys.type === 'keys') {
     const known = keys.pems.map((pem) => createPublicKey(pem).export({ format: 'jwk' }) as JWK);
     return await verify({ keys: known });

@@ -9,7 +9,7 @@ import {
 } from '@konsul/runtime';
 import { createMachineTrust } from '../../../../outgoing/machine-trust.js';
 import { RequestError } from '../../../../request/request-error.js';
-import type { Turns } from '../../../../request/turns.js';
+import type { Offload } from '../../../../host.js';
 import { tableKey } from '../../../../store/byte-string.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { treeOf } from '../../../../store/state.js';
@@ -46,7 +46,7 @@ export interface LoginHandlerOptions extends GlobalLog {
   readonly datacenter: string;
   readonly clock: Clock;
   readonly rng: Rng;
-  readonly turns: Pick<Turns, 'offload'>;
+  readonly offload: Offload;
   readonly logger: Logger;
   readonly conditions?: Conditions;
   readonly metrics: Metrics;
@@ -186,7 +186,7 @@ export class LoginHandler {
     }
     const claims = await signedClaims(proof, config, {
       keySets: this.#keySets,
-      turns: this.#options.turns,
+      offload: this.#options.offload,
     });
     if (typeof claims === 'string') return claims;
     const problem = claimsProblem(claims, config, this.#options.clock.wallMs());

@@ -1,4 +1,4 @@
-import { type Cancel, Pace } from '@konsul/runtime';
+import { type Cancel, paceOf, type Pace } from '@konsul/runtime';
 import { idConflictFailure } from '../../../../cluster/gossip/merge-rule.js';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import { LeaderWork } from '../../../../cluster/leader-work.js';
@@ -42,7 +42,7 @@ const BATCH_COMMAND_COUNT = 128;
 export type CatalogReconcilerParts = Pick<ServerParts, 'pruned' | 'isBelieved'> & {
   readonly context: Pick<
     ServerParts['context'],
-    'clock' | 'rng' | 'logger' | 'metrics' | 'turns'
+    'clock' | 'rng' | 'logger' | 'metrics'
   > & {
     readonly conditions: Conditions;
     readonly config: Pick<ServerParts['context']['config'], 'datacenter' | 'nodeName'>;
@@ -137,9 +137,9 @@ export class CatalogReconciler {
   }
 
   async #reconcile(): Promise<void> {
-    const { clock, turns, metrics } = this.#parts.context;
+    const { clock, metrics } = this.#parts.context;
     const startedAtMs = clock.nowMs();
-    const pace = new Pace({ nowMs: () => clock.nowMs(), next: () => turns.next() });
+    const pace = paceOf(clock);
     const names = [...this.#changedNames];
     this.#changedNames.clear();
     try {

@@ -1,10 +1,10 @@
 import { seededRng, silentLogger, silentMetrics } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
+import { stillClock } from '../../../../../test/support/still-clock.js';
 import { beforeEach, expect, test } from 'vitest';
 import { clientMember } from '../../../../../test/support/pool-members.js';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import { PrunedMembers } from '../../../../cluster/gossip/pruned-members.js';
-import { Turns } from '../../../../request/turns.js';
 import { StateHolder } from '../../../../store/state-holder.js';
 import { silentConditions } from '../../../../telemetry/conditions.js';
 import { stateSchema } from '../../../state-machine.js';
@@ -37,7 +37,7 @@ async function pass(durationMs: number): Promise<void> {
 }
 
 beforeEach(async () => {
-  clock = new VirtualClock();
+  clock = stillClock();
   holder = new StateHolder(stateSchema);
   members = new Map(['a', 'b'].map((name) => [name, clientMember(name)]));
   pruned = new PrunedMembers(clock);
@@ -46,7 +46,7 @@ beforeEach(async () => {
   let index = 0;
   reconciler = new CatalogReconciler({
     context: {
-      ...{ config: { datacenter: 'dc1', nodeName: 'leader' }, turns: new Turns(), clock },
+      ...{ config: { datacenter: 'dc1', nodeName: 'leader' }, clock },
       ...{ logger: silentLogger, metrics: silentMetrics, conditions: silentConditions },
       rng: seededRng(1),
     },

@@ -1,12 +1,12 @@
 import type { Configuration, MembershipChange } from '@konsul/raft';
-import { seededRng, silentLogger, silentMetrics } from '@konsul/runtime';
+import { seededRng, silentLogger, silentMetrics, turnsOf } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
+import { stillClock } from '../../../../../test/support/still-clock.js';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { clientMember, serverMember } from '../../../../../test/support/pool-members.js';
 import type { PoolMember, PoolMemberStatus } from '../../../../cluster/gossip/pool-member.js';
 import { PrunedMembers } from '../../../../cluster/gossip/pruned-members.js';
 import { RaftMembers, type RaftMembersOptions } from '../../../../cluster/raft-members.js';
-import { Turns } from '../../../../request/turns.js';
 import type { CommandResult } from '../../../../store/command-failure.js';
 import { allOf } from '../../../../store/filtered.js';
 import { StateHolder } from '../../../../store/state-holder.js';
@@ -69,7 +69,6 @@ class FakeConsensus {
 }
 
 let clock: VirtualClock;
-let turns: Turns;
 let consensus: FakeConsensus;
 let members: PoolMember[];
 let pruned: PrunedMembers;
@@ -77,15 +76,14 @@ let restores: { count: number; announcedCount: number };
 let duties: Record<'begin' | 'end' | 'stop' | 'memberChanged', () => void>;
 
 beforeEach(() => {
-  clock = new VirtualClock();
-  turns = new Turns();
+  clock = stillClock();
   consensus = new FakeConsensus();
   members = [server(LEADER, '10.0.0.1')];
   pruned = new PrunedMembers(clock);
   restores = { count: 0, announcedCount: 0 };
   const config = { datacenter: 'dc1', nodeName: LEADER, tombstoneTtlMs: 60_000 };
   const context = {
-    ...{ config, turns, clock, rng: seededRng(1) },
+    ...{ config, clock, rng: seededRng(1) },
     ...{ logger: silentLogger, metrics: silentMetrics, conditions: silentConditions },
   };
   const parts = {
@@ -285,7 +283,7 @@ describe('a leader', () => {
     duties.begin();
     while (nodesInCatalog().length === 0) await settled();
     // One turn ends while the members are recorded, and one while they are grouped by id.
-    expect(turns.count).toBe(2);
+    expect(turnsOf(clock).count).toBe(2);
   });
 
   test('removes members that gossip forgot, once it had the time to meet them', async () => {

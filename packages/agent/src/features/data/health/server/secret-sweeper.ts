@@ -1,4 +1,4 @@
-import { Pace } from '@konsul/runtime';
+import { paceOf } from '@konsul/runtime';
 import { LeaderWork } from '../../../../cluster/leader-work.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { isFailure } from '../../../../store/apply-entry.js';
@@ -74,8 +74,8 @@ export class SecretSweeper {
   }
 
   async #sweep(): Promise<void> {
-    const { clock, turns, logger } = this.#server.context;
-    const pace = new Pace({ nowMs: () => clock.nowMs(), next: () => turns.next() });
+    const { clock, logger } = this.#server.context;
+    const pace = paceOf(clock);
     const found: HealthCheck[] = [];
     let count = 0;
     const write = async (): Promise<void> => {

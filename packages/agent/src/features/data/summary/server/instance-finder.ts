@@ -113,7 +113,7 @@ export class InstanceFinder {
     const counts = { passing: 0, warning: 0, critical: 0 };
     const instances: ServiceHealth[] = [];
     let failover: Place['failover'];
-    const pace = paceOf(context.clock);
+    const pace = paceOf(context.clock, { group: 'foreground' });
     for (const instance of withChecks(holder.state, value)) {
       if (instance !== filteredOut) {
         const status = worstOf(instance.checks);

@@ -20,7 +20,7 @@ export async function listServicesOf(
   may: AclPermissions,
 ): Promise<readonly ServiceTags[]> {
   const tagsOf = new Map<string, Set<string>>();
-  const pace = paceOf(clock);
+  const pace = paceOf(clock, { group: 'foreground' });
   const visible = tagFilterOf(may);
   const add = async (found: ServiceTags | typeof filteredOut): Promise<void> => {
     if (found !== filteredOut) {

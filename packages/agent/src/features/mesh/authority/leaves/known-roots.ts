@@ -1,5 +1,5 @@
 import type { Clock } from '@konsul/runtime';
-import type { AgeBounds, AgentCache, CachedAnswer } from '../../../../request/agent-cache.js';
+import type { AgeBounds, AgentCache, CachedAnswer } from '../../../../kit/http/agent-cache.js';
 import type { Requester, RequestOptions } from '../../../../request/requester.js';
 import { caFound, caRoots } from '../endpoints.js';
 import type { Roots } from '../messages.js';

@@ -3,7 +3,7 @@ import { issuedAtMs as startOf } from '../../../../certificates/certificate-life
 import { withLibrary } from '../../../../certificates/load-library.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { RequestOptions } from '../../../../request/requester.js';
-import type { Turns } from '../../../../request/turns.js';
+import type { Offload } from '../../../../host.js';
 import { caRoots, caSign } from '../endpoints.js';
 import type { SignedCertificate } from '../messages.js';
 import { knownRoots, type RootsContext } from './known-roots.js';
@@ -207,13 +207,13 @@ function renewalAtMs(
 
 /** Makes a key on this agent and lets a server issue the certificate. The key never leaves the agent. */
 export function leafIssuer(
-  context: RootsContext & { readonly turns: Pick<Turns, 'offload'> },
+  context: RootsContext & { readonly offload: Offload },
   datacenter: string,
 ): IssueLeaf {
-  const { requester, clock, turns } = context;
+  const { requester, clock, offload } = context;
   return async (service, options) => {
     const [{ createKey }, { createRequest }, { readCertificate }, { identityUri }] =
-      await turns.offload(
+      await offload(
         async () =>
           [
             await import('../../../../certificates/keys.js'),
@@ -226,8 +226,8 @@ export function leafIssuer(
     const trustDomain = value.roots.find(({ isActive }) => isActive)?.trustDomain ?? '';
     const identity = { type: 'service', trustDomain, datacenter, service } as const;
     const serviceUri = identityUri(identity);
-    const privateKeyPem = await turns.offload(() => createKey());
-    const requestPem = await turns.offload(() =>
+    const privateKeyPem = await offload(() => createKey());
+    const requestPem = await offload(() =>
       createRequest(privateKeyPem, { uris: [serviceUri] }),
     );
     const signed = await requester.serve(caSign, { name: service, requestPem }, options);

@@ -2,7 +2,7 @@ import type { Clock, Logger, Rng } from '@konsul/runtime';
 import type { AgentConfig } from '../../../../config/agent-config.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { Requester } from '../../../../request/requester.js';
-import type { Turns } from '../../../../request/turns.js';
+import type { Offload } from '../../../../host.js';
 import type { CommandResult } from '../../../../store/command-failure.js';
 import type { State } from '../../../../store/state.js';
 import type { Conditions } from '../../../../telemetry/conditions.js';
@@ -22,7 +22,7 @@ export interface AuthorityOptions {
   /** The request path, which reaches other datacenters. @throws while the agent starts. */
   readonly requester: () => Pick<Requester, 'read' | 'serve'>;
   /** Keys and signatures are made in Node's thread pool. */
-  readonly turns: Pick<Turns, 'offload'>;
+  readonly offload: Offload;
   readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;

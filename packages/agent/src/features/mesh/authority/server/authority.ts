@@ -273,17 +273,17 @@ export class Authority {
    * was issued by that root and is in the first half of its lifetime.
    */
   async #takeIntermediate(): Promise<void> {
-    const { state, clock, config, logger, turns } = this.#options;
+    const { state, clock, config, logger, offload } = this.#options;
     const [root, signer] = [activeRoot(state()), signerOf(state())];
     if (root === undefined || signer?.certificatePem === root.certificatePem) return;
-    const { isFoundBelow, isHalfOver, requestIntermediate } = await turns.offload(() =>
+    const { isFoundBelow, isHalfOver, requestIntermediate } = await offload(() =>
       withLibrary(() => import('./intermediate.js')),
     );
     const isInTime = signer?.rootId === root.id && !isHalfOver(signer, clock.wallMs());
     if (isInTime && isFoundBelow(signer, root)) return;
     const next = await requestIntermediate(root, {
       datacenter: config.datacenter,
-      turns,
+      offload,
       certify: (request) => this.#certify(request),
     });
     // An older release may issue a certificate that cannot be verified against the root, and would

@@ -10,7 +10,7 @@ import { createKey } from '../../../../certificates/keys.js';
 import { readCertificate } from '../../../../certificates/read-certificate.js';
 import { createRequest, readRequest } from '../../../../certificates/request.js';
 import { RequestError } from '../../../../request/request-error.js';
-import type { Turns } from '../../../../request/turns.js';
+import type { Offload } from '../../../../host.js';
 import type { SigningRequest } from '../messages.js';
 import type { AuthoritySettings, Root, SignerDefinition } from '../table.js';
 import { signingLife } from './signing-life.js';
@@ -20,14 +20,14 @@ export async function requestIntermediate(
   root: Root,
   how: {
     readonly datacenter: string;
-    readonly turns: Pick<Turns, 'offload'>;
+    readonly offload: Offload;
     readonly certify: (request: SigningRequest) => Promise<string>;
   },
 ): Promise<SignerDefinition> {
-  const { datacenter, turns, certify } = how;
-  const privateKeyPem = await turns.offload(() => createKey());
+  const { datacenter, offload, certify } = how;
+  const privateKeyPem = await offload(() => createKey());
   const uris = [identityUri({ type: 'authority', trustDomain: root.trustDomain })];
-  const requestPem = await turns.offload(() => createRequest(privateKeyPem, { uris }));
+  const requestPem = await offload(() => createRequest(privateKeyPem, { uris }));
   const certificatePem = await certify({ name: datacenter, requestPem });
   // The root may have been replaced during the request, or the primary may not be up to date.
   if (

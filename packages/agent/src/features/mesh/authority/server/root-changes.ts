@@ -72,17 +72,17 @@ export class RootChanges {
 
   /** Makes a root the active one. This datacenter then holds its key. */
   async activate(wanted: WantedRoot, reason: string): Promise<void> {
-    const { clock, logger, turns } = this.#options;
+    const { clock, logger, offload } = this.#options;
     const state = this.#options.state();
     const [former, signer, atMs] = [activeRoot(state), signerOf(state), clock.wallMs()];
-    const { generateRoot, makeRoot } = await turns.offload(loadMakers);
-    const own = wanted.own ?? (await turns.offload(() => generateRoot(wanted, atMs)));
+    const { generateRoot, makeRoot } = await offload(loadMakers);
+    const own = wanted.own ?? (await offload(() => generateRoot(wanted, atMs)));
     const crossSignedPem =
       former === undefined || isKeyOf(former, signer)
         ? undefined
         : await this.#rootSigning.crossSignElsewhere(former, own.certificatePem);
     const before = { signer, roots: trustedRoots(state), crossSignedPem };
-    const made = await turns.offload(() => makeRoot({ ...wanted, own }, before, atMs));
+    const made = await offload(() => makeRoot({ ...wanted, own }, before, atMs));
     await this.#write({ formerId: former?.id ?? '', atMs, ...made });
     if (former === undefined) return;
     if (activeRoot(this.#options.state())?.id !== made.root.id) {
@@ -133,10 +133,10 @@ export class RootChanges {
     trustDomain: string,
   ): Promise<KeyedCertificate | undefined> {
     if (privateKeyPem === '' && rootPem === '') return undefined;
-    const { clock, turns } = this.#options;
+    const { clock, offload } = this.#options;
     const life = { nowMs: clock.wallMs(), ttlMs: settings.rootTtlMs };
     const given = { privateKeyPem, rootPem, trustDomain };
-    return await turns.offload(async () => (await loadMakers()).rootOf(given, life));
+    return await offload(async () => (await loadMakers()).rootOf(given, life));
   }
 }
 

@@ -119,12 +119,12 @@ export class RootSigning {
   }
 
   async #signHere(wanted: RootSigningRequest): Promise<string> {
-    const { clock, turns } = this.#options;
+    const { clock, offload } = this.#options;
     const state = this.#options.state();
     const [root, signer] = [activeRoot(state), signerOf(state)];
     if (root?.id !== wanted.rootId || !isKeyOf(root, signer)) throw lacksKey();
     const by = { root, signer, settings: authoritySettings(state), nowMs: clock.wallMs() };
-    return await turns.offload(async () => {
+    return await offload(async () => {
       const { signIntermediate, signSuccessor } = await withLibrary(
         () => import('./intermediate.js'),
       );

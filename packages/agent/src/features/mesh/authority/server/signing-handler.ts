@@ -3,7 +3,7 @@ import { withLibrary } from '../../../../certificates/load-library.js';
 import type { AgentConfig } from '../../../../config/agent-config.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { createLiveBucket } from '../../../../request/request-limits.js';
-import type { Turns } from '../../../../request/turns.js';
+import type { Offload } from '../../../../host.js';
 import { type State, tablesIndex, treeOf } from '../../../../store/state.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
 import { rootsOf } from '../endpoints.js';
@@ -25,7 +25,7 @@ export interface SigningHandlerOptions {
   readonly config: Pick<AgentConfig, 'datacenter' | 'connect' | 'autoEncrypt' | 'domain'>;
   readonly state: () => State;
   readonly clock: Clock;
-  readonly turns: Pick<Turns, 'offload'>;
+  readonly offload: Offload;
   /** Creates the certificate authority if necessary, and waits briefly until `isHere` is true. */
   readonly found: (isHere: () => boolean) => Promise<void>;
 }
@@ -116,7 +116,7 @@ export class SigningHandler {
   }
 
   #load<Module>(load: () => Promise<Module>): Promise<Module> {
-    return this.#options.turns.offload(() => withLibrary(load));
+    return this.#options.offload(() => withLibrary(load));
   }
 
   #inTurn(sign: () => Promise<string>): Promise<string> {
@@ -124,7 +124,7 @@ export class SigningHandler {
     // If a limit per second is set, the limit on concurrent signings does not apply. Source:
     // Consul.
     return this.#turns.run(signingsPerSecondMax > 0 ? 0 : signingsAtOnceMax, () =>
-      this.#options.turns.offload(sign),
+      this.#options.offload(sign),
     );
   }
 }

@@ -1,4 +1,4 @@
-import { Pace } from '@konsul/runtime';
+import { paceOf } from '@konsul/runtime';
 import { REPORTS_TAG } from '../../../../cluster/gossip/agent-tags.js';
 import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
 import { isLiving } from '../../../../cluster/gossip/merge-rule.js';
@@ -116,7 +116,7 @@ class ConditionServer implements ServerModule {
 
   async #refusing(): Promise<readonly RefusingCount[]> {
     const { holder, context } = this.#server;
-    const pace = new Pace({ nowMs: () => context.clock.nowMs(), next: () => context.turns.next() });
+    const pace = paceOf(context.clock, { group: 'foreground' });
     const counts = new Map<string, number>();
     for (const member of this.#concernedMembers()) {
       const { state } = holder;
@@ -159,8 +159,8 @@ class ConditionServer implements ServerModule {
 
   /** Takes turns, since a whole fleet may have a condition. */
   async #measure(): Promise<void> {
-    const { clock, turns } = this.#server.context;
-    const pace = new Pace({ nowMs: () => clock.nowMs(), next: () => turns.next() });
+    const { clock } = this.#server.context;
+    const pace = paceOf(clock);
     this.#reports.expire(clock.nowMs());
     const counts = new Map<string, number>();
     for (const member of this.#concernedMembers()) {

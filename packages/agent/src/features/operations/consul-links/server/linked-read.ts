@@ -75,7 +75,7 @@ export class LinkedRead implements ConsulReader {
     convert: (record: Packed) => Row | undefined,
   ): Promise<readonly Row[]> {
     const rows: Row[] = [];
-    const pace = paceOf(this.#clock);
+    const pace = paceOf(this.#clock, { group: 'foreground' });
     for (const item of (list ?? []) as readonly unknown[]) {
       const row = convert(packedOf(item));
       if (row !== undefined) rows.push(row);

@@ -1,4 +1,4 @@
-import { formatGoDuration, Pace } from '@konsul/runtime';
+import { formatGoDuration, paceOf } from '@konsul/runtime';
 import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
 import { isLiving, nodeIdOf } from '../../../../cluster/gossip/merge-rule.js';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
@@ -213,7 +213,7 @@ export class NameKeeper {
 
   async #keep(): Promise<void> {
     const server = this.#server;
-    const { clock, turns } = server.context;
+    const { clock } = server.context;
     const names = [...this.#changedNames];
     this.#changedNames.clear();
     if (enrollingFile(server) === undefined || server.formatBlocker(MACHINES_FORMAT)) return;
@@ -226,7 +226,7 @@ export class NameKeeper {
     const machines = isAllDue
       ? treeOf(state, machineTable).entries()
       : names.map((name) => ({ value: machineNamed(state, name) }));
-    const pace = new Pace({ nowMs: () => clock.nowMs(), next: () => turns.next() });
+    const pace = paceOf(clock);
     const unseen: Machine[] = [];
     for (const { value: machine } of machines) {
       await pace.spend();

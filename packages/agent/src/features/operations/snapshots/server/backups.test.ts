@@ -3,7 +3,6 @@ import { seededRng, silentLogger, writeFileAtomically } from '@konsul/runtime';
 import { VirtualClock, VirtualDisk } from '@konsul/simulation';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { eventually } from '../../../../../../../test-support/eventually.js';
-import { Turns } from '../../../../request/turns.js';
 import { openImage } from '../archive.js';
 import { backupName } from './backup-rule.js';
 import { type BackupContent, Backups } from './backups.js';
@@ -24,7 +23,7 @@ let runs: { name: string | undefined; signal: AbortSignal; end(exitCode: number)
 
 function createBackups(command: readonly string[] = []): Backups {
   return new Backups({
-    turns: new Turns(),
+    offload: (work) => work(),
     settings: { ...settings, command, commandTimeoutMs: COMMAND_TIMEOUT_MS },
     runToEnd: (_, { signal, env, output }) =>
       new Promise((end, reject) => {

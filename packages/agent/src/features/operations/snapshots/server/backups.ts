@@ -1,7 +1,7 @@
 import { type Disk, writeFileAtomically } from '@konsul/runtime';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import { hasBackupCommand } from '../../../../config/server-settings.js';
-import type { Turns } from '../../../../request/turns.js';
+import type { Offload } from '../../../../host.js';
 import type { TtlReport } from '../../../data/catalog/local-services.js';
 import { type ImageOrigin, openImage, packImage } from '../archive.js';
 import { BackupCommand, type BackupCommandOptions } from './backup-command.js';
@@ -48,7 +48,7 @@ export interface BackupsOptions extends BackupCommandOptions {
   /** Reports the status of the backups as a health check. */
   readonly report: (report: TtlReport) => Promise<void>;
   readonly disk: Disk;
-  readonly turns: Pick<Turns, 'offload'>;
+  readonly offload: Offload;
 }
 
 /**
@@ -138,7 +138,7 @@ export class Backups {
     for await (const chunk of data) chunks.push(chunk);
     const madeAt = new Date(nowMs).toISOString();
     const image = { origin: { ...origin, madeAt }, state: chunks };
-    const archive = await this.#options.turns.offload(() => packImage(image));
+    const archive = await this.#options.offload(() => packImage(image));
     const name = backupName(owner, nowMs);
     await disk.makeDirectory(directory);
     await writeFileAtomically(disk, directory, name, archive, { isSecret: true });
@@ -164,7 +164,7 @@ export class Backups {
   async #rehearse(name: string): Promise<void> {
     const { disk, settings, source } = this.#options;
     const archive = await disk.readFile(`${settings.directory}/${name}`);
-    const { state } = await this.#options.turns.offload(() => openImage(archive));
+    const { state } = await this.#options.offload(() => openImage(archive));
     await source.rehearse(only(state));
   }
 

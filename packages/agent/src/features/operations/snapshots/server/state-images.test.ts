@@ -1,8 +1,7 @@
-import { silentLogger, systemClock } from '@konsul/runtime';
+import { silentLogger, systemClock, TurnQueue } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { describe, expect, it } from 'vitest';
 import { type Command, encodeCommand } from '../../../../../test/support/commands.js';
-import { Turns } from '../../../../request/turns.js';
 import { indexOffset } from '../../../../store/index-offset.js';
 import { writtenFormat } from '../../../../store/log-format.js';
 import { readValues } from '../../../../store/read-table.js';
@@ -67,7 +66,7 @@ function imagesOf(into: StateHolder, parts: Partial<StateImagesOptions> = {}): S
     schema: stateSchema,
     raft: raft as unknown as StateImagesOptions['raft'],
     holder: into,
-    turns: new Turns(),
+    turns: new TurnQueue(),
     clock: systemClock,
     logger: silentLogger,
     drawId: () => '00000000000000ff',

@@ -1,8 +1,7 @@
 import type { Raft } from '@konsul/raft';
-import { type Cancel, type Clock, crc32, type Logger, paceOf } from '@konsul/runtime';
+import { type Cancel, type Clock, crc32, type Logger, paceOf, type TurnQueue } from '@konsul/runtime';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
-import type { Turns } from '../../../../request/turns.js';
 import type { CommandResult } from '../../../../store/command-failure.js';
 import {
   INDEX_OFFSET_FORMAT,
@@ -40,7 +39,7 @@ export interface StateImagesOptions {
   readonly schema: StateSchema;
   readonly raft: Raft<CommandResult>;
   readonly holder: StateHolder;
-  readonly turns: Turns;
+  readonly turns: TurnQueue;
   readonly clock: Clock;
   readonly logger: Logger;
   /** Returns 64 random bits as 16 hexadecimal digits. */

@@ -1,10 +1,10 @@
 import { Buffer } from 'node:buffer';
-import type { ReadEndpoint } from '../endpoint.js';
-import type { ReadAnswer, ReadOptions, Requester } from '../requester.js';
-import { PART_WEIGHT_MAX, weightOf } from '../weight.js';
-import { AnswerCache, type Cacheable } from './answer-cache.js';
-import type { CacheValidator } from './cache-validator.js';
-import { CombinedReads, type OwnRead } from './combined-reads.js';
+import type { ReadEndpoint } from '../../request/endpoint.js';
+import type { ReadAnswer, ReadOptions, Requester } from '../../request/requester.js';
+import { PART_WEIGHT_MAX, weightOf } from '../../request/weight.js';
+import { AnswerCache, type Cacheable } from '../../request/cache/answer-cache.js';
+import type { CacheValidator } from '../../request/cache/cache-validator.js';
+import { CombinedReads, type OwnRead } from '../combined-reads.js';
 
 /** The memory that a result takes besides its value: its watches and entries in maps. */
 const OVERHEAD_BYTES = 2000;

@@ -1,8 +1,8 @@
 import { Buffer } from 'node:buffer';
 import { Cancellation, type Clock } from '@konsul/runtime';
-import type { ReadEndpoint } from './endpoint.js';
-import { RequestError } from './request-error.js';
-import type { ReadAnswer, ReadOptions, Requester } from './requester.js';
+import type { ReadEndpoint } from '../../request/endpoint.js';
+import { RequestError } from '../../request/request-error.js';
+import type { ReadAnswer, ReadOptions, Requester } from '../../request/requester.js';
 
 /**
  * Maximum number of cached answers. When it is reached, the least recently requested answer is

@@ -1,6 +1,6 @@
 import type { CancelSignal } from '@konsul/runtime';
-import { cancelled } from '../local-read.js';
-import { RequestError, type RequestErrorCode } from '../request-error.js';
+import { cancelled } from '../request/local-read.js';
+import { RequestError, type RequestErrorCode } from '../request/request-error.js';
 
 /** The memory for the keys of large answers. When it is full, all are forgotten. */
 const KEY_BYTES_MAX = 1_048_576;

@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest';
 import { kvKeys } from '../../features/data/kv/endpoints.js';
-import { RequestError } from '../request-error.js';
-import type { ReadAnswer, ReadOptions, Requester } from '../requester.js';
+import { RequestError } from '../../request/request-error.js';
+import type { ReadAnswer, ReadOptions, Requester } from '../../request/requester.js';
 import { ReadCache } from './read-cache.js';
 
 type Content = Partial<ReadAnswer<string[]>>;

@@ -1,0 +1,139 @@
+import { type Clock, systemClock } from './clock.js';
+
+/** The small steps of one group in one turn of the event loop. Each takes a fraction of a millisecond. */
+const SMALL_STEPS_PER_TURN = 16;
+
+/** Gives turns of the event loop to one piece of long work. */
+export interface TurnSource {
+  /** Resolves in a later turn of the event loop. */
+  next(): Promise<void>;
+}
+
+/** The small steps of one group. */
+interface SmallSteps {
+  /** The number that may still run in this turn. */
+  freeCount: number;
+  readonly waiting: Waiters;
+}
+
+/**
+ * Shares the event loop among all long work. Each turn of the loop runs one slice, so timers and
+ * sockets are served between any two. If each piece of work yielded by itself, all would continue in
+ * the same turn.
+ *
+ * The queue never waits for the work that it has started, so work that stalls or ends holds up no other.
+ */
+export class TurnQueue implements TurnSource {
+  readonly #clock: Pick<Clock, 'defer'>;
+  /** The groups that wait for a slice. The first is served next. */
+  readonly #slices = new Map<string, Waiters>();
+  /** The groups that have had small steps in this turn. */
+  readonly #smallSteps = new Map<unknown, SmallSteps>();
+  #count = 0;
+
+  constructor(clock: Pick<Clock, 'defer'> = systemClock) {
+    this.#clock = clock;
+  }
+
+  /** The number of slices so far. */
+  get count(): number {
+    return this.#count;
+  }
+
+  /**
+   * Waits for a turn of the event loop in which no other slice runs.
+   *
+   * @param group - groups are served round robin, and each in its own order. So the wait does not
+   * grow with the work of other groups.
+   */
+  next(group = 'foreground'): Promise<void> {
+    return new Promise((resolve) => {
+      if (this.#slices.size === 0) this.#clock.defer(this.#giveSlice);
+      const waiting = this.#slices.get(group) ?? new Waiters();
+      this.#slices.set(group, waiting);
+      waiting.add(resolve);
+    });
+  }
+
+  /**
+   * Admits a small step of which thousands may be due at once, such as the wake-up of a watcher. In
+   * each turn, 16 steps of each group run in their order, beside that turn's slice.
+   *
+   * @param group - any value. No step waits for those of another group.
+   * @returns undefined if the step may run at once; otherwise a promise that resolves in its turn.
+   */
+  admit(group?: unknown): Promise<void> | undefined {
+    if (this.#smallSteps.size === 0) this.#clock.defer(this.#giveSmallSteps);
+    let steps = this.#smallSteps.get(group);
+    if (steps === undefined) {
+      steps = { freeCount: SMALL_STEPS_PER_TURN, waiting: new Waiters() };
+      this.#smallSteps.set(group, steps);
+    }
+    const { waiting } = steps;
+    if (steps.freeCount === 0) return new Promise((resolve) => waiting.add(resolve));
+    steps.freeCount -= 1;
+    return undefined;
+  }
+
+  readonly #giveSlice = (): void => {
+    const [group, waiting] = this.#slices.entries().next().value as [string, Waiters];
+    this.#count += 1;
+    waiting.wake(1);
+    this.#slices.delete(group);
+    if (waiting.size > 0) this.#slices.set(group, waiting);
+    // A callback that is deferred from within a deferred one runs in the next turn of the event loop.
+    if (this.#slices.size > 0) this.#clock.defer(this.#giveSlice);
+  };
+
+  /** Has its own callback, so that work which times its slice does not count these steps. */
+  readonly #giveSmallSteps = (): void => {
+    for (const [group, steps] of this.#smallSteps) {
+      if (steps.waiting.size === 0) this.#smallSteps.delete(group);
+      else steps.freeCount = SMALL_STEPS_PER_TURN - steps.waiting.wake(SMALL_STEPS_PER_TURN);
+    }
+    if (this.#smallSteps.size > 0) this.#clock.defer(this.#giveSmallSteps);
+  };
+}
+
+const queues = new WeakMap<object, TurnQueue>();
+
+/**
+ * The queue of all work that runs on this clock object. The system's clock has one queue for the whole
+ * process, and each process of a simulation has its own.
+ */
+export function turnsOf(clock: Pick<Clock, 'defer'>): TurnQueue {
+  let queue = queues.get(clock);
+  if (queue === undefined) {
+    queue = new TurnQueue(clock);
+    queues.set(clock, queue);
+  }
+  return queue;
+}
+
+/** First in, first out. `Array.shift` would copy a long array each time. */
+class Waiters {
+  #newest: (() => void)[] = [];
+  /** In reverse order. */
+  #oldest: (() => void)[] = [];
+
+  get size(): number {
+    return this.#newest.length + this.#oldest.length;
+  }
+
+  add(resolve: () => void): void {
+    this.#newest.push(resolve);
+  }
+
+  /** @returns the number that it has woken. */
+  wake(countMax: number): number {
+    const count = Math.min(countMax, this.size);
+    for (let left = count; left > 0; left -= 1) {
+      if (this.#oldest.length === 0) {
+        this.#oldest = this.#newest.reverse();
+        this.#newest = [];
+      }
+      this.#oldest.pop()?.();
+    }
+    return count;
+  }
+}
