@@ -84,3 +84,15 @@ test('a clock that stands still holds up only its own queue', async () => {
   await running.turn();
   expect(log).toEqual(['running']);
 });
+
+test('a slice that throws does not stop the queue', async () => {
+  const clock = steppedClock();
+  const turns = new TurnQueue(clock);
+  turns.defer(() => {
+    throw new Error('broken');
+  });
+  const next = turns.next();
+  await expect(clock.turn()).rejects.toThrow('broken');
+  await clock.turn();
+  await expect(next).resolves.toBeUndefined();
+});

@@ -47,12 +47,15 @@ export class TurnQueue implements TurnSource {
    * grow with the work of other groups.
    */
   next(group = 'foreground'): Promise<void> {
-    return new Promise((resolve) => {
-      if (this.#slices.size === 0) this.#clock.defer(this.#giveSlice);
-      const waiting = this.#slices.get(group) ?? new Waiters();
-      this.#slices.set(group, waiting);
-      waiting.add(resolve);
-    });
+    return new Promise((resolve) => this.defer(resolve, group));
+  }
+
+  /** Like {@link next}, for a driver that uses no promises. */
+  defer(slice: () => void, group = 'foreground'): void {
+    if (this.#slices.size === 0) this.#clock.defer(this.#giveSlice);
+    const waiting = this.#slices.get(group) ?? new Waiters();
+    this.#slices.set(group, waiting);
+    waiting.add(slice);
   }
 
   /**
@@ -78,18 +81,22 @@ export class TurnQueue implements TurnSource {
   readonly #giveSlice = (): void => {
     const [group, waiting] = this.#slices.entries().next().value as [string, Waiters];
     this.#count += 1;
-    waiting.wake(1);
+    const slice = waiting.take();
     this.#slices.delete(group);
     if (waiting.size > 0) this.#slices.set(group, waiting);
     // A callback that is deferred from within a deferred one runs in the next turn of the event loop.
     if (this.#slices.size > 0) this.#clock.defer(this.#giveSlice);
+    // Last, since it may throw or wait again.
+    slice?.();
   };
 
   /** Has its own callback, so that work which times its slice does not count these steps. */
   readonly #giveSmallSteps = (): void => {
     for (const [group, steps] of this.#smallSteps) {
-      if (steps.waiting.size === 0) this.#smallSteps.delete(group);
-      else steps.freeCount = SMALL_STEPS_PER_TURN - steps.waiting.wake(SMALL_STEPS_PER_TURN);
+      const { waiting } = steps;
+      if (waiting.size === 0) this.#smallSteps.delete(group);
+      steps.freeCount = SMALL_STEPS_PER_TURN;
+      for (; steps.freeCount > 0 && waiting.size > 0; steps.freeCount -= 1) waiting.take()?.();
     }
     if (this.#smallSteps.size > 0) this.#clock.defer(this.#giveSmallSteps);
   };
@@ -120,20 +127,15 @@ class Waiters {
     return this.#newest.length + this.#oldest.length;
   }
 
-  add(resolve: () => void): void {
-    this.#newest.push(resolve);
+  add(waiter: () => void): void {
+    this.#newest.push(waiter);
   }
 
-  /** @returns the number that it has woken. */
-  wake(countMax: number): number {
-    const count = Math.min(countMax, this.size);
-    for (let left = count; left > 0; left -= 1) {
-      if (this.#oldest.length === 0) {
-        this.#oldest = this.#newest.reverse();
-        this.#newest = [];
-      }
-      this.#oldest.pop()?.();
+  take(): (() => void) | undefined {
+    if (this.#oldest.length === 0) {
+      this.#oldest = this.#newest.reverse();
+      this.#newest = [];
     }
-    return count;
+    return this.#oldest.pop();
   }
 }

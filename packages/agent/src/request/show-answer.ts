@@ -108,7 +108,7 @@ function markOf(
 
 /** The report of hidden items, as far as the caller may know of them. */
 export function markFor(hidden: Hidden, may: AclPermissions): Mark | undefined {
-  if (hidden === Hidden.byRegion) return { isTrimmed: true, isByRegion: true };
+  if (hidden === Hidden.withheld) return { isTrimmed: true, isByRegion: true };
   return isTold(may) ? { isTrimmed: true } : undefined;
 }
 

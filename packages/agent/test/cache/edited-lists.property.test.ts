@@ -13,7 +13,7 @@ import { compileFilter } from '../../src/kit/filter/filter-expression.js';
 import type { AclPermissions } from '../../src/request/access-rule.js';
 import { Call } from '../../src/request/call.js';
 import type { SharedEndpoint } from '../../src/request/endpoint.js';
-import type { CutList } from '../../src/request/lists/cut-list.js';
+import type { ChunkedList } from '../../src/request/lists/chunked-list.js';
 import { SharedLists } from '../../src/request/lists/shared-lists.js';
 import type { ServerRole } from '../../src/request/server-role.js';
 import { allOf, type Filtered } from '../../src/store/filtered.js';
@@ -204,7 +204,7 @@ function listsOn(holder: StateHolder): SharedLists {
   return new SharedLists(holder as unknown as ServerRole, stillClock(), options, 1e8);
 }
 
-const lengthsOf = (list: CutList | undefined) => list?.parts.map(({ items }) => items.length);
+const lengthsOf = (list: ChunkedList | undefined) => list?.parts.map(({ items }) => items.length);
 
 test('an edited list equals the plain answer, is cut like a new one, and keeps its content exactly while its items stay', async () => {
   const start = fc.sample(fc.oneof(registrations, registrations, puts), { numRuns: 200, seed: 1 });
@@ -223,7 +223,7 @@ test('an edited list equals the plain answer, is cut like a new one, and keeps i
       start.forEach(apply);
       const first = holder.state;
       const lists = listsOn(holder);
-      const before = new Map<string, { list: CutList; answer: unknown }>();
+      const before = new Map<string, { list: ChunkedList; answer: unknown }>();
       for (const { batch, isRestored } of [{ batch: [], isRestored: false }, ...steps]) {
         if (isRestored) holder.abandon(first, holder.appliedIndex + 1);
         batch.forEach(apply);
@@ -233,7 +233,7 @@ test('an edited list equals the plain answer, is cut like a new one, and keeps i
           const endpoint = stateEndpoints.get(name) as SharedEndpoint;
           for (const [at, may] of CALLERS.entries()) {
             const wanted = { endpoint, call: Call.ofRequest(endpoint, request, {}), may };
-            const list = (await lists.present(wanted)) as CutList;
+            const list = (await lists.present(wanted)) as ChunkedList;
             const items = list.parts.flatMap((part) => part.items);
             const answer = { items, isTrimmed: list.hidden !== undefined };
             const sorted = endpoint.sharing.summing ? { ...answer, items: byName(items) } : answer;

@@ -1,4 +1,4 @@
-import type { Clock } from '@konsul/runtime';
+import { type Clock, turnsOf } from '@konsul/runtime';
 import { RaftError, reasonOf } from '../errors.js';
 import { type Call, openCall } from './call.js';
 import type { StateMachine } from './state-machine.js';
@@ -52,7 +52,7 @@ export class BackupCheck {
    */
   async *#unhurried(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Array> {
     for (const chunk of chunks) {
-      await new Promise<void>((resolve) => this.#clock.defer(resolve));
+      await turnsOf(this.#clock).next('background');
       yield chunk;
     }
   }

@@ -1,4 +1,4 @@
-import type { Clock } from '@konsul/runtime';
+import { type Clock, turnsOf } from '@konsul/runtime';
 import type { ItemIndex } from '../core/index.js';
 import type { ReplicationSource } from '../store.js';
 import { IndexUpdater } from './index-updater.js';
@@ -22,7 +22,7 @@ export async function buildIndex(
         store,
         clock: {
           nowMs: () => clock.nowMs(),
-          defer: (goOn) => clock.defer(() => (isWanted() ? goOn() : resolve(begun.index))),
+          defer: (goOn) => turnsOf(clock).defer(() => (isWanted() ? goOn() : resolve(begun.index)), 'background'),
         },
         onComplete: () => resolve(begun.index),
         onFault: reject,

@@ -1,4 +1,4 @@
-import { type Clock, TurnBudget } from '@konsul/runtime';
+import { type Clock, TurnBudget, turnsOf } from '@konsul/runtime';
 import { headIn, headsIn, ItemIndex } from '../core/index.js';
 import type { ReplicationSource } from '../store.js';
 
@@ -80,8 +80,12 @@ export class IndexUpdater {
 
   #add(keys: Iterable<string>): void {
     this.#backlog.push(keys[Symbol.iterator]());
-    if (this.index.isComplete) this.#options.clock.defer(() => this.#tryToGoOn());
+    if (this.index.isComplete) this.#goOnLater();
     this.index.isComplete = false;
+  }
+
+  #goOnLater(): void {
+    turnsOf(this.#options.clock).defer(() => this.#tryToGoOn(), 'background');
   }
 
   #tryToGoOn(): void {
@@ -105,7 +109,7 @@ export class IndexUpdater {
       if (next.done === true) this.#backlog.shift();
       else this.#refresh(next.value);
     }
-    this.#options.clock.defer(() => this.#tryToGoOn());
+    this.#goOnLater();
   }
 
   #refresh(key: string): void {

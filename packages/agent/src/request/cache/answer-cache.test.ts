@@ -19,12 +19,12 @@ test('a held answer keeps its watches and its room until it is let go', () => {
   const cache = new AnswerCache(10);
   const [held, refused] = [answerOf(10), answerOf(10)];
   cache.keep('held', held);
-  cache.hold(held);
+  cache.pin(held);
   expect(cache.keep('other', refused)).toBe(false);
   expect(refused.release).toHaveBeenCalledOnce();
   cache.drop('held', held);
   expect(held.release).not.toHaveBeenCalled();
-  cache.letGo(held);
+  cache.unpin(held);
   expect(held.release).toHaveBeenCalledOnce();
   expect(cache.keep('other', answerOf(10))).toBe(true);
 });

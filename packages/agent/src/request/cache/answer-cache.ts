@@ -18,16 +18,16 @@ const SEARCH_COUNT_MAX = 256;
 const ASKED_COUNT_MAX = 65_536;
 
 /**
- * A cache of answers by request key, limited to a number of bytes. It evicts the oldest answers
- * that were not used recently. An answer is released once it is neither in the cache nor pinned by
- * `hold`.
+ * A cache of answers by request key, limited to a number of bytes. It evicts by second chance:
+ * the oldest answer that was not used since the last scan. An answer is released once it is neither in
+ * the cache nor pinned.
  */
 export class AnswerCache<Answer extends Cacheable> {
   readonly #bytesMax: number;
   /** The oldest entry comes first. */
   readonly #entries = new Map<string, Entry<Answer>>();
   /** The reference count of each answer. Its cache entry counts as one reference. */
-  readonly #holdCounts = new Map<Answer, number>();
+  readonly #referenceCounts = new Map<Answer, number>();
   /** Hashes of the recently requested keys. */
   readonly #asked = new Set<number>();
   #bytes = 0;
@@ -70,7 +70,7 @@ export class AnswerCache<Answer extends Cacheable> {
       return false;
     }
     this.#entries.set(key, { answer, isUsed: false });
-    this.hold(answer);
+    this.pin(answer);
     return true;
   }
 
@@ -80,22 +80,22 @@ export class AnswerCache<Answer extends Cacheable> {
   }
 
   /**
-   * Pins an answer: its watches stay active until `letGo`, even if it is dropped from the cache.
+   * Pins an answer: its watches stay active until `unpin`, even if it is dropped from the cache.
    * Its bytes still count towards the limit.
    */
-  hold(answer: Answer): void {
-    const count = this.#holdCounts.get(answer) ?? 0;
+  pin(answer: Answer): void {
+    const count = this.#referenceCounts.get(answer) ?? 0;
     if (count === 0) this.#bytes += answer.bytes;
-    this.#holdCounts.set(answer, count + 1);
+    this.#referenceCounts.set(answer, count + 1);
   }
 
-  letGo(answer: Answer): void {
-    const count = (this.#holdCounts.get(answer) ?? 1) - 1;
+  unpin(answer: Answer): void {
+    const count = (this.#referenceCounts.get(answer) ?? 1) - 1;
     if (count > 0) {
-      this.#holdCounts.set(answer, count);
+      this.#referenceCounts.set(answer, count);
       return;
     }
-    this.#holdCounts.delete(answer);
+    this.#referenceCounts.delete(answer);
     this.#bytes -= answer.bytes;
     answer.release();
   }
@@ -108,7 +108,7 @@ export class AnswerCache<Answer extends Cacheable> {
     const entry = this.#entries.get(key);
     if (entry === undefined) return;
     this.#entries.delete(key);
-    this.letGo(entry.answer);
+    this.unpin(entry.answer);
   }
 
   #makeRoom(bytes: number): boolean {
@@ -116,7 +116,7 @@ export class AnswerCache<Answer extends Cacheable> {
     if (hasRoom()) return true;
     let searchedCount = 0;
     for (const [key, entry] of this.#entries) {
-      if (entry.isUsed || this.#holdCounts.get(entry.answer) !== 1) {
+      if (entry.isUsed || this.#referenceCounts.get(entry.answer) !== 1) {
         entry.isUsed = false;
         this.#entries.delete(key);
         this.#entries.set(key, entry);

@@ -4,8 +4,7 @@ import type { AnswerMetadata } from '../envelope.js';
 import { type WaitingWorld, waitForFire } from '../local-read.js';
 import type { ServerRole } from '../server-role.js';
 import { jitteredWaitMs } from '../wait-time.js';
-import type { Changes, ChangesRequest } from './changes-endpoint.js';
-import { randomName } from './random-name.js';
+import { type Changes, type ChangesRequest, randomName } from './changes-endpoint.js';
 import type { ReadWatch } from './watched-read.js';
 
 /** A subscriber's session ends when its agent has sent nothing for this long. */

@@ -1,3 +1,4 @@
+import type { Rng } from '@konsul/runtime';
 import { count, decimals, flag, messageCodec, text } from '../../store/message.js';
 import { openRule } from '../access-rule.js';
 import type { ServerEndpoint } from '../endpoint.js';
@@ -60,3 +61,8 @@ export const answerChanges: ServerEndpoint<ChangesRequest, Changes> = {
   freshness: ({ isStale }) => ({ consistency: isStale ? 'stale' : 'default', maxStaleMs: 0 }),
   isRepeatable: true,
 };
+
+/** A name for a subscriber or a session: 128 random bits as text. */
+export function randomName(rng: Rng): string {
+  return Array.from({ length: 4 }, () => rng.uint32().toString(36)).join('-');
+}

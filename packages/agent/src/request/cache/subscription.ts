@@ -1,8 +1,7 @@
 import type { Clock, Rng } from '@konsul/runtime';
 import type { ReadOptions } from '../requester.js';
 import type { Freshness, Validity } from './cache-validator.js';
-import type { Changes, ChangesRequest } from './changes-endpoint.js';
-import { randomName } from './random-name.js';
+import { type Changes, type ChangesRequest, randomName } from './changes-endpoint.js';
 
 /** The longest time for which one long poll waits for a change. */
 const WATCH_WAIT_MS = 30_000;
@@ -215,8 +214,14 @@ export class Subscription {
     const moment = now();
     const forgotten = this.#forgotten;
     this.#forgotten = [];
-    const names = { subscriber: this.name, session: this.#session ?? '' };
-    const reply = await ask({ ...names, isStale, seenCount: this.#seenCount, forgotten }, options);
+    const request = {
+      subscriber: this.name,
+      session: this.#session ?? '',
+      isStale,
+      seenCount: this.#seenCount,
+      forgotten,
+    };
+    const reply = await ask(request, options);
     if (!reply.isTracked) this.end();
     if (this.#isEnded) return undefined;
     this.#seenCount = Math.max(this.#seenCount, reply.reportCount);

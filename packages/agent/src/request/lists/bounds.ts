@@ -5,7 +5,7 @@ const BYTES_MAX = 1024 * MIB;
 
 /** The memory for long lists. */
 export interface ListBounds {
-  /** For the lists that a server has cut. */
+  /** For the lists that a server has chunked. */
   readonly sharedBytes: number;
   /** For the lists that an agent has read from others. */
   readonly heldBytes: number;

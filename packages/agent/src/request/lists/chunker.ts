@@ -14,9 +14,9 @@ export interface ChunkerOptions extends PartKind {
 }
 
 /**
- * Content-defined chunking of a list: the end of a part depends only on the names and weights of its
- * own items. So a change moves only the ends next to it, and all servers cut a list alike. Releases
- * must keep the rule, or agents would fetch whole lists again whenever they change their server.
+ * Content-defined chunking of a list: the boundary after a part depends only on the names and weights
+ * of its own items. So a change moves only the boundaries next to it, and all servers chunk a list alike.
+ * Releases must keep the rule, or agents would fetch whole lists again whenever they change their server.
  */
 export class Chunker {
   /** The weight and the number of all items so far. */
@@ -27,7 +27,7 @@ export class Chunker {
   readonly #parts: Part[] = [];
   /** Former parts, by the name of their first item. */
   readonly #offered = new Map<string, Part>();
-  /** The former part that begins with the items since the last cut. */
+  /** The former part that begins with the items since the last boundary. */
   #same: Part | undefined;
   #items: unknown[] = [];
   #weights: number[] = [];
@@ -56,8 +56,8 @@ export class Chunker {
     this.#runWeight += weight;
     this.weight += weight;
     this.itemCount += 1;
-    const isLast = same ? same.isClosed && at + 1 === same.items.length : this.#ends(item, weight);
-    if (isLast) this.#cut(true);
+    const isLast = same ? same.isClosed && at + 1 === same.items.length : this.#isBoundary(item, weight);
+    if (isLast) this.#endPart(true);
     return item === former ? REUSE_WORK : PASSED_OVER_WEIGHT + Math.min(weight / 4, ITEM_WORK_MAX);
   }
 
@@ -79,18 +79,18 @@ export class Chunker {
   }
 
   finish(): readonly Part[] {
-    if (this.#items.length > 0) this.#cut(false);
+    if (this.#items.length > 0) this.#endPart(false);
     return this.#parts;
   }
 
-  #ends(item: unknown, weight: number): boolean {
+  #isBoundary(item: unknown, weight: number): boolean {
     const weightMin = this.#weightMax / 8;
     if (this.#runWeight < weightMin) return false;
     if (this.#runWeight >= this.#weightMax) return true;
     return fractionOf(this.#nameOf(item)) * weightMin < weight;
   }
 
-  #cut(isClosed: boolean): void {
+  #endPart(isClosed: boolean): void {
     const same = this.#same;
     if (same?.items.length === this.#items.length) {
       this.#parts.push(same);

@@ -3,7 +3,7 @@ import type { TreeChange } from '../../store/change-log.js';
 import { filteredOut } from '../../store/filtered.js';
 import { PASSED_OVER_WEIGHT } from '../long-answer.js';
 import { Chunker, REUSE_WORK } from './chunker.js';
-import { type CutList, type CutOptions, finishList } from './cut-list.js';
+import { type ChunkedList, type ChunkOptions, finishList } from './chunked-list.js';
 import type { Part } from './part.js';
 import type { Edit, Editor } from './sharing.js';
 
@@ -18,8 +18,8 @@ interface Place {
   readonly item: number;
 }
 
-export interface EditOptions extends CutOptions {
-  readonly former: CutList;
+export interface EditOptions extends ChunkOptions {
+  readonly former: ChunkedList;
   readonly positionOf: (item: unknown) => ByteString;
 }
 
@@ -58,12 +58,12 @@ export async function editsOf(
 
 /**
  * Applies edits to a list, and reads only the parts next to them. The result has the same parts as a
- * list that is cut from its beginning. @returns undefined if it does not fit.
+ * list that is chunked from its beginning. @returns undefined if it does not fit.
  */
 export async function editList(
   edits: readonly Edit<unknown>[],
   options: EditOptions,
-): Promise<CutList | undefined> {
+): Promise<ChunkedList | undefined> {
   const { former, pace, fits } = options;
   const { parts } = former;
   const chunker = new Chunker(options);

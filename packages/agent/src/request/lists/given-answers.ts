@@ -43,6 +43,5 @@ export class GivenAnswers {
 }
 
 function keyOf({ endpoint, options, body }: Call, may: AclPermissions, index: number): string {
-  const caller = [may.bearer?.accessorId, options.route];
-  return hashOf([endpoint.name, index, ...caller, latin1(body)].join(' '));
+  return hashOf([endpoint.name, index, may.bearer?.accessorId, options.route, latin1(body)].join(' '));
 }

@@ -3,7 +3,7 @@ import type { ChangeCursor } from '../../store/change-log.js';
 import type { CancelWatch, WaitableWatchSet } from '../../store/watch-set.js';
 import type { AclDemand } from '../access-rule.js';
 import type { AnswerCache, Cacheable } from '../cache/answer-cache.js';
-import type { CutList } from './cut-list.js';
+import type { ChunkedList } from './chunked-list.js';
 
 /** An outdated version lends its parts to the next one for this long. It keeps deleted rows in memory. */
 export const OUTDATED_MS_MAX = 10_000;
@@ -23,8 +23,8 @@ export class ListVersion implements Cacheable {
   bytes = 0;
   /** Tells the states before and after a restore apart. */
   restoredIndex: number | undefined;
-  /** Undefined while it is being cut, and if it is too long. */
-  list: CutList | undefined;
+  /** Undefined while it is being built, and if it is too long. */
+  list: ChunkedList | undefined;
   /** A caller with these rights may see every item. */
   demands: readonly AclDemand[] = [];
   /** The changes since it was current; undefined if they are not known. */
@@ -97,8 +97,8 @@ export class Callers {
   }
 }
 
-/** A version that is being made. */
-export interface Cut {
+/** A version that is being built. */
+export interface Build {
   readonly version: ListVersion;
   readonly callers: Callers;
   readonly done: Promise<ListVersion>;

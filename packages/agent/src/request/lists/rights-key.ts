@@ -5,7 +5,7 @@ const hashes = new WeakMap<object, string>();
 
 /**
  * A key that is equal for callers with equal rules; undefined if results for a caller must not be cached.
- * The data of a region depends on the state, so equal rules do not mean equal rights there.
+ * Withheld rights depend on the state, so equal rules do not mean equal rights for such a caller.
  */
 export function rightsKeyOf({
   rules,

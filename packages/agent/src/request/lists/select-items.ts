@@ -1,7 +1,7 @@
 import type { AclPermissions } from '../access-rule.js';
 import { PASSED_OVER_WEIGHT } from '../long-answer.js';
 import { REUSE_WORK } from './chunker.js';
-import { type CutList, type CutOptions, chunkerAfter, finishList } from './cut-list.js';
+import { type ChunkedList, type ChunkOptions, chunkerAfter, finishList } from './chunked-list.js';
 import type { Part } from './part.js';
 import { Hidden, type ItemFilter } from './sharing.js';
 
@@ -15,7 +15,7 @@ export interface Selection {
 const ALL: Selection = { positions: undefined, hidden: undefined };
 const NONE: Selection = { positions: [], hidden: undefined };
 
-export interface SelectOptions extends CutOptions {
+export interface SelectOptions extends ChunkOptions {
   readonly may: AclPermissions;
   readonly filter: ItemFilter | undefined;
   /** The results so far for these rights and this filter. */
@@ -23,10 +23,10 @@ export interface SelectOptions extends CutOptions {
 }
 
 /**
- * The items of a list that a caller may see and that match its filter. They are cut as if the others
- * did not exist, so that neither a cut nor a hash tells anything about those.
+ * The items of a list that a caller may see and that match its filter. They are chunked as if the others
+ * did not exist, so that neither a boundary nor a hash tells anything about those.
  */
-export async function selectItems(list: CutList, options: SelectOptions): Promise<CutList> {
+export async function selectItems(list: ChunkedList, options: SelectOptions): Promise<ChunkedList> {
   const { former, pace, selections } = options;
   const chunker = await chunkerAfter(options);
   let hidden: Hidden | undefined;

@@ -5,9 +5,9 @@ import type { Call } from '../call.js';
 import type { SharedEndpoint } from '../endpoint.js';
 import { cancelled } from '../local-read.js';
 import { type PartOptions, partOptionsOf } from '../show-answer.js';
-import type { CutList } from './cut-list.js';
-import type { EncodedParts } from './encoded-parts.js';
-import { Callers, type Cut, ListVersion } from './list-version.js';
+import type { ChunkedList } from './chunked-list.js';
+import type { EncodedParts } from './part.js';
+import { Callers, type Build, ListVersion } from './list-version.js';
 import { paceByWeight } from './pace.js';
 import { rightsKeyOf } from './rights-key.js';
 import { type Selection, selectItems } from './select-items.js';
@@ -39,8 +39,8 @@ export class SelectedLists {
   readonly #shared: Shared;
   readonly #cache: AnswerCache<ListVersion>;
   /** Selections from versions that a newer one has overtaken, while callers still come for them. */
-  readonly #late = new WeakMap<ListVersion, Map<string | undefined, CutList>>();
-  readonly #cuts = new Map<string, Cut>();
+  readonly #late = new WeakMap<ListVersion, Map<string | undefined, ChunkedList>>();
+  readonly #builds = new Map<string, Build>();
 
   constructor(options: PartOptions, shared: Shared, bytesMax: number) {
     this.#cache = new AnswerCache(bytesMax);
@@ -49,7 +49,7 @@ export class SelectedLists {
   }
 
   /** The items of one version that a caller gets. */
-  async of(whole: ListVersion, wanted: WantedList): Promise<CutList | undefined> {
+  async of(whole: ListVersion, wanted: WantedList): Promise<ChunkedList | undefined> {
     const { endpoint, call, may } = wanted;
     const seesAll = whole.demands.every((demand) => may(demand));
     const hasFilter = endpoint.sharing.filtering?.without(call.request) !== undefined;
@@ -61,7 +61,7 @@ export class SelectedLists {
       const known = key === undefined ? undefined : this.#cache.find(key);
       const list = known?.number === whole.number ? known.list : this.#late.get(whole)?.get(key);
       if (list !== undefined) return list;
-      const running = this.#cuts.get(key ?? '');
+      const running = this.#builds.get(key ?? '');
       if (running === undefined) {
         // A job that can still be refused would end the work for all of its callers.
         const isLong = (whole.list?.weight ?? 0) >= this.#options.partWeightMax;
@@ -80,9 +80,9 @@ export class SelectedLists {
     }
   }
 
-  #begin(whole: ListVersion, { endpoint, call, may }: WantedList, key: string | undefined): Cut {
+  #begin(whole: ListVersion, { endpoint, call, may }: WantedList, key: string | undefined): Build {
     const { encoded } = this.#shared;
-    const source = whole.list as CutList;
+    const source = whole.list as ChunkedList;
     const known = key === undefined ? undefined : this.#cache.find(key);
     const former = known?.restoredIndex === whole.restoredIndex ? known : undefined;
     const version = new ListVersion(whole.number, whole);
@@ -101,15 +101,15 @@ export class SelectedLists {
       filter: endpoint.sharing.filtering?.compile(call.request),
       selections: version.results as WeakMap<object, Selection>,
     });
-    const cut = { version, callers, done: this.#finish(key, { version, whole }, making) };
-    if (key !== undefined) this.#cuts.set(key, cut);
-    return cut;
+    const build = { version, callers, done: this.#finish(key, { version, whole }, making) };
+    if (key !== undefined) this.#builds.set(key, build);
+    return build;
   }
 
   async #finish(
     key: string | undefined,
     { version, whole }: { readonly version: ListVersion; readonly whole: ListVersion },
-    making: Promise<CutList>,
+    making: Promise<ChunkedList>,
   ): Promise<ListVersion> {
     const cache = this.#cache;
     try {
@@ -120,7 +120,7 @@ export class SelectedLists {
       }
       return version;
     } finally {
-      if (key !== undefined) this.#cuts.delete(key);
+      if (key !== undefined) this.#builds.delete(key);
       const isNewest = key !== undefined && (cache.find(key)?.number ?? 0) < version.number;
       if (isNewest && version.list !== undefined) version.keepIn(cache, key, this.#shared.clock);
       else version.release();

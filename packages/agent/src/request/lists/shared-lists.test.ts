@@ -54,7 +54,7 @@ test('a server keeps no more lists than fit, and no former state for them', asyn
   expect(holder.waiterCount).toBe(2);
 });
 
-test.each(['during', 'after'])('a row that is replaced %s a cut is freed soon', async (when) => {
+test.each(['during', 'after'])('a row that is replaced %s a build is freed soon', async (when) => {
   const { clock, lists, put } = setUp();
   put('a');
   const row = lists
@@ -78,7 +78,7 @@ test('neither a current list nor a replaced one has a timer', async () => {
   }
 });
 
-test('a cut goes on for other callers if the one that began it leaves before its first turn', async () => {
+test('a build goes on for other callers if the one that began it leaves before its first turn', async () => {
   const { clock, lists, put } = setUp();
   for (const key of ['a1', 'a2', 'a3']) put(key);
   const signal = new Cancellation();

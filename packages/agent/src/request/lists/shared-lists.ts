@@ -8,10 +8,10 @@ import { cancelled } from '../local-read.js';
 import type { ServerRole } from '../server-role.js';
 import { type PartOptions, partOptionsOf } from '../show-answer.js';
 import { REUSE_WORK } from './chunker.js';
-import { type CutList, type CutOptions, cutList } from './cut-list.js';
+import { type ChunkedList, type ChunkOptions, chunkList } from './chunked-list.js';
 import { editList, editsOf } from './edit-list.js';
-import { EncodedParts } from './encoded-parts.js';
-import { Callers, type Cut, ListVersion } from './list-version.js';
+import { EncodedParts } from './part.js';
+import { Callers, type Build, ListVersion } from './list-version.js';
 import { paceByWeight } from './pace.js';
 import { rightsKeyOf } from './rights-key.js';
 import { SelectedLists, type WantedList } from './selected-lists.js';
@@ -24,7 +24,7 @@ const ITEM_BYTES = 64;
 /** The bounds of the encoded parts and of the selections, each as a share of that of the lists. */
 const FURTHER_SHARE = 1 / 4;
 
-/** The lists that a server has cut into parts. All callers share them, whatever their token. */
+/** The lists that a server has chunked into parts. All callers share them, whatever their token. */
 export class SharedLists {
   readonly #role: ServerRole;
   readonly #clock: Clock;
@@ -33,9 +33,9 @@ export class SharedLists {
   readonly #versions: AnswerCache<ListVersion>;
   readonly #encoded: EncodedParts;
   readonly #selected: SelectedLists;
-  /** The newest cut under way for each list. */
-  readonly #cuts = new Map<string, Cut>();
-  /** The memory of the cuts under way that are above `LIST_WEIGHT_MAX`. */
+  /** The newest build under way for each list. */
+  readonly #builds = new Map<string, Build>();
+  /** The memory of the builds under way that are above `LIST_WEIGHT_MAX`. */
   readonly #heavyBytes = new Map<ListVersion, number>();
   #versionCount = 0;
 
@@ -57,28 +57,28 @@ export class SharedLists {
 
   /** Whether a list is known to be long, so that nobody needs to read its beginning to find out. */
   isLong(call: Call): boolean {
-    if (this.#versions.size + this.#cuts.size === 0) return false;
+    if (this.#versions.size + this.#builds.size === 0) return false;
     const key = keyOf(call.endpoint as SharedEndpoint, call);
-    const version = this.#cuts.get(key)?.version ?? this.#versions.find(key);
+    const version = this.#builds.get(key)?.version ?? this.#versions.find(key);
     if (version === undefined) return false;
     return version.isCurrent || (version.list?.weight ?? Infinity) >= this.#options.partWeightMax;
   }
 
-  /** Whether an answer can be made without cutting a list from nothing. */
+  /** Whether an answer can be made without chunking a list from nothing. */
   isKnown(wanted: WantedList): boolean {
     const key = sharedKeyOf(wanted);
     if (key === undefined) return false;
-    return this.#cuts.has(key) || this.#versions.find(key)?.list !== undefined;
+    return this.#builds.has(key) || this.#versions.find(key)?.list !== undefined;
   }
 
   /**
-   * Waits while an outdated version of a list is being cut. All callers that arrive meanwhile then
-   * share the next cut, however often the list changes.
+   * Waits while an outdated version of a list is being built. All callers that arrive meanwhile then
+   * share the next build, however often the list changes.
    */
-  outdatedCut(wanted: WantedList): Promise<unknown> | undefined {
-    const cut = this.#cuts.get(sharedKeyOf(wanted) ?? '');
-    // The failure of a cut is reported to its own callers.
-    return cut?.version.isCurrent === false ? cut.done.catch(() => undefined) : undefined;
+  outdatedBuild(wanted: WantedList): Promise<unknown> | undefined {
+    const build = this.#builds.get(sharedKeyOf(wanted) ?? '');
+    // The failure of a build is reported to its own callers.
+    return build?.version.isCurrent === false ? build.done.catch(() => undefined) : undefined;
   }
 
   /**
@@ -86,22 +86,22 @@ export class SharedLists {
    *
    * @returns undefined if the list is too long to be shared.
    */
-  async present(wanted: WantedList): Promise<CutList | undefined> {
+  async present(wanted: WantedList): Promise<ChunkedList | undefined> {
     const key = sharedKeyOf(wanted);
     const known = key === undefined ? undefined : this.#versions.find(key);
-    const version = known?.isCurrent === true ? known : await this.#cut(wanted, key, known);
+    const version = known?.isCurrent === true ? known : await this.#build(wanted, key, known);
     if (version.list === undefined || wanted.endpoint.sharing.summing) return version.list;
     return await this.#selected.of(version, wanted);
   }
 
-  async #cut(
+  async #build(
     wanted: WantedList,
     key: string | undefined,
     known: ListVersion | undefined,
   ): Promise<ListVersion> {
     const { signal } = wanted.call;
     if (signal?.aborted) throw cancelled();
-    const running = this.#cuts.get(key ?? '');
+    const running = this.#builds.get(key ?? '');
     const hasJoined = running?.version.isCurrent === true && running.callers.join(signal);
     const version = await (hasJoined ? running : this.#begin(wanted, key, known)).done;
     await turnsOf(this.#clock).admit();
@@ -109,7 +109,7 @@ export class SharedLists {
     return version;
   }
 
-  #begin(wanted: WantedList, key: string | undefined, known: ListVersion | undefined): Cut {
+  #begin(wanted: WantedList, key: string | undefined, known: ListVersion | undefined): Build {
     const { endpoint, call } = wanted;
     const { state, restoredIndex } = this.#role;
     const watch = this.#role.createWatchSet('cache');
@@ -122,9 +122,9 @@ export class SharedLists {
     const former = known?.restoredIndex === restoredIndex ? known : undefined;
     const callers = new Callers(call.signal);
     // The next version of a known list goes ahead of all jobs, because many callers wait for it.
-    // A job that can still be refused would end the cut for all of its callers.
+    // A job that can still be refused would end the build for all of its callers.
     const isQueued = former?.list === undefined && call.job?.isAdmitted === true;
-    const options: CutOptions = {
+    const options: ChunkOptions = {
       endpoint,
       encoded: this.#encoded,
       partWeightMax: this.#options.partWeightMax,
@@ -133,11 +133,11 @@ export class SharedLists {
     };
     const memo = summing && { results: former?.results ?? new WeakMap(), bytes: 0 };
     const making = memo
-      ? cutList(summing.readAs(state, call.request, wanted.may, memo), options)
+      ? chunkList(summing.readAs(state, call.request, wanted.may, memo), options)
       : this.#make(version, { state, request: call.request, items, former }, options);
-    const cut = { version, callers, done: this.#finish(key, version, making, memo) };
-    if (key !== undefined) this.#cuts.set(key, cut);
-    return cut;
+    const build = { version, callers, done: this.#finish(key, version, making, memo) };
+    if (key !== undefined) this.#builds.set(key, build);
+    return build;
   }
 
   /** Edits the former version if the changes since then are known, and else walks the items. */
@@ -149,8 +149,8 @@ export class SharedLists {
       readonly items: Iterable<unknown>;
       readonly former: ListVersion | undefined;
     },
-    given: CutOptions,
-  ): Promise<CutList | undefined> {
+    given: ChunkOptions,
+  ): Promise<ChunkedList | undefined> {
     const options = { ...given, fits: this.#fits.bind(this, version) };
     const { endpoint, former, pace } = options;
     const { editing } = endpoint.sharing;
@@ -160,7 +160,7 @@ export class SharedLists {
       (await editsOf(changes, editing.editors(source.state, source.request), { former, pace }));
     const list = edits
       ? await editList(edits, { ...options, former, positionOf: editing.positionOf })
-      : await cutList(source.items, options);
+      : await chunkList(source.items, options);
     const isSame = list === former && source.former !== undefined;
     version.demands = isSame ? source.former.demands : await demandsOf(list, pace);
     return list;
@@ -170,7 +170,7 @@ export class SharedLists {
   async #finish(
     key: string | undefined,
     version: ListVersion,
-    making: Promise<CutList | undefined>,
+    making: Promise<ChunkedList | undefined>,
     memo: Memo | undefined,
   ): Promise<ListVersion> {
     let isKept = false;
@@ -182,15 +182,15 @@ export class SharedLists {
       return version;
     } finally {
       this.#heavyBytes.delete(version);
-      const isNewest = key !== undefined && this.#cuts.get(key)?.version === version;
-      if (isNewest) this.#cuts.delete(key);
+      const isNewest = key !== undefined && this.#builds.get(key)?.version === version;
+      if (isNewest) this.#builds.delete(key);
       if (isNewest && isKept) version.keepIn(this.#versions, key, this.#clock);
       else version.release();
     }
   }
 
-  /** The heavy lists that are cut at the same time must fit into the cache together. */
-  #fits(version: ListVersion, size: Pick<CutList, 'weight' | 'itemCount'>): boolean {
+  /** The heavy lists that are built at the same time must fit into the cache together. */
+  #fits(version: ListVersion, size: Pick<ChunkedList, 'weight' | 'itemCount'>): boolean {
     if (size.weight <= LIST_WEIGHT_MAX) return true;
     this.#heavyBytes.set(version, bytesOf(size));
     let sum = 0;
@@ -200,11 +200,11 @@ export class SharedLists {
 }
 
 /** The weight counts for rows that the state drops before the list is made again. */
-function bytesOf({ weight, itemCount }: Pick<CutList, 'weight' | 'itemCount'>): number {
+function bytesOf({ weight, itemCount }: Pick<ChunkedList, 'weight' | 'itemCount'>): number {
   return Math.min(weight, LIST_WEIGHT_MAX) + ITEM_BYTES * itemCount;
 }
 
-async function demandsOf(list: CutList | undefined, pace: Pace): Promise<readonly AclDemand[]> {
+async function demandsOf(list: ChunkedList | undefined, pace: Pace): Promise<readonly AclDemand[]> {
   const rights = new SufficientRights();
   for (const part of list?.parts ?? []) {
     const work = part.hasDemands ? REUSE_WORK : 2 * REUSE_WORK * part.items.length;

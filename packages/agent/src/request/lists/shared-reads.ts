@@ -76,7 +76,7 @@ export class SharedReads {
     waiting?: Waiting,
   ): Promise<Answer | Unchanged> {
     const { sharing } = endpoint;
-    // A tenant's lists are not kept, since its filters could push all others out of the cache.
+    // These callers' lists are not kept, since their filters could push all others out of the cache.
     if (call.options.tenant !== undefined) return this.#show<never>(endpoint, call, first);
     if (sharing.isUnwatched?.(call.request) === true) {
       return this.#stream(endpoint, call, first, 'order');
@@ -135,9 +135,9 @@ export class SharedReads {
     const { judge, parts } = this.#options;
     const asked = { endpoint, call, may: judge(call) };
     if (first.isShort !== true && !this.#lists.isKnown(asked)) await call.job?.admit();
-    // The callers resume in one turn, since a change between two turns would begin another cut. So
+    // The callers resume in one turn, since a change between two turns would begin another build. So
     // nothing before `present` may walk the list.
-    await this.#lists.outdatedCut(asked);
+    await this.#lists.outdatedBuild(asked);
     const { state } = this.#role;
     const may = judge(call);
     const { index, value } = endpoint.read(state, call.request, ignoredWatches);

@@ -97,16 +97,16 @@ export interface Memo {
 /** Stands for something that a caller may not see. */
 export class Hidden {
   static readonly byToken: Hidden = new Hidden();
-  /** The caller's token would allow it. */
-  static readonly byRegion: Hidden = new Hidden();
+  /** The caller's token would allow it, but a feature's rule withholds it. */
+  static readonly withheld: Hidden = new Hidden();
 
   /** The reason why `may` fails a test. */
   static from(may: AclPermissions, isAllowed: (rights: AclPermissions) => boolean): Hidden {
     const granted = may.withheld?.granted;
-    return granted !== undefined && isAllowed(granted) ? Hidden.byRegion : Hidden.byToken;
+    return granted !== undefined && isAllowed(granted) ? Hidden.withheld : Hidden.byToken;
   }
 
-  /** A region counts as the reason only while the token hides nothing. */
+  /** A rule counts as the reason only while the token hides nothing. */
   join(other: Hidden | undefined): Hidden {
     return other === Hidden.byToken ? other : this;
   }

@@ -4,7 +4,7 @@ import type { AclPermissions } from '../access-rule.js';
 import { Answer, type Call } from '../call.js';
 import type { AnswerMetadata } from '../envelope.js';
 import { markFor, type PartOptions, partOptionsOf } from '../show-answer.js';
-import type { CutList } from './cut-list.js';
+import type { ChunkedList } from './chunked-list.js';
 import { paceByWeight, valuesInTurns } from './pace.js';
 import { Part } from './part.js';
 import { LIST_WEIGHT_MAX, PARTS_WEIGHT_MAX, positionsIn, stepsCodec } from './wire.js';
@@ -25,7 +25,7 @@ export type WholeReason =
 
 export interface ShownList {
   /** Only the items that the caller gets. */
-  readonly list: CutList;
+  readonly list: ChunkedList;
   readonly metadata: AnswerMetadata;
   readonly may: AclPermissions;
   readonly onWhole: (reason: WholeReason) => void;

@@ -22,7 +22,8 @@ export class Job implements TimedWaiter, TurnSource {
   readonly #token: string;
   readonly #node: string;
   readonly #datacenter: string;
-  readonly #tenant: string | undefined;
+  /** Set for callers that share one part of the time and are never urgent, such as a tenant's. */
+  readonly #group: string | undefined;
   /** Set once this server has judged the call. Calls that it only passes on are not counted. */
   #source: CostSource | undefined;
   #ticket: LaneTicket | undefined;
@@ -33,14 +34,14 @@ export class Job implements TimedWaiter, TurnSource {
     this.#endpoint = endpoint;
     // Nobody looks up the token of an open endpoint, so each made-up one would get a share.
     this.#token = endpoint.rule.isOpen === true ? '' : origin.token;
-    this.#tenant = origin.tenant;
+    this.#group = origin.tenant;
     this.#datacenter = origin.tenant ?? origin.route?.[0] ?? '';
     this.#node = this.#datacenter === '' ? shortened(origin.node ?? '') : '';
   }
 
-  /** Calls with one key share their time. A tenant has one key, whatever tokens it shows. */
+  /** Calls with one key share their time. A group has one key, whatever tokens it shows. */
   get key(): string {
-    if (this.#tenant !== undefined) return ` ${this.#tenant}`;
+    if (this.#group !== undefined) return ` ${this.#group}`;
     return this.#token === '' ? ` ${this.#datacenter} ${this.#node}` : shortened(this.#token);
   }
 
@@ -63,7 +64,7 @@ export class Job implements TimedWaiter, TurnSource {
 
   /** Whether {@link start} would run its step at once. */
   get mayStart(): boolean {
-    const isUrgent = this.#endpoint.isUrgent === true && this.#tenant === undefined;
+    const isUrgent = this.#endpoint.isUrgent === true && this.#group === undefined;
     return isUrgent || this.#scheduler.isFree;
   }
 
@@ -98,7 +99,7 @@ export class Job implements TimedWaiter, TurnSource {
 
   /**
    * Proposes a command of this size. A large one waits for room in the log, and may be refused. Each
-   * write of a tenant counts as large, so that the log never holds many of them before a health update.
+   * write of a group counts as large, so that the log never holds many of them before a health update.
    *
    * @param checkAgain - throws if the caller has lost its right during the wait.
    */
@@ -107,7 +108,7 @@ export class Job implements TimedWaiter, TurnSource {
     propose: () => Promise<Result>,
     checkAgain: () => void,
   ): Promise<Result> {
-    if (bytes < LARGE_WRITE_BYTES && this.#tenant === undefined) return propose();
+    if (bytes < LARGE_WRITE_BYTES && this.#group === undefined) return propose();
     return this.#scheduler.write(this, Math.max(bytes, LARGE_WRITE_BYTES), async () => {
       checkAgain();
       return await propose();

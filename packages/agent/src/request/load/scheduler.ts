@@ -28,7 +28,8 @@ export interface TimedWaiter extends Waiter {
 }
 
 /**
- * Shares an agent's time among its callers. Work waits only while earlier work has used up the present
+ * Decides which caller's work runs next, so that callers share the agent's time. Long answers together
+ * hold one place in the queue of turns. A request waits only while earlier ones have used up the present
  * turn of the event loop, so Raft and urgent calls, which never wait here, are served in between.
  */
 export class Scheduler {

@@ -46,7 +46,7 @@ interface Group {
   /** The answer that the waiting requests already have. When it changes, the group is woken. */
   answer: CachedHttpResponse;
   /** Releases the answer, which the group keeps pinned in the cache and watched for changes. */
-  letGo: () => void;
+  unpin: () => void;
   isReading: boolean;
 }
 
@@ -167,7 +167,7 @@ export class SharedWaits {
       requests: new Set(),
       read,
       answer,
-      letGo: this.#hold(answer),
+      unpin: this.#pin(answer),
       isReading: false,
     };
     this.#groups.set(key, group);
@@ -187,16 +187,16 @@ export class SharedWaits {
 
   #dissolve(key: string, group: Group): void {
     this.#groups.delete(key);
-    group.letGo();
+    group.unpin();
   }
 
-  #hold(answer: CachedHttpResponse): () => void {
+  #pin(answer: CachedHttpResponse): () => void {
     const { cache } = this.#options;
-    cache.hold(answer);
+    cache.pin(answer);
     const stopFollowing = answer.validator.follow();
     return () => {
       stopFollowing();
-      cache.letGo(answer);
+      cache.unpin(answer);
     };
   }
 
@@ -225,10 +225,10 @@ export class SharedWaits {
         else if (count > IDLE_READ_COUNT_MAX) request.wake?.(undefined);
       }
       if (answer === undefined || group.requests.size === 0) break;
-      const { letGo } = group;
+      const { unpin } = group;
       group.answer = answer;
-      group.letGo = this.#hold(answer);
-      letGo();
+      group.unpin = this.#pin(answer);
+      unpin();
     }
     group.isReading = false;
   }

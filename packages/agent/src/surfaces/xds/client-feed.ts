@@ -1,8 +1,8 @@
 import type { FollowedPlan } from '@konsul/mesh';
 import { planUpstream, type UpstreamPlan } from '@konsul/mesh/core';
-import { type Feed, type FeedOptions, refusalsText } from './feed.js';
+import { type Feed, type FeedOptions, nacksText } from './feed.js';
 import { HostAddresses } from './host-addresses.js';
-import type { Refusal } from './stream-order.js';
+import type { Nack } from './stream-order.js';
 import { Translations } from './translations.js';
 import { clientResources, hostsOf } from './upstream-resources.js';
 
@@ -41,9 +41,9 @@ export class ClientFeed implements Feed {
     if (gone.length + added.length > 0) this.#publish();
   }
 
-  report(refusals: readonly Refusal[]): void {
-    if (refusals.length === 0) return;
-    const fields = { services: [...this.#services.keys()].join(), reason: refusalsText(refusals) };
+  report(nacks: readonly Nack[]): void {
+    if (nacks.length === 0) return;
+    const fields = { services: [...this.#services.keys()].join(), reason: nacksText(nacks) };
     this.#options.log.warn(
       'refusal of a client',
       'a gRPC client refuses its configuration',

@@ -2,7 +2,7 @@ import type { PlanFollower } from '@konsul/mesh';
 import type { Conditions } from '../../telemetry/conditions.js';
 import type { HostAddressesOptions } from './host-addresses.js';
 import type { Offer } from './resource.js';
-import type { Refusal } from './stream-order.js';
+import type { Nack } from './stream-order.js';
 
 /** The status codes of gRPC with which a stream ends. */
 export const STATUS = {
@@ -24,8 +24,8 @@ export type Status = keyof typeof STATUS;
 export interface Feed {
   /** Takes the names of the listeners that the peer asks for. */
   ask(names: readonly string[]): void;
-  /** Takes everything that the peer refuses at present. */
-  report(refusals: readonly Refusal[]): void;
+  /** Takes the NACKs that are in force. */
+  report(nacks: readonly Nack[]): void;
   stop(): void;
 }
 
@@ -39,9 +39,9 @@ export interface FeedOptions extends HostAddressesOptions {
   readonly onEnd: (status: Status, reason: string) => void;
 }
 
-/** Describes refusals in one line. A refused key is not quoted, since Envoy may echo it. */
-export function refusalsText(refusals: readonly Refusal[]): string {
-  const lines = refusals.map(({ type, name, reason }) => {
+/** Describes NACKs in one line. A refused key is not quoted, since Envoy may echo it. */
+export function nacksText(nacks: readonly Nack[]): string {
+  const lines = nacks.map(({ type, name, reason }) => {
     const shown = /PRIVATE KEY/.test(reason) ? 'the reason is in its log' : reason;
     return `${`${type} ${name}`.trim()}: ${shown.replace(/\s+/g, ' ').trim()}`;
   });

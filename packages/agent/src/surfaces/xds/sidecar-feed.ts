@@ -20,11 +20,11 @@ import {
   trustOf,
 } from './access-resources.js';
 import { SECRETS } from './envoy-parts.js';
-import { type Feed, type FeedOptions, refusalsText } from './feed.js';
+import { type Feed, type FeedOptions, nacksText } from './feed.js';
 import { HostAddresses } from './host-addresses.js';
 import { inboundResources } from './inbound-resources.js';
 import type { Offer, Resource } from './resource.js';
-import type { Refusal } from './stream-order.js';
+import type { Nack } from './stream-order.js';
 import { Translations } from './translations.js';
 import { hostsOf, upstreamResources } from './upstream-resources.js';
 import { resourceOf } from './xds-wire.js';
@@ -51,11 +51,11 @@ export class SidecarFeed implements Feed {
   #planned: Planned | undefined;
   /** The last plan that the token had the rights for. It outlasts an invalid registration. */
   #plan: SidecarPlan | undefined;
-  #refusals = '';
+  #nacks = '';
   #hasCondition = false;
   /** Why the last offer admits nobody. */
   #closure: string | undefined;
-  #areRulesRefused = false;
+  #areRulesNacked = false;
   #hasKeepalive: boolean;
 
   constructor(id: string, options: SidecarFeedOptions) {
@@ -79,9 +79,9 @@ export class SidecarFeed implements Feed {
     this.#publish();
   }
 
-  report(refusals: readonly Refusal[]): void {
-    this.#refusals = refusalsText(refusals);
-    this.#areRulesRefused = refusals.some(({ type, name }) =>
+  report(nacks: readonly Nack[]): void {
+    this.#nacks = nacksText(nacks);
+    this.#areRulesNacked = nacks.some(({ type, name }) =>
       CLOSED_RESOURCES.some((rules) => rules.type === type && rules.name === name),
     );
     this.#updateState();
@@ -176,7 +176,7 @@ export class SidecarFeed implements Feed {
   }
 
   #updateState(): void {
-    const refused = this.#areRulesRefused ? 'Envoy refuses its access rules' : undefined;
+    const refused = this.#areRulesNacked ? 'Envoy refuses its access rules' : undefined;
     const refusal = this.#closure ?? refused;
     // Only the service's certificate proves that the token has the service's rights.
     const isProven = this.#plan?.certificates !== undefined;
@@ -187,8 +187,8 @@ export class SidecarFeed implements Feed {
     // Only a stream with the service's rights may speak for it.
     if (this.#plan === undefined) return;
     const sidecar = this.#planned?.sidecar;
-    const refusals = this.#refusals && `Envoy refuses ${this.#refusals}`;
-    const evidence = sidecar?.type === 'invalid' ? sidecar.message : refusals;
+    const nacks = this.#nacks && `Envoy refuses ${this.#nacks}`;
+    const evidence = sidecar?.type === 'invalid' ? sidecar.message : nacks;
     const { conditions } = this.#options;
     const failure = { subject: this.#id, service: this.#plan.service, evidence };
     if (evidence !== '') conditions.raise('envoy-outdated', failure);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Resource, ResourceType } from './resource.js';
-import { type Delivery, StreamOrder } from './stream-order.js';
+import { type DiscoveryResponse, StreamOrder } from './stream-order.js';
 
 /** `Cluster a@2` is the second form of the cluster `a`. */
 function made(text: string, more: Partial<Resource> = {}): Resource {
@@ -19,7 +19,7 @@ const leadingTo = (target: string): Resource[] => [
 class Peer {
   readonly order: StreamOrder;
   readonly #names = new Map<ResourceType, readonly string[]>();
-  readonly #last = new Map<ResourceType, Delivery>();
+  readonly #last = new Map<ResourceType, DiscoveryResponse>();
 
   constructor(isProxy = true) {
     this.order = new StreamOrder(isProxy);
@@ -32,13 +32,13 @@ class Peer {
 
   ask(type: ResourceType, names: readonly string[] = [], hasVersion = false): string[] {
     this.#names.set(type, names);
-    this.order.receive({ type, names, hasVersion, nonce: '', refusal: undefined });
+    this.order.receive({ type, names, hasVersion, nonce: '', errorDetail: undefined });
     return this.take();
   }
 
-  answer(type: ResourceType, refusal?: string): string[] {
+  answer(type: ResourceType, errorDetail?: string): string[] {
     const [names = [], nonce = ''] = [this.#names.get(type), this.#last.get(type)?.nonce];
-    this.order.receive({ type, names, hasVersion: true, nonce, refusal });
+    this.order.receive({ type, names, hasVersion: true, nonce, errorDetail });
     return this.take();
   }
 
@@ -90,10 +90,10 @@ test('refused access rules are replaced by closed ones, until the next rules are
   peer.offer([...leadingTo('a'), rules(2)]);
   expect(peer.answer('Routes', 'bad pattern')).toEqual(['Routes in@closed']);
   expect(peer.answer('Routes')).toEqual([]);
-  expect(peer.order.refusals).toEqual([{ type: 'Routes', name: 'in', reason: 'bad pattern' }]);
+  expect(peer.order.nacks).toEqual([{ type: 'Routes', name: 'in', reason: 'bad pattern' }]);
   expect(peer.offer([...leadingTo('a'), rules(3)])).toEqual(['Routes in@3']);
   peer.answer('Routes');
-  expect(peer.order.refusals).toEqual([]);
+  expect(peer.order.nacks).toEqual([]);
 });
 
 test('refused routes keep their clusters, and hold back no denial', () => {

@@ -1,29 +1,29 @@
 // Decides what one ADS stream sends next, in the protocol "state of the world". It does no I/O.
 import { type Offer, RESOURCE_TYPES, type Resource, type ResourceType } from './resource.js';
 
-/** A request of the peer. It may also answer a delivery. */
+/** A request of the peer. It may also be the ACK or NACK of a response. */
 export interface Subscription {
   readonly type: ResourceType;
   readonly names: readonly string[];
-  /** Whether the peer has accepted resources of this type, possibly in an earlier stream. */
+  /** Whether the peer has ACKed resources of this type, possibly in an earlier stream. */
   readonly hasVersion: boolean;
-  /** That of the last delivery which the peer has seen. */
+  /** That of the last response which the peer has seen. */
   readonly nonce: string;
-  /** The peer's reason if it refuses that delivery. */
-  readonly refusal: string | undefined;
+  /** The peer's reason if this is a NACK of that response. */
+  readonly errorDetail: string | undefined;
 }
 
 /** A response to send. */
-export interface Delivery {
+export interface DiscoveryResponse {
   readonly type: ResourceType;
   readonly nonce: string;
   readonly resources: readonly Resource[];
 }
 
-/** A part of the configuration that the peer refuses. */
-export interface Refusal {
+/** A part of the configuration that the peer has rejected with a NACK. */
+export interface Nack {
   readonly type: ResourceType;
-  /** Empty if the delivery had a list of resources. */
+  /** Empty if the response had a list of resources. */
   readonly name: string;
   readonly reason: string;
 }
@@ -36,15 +36,15 @@ interface Channel {
   sent: Map<string, Resource>;
   /** The names that must be sent again although they are unchanged. */
   readonly due: Set<string>;
-  /** The delivery that the peer has not answered yet. There is at most one. */
-  open: Delivery | undefined;
+  /** The response that waits for its ACK or NACK. There is at most one. */
+  pending: DiscoveryResponse | undefined;
   isNew: boolean;
-  readonly refused: Map<string, { readonly digest: string; readonly reason: string }>;
+  readonly nacked: Map<string, { readonly digest: string; readonly reason: string }>;
 }
 
-/** A delivery of these types has all resources, and the peer deletes those that it lacks. */
+/** A response of these types has all resources, and the peer deletes those that it lacks. */
 const LISTED_WHOLE: readonly ResourceType[] = ['Cluster', 'Listener'];
-/** These go one by one: Envoy drops the rest of a delivery after a bad resource, even a denial. */
+/** These go one by one: Envoy drops the rest of a response after a bad resource, even a denial. */
 const SENT_SINGLY: readonly ResourceType[] = ['Secret', 'Routes'];
 /** A changed cluster or listener may stay unused until these come again, even unchanged. */
 const AWAITED_AFTER: Partial<Record<ResourceType, readonly ResourceType[]>> = {
@@ -55,7 +55,7 @@ const AWAITED_AFTER: Partial<Record<ResourceType, readonly ResourceType[]>> = {
 /**
  * Changes a proxy's configuration in an order that loses no call: new clusters, then the resources
  * that lead to them, and last the removal of old clusters. Each step waits until the proxy has
- * accepted the one before. Certificates and access rules wait for no other type.
+ * ACKed the one before. Certificates and access rules wait for no other type.
  */
 export class StreamOrder {
   readonly #isProxy: boolean;
@@ -64,7 +64,7 @@ export class StreamOrder {
   /** Clusters and their endpoints that are not offered, but that the peer may still use. */
   readonly #retired = byType([]);
   #isComplete = false;
-  #deliveryCount = 0;
+  #responseCount = 0;
 
   /** @param isProxy - false for a gRPC client, which asks for everything by name, in its own order. */
   constructor(isProxy: boolean) {
@@ -86,36 +86,36 @@ export class StreamOrder {
     }
   }
 
-  receive({ type, names, hasVersion, nonce, refusal }: Subscription): void {
+  receive({ type, names, hasVersion, nonce, errorDetail }: Subscription): void {
     const channel = this.#channels.get(type) ?? newChannel(hasVersion ? names : []);
     this.#channels.set(type, channel);
-    if (channel.open?.nonce === nonce) answer(channel, channel.open, refusal);
+    if (channel.pending?.nonce === nonce) noteAckOrNack(channel, channel.pending, errorDetail);
     if (this.#isWildcard(type)) return;
     const asked = new Set(names);
     for (const name of channel.asked) {
       if (asked.has(name)) continue;
-      for (const known of [channel.sent, channel.inherited, channel.due, channel.refused])
+      for (const known of [channel.sent, channel.inherited, channel.due, channel.nacked])
         known.delete(name);
     }
     channel.asked = asked;
   }
 
-  /** Sends refused listeners again. A port that was in use may be free by now. */
+  /** Sends NACKed listeners again. A port that was in use may be free by now. */
   retry(): void {
     const channel = this.#channels.get('Listener');
-    if (channel?.refused.has('')) channel.isNew = true;
+    if (channel?.nacked.has('')) channel.isNew = true;
   }
 
-  /** The deliveries that are due. They count as sent. */
-  take(): readonly Delivery[] {
+  /** The responses that are due. They count as sent. */
+  take(): readonly DiscoveryResponse[] {
     this.#dropRetired();
     return RESOURCE_TYPES.flatMap((type) => {
       const channel = this.#channels.get(type);
-      if (channel === undefined || channel.open !== undefined) return [];
+      if (channel === undefined || channel.pending !== undefined) return [];
       const resources = this.#dueOf(type, channel);
       if (resources === undefined) return [];
-      this.#deliveryCount += 1;
-      channel.open = { type, nonce: String(this.#deliveryCount), resources };
+      this.#responseCount += 1;
+      channel.pending = { type, nonce: String(this.#responseCount), resources };
       channel.isNew = false;
       if (LISTED_WHOLE.includes(type)) channel.sent = new Map();
       for (const resource of resources) {
@@ -126,13 +126,13 @@ export class StreamOrder {
         const other = this.#channels.get(awaited);
         for (const name of other?.sent.keys() ?? []) other?.due.add(name);
       }
-      return channel.open;
+      return channel.pending;
     });
   }
 
-  get refusals(): readonly Refusal[] {
-    return [...this.#channels].flatMap(([type, { refused }]) =>
-      [...refused].map(([name, { reason }]) => ({ type, name, reason })),
+  get nacks(): readonly Nack[] {
+    return [...this.#channels].flatMap(([type, { nacked }]) =>
+      [...nacked].map(([name, { reason }]) => ({ type, name, reason })),
     );
   }
 
@@ -140,7 +140,7 @@ export class StreamOrder {
     return this.#isProxy && LISTED_WHOLE.includes(type);
   }
 
-  /** The resources of the next delivery, or undefined if none is due. */
+  /** The resources of the next response, or undefined if none is due. */
   #dueOf(type: ResourceType, channel: Channel): readonly Resource[] | undefined {
     if (LISTED_WHOLE.includes(type)) {
       if (!this.#isComplete || (type === 'Listener' && !this.#hasClusters())) return undefined;
@@ -160,14 +160,14 @@ export class StreamOrder {
   }
 
   /** The resources that the peer has asked for, each in the form that it should get. */
-  #wantedOf(type: ResourceType, { asked, sent, inherited, refused }: Channel): readonly Resource[] {
+  #wantedOf(type: ResourceType, { asked, sent, inherited, nacked }: Channel): readonly Resource[] {
     const all = [...this.#offered[type].values(), ...this.#retired[type].values()];
     if (this.#isWildcard(type)) return all;
     return all.flatMap((resource) => {
       const { name, digest, isPlaceholder, fallback } = resource;
       if (!asked.has(name)) return [];
       if (isPlaceholder) return sent.get(name) ?? (inherited.has(name) ? [] : resource);
-      return refused.get(name)?.digest === digest ? (fallback ?? []) : resource;
+      return nacked.get(name)?.digest === digest ? (fallback ?? []) : resource;
     });
   }
 
@@ -177,12 +177,12 @@ export class StreamOrder {
     const isAnyNew = all.some(
       ({ name, needsClusters }) => !needsClusters && !channel.sent.has(name),
     );
-    // The first delivery would delete those that the proxy has from an earlier stream.
+    // The first response would delete those that the proxy has from an earlier stream.
     if (!this.#isProxy || channel.isNew || !isAnyNew) return all;
     return all.flatMap((one) => (one.needsClusters ? (channel.sent.get(one.name) ?? []) : one));
   }
 
-  /** Whether the proxy has all offered clusters. Envoy answers once they have their endpoints. */
+  /** Whether the proxy has all offered clusters. Envoy ACKs once they have their endpoints. */
   #hasClusters(): boolean {
     return !this.#isProxy || (this.#isComplete && this.#isSettled('Cluster'));
   }
@@ -191,7 +191,7 @@ export class StreamOrder {
     const channel = this.#channels.get(type);
     if (channel === undefined) return type === 'Routes';
     return (
-      channel.open === undefined &&
+      channel.pending === undefined &&
       this.#wantedOf(type, channel).every((one) => isSent(channel, one))
     );
   }
@@ -199,9 +199,9 @@ export class StreamOrder {
   #dropRetired(): void {
     if (this.#retired.Cluster.size === 0) return;
     const users = ['Cluster', 'Listener', 'Routes'] as const;
-    // After a refusal, the old routes stay in force.
+    // After a NACK, the old routes stay in force.
     const isDone = (type: ResourceType): boolean =>
-      this.#isSettled(type) && !this.#channels.get(type)?.refused.size;
+      this.#isSettled(type) && !this.#channels.get(type)?.nacked.size;
     if (this.#isProxy && !(this.#isComplete && users.every(isDone))) return;
     for (const name of this.#retired.Cluster.keys()) {
       if (this.#channels.get('Cluster')?.asked.has(name)) continue;
@@ -220,8 +220,7 @@ function byType(resources: readonly Resource[]): Record<ResourceType, Map<string
 
 function newChannel(inherited: readonly string[]): Channel {
   return {
-    ...{ asked: new Set(), inherited: new Set(inherited), sent: new Map(), due: new Set() },
-    ...{ open: undefined, isNew: true, refused: new Map() },
+    asked: new Set(), inherited: new Set(inherited), sent: new Map(), due: new Set(), pending: undefined, isNew: true, nacked: new Map(),
   };
 }
 
@@ -229,12 +228,12 @@ function isSent({ sent }: Channel, { name, digest }: Resource): boolean {
   return sent.get(name)?.digest === digest;
 }
 
-function answer(channel: Channel, { type, resources }: Delivery, reason: string | undefined): void {
-  channel.open = undefined;
+function noteAckOrNack(channel: Channel, { type, resources }: DiscoveryResponse, reason: string | undefined): void {
+  channel.pending = undefined;
   const single = SENT_SINGLY.includes(type) ? resources[0] : undefined;
   const { name = '', digest = '', isFallback = false } = single ?? {};
-  // The refusal of a resource lasts while its fallback is in force.
+  // The NACK of a resource lasts while its fallback is in force.
   if (isFallback) return;
-  if (reason === undefined) channel.refused.delete(name);
-  else channel.refused.set(name, { digest, reason });
+  if (reason === undefined) channel.nacked.delete(name);
+  else channel.nacked.set(name, { digest, reason });
 }

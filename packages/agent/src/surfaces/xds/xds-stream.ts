@@ -96,14 +96,14 @@ export class XdsStream {
     const { type } = request;
     if (this.#peer === undefined || this.#state === 'ended' || type === undefined) return;
     const { order, feed } = this.#peer;
-    const hadRefusals = order.refusals.length > 0;
+    const hadNacks = order.nacks.length > 0;
     order.receive({ ...request, type });
     if (type === 'Listener') {
       this.#hasKeepalive ??= takesKeepalive(request.version);
       feed.ask(request.names);
     }
-    if (request.refusal !== undefined) this.#options.metrics.increment('xds.refusals', 1, { type });
-    if (hadRefusals || request.refusal !== undefined) feed.report(order.refusals);
+    if (request.errorDetail !== undefined) this.#options.metrics.increment('xds.refusals', 1, { type });
+    if (hadNacks || request.errorDetail !== undefined) feed.report(order.nacks);
   }
 
   #begin({ nodeId, userAgent }: DiscoveryRequest): void {
@@ -159,8 +159,8 @@ export class XdsStream {
     const stream = this.#stream;
     if (this.#state === 'ended' || stream.destroyed || stream.writableNeedDrain) return;
     const mark = this.#hasKeepalive === true ? KEEPALIVE_MARK : '';
-    for (const delivery of this.#peer?.order.take() ?? [])
-      stream.write(responseFrame(delivery, mark));
+    for (const response of this.#peer?.order.take() ?? [])
+      stream.write(responseFrame(response, mark));
   }
 
   #after(delayMs: number, action: () => void): Cancel {

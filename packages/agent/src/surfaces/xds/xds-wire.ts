@@ -8,7 +8,7 @@ import {
   type NamedType,
 } from './envoy-fields.js';
 import { RESOURCE_TYPES, type Resource, type ResourceType } from './resource.js';
-import type { Delivery, Subscription } from './stream-order.js';
+import type { DiscoveryResponse, Subscription } from './stream-order.js';
 
 const [VARINT, WITH_LENGTH] = [0, 2];
 const FRAME_HEAD_BYTES = 5;
@@ -21,7 +21,7 @@ export interface DiscoveryRequest extends Omit<Subscription, 'type'> {
   readonly type: ResourceType | undefined;
   readonly nodeId: string;
   readonly userAgent: string;
-  /** The last version of this type that the peer has accepted. */
+  /** The last version of this type that the peer has ACKed. */
   readonly version: string;
 }
 
@@ -42,7 +42,7 @@ export function resourceOf<Type extends ResourceType>(
  * A `DiscoveryResponse` in a frame of gRPC.
  * @param mark - ends the version, which the peer repeats in its next stream.
  */
-export function responseFrame({ type, nonce, resources }: Delivery, mark = ''): Buffer {
+export function responseFrame({ type, nonce, resources }: DiscoveryResponse, mark = ''): Buffer {
   const typeUrl = urlOf(type);
   const response: Message<'Response'> = {
     versionInfo: nonce + mark,
@@ -98,7 +98,7 @@ function requestOf(bytes: Buffer): DiscoveryRequest {
     names: names.map(String),
     version: textOf(version),
     hasVersion: textOf(version) !== '',
-    refusal: status && textOf(fieldsIn(status[0])[2]),
+    errorDetail: status && textOf(fieldsIn(status[0])[2]),
   };
 }
 

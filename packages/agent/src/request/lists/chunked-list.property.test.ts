@@ -3,15 +3,15 @@ import { fc, test } from '@fast-check/vitest';
 import { expect } from 'vitest';
 import { kvList } from '../../features/data/kv/endpoints.js';
 import type { SharedEndpoint } from '../endpoint.js';
-import { type CutList, cutList } from './cut-list.js';
-import { EncodedParts } from './encoded-parts.js';
+import { type ChunkedList, chunkList } from './chunked-list.js';
+import { EncodedParts } from './part.js';
 import { paceByWeight } from './pace.js';
 
 const partWeightMax = 8000;
 
-function cut(items: readonly unknown[], former?: CutList): Promise<CutList | undefined> {
+function cut(items: readonly unknown[], former?: ChunkedList): Promise<ChunkedList | undefined> {
   const pace = paceByWeight({ turns: new TurnQueue(), partWeightMax });
-  return cutList(items, {
+  return chunkList(items, {
     endpoint: kvList as SharedEndpoint,
     encoded: new EncodedParts(0),
     former,
@@ -20,7 +20,7 @@ function cut(items: readonly unknown[], former?: CutList): Promise<CutList | und
   });
 }
 
-const itemsOf = (list: CutList | undefined) => list?.parts.map((part) => part.items);
+const itemsOf = (list: ChunkedList | undefined) => list?.parts.map((part) => part.items);
 const pairs = fc
   .uniqueArray(fc.nat(999), { minLength: 2, maxLength: 40, size: 'max' })
   .map((numbers) =>

@@ -8,7 +8,7 @@ import { Hidden } from './sharing.js';
 let lastContentId = 0;
 
 /** One version of a list. */
-export interface CutList {
+export interface ChunkedList {
   readonly parts: readonly Part[];
   readonly weight: number;
   readonly itemCount: number;
@@ -18,19 +18,19 @@ export interface CutList {
   readonly contentId: number;
 }
 
-export interface CutOptions extends ChunkerOptions {
+export interface ChunkOptions extends ChunkerOptions {
   /** An earlier version of the list, whose unchanged parts are reused. */
-  readonly former: CutList | undefined;
+  readonly former: ChunkedList | undefined;
   readonly pace: Pace;
   /** Asked before each further turn. False ends the work. */
-  readonly fits?: (size: Pick<CutList, 'weight' | 'itemCount'>) => boolean;
+  readonly fits?: (size: Pick<ChunkedList, 'weight' | 'itemCount'>) => boolean;
 }
 
-/** Walks a whole list, and cuts it into parts. @returns undefined if it does not fit. */
-export async function cutList(
+/** Walks a whole list, and chunks it into parts. @returns undefined if it does not fit. */
+export async function chunkList(
   items: Iterable<unknown>,
-  options: CutOptions,
-): Promise<CutList | undefined> {
+  options: ChunkOptions,
+): Promise<ChunkedList | undefined> {
   const { former, pace, fits } = options;
   const chunker = await chunkerAfter(options);
   let hidden: Hidden | undefined;
@@ -46,7 +46,7 @@ export async function cutList(
 }
 
 /** A chunker that may reuse every part of the former version. */
-export async function chunkerAfter(options: CutOptions): Promise<Chunker> {
+export async function chunkerAfter(options: ChunkOptions): Promise<Chunker> {
   const { former, pace } = options;
   const chunker = new Chunker(options);
   for (const part of former?.parts ?? []) {
@@ -59,9 +59,9 @@ export async function chunkerAfter(options: CutOptions): Promise<Chunker> {
 /** @returns `former` itself if nothing has changed. */
 export function finishList(
   chunker: Chunker,
-  former: CutList | undefined,
+  former: ChunkedList | undefined,
   hidden?: Hidden,
-): CutList {
+): ChunkedList {
   const parts = chunker.finish();
   const isSame =
     former?.parts.length === parts.length &&
