@@ -18,7 +18,7 @@ const serviceIds = (): string[] => rig.requester.services('n1').map(({ id }) => 
  * Calls `onTurn` when a long task first yields to the event loop, so that a test can change
  * something in the middle of the task.
  */
-class InterruptedTurns extends Turns {
+class InterruptedTurns extends TurnQueue {
   onTurn: () => void = () => undefined;
   wasTaken = false;
 

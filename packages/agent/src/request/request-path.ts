@@ -1,5 +1,5 @@
-import { TurnQueue } from '@konsul/runtime';
 import { routeProblem } from '@konsul/federation-router/core';
+import { TurnQueue } from '@konsul/runtime';
 import { isMalformed } from '../store/codec.js';
 import { type Asked, isTrackedElsewhere, mayAnswerHere } from './answering-server.js';
 import { type Authorizer, openAuthorizer } from './authorizer.js';

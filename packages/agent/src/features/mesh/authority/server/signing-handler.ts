@@ -1,9 +1,9 @@
 import type { Clock } from '@konsul/runtime';
 import { withLibrary } from '../../../../certificates/load-library.js';
 import type { AgentConfig } from '../../../../config/agent-config.js';
+import type { Offload } from '../../../../host.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { createLiveBucket } from '../../../../request/request-limits.js';
-import type { Offload } from '../../../../host.js';
 import { type State, tablesIndex, treeOf } from '../../../../store/state.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
 import { rootsOf } from '../endpoints.js';
