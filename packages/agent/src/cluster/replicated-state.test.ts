@@ -46,6 +46,14 @@ describe('long work leaves turns of the event loop to other work', () => {
     expect(replicated.holder.appliedIndex).toBe(COUNT);
   });
 
+  test('and the log does not wait behind a thousand answers', async () => {
+    const turns = new TurnQueue();
+    let answerCount = 0;
+    for (let at = 0; at < 1000; at += 1) void turns.next().then(() => (answerCount += 1));
+    await new ReplicatedState(stateRules, turns).apply(entries);
+    expect(answerCount).toBeLessThanOrEqual(Math.ceil(COUNT / STEPS_PER_TURN));
+  });
+
   test('when a few large entries of the log are applied', async () => {
     const replicated = new ReplicatedState(stateRules, new TurnQueue());
     const value = new Uint8Array(524_288).fill(7);

@@ -28,7 +28,9 @@ test('the comparison of all segments visits a bounded number of members in each 
     });
     return { members: () => members };
   };
-  const clock = new VirtualClock();
+  const clock = Object.assign(new VirtualClock(), {
+    defer: (callback: () => void) => void endTurn().then(callback),
+  });
   const ended = new Promise<void>((resolve) => {
     const context = {
       clock,
@@ -37,7 +39,6 @@ test('the comparison of all segments visits a bounded number of members in each 
       conditions: silentConditions,
       config: { datacenter: 'dc1', nodeName: 'leader' },
       metrics: { ...silentMetrics, sample: () => resolve() },
-      turns: { next: endTurn },
     };
     catalogServer({
       context,
