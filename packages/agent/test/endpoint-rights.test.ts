@@ -364,6 +364,7 @@ beforeEach(() => {
   const all = [registration, failing, coordinates, session, making, key, intention, there];
   for (const command of all) closed.apply(command);
   const role: ServerRole = {
+    callRules: [],
     isReadyLeader: true,
     isLeaderKnown: true,
     leaderEndpoint: undefined,

@@ -31,6 +31,7 @@ const putting = (key: string, length = 1): Uint8Array =>
 function leaderOf(holder: StateHolder): RequestPath {
   const world = { clock: new VirtualClock(), rng: seededRng(1) };
   const role = {
+    callRules: [],
     isReadyLeader: true,
     get state() {
       return holder.state;

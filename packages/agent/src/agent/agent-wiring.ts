@@ -47,6 +47,7 @@ import { measureConditions } from '../telemetry/condition-metrics.js';
 import { conditionOf } from '../telemetry/conditions.js';
 import { createWatches, type Watches } from '../watch/watches.js';
 import { serverAuthorizer } from './agent-authorizers.js';
+import { callRulesOf } from './call-rules.js';
 
 /**
  * A keep-alive ping is sent on a connection to a server after this much silence. A call on a dead
@@ -181,6 +182,7 @@ export function createServer(
     countPeers: (peer) => countPeers(options.connections, peer),
     modules: features.flatMap(({ server }) => server ?? []),
     services: (use) => ({
+      callRules: callRulesOf(use),
       globalRequests: use(federationServer).federation.requests,
       dataLossGuard: use(dataLossServer).dataLossGuard,
       requireData: use(importWait).requireData,

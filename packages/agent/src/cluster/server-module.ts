@@ -123,7 +123,10 @@ export interface ServerModule {
 /** The functions that every server needs from its features. The agent's wiring names their sources. */
 export interface FeatureServices
   extends Required<
-    Pick<ServerRole, 'globalRequests' | 'dataLossGuard' | 'withinBounds' | 'requireData'>
+    Pick<
+      ServerRole,
+      'callRules' | 'globalRequests' | 'dataLossGuard' | 'withinBounds' | 'requireData'
+    >
   > {
   /**
    * Checks a caller whose certificates come from no configured authority. Returns the reason to

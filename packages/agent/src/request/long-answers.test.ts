@@ -82,6 +82,7 @@ function createPath(parts: AgentParts): RequestPath {
     await connections.close();
   });
   const serverRole: ServerRole = {
+    callRules: [],
     isReadyLeader: true,
     leaderEndpoint: undefined,
     isLeaderKnown: true,

@@ -40,6 +40,7 @@ const put = (key: string, value: string): Parameters<typeof kvApply.command>[0] 
 
 /** A server role over a real state. The tests decide about its leadership. */
 class FakeRole implements ServerRole {
+  callRules: ServerRole['callRules'] = [];
   readonly holder = new StateHolder(stateSchema);
   isReadyLeader = true;
   leaderEndpoint: ServerRole['leaderEndpoint'] = undefined;

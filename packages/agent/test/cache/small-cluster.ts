@@ -31,6 +31,7 @@ export interface ClusterChanges {
 
 /** A server with its own copy of the state. */
 class Server implements ServerRole {
+  callRules: ServerRole['callRules'] = [];
   readonly holder = new StateHolder(stateSchema);
   readonly isLeaderKnown = true;
   readonly listeners = new Set<() => void>();

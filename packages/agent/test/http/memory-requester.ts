@@ -27,6 +27,7 @@ type Handler = (request: never, token: string, may: RequestCaller['may']) => unk
 
 /** The leader of a Raft group of one server. It commits every command at once. */
 class LoneLeader implements ServerRole {
+  callRules: ServerRole['callRules'] = [];
   readonly holder: StateHolder;
   readonly isReadyLeader = true;
   readonly isLeaderKnown = true;

@@ -145,6 +145,7 @@ export class RelayWorld {
     const holder = new StateHolder(stateSchema);
     let index = 0;
     return {
+      callRules: [],
       isReadyLeader: true,
       leaderEndpoint: undefined,
       isLeaderKnown: true,

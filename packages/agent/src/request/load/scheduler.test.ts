@@ -67,6 +67,7 @@ class Scene {
         return holder.state;
       },
       serve: async () => ({ size: 7 }),
+      callRules: [],
       onLeaderChanged: () => () => undefined,
       createWatchSet: () => holder.createWatchSet(),
       propose: ({ length: bytes }: Uint8Array) =>

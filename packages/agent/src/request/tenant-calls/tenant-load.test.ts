@@ -50,6 +50,7 @@ class Hub {
       this.apply({ type: 'area-create-with-trust', ...area, isTenant: true } as never);
     }
     const role = {
+      callRules: [],
       isReadyLeader: true,
       isLeaderKnown: true,
       lastContactMs: 0,

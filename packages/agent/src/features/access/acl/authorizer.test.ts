@@ -154,6 +154,7 @@ describe('requests under access control', () => {
     const clock = new VirtualClock();
     const rng = seededRng(1);
     const role: ServerRole = {
+      callRules: [],
       isReadyLeader: true,
       isLeaderKnown: true,
       leaderEndpoint: undefined,
