@@ -24,7 +24,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/agent/src/machine/restart.property.test.ts',
   'packages/agent/src/machine/sync-plan.property.test.ts',
   'packages/agent/src/request/lists/shared-lists.test.ts',
-  'packages/agent/src/request/tenant-calls/tenant-load.test.ts',
+  'packages/agent/src/features/links/tenants/server/tenant-load.test.ts',
   'packages/agent/src/request/load/scheduler.test.ts',
   'packages/agent/src/request/long-answers.test.ts',
   'packages/agent/src/request/waiting-room.test.ts',

@@ -1,3 +1,7 @@
+import { countTenants } from '../features/links/areas/table.js';
+import { tenantServer } from '../features/links/tenants/server/tenant-server.js';
+import { createDatacenterRules } from './datacenter-rules.js';
+import type { DatacenterRules } from '../request/datacenter-rules.js';
 import { ApiClient } from '@konsul/client/fetch';
 import type { FederationRouter } from '@konsul/federation-router';
 import { type ConnectionPool, createConnectionPool, type TlsCredentials } from '@konsul/rpc';
@@ -37,11 +41,10 @@ import { createMachineTrust } from '../outgoing/machine-trust.js';
 import type { Admission } from '../request/admission.js';
 import { CALL_LIMITS } from '../request/call-limits.js';
 import type { Endpoint } from '../request/endpoint.js';
-import { linkedCalls } from '../request/linked-calls.js';
-import { createBuckets, createRequestLimits } from '../request/request-limits.js';
+import { linkedCalls } from '../features/operations/consul-links/server/linked-calls.js';
+import { createBuckets, createRequestLimits } from '../features/operations/load/server/request-limits.js';
 import { RequestPath } from '../request/request-path.js';
 import type { Requester } from '../request/requester.js';
-import { tenantCountOf } from '../request/tenants.js';
 import { createInnerClient, innerTransport } from '../surfaces/http/inner-client.js';
 import { measureConditions } from '../telemetry/condition-metrics.js';
 import { conditionOf } from '../telemetry/conditions.js';
@@ -138,15 +141,8 @@ export function createRequestPath(
     ...(member instanceof Server
       ? {
           role: member.role,
-          relays: member.use(reachServer).reach,
-          byLink: linkedCalls({
-            links: member.use(consulLinkServer).links,
-            role: member.role,
-            authorizer: serverAuthorizer(context, member),
-            turns,
-          }),
-          advise: (datacenter, error) =>
-            adviceFor(datacenter, error, member.use(reachServer).reach.failuresOf(datacenter)),
+          datacenterRules: datacenterRulesOf(context, member, router),
+          advise: adviserOf(member),
           limit: limitOf(context, member),
           authorizer: serverAuthorizer(context, member),
         }
@@ -155,6 +151,33 @@ export function createRequestPath(
           advise: (datacenter, error) => adviceFor(datacenter, error, []),
         }),
   });
+}
+
+function datacenterRulesOf(
+  context: AgentContext,
+  server: Server,
+  router: FederationRouter,
+): DatacenterRules {
+  const { config, clock, metrics, turns } = context;
+  const { role } = server;
+  const authorizer = serverAuthorizer(context, server);
+  return createDatacenterRules({
+    datacenter: config.datacenter,
+    role,
+    authorizer,
+    router,
+    relays: server.use(reachServer).reach,
+    endpoints: allEndpoints,
+    byLink: linkedCalls({ links: server.use(consulLinkServer).links, role, authorizer, turns }),
+    advise: adviserOf(server),
+    metrics,
+    clock,
+  });
+}
+
+function adviserOf(server: Server): (datacenter: string, error: unknown) => string {
+  const { reach } = server.use(reachServer);
+  return (datacenter, error) => adviceFor(datacenter, error, reach.failuresOf(datacenter));
 }
 
 function limitOf(
@@ -168,7 +191,7 @@ function limitOf(
       return { mode, readRate, writeRate };
     },
     isLeader: () => role.isReadyLeader,
-    tenantCount: () => tenantCountOf(role.state),
+    tenantCount: () => countTenants(role.state),
   });
 }
 
@@ -189,6 +212,7 @@ export function createServer(
       withinBounds: use(boundsServer).withinBounds,
       strangerObjection: use(authorityServer).strangerObjection,
       callerGuard: use(machineServer).callerGuard,
+      portGuard: use(tenantServer).portGuard,
     }),
   });
 }

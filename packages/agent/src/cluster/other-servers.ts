@@ -1,7 +1,7 @@
 import { isRpcError, type Peer } from '@konsul/rpc';
 import { dialsWithTls } from '../config/tls-material.js';
 import type { NoRequest } from '../kit/plain-codecs.js';
-import { askServer } from '../request/ask-server.js';
+import { askServer } from './ask-server.js';
 import type { ServerEndpoint } from '../request/endpoint.js';
 import { decodeServerTags } from './gossip/member-tags.js';
 import { answerWithin } from './promises.js';

@@ -1,129 +1,27 @@
-import { REACH_METHOD } from '@konsul/federation-router';
 import type { CallContext, Hello, RpcHandler } from '@konsul/rpc';
-import { toMethodError } from '../request/remote-failure.js';
-import { RequestError } from '../request/request-error.js';
-import { closedToTenant } from '../request/tenant-calls/grants.js';
-import { overShare, TenantRoom, tenantShare } from '../request/tenant-calls/tenant-room.js';
-import { areaWithHook, isTenant, membersOf, tenantCountOf } from '../request/tenants.js';
-import type { ServerParts } from './server-module.js';
 
-/** The methods besides those of requests that a tenant may call. Its routes need the heartbeats. */
-export const TENANT_METHODS: ReadonlySet<string> = new Set([REACH_METHOD]);
+export type WholeHandler = (context: CallContext, body: Uint8Array) => Promise<Uint8Array>;
+export type LongHandler = (context: CallContext, body: Uint8Array) => AsyncIterable<Uint8Array>;
 
-/** Ample for nine dial-only servers, each with its calls, gossip and idle connections. */
-const TENANT_CONNECTION_COUNT_MAX = 128;
-/** The next two limits are for all tenants together. A long answer keeps a state in memory. */
-const LONG_ANSWER_COUNT_MAX = 1024;
-const UNSENT_BYTES_MAX = 67_108_864;
-/** A shorter answer costs no more than its refusal. */
-const SHORT_ANSWER_BYTES = 256;
-
-type Sender = Pick<Hello, 'datacenter' | 'nodeName'>;
-type GuardParts = Pick<ServerParts, 'holder' | 'wan' | 'listener'>;
-
-/**
- * Keeps unlinked datacenters from the server port, and holds tenants to their part of it. Calls are
- * judged one by one, because an area may change while a connection is open.
- */
-export class PortGuard {
-  readonly #own: string;
-  readonly #parts: () => GuardParts;
-  readonly #longAnswers = new TenantRoom({
-    countMax: LONG_ANSWER_COUNT_MAX,
-    bytesMax: Infinity,
-    tenantCount: () => tenantCountOf(this.#parts().holder.state),
-  });
-
-  constructor(datacenter: string, parts: () => GuardParts) {
-    this.#own = datacenter;
-    this.#parts = parts;
-  }
-
-  isTenant(datacenter: string): boolean {
-    return datacenter !== this.#own && isTenant(this.#parts().holder.state, datacenter);
-  }
-
-  connectionCountMaxOf(datacenter: string): number | undefined {
-    return this.isTenant(datacenter) ? TENANT_CONNECTION_COUNT_MAX : undefined;
-  }
-
+/** Judges the connections and calls on the server port by the datacenter that they come from. */
+export interface PortGuard {
   /**
-   * Refuses a datacenter with an intermediate of its own that is not linked with this one. Its root
-   * also serves datacenters that must not reach each other, so the certificate alone opens nothing.
+   * Returns the reason to refuse a connection, or undefined to accept it.
+   *
+   * @param certified - the datacenter whose intermediate has signed the sender's certificate.
    */
-  objection({ nodeName }: Sender, certified: string | undefined): string | undefined {
-    if (certified === undefined || certified === this.#own) return undefined;
-    const { holder, wan } = this.#parts();
-    const isLinked =
-      holder.state.hooks.only(areaWithHook)?.(holder.state, certified) !== undefined ||
-      membersOf(holder.state).includes(certified) ||
-      wan?.member(`${nodeName}.${certified}`) !== undefined ||
-      wan?.members().some(({ tags }) => tags['dc'] === certified) === true;
-    return isLinked ? undefined : `"${certified}" has no link with "${this.#own}"`;
-  }
-
+  objection(
+    sender: Pick<Hello, 'datacenter' | 'nodeName'>,
+    certified: string | undefined,
+  ): string | undefined;
+  /** Undefined: only the port's general limit holds. */
+  connectionCountMaxOf(datacenter: string): number | undefined;
+  /** Undefined: only the port's general limit holds. */
+  frameBytesMaxOf(datacenter: string): number | undefined;
   /** Guards a method that is served without the request path. */
-  direct(name: string, handler: RpcHandler): RpcHandler {
-    return (context, body) => {
-      const tenant = this.#tenantOf(context);
-      if (tenant === undefined || TENANT_METHODS.has(name)) return handler(context, body);
-      throw toMethodError(closedToTenant({ tenant, hub: this.#own }, 'this method'));
-    };
-  }
-
-  /**
-   * Guards the method of requests. The request path judges a tenant's request. Its answer is withheld
-   * while the tenant has left too much unread; those of writes are short, and so never are.
-   */
-  whole(handler: (context: CallContext, body: Uint8Array) => Promise<Uint8Array>): RpcHandler {
-    return (context, body) => {
-      const tenant = this.#tenantOf(context);
-      if (tenant === undefined) return handler(context, body);
-      return handler(context, body).then((answer) => {
-        if (answer.length > SHORT_ANSWER_BYTES) this.#requireReading(tenant);
-        return answer;
-      });
-    };
-  }
-
-  /** Guards the method of long answers, which stay open for as long as their caller likes. */
-  long(handler: (context: CallContext, body: Uint8Array) => AsyncIterable<Uint8Array>): RpcHandler {
-    return (context, body) => {
-      const tenant = this.#tenantOf(context);
-      const begin = (): AsyncIterable<Uint8Array> => handler(context, body);
-      return tenant === undefined ? begin() : this.#counted(tenant, begin);
-    };
-  }
-
-  async *#counted(
-    tenant: string,
-    begin: () => AsyncIterable<Uint8Array>,
-  ): AsyncGenerator<Uint8Array> {
-    let leave: () => void;
-    try {
-      leave = this.#longAnswers.enter(tenant, 0);
-    } catch (error) {
-      throw toMethodError(error);
-    }
-    try {
-      yield* begin();
-    } finally {
-      leave();
-    }
-  }
-
-  #requireReading(tenant: string): void {
-    const { listener, holder } = this.#parts();
-    const bytes = listener.unsentBytesOf?.(tenant) ?? 0;
-    if (bytes > UNSENT_BYTES_MAX * tenantShare(tenantCountOf(holder.state)))
-      throw toMethodError(overShare(tenant, `${bytes} bytes of unread answers`));
-  }
-
-  /** @throws RpcError if the caller's datacenter has no link. */
-  #tenantOf({ peer, certifiedDatacenter }: CallContext): string | undefined {
-    const objection = this.objection(peer, certifiedDatacenter);
-    if (objection !== undefined)
-      throw toMethodError(new RequestError('NO_PATH_TO_DATACENTER', objection));
-    return this.isTenant(peer.datacenter) ? peer.datacenter.toLowerCase() : undefined;
-  }
+  direct(name: string, handler: RpcHandler): RpcHandler;
+  /** Guards the method of requests. */
+  whole(handler: WholeHandler): RpcHandler;
+  /** Guards the method of long answers. */
+  long(handler: LongHandler): RpcHandler;
 }

@@ -1,3 +1,4 @@
+import type { PortGuard } from './port-guard.js';
 import type { FederationRouter } from '@konsul/federation-router';
 import type { ConnectionPool, PortListener, RpcHandler, RpcServer } from '@konsul/rpc';
 import type { Serf, SerfMember } from '@konsul/serf';
@@ -134,6 +135,7 @@ export interface FeatureServices
    */
   readonly strangerObjection: (shown: readonly Uint8Array[]) => string | undefined;
   readonly callerGuard: CallerGuard;
+  readonly portGuard: PortGuard;
 }
 
 /** Creates the server module of a feature. */

@@ -1,3 +1,4 @@
+import type { PortGuard } from './port-guard.js';
 import {
   type AcceptedConnection,
   createPortListener,
@@ -14,32 +15,29 @@ import { listenHost } from '../kit/open-listener.js';
 import { CALL_LIMITS } from '../request/call-limits.js';
 import type { ServerFacts } from '../request/endpoint.js';
 import { answerEnvelopeCodec } from '../request/envelope-codec.js';
-import { REQUEST_METHOD } from '../request/forwarder.js';
+import { REQUEST_METHOD } from '../request/peer-calls.js';
 import { answerInParts, LONG_REQUEST_METHOD } from '../request/long-call.js';
 import { toMethodError } from '../request/remote-failure.js';
 import type { RequestPath } from '../request/request-path.js';
 import type { AgentContext } from './agent-context.js';
 import type { CallerGuard } from './caller-guard.js';
-import { PortGuard } from './port-guard.js';
 import type { ServerParts } from './server-module.js';
 
 /** One for each member of the largest pool. The limit of open files may end the count earlier. */
 const CONNECTION_COUNT_MAX = 65_536;
-/** Room for all of a tenant's request but the value of a key. */
-const TENANT_REQUEST_BYTES = 524_288;
 
 /**
  * Creates the listener for the single port of a server, which is used for calls, Raft and the
  * gossip of areas. It does not listen yet.
  *
- * @param parts - not called before the port listens.
+ * Neither `parts` nor `guard` is called before the port listens.
  */
 export function createServerPort(
   { config, nodeId, clock, network, logger, metrics }: AgentContext,
   tls: TlsCredentials | undefined,
   parts: () => ServerParts,
+  guard: () => PortGuard,
 ): PortListener {
-  const guard = new PortGuard(config.datacenter, parts);
   return createPortListener({
     host: listenHost(config.bindAddress),
     port: config.ports.server,
@@ -52,7 +50,7 @@ export function createServerPort(
     handshakeTimeoutMs: config.limits.rpcHandshakeTimeoutMs,
     connectionCountPerSourceMax: config.limits.rpcMaxConnectionsPerClient || CONNECTION_COUNT_MAX,
     connectionCountMax: CONNECTION_COUNT_MAX,
-    connectionCountMaxOf: (datacenter) => guard.connectionCountMaxOf(datacenter),
+    connectionCountMaxOf: (datacenter) => guard().connectionCountMaxOf(datacenter),
     isPreferred: (address) => serverHosts(parts()).includes(address),
     network,
     clock,
@@ -82,6 +80,7 @@ export interface CallTakers {
    */
   readonly strangerObjection: (shown: readonly Uint8Array[]) => string | undefined;
   readonly callerGuard: CallerGuard;
+  readonly portGuard: PortGuard;
   /** RPC methods that are served directly, without a request's checks, limits and forwarding. */
   readonly methods: readonly (readonly [name: string, handler: RpcHandler])[];
 }
@@ -90,10 +89,9 @@ export interface CallTakers {
 export function answerCalls(
   parts: ServerParts,
   requests: RequestPath,
-  { strangerObjection, callerGuard, methods }: CallTakers,
+  { strangerObjection, callerGuard, portGuard: guard, methods }: CallTakers,
 ): RpcServer {
   const { config, clock, logger, metrics } = parts.context;
-  const guard = new PortGuard(config.datacenter, () => parts);
   const server = createRpcServer({
     methods: new Map<string, RpcHandler>([
       ...methods.map(([name, handler]) => [name, guard.direct(name, handler)] as const),
@@ -119,8 +117,8 @@ export function answerCalls(
     metrics,
   });
   const accept = (connection: AcceptedConnection): void => {
-    const frameBytesMax = config.limits.kvMaxValueBytes + TENANT_REQUEST_BYTES;
-    server.accept(connection, guard.isTenant(connection.hello.datacenter) ? { frameBytesMax } : {});
+    const frameBytesMax = guard.frameBytesMaxOf(connection.hello.datacenter);
+    server.accept(connection, frameBytesMax === undefined ? {} : { frameBytesMax });
     callerGuard.accepted(connection);
   };
   const route: ProtocolRoute = {

@@ -89,7 +89,7 @@ export class Server {
     // Include this server's own format: it may become the leader before gossip lists it as a
     // member.
     this.#formats = new Map([[nodeId, { name: config.nodeName, format: LOG_FORMAT }]]);
-    this.#listener = createServerPort(context, tls, () => this.#parts);
+    this.#listener = createServerPort(context, tls, () => this.#parts, () => this.#services.portGuard);
     this.#cluster = ownCluster(context, dataDirectory, (id) => this.#announceCluster(id));
     this.#pools = new ServerPools(context, () => this.#cluster.id);
     this.group = createRaftGroup({
@@ -246,6 +246,7 @@ export class Server {
     this.#calls = answerCalls(this.#parts, requests, {
       strangerObjection: this.#services.strangerObjection,
       callerGuard: this.#services.callerGuard,
+      portGuard: this.#services.portGuard,
       methods: [...modules, this.#heaps].flatMap((module) => module?.methods ?? []),
     });
     for (const module of modules) module.connect?.(requests);

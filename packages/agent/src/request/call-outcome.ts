@@ -1,6 +1,5 @@
 import { type AttemptOutcome, isRouterError } from '@konsul/federation-router';
 import { isRpcError, type RpcErrorCode } from '@konsul/rpc';
-import type { RouteFailureType } from './route-failure.js';
 
 /** Failures of a call that were caused by neither the server nor the network. */
 const BLAMELESS: ReadonlySet<RpcErrorCode> = new Set<RpcErrorCode>([
@@ -36,14 +35,4 @@ export function outcomeOf(error: unknown): AttemptOutcome {
  */
 export function hasNotRun(error: unknown): boolean {
   return isRouterError(error) || outcomeOf(error) === 'not-run';
-}
-
-/** Classifies an error of the router or of a call as a type of route failure. */
-export function routeFailureTypeOf(error: unknown): RouteFailureType {
-  if (isRouterError(error)) return error.code === 'DATACENTER_UNREACHABLE' ? 'silent' : 'no-link';
-  if (!isRpcError(error)) return 'lost';
-  if (error.remote?.code === 'NO_PATH_TO_DATACENTER') return 'relay-refuses';
-  if (error.remote?.code === 'DATACENTER_UNREACHABLE') return 'relay-without-way';
-  if (error.code === 'HANDSHAKE_FAILED') return 'refused';
-  return error.mayHaveRun ? 'lost' : 'not-connected';
 }

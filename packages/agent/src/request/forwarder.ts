@@ -18,20 +18,15 @@ import {
 import type { Admission } from './admission.js';
 import { type Answer, type Call, isRepeatable } from './call.js';
 import { hasNotRun, isCertificateRefused, outcomeOf } from './call-outcome.js';
-import { FarCallMetrics } from './far-call-metrics.js';
-import { FarCalls, type FarCallsOptions, type Recheck } from './far-calls.js';
 import { cancelled } from './local-read.js';
 import { NOT_SERVING } from './not-serving.js';
 import { PeerCalls, type PeerCallsOptions } from './peer-calls.js';
-import type { Relays } from './relays.js';
 import { forwardFailureOf, fromRpcError } from './remote-failure.js';
 import { RepeatedWrites } from './repeated-writes.js';
 import { RequestError } from './request-error.js';
 import { RetryNews } from './retry-news.js';
 import { longestWaitMs } from './wait-time.js';
 import { type LeaderWatch, whileLeading } from './while-leading.js';
-
-export { REQUEST_METHOD } from './peer-calls.js';
 
 /** The timeout for the leader's answer to a request that another server could answer instead. */
 const LEADER_WAIT_MS = 1000;
@@ -53,15 +48,8 @@ export interface ForwarderOptions extends Omit<PeerCallsOptions, 'writes'> {
    * @returns whether any such servers are known.
    */
   readonly detour?: (datacenter: string) => boolean;
-  /** A server's known relay routes. If absent, calls go only to directly linked datacenters. */
-  readonly relays?: Relays | undefined;
-  /**
-   * Returns the advice that is appended to the error if no route to a datacenter can deliver a
-   * request.
-   */
+  /** Returns the advice that is appended to the error if no server of this datacenter is reached. */
   readonly advise?: (datacenter: string, error: unknown) => string;
-  readonly exitRefusal?: FarCallsOptions['exitRefusal'];
-  /** Counts the requests to other datacenters. If absent, they are not counted. */
   readonly metrics?: Metrics;
   readonly clock: Clock;
   readonly rng: Rng;
@@ -90,24 +78,17 @@ export class Forwarder {
    * texts of later calls, which may fail without contacting any server.
    */
   #unreachableBecause: string | undefined;
-  readonly #farCalls: FarCalls;
   readonly #writes = new RepeatedWrites();
   readonly #peers: PeerCalls;
 
   constructor(options: ForwarderOptions) {
     this.#options = options;
-    const { metrics } = options;
     this.#peers = new PeerCalls({ ...options, writes: this.#writes });
-    this.#farCalls = new FarCalls({
-      ...options,
-      metrics: metrics && new FarCallMetrics({ ...options, metrics }),
-      toServers: (call, datacenter, canTake) => this.#toServers(call, datacenter, canTake),
-    });
   }
 
-  /** Sends a call from a server to another datacenter, see {@link FarCalls}. */
-  toDatacenter(call: Call, datacenter: string, recheck?: Recheck): Promise<Answer> {
-    return this.#writes.outcome(call, this.#farCalls.send(call, datacenter, recheck));
+  /** Corrects the final outcome of a call after all uses of {@link toServers} for it. */
+  outcome(call: Call, answer: Promise<Answer>): Promise<Answer> {
+    return this.#writes.outcome(call, answer);
   }
 
   /**
@@ -145,7 +126,7 @@ export class Forwarder {
   async #toOwnServers(call: Call): Promise<Answer> {
     const { datacenter, admission } = this.#options;
     try {
-      const answer = await this.#toServers(call, datacenter);
+      const answer = await this.toServers(call, datacenter);
       this.#unreachableBecause = undefined;
       return answer;
     } catch (error) {
@@ -161,12 +142,8 @@ export class Forwarder {
         const text = `No server of this agent's own datacenter, "${datacenter}", is reachable`;
         const reason = this.#unreachableBecause;
         const advice = reason && this.#options.advise?.(datacenter, reason);
-        const parts = [
-          reason === undefined ? text : `${text}: ${reason}`,
-          ...(advice ? [advice] : []),
-        ];
-        const detail = parts.join('; ');
-        throw new RequestError('DATACENTER_UNREACHABLE', detail);
+        const failure = reason === undefined ? text : `${text}: ${reason}`;
+        throw new RequestError('DATACENTER_UNREACHABLE', advice ? `${failure}; ${advice}` : failure);
       }
       throw new RequestError('NO_SERVERS', 'No known Consul servers');
     }
@@ -187,7 +164,7 @@ export class Forwarder {
     if (call.options.isOverview === true && call.options.token !== '') return undefined;
     if (!isForOther || !mayGoOn || detour?.(datacenter) !== true) return undefined;
     try {
-      return await this.#toServers(call, datacenter);
+      return await this.toServers(call, datacenter);
     } catch (reason) {
       if (!hasNotRun(reason)) throw reason;
       const why = isRouterError(reason) ? '' : `: ${fromRpcError(reason).detail}`;
@@ -196,7 +173,8 @@ export class Forwarder {
     }
   }
 
-  #toServers(
+  /** Tries the servers of a directly linked datacenter. Rejects with the router's or a call's error. */
+  toServers(
     call: Call,
     datacenter: string,
     canTake?: (server: RouterServer) => boolean,

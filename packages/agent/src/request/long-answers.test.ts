@@ -20,7 +20,7 @@ import type { AclDemand } from './access-rule.js';
 import type { Authorizer } from './authorizer.js';
 import type { Endpoint, ServerEndpoint } from './endpoint.js';
 import { answerEnvelopeCodec, requestEnvelopeCodec } from './envelope-codec.js';
-import { REQUEST_METHOD } from './forwarder.js';
+import { REQUEST_METHOD } from './peer-calls.js';
 import { answerInParts, LONG_REQUEST_METHOD } from './long-call.js';
 import { toMethodError } from './remote-failure.js';
 import { RequestError } from './request-error.js';

@@ -1,3 +1,6 @@
+import { Call } from './call.js';
+import type { Caller } from './inbound-calls.js';
+import { withDatacenterRules } from '../../test/support/datacenter-rules.js';
 import { createFederationRouter } from '@konsul/federation-router';
 import {
   type CallOptions,
@@ -25,8 +28,7 @@ import { CROWD_PER_TURN } from './crowd.js';
 import type { Endpoint, ServerEndpoint } from './endpoint.js';
 import type { RequestEnvelope } from './envelope.js';
 import { answerEnvelopeCodec, requestEnvelopeCodec } from './envelope-codec.js';
-import type { Caller } from './relay-rule.js';
-import { RequestPath } from './request-path.js';
+import { RequestPath, type RequestPathOptions } from './request-path.js';
 import type { ServerRole } from './server-role.js';
 
 const endpoints = stateEndpoints as ReadonlyMap<string, Endpoint>;
@@ -135,11 +137,12 @@ beforeEach(() => {
 
 const createPath = (options: {
   isServer: boolean;
+  hasRules?: boolean;
   admit?: () => boolean;
   admission?: Admission;
   detour?: (datacenter: string) => boolean;
-}): RequestPath =>
-  new RequestPath({
+}): RequestPath => {
+  const parts: RequestPathOptions = {
     datacenter: 'dc1',
     endpoints,
     router,
@@ -153,7 +156,9 @@ const createPath = (options: {
     admission: options.admission,
     ...(options.detour === undefined ? {} : { detour: options.detour }),
     ...(options.admit === undefined ? {} : { admit: options.admit }),
-  });
+  };
+  return new RequestPath(options.hasRules === false ? parts : withDatacenterRules(parts));
+};
 
 const runQuery = (path: RequestPath, consistency: string, maxStaleMs = 0): Promise<unknown> => {
   const asked = { idOrName: 'q', segment: '', near: '', limit: 0, isOfMesh: false };
@@ -912,6 +917,23 @@ describe('requests between agents', () => {
     expect(connections.calls).toEqual([]);
     await path.answerEnvelope(bytes('dc2', []), callerOf('dc1'));
     expect(connections.calls).toHaveLength(1);
+  });
+
+  test('a server without rules exchanges no calls with other datacenters', async () => {
+    addServer('b', 'dc2', 9002);
+    const path = createPath({ isServer: true, hasRules: false });
+    const refusal = { code: 'NO_PATH_TO_DATACENTER', detail: expect.stringContaining('no rules') };
+    const bytes = (fields: Partial<RequestEnvelope> = {}): Uint8Array =>
+      requestEnvelopeCodec.encode({
+        ...Call.ofRequest(kvGet as Endpoint, { key: 'k' }, {}).envelope(),
+        ...fields,
+      });
+    await expect(path.read(kvGet, { key: 'k' }, { datacenter: 'dc2' })).rejects.toMatchObject(refusal);
+    expect(connections.calls).toEqual([]);
+    await expect(path.answerEnvelope(bytes(), callerOf('dc2'))).rejects.toMatchObject(refusal);
+    for (const claim of [{ route: ['dc2'] }, { tenant: 'dc2' }])
+      await expect(path.answerLong(bytes(claim), callerOf('dc1'))).rejects.toMatchObject(refusal);
+    await expect(path.answerEnvelope(bytes(), callerOf('dc1'))).resolves.toBeDefined();
   });
 
   test('the leader learns from which datacenter a forwarded call came', async () => {

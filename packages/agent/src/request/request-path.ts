@@ -1,5 +1,6 @@
-import { routeProblem } from '@konsul/federation-router/core';
-import { isMalformed } from '../store/codec.js';
+import { notDurable, RequestError } from './request-error.js';
+import { type DatacenterRules, NO_OTHER_DATACENTERS, type Send } from './datacenter-rules.js';
+import { type Caller, InboundCalls } from './inbound-calls.js';
 import { type Asked, isTrackedElsewhere, mayAnswerHere } from './answering-server.js';
 import { type Authorizer, openAuthorizer } from './authorizer.js';
 import type { Freshness } from './cache/cache-validator.js';
@@ -7,30 +8,19 @@ import { answerChanges, type Changes, type ChangesRequest } from './cache/change
 import { LocalValidator } from './cache/local-validator.js';
 import { RemoteReads } from './cache/remote-reads.js';
 import type { ReadWatch } from './cache/watched-read.js';
-import { type Answer, Call, isKeepable, isRepeatable, type LongAnswerUse } from './call.js';
+import { type Answer, Call, isKeepable, isRepeatable } from './call.js';
 import { Crowd } from './crowd.js';
 import { DefaultReads } from './default-reads.js';
 import type { Endpoint, ReadEndpoint, ServerEndpoint, WriteEndpoint } from './endpoint.js';
-import type { AnswerEnvelope, RequestEnvelope } from './envelope.js';
-import { requestEnvelopeCodec } from './envelope-codec.js';
-import { ExitRule, type Send } from './exit-rule.js';
+import type { AnswerEnvelope } from './envelope.js';
 import { Forwarder, type ForwarderOptions } from './forwarder.js';
 import { listBoundsOf } from './lists/bounds.js';
 import { ListCalls } from './lists/list-calls.js';
-import { Job, timed } from './load/job.js';
+import { Job } from './load/job.js';
 import { Scheduler, type SchedulerOptions } from './load/scheduler.js';
 import { LocalService } from './local-service.js';
 import { firstPart, forgoRest } from './long-answer.js';
-import { isForOtherServer, NOT_SERVING } from './not-serving.js';
 import { OwnDatacenterCalls } from './own-datacenter-calls.js';
-import { readIndex } from './read-index.js';
-import { type Caller, type RelayRefusal, refuseRelay } from './relay-rule.js';
-import {
-  notDurable,
-  RequestError,
-  type RequestErrorCode,
-  unknownEndpoint,
-} from './request-error.js';
 import type {
   ReadAnswer,
   ReadOptions,
@@ -38,24 +28,20 @@ import type {
   RequestOptions,
   ServeOptions,
 } from './requester.js';
-import { residencyOf } from './residency.js';
 import type { ServerRole } from './server-role.js';
-import { believedEnvelope, errorForTenant } from './tenant-calls/arriving-call.js';
-import { TenantRoom } from './tenant-calls/tenant-room.js';
-import { tenantCountOf } from './tenants.js';
 import { Turns } from './turns.js';
-import { WAITING_COUNT_MAX, WaitingRoom } from './waiting-room.js';
+import { WaitingRoom } from './waiting-room.js';
 import { PART_WEIGHT_MAX } from './weight.js';
 
 export interface RequestPathOptions
-  extends Omit<ForwarderOptions, 'turns' | 'exitRefusal' | 'lists'> {
+  extends Omit<ForwarderOptions, 'turns' | 'lists'> {
   /** Every endpoint that this release knows, by name. */
   readonly endpoints: ReadonlyMap<string, Endpoint>;
   /** Only servers have a role. */
   readonly role?: ServerRole;
   readonly authorizer?: Authorizer;
-  /** Answers for a datacenter that still runs Consul; undefined for any other. */
-  readonly byLink?: (call: Call, datacenter: string) => Promise<Answer> | undefined;
+  /** Without them, a server exchanges no calls with other datacenters. */
+  readonly datacenterRules?: DatacenterRules;
   /** The scheduler that shares the event loop among all long-running work of the agent. */
   readonly turns?: Turns;
   /** Raised while the agent refuses work, or lets it wait long. */
@@ -77,19 +63,12 @@ export interface RequestPathOptions
   readonly heapLimitBytes?: number | undefined;
 }
 
-/** The most bytes in the open requests of all tenants together. */
-const TENANT_BYTES_MAX = 33_554_432;
-
-/** The endpoints of the request path itself. */
-const OWN_ENDPOINTS = new Map([answerChanges, readIndex].map((one) => [one.name, one as Endpoint]));
-
 /**
  * The one path that every request takes.
  *
  * 1. On a client agent: to a server of its own datacenter, whichever datacenter the request is for.
- * 2. On a server, for another datacenter: to a server there, if necessary through other datacenters.
- *    Rights are not checked here, since the state of this datacenter does not matter. Only a
- *    request for the data of a region is kept from leaving it, and `exit-rule.ts` guards the token.
+ * 2. On a server, for another datacenter: as the features' rules decide (`datacenter-rules.ts`).
+ *    Rights are not checked here, since the state of this datacenter does not matter.
  * 3. A stale read, on a server whose state is within the read's limit of age: answered here.
  *    So are the requests that any server can answer, such as a ping.
  * 4. A default read: answered here once the state is as new as the leader's (`default-reads.ts`).
@@ -108,9 +87,9 @@ export class RequestPath implements Requester {
   readonly #forwarder: Forwarder;
   readonly #local: LocalService | undefined;
   readonly #ownCalls: OwnDatacenterCalls | undefined;
-  readonly #exit: ExitRule | undefined;
+  readonly #outbound: Send;
+  readonly #inbound: InboundCalls;
   readonly #waiting: WaitingRoom;
-  readonly #tenants: TenantRoom;
   readonly #remoteReads: RemoteReads;
 
   constructor(options: RequestPathOptions) {
@@ -118,21 +97,17 @@ export class RequestPath implements Requester {
     const { role, clock, rng, authorizer = openAuthorizer, tracer } = options;
     const { turns = new Turns(), partWeightMax = PART_WEIGHT_MAX } = options;
     const parts = { turns, partWeightMax };
-    const exitRefusal = (call: Call, to: string): string | undefined =>
-      (role && residencyOf(role.state, options.datacenter)?.exitRefusal(call, to)) ??
-      this.#exit?.relayRefusal(call, to);
-    const isOutside = (other: string): boolean =>
-      (role && residencyOf(role.state, options.datacenter)?.isOutside(other)) === true;
+    const { datacenter, endpoints, datacenterRules: rules = NO_OTHER_DATACENTERS } = options;
+    const isOutside = (other: string): boolean => role !== undefined && rules.isUntrusted(other);
     const { sharedBytes, heldBytes } = listBoundsOf(options);
     const lists = new ListCalls({ isOutside, metrics: options.metrics, ...parts }, heldBytes);
-    this.#forwarder = new Forwarder({ ...options, turns, exitRefusal, lists });
+    this.#forwarder = new Forwarder({ ...options, turns, lists });
     const answerHere = (call: Call): Promise<Answer> => (this.#local as LocalService).answer(call);
     const forwarder = this.#forwarder;
     const defaultReads =
       role?.log && new DefaultReads({ ...options, role, log: role.log, forwarder, answerHere });
     const isCurrent = async (): Promise<boolean> => (await defaultReads?.isCurrent()) ?? true;
-    this.#exit =
-      role && new ExitRule({ ...options, authorizer, state: () => role.state, isCurrent });
+    this.#outbound = rules.outbound({ forwarder, isCurrent });
     this.scheduler = new Scheduler({ ...options, turns });
     this.#local =
       role === undefined
@@ -157,11 +132,13 @@ export class RequestPath implements Requester {
       local &&
       new OwnDatacenterCalls({ role, local, forwarder, defaultReads, authorizer, clock });
     this.#waiting = new WaitingRoom(options.waitingCountMax);
-    this.#tenants = new TenantRoom({
-      // A quarter of the waiting room, which is half of the scheduler's queue.
-      countMax: (options.waitingCountMax ?? WAITING_COUNT_MAX) / 4,
-      bytesMax: TENANT_BYTES_MAX,
-      tenantCount: () => (role === undefined ? 0 : tenantCountOf(role.state)),
+    this.#inbound = new InboundCalls({
+      datacenter,
+      endpoints,
+      role,
+      tracer,
+      filters: rules.inbound,
+      route: (call) => this.#route(call),
     });
     const ask = this.#askForChanges.bind(this);
     this.#remoteReads = new RemoteReads({ ask, role, clock, rng });
@@ -214,9 +191,7 @@ export class RequestPath implements Requester {
     const call = Call.ofRequest(endpoint as Endpoint, request, { ...options, datacenter });
     const answer = await this.#route(call);
     report(answer, options);
-    if (answer.metadata.isPending === true) options.onPending?.();
-    if (answer.metadata.isDurable === true) options.onDurable?.();
-    else if (options.isDurable === true)
+    if (options.isDurable === true && answer.metadata.isDurable !== true)
       throw notDurable('a server of an older release ignored "durable"');
     if (answer.metadata.rolloutId !== undefined) options.onRollout?.(answer.metadata.rolloutId);
     return (await answer.value()) as Response;
@@ -230,82 +205,18 @@ export class RequestPath implements Requester {
     const call = Call.ofRequest(endpoint as Endpoint, request, options);
     const answer = await this.#route(call);
     report(answer, options);
-    if (answer.metadata.isPending === true) options.onPending?.();
-    if (answer.metadata.isDurable === true) options.onDurable?.();
     if (endpoint.standsIn !== undefined) options.onFreshness?.(answer.metadata);
     return (await answer.value()) as Response;
   }
 
   /** Answers the request of another agent in one message. Rejects with a RequestError. */
-  async answerEnvelope(bytes: Uint8Array, caller: Caller): Promise<AnswerEnvelope> {
-    const { answer, call } = await this.#answerBytes(bytes, caller);
-    const envelope = await timed(call, () => answer.envelope(call.longAnswerUse, caller.signal));
-    call.job?.countBytes(bytes.length + envelope.body.length);
-    return envelope;
+  answerEnvelope(bytes: Uint8Array, caller: Caller): Promise<AnswerEnvelope> {
+    return this.#inbound.answerEnvelope(bytes, caller);
   }
 
   /** Like {@link answerEnvelope}, for an answer of any length. */
-  async answerLong(bytes: Uint8Array, caller: Caller): Promise<Answer> {
-    const { answer, call } = await this.#answerBytes(bytes, caller, 'known-long');
-    // An answer that another server is sending has been admitted there.
-    if (call.job?.isJudged !== true) return answer;
-    await call.job.admit();
-    return answer.counted((count) => call.job?.countBytes(count));
-  }
-
-  async #answerBytes(
-    bytes: Uint8Array,
-    caller: Caller,
-    wanted?: LongAnswerUse,
-  ): Promise<{ readonly answer: Answer; readonly call: Call }> {
-    const sent = requestEnvelopeCodec.decode(bytes);
-    if (isMalformed(sent)) throw new RequestError('INVALID', `malformed request: ${sent.reason}`);
-    const { datacenter, role } = this.#options;
-    const envelope = believedEnvelope(sent, caller, { datacenter, state: role?.state });
-    const problem = routeProblem(envelope.route ?? []);
-    if (problem !== undefined) this.#refuse('invalid', 'INVALID', `the call came by ${problem}`);
-    const endpoint = OWN_ENDPOINTS.get(sent.endpoint) ?? this.#options.endpoints.get(sent.endpoint);
-    if (endpoint === undefined) throw unknownEndpoint(envelope.endpoint);
-    this.#judgeRelay(envelope);
-    const { signal } = caller;
-    const longAnswerUse = wanted ?? (envelope.takesLong === true ? 'notice' : 'whole');
-    const call = Call.ofEnvelope(endpoint, envelope, { signal, longAnswerUse });
-    if (role !== undefined && isForOtherServer(call, role)) throw NOT_SERVING;
-    if (envelope.tenant !== undefined)
-      return { answer: await this.#routeForTenant(call, envelope.tenant, bytes.length), call };
-    const traced = this.#options.tracer?.resume(envelope.traceparent, () => this.#route(call));
-    return { answer: await (traced ?? this.#route(call)), call };
-  }
-
-  async #routeForTenant(call: Call, tenant: string, bytes: number): Promise<Answer> {
-    const leave = this.#tenants.enter(tenant, bytes);
-    try {
-      return await this.#route(call);
-    } catch (error) {
-      throw errorForTenant(error, this.#options.datacenter);
-    } finally {
-      leave();
-    }
-  }
-
-  /**
-   * @throws RequestError if the call is for another datacenter and this datacenter must not relay
-   * it.
-   */
-  #judgeRelay(envelope: RequestEnvelope): void {
-    const { datacenter: own, relays } = this.#options;
-    const mayRelay = (from: string, to: string): boolean => relays?.mayRelay(from, to) === true;
-    const refusal = refuseRelay(own, envelope, mayRelay);
-    if (refusal !== undefined) {
-      this.#refuse(refusal.refusal, 'NO_PATH_TO_DATACENTER', refusal.reason);
-    }
-    const { datacenter, route = [] } = envelope;
-    if (route.length > 0 && datacenter !== '' && datacenter !== own) relays?.noteCall('passed');
-  }
-
-  #refuse(refusal: RelayRefusal, code: RequestErrorCode, reason: string): never {
-    this.#options.relays?.noteCall(refusal);
-    throw new RequestError(code, reason);
+  answerLong(bytes: Uint8Array, caller: Caller): Promise<Answer> {
+    return this.#inbound.answerLong(bytes, caller);
   }
 
   #route(call: Call): Promise<Answer> {
@@ -338,7 +249,7 @@ export class RequestPath implements Requester {
   #send(call: Call): Promise<Answer> {
     const { datacenter } = call.options;
     const isElsewhere = datacenter !== '' && datacenter !== this.#options.datacenter;
-    const { role, byLink } = this.#options;
+    const { role } = this.#options;
     if (
       call.onValidator !== undefined &&
       !isElsewhere &&
@@ -347,21 +258,21 @@ export class RequestPath implements Requester {
     ) {
       return this.#remoteReads.read(call, (tracked) => this.#send(tracked), this.#admitter(call));
     }
-    if (this.#ownCalls === undefined || this.#exit === undefined)
-      return this.#forwarder.toAnyServer(call);
-    if (isElsewhere) {
-      const send: Send = (sent, recheck) => this.#forwarder.toDatacenter(sent, datacenter, recheck);
-      return byLink?.(call, datacenter) ?? this.#exit.send(call, send);
-    }
-    return this.#ownCalls.answer(call);
+    if (this.#ownCalls === undefined) return this.#forwarder.toAnyServer(call);
+    return isElsewhere ? this.#outbound(call) : this.#ownCalls.answer(call);
   }
 
   #localValidator(role: ServerRole, { endpoint, options }: Call, watch: ReadWatch): LocalValidator {
     const asked = { endpoint, options, request: undefined };
     const mayAnswer = (): boolean =>
       role.isPeerServing !== true && (role.isReadyLeader || mayAnswerHere(asked, role));
-    const parts = { role, clock: this.#options.clock, isStale: options.consistency === 'stale' };
-    return new LocalValidator(watch, { mayAnswer, admit: this.#admitter(asked), ...parts });
+    return new LocalValidator(watch, {
+      mayAnswer,
+      admit: this.#admitter(asked),
+      role,
+      clock: this.#options.clock,
+      isStale: options.consistency === 'stale',
+    });
   }
 
   /**
@@ -385,7 +296,9 @@ export class RequestPath implements Requester {
   }
 }
 
-function report({ metadata }: Answer, { onRoute, onTrimmed }: RequestOptions): void {
-  if (metadata.route !== undefined) onRoute?.(metadata.route);
-  if (metadata.isTrimmed === true) onTrimmed?.(metadata.isByRegion === true);
+function report({ metadata }: Answer, options: RequestOptions): void {
+  if (metadata.route !== undefined) options.onRoute?.(metadata.route);
+  if (metadata.isTrimmed === true) options.onTrimmed?.(metadata.isByRegion === true);
+  if (metadata.isPending === true) options.onPending?.();
+  if (metadata.isDurable === true) options.onDurable?.();
 }

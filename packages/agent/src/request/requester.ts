@@ -28,7 +28,7 @@ export interface RequestOptions {
   readonly namedDatacenter?: string;
   /**
    * Set it if the caller asks all datacenters. The request is then refused with `LEFT_OUT` or `TENANT`
-   * where its token must not go; see `exit-rule.ts`.
+   * where its token must not go (ADR 55).
    */
   readonly isOverview?: boolean;
   /** Aborting it ends the wait. A write that is under way may still happen. */

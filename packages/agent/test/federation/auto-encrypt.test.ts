@@ -19,7 +19,7 @@ import { createKey, publicKeyOf } from '../../src/certificates/keys.js';
 import { clientCertificateProblem } from '../../src/certificates/shown-certificates.js';
 import { CERTIFICATE_PROTOCOL } from '../../src/features/mesh/authority/server/certificate-handler.js';
 import { requestEnvelopeCodec } from '../../src/request/envelope-codec.js';
-import { REQUEST_METHOD } from '../../src/request/forwarder.js';
+import { REQUEST_METHOD } from '../../src/request/peer-calls.js';
 import { start, stopAgentsAfterEach, temporaryDirectory, tlsFiles } from './agents.js';
 
 stopAgentsAfterEach();

@@ -7,7 +7,7 @@ import {
 import { eventually } from '../../../../test-support/eventually.js';
 import { needsMoreAddresses } from '../../../../test-support/more-addresses.js';
 import { answerEnvelopeCodec, requestEnvelopeCodec } from '../../src/request/envelope-codec.js';
-import { REQUEST_METHOD } from '../../src/request/forwarder.js';
+import { REQUEST_METHOD } from '../../src/request/peer-calls.js';
 import { isMalformed } from '../../src/store/codec.js';
 import { start, stopAgentsAfterEach, type TestAgent, tlsFiles } from './agents.js';
 

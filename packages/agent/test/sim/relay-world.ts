@@ -1,3 +1,4 @@
+import { withDatacenterRules } from '../support/datacenter-rules.js';
 import { createFederationRouter, REACH_METHOD } from '@konsul/federation-router';
 import {
   type CallOptions,
@@ -124,7 +125,7 @@ export class RelayWorld {
       mayRelay: (neighbour, target) =>
         tampering.isPolicyOff === true || mayRelay(datacenter, neighbour, target),
     });
-    const path = new RequestPath({
+    const path = new RequestPath(withDatacenterRules({
       datacenter,
       endpoints: stateEndpoints as ReadonlyMap<string, Endpoint>,
       router,
@@ -133,10 +134,9 @@ export class RelayWorld {
       callTimeoutMs: () => 60_000,
       usesTls: false,
       role: this.#roles.get(datacenter) as ServerRole,
-      relays: reach,
       clock,
       rng,
-    });
+    }, reach));
     return { ...own, path, reach };
   }
 

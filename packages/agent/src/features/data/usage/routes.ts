@@ -4,7 +4,7 @@ import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { json } from '../../../kit/http/api-response.js';
 import { readMetadata } from '../../../kit/http/read-metadata.js';
 import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
-import { isLeftOut } from '../../../request/tenants.js';
+import { isLeftOut } from '../../links/areas/trust.js';
 import type { RouteContext } from '../../route-context.js';
 import { catalogDatacenters } from '../catalog/endpoints.js';
 import { type CatalogUsage, operatorUsage } from './endpoints.js';

@@ -1,4 +1,4 @@
-import { membersHook } from '../../../request/tenants.js';
+import { membersHook } from '../../links/areas/trust.js';
 import { defineFeature, type Feature } from '../../feature.js';
 import { aclReplication } from './acl-replication.js';
 import { dateSetAsideCommand, federationCommand, forgetSetAsideCommand } from './commands.js';

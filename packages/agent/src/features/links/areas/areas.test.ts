@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Command } from '../../../../test/support/commands.js';
 import { encodeCommand } from '../../../../test/support/commands.js';
-import { isTenant, membersHook } from '../../../request/tenants.js';
+import { isTenant, membersHook } from './trust.js';
 import { Hooks } from '../../../store/hooks.js';
 import { writtenFormat } from '../../../store/log-format.js';
 import { readValues } from '../../../store/read-table.js';

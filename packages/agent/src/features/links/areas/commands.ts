@@ -1,4 +1,4 @@
-import type { AreaTrust } from '../../../request/tenants.js';
+import type { AreaTrust } from './table.js';
 import { tableKey } from '../../../store/byte-string.js';
 import { type Codec, isMalformed } from '../../../store/codec.js';
 import { type Command, defineCommand, type Tagged } from '../../../store/command.js';

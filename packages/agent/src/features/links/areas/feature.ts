@@ -1,4 +1,3 @@
-import { areaWithHook, tenantCountHook } from '../../../request/tenants.js';
 import { defineFeature, type Feature } from '../../feature.js';
 import {
   changeArea,
@@ -11,7 +10,7 @@ import {
 import { areaApply, areaGet, areaJoin, areaList, areaMembers } from './endpoints.js';
 import { areaRoutes } from './routes.js';
 import { areaServer } from './server/area-server.js';
-import { areaTable, areaWith, countTenants } from './table.js';
+import { areaTable } from './table.js';
 
 /** Network areas. */
 export const areas: Feature = defineFeature({
@@ -24,7 +23,6 @@ export const areas: Feature = defineFeature({
     createAreaWithTrust,
     changeAreaWithTrust,
   ],
-  hooks: [areaWithHook.handle(areaWith), tenantCountHook.handle(countTenants)],
   endpoints: [areaApply, areaGet, areaList, areaJoin, areaMembers],
   routes: areaRoutes,
   server: areaServer,

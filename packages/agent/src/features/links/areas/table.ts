@@ -1,4 +1,3 @@
-import type { AreaTrust } from '../../../request/tenants.js';
 import { tableKey } from '../../../store/byte-string.js';
 import type { Indexed } from '../../../store/indexed.js';
 import { count, flag, maybe, messageCodec, text, texts } from '../../../store/message.js';
@@ -6,6 +5,14 @@ import { readValues } from '../../../store/read-table.js';
 import { type State, treeOf } from '../../../store/state.js';
 import { defineTable, type Table } from '../../../store/table.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
+
+/** The settings of a network area that say how far its peer datacenter is trusted. */
+export interface AreaTrust {
+  /** The peer is a tenant: it is linked with this datacenter, which does not trust it. */
+  readonly isTenant?: boolean | undefined;
+  /** Overviews send the caller's token over this area, also outside of the federation. */
+  readonly hasTokenInOverviews?: boolean | undefined;
+}
 
 /** A network area: a gossip pool of the servers of two datacenters. */
 export interface Area extends Indexed, AreaTrust {

@@ -1,5 +1,5 @@
 import type { ServerFacts } from '../../../request/endpoint.js';
-import { isTenant, membersOf } from '../../../request/tenants.js';
+import { isTenant, membersOf } from './trust.js';
 import { tableKey } from '../../../store/byte-string.js';
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
 import { type State, treeOf } from '../../../store/state.js';

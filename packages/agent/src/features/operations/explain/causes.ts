@@ -1,4 +1,4 @@
-import { linkCauses } from '../../../request/link-causes.js';
+import { linkCauses } from '../../links/reach/link-causes.js';
 
 /** The causes in datacenters, nodes and services, in the form of {@link linkCauses}. */
 const stateCauses = {

@@ -4,7 +4,7 @@ import { type Clock, timeoutSignal, toAbortSignal } from '@konsul/runtime';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { toHttpError } from '../../../kit/http/http-error.js';
 import type { RequestOptions } from '../../../request/requester.js';
-import { isLeftOut } from '../../../request/tenants.js';
+import { isLeftOut } from '../../links/areas/trust.js';
 
 /**
  * The timeout for each part of an answer. A slower part is reported as missing, because the page

@@ -3,7 +3,7 @@ import { answerWithin } from '../../../../cluster/promises.js';
 import { hasReason, RequestError } from '../../../../request/request-error.js';
 import type { Consistency, ReadOptions, Requester } from '../../../../request/requester.js';
 import { residencyOf } from '../../../../request/residency.js';
-import { isTenant } from '../../../../request/tenants.js';
+import { isTenant } from '../../../links/areas/trust.js';
 import type { State } from '../../../../store/state.js';
 import { catalogDatacenters } from '../../catalog/endpoints.js';
 import type { ServiceHealth } from '../../catalog/service-health.js';

@@ -5,7 +5,7 @@ import { linkedDatacenters } from '../../../../config/consul-link-settings.js';
 import { hasReason, RequestError } from '../../../../request/request-error.js';
 import { residencyOf } from '../../../../request/residency.js';
 import type { RequestCaller } from '../../../../request/server-role.js';
-import { isTenant } from '../../../../request/tenants.js';
+import { isTenant } from '../../../links/areas/trust.js';
 import { isMalformed } from '../../../../store/codec.js';
 import { filteredOut } from '../../../../store/filtered.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';

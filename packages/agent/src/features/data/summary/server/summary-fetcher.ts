@@ -2,7 +2,7 @@ import { answerWithin } from '../../../../cluster/promises.js';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import type { Requester } from '../../../../request/requester.js';
-import { isTenant } from '../../../../request/tenants.js';
+import { isTenant } from '../../../links/areas/trust.js';
 import { proveMember } from '../../../global/federation/server/member-proof.js';
 import { catalogDatacenters } from '../../catalog/endpoints.js';
 import { statusSummary } from '../endpoints.js';

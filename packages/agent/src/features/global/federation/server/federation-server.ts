@@ -1,7 +1,7 @@
 import type { ElectionPart } from '@konsul/replicator';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
-import { isTenant, tenantCannotFederate } from '../../../../request/tenants.js';
+import { isTenant, tenantCannotFederate } from '../../../links/areas/trust.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
 import { aclReplication } from '../acl-replication.js';
 import {

@@ -3,7 +3,7 @@ import { parseEndpoint, timeoutSignal } from '@konsul/runtime';
 import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { hasReason } from '../../../../request/request-error.js';
-import { isTenant } from '../../../../request/tenants.js';
+import { isTenant } from '../../../links/areas/trust.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
 import { aclReplication } from '../acl-replication.js';
 

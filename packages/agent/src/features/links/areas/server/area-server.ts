@@ -2,7 +2,7 @@ import type { Endpoint } from '@konsul/runtime';
 import type { Serf } from '@konsul/serf';
 import { createAreaPool } from '../../../../cluster/gossip/pools.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
-import { TIMEOUT_MS } from '../../../../request/far-calls.js';
+import { TIMEOUT_MS } from '../../reach/server/far-calls.js';
 import { readValues } from '../../../../store/read-table.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
 import { areaJoin, areaMembers } from '../endpoints.js';

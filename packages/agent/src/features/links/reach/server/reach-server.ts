@@ -2,7 +2,7 @@ import { REACH_METHOD } from '@konsul/federation-router';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { dialsWithTls } from '../../../../config/tls-material.js';
-import { isTenant as isTenantIn, membersOf } from '../../../../request/tenants.js';
+import { isTenant as isTenantIn, membersOf } from '../../areas/trust.js';
 import { readValues } from '../../../../store/read-table.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
 import { areaServer } from '../../areas/server/area-server.js';

@@ -8,8 +8,7 @@ import type { ConnectionPool } from '@konsul/rpc';
 import type { AgentContext } from '../../../../cluster/agent-context.js';
 import { WAN_AREA_ID } from '../../../../cluster/gossip/pools.js';
 import { isCertificateRefused } from '../../../../request/call-outcome.js';
-import type { RelayRefusal } from '../../../../request/relay-rule.js';
-import type { Relay, Relays } from '../../../../request/relays.js';
+import type { Relay, RelayRefusal, Relays } from './relays.js';
 import type { RouteFailure } from '../../../../request/route-failure.js';
 
 export interface ReachParts {

@@ -4,7 +4,7 @@ import { VirtualClock } from '@konsul/simulation';
 import { expect, test, vi } from 'vitest';
 import type { AgentConfig } from '../../../../config/agent-config.js';
 import { requestEnvelopeCodec } from '../../../../request/envelope-codec.js';
-import { REQUEST_METHOD } from '../../../../request/forwarder.js';
+import { REQUEST_METHOD } from '../../../../request/peer-calls.js';
 import { autoEncryptSign, caSign } from '../endpoints.js';
 import {
   AUTO_ENCRYPT,

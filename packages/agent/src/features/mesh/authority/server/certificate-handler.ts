@@ -7,7 +7,7 @@ import {
 import type { AgentContext } from '../../../../cluster/agent-context.js';
 import type { AgentConfig } from '../../../../config/agent-config.js';
 import { answerEnvelopeCodec, requestEnvelopeCodec } from '../../../../request/envelope-codec.js';
-import { REQUEST_METHOD } from '../../../../request/forwarder.js';
+import { REQUEST_METHOD } from '../../../../request/peer-calls.js';
 import { toMethodError } from '../../../../request/remote-failure.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { RequestPath } from '../../../../request/request-path.js';

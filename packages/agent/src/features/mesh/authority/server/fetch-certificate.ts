@@ -6,7 +6,7 @@ import { agentTokenOf } from '../../../../config/own-tokens.js';
 import { loadTrust } from '../../../../config/tls-material.js';
 import type { ServerEndpoint } from '../../../../request/endpoint.js';
 import { answerEnvelopeCodec, requestEnvelopeCodec } from '../../../../request/envelope-codec.js';
-import { REQUEST_METHOD } from '../../../../request/forwarder.js';
+import { REQUEST_METHOD } from '../../../../request/peer-calls.js';
 import { type Codec, isMalformed } from '../../../../store/codec.js';
 import { autoEncryptSign } from '../endpoints.js';
 import type { SignedClientCertificate } from '../messages.js';

@@ -2,7 +2,7 @@ import type { Cancel } from '@konsul/runtime';
 import { createRepeater } from '../../../../cluster/repeater.js';
 import type { ServerModule, ServerParts } from '../../../../cluster/server-module.js';
 import type { ConsulLinkSettings } from '../../../../config/consul-link-settings.js';
-import type { ConsulLinks } from '../../../../request/linked-calls.js';
+import type { ConsulLinks } from './linked-calls.js';
 import { isSame } from '../../../../store/structural-equality.js';
 import { conditionOf } from '../../../../telemetry/conditions.js';
 import { serviceIndexTable } from '../../../data/catalog/table.js';

@@ -1,7 +1,7 @@
 import type { HttpResponse } from '@konsul/client/fetch';
 import { type Clock, paceOf } from '@konsul/runtime';
 import type { Call } from '../../../../request/call.js';
-import type { LinkedAnswer } from '../../../../request/linked-calls.js';
+import type { LinkedAnswer } from './linked-calls.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { packedOf } from '../../snapshots/consul/consul-records.js';
 import type { Packed } from '../../snapshots/consul/msgpack.js';

@@ -1,5 +1,5 @@
 import type { ServerParts } from '../../../../cluster/server-module.js';
-import { isTenant, membersOf } from '../../../../request/tenants.js';
+import { isTenant, membersOf } from '../../../links/areas/trust.js';
 import { readValues } from '../../../../store/read-table.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
 import { areaTable } from '../../../links/areas/table.js';

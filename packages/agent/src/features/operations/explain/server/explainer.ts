@@ -3,7 +3,7 @@ import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { GLOBAL_DATA_SERVICE } from '../../../../config/agent-services.js';
 import type { RequestCaller } from '../../../../request/server-role.js';
-import { isLeftOut } from '../../../../request/tenants.js';
+import { isLeftOut } from '../../../links/areas/trust.js';
 import { readValues } from '../../../../store/read-table.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
 import { summaryServer } from '../../../data/summary/server/summary-server.js';

@@ -15,7 +15,7 @@ import { findingPool } from '../../../../cluster/finding-pool.js';
 import { withGatewayHint } from '../../../../cluster/gossip/join-reason.js';
 import { answerWithin } from '../../../../cluster/promises.js';
 import { isJoinQuery, withoutSecrets } from '../../../../config/join-query.js';
-import { askServer } from '../../../../request/ask-server.js';
+import { askServer } from '../../../../cluster/ask-server.js';
 import { fromRpcError } from '../../../../request/remote-failure.js';
 import { statusCondition } from '../endpoints.js';
 import { isOfAddress } from '../explain-gateways.js';

@@ -1,7 +1,7 @@
 import { timeoutSignal } from '@konsul/runtime';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import type { RequestCaller } from '../../../../request/server-role.js';
-import { isTenant } from '../../../../request/tenants.js';
+import { isTenant } from '../../../links/areas/trust.js';
 import { readValues } from '../../../../store/read-table.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
 import { roleOf } from '../../../global/federation/table.js';

@@ -1,7 +1,7 @@
 import { isSerfError, type KeyOptions, type KeyResult, type Serf } from '@konsul/serf';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
-import { isTenant } from '../../../../request/tenants.js';
+import { isTenant } from '../../../links/areas/trust.js';
 import { type KeyringRequest, type KeyringResult, keyringOperate } from '../endpoints.js';
 import { readGivenKey } from './given-key.js';
 

@@ -3,7 +3,7 @@ import { withoutFormerNames } from '../../../../cluster/gossip/former-names.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { residencyOf } from '../../../../request/residency.js';
-import { isTenant } from '../../../../request/tenants.js';
+import { isTenant } from '../../../links/areas/trust.js';
 import { autopilotServer } from '../../autopilot/server/autopilot-server.js';
 import {
   operatorRaftConfiguration,

@@ -3,7 +3,7 @@ import type { ConnectionPool, Peer } from '@konsul/rpc';
 import type { Clock } from '@konsul/runtime';
 import { electionTimeoutMsOf } from '../../../../cluster/serving.js';
 import type { AgentConfig } from '../../../../config/agent-config.js';
-import { askServer, askServerInFull } from '../../../../request/ask-server.js';
+import { askServer, askServerInFull } from '../../../../cluster/ask-server.js';
 import { isCertificateRefused } from '../../../../request/call-outcome.js';
 import type { AnswerMetadata } from '../../../../request/envelope.js';
 import { statusPeers, statusPing } from '../endpoints.js';

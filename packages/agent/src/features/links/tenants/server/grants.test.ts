@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ENDPOINT_NAMES } from '../../../test/support/port-probe.js';
+import { ENDPOINT_NAMES } from '../../../../../test/support/port-probe.js';
 import { TENANT_ENDPOINTS } from './grants.js';
 
 /** The endpoints that tenants must not call. Add a new one here, or else to `TENANT_ENDPOINTS`. */

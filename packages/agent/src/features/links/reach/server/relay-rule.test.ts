@@ -1,6 +1,7 @@
+import { routeTo } from '../../../../request/inbound-calls.js';
 import { routeProblem } from '@konsul/federation-router/core';
 import { expect, test } from 'vitest';
-import { refuseRelay, routeTo } from './relay-rule.js';
+import { refuseRelay } from './relay-rule.js';
 
 const everything = (): boolean => true;
 
@@ -26,8 +27,8 @@ test('a call that has been here does not pass again', () => {
 
 test('the nearest datacenter is the one that the connection comes from', () => {
   const route = ['dc1'];
-  expect(routeTo('hub', { route }, { peer: { datacenter: 'dc2' } })).toEqual(['dc1', 'dc2']);
-  expect(routeTo('hub', { route }, { peer: { datacenter: 'hub' } })).toEqual(['dc1']);
+  expect(routeTo('hub', { route }, { datacenter: 'dc2' })).toEqual(['dc1', 'dc2']);
+  expect(routeTo('hub', { route }, { datacenter: 'hub' })).toEqual(['dc1']);
 });
 
 test.each<[string, readonly string[]]>([

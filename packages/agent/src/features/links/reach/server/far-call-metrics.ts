@@ -1,6 +1,6 @@
 import type { Clock, Metrics } from '@konsul/runtime';
-import type { Call } from './call.js';
-import { RequestError } from './request-error.js';
+import type { Call } from '../../../../request/call.js';
+import { RequestError } from '../../../../request/request-error.js';
 
 /** Endpoints whose requests name a service. */
 const SERVICE_ENDPOINTS: ReadonlySet<string> = new Set([

@@ -1,33 +1,14 @@
-import { defineHook, type Hook } from '../store/hooks.js';
-import type { State } from '../store/state.js';
-import { hasReason, RequestError } from './request-error.js';
-
-/** The settings of a network area that say how far its peer datacenter is trusted. */
-export interface AreaTrust {
-  /** The peer is a tenant: it is linked with this datacenter, which does not trust it. */
-  readonly isTenant?: boolean | undefined;
-  /** Overviews send the caller's token over this area, also outside of the federation. */
-  readonly hasTokenInOverviews?: boolean | undefined;
-}
-
-/** Finds the area with a peer datacenter, in any letter case. */
-export const areaWithHook: Hook<(state: State, datacenter: string) => AreaTrust | undefined> =
-  defineHook('areaWith');
+import { areaWith } from './table.js';
+import { defineHook, type Hook } from '../../../store/hooks.js';
+import type { State } from '../../../store/state.js';
+import { hasReason, RequestError } from '../../../request/request-error.js';
 
 /** Names the members of this datacenter's federation, which may all learn of each other. */
 export const membersHook: Hook<(state: State) => readonly string[]> = defineHook('members');
 
-/** Counts this datacenter's tenants; see {@link tenantCountOf}. */
-export const tenantCountHook: Hook<(state: State) => number> = defineHook('tenantCount');
-
-/** The number of tenants, which share the limits for tenants in equal parts. */
-export function tenantCountOf(state: State): number {
-  return state.hooks.only(tenantCountHook)?.(state) ?? 0;
-}
-
 /** Whether a datacenter is a tenant of this one. That holds on every path, also in the WAN pool. */
 export function isTenant(state: State, datacenter: string): boolean {
-  return state.hooks.only(areaWithHook)?.(state, datacenter)?.isTenant === true;
+  return areaWith(state, datacenter)?.isTenant === true;
 }
 
 /** The members of this datacenter's federation; none if it stands alone. */

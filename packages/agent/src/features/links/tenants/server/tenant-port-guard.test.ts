@@ -1,21 +1,21 @@
 import type { CallContext } from '@konsul/rpc';
 import { expect, test } from 'vitest';
-import { encodeCommand } from '../../test/support/commands.js';
-import { stateSchema } from '../features/state-machine.js';
-import { StateHolder } from '../store/state-holder.js';
-import { PortGuard } from './port-guard.js';
+import { encodeCommand } from '../../../../../test/support/commands.js';
+import { stateSchema } from '../../../state-machine.js';
+import { StateHolder } from '../../../../store/state-holder.js';
+import { TenantPortGuard } from './tenant-port-guard.js';
 
 const NO_BODY = new Uint8Array(0);
 
 /** The guard of a hub with the tenant `a`, and with `far` in its WAN pool. */
-function guardOfHub(unsentBytes = 0): PortGuard {
+function guardOfHub(unsentBytes = 0): TenantPortGuard {
   const holder = new StateHolder(stateSchema);
   const id = 'aaaaaaaa-0000-4000-8000-000000000000';
   const area = { id, peerDatacenter: 'a', datacenter: 'hub', retryJoin: [], useTls: true };
   holder.apply(encodeCommand({ type: 'area-create-with-trust', ...area, isTenant: true }), 1);
   const wan = { member: () => undefined, members: () => [{ tags: { dc: 'far' } }] };
   const listener = { unsentBytesOf: () => unsentBytes };
-  return new PortGuard('hub', () => ({ holder, wan, listener }) as never);
+  return new TenantPortGuard({ datacenter: 'hub' } as never, { holder, wan, listener } as never);
 }
 
 const from = (datacenter: string) => ({ peer: { datacenter, nodeName: 'n' } }) as CallContext;

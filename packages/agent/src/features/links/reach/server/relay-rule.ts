@@ -1,37 +1,34 @@
-import type { CancelSignal } from '@konsul/runtime';
-import type { RequestEnvelope } from './envelope.js';
-
-/**
- * The agent at the other end of a connection, as identified by its hello message and its
- * certificate.
- */
-export interface Caller {
-  readonly peer: { readonly datacenter: string; readonly nodeName?: string };
-  /** Aborted when the caller no longer waits. */
-  readonly signal: CancelSignal;
-}
-
-/**
- * Why a server does not pass a call on:
- *
- * - `denied`: the area shared with the calling neighbour does not allow relaying.
- * - `loop`: the call has been in this datacenter before.
- * - `invalid`: the call's list of visited datacenters is malformed.
- */
-export type RelayRefusal = 'denied' | 'loop' | 'invalid';
+import { routeProblem } from '@konsul/federation-router/core';
+import type { InboundFilter } from '../../../../request/datacenter-rules.js';
+import { RequestError } from '../../../../request/request-error.js';
+import type { RelayRefusal, Relays } from './relays.js';
+import type { RequestEnvelope } from '../../../../request/envelope.js';
 
 export interface RefusedRelay {
   readonly refusal: RelayRefusal;
   readonly reason: string;
 }
 
-/** The other datacenters that a call came through, the nearest one last. */
-export function routeTo(
-  own: string,
-  { route = [] }: Pick<RequestEnvelope, 'route'>,
-  { peer }: Pick<Caller, 'peer'>,
-): readonly string[] {
-  return peer.datacenter === own ? route : [...route, peer.datacenter];
+/** Refuses the calls that this datacenter must not relay, and counts those that it does relay. */
+export function relayFilter(own: string, relays: Relays): InboundFilter {
+  const mayRelay = (from: string, to: string): boolean => relays.mayRelay(from, to);
+  return {
+    checkEnvelope({ route = [] }) {
+      const problem = routeProblem(route);
+      if (problem === undefined) return;
+      relays.noteCall('invalid');
+      throw new RequestError('INVALID', `the call came by ${problem}`);
+    },
+    checkCall({ options }) {
+      const refused = refuseRelay(own, options, mayRelay);
+      if (refused !== undefined) {
+        relays.noteCall(refused.refusal);
+        throw new RequestError('NO_PATH_TO_DATACENTER', refused.reason);
+      }
+      const { datacenter, route = [] } = options;
+      if (route.length > 0 && datacenter !== '' && datacenter !== own) relays.noteCall('passed');
+    },
+  };
 }
 
 /**

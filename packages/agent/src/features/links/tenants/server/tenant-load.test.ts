@@ -1,20 +1,22 @@
+import { grantRule } from './grants.js';
+import { withDatacenterRules } from '../../../../../test/support/datacenter-rules.js';
 import { createFederationRouter } from '@konsul/federation-router';
 import type { ConnectionPool } from '@konsul/rpc';
 import { Cancellation, type Clock, seededRng, silentLogger } from '@konsul/runtime';
 import { CountingMetrics } from '@konsul/runtime/testing';
 import { expect, test } from 'vitest';
-import { encodeCommand } from '../../../test/support/commands.js';
-import { kvApply, kvGet } from '../../features/data/kv/endpoints.js';
-import { stateSchema } from '../../features/state-machine.js';
-import { StateHolder } from '../../store/state-holder.js';
-import type { Endpoint } from '../endpoint.js';
-import type { RequestEnvelope } from '../envelope.js';
-import { requestEnvelopeCodec } from '../envelope-codec.js';
-import { RequestError } from '../request-error.js';
-import { createRequestLimits } from '../request-limits.js';
-import { RequestPath, type RequestPathOptions } from '../request-path.js';
-import type { ServerRole } from '../server-role.js';
-import { Turns } from '../turns.js';
+import { encodeCommand } from '../../../../../test/support/commands.js';
+import { kvApply, kvGet } from '../../../data/kv/endpoints.js';
+import { stateSchema } from '../../../state-machine.js';
+import { StateHolder } from '../../../../store/state-holder.js';
+import type { Endpoint } from '../../../../request/endpoint.js';
+import type { RequestEnvelope } from '../../../../request/envelope.js';
+import { requestEnvelopeCodec } from '../../../../request/envelope-codec.js';
+import { RequestError } from '../../../../request/request-error.js';
+import { createRequestLimits } from '../../../operations/load/server/request-limits.js';
+import { RequestPath, type RequestPathOptions } from '../../../../request/request-path.js';
+import type { ServerRole } from '../../../../request/server-role.js';
+import { Turns } from '../../../../request/turns.js';
 
 const times = <Value>(length: number, make: (at: number) => Value): Value[] =>
   Array.from({ length }, (_, at) => make(at));
@@ -50,7 +52,7 @@ class Hub {
       this.apply({ type: 'area-create-with-trust', ...area, isTenant: true } as never);
     }
     const role = {
-      callRules: [],
+      callRules: [grantRule('hub', holder)],
       isReadyLeader: true,
       isLeaderKnown: true,
       lastContactMs: 0,
@@ -70,7 +72,7 @@ class Hub {
       },
     };
     const bearer = { accessorId: 'id', isAnonymous: false };
-    this.#path = new RequestPath({
+    this.#path = new RequestPath(withDatacenterRules({
       datacenter: 'hub',
       endpoints: new Map([get, kvApply].map((one) => [one.name, one as Endpoint])),
       router: createFederationRouter({
@@ -100,7 +102,7 @@ class Hub {
         metrics: new CountingMetrics(),
       }),
       ...options,
-    });
+    }));
   }
 
   apply(command: Parameters<typeof encodeCommand>[0]): number {

@@ -1,4 +1,4 @@
-import { RequestError } from '../request-error.js';
+import { RequestError } from '../../../../request/request-error.js';
 
 /** With fewer tenants, each gets no more than with this many. */
 const SHARE_COUNT_MIN = 2;

@@ -1,7 +1,8 @@
-import { type Clock, type Logger, type Metrics, TokenBucket } from '@konsul/runtime';
-import { type Endpoint, isWrite } from './endpoint.js';
-import { leaderOverloaded, RequestError } from './request-error.js';
-import { tenantShare } from './tenant-calls/tenant-room.js';
+import { createLiveBucket, type Rate } from '../../../../kit/live-bucket.js';
+import { type Clock, type Logger, type Metrics } from '@konsul/runtime';
+import { type Endpoint, isWrite } from '../../../../request/endpoint.js';
+import { leaderOverloaded, RequestError } from '../../../../request/request-error.js';
+import { tenantShare } from '../../../links/tenants/server/tenant-room.js';
 
 /** The request rates that a server accepts, per second; -1 means no limit. */
 export interface RequestRates {
@@ -97,12 +98,6 @@ function createTenantBuckets(rateOf: () => number, clock: Clock): (tenant: strin
   };
 }
 
-/** A limit for events. A rate of 0 or less means no limit. */
-export interface Rate {
-  readonly perSecond: number;
-  readonly burst: number;
-}
-
 /**
  * Makes a rate limiter with one bucket for each urgent endpoint, and one for all others.
  *
@@ -116,25 +111,5 @@ export function createBuckets(rateOf: () => Rate, clock: Clock): (endpoint: Endp
     const take = urgent.get(name) ?? createLiveBucket(rateOf, clock);
     urgent.set(name, take);
     return take();
-  };
-}
-
-/**
- * Makes a rate limiter whose rate may change at run time. After a change, its token bucket is full
- * again.
- *
- * @returns a function that takes one token, and returns false if none is left.
- */
-export function createLiveBucket(rateOf: () => Rate, clock: Clock): () => boolean {
-  let rate: Rate = { perSecond: 0, burst: 0 };
-  let bucket: TokenBucket | undefined;
-  return () => {
-    const { perSecond, burst } = rateOf();
-    if (perSecond !== rate.perSecond || burst !== rate.burst) {
-      rate = { perSecond, burst };
-      const size = { capacityCount: burst, refillMs: 1000 / perSecond, nowMs: clock.nowMs() };
-      bucket = perSecond > 0 ? new TokenBucket(size) : undefined;
-    }
-    return bucket?.take(clock.nowMs()) ?? true;
   };
 }

@@ -1,40 +1,41 @@
+import type { AreaTrust } from '../../areas/table.js';
+import { noRelays } from '../../../../../test/support/datacenter-rules.js';
+import { encodeCommand } from '../../../../../test/support/commands.js';
+import { stateSchema } from '../../../state-machine.js';
+import { StateHolder } from '../../../../store/state-holder.js';
 import { RouterError } from '@konsul/federation-router';
 import { VirtualClock } from '@konsul/simulation';
 import { describe, expect, test } from 'vitest';
-import { kvGet } from '../features/data/kv/endpoints.js';
-import { keyringOperate } from '../features/operations/keyring/endpoints.js';
-import { statusLeader } from '../features/operations/operator/endpoints.js';
-import type { State } from '../store/state.js';
-import { openAuthorizer } from './authorizer.js';
-import { Answer, Call } from './call.js';
-import type { Endpoint } from './endpoint.js';
+import { kvGet } from '../../../data/kv/endpoints.js';
+import { keyringOperate } from '../../../operations/keyring/endpoints.js';
+import { statusLeader } from '../../../operations/operator/endpoints.js';
+import { openAuthorizer } from '../../../../request/authorizer.js';
+import { Answer, Call } from '../../../../request/call.js';
+import type { Endpoint } from '../../../../request/endpoint.js';
 import { ExitRule } from './exit-rule.js';
-import { FarCalls } from './far-calls.js';
-import type { Relays } from './relays.js';
-import { RequestError } from './request-error.js';
-import type { ReadOptions } from './requester.js';
-import { type AreaTrust, areaWithHook } from './tenants.js';
+import { FarCalls } from '../../reach/server/far-calls.js';
+import type { Relays } from '../../reach/server/relays.js';
+import { RequestError } from '../../../../request/request-error.js';
+import type { ReadOptions } from '../../../../request/requester.js';
 
-const relays: Relays = {
-  relaysTo: () => [],
-  mayRelay: () => false,
-  isExpected: () => true,
-  isStopped: () => false,
-  wasRelayed: () => false,
-  failuresOf: () => [],
-  onChanged: () => () => undefined,
-  noteCall: () => undefined,
-};
+const relays: Relays = { ...noRelays, isExpected: () => true };
+
+function createArea(holder: StateHolder, own: string, peerDatacenter: string, trust: AreaTrust) {
+  const id = 'aaaaaaaa-0000-4000-8000-000000000000';
+  const area = { id, peerDatacenter, datacenter: own, retryJoin: [], useTls: true, ...trust };
+  holder.apply(encodeCommand({ type: 'area-create-with-trust', ...area }), 1);
+}
 
 /** Sends a read at a server that learns of its area and its tokens only while the read waits. */
 async function readDuringReplay(area: AreaTrust, options: ReadOptions) {
   const clock = new VirtualClock();
   let isReplayed = false;
   const tokens: string[] = [];
-  const only = (hook: unknown) => (hook === areaWithHook && isReplayed ? () => area : undefined);
+  const holder = new StateHolder(stateSchema);
   const rule = new ExitRule({
     datacenter: 'hub',
-    state: () => ({ hooks: { only } }) as unknown as State,
+    state: () => holder.state,
+    relays,
     authorizer: {
       ...openAuthorizer,
       tokenAbroad: (token) => (isReplayed && token === 'local' ? '' : token),
@@ -73,6 +74,7 @@ async function readDuringReplay(area: AreaTrust, options: ReadOptions) {
     );
   for (let turn = 0; turn < 20; turn += 1) await Promise.resolve();
   isReplayed = true;
+  createArea(holder, 'hub', 'a', area);
   clock.runNext();
   return [await outcome, ...tokens];
 }
@@ -94,10 +96,12 @@ describe('a call that waits for a restarted server to read its areas', () => {
 });
 
 test('a gossip key stays here if the peer of an area does not say whether it is a hub', async () => {
-  const only = (hook: unknown) => (hook === areaWithHook ? () => ({}) : undefined);
+  const holder = new StateHolder(stateSchema);
+  createArea(holder, 'acme', 'hub', {});
   const rule = new ExitRule({
     datacenter: 'acme',
-    state: () => ({ hooks: { only } }) as unknown as State,
+    state: () => holder.state,
+    relays,
     authorizer: openAuthorizer,
     router: { datacenters: () => [] },
     endpoints: new Map([[statusLeader.name, statusLeader as Endpoint]]),

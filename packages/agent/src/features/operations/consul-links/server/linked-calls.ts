@@ -1,14 +1,14 @@
-import { type AclPermissions, denial } from './access-rule.js';
-import type { Authorizer } from './authorizer.js';
-import type { Answer, Call } from './call.js';
-import type { Endpoint } from './endpoint.js';
-import type { AnswerMetadata } from './envelope.js';
-import { RequestError } from './request-error.js';
-import { outsideName, residencyOf } from './residency.js';
-import type { ServerRole } from './server-role.js';
-import { type PartOptions, showAnswer } from './show-answer.js';
-import { isTenant } from './tenants.js';
-import { PART_WEIGHT_MAX } from './weight.js';
+import { type AclPermissions, denial } from '../../../../request/access-rule.js';
+import type { Authorizer } from '../../../../request/authorizer.js';
+import type { Answer, Call } from '../../../../request/call.js';
+import type { Endpoint } from '../../../../request/endpoint.js';
+import type { AnswerMetadata } from '../../../../request/envelope.js';
+import { RequestError } from '../../../../request/request-error.js';
+import { outsideName, residencyOf } from '../../../../request/residency.js';
+import type { ServerRole } from '../../../../request/server-role.js';
+import { type PartOptions, showAnswer } from '../../../../request/show-answer.js';
+import { isTenant } from '../../../links/areas/trust.js';
+import { PART_WEIGHT_MAX } from '../../../../request/weight.js';
 
 /** Consul's answer to a read, as the endpoint would give it. */
 export interface LinkedAnswer {
@@ -33,14 +33,14 @@ export interface LinkedCallParts {
   readonly turns: PartOptions['turns'];
 }
 
-/** Creates the function that the request path tries before it forwards a call to another datacenter. */
-export function linkedCalls(
-  parts: LinkedCallParts,
-): (call: Call, datacenter: string) => Promise<Answer> | undefined {
-  return (call, datacenter) =>
-    parts.links.has(datacenter) && !isTenant(parts.role.state, datacenter)
+/** Creates a function that answers for a datacenter that still runs Consul, and for no other. */
+export function linkedCalls(parts: LinkedCallParts): (call: Call) => Promise<Answer> | undefined {
+  return (call) => {
+    const { datacenter } = call.options;
+    return parts.links.has(datacenter) && !isTenant(parts.role.state, datacenter)
       ? answerByLink(call, datacenter, parts)
       : undefined;
+  };
 }
 
 /**

@@ -1,15 +1,15 @@
 import { isRouterError, type RouterServer } from '@konsul/federation-router';
 import { isRpcError } from '@konsul/rpc';
 import { backoffMs, type Clock } from '@konsul/runtime';
-import { denial } from './access-rule.js';
-import { Answer, type Call, isRepeatable } from './call.js';
-import { outcomeOf, routeFailureTypeOf } from './call-outcome.js';
+import { denial } from '../../../../request/access-rule.js';
+import { Answer, type Call, isRepeatable } from '../../../../request/call.js';
+import { outcomeOf } from '../../../../request/call-outcome.js';
 import type { FarCallMetrics } from './far-call-metrics.js';
 import type { Relay, Relays } from './relays.js';
-import { fromRpcError } from './remote-failure.js';
-import { RequestError } from './request-error.js';
-import { RetryNews } from './retry-news.js';
-import type { RouteFailure } from './route-failure.js';
+import { fromRpcError } from '../../../../request/remote-failure.js';
+import { RequestError } from '../../../../request/request-error.js';
+import { RetryNews } from '../../../../request/retry-news.js';
+import type { RouteFailure, RouteFailureType } from '../../../../request/route-failure.js';
 
 /** The longest time that a call waits for a route to a datacenter. */
 export const TIMEOUT_MS = 4000;
@@ -21,11 +21,7 @@ const BACKOFF = { minMs: 50, maxMs: 500 };
 const NAMED_SERVER_COUNT_MAX = 3;
 
 export interface FarCallsOptions {
-  /**
-   * The known relay routes. If absent, calls go only to directly linked datacenters, and never wait
-   * for a route.
-   */
-  readonly relays?: Relays | undefined;
+  readonly relays: Relays;
   /** Sends a call to one of the datacenter's servers that can take it. */
   readonly toServers: (
     call: Call,
@@ -89,7 +85,7 @@ export class FarCalls {
     const { relays, clock } = this.#options;
     const isFirst = passedBy(call).length === 0;
     const untilMs = clock.nowMs() + TIMEOUT_MS;
-    const news = new RetryNews(relays && ((listener) => relays.onChanged(listener)));
+    const news = new RetryNews((listener) => relays.onChanged(listener));
     try {
       for (let failureCount = 1; ; failureCount += 1) {
         news.forget();
@@ -97,10 +93,10 @@ export class FarCalls {
         if (found instanceof Answer) return found;
         // A stopping server has closed its areas. `NOT_READY` makes a client agent repeat the call,
         // which then reaches another server. A held write would fail when the port closes.
-        if (isFirst && relays?.isStopped() === true) {
+        if (isFirst && relays.isStopped()) {
           throw new RequestError('NOT_READY', 'this server is stopping');
         }
-        const isHopeful = isFirst && relays?.isExpected(datacenter) === true;
+        const isHopeful = isFirst && relays.isExpected(datacenter);
         if (!isHopeful || clock.nowMs() >= untilMs) throw this.#noRoute(call, datacenter, found);
         await news.wait(backoffMs(failureCount, BACKOFF), clock, call.signal);
         const takenOver = recheck?.();
@@ -115,7 +111,7 @@ export class FarCalls {
     const { advise, relays, exitRefusal } = this.#options;
     // A region is the cause only if no route inside of it exists. One that has failed may return.
     const [refusal] = found.every(({ failure }) => failure.type === 'no-link')
-      ? (relays?.relaysTo(datacenter, passedBy(call)) ?? []).flatMap(
+      ? relays.relaysTo(datacenter, passedBy(call)).flatMap(
           (relay) => exitRefusal?.(call, relay.datacenter) ?? [],
         )
       : [];
@@ -127,7 +123,7 @@ export class FarCalls {
     // Only the datacenter where the call began may use `NO_PATH_TO_DATACENTER`. If a relay returned
     // that code, the sender would take it for a refusal to relay.
     const hasNoLink = isFirst && found[0]?.failure.type === 'no-link';
-    return noRoute(found, hasNoLink && relays?.wasRelayed(datacenter) !== true, advice);
+    return noRoute(found, hasNoLink && !relays.wasRelayed(datacenter), advice);
   }
 
   /** @returns the answer, or all routes that failed. Rejects if the call must not be retried. */
@@ -147,7 +143,7 @@ export class FarCalls {
         failed.push({ error, failure: this.#failureOf(error, next) });
       }
       relay = relays
-        ?.relaysTo(datacenter, passedBy(call))
+        .relaysTo(datacenter, passedBy(call))
         .find((one) => !tried.has(one.datacenter) && !exitRefusal?.(call, one.datacenter));
       if (relay === undefined) return failed;
     }
@@ -160,7 +156,7 @@ export class FarCalls {
       return { type, datacenter, reason: `No path to datacenter "${datacenter}"` };
     // The router's error only says that no server is reachable. Add the failures of the individual
     // servers, which say why.
-    const causes = (this.#options.relays?.failuresOf(datacenter) ?? [])
+    const causes = this.#options.relays.failuresOf(datacenter)
       .slice(0, NAMED_SERVER_COUNT_MAX)
       .map(({ server = datacenter, reason }) => `${server}: ${reason}`);
     const text = `Remote DC has no server currently reachable: "${datacenter}"`;
@@ -211,4 +207,14 @@ function noRoute(
   }
   const code = isUnknown ? 'NO_PATH_TO_DATACENTER' : 'DATACENTER_UNREACHABLE';
   return new RequestError(code, detail, { cause: failed.at(-1)?.error, routeFailures });
+}
+
+/** Classifies an error of the router or of a call as a type of route failure. */
+function routeFailureTypeOf(error: unknown): RouteFailureType {
+  if (isRouterError(error)) return error.code === 'DATACENTER_UNREACHABLE' ? 'silent' : 'no-link';
+  if (!isRpcError(error)) return 'lost';
+  if (error.remote?.code === 'NO_PATH_TO_DATACENTER') return 'relay-refuses';
+  if (error.remote?.code === 'DATACENTER_UNREACHABLE') return 'relay-without-way';
+  if (error.code === 'HANDSHAKE_FAILED') return 'refused';
+  return error.mayHaveRun ? 'lost' : 'not-connected';
 }

@@ -1,34 +1,33 @@
+import { type AreaTrust, areaWith } from '../../areas/table.js';
 import { Buffer } from 'node:buffer';
 import type { FederationRouter } from '@konsul/federation-router';
 import { type Clock, timeoutSignal } from '@konsul/runtime';
-import type { State } from '../store/state.js';
-import type { Authorizer } from './authorizer.js';
-import { type Answer, Call } from './call.js';
-import type { Endpoint } from './endpoint.js';
-import type { Recheck } from './far-calls.js';
-import type { Relays } from './relays.js';
-import { hasReason, RequestError } from './request-error.js';
+import type { State } from '../../../../store/state.js';
+import type { Authorizer } from '../../../../request/authorizer.js';
+import { type Answer, Call } from '../../../../request/call.js';
+import type { Endpoint } from '../../../../request/endpoint.js';
+import type { Recheck } from '../../reach/server/far-calls.js';
+import type { Relays } from '../../reach/server/relays.js';
+import { hasReason, RequestError } from '../../../../request/request-error.js';
 import {
-  type AreaTrust,
-  areaWithHook,
   isTenant,
   membersOf,
   tenantCannotFederate,
-} from './tenants.js';
+} from '../../areas/trust.js';
 
 export interface ExitRuleOptions {
   readonly datacenter: string;
   readonly state: () => State;
   readonly authorizer: Authorizer;
   readonly router: Pick<FederationRouter, 'datacenters'>;
-  readonly relays?: Relays | undefined;
+  readonly relays: Relays;
   readonly endpoints: ReadonlyMap<string, Endpoint>;
   readonly clock: Clock;
   /** Whether the state has every write that was acknowledged so far. */
   readonly isCurrent: () => Promise<boolean>;
 }
 
-export type Send = (call: Call, recheck?: Recheck) => Promise<Answer>;
+export type SendFar = (call: Call, recheck?: Recheck) => Promise<Answer>;
 
 /** Its requests hold gossip keys, and go to all datacenters, whichever the caller has named. */
 const KEYRING_ENDPOINT = 'Keyring.Operate';
@@ -49,7 +48,7 @@ export class ExitRule {
   }
 
   /** Passes a call to `send` in the form in which it may leave. Rejects if it must stay. */
-  send(call: Call, send: Send): Promise<Answer> {
+  send(call: Call, send: SendFar): Promise<Answer> {
     const { datacenter, route = [] } = call.options;
     if (isTenant(this.#options.state(), datacenter)) return this.#toTenant(call, send);
     const gap = this.#overviewGap(call);
@@ -72,7 +71,7 @@ export class ExitRule {
    * Whether the target of a call says that this datacenter is its tenant. Only the hub's side of an
    * area records that. An overview does without an answer; a gossip key must not leave without one.
    */
-  async #isHub(call: Call, send: Send): Promise<boolean> {
+  async #isHub(call: Call, send: SendFar): Promise<boolean> {
     const { datacenter, isOverview = false } = call.options;
     const { state, endpoints, clock } = this.#options;
     const endpoint = endpoints.get(OPEN_ENDPOINT);
@@ -98,11 +97,11 @@ export class ExitRule {
   }
 
   #isDown(datacenter: string): boolean {
-    const failures = this.#options.relays?.failuresOf(datacenter) ?? [];
-    return failures.length > 0 && this.#pathsTo(datacenter).length === 0;
+    const failures = this.#options.relays.failuresOf(datacenter);
+    return failures.length > 0 && this.#options.relays.pathsTo(datacenter).length === 0;
   }
 
-  #toPeer(call: Call, send: Send): Promise<Answer> {
+  #toPeer(call: Call, send: SendFar): Promise<Answer> {
     const { state } = this.#options;
     const { datacenter } = call.options;
     const token = this.#tokenAbroad(call);
@@ -119,7 +118,7 @@ export class ExitRule {
   relayRefusal(call: Call, relay: string): string | undefined {
     const { datacenter } = call.options;
     if (relay === datacenter || !isGuardedOverview(call)) return undefined;
-    const path = this.#pathsTo(datacenter).find(([first]) => first === relay);
+    const path = this.#options.relays.pathsTo(datacenter).find(([first]) => first === relay);
     return path && this.#gapOf(path);
   }
 
@@ -127,7 +126,7 @@ export class ExitRule {
    * A tenant gets lookups without a token, and the requests whose caller has named it and has given
    * a token that is worth nothing here. Everything else stays, also an endpoint that is added later.
    */
-  async #toTenant(call: Call, send: Send): Promise<Answer> {
+  async #toTenant(call: Call, send: SendFar): Promise<Answer> {
     const { endpoint, options } = call;
     const { datacenter, token, isNamed, isOverview } = options;
     const { datacenter: own, authorizer, isCurrent } = this.#options;
@@ -177,7 +176,7 @@ export class ExitRule {
       this.#options.router.datacenters().some((one) => one.datacenter === datacenter) ||
       this.#areaWith(datacenter);
     // A call tries a direct link first, whichever route is the best.
-    const gaps = (isLinked ? [[datacenter]] : this.#pathsTo(datacenter)).map((path) =>
+    const gaps = (isLinked ? [[datacenter]] : this.#options.relays.pathsTo(datacenter)).map((path) =>
       this.#gapOf(path),
     );
     return gaps.includes(undefined) ? undefined : gaps[0];
@@ -189,7 +188,7 @@ export class ExitRule {
     const area = this.#areaWith(first);
     if (area?.hasTokenInOverviews === true) return undefined;
     const members = membersOf(this.#options.state());
-    const isInWanPool = this.#options.relays?.isInWanPool?.(first) === true;
+    const isInWanPool = this.#options.relays.isInWanPool(first);
     const outsider = [...path]
       .reverse()
       .find((name) => !members.includes(name) && !(name === first && isInWanPool));
@@ -204,12 +203,7 @@ export class ExitRule {
   }
 
   #areaWith(datacenter: string): AreaTrust | undefined {
-    const state = this.#options.state();
-    return state.hooks.only(areaWithHook)?.(state, datacenter);
-  }
-
-  #pathsTo(datacenter: string): readonly (readonly string[])[] {
-    return this.#options.relays?.pathsTo?.(datacenter) ?? [];
+    return areaWith(this.#options.state(), datacenter);
   }
 }
 

@@ -1,9 +1,8 @@
+import type { CallRule } from '../../../../request/call-rule.js';
 import type { ResponseErrorCode } from '@konsul/client/api';
-import type { State } from '../../store/state.js';
-import type { AclPermissions } from '../access-rule.js';
-import type { Call } from '../call.js';
-import { RequestError } from '../request-error.js';
-import type { ServerRole } from '../server-role.js';
+import type { State } from '../../../../store/state.js';
+import type { Call } from '../../../../request/call.js';
+import { RequestError } from '../../../../request/request-error.js';
 
 /**
  * The endpoints that a tenant may call, under the rights of its token. All others are closed to it.
@@ -39,25 +38,22 @@ export function closedToTenant(pair: Tenancy, subject: string): RequestError {
   return refusal(pair, `${subject} is closed to tenants`, 'CLOSED_TO_TENANTS');
 }
 
-/**
- * Judges a tenant's call to one of {@link TENANT_ENDPOINTS}, before the endpoint's own rule does.
- *
- * @throws RequestError DENIED
- */
-export function requireGrant(
-  call: Call,
-  role: Pick<ServerRole, 'state' | 'facts'>,
-  { bearer }: AclPermissions,
-): void {
-  const { tenant } = call.options;
-  if (tenant === undefined) return;
-  const pair = { tenant, hub: role.facts?.datacenter ?? '' };
-  // The rights of callers without a token are meant for this datacenter's own machines.
-  if (bearer === undefined || bearer.isAnonymous)
-    throw refusal(pair, `needs a token that "${pair.hub}" has issued`);
-  if (needsPrimary(call, role.state))
-    throw closedToTenant(pair, 'a write, lock or consistent read of global data');
-  if (usesSession(call)) throw closedToTenant(pair, 'a lock');
+/** Judges a tenant's call to one of {@link TENANT_ENDPOINTS}, before the endpoint's own rule does. */
+export function grantRule(hub: string, holder: { readonly state: State }): CallRule {
+  return {
+    restrict(call, may) {
+      const { tenant } = call.options;
+      if (tenant === undefined) return may;
+      const pair = { tenant, hub };
+      // The rights of callers without a token are meant for this datacenter's own machines.
+      if (may.bearer === undefined || may.bearer.isAnonymous)
+        throw refusal(pair, `needs a token that "${hub}" has issued`);
+      if (needsPrimary(call, holder.state))
+        throw closedToTenant(pair, 'a write, lock or consistent read of global data');
+      if (usesSession(call)) throw closedToTenant(pair, 'a lock');
+      return may;
+    },
+  };
 }
 
 /** Sessions belong to this datacenter's own machines, even if a tenant knows the id of one. */

@@ -1,5 +1,13 @@
-import type { RelayRefusal } from './relay-rule.js';
-import type { RouteFailure } from './route-failure.js';
+import type { RouteFailure } from '../../../../request/route-failure.js';
+
+/**
+ * Why a server does not pass a call on:
+ *
+ * - `denied`: the area shared with the calling neighbour does not allow relaying.
+ * - `loop`: the call has been in this datacenter before.
+ * - `invalid`: the call's list of visited datacenters is malformed.
+ */
+export type RelayRefusal = 'denied' | 'loop' | 'invalid';
 
 /** A datacenter that passes calls on to another one. */
 export interface Relay {
@@ -16,9 +24,9 @@ export interface Relays {
    */
   relaysTo(datacenter: string, passed: readonly string[]): readonly Relay[];
   /** All known routes to a datacenter, the best first. Each ends with that datacenter. */
-  pathsTo?(datacenter: string): readonly (readonly string[])[];
+  pathsTo(datacenter: string): readonly (readonly string[])[];
   /** Whether a datacenter has servers in this server's WAN pool. */
-  isInWanPool?(datacenter: string): boolean;
+  isInWanPool(datacenter: string): boolean;
   /** Whether this datacenter may relay a neighbour's calls to another datacenter. */
   mayRelay(neighbour: string, datacenter: string): boolean;
   /**
