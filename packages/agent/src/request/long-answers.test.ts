@@ -1,3 +1,4 @@
+import { withDatacenterRules } from '../../test/support/datacenter-rules.js';
 import { getEventListeners } from 'node:events';
 import { createFederationRouter } from '@konsul/federation-router';
 import {
@@ -95,7 +96,7 @@ function createPath(parts: AgentParts): RequestPath {
     serve: () => Promise.reject(new Error('nothing is served here')),
     ...role,
   };
-  return new RequestPath({
+  return new RequestPath(withDatacenterRules({
     datacenter,
     endpoints,
     router,
@@ -109,7 +110,7 @@ function createPath(parts: AgentParts): RequestPath {
     ...(turns === undefined ? {} : { turns }),
     ...(authorizer === undefined ? {} : { authorizer }),
     ...(role === undefined ? {} : { role: serverRole }),
-  });
+  }));
 }
 
 /**
