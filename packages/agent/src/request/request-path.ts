@@ -1,3 +1,4 @@
+import { TurnQueue } from '@konsul/runtime';
 import { notDurable, RequestError } from './request-error.js';
 import { type DatacenterRules, NO_OTHER_DATACENTERS, type Send } from './datacenter-rules.js';
 import { type Caller, InboundCalls } from './inbound-calls.js';
@@ -9,7 +10,6 @@ import { LocalValidator } from './cache/local-validator.js';
 import { RemoteReads } from './cache/remote-reads.js';
 import type { ReadWatch } from './cache/watched-read.js';
 import { type Answer, Call, isKeepable, isRepeatable } from './call.js';
-import { Crowd } from './crowd.js';
 import { DefaultReads } from './default-reads.js';
 import type { Endpoint, ReadEndpoint, ServerEndpoint, WriteEndpoint } from './endpoint.js';
 import type { AnswerEnvelope } from './envelope.js';
@@ -29,7 +29,6 @@ import type {
   ServeOptions,
 } from './requester.js';
 import type { ServerRole } from './server-role.js';
-import { Turns } from './turns.js';
 import { WaitingRoom } from './waiting-room.js';
 import { PART_WEIGHT_MAX } from './weight.js';
 
@@ -42,8 +41,8 @@ export interface RequestPathOptions
   readonly authorizer?: Authorizer;
   /** Without them, a server exchanges no calls with other datacenters. */
   readonly datacenterRules?: DatacenterRules;
-  /** The scheduler that shares the event loop among all long-running work of the agent. */
-  readonly turns?: Turns;
+  /** The queue that shares the event loop among all long-running work of the agent. */
+  readonly turns?: TurnQueue;
   /** Raised while the agent refuses work, or lets it wait long. */
   readonly overloaded?: SchedulerOptions['overloaded'];
   /**
@@ -95,7 +94,7 @@ export class RequestPath implements Requester {
   constructor(options: RequestPathOptions) {
     this.#options = options;
     const { role, clock, rng, authorizer = openAuthorizer, tracer } = options;
-    const { turns = new Turns(), partWeightMax = PART_WEIGHT_MAX } = options;
+    const { turns = new TurnQueue(), partWeightMax = PART_WEIGHT_MAX } = options;
     const parts = { turns, partWeightMax };
     const { datacenter, endpoints, datacenterRules: rules = NO_OTHER_DATACENTERS } = options;
     const isOutside = (other: string): boolean => role !== undefined && rules.isUntrusted(other);
@@ -114,7 +113,7 @@ export class RequestPath implements Requester {
         ? undefined
         : new LocalService(
             role,
-            { clock, rng, crowd: new Crowd(clock) },
+            { clock, rng },
             {
               authorizer,
               parts,

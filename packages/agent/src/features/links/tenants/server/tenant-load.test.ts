@@ -2,7 +2,7 @@ import { grantRule } from './grants.js';
 import { withDatacenterRules } from '../../../../../test/support/datacenter-rules.js';
 import { createFederationRouter } from '@konsul/federation-router';
 import type { ConnectionPool } from '@konsul/rpc';
-import { Cancellation, type Clock, seededRng, silentLogger } from '@konsul/runtime';
+import { Cancellation, type Clock, seededRng, silentLogger, turnsOf } from '@konsul/runtime';
 import { CountingMetrics } from '@konsul/runtime/testing';
 import { expect, test } from 'vitest';
 import { encodeCommand } from '../../../../../test/support/commands.js';
@@ -16,7 +16,6 @@ import { RequestError } from '../../../../request/request-error.js';
 import { createRequestLimits } from '../../../operations/load/server/request-limits.js';
 import { RequestPath, type RequestPathOptions } from '../../../../request/request-path.js';
 import type { ServerRole } from '../../../../request/server-role.js';
-import { Turns } from '../../../../request/turns.js';
 
 const times = <Value>(length: number, make: (at: number) => Value): Value[] =>
   Array.from({ length }, (_, at) => make(at));
@@ -87,7 +86,7 @@ class Hub {
       usesTls: false,
       clock,
       rng,
-      turns: new Turns({ clock, offload: (work) => work() }),
+      turns: turnsOf(clock),
       role: role as unknown as ServerRole,
       authorizer: {
         permissionsOf: () => Object.assign(() => true, { bearer }),
