@@ -10,7 +10,7 @@ import { eventually } from '../../../test-support/eventually.js';
 import { agentPorts, freePort, portsBlock } from '../../../test-support/free-port.js';
 import { loadAgentConfig } from '../src/agent/load-agent-config.js';
 import { startAgent } from '../src/index.js';
-import { unknownRights } from '../src/request/access-rule.js';
+import { unknownRights } from '../src/kit/access-rules.js';
 import { createAgentLogger } from '../src/telemetry/agent-logger.js';
 
 const HOST = '127.0.0.1';

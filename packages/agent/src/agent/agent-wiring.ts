@@ -11,9 +11,7 @@ import { Server, type ServerOptions } from '../cluster/server.js';
 import type { DataDirectory } from '../config/data-directory.js';
 import { agentTokenOf } from '../config/own-tokens.js';
 import { dialsWithTls } from '../config/tls-material.js';
-import { dataLossServer } from '../features/global/federation/server/data-loss-server.js';
 import { federationServer } from '../features/global/federation/server/federation-server.js';
-import { boundsServer } from '../features/governance/global-bounds/server/bounds-server.js';
 import { reachServer } from '../features/links/reach/server/reach-server.js';
 import type { ServedLeaves } from '../features/mesh/authority/leaves/served-leaves.js';
 import { authorityServer } from '../features/mesh/authority/server/authority-server.js';
@@ -27,7 +25,6 @@ import { withOwnCertificate } from '../features/operations/explain/server/own-ce
 import { machineServer } from '../features/operations/machines/server/machine-server.js';
 import { reportFederationHealth } from '../features/operations/operator/server/federation-health.js';
 import { askAheadMs, countPeers } from '../features/operations/operator/server/ping.js';
-import { importWait } from '../features/operations/snapshots/server/import-wait.js';
 import { startBackups } from '../features/operations/snapshots/server/server-backups.js';
 import { allEndpoints, features } from '../features/registry.js';
 import { stateRules } from '../features/state-machine.js';
@@ -183,10 +180,6 @@ export function createServer(
     modules: features.flatMap(({ server }) => server ?? []),
     services: (use) => ({
       callRules: callRulesOf(use),
-      globalRequests: use(federationServer).federation.requests,
-      dataLossGuard: use(dataLossServer).dataLossGuard,
-      requireData: use(importWait).requireData,
-      withinBounds: use(boundsServer).withinBounds,
       strangerObjection: use(authorityServer).strangerObjection,
       callerGuard: use(machineServer).callerGuard,
     }),

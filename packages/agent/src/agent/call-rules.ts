@@ -1,10 +1,20 @@
 import type { ServerParts } from '../cluster/server-module.js';
+import { dataLossServer } from '../features/global/federation/server/data-loss-server.js';
+import { boundsServer } from '../features/governance/global-bounds/server/bounds-server.js';
+import { regionServer } from '../features/operations/regions/server/region-server.js';
+import { importWait } from '../features/operations/snapshots/server/import-wait.js';
 import type { CallRule } from '../request/call-rule.js';
 
 /**
  * The rules that the features' server modules supply for calls (ADR 56). They stand in one list,
  * since their order decides which refusal a caller gets.
  */
-export function callRulesOf(_use: ServerParts['use']): readonly CallRule[] {
-  return [];
+export function callRulesOf(use: ServerParts['use']): readonly CallRule[] {
+  return [
+    use(dataLossServer).callRule,
+    use(importWait).callRule,
+    use(regionServer).callRule,
+    // After the federation's rule, so that it sees only the writes that enter this server's log.
+    use(boundsServer).callRule,
+  ];
 }

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { expect, test } from 'vitest';
-import { unknownRights } from '../request/access-rule.js';
+import { unknownRights } from '../kit/access-rules.js';
 import { proxyFlagOf, proxySettingOf } from './commands/connect/port-advice.js';
 import { FakeHost } from './testing/fake-host.js';
 

@@ -121,13 +121,7 @@ export interface ServerModule {
 }
 
 /** The functions that every server needs from its features. The agent's wiring names their sources. */
-export interface FeatureServices
-  extends Required<
-    Pick<
-      ServerRole,
-      'callRules' | 'globalRequests' | 'dataLossGuard' | 'withinBounds' | 'requireData'
-    >
-  > {
+export interface FeatureServices extends Pick<ServerRole, 'callRules'> {
   /**
    * Checks a caller whose certificates come from no configured authority. Returns the reason to
    * refuse the caller, or undefined to accept it.

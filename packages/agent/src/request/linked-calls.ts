@@ -1,10 +1,10 @@
+import { outsideName, residencyOf } from '../features/residency.js';
 import { type AclPermissions, denial } from './access-rule.js';
 import type { Authorizer } from './authorizer.js';
 import type { Answer, Call } from './call.js';
 import type { Endpoint } from './endpoint.js';
 import type { AnswerMetadata } from './envelope.js';
 import { RequestError } from './request-error.js';
-import { outsideName, residencyOf } from './residency.js';
 import type { ServerRole } from './server-role.js';
 import { type PartOptions, showAnswer } from './show-answer.js';
 import { isTenant } from './tenants.js';
@@ -58,7 +58,7 @@ async function answerByLink(
     throw new RequestError('INVALID', text, { reason: 'RUNS_CONSUL' });
   }
   // The tokens may be part of the data that this datacenter still waits for.
-  role.requireData?.(endpoint);
+  for (const rule of role.callRules) rule.requireReady?.(endpoint);
   const judge = (): AclPermissions => {
     const residency = residencyOf(role.state, role.facts?.datacenter ?? '');
     const may =

@@ -13,6 +13,7 @@ import { eventually } from '../../../../test-support/eventually.js';
 import { kvApply, kvGet } from '../features/data/kv/endpoints.js';
 import { queryExecute } from '../features/data/queries/endpoints.js';
 import { federationWrite } from '../features/global/federation/endpoints.js';
+import { globalDataRule } from '../features/global/federation/server/global-data-rule.js';
 import { autopilotState } from '../features/operations/autopilot/endpoints.js';
 import { operatorRaftTransferLeader } from '../features/operations/operator/endpoints.js';
 import { snapshotSave } from '../features/operations/snapshots/endpoints.js';
@@ -21,6 +22,7 @@ import { stateSchema } from '../features/state-machine.js';
 import { isMalformed } from '../store/codec.js';
 import { StateHolder } from '../store/state-holder.js';
 import { Admission } from './admission.js';
+import type { CallRule } from './call-rule.js';
 import { CROWD_PER_TURN } from './crowd.js';
 import type { Endpoint, ServerEndpoint } from './endpoint.js';
 import type { RequestEnvelope } from './envelope.js';
@@ -45,7 +47,6 @@ class FakeRole implements ServerRole {
   isReadyLeader = true;
   leaderEndpoint: ServerRole['leaderEndpoint'] = undefined;
   lastContactMs: number | undefined = 0;
-  globalRequests: ServerRole['globalRequests'];
   verifications = 0;
   readonly leaderListeners = new Set<() => void>();
   #index = 0;
@@ -216,17 +217,54 @@ describe('on the leader', () => {
   test.each([true, false])(
     'the answer to a write of a global key says whether it is pending: %s',
     async (isHeld) => {
-      const path = createPath({ isServer: true });
-      role.globalRequests = {
+      const requests = {
         takes: () => true,
-        writeLocked: (commit) => commit(),
+        confirmRead: async () => undefined,
+        writeLocked: vi.fn(),
         write: async () => ({ answer: true as never, isHeld }),
       };
+      const dataLossGuard = { requireOwnData() {}, requireTokens() {}, regionsBlocker: vi.fn() };
+      role.callRules = [globalDataRule({ holder: role, requests, dataLossGuard })];
+      const path = createPath({ isServer: true });
       const onPending = vi.fn();
       expect(await path.write(kvApply, put('global/k', 'v'), { onPending })).toBe(true);
       expect(onPending).toHaveBeenCalledTimes(isHeld ? 0 : 1);
     },
   );
+
+  test('a call meets each step of all call rules in the order of their list', async () => {
+    const steps: string[] = [];
+    const noting = (name: string): CallRule => {
+      const note = <Value>(step: string, value: Value): Value => {
+        steps.push(`${step} ${name}`);
+        return value;
+      };
+      return {
+        requireReady: () => note('ready', undefined),
+        restrict: (_call, may) => note('restrict', may),
+        rightsForRequest: (_call, may) => note('rights', may),
+        wrapRead: (endpoint) => note('read', endpoint),
+        beforeConsistentRead: () => note('consistent', undefined),
+        interceptWrite: (write, next) => note('write', next)(write),
+      };
+    };
+    role.callRules = [noting('a'), noting('b')];
+    const path = createPath({ isServer: true });
+    const ofBoth = (...names: string[]) => names.flatMap((step) => [`${step} a`, `${step} b`]);
+    await path.write(kvApply, put('k', 'v'));
+    expect(steps.splice(0)).toEqual(ofBoth('ready', 'restrict', 'rights', 'write'));
+    await path.read(kvGet, { key: 'k' }, { consistency: 'consistent' });
+    // The rights are judged again after the wait for the other servers.
+    expect(steps).toEqual(
+      ofBoth('ready', 'restrict', 'rights', 'read', 'consistent', 'restrict', 'rights'),
+    );
+  });
+
+  test('a later call rule gets only the rights that an earlier one has left', async () => {
+    role.callRules = [{ restrict: () => () => false }, { restrict: (_call, may) => may }];
+    const path = createPath({ isServer: true });
+    await expect(path.write(kvApply, put('k', 'v'))).rejects.toMatchObject({ code: 'DENIED' });
+  });
 
   test('only a consistent read asks the other servers for confirmation', async () => {
     const path = createPath({ isServer: true });

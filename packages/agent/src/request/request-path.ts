@@ -1,4 +1,5 @@
 import { routeProblem } from '@konsul/federation-router/core';
+import { residencyOf } from '../features/residency.js';
 import { isMalformed } from '../store/codec.js';
 import { type Asked, isTrackedElsewhere, mayAnswerHere } from './answering-server.js';
 import { type Authorizer, openAuthorizer } from './authorizer.js';
@@ -38,7 +39,6 @@ import type {
   RequestOptions,
   ServeOptions,
 } from './requester.js';
-import { residencyOf } from './residency.js';
 import type { ServerRole } from './server-role.js';
 import { believedEnvelope, errorForTenant } from './tenant-calls/arriving-call.js';
 import { TenantRoom } from './tenant-calls/tenant-room.js';

@@ -5,9 +5,9 @@ import { defaultSettings } from '../../src/config/defaults.js';
 import { kvGet } from '../../src/features/data/kv/endpoints.js';
 import type { AgentRouteContext } from '../../src/features/operations/agent/local-agent.js';
 import { RecentEvents } from '../../src/features/operations/events/recent-events.js';
+import type { AclRight } from '../../src/kit/access-rules.js';
 import { ApiRequest } from '../../src/kit/http/api-request.js';
 import type { RouteHandler } from '../../src/kit/http/route.js';
-import type { AclRight } from '../../src/request/access-rule.js';
 import { openAuthorizer } from '../../src/request/authorizer.js';
 
 /** A query that records which parameters are read. */

@@ -8,6 +8,7 @@ import {
   reduceFederation,
 } from '../../src/features/global/federation/reduce.js';
 import { roleOf } from '../../src/features/global/federation/table.js';
+import type { GlobalKind } from '../../src/features/global-kind.js';
 import { changesOf } from '../../src/features/governance/rollouts/changes.js';
 import type { Rollout, RolloutRecord } from '../../src/features/governance/rollouts/model.js';
 import { NOT_BEGUN } from '../../src/features/governance/rollouts/plain-writes.js';
@@ -24,7 +25,6 @@ import {
 import { wavesOf } from '../../src/features/governance/rollouts/waves.js';
 import { globalKinds } from '../../src/features/registry.js';
 import { applyCommand, stateSchema } from '../../src/features/state-machine.js';
-import type { GlobalKind } from '../../src/request/global-kind.js';
 import { emptyState, type State, treeOf } from '../../src/store/state.js';
 import { StateTransaction } from '../../src/store/state-transaction.js';
 import { keyWrite } from '../support/primary-log.js';

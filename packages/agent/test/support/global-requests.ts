@@ -4,7 +4,7 @@ import { versionAt } from '../../src/features/global/federation/requests/indexes
 import type { GlobalRequest } from '../../src/features/global/federation/requests/messages.js';
 import { planInputOf, planOf } from '../../src/features/global/federation/requests/plan.js';
 import { roleOf } from '../../src/features/global/federation/table.js';
-import type { GlobalEndpoint } from '../../src/request/global-rule.js';
+import type { GlobalEndpoint } from '../../src/features/global-rule.js';
 import type { State } from '../../src/store/state.js';
 
 /** A request as a datacenter with this state sends it to the primary. */

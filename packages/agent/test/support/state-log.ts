@@ -1,8 +1,8 @@
 import type { RoleAction } from '@konsul/replicator/core';
 import type { GlobalWriteResult } from '../../src/features/global/federation/messages.js';
 import { outcomeCodec } from '../../src/features/global/federation/requests/messages.js';
+import type { GlobalEndpoint } from '../../src/features/global-rule.js';
 import { applyCommand, stateSchema } from '../../src/features/state-machine.js';
-import type { GlobalEndpoint } from '../../src/request/global-rule.js';
 import type { CommandResult } from '../../src/store/command-failure.js';
 import { demand } from '../../src/store/message.js';
 import { emptyState, type State } from '../../src/store/state.js';

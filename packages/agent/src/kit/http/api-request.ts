@@ -1,14 +1,7 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
 import type { CancelSignal } from '@konsul/runtime';
-import {
-  type AclDemand,
-  type AclPermissions,
-  type AclRight,
-  denial,
-  refusalFor,
-  unknownRights,
-} from '../../request/access-rule.js';
+import { type AclDemand, type AclPermissions, denial } from '../../request/access-rule.js';
 import type { AgentAuthorizer } from '../../request/authorizer.js';
 import type { RequestError } from '../../request/request-error.js';
 import type {
@@ -18,6 +11,7 @@ import type {
   ServeOptions,
 } from '../../request/requester.js';
 import { type ByteString, fromByteString } from '../../store/byte-string.js';
+import { type AclRight, refusalFor, unknownRights } from '../access-rules.js';
 import { HttpError, type HttpHeaders } from './http-error.js';
 import { decodeJson, type JsonReader } from './json-decode.js';
 import { freshnessHeaders } from './read-metadata.js';

@@ -3,9 +3,10 @@ import { expect, test } from 'vitest';
 import { StateLog } from '../../../test/support/state-log.js';
 import { permissionsFrom } from '../../features/access/acl/bearer-permissions.js';
 import { RuleSet } from '../../features/access/acl/rules/rule-set.js';
+import { residencyOf } from '../../features/residency.js';
+import { listOf } from '../../kit/access-rules.js';
 import { toByteString } from '../../store/byte-string.js';
-import { type AclDemand, listOf } from '../access-rule.js';
-import { residencyOf } from '../residency.js';
+import type { AclDemand } from '../access-rule.js';
 import { SufficientRights } from './sufficient-rights.js';
 
 /** The umlauts share their first byte, and the faces their first UTF-16 unit. */

@@ -1,11 +1,11 @@
+import { demandAll } from '../../../kit/access-rules.js';
 import {
   ACL_DISABLED,
   type AccessRule,
   type AclDemand,
   type AclPermissions,
-  demandAll,
-  globalPermissions,
 } from '../../../request/access-rule.js';
+import { globalPermissions } from '../../global/federation/global-rights.js';
 import { HIDDEN } from './built-in.js';
 import type { AclToken } from './model.js';
 

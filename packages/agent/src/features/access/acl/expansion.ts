@@ -1,4 +1,5 @@
-import { type AccessRule, demandAll } from '../../../request/access-rule.js';
+import { demandAll } from '../../../kit/access-rules.js';
+import type { AccessRule } from '../../../request/access-rule.js';
 import type { ReadEndpoint } from '../../../request/endpoint.js';
 import { tableKey } from '../../../store/byte-string.js';
 import type { Codec } from '../../../store/codec.js';

@@ -1,8 +1,8 @@
 import { itemKinds } from '@konsul/replicator/core';
 import type { AclPermissions } from '../../../request/access-rule.js';
-import type { GlobalKind } from '../../../request/global-kind.js';
 import { type State, treeOf } from '../../../store/state.js';
 import { recordKind } from '../../global/federation/record-kind.js';
+import type { GlobalKind } from '../../global-kind.js';
 import { anonymousToken, builtInPolicies, HIDDEN } from './built-in.js';
 import { noteManager } from './managers.js';
 import type { AclPolicy, AclRole, AclToken, TokenDefinition } from './model.js';

@@ -1,8 +1,8 @@
-import type { GlobalRule, MapRow, Subject } from '../../../request/global-rule.js';
 import { type ByteString, tableKey } from '../../../store/byte-string.js';
 import { commandFailure } from '../../../store/command-failure.js';
 import type { Indexed } from '../../../store/indexed.js';
 import type { State } from '../../../store/state.js';
+import type { GlobalRule, MapRow, Subject } from '../../global-rule.js';
 import { droppedLink } from './hidden-links.js';
 import { rolesOf, tokensOf } from './lookup.js';
 import type {

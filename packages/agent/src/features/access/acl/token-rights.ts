@@ -1,4 +1,4 @@
-import { demandAll } from '../../../request/access-rule.js';
+import { demandAll } from '../../../kit/access-rules.js';
 import type { ReadEndpoint } from '../../../request/endpoint.js';
 import { count, listCodec, messageCodec, text, texts } from '../../../store/message.js';
 import { listValues } from '../../../store/read-table.js';

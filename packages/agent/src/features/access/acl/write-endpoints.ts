@@ -1,8 +1,8 @@
 import { outcomeCodec } from '../../../kit/plain-codecs.js';
-import { globalEndpoint } from '../../../kit/write-endpoint.js';
-import type { GlobalWriteEndpoint } from '../../../request/endpoint.js';
 import { tableKey } from '../../../store/byte-string.js';
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
+import { globalEndpoint } from '../../global/federation/requests/global-endpoint.js';
+import type { GlobalWriteEndpoint } from '../../global-rule.js';
 import { writer } from './access-rules.js';
 import {
   newTokenRule,

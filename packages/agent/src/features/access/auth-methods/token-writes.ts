@@ -1,8 +1,8 @@
 import { outcomeCodec } from '../../../kit/plain-codecs.js';
-import { globalEndpoint } from '../../../kit/write-endpoint.js';
-import type { GlobalWriteEndpoint } from '../../../request/endpoint.js';
 import { tableKey } from '../../../store/byte-string.js';
+import { globalEndpoint } from '../../global/federation/requests/global-endpoint.js';
 import { type OwnWrite, ownWrite } from '../../global/federation/requests/own-write.js';
+import type { GlobalWriteEndpoint } from '../../global-rule.js';
 import { anybody } from '../acl/access-rules.js';
 import { changing, tokenDeletionRule, tokenRow } from '../acl/global-rules.js';
 import { tokensOf } from '../acl/lookup.js';

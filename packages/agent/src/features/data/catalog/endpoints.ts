@@ -1,3 +1,4 @@
+import { demandAll, demandAny, listOf } from '../../../kit/access-rules.js';
 import {
   type NameRequest,
   type NoRequest,
@@ -7,14 +8,7 @@ import {
   textsCodec,
 } from '../../../kit/plain-codecs.js';
 import { outcomeOf } from '../../../kit/write-outcome.js';
-import {
-  type AclDemand,
-  type AclPermissions,
-  demandAll,
-  demandAny,
-  listOf,
-  openRule,
-} from '../../../request/access-rule.js';
+import { type AclDemand, type AclPermissions, openRule } from '../../../request/access-rule.js';
 import type {
   EndpointFailure,
   ReadEndpoint,

@@ -1,6 +1,8 @@
 // The catalogue's routes ask these endpoints about other datacenters. The feature `summary` answers.
+
+import { listOf } from '../../../kit/access-rules.js';
 import { type NoRequest, noRequestCodec } from '../../../kit/plain-codecs.js';
-import { type AclPermissions, listOf } from '../../../request/access-rule.js';
+import type { AclPermissions } from '../../../request/access-rule.js';
 import type { ServerEndpoint } from '../../../request/endpoint.js';
 import {
   type GlobalLookup,

@@ -1,4 +1,4 @@
-import { demandAll, listOf } from '../../../request/access-rule.js';
+import { demandAll, listOf } from '../../../kit/access-rules.js';
 import type { ReadEndpoint } from '../../../request/endpoint.js';
 import type { Filtered } from '../../../store/filtered.js';
 import { isVisibleInstance, serviceQueryOf } from './instance-query.js';

@@ -1,3 +1,4 @@
+import { demandAll, listOf } from '../../../kit/access-rules.js';
 import {
   type NameRequest,
   type NoRequest,
@@ -6,7 +7,7 @@ import {
   outcomeCodec,
 } from '../../../kit/plain-codecs.js';
 import { outcomeOf } from '../../../kit/write-outcome.js';
-import { type AccessRule, demandAll, listOf, openRule } from '../../../request/access-rule.js';
+import { type AccessRule, openRule } from '../../../request/access-rule.js';
 import type { ReadEndpoint, ServerEndpoint, WriteEndpoint } from '../../../request/endpoint.js';
 import { tableKey } from '../../../store/byte-string.js';
 import type { Codec } from '../../../store/codec.js';

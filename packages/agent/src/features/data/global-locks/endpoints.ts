@@ -1,4 +1,4 @@
-import { type AclDemand, demandGlobally } from '../../../request/access-rule.js';
+import type { AclDemand } from '../../../request/access-rule.js';
 import type { ServerEndpoint } from '../../../request/endpoint.js';
 import type { ByteString } from '../../../store/byte-string.js';
 import type { Codec } from '../../../store/codec.js';
@@ -15,6 +15,7 @@ import {
   wide,
 } from '../../../store/message.js';
 import { ownBytesCodec } from '../../../store/own-bytes-codec.js';
+import { demandGlobally } from '../../global/federation/global-rights.js';
 import { byRightsAtHome, type VouchedCall } from '../../global/federation/write-rights.js';
 import { type GlobalLock, globalLockCodec } from '../kv/global-lock-table.js';
 

@@ -1,5 +1,4 @@
 import type { WriteOperation } from '@konsul/replicator/core';
-import type { GlobalKind } from '../../../request/global-kind.js';
 import type { ByteString } from '../../../store/byte-string.js';
 import type { Codec } from '../../../store/codec.js';
 import type { Indexed } from '../../../store/indexed.js';
@@ -7,6 +6,7 @@ import { count, messageCodec } from '../../../store/message.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { defineTable, type Table } from '../../../store/table.js';
 import { recordKind } from '../../global/federation/record-kind.js';
+import type { GlobalKind } from '../../global-kind.js';
 import {
   type GlobalLock,
   globalLockCodec,

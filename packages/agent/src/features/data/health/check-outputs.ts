@@ -1,5 +1,6 @@
+import { demandAll, refusalFor } from '../../../kit/access-rules.js';
 import { textsCodec } from '../../../kit/plain-codecs.js';
-import { type AclPermissions, demandAll, refusalFor } from '../../../request/access-rule.js';
+import type { AclPermissions } from '../../../request/access-rule.js';
 import type { ServerEndpoint } from '../../../request/endpoint.js';
 import { tableKey } from '../../../store/byte-string.js';
 import type { Codec } from '../../../store/codec.js';

@@ -1,5 +1,6 @@
+import { listOf } from '../../../kit/access-rules.js';
 import { type NameRequest, nameRequestCodec } from '../../../kit/plain-codecs.js';
-import { type AccessRule, type AclPermissions, listOf } from '../../../request/access-rule.js';
+import type { AccessRule, AclPermissions } from '../../../request/access-rule.js';
 import type { ReadEndpoint } from '../../../request/endpoint.js';
 import type { Filtered } from '../../../store/filtered.js';
 import { type QueryAnswer, type State, tablesIndex } from '../../../store/state.js';

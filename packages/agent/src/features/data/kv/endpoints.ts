@@ -1,17 +1,14 @@
+import { demandAll, listOf } from '../../../kit/access-rules.js';
 import { outcomeCodec } from '../../../kit/plain-codecs.js';
 import { outcomeOf } from '../../../kit/write-outcome.js';
-import {
-  type AccessRule,
-  type AclDemand,
-  demandAll,
-  listOf,
-} from '../../../request/access-rule.js';
-import type { GlobalWriteEndpoint, ReadEndpoint } from '../../../request/endpoint.js';
+import type { AccessRule, AclDemand } from '../../../request/access-rule.js';
+import type { ReadEndpoint } from '../../../request/endpoint.js';
 import type { ByteString } from '../../../store/byte-string.js';
 import type { Codec } from '../../../store/codec.js';
 import { entryCodec } from '../../../store/command-set.js';
 import type { Filtered } from '../../../store/filtered.js';
 import { byteString, listCodec, maybeCodec, messageCodec } from '../../../store/message.js';
+import type { GlobalWriteEndpoint } from '../../global-rule.js';
 import {
   casKvCommand,
   deleteKvCasCommand,

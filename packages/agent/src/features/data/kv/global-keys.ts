@@ -1,6 +1,6 @@
 import { itemKinds } from '@konsul/replicator/core';
-import type { GlobalKind } from '../../../request/global-kind.js';
 import { type ByteString, isByteString } from '../../../store/byte-string.js';
+import type { GlobalKind } from '../../global-kind.js';
 import { deleteKv, deleteKvTree, setKv, unlockAll } from './pairs.js';
 import { type KvPair, kvTable } from './table.js';
 import { noteAllUnlocked } from './unlocked-keys.js';

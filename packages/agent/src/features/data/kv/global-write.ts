@@ -1,5 +1,5 @@
 import { itemKinds, type WriteOperation } from '@konsul/replicator/core';
-import type { GlobalRule } from '../../../request/global-rule.js';
+import type { GlobalRule } from '../../global-rule.js';
 import type { KvCommand } from './commands.js';
 import { GLOBAL_PREFIX, globalValue } from './global-keys.js';
 import type { LockCommand } from './locks.js';

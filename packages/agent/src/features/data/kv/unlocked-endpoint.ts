@@ -1,5 +1,5 @@
+import { demandAll } from '../../../kit/access-rules.js';
 import { outcomeCodec } from '../../../kit/plain-codecs.js';
-import { demandAll } from '../../../request/access-rule.js';
 import type { ServerEndpoint } from '../../../request/endpoint.js';
 import { many, messageCodec, text } from '../../../store/message.js';
 import { ownBytesCodec } from '../../../store/own-bytes-codec.js';

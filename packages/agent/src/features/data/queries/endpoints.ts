@@ -1,17 +1,8 @@
+import { demandAll, listOf } from '../../../kit/access-rules.js';
 import { type NameRequest, nameRequestCodec, outcomeCodec } from '../../../kit/plain-codecs.js';
 import { outcomeOf } from '../../../kit/write-outcome.js';
-import {
-  type AclDemand,
-  type AclPermissions,
-  demandAll,
-  globalPermissions,
-  listOf,
-} from '../../../request/access-rule.js';
-import type {
-  GlobalWriteEndpoint,
-  ReadEndpoint,
-  ServerEndpoint,
-} from '../../../request/endpoint.js';
+import type { AclDemand, AclPermissions } from '../../../request/access-rule.js';
+import type { ReadEndpoint, ServerEndpoint } from '../../../request/endpoint.js';
 import type { Codec } from '../../../store/codec.js';
 import type { Tagged } from '../../../store/command.js';
 import { commandFailure } from '../../../store/command-failure.js';
@@ -21,6 +12,8 @@ import { listCodec } from '../../../store/message.js';
 import { listValues } from '../../../store/read-table.js';
 import { type State, tablesIndex } from '../../../store/state.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
+import { globalPermissions } from '../../global/federation/global-rights.js';
+import type { GlobalWriteEndpoint } from '../../global-rule.js';
 import { isVisibleInstance } from '../catalog/instance-query.js';
 import { type NodesRequest, nodesRequestCodec, serviceHealthCodec } from '../catalog/messages.js';
 import type { ServiceHealth } from '../catalog/service-health.js';

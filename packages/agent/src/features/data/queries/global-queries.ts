@@ -1,6 +1,6 @@
 import { itemKinds } from '@konsul/replicator/core';
-import type { GlobalKind } from '../../../request/global-kind.js';
 import { recordKind } from '../../global/federation/record-kind.js';
+import type { GlobalKind } from '../../global-kind.js';
 import {
   GLOBAL_QUERIES,
   isNameless,

@@ -1,7 +1,8 @@
 import { formatGoDuration, parseGoDuration } from '@konsul/runtime/core';
+import { demandAll, listOf } from '../../../kit/access-rules.js';
 import { type NameRequest, nameRequestCodec, outcomeCodec } from '../../../kit/plain-codecs.js';
 import { outcomeOf } from '../../../kit/write-outcome.js';
-import { type AclDemand, demandAll, listOf } from '../../../request/access-rule.js';
+import type { AclDemand } from '../../../request/access-rule.js';
 import type {
   ReadEndpoint,
   ServerEndpoint,

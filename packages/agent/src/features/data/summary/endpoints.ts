@@ -1,4 +1,5 @@
-import { type AclDemand, demandAll, listOf } from '../../../request/access-rule.js';
+import { demandAll, listOf } from '../../../kit/access-rules.js';
+import type { AclDemand } from '../../../request/access-rule.js';
 import type { ServerEndpoint } from '../../../request/endpoint.js';
 import {
   type CoveredDatacenter,

@@ -1,10 +1,11 @@
+import { refusalFor } from '../../../kit/access-rules.js';
 import { writeEndpoint } from '../../../kit/write-endpoint.js';
 import type { AccessRule, AclDemand, AclPermissions } from '../../../request/access-rule.js';
-import { refusalFor } from '../../../request/access-rule.js';
-import type { GlobalWriteEndpoint, ReadEndpoint } from '../../../request/endpoint.js';
+import type { ReadEndpoint } from '../../../request/endpoint.js';
 import { isFailure } from '../../../store/apply-entry.js';
 import { entryOf } from '../../../store/command-set.js';
 import type { Filtered } from '../../../store/filtered.js';
+import type { GlobalWriteEndpoint } from '../../global-rule.js';
 import { meshProblem } from '../catalog/mesh.js';
 import { portsProblem } from '../catalog/named-ports.js';
 import { GLOBAL_PREFIX } from '../kv/global-keys.js';

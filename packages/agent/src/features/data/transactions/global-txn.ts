@@ -1,4 +1,4 @@
-import type { GlobalRule, MapRow, Subject } from '../../../request/global-rule.js';
+import type { GlobalRule, MapRow, Subject } from '../../global-rule.js';
 import type { KvPair } from '../kv/table.js';
 import { failedIndexText, kvReadVerbs } from './kv-steps.js';
 import type { LoggedTxn, TxnItem, TxnOperation } from './messages.js';

@@ -1,5 +1,5 @@
+import { demandAll } from '../../../kit/access-rules.js';
 import { type NoRequest, noRequestCodec } from '../../../kit/plain-codecs.js';
-import { demandAll } from '../../../request/access-rule.js';
 import type { ReadEndpoint } from '../../../request/endpoint.js';
 import { tableKey } from '../../../store/byte-string.js';
 import type { Codec } from '../../../store/codec.js';

@@ -1,5 +1,5 @@
-import type { GlobalKind } from '../../../request/global-kind.js';
 import type { DroppedKeys, TouchedKeys } from '../../../store/watch-set.js';
+import type { GlobalKind } from '../../global-kind.js';
 import { versionTable } from './table.js';
 
 /**

@@ -6,12 +6,12 @@ import {
   type WriteOperation,
 } from '@konsul/replicator/core';
 import { commandCodec } from '@konsul/replicator/wire';
-import type { GlobalKind } from '../../../request/global-kind.js';
 import { type Codec, codecOf, isMalformed } from '../../../store/codec.js';
 import { type Command, defineCommand } from '../../../store/command.js';
 import { type Growth, largestGrowth } from '../../../store/growth.js';
 import { count, flag, maybe, messageCodec, nested, text, texts } from '../../../store/message.js';
 import { ownBytesCodec } from '../../../store/own-bytes-codec.js';
+import type { GlobalKind } from '../../global-kind.js';
 import { type FederationResult, reduceFederation } from './reduce.js';
 import { kindOf, REQUEST_FORMAT } from './replace-items.js';
 import { executionMark, setMark } from './requests/execution-mark.js';

@@ -1,5 +1,6 @@
 import { isByGuest } from '@konsul/replicator/core';
 import { messageCodec as callCodec, isMalformed, sealedCodec } from '@konsul/replicator/wire';
+import { demandAll } from '../../../kit/access-rules.js';
 import {
   type NoRequest,
   noRequestCodec,
@@ -8,7 +9,7 @@ import {
   textsCodec,
 } from '../../../kit/plain-codecs.js';
 import { outcomeOf } from '../../../kit/write-outcome.js';
-import { type AclDemand, demandAll, demandGlobally } from '../../../request/access-rule.js';
+import type { AclDemand } from '../../../request/access-rule.js';
 import type { ReadEndpoint, ServerEndpoint, WriteEndpoint } from '../../../request/endpoint.js';
 import type { Codec } from '../../../store/codec.js';
 import type { Tagged } from '../../../store/command.js';
@@ -17,6 +18,7 @@ import { listCodec } from '../../../store/message.js';
 import { ownBytesCodec } from '../../../store/own-bytes-codec.js';
 import { readValues } from '../../../store/read-table.js';
 import { forgetSetAsideCommand } from './commands.js';
+import { demandGlobally } from './global-rights.js';
 import {
   type FederationCall,
   type FederationReport,

@@ -1,9 +1,9 @@
 import type { RoleAction, RoleState } from '@konsul/replicator/core';
-import type { GlobalKind } from '../../../request/global-kind.js';
 import type { ByteString } from '../../../store/byte-string.js';
 import { defineHook, type Hook } from '../../../store/hooks.js';
 import type { State } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
+import type { GlobalKind } from '../../global-kind.js';
 
 /** The changes that one log entry has made to the federation's data in a datacenter. */
 export interface AppliedChange {

@@ -1,5 +1,5 @@
-import type { GlobalKind } from '../../../request/global-kind.js';
 import { defineHook, type HasHooks, type Hook } from '../../../store/hooks.js';
+import type { GlobalKind } from '../../global-kind.js';
 
 /** Holds the `globalKinds` of all features. */
 export const globalKindHook: Hook<GlobalKind> = defineHook('globalKind');

@@ -1,10 +1,10 @@
 import type { AclDemand } from '../../../request/access-rule.js';
-import type { GlobalKind } from '../../../request/global-kind.js';
 import { bytesOf, toByteString } from '../../../store/byte-string.js';
 import { type Codec, isMalformed } from '../../../store/codec.js';
 import { type Indexed, withFields } from '../../../store/indexed.js';
 import { isSame, isSameBytes } from '../../../store/structural-equality.js';
 import type { Table } from '../../../store/table.js';
+import type { GlobalKind } from '../../global-kind.js';
 
 /** The parameters of {@link recordKind}. */
 export interface RecordKindOptions<Content, Further extends string>

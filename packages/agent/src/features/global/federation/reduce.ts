@@ -9,9 +9,9 @@ import {
   reduceRole,
   type Version,
 } from '@konsul/replicator/core';
-import type { GlobalKind } from '../../../request/global-kind.js';
 import { writtenFormatIn } from '../../../store/log-format.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
+import type { GlobalKind } from '../../global-kind.js';
 import { GlobalItems, stateReader, transactionReader } from './global-items.js';
 import { globalChangeHook } from './hooks.js';
 import {

@@ -1,7 +1,7 @@
 import { type Item, isSameVersion } from '@konsul/replicator/core';
-import type { GlobalKind } from '../../../request/global-kind.js';
 import type { ByteString } from '../../../store/byte-string.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
+import type { GlobalKind } from '../../global-kind.js';
 import { noteRecord } from './item-digests.js';
 import { stagedTable, unreadTable, versionTable } from './table.js';
 

@@ -11,8 +11,8 @@ import {
   whole,
 } from '../../../kit/http/json-decode.js';
 import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
-import type { GlobalKind } from '../../../request/global-kind.js';
 import { toByteString } from '../../../store/byte-string.js';
+import type { GlobalKind } from '../../global-kind.js';
 import type { RouteContext } from '../../route-context.js';
 import { decidedDatacenter } from './decided-datacenter.js';
 import {

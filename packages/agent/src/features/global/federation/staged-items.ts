@@ -1,7 +1,7 @@
-import type { GlobalKind } from '../../../request/global-kind.js';
 import type { ByteString } from '../../../store/byte-string.js';
 import { type State, treeOf } from '../../../store/state.js';
 import { StateTransaction } from '../../../store/state-transaction.js';
+import type { GlobalKind } from '../../global-kind.js';
 import { kindOf } from './replace-items.js';
 import { type StagedItem, stagedTable } from './table.js';
 

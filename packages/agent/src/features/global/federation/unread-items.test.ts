@@ -1,12 +1,12 @@
 import { type Item, ItemIndex, type RoleAction, type TakeOver } from '@konsul/replicator/core';
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { GlobalKind } from '../../../request/global-kind.js';
 import { count, messageCodec, text } from '../../../store/message.js';
 import { emptyState, type State, treeOf } from '../../../store/state.js';
 import { StateTransaction } from '../../../store/state-transaction.js';
 import { defineTable } from '../../../store/table.js';
 import { globalKeys, globalValue } from '../../data/kv/global-keys.js';
 import { kvTable } from '../../data/kv/table.js';
+import type { GlobalKind } from '../../global-kind.js';
 import { stateSchema } from '../../state-machine.js';
 import { GlobalItems, stateReader } from './global-items.js';
 import { type FederationChange, reduceFederation } from './reduce.js';

@@ -1,8 +1,8 @@
 import type * as api from '@konsul/client/api';
 import { formatGoDuration } from '@konsul/runtime';
 import { flagsView } from '../../../kit/plain-views.js';
-import type { GlobalKind } from '../../../request/global-kind.js';
 import { fromByteString } from '../../../store/byte-string.js';
+import type { GlobalKind } from '../../global-kind.js';
 import type { ElectionReport, UnheldReport, VoterLinkReport } from './election-report.js';
 import type { FederationReport, JoinForecast } from './messages.js';
 import type { SetAsideItem } from './table.js';

@@ -1,16 +1,11 @@
 import type { WriteOperation } from '@konsul/replicator/core';
 import { commandCodec, isMalformed } from '@konsul/replicator/wire';
-import {
-  type AccessRule,
-  type AclDemand,
-  type AclPermissions,
-  demandAll,
-  demandGlobally,
-  globalPermissions,
-} from '../../../request/access-rule.js';
-import type { GlobalKind } from '../../../request/global-kind.js';
+import { demandAll } from '../../../kit/access-rules.js';
+import type { AccessRule, AclDemand, AclPermissions } from '../../../request/access-rule.js';
 import type { State } from '../../../store/state.js';
+import type { GlobalKind } from '../../global-kind.js';
 import { globalItemsOf } from './global-items.js';
+import { demandGlobally, globalPermissions } from './global-rights.js';
 import { homeIn } from './home.js';
 import { localAccessorHook } from './hooks.js';
 import { globalKindsOf } from './kinds.js';

@@ -1,9 +1,10 @@
-import { demandAll, globalPermissions, refusalFor } from '../../../request/access-rule.js';
+import { demandAll, refusalFor } from '../../../kit/access-rules.js';
 import type { ReadEndpoint, ServerEndpoint } from '../../../request/endpoint.js';
-import type { GlobalEndpoint, GlobalRule } from '../../../request/global-rule.js';
 import { tablesIndex } from '../../../store/state.js';
+import { globalPermissions } from '../../global/federation/global-rights.js';
 import { planInputOf, planOf } from '../../global/federation/requests/plan.js';
 import { demandsOf } from '../../global/federation/write-rights.js';
+import type { GlobalEndpoint, GlobalRule } from '../../global-rule.js';
 import { EntryHistory } from './entry-history.js';
 import {
   type HistoryRequest,

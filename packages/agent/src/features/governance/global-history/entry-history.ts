@@ -1,7 +1,5 @@
 import { isSameValue, type WriteOperation } from '@konsul/replicator/core';
 import type { AclDemand } from '../../../request/access-rule.js';
-import type { GlobalKind } from '../../../request/global-kind.js';
-import type { Subject } from '../../../request/global-rule.js';
 import { isFailure } from '../../../store/apply-entry.js';
 import type { ByteString } from '../../../store/byte-string.js';
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
@@ -11,6 +9,8 @@ import { globalItemsOf } from '../../global/federation/global-items.js';
 import { globalKindsOf } from '../../global/federation/kinds.js';
 import { problemOf } from '../../global/federation/replace-items.js';
 import { isFederated } from '../../global/federation/table.js';
+import type { GlobalKind } from '../../global-kind.js';
+import type { Subject } from '../../global-rule.js';
 import type { EntryType } from './entry-type.js';
 import { typeAndName } from './entry-types.js';
 import type { ShownRevision, UndoOutcome, UndoRequest } from './messages.js';

@@ -1,9 +1,9 @@
-import type { GlobalKind } from '../../../request/global-kind.js';
 import type { Indexed } from '../../../store/indexed.js';
 import { demand } from '../../../store/message.js';
 import { treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { recordKind } from '../../global/federation/record-kind.js';
+import type { GlobalKind } from '../../global-kind.js';
 import { recordChanges } from './record-changes.js';
 import { changesOfEntry } from './revisions.js';
 import {

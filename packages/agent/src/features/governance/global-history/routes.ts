@@ -5,8 +5,8 @@ import { type ApiResponse, json, text } from '../../../kit/http/api-response.js'
 import { HttpError } from '../../../kit/http/http-error.js';
 import { indexParameter } from '../../../kit/http/index-parameter.js';
 import type { TypedRoute } from '../../../kit/http/typed-route.js';
-import type { GlobalKind } from '../../../request/global-kind.js';
 import { type ByteString, fromByteString } from '../../../store/byte-string.js';
+import type { GlobalKind } from '../../global-kind.js';
 import type { RouteContext } from '../../route-context.js';
 import { historyGet, historyUndo } from './endpoints.js';
 import { revisionView } from './views.js';

@@ -1,6 +1,5 @@
 import type * as api from '@konsul/client/api';
 import { flagsView } from '../../../kit/plain-views.js';
-import type { GlobalKind } from '../../../request/global-kind.js';
 import { type ByteString, fromByteString } from '../../../store/byte-string.js';
 import { demand } from '../../../store/message.js';
 import {
@@ -14,6 +13,7 @@ import {
 import { policyView, roleView, tokenView } from '../../access/acl/views.js';
 import { GLOBAL_PREFIX } from '../../data/kv/global-keys.js';
 import { kindOf } from '../../global/federation/replace-items.js';
+import type { GlobalKind } from '../../global-kind.js';
 import type { ShownRevision } from './messages.js';
 
 type AclObject = api.AclPolicy | api.AclRole | api.AclToken;

@@ -1,5 +1,5 @@
+import { demandAll } from '../../../kit/access-rules.js';
 import { textsCodec } from '../../../kit/plain-codecs.js';
-import { demandAll } from '../../../request/access-rule.js';
 import type { ServerEndpoint } from '../../../request/endpoint.js';
 import { type RevocationCall, revocationCallCodec } from './messages.js';
 

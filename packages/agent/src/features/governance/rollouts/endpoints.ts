@@ -1,21 +1,15 @@
+import { demandAll, listOf, refusalFor } from '../../../kit/access-rules.js';
 import {
   type NoRequest,
   noRequestCodec,
   outcomeCodec,
   textCodec,
 } from '../../../kit/plain-codecs.js';
-import {
-  type AccessRule,
-  demandAll,
-  demandGlobally,
-  globalPermissions,
-  listOf,
-  openRule,
-  refusalFor,
-} from '../../../request/access-rule.js';
+import { type AccessRule, openRule } from '../../../request/access-rule.js';
 import type { ReadEndpoint, ServerEndpoint } from '../../../request/endpoint.js';
 import { listCodec } from '../../../store/message.js';
 import { listValue, readValues } from '../../../store/read-table.js';
+import { demandGlobally, globalPermissions } from '../../global/federation/global-rights.js';
 import {
   type MemberQuestion,
   memberQuestionCodec,

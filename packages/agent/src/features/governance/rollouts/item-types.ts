@@ -1,7 +1,7 @@
-import type { GlobalKind } from '../../../request/global-kind.js';
 import { type ByteString, fromByteString } from '../../../store/byte-string.js';
 import { globalPolicies, globalRoles } from '../../access/acl/global-acl.js';
 import { globalKeys } from '../../data/kv/global-keys.js';
+import type { GlobalKind } from '../../global-kind.js';
 import { globalEntries } from '../../mesh/config-entries/global-entries.js';
 import type { RolloutChange } from './model.js';
 

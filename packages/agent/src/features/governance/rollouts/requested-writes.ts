@@ -1,6 +1,6 @@
 import type { WriteOperation } from '@konsul/replicator/core';
 import type { AclPermissions } from '../../../request/access-rule.js';
-import type { GlobalWriteEndpoint, WriteEndpoint } from '../../../request/endpoint.js';
+import type { WriteEndpoint } from '../../../request/endpoint.js';
 import { isFailure } from '../../../store/apply-entry.js';
 import { isMalformed } from '../../../store/codec.js';
 import { type State, treeOf } from '../../../store/state.js';
@@ -18,6 +18,7 @@ import { kvTable } from '../../data/kv/table.js';
 import { globalKindsOf } from '../../global/federation/kinds.js';
 import { type Plan, planOf, targetsOf } from '../../global/federation/requests/plan.js';
 import { withoutStaged } from '../../global/federation/staged-items.js';
+import type { GlobalWriteEndpoint } from '../../global-rule.js';
 import { configApply, configDelete } from '../../mesh/config-entries/endpoints.js';
 import { intentionApply } from '../../mesh/intentions/endpoints.js';
 import { claimConflict } from './claims.js';

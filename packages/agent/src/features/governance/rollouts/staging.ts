@@ -1,4 +1,3 @@
-import type { GlobalKind } from '../../../request/global-kind.js';
 import type { ByteString } from '../../../store/byte-string.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import type { AnyTable } from '../../../store/table.js';
@@ -7,6 +6,7 @@ import type { AppliedChange } from '../../global/federation/hooks.js';
 import { clearBelow, problemOf } from '../../global/federation/replace-items.js';
 import { type Staging, stageItem, unstageItem } from '../../global/federation/staged-items.js';
 import { currentRole, stagedTable } from '../../global/federation/table.js';
+import type { GlobalKind } from '../../global-kind.js';
 import { noteBaseline } from './baseline.js';
 import { activeRollouts, claimOn } from './claims.js';
 import { describeItem } from './item-types.js';

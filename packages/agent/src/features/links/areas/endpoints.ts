@@ -1,6 +1,7 @@
 import { parseEndpoint } from '@konsul/runtime/core';
 import { DATACENTER_NAME, DATACENTER_NAME_WORDS } from '../../../config/datacenter-name.js';
 import { isJoinQuery, storedQueryProblem } from '../../../config/join-query.js';
+import { demandAll } from '../../../kit/access-rules.js';
 import {
   type NameRequest,
   type NoRequest,
@@ -9,7 +10,7 @@ import {
   outcomeCodec,
 } from '../../../kit/plain-codecs.js';
 import { outcomeOf } from '../../../kit/write-outcome.js';
-import { type AclDemand, demandAll } from '../../../request/access-rule.js';
+import type { AclDemand } from '../../../request/access-rule.js';
 import type {
   ReadEndpoint,
   ServerEndpoint,

@@ -1,10 +1,12 @@
+import { demandAll } from '../../../kit/access-rules.js';
 import { type NoRequest, noRequestCodec, textCodec } from '../../../kit/plain-codecs.js';
-import { demandAll, demandGlobally, openRule } from '../../../request/access-rule.js';
+import { openRule } from '../../../request/access-rule.js';
 import type { ReadEndpoint, ServerEndpoint } from '../../../request/endpoint.js';
 import type { Indexed } from '../../../store/indexed.js';
 import { readValues } from '../../../store/read-table.js';
 import { type State, tablesIndex, treeOf } from '../../../store/state.js';
 import type { WatchSet } from '../../../store/watch-set.js';
+import { demandGlobally } from '../../global/federation/global-rights.js';
 import {
   type AuthorityChange,
   authorityChangeCodec,

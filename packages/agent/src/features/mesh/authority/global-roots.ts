@@ -1,9 +1,9 @@
 import { itemKinds } from '@konsul/replicator/core';
 import { outcomeCodec } from '../../../kit/plain-codecs.js';
-import type { GlobalKind } from '../../../request/global-kind.js';
 import { count, fieldCodec } from '../../../store/message.js';
 import { recordKind } from '../../global/federation/record-kind.js';
 import { type OwnWrite, ownWrite } from '../../global/federation/requests/own-write.js';
+import type { GlobalKind } from '../../global-kind.js';
 import { activateRoot, forgetRoots, type NewRoot } from './commands.js';
 import { ROOT_PREFIX, type Root, rootContentCodec, rootKey, rootTable } from './table.js';
 

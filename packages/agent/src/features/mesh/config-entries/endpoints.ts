@@ -1,14 +1,15 @@
+import { demandAll } from '../../../kit/access-rules.js';
 import { outcomeCodec } from '../../../kit/plain-codecs.js';
 import { writeEndpoint } from '../../../kit/write-endpoint.js';
-import { type AccessRule, type AclDemand, demandAll } from '../../../request/access-rule.js';
-import type { GlobalWriteEndpoint, ReadEndpoint } from '../../../request/endpoint.js';
-import type { GlobalRule } from '../../../request/global-rule.js';
+import type { AccessRule, AclDemand } from '../../../request/access-rule.js';
+import type { ReadEndpoint } from '../../../request/endpoint.js';
 import type { Codec } from '../../../store/codec.js';
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
 import type { Filtered } from '../../../store/filtered.js';
 import { listCodec, messageCodec, text } from '../../../store/message.js';
 import { listValue, listValues } from '../../../store/read-table.js';
 import { type State, treeOf } from '../../../store/state.js';
+import type { GlobalRule, GlobalWriteEndpoint } from '../../global-rule.js';
 import {
   applyChange,
   applyRemoval,

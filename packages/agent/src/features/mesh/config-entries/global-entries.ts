@@ -1,8 +1,8 @@
 import { itemKinds } from '@konsul/replicator/core';
 import { outcomeCodec } from '../../../kit/plain-codecs.js';
-import type { GlobalKind } from '../../../request/global-kind.js';
 import { recordKind } from '../../global/federation/record-kind.js';
 import { type OwnWrite, ownWrite } from '../../global/federation/requests/own-write.js';
+import type { GlobalKind } from '../../global-kind.js';
 import { type EntryChange, setEntry } from './commands.js';
 import { destinationDemands } from './destination-demands.js';
 import { kindNamed } from './kinds.js';

@@ -1,8 +1,9 @@
 import { outcomeCodec } from '../../../kit/plain-codecs.js';
-import { type AccessRule, demandGlobally } from '../../../request/access-rule.js';
+import type { AccessRule } from '../../../request/access-rule.js';
 import type { ServerEndpoint } from '../../../request/endpoint.js';
 import type { Codec } from '../../../store/codec.js';
 import { count, flag, messageCodec, nested } from '../../../store/message.js';
+import { demandGlobally } from '../../global/federation/global-rights.js';
 import type { EntryChange } from './commands.js';
 import { entryDefinitionCodec } from './table.js';
 

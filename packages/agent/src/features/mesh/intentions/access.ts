@@ -1,7 +1,7 @@
-import { demandAll } from '../../../request/access-rule.js';
+import { demandAll } from '../../../kit/access-rules.js';
 import type { ReadEndpoint } from '../../../request/endpoint.js';
-import { residencyOf } from '../../../request/residency.js';
 import { many, messageCodec, text, texts } from '../../../store/message.js';
+import { residencyOf } from '../../residency.js';
 import { destinationDemands, intentionCodec, intentionsTo } from './endpoints.js';
 import type { Intention } from './model.js';
 

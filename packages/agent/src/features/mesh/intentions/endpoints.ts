@@ -1,10 +1,10 @@
+import { demandAll, listOf } from '../../../kit/access-rules.js';
 import { outcomeCodec, textCodec } from '../../../kit/plain-codecs.js';
 import { plainRecord } from '../../../kit/plain-records.js';
 import { storedPart } from '../../../kit/plain-views.js';
 import { outcomeOf } from '../../../kit/write-outcome.js';
-import { type AclDemand, demandAll, listOf } from '../../../request/access-rule.js';
-import type { GlobalWriteEndpoint, ReadEndpoint } from '../../../request/endpoint.js';
-import { residencyOf, watchRegionsHook } from '../../../request/residency.js';
+import type { AclDemand } from '../../../request/access-rule.js';
+import type { ReadEndpoint } from '../../../request/endpoint.js';
 import { foldCase, tableKey } from '../../../store/byte-string.js';
 import type { Codec } from '../../../store/codec.js';
 import { commandFailure } from '../../../store/command-failure.js';
@@ -29,6 +29,8 @@ import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../stor
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import type { WatchSet } from '../../../store/watch-set.js';
 import { isFederated, stagedTable } from '../../global/federation/table.js';
+import type { GlobalWriteEndpoint } from '../../global-rule.js';
+import { residencyOf, watchRegionsHook } from '../../residency.js';
 import { putEntry } from '../config-entries/commands.js';
 import { entryDemands } from '../config-entries/endpoints.js';
 import { intentionFields } from '../config-entries/intention-fields.js';

@@ -1,8 +1,8 @@
+import type { AclRight } from '../../../kit/access-rules.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { done } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
-import type { AclRight } from '../../../request/access-rule.js';
 import { checkRegistrationBody, statusOf, ttlReportBody } from '../../data/catalog/check-body.js';
 import { checkSchema } from '../../data/catalog/filter-schemas.js';
 import { filterOf } from '../../data/catalog/list-query.js';

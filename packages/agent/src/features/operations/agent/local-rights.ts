@@ -1,7 +1,8 @@
 import type { CheckRegistration } from '../../../config/definitions.js';
+import { refusalFor } from '../../../kit/access-rules.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, asMap, jsonList } from '../../../kit/http/api-response.js';
-import { type AclDemand, denial, refusalFor } from '../../../request/access-rule.js';
+import { type AclDemand, denial } from '../../../request/access-rule.js';
 import { RequestError } from '../../../request/request-error.js';
 import { foldCase } from '../../../store/byte-string.js';
 import {

@@ -1,5 +1,5 @@
+import { demandAll, listOf } from '../../../kit/access-rules.js';
 import { type NoRequest, noRequestCodec } from '../../../kit/plain-codecs.js';
-import { demandAll, listOf } from '../../../request/access-rule.js';
 import type { ServerEndpoint } from '../../../request/endpoint.js';
 import { count, listCodec, many, messageCodec, text, texts } from '../../../store/message.js';
 import type { Condition } from '../../../telemetry/condition-kinds.js';

@@ -1,5 +1,5 @@
+import { demandAll } from '../../../kit/access-rules.js';
 import { type NoRequest, noRequestCodec } from '../../../kit/plain-codecs.js';
-import { demandAll } from '../../../request/access-rule.js';
 import type { ServerEndpoint } from '../../../request/endpoint.js';
 import type { Codec } from '../../../store/codec.js';
 import { count, messageCodec, nested, text } from '../../../store/message.js';

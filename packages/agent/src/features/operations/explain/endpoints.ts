@@ -1,5 +1,6 @@
+import { demandAll, listOf } from '../../../kit/access-rules.js';
 import { type NoRequest, noRequestCodec } from '../../../kit/plain-codecs.js';
-import { demandAll, listOf, openRule } from '../../../request/access-rule.js';
+import { openRule } from '../../../request/access-rule.js';
 import type { ReadEndpoint, ServerEndpoint } from '../../../request/endpoint.js';
 import type { Filtered } from '../../../store/filtered.js';
 import { listCodec, messageCodec, text } from '../../../store/message.js';

@@ -1,4 +1,5 @@
-import { type AclDemand, demandAll } from '../../../request/access-rule.js';
+import { demandAll } from '../../../kit/access-rules.js';
+import type { AclDemand } from '../../../request/access-rule.js';
 import type { ServerEndpoint } from '../../../request/endpoint.js';
 import type { Codec } from '../../../store/codec.js';
 import { count, flag, listCodec, many, messageCodec, text, texts } from '../../../store/message.js';

@@ -1,5 +1,5 @@
+import { demandAll } from '../../../kit/access-rules.js';
 import { type NoRequest, noRequestCodec } from '../../../kit/plain-codecs.js';
-import { demandAll } from '../../../request/access-rule.js';
 import type { ServerEndpoint } from '../../../request/endpoint.js';
 import type { CostRow } from '../../../request/load/cost-ledger.js';
 import { count, decimal, listCodec, many, messageCodec, text } from '../../../store/message.js';

@@ -1,3 +1,4 @@
+import { demandAll } from '../../../kit/access-rules.js';
 import {
   type NameRequest,
   type NoRequest,
@@ -7,7 +8,7 @@ import {
   textCodec,
   textsCodec,
 } from '../../../kit/plain-codecs.js';
-import { type AccessRule, demandAll, openRule } from '../../../request/access-rule.js';
+import { type AccessRule, openRule } from '../../../request/access-rule.js';
 import type { ReadEndpoint, ServerEndpoint } from '../../../request/endpoint.js';
 import { tableKey } from '../../../store/byte-string.js';
 import { tablesIndex, treeOf } from '../../../store/state.js';

@@ -1,10 +1,11 @@
+import { demandAll } from '../../../kit/access-rules.js';
 import {
   type NoRequest,
   noRequestCodec,
   textCodec,
   textsCodec,
 } from '../../../kit/plain-codecs.js';
-import { type AclDemand, demandAll, openRule } from '../../../request/access-rule.js';
+import { type AclDemand, openRule } from '../../../request/access-rule.js';
 import type { ServerEndpoint } from '../../../request/endpoint.js';
 import { listCodec } from '../../../store/message.js';
 import {

@@ -1,17 +1,14 @@
-import {
-  type AclDemand,
-  type AclPermissions,
-  globalPermissions,
-} from '../../../request/access-rule.js';
-import type { Residency, RoutedRequest } from '../../../request/residency.js';
+import type { AclDemand, AclPermissions } from '../../../request/access-rule.js';
 import { tableKey } from '../../../store/byte-string.js';
 import { type State, treeOf } from '../../../store/state.js';
 import { connectNameOf } from '../../data/catalog/mesh.js';
 import { serviceTable } from '../../data/catalog/table.js';
 import { lockTable } from '../../data/kv/table.js';
 import { sessionTable } from '../../data/sessions/table.js';
+import { globalPermissions } from '../../global/federation/global-rights.js';
 import { destinationsOf, ROUTING_KINDS } from '../../mesh/config-entries/destinations.js';
 import { configTable, entryKey } from '../../mesh/config-entries/table.js';
+import type { Residency, RoutedRequest } from '../../residency.js';
 import {
   hasKey,
   hasKeyBelow,

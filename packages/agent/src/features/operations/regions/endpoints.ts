@@ -1,3 +1,4 @@
+import { demandAll } from '../../../kit/access-rules.js';
 import {
   type NoRequest,
   noRequestCodec,
@@ -5,12 +6,7 @@ import {
   textCodec,
 } from '../../../kit/plain-codecs.js';
 import { outcomeOf } from '../../../kit/write-outcome.js';
-import { demandAll } from '../../../request/access-rule.js';
-import type {
-  GlobalWriteEndpoint,
-  ReadEndpoint,
-  ServerEndpoint,
-} from '../../../request/endpoint.js';
+import type { ReadEndpoint, ServerEndpoint } from '../../../request/endpoint.js';
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
 import { entryOf } from '../../../store/command-set.js';
 import {
@@ -24,6 +20,7 @@ import {
 } from '../../../store/message.js';
 import { tablesIndex } from '../../../store/state.js';
 import { summaryPlaces } from '../../data/summary/endpoints.js';
+import type { GlobalWriteEndpoint } from '../../global-rule.js';
 import {
   applyChange,
   applyRemoval,

@@ -1,6 +1,6 @@
-import { residencyHook, watchRegionsHook } from '../../../request/residency.js';
 import { defineFeature, type Feature } from '../../feature.js';
 import { regionWrite } from '../../mesh/config-entries/region-entry.js';
+import { residencyHook, watchRegionsHook } from '../../residency.js';
 import { borderOf } from './border.js';
 import { pinRegion } from './commands.js';
 import { regionApply, regionCheck, regionExit, regionList, regionPin } from './endpoints.js';

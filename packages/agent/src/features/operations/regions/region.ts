@@ -1,8 +1,8 @@
 import { REGION_REFUSAL } from '../../../request/access-rule.js';
-import { isOutsideName } from '../../../request/residency.js';
 import { fromByteString, toByteString } from '../../../store/byte-string.js';
 import { GLOBAL_PREFIX } from '../../data/kv/global-keys.js';
 import type { EntryDefinition } from '../../mesh/config-entries/table.js';
+import { isOutsideName } from '../../residency.js';
 import { PatternSet, PrefixSet } from './name-sets.js';
 
 /** Datacenters, and the data that stays among them. All names are in lower case. */

@@ -1,5 +1,4 @@
 import type { AclDemand } from '../../../request/access-rule.js';
-import type { RoutedRequest } from '../../../request/residency.js';
 import type { Codec } from '../../../store/codec.js';
 import type { State } from '../../../store/state.js';
 import {
@@ -20,6 +19,7 @@ import { sessionApply } from '../../data/sessions/endpoints.js';
 import { summaryPlaces } from '../../data/summary/endpoints.js';
 import { txnApply, txnRead } from '../../data/transactions/endpoints.js';
 import type { TxnRequest } from '../../data/transactions/messages.js';
+import type { RoutedRequest } from '../../residency.js';
 import { uiInstances } from '../ui/endpoints.js';
 import { uiService } from '../ui/service-detail.js';
 

@@ -1,4 +1,4 @@
-import { demandAll } from '../../../request/access-rule.js';
+import { demandAll } from '../../../kit/access-rules.js';
 import type { ServerEndpoint } from '../../../request/endpoint.js';
 import { count, many, messageCodec, text } from '../../../store/message.js';
 import type { ReportAnswer } from '../conditions/endpoints.js';

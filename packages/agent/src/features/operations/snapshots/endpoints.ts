@@ -1,6 +1,6 @@
 import { type NoRequest, noRequestCodec } from '../../../kit/plain-codecs.js';
 import { writeEndpoint } from '../../../kit/write-endpoint.js';
-import { type AccessRule, demandGlobally } from '../../../request/access-rule.js';
+import type { AccessRule } from '../../../request/access-rule.js';
 import type { ServerEndpoint, WriteEndpoint } from '../../../request/endpoint.js';
 import type { Codec } from '../../../store/codec.js';
 import {
@@ -13,6 +13,7 @@ import {
   text,
 } from '../../../store/message.js';
 import { ownBytesCodec } from '../../../store/own-bytes-codec.js';
+import { demandGlobally } from '../../global/federation/global-rights.js';
 import { type ImportBatch, type ImportResult, importResultCodec } from './import/batch.js';
 import { batchProblem } from './import/batch-problem.js';
 import { importCommand } from './import/command.js';

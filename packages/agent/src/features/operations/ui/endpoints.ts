@@ -1,10 +1,11 @@
+import { listOf } from '../../../kit/access-rules.js';
 import {
   type NameRequest,
   type NoRequest,
   nameRequestCodec,
   noRequestCodec,
 } from '../../../kit/plain-codecs.js';
-import { type AclDemand, listOf } from '../../../request/access-rule.js';
+import type { AclDemand } from '../../../request/access-rule.js';
 import type { ReadEndpoint, ServerEndpoint } from '../../../request/endpoint.js';
 import { toByteString } from '../../../store/byte-string.js';
 import type { Filtered } from '../../../store/filtered.js';

@@ -1,11 +1,11 @@
 import type * as api from '@konsul/client/api';
+import { listOf } from '../../../kit/access-rules.js';
 import {
   type NameRequest,
   type NoRequest,
   nameRequestCodec,
   noRequestCodec,
 } from '../../../kit/plain-codecs.js';
-import { listOf } from '../../../request/access-rule.js';
 import type { ReadEndpoint } from '../../../request/endpoint.js';
 import { tableKey } from '../../../store/byte-string.js';
 import { type Filtered, filterMap } from '../../../store/filtered.js';

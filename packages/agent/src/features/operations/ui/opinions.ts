@@ -1,5 +1,6 @@
+import { demandAll } from '../../../kit/access-rules.js';
 import { type NoRequest, noRequestCodec } from '../../../kit/plain-codecs.js';
-import { demandAll, openRule } from '../../../request/access-rule.js';
+import { openRule } from '../../../request/access-rule.js';
 import type { ServerEndpoint } from '../../../request/endpoint.js';
 import { listCodec, many, maybeDecimal, messageCodec, text } from '../../../store/message.js';
 

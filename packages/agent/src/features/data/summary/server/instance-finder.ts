@@ -3,13 +3,13 @@ import { WAN_AREA_ID } from '../../../../cluster/gossip/pools.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { linkedDatacenters } from '../../../../config/consul-link-settings.js';
 import { hasReason, RequestError } from '../../../../request/request-error.js';
-import { residencyOf } from '../../../../request/residency.js';
 import type { RequestCaller } from '../../../../request/server-role.js';
 import { isTenant } from '../../../../request/tenants.js';
 import { isMalformed } from '../../../../store/codec.js';
 import { filteredOut } from '../../../../store/filtered.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
+import { residencyOf } from '../../../residency.js';
 import { emptyCheckProbe } from '../../catalog/check-probe.js';
 import type {
   CoveredDatacenter,

@@ -1,10 +1,10 @@
 import { refuseWrite, syncedVersionOf, type WriteOperation } from '@konsul/replicator/core';
-import type { GlobalKind } from '../../../../request/global-kind.js';
 import { type Command, type CommandFinder, defineCommand } from '../../../../store/command.js';
 import { growthOfEntry } from '../../../../store/command-set.js';
 import type { Growth } from '../../../../store/growth.js';
 import type { State } from '../../../../store/state.js';
 import type { StateTransaction } from '../../../../store/state-transaction.js';
+import type { GlobalKind } from '../../../global-kind.js';
 import { globalKindsOf } from '../kinds.js';
 import type { GlobalWriteResult } from '../messages.js';
 import { reduceFederation } from '../reduce.js';

@@ -1,7 +1,7 @@
 import { nextVersion, type Version, type WriteOperation } from '@konsul/replicator/core';
-import type { GlobalRule } from '../../../../request/global-rule.js';
 import { isFailure } from '../../../../store/apply-entry.js';
 import type { State } from '../../../../store/state.js';
+import type { GlobalRule } from '../../../global-rule.js';
 import { roleOf } from '../table.js';
 import { indexesOf, NO_VERSION, versionAt } from './indexes.js';
 import type { LoggedRequest, Outcome } from './messages.js';

@@ -1,9 +1,9 @@
 import type { WriteOperation } from '@konsul/replicator/core';
-import type { GlobalKind } from '../../../../request/global-kind.js';
 import type { Indexed } from '../../../../store/indexed.js';
 import { count, flag, messageCodec } from '../../../../store/message.js';
 import { type State, treeOf } from '../../../../store/state.js';
 import { defineTable, type Table } from '../../../../store/table.js';
+import type { GlobalKind } from '../../../global-kind.js';
 import { recordKind } from '../record-kind.js';
 import { REQUEST_FORMAT } from '../replace-items.js';
 import { unreadTable } from '../table.js';

@@ -1,8 +1,8 @@
-import { demandAll } from '../../../../request/access-rule.js';
-import type { GlobalEndpoint, GlobalRule } from '../../../../request/global-rule.js';
+import { demandAll } from '../../../../kit/access-rules.js';
 import type { Codec } from '../../../../store/codec.js';
 import type { Command } from '../../../../store/command.js';
 import { entryOf } from '../../../../store/command-set.js';
+import type { GlobalEndpoint, GlobalRule } from '../../../global-rule.js';
 
 /** The codec of a command that returns nothing. */
 export const noResultCodec: Codec<undefined> = {

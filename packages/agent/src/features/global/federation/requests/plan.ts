@@ -1,10 +1,10 @@
 import type { WriteOperation } from '@konsul/replicator/core';
-import type { GlobalRule, Subject } from '../../../../request/global-rule.js';
 import { isFailure } from '../../../../store/apply-entry.js';
 import type { ByteString } from '../../../../store/byte-string.js';
 import type { CommandFailure } from '../../../../store/command-failure.js';
 import { type State, treeOf } from '../../../../store/state.js';
 import { StateTransaction } from '../../../../store/state-transaction.js';
+import type { GlobalRule, Subject } from '../../../global-rule.js';
 import { changedItems } from '../changed-items.js';
 import { globalItemsOf } from '../global-items.js';
 import { globalKindsOf } from '../kinds.js';

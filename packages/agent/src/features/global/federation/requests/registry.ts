@@ -1,6 +1,6 @@
-import type { GlobalEndpoint } from '../../../../request/global-rule.js';
 import { isMalformed } from '../../../../store/codec.js';
 import { defineHook, type HasHooks, type Hook } from '../../../../store/hooks.js';
+import type { GlobalEndpoint } from '../../../global-rule.js';
 import type { GlobalRequest } from './messages.js';
 
 /** Holds the endpoints and own writes of all features whose requests the primary executes. */

@@ -1,13 +1,14 @@
 import type { WriteOperation } from '@konsul/replicator';
 import type { Clock } from '@konsul/runtime';
-import type { Committed, GlobalCaller, GlobalRule } from '../../../../request/global-rule.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { type CommandFailure, commandFailure } from '../../../../store/command-failure.js';
 import type { State } from '../../../../store/state.js';
+import type { GlobalRule } from '../../../global-rule.js';
 import { guardedWrites } from '../requests/guarded-writes.js';
 import { indexesOf, NO_VERSION, OUTDATED, versionAt } from '../requests/indexes.js';
 import { DRY_RUN_INDEX, planInputOf, planOf } from '../requests/plan.js';
 import { rolloutHook } from '../requests/rollout-hook.js';
+import type { Committed, GlobalCaller } from './global-requests.js';
 import type { Delivery } from './global-writer.js';
 
 /** A request that other writers keep overtaking is planned at most this often. */

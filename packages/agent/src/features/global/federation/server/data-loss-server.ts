@@ -2,17 +2,19 @@ import { syncedVersionOf } from '@konsul/replicator';
 import { createOccasionalLog } from '@konsul/runtime';
 import { createRepeater } from '../../../../cluster/repeater.js';
 import type { ServerModule, ServerParts } from '../../../../cluster/server-module.js';
-import type { DataLossGuard } from '../../../../request/data-loss-guard.js';
+import type { CallRule } from '../../../../request/call-rule.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { growthOfEntry } from '../../../../store/command-set.js';
 import { treeOf } from '../../../../store/state.js';
 import { areaTable } from '../../../links/areas/table.js';
 import { roleOf } from '../table.js';
+import type { DataLossGuard } from './data-loss-guard.js';
 import { listedText, loneRegionsBlocker, loneWriteBlocker } from './data-loss-rule.js';
 import { DataLossTags } from './data-loss-tags.js';
 import { ownItemCount } from './federation-report.js';
 import { LISTEN_MS } from './federation-rule.js';
 import { federationServer } from './federation-server.js';
+import { globalDataRule } from './global-data-rule.js';
 import { joinStateOf } from './join-state.js';
 import { type Answers, MembershipInquiry } from './membership-inquiry.js';
 
@@ -25,6 +27,8 @@ const UNLINKED =
 
 export interface DataLossModule extends ServerModule {
   readonly dataLossGuard: DataLossGuard;
+  /** The federation's rule for calls, which needs the guard. */
+  readonly callRule: CallRule;
 }
 
 /** Keeps a member of a federation that has lost its data from acting as if it stood alone. */
@@ -102,6 +106,7 @@ export function dataLossServer(server: ServerParts): DataLossModule {
   };
   return {
     dataLossGuard,
+    callRule: globalDataRule({ holder, requests: federation.requests, dataLossGuard }),
     begin() {
       leadingSinceMs = context.clock.nowMs();
     },

@@ -11,11 +11,11 @@ import {
   type Version,
 } from '@konsul/replicator';
 import type { Cancel, Clock } from '@konsul/runtime';
-import type { GlobalKind } from '../../../../request/global-kind.js';
 import type { CommandResult } from '../../../../store/command-failure.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { treeOf } from '../../../../store/state.js';
 import type { StateHolder } from '../../../../store/state-holder.js';
+import type { GlobalKind } from '../../../global-kind.js';
 import { changedItems, droppedItems } from '../changed-items.js';
 import { dateSetAsideCommand, federationCommand } from '../commands.js';
 import type { GlobalItems } from '../global-items.js';

@@ -14,7 +14,6 @@ import {
 import type { Cancel } from '@konsul/runtime';
 import type { AgentContext } from '../../../../cluster/agent-context.js';
 import type { Consensus } from '../../../../cluster/consensus.js';
-import type { GlobalCaller } from '../../../../request/global-rule.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { Requester } from '../../../../request/requester.js';
 import type { StateHolder } from '../../../../store/state-holder.js';
@@ -35,6 +34,7 @@ import { ConfiguredPrimary } from './configured-primary.js';
 import { leaderlessReport, type Reporter, reportOf } from './federation-report.js';
 import { FederationStore, type FederationStoreOptions } from './federation-store.js';
 import { FederationUpkeep } from './federation-upkeep.js';
+import type { GlobalCaller } from './global-requests.js';
 import { type GlobalWriteOptions, type GlobalWriteReceipt, GlobalWriter } from './global-writer.js';
 import { reasoned } from './join-refusal.js';
 import { carryOut, type OperatedDatacenter, tryOut } from './operator-actions.js';

@@ -7,11 +7,11 @@ import {
   type Version,
 } from '@konsul/replicator';
 import type { AgentContext } from '../../../../cluster/agent-context.js';
-import type { Committed, GlobalCaller } from '../../../../request/global-rule.js';
 import { notDurable, RequestError } from '../../../../request/request-error.js';
 import type { Durability, GlobalWriteResult } from '../messages.js';
 import { NO_VERSION } from '../requests/indexes.js';
 import type { FederationStore } from './federation-store.js';
+import type { Committed, GlobalCaller } from './global-requests.js';
 import { writeRefused } from './global-writer.js';
 
 /** How long one attempt at a durable write waits for a majority. The writer repeats it. */

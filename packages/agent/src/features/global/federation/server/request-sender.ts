@@ -1,14 +1,9 @@
 import { type Claim, drawId, type Version, type WriteOperation } from '@konsul/replicator';
 import type { AgentContext } from '../../../../cluster/agent-context.js';
-import type {
-  Committed,
-  GlobalCaller,
-  GlobalEndpoint,
-  GlobalRequests,
-} from '../../../../request/global-rule.js';
 import { hasReason, RequestError } from '../../../../request/request-error.js';
 import { type CommandFailureCode, commandFailure } from '../../../../store/command-failure.js';
 import { demand } from '../../../../store/message.js';
+import type { GlobalEndpoint } from '../../../global-rule.js';
 import { otherHome } from '../home.js';
 import type { Durability, FederationWriteCall, GlobalWriteResult } from '../messages.js';
 import { federationExecute } from '../requests/endpoint.js';
@@ -18,6 +13,7 @@ import { globalRequestCodec, outcomeCodec } from '../requests/messages.js';
 import { targetsOf } from '../requests/plan.js';
 import { isFederated, otherPrimary } from '../table.js';
 import { CopyPlanner } from './copy-planner.js';
+import type { Committed, GlobalCaller, GlobalRequests } from './global-requests.js';
 import type { GlobalWriteOptions, GlobalWriter } from './global-writer.js';
 import { ownWriteBlocker } from './own-write.js';
 import type { PrimaryChecks } from './primary-checks.js';

@@ -1,11 +1,12 @@
 import type { Consensus } from '../../../../cluster/consensus.js';
-import type { Committed, GlobalEndpoint } from '../../../../request/global-rule.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { isFailure } from '../../../../store/apply-entry.js';
 import type { CommandFailure } from '../../../../store/command-failure.js';
 import type { State } from '../../../../store/state.js';
+import type { GlobalEndpoint } from '../../../global-rule.js';
 import type { OwnWrite } from '../requests/own-write.js';
 import { isFederated } from '../table.js';
+import type { Committed } from './global-requests.js';
 
 /** The parts of a server that are needed to write global data. */
 export interface GlobalLog {

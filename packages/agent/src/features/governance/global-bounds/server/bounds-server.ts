@@ -1,8 +1,8 @@
 import { drawId } from '@konsul/replicator';
 import { createRepeater } from '../../../../cluster/repeater.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
+import type { CallRule } from '../../../../request/call-rule.js';
 import { RequestError } from '../../../../request/request-error.js';
-import type { ServerRole } from '../../../../request/server-role.js';
 import { treeOf } from '../../../../store/state.js';
 import { federationServer } from '../../../global/federation/server/federation-server.js';
 import { isFederated, roleOf } from '../../../global/federation/table.js';
@@ -20,7 +20,7 @@ export interface BoundsModule extends ServerModule {
   /** This server's quotas and their use; undefined while the use is unknown. */
   quotaUse(): (Usage & Quotas) | undefined;
   /** Applies the limits to a write that the primary makes through its own log, under a lock. */
-  readonly withinBounds: NonNullable<ServerRole['withinBounds']>;
+  readonly callRule: CallRule;
 }
 
 /** Measures global data on the leader, and applies the limits if the datacenter is the primary. */
@@ -62,14 +62,15 @@ export function boundsServer(server: ServerParts): BoundsModule {
         throw new RequestError('INVALID', 'this datacenter belongs to no federation');
       }),
     ],
-    async withinBounds(operations, token, commit) {
-      const write = { id: drawId(rng), operations, token, datacenter };
-      try {
-        gate.beforeAccept(write);
-        return await commit();
-      } finally {
-        gate.afterAccept(write);
-      }
+    callRule: {
+      interceptWrite(write, next) {
+        const operations = write.endpoint.lockedGlobal?.(write.call.request);
+        if (!operations?.length) return next(write);
+        const { token } = write.call.options;
+        return withinBounds(gate, { id: drawId(rng), operations, token, datacenter }, () =>
+          next(write),
+        );
+      },
     },
     begin: () => leader.update(true),
     end: () => leader.update(false),
@@ -78,6 +79,19 @@ export function boundsServer(server: ServerParts): BoundsModule {
       repeater.stop();
     },
   };
+}
+
+async function withinBounds<Result>(
+  gate: BoundsGate,
+  write: Parameters<BoundsGate['beforeAccept']>[0],
+  commit: () => Promise<Result>,
+): Promise<Result> {
+  try {
+    gate.beforeAccept(write);
+    return await commit();
+  } finally {
+    gate.afterAccept(write);
+  }
 }
 
 /**

@@ -1,10 +1,10 @@
 import { isPrimary } from '@konsul/replicator';
 import { type Cancel, createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
-import { residencyOf } from '../../../../request/residency.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { treeOf } from '../../../../store/state.js';
 import { checkTable, serviceTable } from '../../../data/catalog/table.js';
 import { roleOf } from '../../../global/federation/table.js';
+import { residencyOf } from '../../../residency.js';
 import { takeBackCommand } from '../commands.js';
 import { damageOf } from '../damage.js';
 import { SILENCE_MS } from '../limits.js';

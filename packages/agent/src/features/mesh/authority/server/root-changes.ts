@@ -1,14 +1,11 @@
 import type { KeyedCertificate } from '../../../../certificates/agent-certificates.js';
 import { withLibrary } from '../../../../certificates/load-library.js';
 import { readCertificate } from '../../../../certificates/read-certificate.js';
-import {
-  type AclPermissions,
-  denial,
-  globalPermissions,
-  refusalFor,
-} from '../../../../request/access-rule.js';
+import { refusalFor } from '../../../../kit/access-rules.js';
+import { type AclPermissions, denial } from '../../../../request/access-rule.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { entryOf } from '../../../../store/command-set.js';
+import { globalPermissions } from '../../../global/federation/global-rights.js';
 import { accepted } from '../../../global/federation/server/write-everywhere.js';
 import { isFederated } from '../../../global/federation/table.js';
 import { activateRoot, forgetRoots, type NewRoot, replaceSigner } from '../commands.js';

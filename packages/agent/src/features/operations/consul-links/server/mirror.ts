@@ -1,11 +1,11 @@
 import { paceOf } from '@konsul/runtime';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
-import { residencyOf } from '../../../../request/residency.js';
 import { filteredOut } from '../../../../store/filtered.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
 import { mirrorNodeOf } from '../../../data/catalog/mirror-nodes.js';
 import { instancesOfService, withChecks } from '../../../data/catalog/services.js';
+import { residencyOf } from '../../../residency.js';
 import { CONNECTION_COUNTS } from './consul-agent.js';
 import { type ConsulApi, type ConsulRequest, LINK_TOKEN, textOfError } from './consul-api.js';
 import { inParallel } from './in-parallel.js';

@@ -1,5 +1,4 @@
 import type { WriteOperation } from '@konsul/replicator/core';
-import type { GlobalKind } from '../../../../request/global-kind.js';
 import type { ByteString } from '../../../../store/byte-string.js';
 import type { CommandFailure } from '../../../../store/command-failure.js';
 import type { HasHooks } from '../../../../store/hooks.js';
@@ -10,6 +9,7 @@ import type { AnyTable, Table } from '../../../../store/table.js';
 import { publish } from '../../../data/kv/global-locks.js';
 import { globalKindsOf } from '../../../global/federation/kinds.js';
 import { currentRole } from '../../../global/federation/table.js';
+import type { GlobalKind } from '../../../global-kind.js';
 import type { ImportRow, ImportTerms, RowRemark } from './batch.js';
 
 /** The result of importing a row; undefined: it is stored as it was sent. */

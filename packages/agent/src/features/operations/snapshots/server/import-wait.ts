@@ -1,9 +1,6 @@
 import { LeaderWork } from '../../../../cluster/leader-work.js';
-import type {
-  FeatureServices,
-  ServerModule,
-  ServerParts,
-} from '../../../../cluster/server-module.js';
+import type { ServerModule, ServerParts } from '../../../../cluster/server-module.js';
+import type { CallRule } from '../../../../request/call-rule.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { treeOf } from '../../../../store/state.js';
@@ -13,7 +10,8 @@ import { importCommand } from '../import/command.js';
 
 const CHECK_INTERVAL_MS = 5000;
 
-export interface ImportWait extends ServerModule, Pick<FeatureServices, 'requireData'> {
+export interface ImportWait extends ServerModule {
+  readonly callRule: CallRule;
   readonly isWaiting: () => boolean;
 }
 
@@ -43,10 +41,12 @@ export function importWait({ context, holder, consensus }: ServerParts): ImportW
   });
   return {
     isWaiting,
-    requireData(endpoint) {
-      if (!isWaiting() || !needsImportedData(endpoint)) return;
-      // Agents would hold a request that is `NOT_READY` for seconds, and the wait takes longer.
-      throw new RequestError('INTERNAL', text, { reason: 'AWAITING_IMPORT' });
+    callRule: {
+      requireReady(endpoint) {
+        if (!isWaiting() || !needsImportedData(endpoint)) return;
+        // Agents would hold a request that is `NOT_READY` for seconds, and the wait takes longer.
+        throw new RequestError('INTERNAL', text, { reason: 'AWAITING_IMPORT' });
+      },
     },
     begin() {
       isMarking = isAwaitingImport(holder.state) === undefined && isWaiting();

@@ -1,5 +1,4 @@
-import { type AclDemand, type AclPermissions, globalPermissions } from './access-rule.js';
-import { RequestError } from './request-error.js';
+import { RequestError } from '../../../../request/request-error.js';
 
 /**
  * Tells a datacenter that stands alone from a member of a federation that lacks the global data,
@@ -21,42 +20,17 @@ export interface DataLossGuard {
 }
 
 /**
- * The rights of a caller from another datacenter while any key or service may belong to a region. A
- * question about one throws, because callers would take an answer without it for the truth.
- */
-export function untilRegionsAreKnown(
-  may: AclPermissions,
-  datacenter: string,
-  blocker: string,
-): AclPermissions {
-  const text = `"${datacenter}" shows other datacenters no keys and services until it knows its regions: ${blocker}`;
-  const refusalOf = ({ resource, ignoresRegions }: AclDemand): undefined => {
-    const mayBeConfined = (resource === 'key' || resource === 'service') && ignoresRegions !== true;
-    if (mayBeConfined) throw new RequestError('NOT_READY', text);
-  };
-  return Object.assign((demand: AclDemand) => refusalOf(demand) ?? may(demand), may, {
-    globally: () => globalPermissions(may),
-    withheld: {
-      id: '[unknown]',
-      refusalOf,
-      refusalOfAll: `Permission denied: ${text}`,
-      granted: may,
-    },
-  });
-}
-
-/**
  * Call it on the leader before a consistent read of global data. Regions are global data too, so a
  * datacenter that cannot know them may lack any item. But one that takes durable writes for its own
  * must also show them.
  *
  * @throws RequestError `NOT_READY` if the data may be that of a federation.
  */
-export function requireGlobalData(dataLossGuard: DataLossGuard | undefined): void {
-  const blocker = dataLossGuard?.regionsBlocker();
+export function requireGlobalData(dataLossGuard: DataLossGuard): void {
+  const blocker = dataLossGuard.regionsBlocker();
   if (blocker === undefined) return;
   try {
-    dataLossGuard?.requireOwnData(undefined, true);
+    dataLossGuard.requireOwnData(undefined, true);
   } catch (cause) {
     const text = `this datacenter cannot read global data consistently: ${blocker}; without ?consistent, the read shows its copy`;
     throw new RequestError('NOT_READY', text, { cause });

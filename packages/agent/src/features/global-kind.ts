@@ -5,11 +5,11 @@ import type {
   RoleOutcome,
   WriteOperation,
 } from '@konsul/replicator/core';
+import type { AclDemand, AclPermissions } from '../request/access-rule.js';
 import type { ByteString } from '../store/byte-string.js';
 import type { State } from '../store/state.js';
 import type { StateTransaction } from '../store/state-transaction.js';
 import type { AnyTable, Table } from '../store/table.js';
-import type { AclDemand, AclPermissions } from './access-rule.js';
 
 /**
  * A kind of data that is the same in every datacenter of a federation. The feature that owns the

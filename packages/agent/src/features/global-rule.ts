@@ -1,10 +1,31 @@
+import type { WriteOperation } from '@konsul/replicator/core';
+import type { AccessRule } from '../request/access-rule.js';
+import type { WriteEndpoint } from '../request/endpoint.js';
 import type { ByteString } from '../store/byte-string.js';
 import type { Codec } from '../store/codec.js';
 import type { CommandFailure } from '../store/command-failure.js';
 import type { Indexed } from '../store/indexed.js';
 import type { State } from '../store/state.js';
 import type { StateTransaction } from '../store/state-transaction.js';
-import type { AccessRule, AclPermissions } from './access-rule.js';
+
+declare module '../request/endpoint.js' {
+  interface ReadEndpoint<Request, Response, Found> {
+    /** Whether a request names global data. A consistent read of it asks the elected primary. */
+    readsGlobal?(request: Request): boolean;
+  }
+
+  interface WriteEndpoint<Request, Response> {
+    /** How the federation's primary executes requests about global data. */
+    readonly global?: GlobalRule<Request, Response>;
+    /**
+     * Returns the writes to global keys that a lock request makes. Such a request goes directly into
+     * the primary's own log, so these operations are only used to check the limits on global data.
+     */
+    lockedGlobal?(request: Request): readonly WriteOperation[];
+    /** Whether the command itself writes global data in a primary, and so needs that primary's lease. */
+    readonly mayWriteGlobal?: boolean;
+  }
+}
 
 /**
  * A global item that a request names, or all items below a prefix. The result of a `change` depends
@@ -71,54 +92,14 @@ export interface GlobalEndpoint<Request = unknown, Response = unknown> {
   command?(request: Request, facts?: undefined, state?: State): CommandFailure | Uint8Array;
 }
 
+/** A write endpoint whose requests can change global data. */
+export type GlobalWriteEndpoint<Request, Response> = WriteEndpoint<Request, Response> & {
+  readonly global: GlobalRule<Request, Response>;
+};
+
 /** Whether the requests of an endpoint can change global data. */
 export function hasGlobalRule<
   Of extends { readonly name: string; readonly global?: GlobalRule<unknown, unknown> },
 >(endpoint: Of): endpoint is Of & Pick<GlobalEndpoint, 'global'> {
   return endpoint.global !== undefined;
-}
-
-/** The answer to a write, with what the caller is told about its replication. */
-export interface Committed<Response = unknown> {
-  readonly answer: Response | CommandFailure;
-  /** Whether this datacenter holds all that the write has read or written. If not, it soon will. */
-  readonly isHeld: boolean;
-  /** Whether a majority of the datacenters was seen to hold it. */
-  readonly isDurable?: boolean | undefined;
-  /** The id of the rollout that the write was turned into; absent: it took effect at once. */
-  readonly rolloutId?: string | undefined;
-}
-
-/** The sender of a request about global data. */
-export interface GlobalCaller {
-  readonly token: string;
-  /** Whether the answer must wait until a majority of the datacenters holds the write. */
-  readonly isDurable?: boolean | undefined;
-  /** The caller's rights on global data. Absent: it has none beyond those that were checked. */
-  readonly may?: AclPermissions;
-  readonly signal?: { readonly aborted: boolean } | undefined;
-  /** Called before the request is planned on a newer state. Throws if that state forbids it. */
-  readonly checkAgain?: () => void;
-}
-
-/** Executes requests about global data, through the federation's primary. */
-export interface GlobalRequests {
-  /** Whether a request belongs to the federation, and not into this datacenter's own log. */
-  takes(endpoint: GlobalEndpoint, request: unknown): boolean;
-  /** Rejects with a RequestError that says whether the request may have been executed. */
-  write<Request, Response>(
-    endpoint: GlobalEndpoint<Request, Response>,
-    request: Request,
-    caller: GlobalCaller,
-  ): Promise<Committed<Response>>;
-  /**
-   * Resolves once this datacenter holds all global writes that were acknowledged before the call.
-   * It resolves at once unless the federation elects its primary.
-   */
-  confirmRead?(): Promise<void>;
-  /** Runs the `commit` of a request about a lock with the checks of a global write. */
-  writeLocked(
-    commit: () => Promise<Committed>,
-    caller: Pick<GlobalCaller, 'isDurable'>,
-  ): Promise<Committed>;
 }

@@ -1,8 +1,14 @@
+import type { AclPermissions } from '../request/access-rule.js';
 import { defineHook, type Hook } from '../store/hooks.js';
 import type { State } from '../store/state.js';
 import type { WatchSet } from '../store/watch-set.js';
-import type { AclPermissions } from './access-rule.js';
-import type { ReadEndpoint } from './endpoint.js';
+
+declare module '../request/access-rule.js' {
+  interface AclDemand {
+    /** The right guards global data or a filtered answer, so regions do not take it from outsiders. */
+    readonly ignoresRegions?: boolean;
+  }
+}
 
 /** A request, as far as regions judge it. */
 export interface RoutedRequest {
@@ -59,20 +65,3 @@ export function residencyOf(state: State, datacenter: string): Residency | undef
 /** Adds the regions to a watch set. Returns an index that rises when a region is pinned or released. */
 export const watchRegionsHook: Hook<(state: State, watch: WatchSet) => number> =
   defineHook('watchRegions');
-
-/**
- * Makes a change of the regions a change of an endpoint's answer. Watches and caches in other
- * datacenters then drop the data that a region withholds, and get the data that it releases.
- */
-export function followingRegions<Request, Response, Found>(
-  endpoint: ReadEndpoint<Request, Response, Found>,
-): ReadEndpoint<Request, Response, Found> {
-  return {
-    ...endpoint,
-    read(state, request, watch) {
-      const found = endpoint.read(state, request, watch);
-      const index = state.hooks.only(watchRegionsHook)?.(state, watch) ?? 0;
-      return index > found.index ? { ...found, index } : found;
-    },
-  };
-}

@@ -1,0 +1,81 @@
+import type {
+  CallRule,
+  CommitWrite,
+  PendingWrite,
+  WriteResult,
+} from '../../../../request/call-rule.js';
+import { RequestError } from '../../../../request/request-error.js';
+import type { State } from '../../../../store/state.js';
+import { hasGlobalRule } from '../../../global-rule.js';
+import { globalPermissions } from '../global-rights.js';
+import { type DataLossGuard, requireGlobalData } from './data-loss-guard.js';
+import type { Committed, GlobalRequests } from './global-requests.js';
+
+export interface GlobalDataRuleOptions {
+  readonly holder: { readonly state: State };
+  readonly requests: GlobalRequests;
+  readonly dataLossGuard: DataLossGuard;
+}
+
+/**
+ * Judges requests about global data by the caller's rights in the federation's home, and leaves
+ * them to the primary. A datacenter that may have lost this data refuses them.
+ */
+export function globalDataRule(options: GlobalDataRuleOptions): CallRule {
+  const { requests, dataLossGuard } = options;
+  return {
+    onTokenRefused(call) {
+      // The caller's datacenter knows the token, and would take a denial for final.
+      if (call.options.route?.length) dataLossGuard.requireTokens();
+    },
+    rightsForRequest({ endpoint, request }, may) {
+      if (endpoint.kind !== 'write' || may.globally === undefined) return may;
+      if (!hasGlobalRule(endpoint)) return may;
+      const isGlobal = requests.takes(endpoint, request) || endpoint.global.isAboutLock?.(request);
+      return isGlobal ? may.globally() : may;
+    },
+    beforeConsistentRead({ endpoint, request }) {
+      if (endpoint.kind !== 'read' || !endpoint.readsGlobal?.(request)) return undefined;
+      return requests.confirmRead().then(() => requireGlobalData(dataLossGuard));
+    },
+    interceptWrite: (write, next) => routeWrite(options, write, next),
+  };
+}
+
+function routeWrite(
+  { holder, requests, dataLossGuard }: GlobalDataRuleOptions,
+  write: PendingWrite,
+  next: CommitWrite,
+): Promise<WriteResult> {
+  const { endpoint, call, command, may, checkAgain } = write;
+  const { request, options, signal } = call;
+  const { token, isDurable } = options;
+  const isGlobal =
+    hasGlobalRule(endpoint) && endpoint.global.isGlobal?.(request, holder.state) !== false;
+  const isLock = endpoint.global?.isAboutLock?.(request) === true;
+  if (isGlobal || isLock) dataLossGuard.requireOwnData(command, isDurable === true, isLock);
+  if (hasGlobalRule(endpoint) && requests.takes(endpoint, request)) {
+    const caller = { token, isDurable, may: globalPermissions(may), signal, checkAgain };
+    return requests.write(endpoint, request, caller).then(resultOf);
+  }
+  if (endpoint.mayWriteGlobal ?? isLock) {
+    const commit = async (): Promise<Committed> => ({ ...(await next(write)), isHeld: true });
+    return requests.writeLocked(commit, options).then(resultOf);
+  }
+  if (isDurable !== true) return next(write);
+  if (!isGlobal) {
+    const text = 'only writes of global data can be durable; this data stays in its datacenter';
+    throw new RequestError('INVALID', text);
+  }
+  // Outside a federation, this datacenter is the majority.
+  return next(write).then(({ answer }) => ({ answer, metadata: { isDurable } }));
+}
+
+function resultOf({ answer, isHeld, isDurable, rolloutId }: Committed): WriteResult {
+  const metadata = {
+    ...(isHeld ? {} : { isPending: true }),
+    ...(isDurable === true ? { isDurable } : {}),
+    ...(rolloutId === undefined ? {} : { rolloutId }),
+  };
+  return { answer, metadata };
+}
