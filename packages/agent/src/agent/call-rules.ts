@@ -1,5 +1,9 @@
 import { tenantServer } from '../features/links/tenants/server/tenant-server.js';
 import type { ServerParts } from '../cluster/server-module.js';
+import { dataLossServer } from '../features/global/federation/server/data-loss-server.js';
+import { boundsServer } from '../features/governance/global-bounds/server/bounds-server.js';
+import { regionServer } from '../features/operations/regions/server/region-server.js';
+import { importWait } from '../features/operations/snapshots/server/import-wait.js';
 import type { CallRule } from '../request/call-rule.js';
 
 /**
@@ -7,5 +11,13 @@ import type { CallRule } from '../request/call-rule.js';
  * since their order decides which refusal a caller gets.
  */
 export function callRulesOf(use: ServerParts['use']): readonly CallRule[] {
-  return [use(tenantServer).callRule];
+  return [
+    // First, so that a tenant without a grant learns nothing from the refusals of the others.
+    use(tenantServer).callRule,
+    use(dataLossServer).callRule,
+    use(importWait).callRule,
+    use(regionServer).callRule,
+    // After the federation's rule, so that it sees only the writes that enter this server's log.
+    use(boundsServer).callRule,
+  ];
 }

@@ -10,7 +10,7 @@ import type { Authorizer } from '../request/authorizer.js';
 import type { Answer, Call } from '../request/call.js';
 import type { DatacenterRules, OutboundParts, Send } from '../request/datacenter-rules.js';
 import type { Endpoint } from '../request/endpoint.js';
-import { residencyOf } from '../request/residency.js';
+import { residencyOf } from '../features/residency.js';
 import type { ServerRole } from '../request/server-role.js';
 
 export interface DatacenterRuleParts {

@@ -4,7 +4,7 @@ import type { Answer, Call } from '../../../../request/call.js';
 import type { Endpoint } from '../../../../request/endpoint.js';
 import type { AnswerMetadata } from '../../../../request/envelope.js';
 import { RequestError } from '../../../../request/request-error.js';
-import { outsideName, residencyOf } from '../../../../request/residency.js';
+import { outsideName, residencyOf } from '../../../residency.js';
 import type { ServerRole } from '../../../../request/server-role.js';
 import { type PartOptions, showAnswer } from '../../../../request/show-answer.js';
 import { isTenant } from '../../../links/areas/trust.js';
@@ -58,7 +58,7 @@ async function answerByLink(
     throw new RequestError('INVALID', text, { reason: 'RUNS_CONSUL' });
   }
   // The tokens may be part of the data that this datacenter still waits for.
-  role.requireData?.(endpoint);
+  for (const rule of role.callRules) rule.requireReady?.(endpoint);
   const judge = (): AclPermissions => {
     const residency = residencyOf(role.state, role.facts?.datacenter ?? '');
     const may =
