@@ -1,3 +1,4 @@
+import type { PartOptions } from './show-answer.js';
 import { TurnQueue } from '@konsul/runtime';
 import { notDurable, RequestError } from './request-error.js';
 import { type DatacenterRules, NO_OTHER_DATACENTERS, type Send } from './datacenter-rules.js';
@@ -62,6 +63,12 @@ export interface RequestPathOptions
   readonly heapLimitBytes?: number | undefined;
 }
 
+/** A server's two ways for a call. */
+interface ServerRoutes {
+  readonly ownCalls: OwnDatacenterCalls;
+  readonly toOtherDatacenter: Send;
+}
+
 /**
  * The one path that every request takes.
  *
@@ -84,52 +91,23 @@ export class RequestPath implements Requester {
   readonly scheduler: Scheduler;
   readonly #options: RequestPathOptions;
   readonly #forwarder: Forwarder;
-  readonly #local: LocalService | undefined;
-  readonly #ownCalls: OwnDatacenterCalls | undefined;
-  readonly #outbound: Send;
+  /** Undefined on a client agent. */
+  readonly #server: ServerRoutes | undefined;
   readonly #inbound: InboundCalls;
   readonly #waiting: WaitingRoom;
   readonly #remoteReads: RemoteReads;
 
   constructor(options: RequestPathOptions) {
     this.#options = options;
-    const { role, clock, rng, authorizer = openAuthorizer, tracer } = options;
+    const { datacenter, endpoints, role, clock, rng, tracer, metrics } = options;
     const { turns = new TurnQueue(), partWeightMax = PART_WEIGHT_MAX } = options;
-    const parts = { turns, partWeightMax };
-    const { datacenter, endpoints, datacenterRules: rules = NO_OTHER_DATACENTERS } = options;
-    const isOutside = (other: string): boolean => role !== undefined && rules.isUntrusted(other);
-    const { sharedBytes, heldBytes } = listBoundsOf(options);
-    const lists = new ListCalls({ isOutside, metrics: options.metrics, ...parts }, heldBytes);
+    const { datacenterRules: rules = NO_OTHER_DATACENTERS } = options;
+    const isUntrusted = (other: string): boolean => role !== undefined && rules.isUntrusted(other);
+    const { heldBytes } = listBoundsOf(options);
+    const lists = new ListCalls({ isUntrusted, metrics, turns, partWeightMax }, heldBytes);
     this.#forwarder = new Forwarder({ ...options, turns, lists });
-    const answerHere = (call: Call): Promise<Answer> => (this.#local as LocalService).answer(call);
-    const forwarder = this.#forwarder;
-    const defaultReads =
-      role?.log && new DefaultReads({ ...options, role, log: role.log, forwarder, answerHere });
-    const isCurrent = async (): Promise<boolean> => (await defaultReads?.isCurrent()) ?? true;
-    this.#outbound = rules.outbound({ forwarder, isCurrent });
     this.scheduler = new Scheduler({ ...options, turns });
-    this.#local =
-      role === undefined
-        ? undefined
-        : new LocalService(
-            role,
-            { clock, rng },
-            {
-              authorizer,
-              parts,
-              tracer,
-              cacheShare: options.cacheShare,
-              listsBytesMax: sharedBytes,
-              metrics: options.metrics,
-              defaultWait: defaultReads?.wait,
-              validatorOf: (call, watch) => this.#localValidator(role, call, watch),
-            },
-          );
-    const local = this.#local;
-    this.#ownCalls =
-      role &&
-      local &&
-      new OwnDatacenterCalls({ role, local, forwarder, defaultReads, authorizer, clock });
+    this.#server = role && this.#createServerRoutes(role, rules, { turns, partWeightMax });
     this.#waiting = new WaitingRoom(options.waitingCountMax);
     this.#inbound = new InboundCalls({
       datacenter,
@@ -141,6 +119,34 @@ export class RequestPath implements Requester {
     });
     const ask = this.#askForChanges.bind(this);
     this.#remoteReads = new RemoteReads({ ask, role, clock, rng });
+  }
+
+  #createServerRoutes(role: ServerRole, rules: DatacenterRules, parts: PartOptions): ServerRoutes {
+    const options = this.#options;
+    const { clock, rng, authorizer = openAuthorizer } = options;
+    const forwarder = this.#forwarder;
+    const answerHere = (call: Call): Promise<Answer> => local.answer(call);
+    const defaultReads =
+      role.log && new DefaultReads({ ...options, role, log: role.log, forwarder, answerHere });
+    const local: LocalService = new LocalService(
+      role,
+      { clock, rng },
+      {
+        authorizer,
+        parts,
+        tracer: options.tracer,
+        cacheShare: options.cacheShare,
+        listsBytesMax: listBoundsOf(options).sharedBytes,
+        metrics: options.metrics,
+        defaultWait: defaultReads?.wait,
+        validatorOf: (call, watch) => this.#localValidator(role, call, watch),
+      },
+    );
+    const isCurrent = async (): Promise<boolean> => (await defaultReads?.isCurrent()) ?? true;
+    return {
+      ownCalls: new OwnDatacenterCalls({ role, local, forwarder, defaultReads, authorizer, clock }),
+      toOtherDatacenter: rules.outbound({ forwarder, isCurrent }),
+    };
   }
 
   async read<Request, Response>(
@@ -257,8 +263,9 @@ export class RequestPath implements Requester {
     ) {
       return this.#remoteReads.read(call, (tracked) => this.#send(tracked), this.#admitter(call));
     }
-    if (this.#ownCalls === undefined) return this.#forwarder.toAnyServer(call);
-    return isElsewhere ? this.#outbound(call) : this.#ownCalls.answer(call);
+    const server = this.#server;
+    if (server === undefined) return this.#forwarder.toAnyServer(call);
+    return isElsewhere ? server.toOtherDatacenter(call) : server.ownCalls.answer(call);
   }
 
   #localValidator(role: ServerRole, { endpoint, options }: Call, watch: ReadWatch): LocalValidator {

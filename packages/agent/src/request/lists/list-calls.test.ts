@@ -8,8 +8,8 @@ import { ListCalls } from './list-calls.js';
 
 /** Passes on calls that stay unanswered. @returns the bytes of hashes that each was sent with. */
 function passOn(hops: readonly { to: string; next: string }[], bytes: number): unknown[] {
-  const isOutside = (datacenter: string): boolean => datacenter === 'us';
-  const lists = new ListCalls({ turns: new TurnQueue(), partWeightMax: 1, isOutside });
+  const isUntrusted = (datacenter: string): boolean => datacenter === 'us';
+  const lists = new ListCalls({ turns: new TurnQueue(), partWeightMax: 1, isUntrusted });
   const heldParts = new Uint8Array(bytes);
   const sent: unknown[] = [];
   const send = ({ options }: Call): Promise<Answer> =>

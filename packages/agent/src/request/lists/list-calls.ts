@@ -18,8 +18,8 @@ export interface Hop {
 }
 
 export interface ListCallsOptions extends PartOptions {
-  /** Whether a datacenter is outside of a region that this server enforces. */
-  readonly isOutside: (datacenter: string) => boolean;
+  /** Whether a datacenter must learn nothing about the data of the calls that it passes on. */
+  readonly isUntrusted: (datacenter: string) => boolean;
   readonly metrics?: Metrics | undefined;
 }
 
@@ -115,9 +115,9 @@ export class ListCalls {
   #send(call: Call, { peer, send }: Hop): Promise<Answer> {
     const { heldParts, datacenter } = call.options;
     if (heldParts === undefined) return send(call);
-    // With the hashes, a relay outside of a region could test guesses about the region's data.
+    // With the hashes, a datacenter on the way could test guesses about the data.
     const next = peer.datacenter ?? datacenter;
-    const isLeaving = datacenter !== '' && next !== datacenter && this.#options.isOutside(next);
+    const isLeaving = datacenter !== '' && next !== datacenter && this.#options.isUntrusted(next);
     if (isLeaving || this.#offeredBytes + heldParts.length > HELD_PARTS_BYTES_MAX) {
       return send(call.with({ heldParts: new Uint8Array(0) }));
     }
