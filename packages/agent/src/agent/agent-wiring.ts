@@ -11,23 +11,27 @@ import { Server, type ServerOptions } from '../cluster/server.js';
 import type { DataDirectory } from '../config/data-directory.js';
 import { agentTokenOf } from '../config/own-tokens.js';
 import { dialsWithTls } from '../config/tls-material.js';
-import { dataLossServer } from '../features/global/federation/server/data-loss-server.js';
 import { federationServer } from '../features/global/federation/server/federation-server.js';
-import { boundsServer } from '../features/governance/global-bounds/server/bounds-server.js';
+import { countTenants } from '../features/links/areas/table.js';
 import { reachServer } from '../features/links/reach/server/reach-server.js';
+import { tenantServer } from '../features/links/tenants/server/tenant-server.js';
 import type { ServedLeaves } from '../features/mesh/authority/leaves/served-leaves.js';
 import { authorityServer } from '../features/mesh/authority/server/authority-server.js';
 import { reportCertificates } from '../features/mesh/authority/server/certificate-health.js';
 import type { LocalAgent } from '../features/operations/agent/local-agent.js';
 import { ConditionReporter } from '../features/operations/conditions/agent/condition-reporter.js';
 import { consulLinkServer } from '../features/operations/consul-links/server/link-server.js';
+import { linkedCalls } from '../features/operations/consul-links/server/linked-calls.js';
 import { adviceFor } from '../features/operations/explain/server/advice.js';
 import { linkFailure } from '../features/operations/explain/server/link-cause.js';
 import { withOwnCertificate } from '../features/operations/explain/server/own-certificate-cause.js';
+import {
+  createBuckets,
+  createRequestLimits,
+} from '../features/operations/load/server/request-limits.js';
 import { machineServer } from '../features/operations/machines/server/machine-server.js';
 import { reportFederationHealth } from '../features/operations/operator/server/federation-health.js';
 import { askAheadMs, countPeers } from '../features/operations/operator/server/ping.js';
-import { importWait } from '../features/operations/snapshots/server/import-wait.js';
 import { startBackups } from '../features/operations/snapshots/server/server-backups.js';
 import { allEndpoints, features } from '../features/registry.js';
 import { stateRules } from '../features/state-machine.js';
@@ -36,17 +40,17 @@ import type { LocalServicesRuntime } from '../machine/local-services-options.js'
 import { createMachineTrust } from '../outgoing/machine-trust.js';
 import type { Admission } from '../request/admission.js';
 import { CALL_LIMITS } from '../request/call-limits.js';
+import type { DatacenterRules } from '../request/datacenter-rules.js';
 import type { Endpoint } from '../request/endpoint.js';
-import { linkedCalls } from '../request/linked-calls.js';
-import { createBuckets, createRequestLimits } from '../request/request-limits.js';
 import { RequestPath } from '../request/request-path.js';
 import type { Requester } from '../request/requester.js';
-import { tenantCountOf } from '../request/tenants.js';
 import { createInnerClient, innerTransport } from '../surfaces/http/inner-client.js';
 import { measureConditions } from '../telemetry/condition-metrics.js';
 import { conditionOf } from '../telemetry/conditions.js';
 import { createWatches, type Watches } from '../watch/watches.js';
 import { serverAuthorizer } from './agent-authorizers.js';
+import { callRulesOf } from './call-rules.js';
+import { createDatacenterRules } from './datacenter-rules.js';
 
 /**
  * A keep-alive ping is sent on a connection to a server after this much silence. A call on a dead
@@ -137,15 +141,8 @@ export function createRequestPath(
     ...(member instanceof Server
       ? {
           role: member.role,
-          relays: member.use(reachServer).reach,
-          byLink: linkedCalls({
-            links: member.use(consulLinkServer).links,
-            role: member.role,
-            authorizer: serverAuthorizer(context, member),
-            turns,
-          }),
-          advise: (datacenter, error) =>
-            adviceFor(datacenter, error, member.use(reachServer).reach.failuresOf(datacenter)),
+          datacenterRules: datacenterRulesOf(context, member, router),
+          advise: adviserOf(member),
           limit: limitOf(context, member),
           authorizer: serverAuthorizer(context, member),
         }
@@ -154,6 +151,33 @@ export function createRequestPath(
           advise: (datacenter, error) => adviceFor(datacenter, error, []),
         }),
   });
+}
+
+function datacenterRulesOf(
+  context: AgentContext,
+  server: Server,
+  router: FederationRouter,
+): DatacenterRules {
+  const { config, clock, metrics, turns } = context;
+  const { role } = server;
+  const authorizer = serverAuthorizer(context, server);
+  return createDatacenterRules({
+    datacenter: config.datacenter,
+    role,
+    authorizer,
+    router,
+    relays: server.use(reachServer).reach,
+    endpoints: allEndpoints,
+    byLink: linkedCalls({ links: server.use(consulLinkServer).links, role, authorizer, turns }),
+    advise: adviserOf(server),
+    metrics,
+    clock,
+  });
+}
+
+function adviserOf(server: Server): (datacenter: string, error: unknown) => string {
+  const { reach } = server.use(reachServer);
+  return (datacenter, error) => adviceFor(datacenter, error, reach.failuresOf(datacenter));
 }
 
 function limitOf(
@@ -167,7 +191,7 @@ function limitOf(
       return { mode, readRate, writeRate };
     },
     isLeader: () => role.isReadyLeader,
-    tenantCount: () => tenantCountOf(role.state),
+    tenantCount: () => countTenants(role.state),
   });
 }
 
@@ -181,12 +205,10 @@ export function createServer(
     countPeers: (peer) => countPeers(options.connections, peer),
     modules: features.flatMap(({ server }) => server ?? []),
     services: (use) => ({
-      globalRequests: use(federationServer).federation.requests,
-      dataLossGuard: use(dataLossServer).dataLossGuard,
-      requireData: use(importWait).requireData,
-      withinBounds: use(boundsServer).withinBounds,
+      callRules: callRulesOf(use),
       strangerObjection: use(authorityServer).strangerObjection,
       callerGuard: use(machineServer).callerGuard,
+      portGuard: use(tenantServer).portGuard,
     }),
   });
 }

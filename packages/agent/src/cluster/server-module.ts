@@ -14,6 +14,7 @@ import type { DatacenterMembers } from './gossip/datacenter-members.js';
 import type { PoolMember } from './gossip/pool-member.js';
 import type { PrunedMembers } from './gossip/pruned-members.js';
 import type { HeapGuard } from './heap/heap-guard.js';
+import type { PortGuard } from './port-guard.js';
 import type { RaftGroup } from './raft-group.js';
 import type { Serving } from './serving.js';
 
@@ -121,16 +122,14 @@ export interface ServerModule {
 }
 
 /** The functions that every server needs from its features. The agent's wiring names their sources. */
-export interface FeatureServices
-  extends Required<
-    Pick<ServerRole, 'globalRequests' | 'dataLossGuard' | 'withinBounds' | 'requireData'>
-  > {
+export interface FeatureServices extends Pick<ServerRole, 'callRules'> {
   /**
    * Checks a caller whose certificates come from no configured authority. Returns the reason to
    * refuse the caller, or undefined to accept it.
    */
   readonly strangerObjection: (shown: readonly Uint8Array[]) => string | undefined;
   readonly callerGuard: CallerGuard;
+  readonly portGuard: PortGuard;
 }
 
 /** Creates the server module of a feature. */

@@ -11,6 +11,7 @@ import {
 import { createSystemRng, systemClock, TurnQueue } from '@konsul/runtime';
 import { afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { encodeCommand } from '../../test/support/commands.js';
+import { withDatacenterRules } from '../../test/support/datacenter-rules.js';
 import { kvList } from '../features/data/kv/endpoints.js';
 import type { KvPair } from '../features/data/kv/table.js';
 import { stateEndpoints } from '../features/registry.js';
@@ -20,8 +21,8 @@ import type { AclDemand } from './access-rule.js';
 import type { Authorizer } from './authorizer.js';
 import type { Endpoint, ServerEndpoint } from './endpoint.js';
 import { answerEnvelopeCodec, requestEnvelopeCodec } from './envelope-codec.js';
-import { REQUEST_METHOD } from './forwarder.js';
 import { answerInParts, LONG_REQUEST_METHOD } from './long-call.js';
+import { REQUEST_METHOD } from './peer-calls.js';
 import { toMethodError } from './remote-failure.js';
 import { RequestError } from './request-error.js';
 import { RequestPath } from './request-path.js';
@@ -81,6 +82,7 @@ function createPath(parts: AgentParts): RequestPath {
     await connections.close();
   });
   const serverRole: ServerRole = {
+    callRules: [],
     isReadyLeader: true,
     leaderEndpoint: undefined,
     isLeaderKnown: true,
@@ -93,21 +95,23 @@ function createPath(parts: AgentParts): RequestPath {
     serve: () => Promise.reject(new Error('nothing is served here')),
     ...role,
   };
-  return new RequestPath({
-    datacenter,
-    endpoints,
-    router,
-    connections,
-    holdTimeoutMs: 7000,
-    callTimeoutMs: () => 60_000,
-    usesTls: false,
-    cacheShare,
-    clock: systemClock,
-    rng,
-    ...(turns === undefined ? {} : { turns }),
-    ...(authorizer === undefined ? {} : { authorizer }),
-    ...(role === undefined ? {} : { role: serverRole }),
-  });
+  return new RequestPath(
+    withDatacenterRules({
+      datacenter,
+      endpoints,
+      router,
+      connections,
+      holdTimeoutMs: 7000,
+      callTimeoutMs: () => 60_000,
+      usesTls: false,
+      cacheShare,
+      clock: systemClock,
+      rng,
+      ...(turns === undefined ? {} : { turns }),
+      ...(authorizer === undefined ? {} : { authorizer }),
+      ...(role === undefined ? {} : { role: serverRole }),
+    }),
+  );
 }
 
 /**

@@ -17,6 +17,7 @@ import { toMethodError } from '../../src/request/remote-failure.js';
 import { RequestPath } from '../../src/request/request-path.js';
 import type { ServerRole } from '../../src/request/server-role.js';
 import { StateHolder } from '../../src/store/state-holder.js';
+import { withDatacenterRules } from '../support/datacenter-rules.js';
 import { type Connection, type Link, RelayNetwork, RelaySlot } from './relay-network.js';
 
 const PING_METHOD = 'ping';
@@ -124,19 +125,23 @@ export class RelayWorld {
       mayRelay: (neighbour, target) =>
         tampering.isPolicyOff === true || mayRelay(datacenter, neighbour, target),
     });
-    const path = new RequestPath({
-      datacenter,
-      endpoints: stateEndpoints as ReadonlyMap<string, Endpoint>,
-      router,
-      connections: pool as unknown as ConnectionPool,
-      holdTimeoutMs: 7000,
-      callTimeoutMs: () => 60_000,
-      usesTls: false,
-      role: this.#roles.get(datacenter) as ServerRole,
-      relays: reach,
-      clock,
-      rng,
-    });
+    const path = new RequestPath(
+      withDatacenterRules(
+        {
+          datacenter,
+          endpoints: stateEndpoints as ReadonlyMap<string, Endpoint>,
+          router,
+          connections: pool as unknown as ConnectionPool,
+          holdTimeoutMs: 7000,
+          callTimeoutMs: () => 60_000,
+          usesTls: false,
+          role: this.#roles.get(datacenter) as ServerRole,
+          clock,
+          rng,
+        },
+        reach,
+      ),
+    );
     return { ...own, path, reach };
   }
 
@@ -145,6 +150,7 @@ export class RelayWorld {
     const holder = new StateHolder(stateSchema);
     let index = 0;
     return {
+      callRules: [],
       isReadyLeader: true,
       leaderEndpoint: undefined,
       isLeaderKnown: true,

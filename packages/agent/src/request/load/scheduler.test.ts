@@ -6,10 +6,11 @@ import { encodeCommand } from '../../../test/support/commands.js';
 import { healthCheckOutputs } from '../../features/data/health/check-outputs.js';
 import { kvList } from '../../features/data/kv/endpoints.js';
 import { stateSchema } from '../../features/state-machine.js';
+import { demandAll } from '../../kit/access-rules.js';
 import { toHttpError } from '../../kit/http/http-error.js';
 import { count, listCodec, messageCodec, text } from '../../store/message.js';
 import { StateHolder } from '../../store/state-holder.js';
-import { type AclPermissions, demandAll, openRule } from '../access-rule.js';
+import { type AclPermissions, openRule } from '../access-rule.js';
 import type { ReadEndpoint, ServerEndpoint, WriteEndpoint } from '../endpoint.js';
 import { RequestError } from '../request-error.js';
 import { RequestPath } from '../request-path.js';
@@ -66,6 +67,7 @@ class Scene {
         return holder.state;
       },
       serve: async () => ({ size: 7 }),
+      callRules: [],
       onLeaderChanged: () => () => undefined,
       createWatchSet: () => holder.createWatchSet(),
       propose: ({ length: bytes }: Uint8Array) =>
