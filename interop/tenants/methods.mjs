@@ -15,7 +15,9 @@ export async function tryMethods(tenant, { hub, other }, { granted, own }) {
   const { PortProbe, certificatesOfFile, openNames } = await fromAgent(
     'test/support/port-probe.ts',
   );
-  const { TENANT_METHODS } = await fromAgent('src/features/links/tenants/server/tenant-port-guard.ts');
+  const { TENANT_METHODS } = await fromAgent(
+    'src/features/links/tenants/server/tenant-port-guard.ts',
+  );
   const { TENANT_ENDPOINTS } = await fromAgent('src/features/links/tenants/server/grants.ts');
   const texts = [];
   const openAt = async (datacenter, server, { tls, claimed, tokens }) => {

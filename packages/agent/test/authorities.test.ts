@@ -10,7 +10,14 @@ import {
   createTlsCredentials,
   type TlsMaterial,
 } from '@konsul/rpc';
-import { formatEndpoint, seededRng, silentLogger, silentMetrics, systemClock, TurnQueue } from '@konsul/runtime';
+import {
+  formatEndpoint,
+  seededRng,
+  silentLogger,
+  silentMetrics,
+  systemClock,
+  TurnQueue,
+} from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { createSwim, type Swim } from '@konsul/swim';
 import { afterEach, describe, expect, test } from 'vitest';
@@ -102,7 +109,7 @@ async function startHttps(files: Awaited<ReturnType<typeof writtenFiles>>): Prom
     context: {
       ...{ clock, rng: seededRng(1), logger: silentLogger, metrics: silentMetrics },
       turns: new TurnQueue(),
-offload: (work) => work(),
+      offload: (work) => work(),
     },
   });
   await listeners.start();

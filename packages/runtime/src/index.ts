@@ -47,8 +47,6 @@ export { createOccasionalLog } from './occasional-log.js';
 export * as option from './option-rules.js';
 export type { PaceOptions } from './pace.js';
 export { Pace, paceOf } from './pace.js';
-export type { TurnSource } from './turn-queue.js';
-export { TurnQueue, turnsOf } from './turn-queue.js';
 export { PendingCommands } from './pending-commands.js';
 export type { FromPromClientOptions, PromClient } from './prom-client.js';
 export { fromPromClient } from './prom-client.js';
@@ -68,4 +66,6 @@ export type {
   StreamTransport,
 } from './transport.js';
 export { trustAnchors } from './trust-anchors.js';
+export type { TurnSource } from './turn-queue.js';
+export { TurnQueue, turnsOf } from './turn-queue.js';
 export { warnOnce } from './warn-once.js';

@@ -1,7 +1,3 @@
-import { countTenants } from '../features/links/areas/table.js';
-import { tenantServer } from '../features/links/tenants/server/tenant-server.js';
-import { createDatacenterRules } from './datacenter-rules.js';
-import type { DatacenterRules } from '../request/datacenter-rules.js';
 import { ApiClient } from '@konsul/client/fetch';
 import type { FederationRouter } from '@konsul/federation-router';
 import { type ConnectionPool, createConnectionPool, type TlsCredentials } from '@konsul/rpc';
@@ -16,16 +12,23 @@ import type { DataDirectory } from '../config/data-directory.js';
 import { agentTokenOf } from '../config/own-tokens.js';
 import { dialsWithTls } from '../config/tls-material.js';
 import { federationServer } from '../features/global/federation/server/federation-server.js';
+import { countTenants } from '../features/links/areas/table.js';
 import { reachServer } from '../features/links/reach/server/reach-server.js';
+import { tenantServer } from '../features/links/tenants/server/tenant-server.js';
 import type { ServedLeaves } from '../features/mesh/authority/leaves/served-leaves.js';
 import { authorityServer } from '../features/mesh/authority/server/authority-server.js';
 import { reportCertificates } from '../features/mesh/authority/server/certificate-health.js';
 import type { LocalAgent } from '../features/operations/agent/local-agent.js';
 import { ConditionReporter } from '../features/operations/conditions/agent/condition-reporter.js';
 import { consulLinkServer } from '../features/operations/consul-links/server/link-server.js';
+import { linkedCalls } from '../features/operations/consul-links/server/linked-calls.js';
 import { adviceFor } from '../features/operations/explain/server/advice.js';
 import { linkFailure } from '../features/operations/explain/server/link-cause.js';
 import { withOwnCertificate } from '../features/operations/explain/server/own-certificate-cause.js';
+import {
+  createBuckets,
+  createRequestLimits,
+} from '../features/operations/load/server/request-limits.js';
 import { machineServer } from '../features/operations/machines/server/machine-server.js';
 import { reportFederationHealth } from '../features/operations/operator/server/federation-health.js';
 import { askAheadMs, countPeers } from '../features/operations/operator/server/ping.js';
@@ -37,9 +40,8 @@ import type { LocalServicesRuntime } from '../machine/local-services-options.js'
 import { createMachineTrust } from '../outgoing/machine-trust.js';
 import type { Admission } from '../request/admission.js';
 import { CALL_LIMITS } from '../request/call-limits.js';
+import type { DatacenterRules } from '../request/datacenter-rules.js';
 import type { Endpoint } from '../request/endpoint.js';
-import { linkedCalls } from '../features/operations/consul-links/server/linked-calls.js';
-import { createBuckets, createRequestLimits } from '../features/operations/load/server/request-limits.js';
 import { RequestPath } from '../request/request-path.js';
 import type { Requester } from '../request/requester.js';
 import { createInnerClient, innerTransport } from '../surfaces/http/inner-client.js';
@@ -48,6 +50,7 @@ import { conditionOf } from '../telemetry/conditions.js';
 import { createWatches, type Watches } from '../watch/watches.js';
 import { serverAuthorizer } from './agent-authorizers.js';
 import { callRulesOf } from './call-rules.js';
+import { createDatacenterRules } from './datacenter-rules.js';
 
 /**
  * A keep-alive ping is sent on a connection to a server after this much silence. A call on a dead

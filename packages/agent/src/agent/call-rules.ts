@@ -1,7 +1,7 @@
-import { tenantServer } from '../features/links/tenants/server/tenant-server.js';
 import type { ServerParts } from '../cluster/server-module.js';
 import { dataLossServer } from '../features/global/federation/server/data-loss-server.js';
 import { boundsServer } from '../features/governance/global-bounds/server/bounds-server.js';
+import { tenantServer } from '../features/links/tenants/server/tenant-server.js';
 import { regionServer } from '../features/operations/regions/server/region-server.js';
 import { importWait } from '../features/operations/snapshots/server/import-wait.js';
 import type { CallRule } from '../request/call-rule.js';

@@ -6,11 +6,11 @@ import { relayFilter } from '../features/links/reach/server/relay-rule.js';
 import type { Relays } from '../features/links/reach/server/relays.js';
 import { ExitRule, type SendFar } from '../features/links/tenants/server/exit-rule.js';
 import { TenantFilter } from '../features/links/tenants/server/tenant-filter.js';
+import { residencyOf } from '../features/residency.js';
 import type { Authorizer } from '../request/authorizer.js';
 import type { Answer, Call } from '../request/call.js';
 import type { DatacenterRules, OutboundParts, Send } from '../request/datacenter-rules.js';
 import type { Endpoint } from '../request/endpoint.js';
-import { residencyOf } from '../features/residency.js';
 import type { ServerRole } from '../request/server-role.js';
 
 export interface DatacenterRuleParts {

@@ -1,9 +1,9 @@
 import type { ConnectionPool, Peer } from '@konsul/rpc';
-import { isMalformed } from '../store/codec.js';
 import type { ServerEndpoint } from '../request/endpoint.js';
 import type { AnswerMetadata } from '../request/envelope.js';
 import { answerEnvelopeCodec, requestEnvelopeCodec } from '../request/envelope-codec.js';
 import { REQUEST_METHOD } from '../request/peer-calls.js';
+import { isMalformed } from '../store/codec.js';
 
 interface Question<Request> {
   readonly request: Request;

@@ -1,8 +1,8 @@
 import { isRpcError, type Peer } from '@konsul/rpc';
 import { dialsWithTls } from '../config/tls-material.js';
 import type { NoRequest } from '../kit/plain-codecs.js';
-import { askServer } from './ask-server.js';
 import type { ServerEndpoint } from '../request/endpoint.js';
+import { askServer } from './ask-server.js';
 import { decodeServerTags } from './gossip/member-tags.js';
 import { answerWithin } from './promises.js';
 import type { ServerParts } from './server-module.js';

@@ -1,4 +1,3 @@
-import type { PortGuard } from './port-guard.js';
 import type { FederationRouter } from '@konsul/federation-router';
 import type { ConnectionPool, PortListener, RpcHandler, RpcServer } from '@konsul/rpc';
 import type { Serf, SerfMember } from '@konsul/serf';
@@ -15,6 +14,7 @@ import type { DatacenterMembers } from './gossip/datacenter-members.js';
 import type { PoolMember } from './gossip/pool-member.js';
 import type { PrunedMembers } from './gossip/pruned-members.js';
 import type { HeapGuard } from './heap/heap-guard.js';
+import type { PortGuard } from './port-guard.js';
 import type { RaftGroup } from './raft-group.js';
 import type { Serving } from './serving.js';
 

@@ -1,4 +1,3 @@
-import type { PortGuard } from './port-guard.js';
 import {
   type AcceptedConnection,
   createPortListener,
@@ -15,12 +14,13 @@ import { listenHost } from '../kit/open-listener.js';
 import { CALL_LIMITS } from '../request/call-limits.js';
 import type { ServerFacts } from '../request/endpoint.js';
 import { answerEnvelopeCodec } from '../request/envelope-codec.js';
-import { REQUEST_METHOD } from '../request/peer-calls.js';
 import { answerInParts, LONG_REQUEST_METHOD } from '../request/long-call.js';
+import { REQUEST_METHOD } from '../request/peer-calls.js';
 import { toMethodError } from '../request/remote-failure.js';
 import type { RequestPath } from '../request/request-path.js';
 import type { AgentContext } from './agent-context.js';
 import type { CallerGuard } from './caller-guard.js';
+import type { PortGuard } from './port-guard.js';
 import type { ServerParts } from './server-module.js';
 
 /** One for each member of the largest pool. The limit of open files may end the count earlier. */

@@ -89,7 +89,12 @@ export class Server {
     // Include this server's own format: it may become the leader before gossip lists it as a
     // member.
     this.#formats = new Map([[nodeId, { name: config.nodeName, format: LOG_FORMAT }]]);
-    this.#listener = createServerPort(context, tls, () => this.#parts, () => this.#services.portGuard);
+    this.#listener = createServerPort(
+      context,
+      tls,
+      () => this.#parts,
+      () => this.#services.portGuard,
+    );
     this.#cluster = ownCluster(context, dataDirectory, (id) => this.#announceCluster(id));
     this.#pools = new ServerPools(context, () => this.#cluster.id);
     this.group = createRaftGroup({

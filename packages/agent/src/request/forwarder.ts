@@ -143,7 +143,10 @@ export class Forwarder {
         const reason = this.#unreachableBecause;
         const advice = reason && this.#options.advise?.(datacenter, reason);
         const failure = reason === undefined ? text : `${text}: ${reason}`;
-        throw new RequestError('DATACENTER_UNREACHABLE', advice ? `${failure}; ${advice}` : failure);
+        throw new RequestError(
+          'DATACENTER_UNREACHABLE',
+          advice ? `${failure}; ${advice}` : failure,
+        );
       }
       throw new RequestError('NO_SERVERS', 'No known Consul servers');
     }

@@ -1,4 +1,3 @@
-import { withDatacenterRules } from '../../test/support/datacenter-rules.js';
 import { getEventListeners } from 'node:events';
 import { createFederationRouter } from '@konsul/federation-router';
 import {
@@ -12,6 +11,7 @@ import {
 import { createSystemRng, systemClock, TurnQueue } from '@konsul/runtime';
 import { afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { encodeCommand } from '../../test/support/commands.js';
+import { withDatacenterRules } from '../../test/support/datacenter-rules.js';
 import { kvList } from '../features/data/kv/endpoints.js';
 import type { KvPair } from '../features/data/kv/table.js';
 import { stateEndpoints } from '../features/registry.js';
@@ -21,8 +21,8 @@ import type { AclDemand } from './access-rule.js';
 import type { Authorizer } from './authorizer.js';
 import type { Endpoint, ServerEndpoint } from './endpoint.js';
 import { answerEnvelopeCodec, requestEnvelopeCodec } from './envelope-codec.js';
-import { REQUEST_METHOD } from './peer-calls.js';
 import { answerInParts, LONG_REQUEST_METHOD } from './long-call.js';
+import { REQUEST_METHOD } from './peer-calls.js';
 import { toMethodError } from './remote-failure.js';
 import { RequestError } from './request-error.js';
 import { RequestPath } from './request-path.js';
@@ -95,21 +95,23 @@ function createPath(parts: AgentParts): RequestPath {
     serve: () => Promise.reject(new Error('nothing is served here')),
     ...role,
   };
-  return new RequestPath(withDatacenterRules({
-    datacenter,
-    endpoints,
-    router,
-    connections,
-    holdTimeoutMs: 7000,
-    callTimeoutMs: () => 60_000,
-    usesTls: false,
-    cacheShare,
-    clock: systemClock,
-    rng,
-    ...(turns === undefined ? {} : { turns }),
-    ...(authorizer === undefined ? {} : { authorizer }),
-    ...(role === undefined ? {} : { role: serverRole }),
-  }));
+  return new RequestPath(
+    withDatacenterRules({
+      datacenter,
+      endpoints,
+      router,
+      connections,
+      holdTimeoutMs: 7000,
+      callTimeoutMs: () => 60_000,
+      usesTls: false,
+      cacheShare,
+      clock: systemClock,
+      rng,
+      ...(turns === undefined ? {} : { turns }),
+      ...(authorizer === undefined ? {} : { authorizer }),
+      ...(role === undefined ? {} : { role: serverRole }),
+    }),
+  );
 }
 
 /**

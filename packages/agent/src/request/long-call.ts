@@ -123,9 +123,7 @@ async function* withOwnErrors(chunks: AsyncIterable<Uint8Array>): AsyncGenerator
 }
 
 /** Cuts messages into the chunks in which they travel. */
-async function* cutMessages(
-  messages: AsyncIterable<Uint8Array>,
-): AsyncGenerator<Uint8Array> {
+async function* cutMessages(messages: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   for await (const message of messages) {
     let at = 0;
     do {

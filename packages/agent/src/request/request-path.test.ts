@@ -1,7 +1,3 @@
-import type { CallRule } from './call-rule.js';
-import { Call } from './call.js';
-import type { Caller } from './inbound-calls.js';
-import { withDatacenterRules } from '../../test/support/datacenter-rules.js';
 import { createFederationRouter } from '@konsul/federation-router';
 import {
   type CallOptions,
@@ -14,6 +10,7 @@ import { seededRng } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
+import { withDatacenterRules } from '../../test/support/datacenter-rules.js';
 import { kvApply, kvGet } from '../features/data/kv/endpoints.js';
 import { queryExecute } from '../features/data/queries/endpoints.js';
 import { federationWrite } from '../features/global/federation/endpoints.js';
@@ -26,9 +23,12 @@ import { stateSchema } from '../features/state-machine.js';
 import { isMalformed } from '../store/codec.js';
 import { StateHolder } from '../store/state-holder.js';
 import { Admission } from './admission.js';
+import { Call } from './call.js';
+import type { CallRule } from './call-rule.js';
 import type { Endpoint, ServerEndpoint } from './endpoint.js';
 import type { RequestEnvelope } from './envelope.js';
 import { answerEnvelopeCodec, requestEnvelopeCodec } from './envelope-codec.js';
+import type { Caller } from './inbound-calls.js';
 import { RequestPath, type RequestPathOptions } from './request-path.js';
 import type { ServerRole } from './server-role.js';
 
@@ -966,7 +966,9 @@ describe('requests between agents', () => {
         ...Call.ofRequest(kvGet as Endpoint, { key: 'k' }, {}).envelope(),
         ...fields,
       });
-    await expect(path.read(kvGet, { key: 'k' }, { datacenter: 'dc2' })).rejects.toMatchObject(refusal);
+    await expect(path.read(kvGet, { key: 'k' }, { datacenter: 'dc2' })).rejects.toMatchObject(
+      refusal,
+    );
     expect(connections.calls).toEqual([]);
     await expect(path.answerEnvelope(bytes(), callerOf('dc2'))).rejects.toMatchObject(refusal);
     for (const claim of [{ route: ['dc2'] }, { tenant: 'dc2' }])

@@ -1,8 +1,4 @@
-import type { PartOptions } from './show-answer.js';
 import { TurnQueue } from '@konsul/runtime';
-import { notDurable, RequestError } from './request-error.js';
-import { type DatacenterRules, NO_OTHER_DATACENTERS, type Send } from './datacenter-rules.js';
-import { type Caller, InboundCalls } from './inbound-calls.js';
 import { type Asked, isTrackedElsewhere, mayAnswerHere } from './answering-server.js';
 import { type Authorizer, openAuthorizer } from './authorizer.js';
 import type { Freshness } from './cache/cache-validator.js';
@@ -11,10 +7,12 @@ import { LocalValidator } from './cache/local-validator.js';
 import { RemoteReads } from './cache/remote-reads.js';
 import type { ReadWatch } from './cache/watched-read.js';
 import { type Answer, Call, isKeepable, isRepeatable } from './call.js';
+import { type DatacenterRules, NO_OTHER_DATACENTERS, type Send } from './datacenter-rules.js';
 import { DefaultReads } from './default-reads.js';
 import type { Endpoint, ReadEndpoint, ServerEndpoint, WriteEndpoint } from './endpoint.js';
 import type { AnswerEnvelope } from './envelope.js';
 import { Forwarder, type ForwarderOptions } from './forwarder.js';
+import { type Caller, InboundCalls } from './inbound-calls.js';
 import { listBoundsOf } from './lists/bounds.js';
 import { ListCalls } from './lists/list-calls.js';
 import { Job } from './load/job.js';
@@ -22,6 +20,7 @@ import { Scheduler, type SchedulerOptions } from './load/scheduler.js';
 import { LocalService } from './local-service.js';
 import { firstPart, forgoRest } from './long-answer.js';
 import { OwnDatacenterCalls } from './own-datacenter-calls.js';
+import { notDurable, RequestError } from './request-error.js';
 import type {
   ReadAnswer,
   ReadOptions,
@@ -30,11 +29,11 @@ import type {
   ServeOptions,
 } from './requester.js';
 import type { ServerRole } from './server-role.js';
+import type { PartOptions } from './show-answer.js';
 import { WaitingRoom } from './waiting-room.js';
 import { PART_WEIGHT_MAX } from './weight.js';
 
-export interface RequestPathOptions
-  extends Omit<ForwarderOptions, 'turns' | 'lists'> {
+export interface RequestPathOptions extends Omit<ForwarderOptions, 'turns' | 'lists'> {
   /** Every endpoint that this release knows, by name. */
   readonly endpoints: ReadonlyMap<string, Endpoint>;
   /** Only servers have a role. */

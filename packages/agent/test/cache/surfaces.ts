@@ -1,12 +1,21 @@
 import type { IncomingMessage } from 'node:http';
 import { gunzipSync } from 'node:zlib';
-import { type DatagramHandler, type DatagramTransport, type Metrics, type StreamTransport, seededRng, silentLogger, silentMetrics, TurnQueue } from '@konsul/runtime';
+import {
+  type DatagramHandler,
+  type DatagramTransport,
+  type Metrics,
+  type StreamTransport,
+  seededRng,
+  silentLogger,
+  silentMetrics,
+  TurnQueue,
+} from '@konsul/runtime';
 import { decode, encode, type RecordType } from 'dns-packet';
 import { defaultSettings } from '../../src/config/defaults.js';
 import { catalogRoutes } from '../../src/features/data/catalog/routes.js';
 import { healthRoutes } from '../../src/features/data/health/routes.js';
-import { resolveHost } from '../../src/host.js';
 import { kvRoutes } from '../../src/features/data/kv/routes.js';
+import { resolveHost } from '../../src/host.js';
 import type { HttpConfig } from '../../src/kit/http/route.js';
 import type { Requester } from '../../src/request/requester.js';
 import { catalogBackends } from '../../src/surfaces/dns/catalog-backend.js';
@@ -63,7 +72,13 @@ export class Surfaces {
       },
     };
     const context = {
-...shared, local: createFakeLocal(), turns: this.turns, offload: resolveHost().offload, logger: silentLogger, config };
+      ...shared,
+      local: createFakeLocal(),
+      turns: this.turns,
+      offload: resolveHost().offload,
+      logger: silentLogger,
+      config,
+    };
     const routes = [kvRoutes, catalogRoutes, healthRoutes].flatMap((of) => of(context));
     const dispatcher = new Dispatcher(context, { routes, metrics });
     const caching = { configVersion, responseCacheBytesMax, audit: undefined };

@@ -11,13 +11,13 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
 import { freePort } from '../../../../test-support/free-port.js';
 import { needsMoreAddresses } from '../../../../test-support/more-addresses.js';
-import { TENANT_METHODS } from '../../src/features/links/tenants/server/tenant-port-guard.js';
 import { kvGet } from '../../src/features/data/kv/endpoints.js';
+import { TENANT_ENDPOINTS } from '../../src/features/links/tenants/server/grants.js';
+import { TENANT_METHODS } from '../../src/features/links/tenants/server/tenant-port-guard.js';
 import {
   ENROLMENT_PROTOCOL,
   machineEnrol,
 } from '../../src/features/operations/machines/endpoints.js';
-import { TENANT_ENDPOINTS } from '../../src/features/links/tenants/server/grants.js';
 import { certificatesOfFile, openNames, PortProbe, type Tried } from '../support/port-probe.js';
 import { stopAgentsAfterEach } from './agents.js';
 import { Caller, type MadeToken } from './global-pair.js';

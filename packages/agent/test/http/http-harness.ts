@@ -1,5 +1,12 @@
 import { request as sendRequest } from 'node:http';
-import { createSystemRng, type Endpoint, type Logger, type Metrics, seededRng, type TurnQueue } from '@konsul/runtime';
+import {
+  createSystemRng,
+  type Endpoint,
+  type Logger,
+  type Metrics,
+  seededRng,
+  type TurnQueue,
+} from '@konsul/runtime';
 import type { VirtualClock } from '@konsul/simulation';
 import { problemOfAnswer } from '../../../../test-support/openapi-check.mjs';
 import type { HttpConfig } from '../../src/kit/http/route.js';

@@ -94,7 +94,7 @@ function listenersOf(
       logger: silentLogger,
       metrics: silentMetrics,
       turns: new TurnQueue(),
-offload: (work) => work(),
+      offload: (work) => work(),
     },
   });
 }

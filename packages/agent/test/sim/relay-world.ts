@@ -1,4 +1,3 @@
-import { withDatacenterRules } from '../support/datacenter-rules.js';
 import { createFederationRouter, REACH_METHOD } from '@konsul/federation-router';
 import {
   type CallOptions,
@@ -18,6 +17,7 @@ import { toMethodError } from '../../src/request/remote-failure.js';
 import { RequestPath } from '../../src/request/request-path.js';
 import type { ServerRole } from '../../src/request/server-role.js';
 import { StateHolder } from '../../src/store/state-holder.js';
+import { withDatacenterRules } from '../support/datacenter-rules.js';
 import { type Connection, type Link, RelayNetwork, RelaySlot } from './relay-network.js';
 
 const PING_METHOD = 'ping';
@@ -125,18 +125,23 @@ export class RelayWorld {
       mayRelay: (neighbour, target) =>
         tampering.isPolicyOff === true || mayRelay(datacenter, neighbour, target),
     });
-    const path = new RequestPath(withDatacenterRules({
-      datacenter,
-      endpoints: stateEndpoints as ReadonlyMap<string, Endpoint>,
-      router,
-      connections: pool as unknown as ConnectionPool,
-      holdTimeoutMs: 7000,
-      callTimeoutMs: () => 60_000,
-      usesTls: false,
-      role: this.#roles.get(datacenter) as ServerRole,
-      clock,
-      rng,
-    }, reach));
+    const path = new RequestPath(
+      withDatacenterRules(
+        {
+          datacenter,
+          endpoints: stateEndpoints as ReadonlyMap<string, Endpoint>,
+          router,
+          connections: pool as unknown as ConnectionPool,
+          holdTimeoutMs: 7000,
+          callTimeoutMs: () => 60_000,
+          usesTls: false,
+          role: this.#roles.get(datacenter) as ServerRole,
+          clock,
+          rng,
+        },
+        reach,
+      ),
+    );
     return { ...own, path, reach };
   }
 

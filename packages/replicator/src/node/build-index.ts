@@ -22,7 +22,8 @@ export async function buildIndex(
         store,
         clock: {
           nowMs: () => clock.nowMs(),
-          defer: (goOn) => turnsOf(clock).defer(() => (isWanted() ? goOn() : resolve(begun.index)), 'background'),
+          defer: (goOn) =>
+            turnsOf(clock).defer(() => (isWanted() ? goOn() : resolve(begun.index)), 'background'),
         },
         onComplete: () => resolve(begun.index),
         onFault: reject,

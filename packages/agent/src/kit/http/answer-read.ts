@@ -1,9 +1,9 @@
 import type { TurnSource } from '@konsul/runtime';
-import type { AgeBounds, CachedAnswer } from './agent-cache.js';
 import type { ReadEndpoint } from '../../request/endpoint.js';
 import { forgoRest, type ListParts } from '../../request/long-answer.js';
 import type { ReadAnswer } from '../../request/requester.js';
 import { askedWaitMs } from '../../request/wait-time.js';
+import type { AgeBounds, CachedAnswer } from './agent-cache.js';
 import type { ApiRequest } from './api-request.js';
 import { type ApiResponse, json, type ListPart, withHeaders } from './api-response.js';
 import { HttpError, type HttpHeaders, toHttpError } from './http-error.js';

@@ -7,9 +7,9 @@ import type {
 import type { AgentConfig } from '../../config/agent-config.js';
 import type { HttpSettings, UiSettings } from '../../config/network-settings.js';
 import type { LimitSettings } from '../../config/server-settings.js';
-import type { AgentCache } from './agent-cache.js';
 import type { Requester } from '../../request/requester.js';
 import type { AclRight } from '../access-rules.js';
+import type { AgentCache } from './agent-cache.js';
 import type { ApiRequest } from './api-request.js';
 import type { ApiResponse } from './api-response.js';
 

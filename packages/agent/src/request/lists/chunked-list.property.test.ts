@@ -1,11 +1,11 @@
-import { TurnQueue } from '@konsul/runtime';
 import { fc, test } from '@fast-check/vitest';
+import { TurnQueue } from '@konsul/runtime';
 import { expect } from 'vitest';
 import { kvList } from '../../features/data/kv/endpoints.js';
 import type { SharedEndpoint } from '../endpoint.js';
 import { type ChunkedList, chunkList } from './chunked-list.js';
-import { EncodedParts } from './part.js';
 import { paceByWeight } from './pace.js';
+import { EncodedParts } from './part.js';
 
 const partWeightMax = 8000;
 

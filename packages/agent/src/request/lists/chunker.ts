@@ -56,7 +56,9 @@ export class Chunker {
     this.#runWeight += weight;
     this.weight += weight;
     this.itemCount += 1;
-    const isLast = same ? same.isClosed && at + 1 === same.items.length : this.#isBoundary(item, weight);
+    const isLast = same
+      ? same.isClosed && at + 1 === same.items.length
+      : this.#isBoundary(item, weight);
     if (isLast) this.#endPart(true);
     return item === former ? REUSE_WORK : PASSED_OVER_WEIGHT + Math.min(weight / 4, ITEM_WORK_MAX);
   }

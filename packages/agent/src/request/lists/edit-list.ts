@@ -2,8 +2,8 @@ import type { ByteString } from '../../store/byte-string.js';
 import type { TreeChange } from '../../store/change-log.js';
 import { filteredOut } from '../../store/filtered.js';
 import { PASSED_OVER_WEIGHT } from '../long-answer.js';
-import { Chunker, REUSE_WORK } from './chunker.js';
 import { type ChunkedList, type ChunkOptions, finishList } from './chunked-list.js';
+import { Chunker, REUSE_WORK } from './chunker.js';
 import type { Part } from './part.js';
 import type { Edit, Editor } from './sharing.js';
 

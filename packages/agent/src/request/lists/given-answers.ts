@@ -43,5 +43,7 @@ export class GivenAnswers {
 }
 
 function keyOf({ endpoint, options, body }: Call, may: AclPermissions, index: number): string {
-  return hashOf([endpoint.name, index, may.bearer?.accessorId, options.route, latin1(body)].join(' '));
+  return hashOf(
+    [endpoint.name, index, may.bearer?.accessorId, options.route, latin1(body)].join(' '),
+  );
 }

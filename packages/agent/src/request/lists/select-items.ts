@@ -1,7 +1,7 @@
 import type { AclPermissions } from '../access-rule.js';
 import { PASSED_OVER_WEIGHT } from '../long-answer.js';
-import { REUSE_WORK } from './chunker.js';
 import { type ChunkedList, type ChunkOptions, chunkerAfter, finishList } from './chunked-list.js';
+import { REUSE_WORK } from './chunker.js';
 import type { Part } from './part.js';
 import { Hidden, type ItemFilter } from './sharing.js';
 

@@ -1,4 +1,4 @@
-import { type Clock, turnsOf, type Pace } from '@konsul/runtime';
+import { type Clock, type Pace, turnsOf } from '@konsul/runtime';
 import type { State } from '../../store/state.js';
 import type { AclDemand } from '../access-rule.js';
 import { AnswerCache } from '../cache/answer-cache.js';
@@ -7,12 +7,12 @@ import type { SharedEndpoint } from '../endpoint.js';
 import { cancelled } from '../local-read.js';
 import type { ServerRole } from '../server-role.js';
 import { type PartOptions, partOptionsOf } from '../show-answer.js';
-import { REUSE_WORK } from './chunker.js';
 import { type ChunkedList, type ChunkOptions, chunkList } from './chunked-list.js';
+import { REUSE_WORK } from './chunker.js';
 import { editList, editsOf } from './edit-list.js';
-import { EncodedParts } from './part.js';
-import { Callers, type Build, ListVersion } from './list-version.js';
+import { type Build, Callers, ListVersion } from './list-version.js';
 import { paceByWeight } from './pace.js';
+import { EncodedParts } from './part.js';
 import { rightsKeyOf } from './rights-key.js';
 import { SelectedLists, type WantedList } from './selected-lists.js';
 import type { Memo } from './sharing.js';
@@ -39,12 +39,7 @@ export class SharedLists {
   readonly #heavyBytes = new Map<ListVersion, number>();
   #versionCount = 0;
 
-  constructor(
-    role: ServerRole,
-    clock: Clock,
-    options: PartOptions,
-    bytesMax: number,
-  ) {
+  constructor(role: ServerRole, clock: Clock, options: PartOptions, bytesMax: number) {
     this.#role = role;
     this.#clock = clock;
     this.#options = options;

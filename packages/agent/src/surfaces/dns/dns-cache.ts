@@ -2,8 +2,8 @@ import { Buffer } from 'node:buffer';
 import { type Clock, pick, type Rng, TokenBucket } from '@konsul/runtime';
 import { AnswerCache, type Cacheable } from '../../request/cache/answer-cache.js';
 import type { CacheValidator } from '../../request/cache/cache-validator.js';
-import { ReadCache } from './read-cache.js';
 import type { Requester } from '../../request/requester.js';
+import { ReadCache } from './read-cache.js';
 import type { DnsResolver } from './resolver.js';
 import type { DnsResponse } from './response.js';
 

@@ -1,9 +1,9 @@
 import { Buffer } from 'node:buffer';
+import { AnswerCache, type Cacheable } from '../../request/cache/answer-cache.js';
+import type { CacheValidator } from '../../request/cache/cache-validator.js';
 import type { ReadEndpoint } from '../../request/endpoint.js';
 import type { ReadAnswer, ReadOptions, Requester } from '../../request/requester.js';
 import { PART_WEIGHT_MAX, weightOf } from '../../request/weight.js';
-import { AnswerCache, type Cacheable } from '../../request/cache/answer-cache.js';
-import type { CacheValidator } from '../../request/cache/cache-validator.js';
 import { CombinedReads, type OwnRead } from '../combined-reads.js';
 
 /** The memory that a result takes besides its value: its watches and entries in maps. */

@@ -1,7 +1,7 @@
 import type { ServerOptions as TlsServerOptions } from 'node:https';
 import type { Clock, Logger, Metrics, Network, Rng, TurnQueue } from '@konsul/runtime';
-import type { Offload } from '../../host.js';
 import type { LocalAgent } from '../../features/operations/agent/local-agent.js';
+import type { Offload } from '../../host.js';
 import type { HttpConfig } from '../../kit/http/route.js';
 import type { Requester } from '../../request/requester.js';
 import type { Tracer } from '../../request/tracer.js';

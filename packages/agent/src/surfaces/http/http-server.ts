@@ -2,12 +2,19 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { createServer as createTlsServer, Server as TlsServer } from 'node:https';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { createOccasionalLog, hostOutputs, type Logger, type Metrics, type OccasionalLog, TurnQueue } from '@konsul/runtime';
+import {
+  createOccasionalLog,
+  hostOutputs,
+  type Logger,
+  type Metrics,
+  type OccasionalLog,
+  TurnQueue,
+} from '@konsul/runtime';
 import { allRoutes } from '../../features/registry.js';
+import { AgentCache } from '../../kit/http/agent-cache.js';
 import { text } from '../../kit/http/api-response.js';
 import type { UrlTarget } from '../../kit/http/url-path.js';
 import { openListener } from '../../kit/open-listener.js';
-import { AgentCache } from '../../kit/http/agent-cache.js';
 import { waitingRefusal } from '../../request/waiting-room.js';
 import { pathWithoutSecret, queryWithoutSecret } from '../../telemetry/audit-line.js';
 import { breachOf, refuseExpectation, refuseWithoutHost } from './breaches.js';

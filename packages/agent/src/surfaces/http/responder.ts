@@ -1,4 +1,11 @@
-import { Cancellation, type Clock, type Metrics, parseGoDurationMs, type Rng, type TurnQueue } from '@konsul/runtime';
+import {
+  Cancellation,
+  type Clock,
+  type Metrics,
+  parseGoDurationMs,
+  type Rng,
+  type TurnQueue,
+} from '@konsul/runtime';
 import { failedRead } from '../../kit/http/answer-read.js';
 import { type ApiResponse, text } from '../../kit/http/api-response.js';
 import { errorHeader, type HttpHeaders } from '../../kit/http/http-error.js';
@@ -6,8 +13,8 @@ import type { ReuseText } from '../../kit/http/json-text.js';
 import { parseWait } from '../../kit/http/read-options.js';
 import type { HttpConfig } from '../../kit/http/route.js';
 import { splitTarget, type UrlTarget } from '../../kit/http/url-path.js';
-import { CombinedReads } from '../combined-reads.js';
 import { jitteredWaitMs } from '../../request/wait-time.js';
+import { CombinedReads } from '../combined-reads.js';
 import type { Auditor } from './auditor.js';
 import type { CachedHttpResponse } from './cached-response.js';
 import type { Dispatcher } from './dispatcher.js';

@@ -220,7 +220,13 @@ function byType(resources: readonly Resource[]): Record<ResourceType, Map<string
 
 function newChannel(inherited: readonly string[]): Channel {
   return {
-    asked: new Set(), inherited: new Set(inherited), sent: new Map(), due: new Set(), pending: undefined, isNew: true, nacked: new Map(),
+    asked: new Set(),
+    inherited: new Set(inherited),
+    sent: new Map(),
+    due: new Set(),
+    pending: undefined,
+    isNew: true,
+    nacked: new Map(),
   };
 }
 
@@ -228,7 +234,11 @@ function isSent({ sent }: Channel, { name, digest }: Resource): boolean {
   return sent.get(name)?.digest === digest;
 }
 
-function noteAckOrNack(channel: Channel, { type, resources }: DiscoveryResponse, reason: string | undefined): void {
+function noteAckOrNack(
+  channel: Channel,
+  { type, resources }: DiscoveryResponse,
+  reason: string | undefined,
+): void {
   channel.pending = undefined;
   const single = SENT_SINGLY.includes(type) ? resources[0] : undefined;
   const { name = '', digest = '', isFallback = false } = single ?? {};

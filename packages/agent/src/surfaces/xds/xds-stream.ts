@@ -102,7 +102,8 @@ export class XdsStream {
       this.#hasKeepalive ??= takesKeepalive(request.version);
       feed.ask(request.names);
     }
-    if (request.errorDetail !== undefined) this.#options.metrics.increment('xds.refusals', 1, { type });
+    if (request.errorDetail !== undefined)
+      this.#options.metrics.increment('xds.refusals', 1, { type });
     if (hadNacks || request.errorDetail !== undefined) feed.report(order.nacks);
   }
 

@@ -1,5 +1,5 @@
-import { membersHook } from '../../links/areas/trust.js';
 import { defineFeature, type Feature } from '../../feature.js';
+import { membersHook } from '../../links/areas/trust.js';
 import { aclReplication } from './acl-replication.js';
 import { dateSetAsideCommand, federationCommand, forgetSetAsideCommand } from './commands.js';
 import {

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Command } from '../../../../test/support/commands.js';
 import { encodeCommand } from '../../../../test/support/commands.js';
-import { isTenant, membersHook } from './trust.js';
 import { Hooks } from '../../../store/hooks.js';
 import { writtenFormat } from '../../../store/log-format.js';
 import { readValues } from '../../../store/read-table.js';
@@ -11,6 +10,7 @@ import { applyCommand, stateSchema } from '../../state-machine.js';
 import type { AreaCommand } from './commands.js';
 import { areaTable } from './table.js';
 import { tenantRefusal } from './tenant-refusal.js';
+import { isTenant, membersHook } from './trust.js';
 
 function create(id: string, peerDatacenter: string): Command {
   return {

@@ -1,4 +1,3 @@
-import type { AreaTrust } from './table.js';
 import { tableKey } from '../../../store/byte-string.js';
 import { type Codec, isMalformed } from '../../../store/codec.js';
 import { type Command, defineCommand, type Tagged } from '../../../store/command.js';
@@ -7,6 +6,7 @@ import type { Indexed } from '../../../store/indexed.js';
 import { count, flag, messageCodec, nested, text } from '../../../store/message.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { isSame } from '../../../store/structural-equality.js';
+import type { AreaTrust } from './table.js';
 import { type Area, areaTable } from './table.js';
 
 /** The fields of a new area. */

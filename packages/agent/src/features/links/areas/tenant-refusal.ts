@@ -1,10 +1,10 @@
 import type { ServerFacts } from '../../../request/endpoint.js';
-import { isTenant, membersOf } from './trust.js';
 import { tableKey } from '../../../store/byte-string.js';
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
 import { type State, treeOf } from '../../../store/state.js';
 import type { AreaCommand } from './commands.js';
 import { areaTable } from './table.js';
+import { isTenant, membersOf } from './trust.js';
 
 /** Refuses a change of an area if this datacenter could not keep a tenant apart afterwards. */
 export function tenantRefusal(

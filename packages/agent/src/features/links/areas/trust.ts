@@ -1,7 +1,7 @@
-import { areaWith } from './table.js';
+import { hasReason, RequestError } from '../../../request/request-error.js';
 import { defineHook, type Hook } from '../../../store/hooks.js';
 import type { State } from '../../../store/state.js';
-import { hasReason, RequestError } from '../../../request/request-error.js';
+import { areaWith } from './table.js';
 
 /** Names the members of this datacenter's federation, which may all learn of each other. */
 export const membersHook: Hook<(state: State) => readonly string[]> = defineHook('members');

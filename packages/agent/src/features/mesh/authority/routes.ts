@@ -1,11 +1,11 @@
 import type * as api from '@konsul/client/api';
+import type { CachedAnswer } from '../../../kit/http/agent-cache.js';
 import { answerRead } from '../../../kit/http/answer-read.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, done, json, withHeaders } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import { readOptionsOf } from '../../../kit/http/read-options.js';
 import type { TypedRoute } from '../../../kit/http/typed-route.js';
-import type { CachedAnswer } from '../../../kit/http/agent-cache.js';
 import type { RouteContext } from '../../route-context.js';
 import { changeOf, configurationBody } from './configuration-body.js';
 import { caConfiguration, caConfigure, caFound, caRoots } from './endpoints.js';

@@ -5,8 +5,8 @@ import { HttpError } from '../../../kit/http/http-error.js';
 import { type ReadersOf, record, text } from '../../../kit/http/json-decode.js';
 import type { TypedRoute } from '../../../kit/http/typed-route.js';
 import { hasReason } from '../../../request/request-error.js';
-import { isLeftOut } from '../../links/areas/trust.js';
 import { catalogDatacenters } from '../../data/catalog/endpoints.js';
+import { isLeftOut } from '../../links/areas/trust.js';
 import type { RouteContext } from '../../route-context.js';
 import {
   type KeyringOperation,

@@ -7,9 +7,9 @@ import {
   type Rng,
   randomUuid,
 } from '@konsul/runtime';
+import type { Offload } from '../../../../host.js';
 import { createMachineTrust } from '../../../../outgoing/machine-trust.js';
 import { RequestError } from '../../../../request/request-error.js';
-import type { Offload } from '../../../../host.js';
 import { tableKey } from '../../../../store/byte-string.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { treeOf } from '../../../../store/state.js';

@@ -1,4 +1,4 @@
-import { type Cancel, paceOf, type Pace } from '@konsul/runtime';
+import { type Cancel, type Pace, paceOf } from '@konsul/runtime';
 import { idConflictFailure } from '../../../../cluster/gossip/merge-rule.js';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import { LeaderWork } from '../../../../cluster/leader-work.js';
@@ -40,10 +40,7 @@ const BATCH_COMMAND_COUNT = 128;
 
 /** The parts of a server that the reconciler uses. */
 export type CatalogReconcilerParts = Pick<ServerParts, 'pruned' | 'isBelieved'> & {
-  readonly context: Pick<
-    ServerParts['context'],
-    'clock' | 'rng' | 'logger' | 'metrics'
-  > & {
+  readonly context: Pick<ServerParts['context'], 'clock' | 'rng' | 'logger' | 'metrics'> & {
     readonly conditions: Conditions;
     readonly config: Pick<ServerParts['context']['config'], 'datacenter' | 'nodeName'>;
   };

@@ -1,8 +1,8 @@
 import { seededRng, silentLogger, silentMetrics } from '@konsul/runtime';
-import { VirtualClock } from '@konsul/simulation';
-import { stillClock } from '../../../../../test/support/still-clock.js';
+import type { VirtualClock } from '@konsul/simulation';
 import { beforeEach, expect, test } from 'vitest';
 import { clientMember } from '../../../../../test/support/pool-members.js';
+import { stillClock } from '../../../../../test/support/still-clock.js';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import { PrunedMembers } from '../../../../cluster/gossip/pruned-members.js';
 import { StateHolder } from '../../../../store/state-holder.js';

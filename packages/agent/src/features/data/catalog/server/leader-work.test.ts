@@ -1,9 +1,9 @@
 import type { Configuration, MembershipChange } from '@konsul/raft';
 import { seededRng, silentLogger, silentMetrics, turnsOf } from '@konsul/runtime';
-import { VirtualClock } from '@konsul/simulation';
-import { stillClock } from '../../../../../test/support/still-clock.js';
+import type { VirtualClock } from '@konsul/simulation';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { clientMember, serverMember } from '../../../../../test/support/pool-members.js';
+import { stillClock } from '../../../../../test/support/still-clock.js';
 import type { PoolMember, PoolMemberStatus } from '../../../../cluster/gossip/pool-member.js';
 import { PrunedMembers } from '../../../../cluster/gossip/pruned-members.js';
 import { RaftMembers, type RaftMembersOptions } from '../../../../cluster/raft-members.js';

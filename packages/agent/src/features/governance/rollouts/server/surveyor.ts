@@ -1,10 +1,10 @@
 import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
 import { answerWithin } from '../../../../cluster/promises.js';
 import type { ServerEndpoint } from '../../../../request/endpoint.js';
-import { linkCauses } from '../../../links/reach/link-causes.js';
 import { hasReason, RequestError } from '../../../../request/request-error.js';
 import { isByMember, proveMember } from '../../../global/federation/server/member-proof.js';
 import { roleOf } from '../../../global/federation/table.js';
+import { linkCauses } from '../../../links/reach/link-causes.js';
 import { rolloutReport, rolloutSurvey } from '../endpoints.js';
 import type { MemberQuestion } from '../messages.js';
 import type { DatacenterReport } from '../reports.js';

@@ -1,12 +1,12 @@
 import { silentMetrics } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { expect, test } from 'vitest';
-import { healthServiceNodes } from '../../../data/health/endpoints.js';
-import { kvGet } from '../../../data/kv/endpoints.js';
 import { Call } from '../../../../request/call.js';
 import type { Endpoint } from '../../../../request/endpoint.js';
-import { FarCallMetrics } from './far-call-metrics.js';
 import { RequestError } from '../../../../request/request-error.js';
+import { healthServiceNodes } from '../../../data/health/endpoints.js';
+import { kvGet } from '../../../data/kv/endpoints.js';
+import { FarCallMetrics } from './far-call-metrics.js';
 
 test('requests to other datacenters are counted by service, with a bound on their names', () => {
   const clock = new VirtualClock();

@@ -2,12 +2,12 @@ import { RouterError } from '@konsul/federation-router';
 import { methodError, RpcError } from '@konsul/rpc';
 import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { kvApply, kvGet } from '../../../data/kv/endpoints.js';
 import { Answer, Call } from '../../../../request/call.js';
 import type { Endpoint } from '../../../../request/endpoint.js';
+import type { RequestError } from '../../../../request/request-error.js';
+import { kvApply, kvGet } from '../../../data/kv/endpoints.js';
 import { FarCalls } from './far-calls.js';
 import type { Relays } from './relays.js';
-import type { RequestError } from '../../../../request/request-error.js';
 
 const noLink = new RouterError('NO_PATH_TO_DATACENTER', 'no area');
 const allSilent = new RouterError('DATACENTER_UNREACHABLE', 'no server');

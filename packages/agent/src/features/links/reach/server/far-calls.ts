@@ -4,12 +4,12 @@ import { backoffMs, type Clock } from '@konsul/runtime';
 import { denial } from '../../../../request/access-rule.js';
 import { Answer, type Call, isRepeatable } from '../../../../request/call.js';
 import { outcomeOf } from '../../../../request/call-outcome.js';
-import type { FarCallMetrics } from './far-call-metrics.js';
-import type { Relay, Relays } from './relays.js';
 import { fromRpcError } from '../../../../request/remote-failure.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { RetryNews } from '../../../../request/retry-news.js';
 import type { RouteFailure, RouteFailureType } from '../../../../request/route-failure.js';
+import type { FarCallMetrics } from './far-call-metrics.js';
+import type { Relay, Relays } from './relays.js';
 
 /** The longest time that a call waits for a route to a datacenter. */
 export const TIMEOUT_MS = 4000;
@@ -111,9 +111,9 @@ export class FarCalls {
     const { advise, relays, exitRefusal } = this.#options;
     // A region is the cause only if no route inside of it exists. One that has failed may return.
     const [refusal] = found.every(({ failure }) => failure.type === 'no-link')
-      ? relays.relaysTo(datacenter, passedBy(call)).flatMap(
-          (relay) => exitRefusal?.(call, relay.datacenter) ?? [],
-        )
+      ? relays
+          .relaysTo(datacenter, passedBy(call))
+          .flatMap((relay) => exitRefusal?.(call, relay.datacenter) ?? [])
       : [];
     if (refusal !== undefined) return denial(refusal);
     // Only the datacenter where the call began appends advice to the error; relaying datacenters do
@@ -156,7 +156,8 @@ export class FarCalls {
       return { type, datacenter, reason: `No path to datacenter "${datacenter}"` };
     // The router's error only says that no server is reachable. Add the failures of the individual
     // servers, which say why.
-    const causes = this.#options.relays.failuresOf(datacenter)
+    const causes = this.#options.relays
+      .failuresOf(datacenter)
       .slice(0, NAMED_SERVER_COUNT_MAX)
       .map(({ server = datacenter, reason }) => `${server}: ${reason}`);
     const text = `Remote DC has no server currently reachable: "${datacenter}"`;

@@ -8,8 +8,8 @@ import type { ConnectionPool } from '@konsul/rpc';
 import type { AgentContext } from '../../../../cluster/agent-context.js';
 import { WAN_AREA_ID } from '../../../../cluster/gossip/pools.js';
 import { isCertificateRefused } from '../../../../request/call-outcome.js';
-import type { Relay, RelayRefusal, Relays } from './relays.js';
 import type { RouteFailure } from '../../../../request/route-failure.js';
+import type { Relay, RelayRefusal, Relays } from './relays.js';
 
 export interface ReachParts {
   readonly context: Pick<AgentContext, 'clock' | 'logger' | 'metrics'> & {

@@ -1,6 +1,6 @@
-import { routeTo } from '../../../../request/inbound-calls.js';
 import { routeProblem } from '@konsul/federation-router/core';
 import { expect, test } from 'vitest';
+import { routeTo } from '../../../../request/inbound-calls.js';
 import { refuseRelay } from './relay-rule.js';
 
 const everything = (): boolean => true;

@@ -1,8 +1,8 @@
 import { routeProblem } from '@konsul/federation-router/core';
 import type { InboundFilter } from '../../../../request/datacenter-rules.js';
+import type { RequestEnvelope } from '../../../../request/envelope.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { RelayRefusal, Relays } from './relays.js';
-import type { RequestEnvelope } from '../../../../request/envelope.js';
 
 export interface RefusedRelay {
   readonly refusal: RelayRefusal;

@@ -1,22 +1,22 @@
-import type { AreaTrust } from '../../areas/table.js';
-import { noRelays } from '../../../../../test/support/datacenter-rules.js';
-import { encodeCommand } from '../../../../../test/support/commands.js';
-import { stateSchema } from '../../../state-machine.js';
-import { StateHolder } from '../../../../store/state-holder.js';
 import { RouterError } from '@konsul/federation-router';
 import { VirtualClock } from '@konsul/simulation';
 import { describe, expect, test } from 'vitest';
-import { kvGet } from '../../../data/kv/endpoints.js';
-import { keyringOperate } from '../../../operations/keyring/endpoints.js';
-import { statusLeader } from '../../../operations/operator/endpoints.js';
+import { encodeCommand } from '../../../../../test/support/commands.js';
+import { noRelays } from '../../../../../test/support/datacenter-rules.js';
 import { openAuthorizer } from '../../../../request/authorizer.js';
 import { Answer, Call } from '../../../../request/call.js';
 import type { Endpoint } from '../../../../request/endpoint.js';
-import { ExitRule } from './exit-rule.js';
-import { FarCalls } from '../../reach/server/far-calls.js';
-import type { Relays } from '../../reach/server/relays.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { ReadOptions } from '../../../../request/requester.js';
+import { StateHolder } from '../../../../store/state-holder.js';
+import { kvGet } from '../../../data/kv/endpoints.js';
+import { keyringOperate } from '../../../operations/keyring/endpoints.js';
+import { statusLeader } from '../../../operations/operator/endpoints.js';
+import { stateSchema } from '../../../state-machine.js';
+import type { AreaTrust } from '../../areas/table.js';
+import { FarCalls } from '../../reach/server/far-calls.js';
+import type { Relays } from '../../reach/server/relays.js';
+import { ExitRule } from './exit-rule.js';
 
 const relays: Relays = { ...noRelays, isExpected: () => true };
 

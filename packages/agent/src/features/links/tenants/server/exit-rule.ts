@@ -1,19 +1,15 @@
-import { type AreaTrust, areaWith } from '../../areas/table.js';
 import { Buffer } from 'node:buffer';
 import type { FederationRouter } from '@konsul/federation-router';
 import { type Clock, timeoutSignal } from '@konsul/runtime';
-import type { State } from '../../../../store/state.js';
 import type { Authorizer } from '../../../../request/authorizer.js';
 import { type Answer, Call } from '../../../../request/call.js';
 import type { Endpoint } from '../../../../request/endpoint.js';
+import { hasReason, RequestError } from '../../../../request/request-error.js';
+import type { State } from '../../../../store/state.js';
+import { type AreaTrust, areaWith } from '../../areas/table.js';
+import { isTenant, membersOf, tenantCannotFederate } from '../../areas/trust.js';
 import type { Recheck } from '../../reach/server/far-calls.js';
 import type { Relays } from '../../reach/server/relays.js';
-import { hasReason, RequestError } from '../../../../request/request-error.js';
-import {
-  isTenant,
-  membersOf,
-  tenantCannotFederate,
-} from '../../areas/trust.js';
 
 export interface ExitRuleOptions {
   readonly datacenter: string;
@@ -176,8 +172,8 @@ export class ExitRule {
       this.#options.router.datacenters().some((one) => one.datacenter === datacenter) ||
       this.#areaWith(datacenter);
     // A call tries a direct link first, whichever route is the best.
-    const gaps = (isLinked ? [[datacenter]] : this.#options.relays.pathsTo(datacenter)).map((path) =>
-      this.#gapOf(path),
+    const gaps = (isLinked ? [[datacenter]] : this.#options.relays.pathsTo(datacenter)).map(
+      (path) => this.#gapOf(path),
     );
     return gaps.includes(undefined) ? undefined : gaps[0];
   }

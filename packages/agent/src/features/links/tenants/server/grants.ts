@@ -1,8 +1,8 @@
-import type { CallRule } from '../../../../request/call-rule.js';
 import type { ResponseErrorCode } from '@konsul/client/api';
-import type { State } from '../../../../store/state.js';
 import type { Call } from '../../../../request/call.js';
+import type { CallRule } from '../../../../request/call-rule.js';
 import { RequestError } from '../../../../request/request-error.js';
+import type { State } from '../../../../store/state.js';
 
 /**
  * The endpoints that a tenant may call, under the rights of its token. All others are closed to it.

@@ -1,15 +1,15 @@
+import { REGION_REFUSAL } from '../../../../request/access-rule.js';
 import type { Answer, Call } from '../../../../request/call.js';
 import type { InboundFilter, Send } from '../../../../request/datacenter-rules.js';
-import { WAITING_COUNT_MAX } from '../../../../request/waiting-room.js';
-import { countTenants } from '../../areas/table.js';
-import { TenantRoom } from './tenant-room.js';
-import type { State } from '../../../../store/state.js';
-import { REGION_REFUSAL } from '../../../../request/access-rule.js';
 import type { RequestEnvelope } from '../../../../request/envelope.js';
 import { NOT_SERVING } from '../../../../request/not-serving.js';
 import { RequestError, type RequestErrorCode } from '../../../../request/request-error.js';
+import { WAITING_COUNT_MAX } from '../../../../request/waiting-room.js';
+import type { State } from '../../../../store/state.js';
+import { countTenants } from '../../areas/table.js';
 import { isTenant } from '../../areas/trust.js';
 import { closedToTenant, TENANT_ENDPOINTS } from './grants.js';
+import { TenantRoom } from './tenant-room.js';
 
 /** The texts of these errors speak only of the request. Others may name further datacenters. */
 const SHOWN_CODES: ReadonlySet<RequestErrorCode> = new Set<RequestErrorCode>([

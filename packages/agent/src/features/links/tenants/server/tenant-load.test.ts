@@ -1,21 +1,21 @@
-import { grantRule } from './grants.js';
-import { withDatacenterRules } from '../../../../../test/support/datacenter-rules.js';
 import { createFederationRouter } from '@konsul/federation-router';
 import type { ConnectionPool } from '@konsul/rpc';
 import { Cancellation, type Clock, seededRng, silentLogger, turnsOf } from '@konsul/runtime';
 import { CountingMetrics } from '@konsul/runtime/testing';
 import { expect, test } from 'vitest';
 import { encodeCommand } from '../../../../../test/support/commands.js';
-import { kvApply, kvGet } from '../../../data/kv/endpoints.js';
-import { stateSchema } from '../../../state-machine.js';
-import { StateHolder } from '../../../../store/state-holder.js';
+import { withDatacenterRules } from '../../../../../test/support/datacenter-rules.js';
 import type { Endpoint } from '../../../../request/endpoint.js';
 import type { RequestEnvelope } from '../../../../request/envelope.js';
 import { requestEnvelopeCodec } from '../../../../request/envelope-codec.js';
 import { RequestError } from '../../../../request/request-error.js';
-import { createRequestLimits } from '../../../operations/load/server/request-limits.js';
 import { RequestPath, type RequestPathOptions } from '../../../../request/request-path.js';
 import type { ServerRole } from '../../../../request/server-role.js';
+import { StateHolder } from '../../../../store/state-holder.js';
+import { kvApply, kvGet } from '../../../data/kv/endpoints.js';
+import { createRequestLimits } from '../../../operations/load/server/request-limits.js';
+import { stateSchema } from '../../../state-machine.js';
+import { grantRule } from './grants.js';
 
 const times = <Value>(length: number, make: (at: number) => Value): Value[] =>
   Array.from({ length }, (_, at) => make(at));
@@ -71,37 +71,39 @@ class Hub {
       },
     };
     const bearer = { accessorId: 'id', isAnonymous: false };
-    this.#path = new RequestPath(withDatacenterRules({
-      datacenter: 'hub',
-      endpoints: new Map([get, kvApply].map((one) => [one.name, one as Endpoint])),
-      router: createFederationRouter({
-        localDatacenter: 'hub',
-        ping: async () => true,
+    this.#path = new RequestPath(
+      withDatacenterRules({
+        datacenter: 'hub',
+        endpoints: new Map([get, kvApply].map((one) => [one.name, one as Endpoint])),
+        router: createFederationRouter({
+          localDatacenter: 'hub',
+          ping: async () => true,
+          clock,
+          rng,
+        }),
+        connections: {} as ConnectionPool,
+        holdTimeoutMs: 0,
+        callTimeoutMs: () => 60_000,
+        usesTls: false,
         clock,
         rng,
+        turns: turnsOf(clock),
+        role: role as unknown as ServerRole,
+        authorizer: {
+          permissionsOf: () => Object.assign(() => true, { bearer }),
+          watchRights: () => Infinity,
+        },
+        limit: createRequestLimits({
+          limits: () => ({ mode: 'enforcing', readRate, writeRate: -1 }),
+          isLeader: () => true,
+          tenantCount: () => 2,
+          clock,
+          logger: silentLogger,
+          metrics: new CountingMetrics(),
+        }),
+        ...options,
       }),
-      connections: {} as ConnectionPool,
-      holdTimeoutMs: 0,
-      callTimeoutMs: () => 60_000,
-      usesTls: false,
-      clock,
-      rng,
-      turns: turnsOf(clock),
-      role: role as unknown as ServerRole,
-      authorizer: {
-        permissionsOf: () => Object.assign(() => true, { bearer }),
-        watchRights: () => Infinity,
-      },
-      limit: createRequestLimits({
-        limits: () => ({ mode: 'enforcing', readRate, writeRate: -1 }),
-        isLeader: () => true,
-        tenantCount: () => 2,
-        clock,
-        logger: silentLogger,
-        metrics: new CountingMetrics(),
-      }),
-      ...options,
-    }));
+    );
   }
 
   apply(command: Parameters<typeof encodeCommand>[0]): number {

@@ -1,8 +1,8 @@
 import type { CallContext } from '@konsul/rpc';
 import { expect, test } from 'vitest';
 import { encodeCommand } from '../../../../../test/support/commands.js';
-import { stateSchema } from '../../../state-machine.js';
 import { StateHolder } from '../../../../store/state-holder.js';
+import { stateSchema } from '../../../state-machine.js';
 import { TenantPortGuard } from './tenant-port-guard.js';
 
 const NO_BODY = new Uint8Array(0);

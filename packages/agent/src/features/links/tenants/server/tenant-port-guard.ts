@@ -1,14 +1,14 @@
-import { areaWith, countTenants } from '../../areas/table.js';
-import type { LongHandler, PortGuard, WholeHandler } from '../../../../cluster/port-guard.js';
-import type { AgentConfig } from '../../../../config/agent-config.js';
 import { REACH_METHOD } from '@konsul/federation-router';
 import type { CallContext, Hello, RpcHandler } from '@konsul/rpc';
+import type { LongHandler, PortGuard, WholeHandler } from '../../../../cluster/port-guard.js';
+import type { ServerParts } from '../../../../cluster/server-module.js';
+import type { AgentConfig } from '../../../../config/agent-config.js';
 import { toMethodError } from '../../../../request/remote-failure.js';
 import { RequestError } from '../../../../request/request-error.js';
+import { areaWith, countTenants } from '../../areas/table.js';
+import { isTenant, membersOf } from '../../areas/trust.js';
 import { closedToTenant } from './grants.js';
 import { overShare, TenantRoom, tenantShare } from './tenant-room.js';
-import { isTenant, membersOf } from '../../areas/trust.js';
-import type { ServerParts } from '../../../../cluster/server-module.js';
 
 /** The methods besides those of requests that a tenant may call. Its routes need the heartbeats. */
 export const TENANT_METHODS: ReadonlySet<string> = new Set([REACH_METHOD]);

@@ -1,9 +1,9 @@
 import { Cancellation, type Rng, randomBetween } from '@konsul/runtime';
 import { issuedAtMs as startOf } from '../../../../certificates/certificate-life.js';
 import { withLibrary } from '../../../../certificates/load-library.js';
+import type { Offload } from '../../../../host.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { RequestOptions } from '../../../../request/requester.js';
-import type { Offload } from '../../../../host.js';
 import { caRoots, caSign } from '../endpoints.js';
 import type { SignedCertificate } from '../messages.js';
 import { knownRoots, type RootsContext } from './known-roots.js';
@@ -212,24 +212,21 @@ export function leafIssuer(
 ): IssueLeaf {
   const { requester, clock, offload } = context;
   return async (service, options) => {
-    const [{ createKey }, { createRequest }, { readCertificate }, { identityUri }] =
-      await offload(
-        async () =>
-          [
-            await import('../../../../certificates/keys.js'),
-            await withLibrary(() => import('../../../../certificates/request.js')),
-            await import('../../../../certificates/read-certificate.js'),
-            await import('@konsul/mesh/core'),
-          ] as const,
-      );
+    const [{ createKey }, { createRequest }, { readCertificate }, { identityUri }] = await offload(
+      async () =>
+        [
+          await import('../../../../certificates/keys.js'),
+          await withLibrary(() => import('../../../../certificates/request.js')),
+          await import('../../../../certificates/read-certificate.js'),
+          await import('@konsul/mesh/core'),
+        ] as const,
+    );
     const { value } = (await knownRoots(context, options)).answer;
     const trustDomain = value.roots.find(({ isActive }) => isActive)?.trustDomain ?? '';
     const identity = { type: 'service', trustDomain, datacenter, service } as const;
     const serviceUri = identityUri(identity);
     const privateKeyPem = await offload(() => createKey());
-    const requestPem = await offload(() =>
-      createRequest(privateKeyPem, { uris: [serviceUri] }),
-    );
+    const requestPem = await offload(() => createRequest(privateKeyPem, { uris: [serviceUri] }));
     const signed = await requester.serve(caSign, { name: service, requestPem }, options);
     const { serial, notBeforeMs, notAfterMs } = readCertificate(signed.certificatePem);
     const issuedAtMs = clock.nowMs();

@@ -1,8 +1,8 @@
 import type { Clock, Logger, Rng } from '@konsul/runtime';
 import type { AgentConfig } from '../../../../config/agent-config.js';
+import type { Offload } from '../../../../host.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { Requester } from '../../../../request/requester.js';
-import type { Offload } from '../../../../host.js';
 import type { CommandResult } from '../../../../store/command-failure.js';
 import type { State } from '../../../../store/state.js';
 import type { Conditions } from '../../../../telemetry/conditions.js';

@@ -1,8 +1,8 @@
-import type { Offload } from '../../../../host.js';
-import { createLiveBucket } from '../../../../kit/live-bucket.js';
 import type { Clock } from '@konsul/runtime';
 import { withLibrary } from '../../../../certificates/load-library.js';
 import type { AgentConfig } from '../../../../config/agent-config.js';
+import type { Offload } from '../../../../host.js';
+import { createLiveBucket } from '../../../../kit/live-bucket.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { type State, tablesIndex, treeOf } from '../../../../store/state.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';

@@ -4,11 +4,11 @@ import type { Answer, Call } from '../../../../request/call.js';
 import type { Endpoint } from '../../../../request/endpoint.js';
 import type { AnswerMetadata } from '../../../../request/envelope.js';
 import { RequestError } from '../../../../request/request-error.js';
-import { outsideName, residencyOf } from '../../../residency.js';
 import type { ServerRole } from '../../../../request/server-role.js';
 import { type PartOptions, showAnswer } from '../../../../request/show-answer.js';
-import { isTenant } from '../../../links/areas/trust.js';
 import { PART_WEIGHT_MAX } from '../../../../request/weight.js';
+import { isTenant } from '../../../links/areas/trust.js';
+import { outsideName, residencyOf } from '../../../residency.js';
 
 /** Consul's answer to a read, as the endpoint would give it. */
 export interface LinkedAnswer {

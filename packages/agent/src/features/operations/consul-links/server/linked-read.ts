@@ -1,12 +1,12 @@
 import type { HttpResponse } from '@konsul/client/fetch';
 import { type Clock, paceOf } from '@konsul/runtime';
 import type { Call } from '../../../../request/call.js';
-import type { LinkedAnswer } from './linked-calls.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { packedOf } from '../../snapshots/consul/consul-records.js';
 import type { Packed } from '../../snapshots/consul/msgpack.js';
 import { numberIn, type Parameters, textOfError } from './consul-api.js';
 import { type ConsulReader, consulReads } from './consul-reads.js';
+import type { LinkedAnswer } from './linked-calls.js';
 import type { SharedReads } from './shared-reads.js';
 
 /** The callers that share an answer parse it once. */

@@ -11,11 +11,11 @@ import {
 } from '@konsul/runtime';
 import type { Serf } from '@konsul/serf';
 import type { AgentContext } from '../../../../cluster/agent-context.js';
+import { askServer } from '../../../../cluster/ask-server.js';
 import { findingPool } from '../../../../cluster/finding-pool.js';
 import { withGatewayHint } from '../../../../cluster/gossip/join-reason.js';
 import { answerWithin } from '../../../../cluster/promises.js';
 import { isJoinQuery, withoutSecrets } from '../../../../config/join-query.js';
-import { askServer } from '../../../../cluster/ask-server.js';
 import { fromRpcError } from '../../../../request/remote-failure.js';
 import { statusCondition } from '../endpoints.js';
 import { isOfAddress } from '../explain-gateways.js';

@@ -1,11 +1,11 @@
 import { timeoutSignal } from '@konsul/runtime';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import type { RequestCaller } from '../../../../request/server-role.js';
-import { isTenant } from '../../../links/areas/trust.js';
 import { readValues } from '../../../../store/read-table.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
 import { roleOf } from '../../../global/federation/table.js';
 import { type Area, areaTable } from '../../../links/areas/table.js';
+import { isTenant } from '../../../links/areas/trust.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
 import { type Cause, isCauseName } from '../causes.js';
 import { explainRelay } from '../endpoints.js';

@@ -1,8 +1,8 @@
 import { silentLogger } from '@konsul/runtime';
 import { expect, test } from 'vitest';
-import { healthCheckOutputs } from '../../../data/health/check-outputs.js';
 import { answerChanges } from '../../../../request/cache/changes-endpoint.js';
 import type { Endpoint } from '../../../../request/endpoint.js';
+import { healthCheckOutputs } from '../../../data/health/check-outputs.js';
 import { createRequestLimits, type RequestRates } from './request-limits.js';
 
 const get = { name: 'KVS.Get', kind: 'read' } as Endpoint;

@@ -1,5 +1,5 @@
+import type { Clock, Logger, Metrics } from '@konsul/runtime';
 import { createLiveBucket, type Rate } from '../../../../kit/live-bucket.js';
-import { type Clock, type Logger, type Metrics } from '@konsul/runtime';
 import { type Endpoint, isWrite } from '../../../../request/endpoint.js';
 import { leaderOverloaded, RequestError } from '../../../../request/request-error.js';
 import { tenantShare } from '../../../links/tenants/server/tenant-room.js';

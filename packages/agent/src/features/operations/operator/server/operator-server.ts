@@ -2,8 +2,8 @@ import { isRaftError } from '@konsul/raft';
 import { withoutFormerNames } from '../../../../cluster/gossip/former-names.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
-import { residencyOf } from '../../../residency.js';
 import { isTenant } from '../../../links/areas/trust.js';
+import { residencyOf } from '../../../residency.js';
 import { autopilotServer } from '../../autopilot/server/autopilot-server.js';
 import {
   operatorRaftConfiguration,

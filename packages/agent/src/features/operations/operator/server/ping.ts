@@ -1,9 +1,9 @@
 import { type RouterServer, type ServingState, servingStateOf } from '@konsul/federation-router';
 import type { ConnectionPool, Peer } from '@konsul/rpc';
 import type { Clock } from '@konsul/runtime';
+import { askServer, askServerInFull } from '../../../../cluster/ask-server.js';
 import { electionTimeoutMsOf } from '../../../../cluster/serving.js';
 import type { AgentConfig } from '../../../../config/agent-config.js';
-import { askServer, askServerInFull } from '../../../../cluster/ask-server.js';
 import { isCertificateRefused } from '../../../../request/call-outcome.js';
 import type { AnswerMetadata } from '../../../../request/envelope.js';
 import { statusPeers, statusPing } from '../endpoints.js';

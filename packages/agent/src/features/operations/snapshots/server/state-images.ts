@@ -1,5 +1,12 @@
 import type { Raft } from '@konsul/raft';
-import { type Cancel, type Clock, crc32, type Logger, paceOf, type TurnQueue } from '@konsul/runtime';
+import {
+  type Cancel,
+  type Clock,
+  crc32,
+  type Logger,
+  paceOf,
+  type TurnQueue,
+} from '@konsul/runtime';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { CommandResult } from '../../../../store/command-failure.js';
