@@ -4,12 +4,11 @@ import { createAreaPool } from '../../../../cluster/gossip/pools.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { readValues } from '../../../../store/read-table.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
-import { TIMEOUT_MS } from '../../reach/server/far-calls.js';
 import { areaJoin, areaMembers } from '../endpoints.js';
 import { type Area, areaTable } from '../table.js';
 import { createAreaMemory } from './area-memory.js';
 import { AreaPools } from './area-pools.js';
-import { FirstJoins } from './first-joins.js';
+import { FirstJoins, ROUTE_WAIT_MS_MAX } from './first-joins.js';
 import { acceptReverseConnections } from './paths/accept-reverse.js';
 import { gatewayFinder } from './paths/gateway-finder.js';
 import { offerReverseConnections } from './paths/offer-reverse.js';
@@ -30,7 +29,7 @@ export function areaServer(server: ServerParts): AreaModule {
     readValues(holder.state, areaTable, ignoredWatches).value;
   const firstJoins = new FirstJoins({
     clock: context.clock,
-    waitMs: Math.min(TIMEOUT_MS, context.config.performance.rpcHoldTimeoutMs),
+    waitMs: Math.min(ROUTE_WAIT_MS_MAX, context.config.performance.rpcHoldTimeoutMs),
     wantedAreas,
     log: () => server.group.raft.status(),
   });

@@ -1,6 +1,9 @@
 import type { Clock } from '@konsul/runtime';
 import type { Area } from '../table.js';
 
+/** The longest time that a call waits for a route to a datacenter. */
+export const ROUTE_WAIT_MS_MAX = 4000;
+
 export interface FirstJoinsOptions {
   readonly clock: Clock;
   /**

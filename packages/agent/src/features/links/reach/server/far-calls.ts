@@ -8,11 +8,10 @@ import { fromRpcError } from '../../../../request/remote-failure.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { RetryNews } from '../../../../request/retry-news.js';
 import type { RouteFailure, RouteFailureType } from '../../../../request/route-failure.js';
+import { ROUTE_WAIT_MS_MAX } from '../../areas/server/first-joins.js';
 import type { FarCallMetrics } from './far-call-metrics.js';
 import type { Relay, Relays } from './relays.js';
 
-/** The longest time that a call waits for a route to a datacenter. */
-export const TIMEOUT_MS = 4000;
 /**
  * The first and the longest pause between two attempts. A change of routes ends the pause early.
  */
@@ -84,7 +83,7 @@ export class FarCalls {
   async #send(call: Call, datacenter: string, recheck: Recheck | undefined): Promise<Answer> {
     const { relays, clock } = this.#options;
     const isFirst = passedBy(call).length === 0;
-    const untilMs = clock.nowMs() + TIMEOUT_MS;
+    const untilMs = clock.nowMs() + ROUTE_WAIT_MS_MAX;
     const news = new RetryNews((listener) => relays.onChanged(listener));
     try {
       for (let failureCount = 1; ; failureCount += 1) {
