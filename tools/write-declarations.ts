@@ -4,8 +4,8 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, posix } from 'node:path';
 import { isolatedDeclarationSync } from 'rolldown/experimental';
 
-/** An import or export of a file in the same package. */
-const RELATIVE = /((?:\bfrom|\bimport)\s*\(?\s*["'])(\.{1,2}\/[^"']+)\.js(["'])/g;
+/** An import, export or augmentation of a file in the same package. */
+const RELATIVE = /((?:\bfrom|\bimport|\bdeclare module)\s*\(?\s*["'])(\.{1,2}\/[^"']+)\.js(["'])/g;
 
 /**
  * Writes the declarations of all files that the entry points of a package reach, once for each

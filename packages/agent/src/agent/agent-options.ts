@@ -7,6 +7,12 @@ import type { Requester } from '../request/requester.js';
 import type { AgentLogger } from '../telemetry/agent-logger.js';
 import type { AgentConditions } from '../telemetry/conditions.js';
 
+// These files add fields to the types of `Requester`, so the published declarations must reach them.
+export type {} from '../features/global/federation/global-rights.js';
+export type {} from '../features/global-rule.js';
+export type {} from '../features/residency.js';
+export type {} from '../kit/access-rules.js';
+
 /** Functions and objects that the program which embeds an agent provides. */
 export interface AgentOptions {
   readonly logger: AgentLogger;

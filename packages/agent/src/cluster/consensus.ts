@@ -6,8 +6,7 @@ import {
   type Logger,
   parseEndpoint,
 } from '@konsul/runtime';
-import { cancelled } from '../request/local-read.js';
-import { leaderOverloaded, RequestError } from '../request/request-error.js';
+import { cancelled, leaderOverloaded, RequestError } from '../request/request-error.js';
 import type { CommandResult } from '../store/command-failure.js';
 import { EntryPacker } from './entry-packer.js';
 import type { HeapGuard } from './heap/heap-guard.js';

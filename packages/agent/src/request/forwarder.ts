@@ -18,12 +18,11 @@ import {
 import type { Admission } from './admission.js';
 import { type Answer, type Call, isRepeatable } from './call.js';
 import { hasNotRun, isCertificateRefused, outcomeOf } from './call-outcome.js';
-import { cancelled } from './local-read.js';
 import { NOT_SERVING } from './not-serving.js';
 import { PeerCalls, type PeerCallsOptions } from './peer-calls.js';
 import { forwardFailureOf, fromRpcError } from './remote-failure.js';
 import { RepeatedWrites } from './repeated-writes.js';
-import { RequestError } from './request-error.js';
+import { cancelled, RequestError } from './request-error.js';
 import { RetryNews } from './retry-news.js';
 import { longestWaitMs } from './wait-time.js';
 import { type LeaderWatch, whileLeading } from './while-leading.js';

@@ -2,7 +2,7 @@ import { type CancelSignal, type Clock, type Rng, turnsOf } from '@konsul/runtim
 import type { QueryAnswer, State } from '../store/state.js';
 import { ignoredWatches, type WaitableWatchSet } from '../store/watch-set.js';
 import type { ReadEndpoint } from './endpoint.js';
-import { RequestError } from './request-error.js';
+import { cancelled } from './request-error.js';
 import type { ServerRole } from './server-role.js';
 
 export interface WaitingRead {
@@ -111,8 +111,4 @@ export function waitForFire(
     signal?.addEventListener('abort', onAbort);
     cancelWatch = watch.onFire(() => finish(() => resolve(true)));
   });
-}
-
-export function cancelled(): RequestError {
-  return new RequestError('CANCELLED', 'the caller gave up');
 }

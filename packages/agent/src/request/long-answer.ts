@@ -4,8 +4,7 @@ import { isMalformed } from '../store/codec.js';
 import { filteredOut } from '../store/filtered.js';
 import { concatenate } from '../store/snapshot.js';
 import { cutRepeated } from './cut-repeated.js';
-import { cancelled } from './local-read.js';
-import { RequestError } from './request-error.js';
+import { cancelled, RequestError } from './request-error.js';
 import type { ReadAnswer } from './requester.js';
 import { PART_WEIGHT_MAX, weightOf } from './weight.js';
 

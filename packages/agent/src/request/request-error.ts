@@ -96,3 +96,7 @@ export function notDurable(cause: string): RequestError {
   const text = `the write has taken effect, but may be lost with the primary datacenter: ${cause}`;
   return new RequestError('UNKNOWN_OUTCOME', text, { reason: 'NOT_DURABLE' });
 }
+
+export function cancelled(): RequestError {
+  return new RequestError('CANCELLED', 'the caller gave up');
+}

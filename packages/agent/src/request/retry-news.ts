@@ -1,5 +1,5 @@
 import type { CancelSignal, Clock } from '@konsul/runtime';
-import { cancelled } from './local-read.js';
+import { cancelled } from './request-error.js';
 
 /**
  * Wakes a call that is waiting to retry, when an event such as a new leader justifies an early

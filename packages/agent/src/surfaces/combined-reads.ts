@@ -1,6 +1,5 @@
 import type { CancelSignal } from '@konsul/runtime';
-import { cancelled } from '../request/local-read.js';
-import { RequestError, type RequestErrorCode } from '../request/request-error.js';
+import { cancelled, RequestError, type RequestErrorCode } from '../request/request-error.js';
 
 /** The memory for the keys of large answers. When it is full, all are forgotten. */
 const KEY_BYTES_MAX = 1_048_576;

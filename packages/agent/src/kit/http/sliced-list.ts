@@ -1,6 +1,6 @@
 import type { CancelSignal, TurnSource } from '@konsul/runtime';
-import { cancelled } from '../../request/local-read.js';
 import { ListParts } from '../../request/long-answer.js';
+import { cancelled } from '../../request/request-error.js';
 import { PART_WEIGHT_MAX } from '../../request/weight.js';
 
 /** The slices of a list. Testing one with a filter of this cost takes one turn of the event loop. */

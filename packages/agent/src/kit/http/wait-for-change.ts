@@ -1,4 +1,4 @@
-import { cancelled } from '../../request/local-read.js';
+import { cancelled } from '../../request/request-error.js';
 import { jitteredWaitMs } from '../../request/wait-time.js';
 import type { ApiRequest } from './api-request.js';
 import { parseWait } from './read-options.js';

@@ -3,7 +3,7 @@ import type { AclPermissions } from '../access-rule.js';
 import { AnswerCache } from '../cache/answer-cache.js';
 import type { Call } from '../call.js';
 import type { SharedEndpoint } from '../endpoint.js';
-import { cancelled } from '../local-read.js';
+import { cancelled } from '../request-error.js';
 import { type PartOptions, partOptionsOf } from '../show-answer.js';
 import type { ChunkedList } from './chunked-list.js';
 import { type Build, Callers, ListVersion } from './list-version.js';

@@ -4,7 +4,7 @@ import type { AclDemand } from '../access-rule.js';
 import { AnswerCache } from '../cache/answer-cache.js';
 import type { Call } from '../call.js';
 import type { SharedEndpoint } from '../endpoint.js';
-import { cancelled } from '../local-read.js';
+import { cancelled } from '../request-error.js';
 import type { ServerRole } from '../server-role.js';
 import { type PartOptions, partOptionsOf } from '../show-answer.js';
 import { type ChunkedList, type ChunkOptions, chunkList } from './chunked-list.js';

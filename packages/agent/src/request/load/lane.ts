@@ -1,6 +1,6 @@
 import type { CancelSignal, Clock } from '@konsul/runtime';
-import { cancelled } from '../local-read.js';
 import type { RequestError } from '../request-error.js';
+import { cancelled } from '../request-error.js';
 import { FairQueue, type Ticket } from './fair-queue.js';
 
 /** The kinds of work that queue: the first steps of requests, long answers, and large writes. */

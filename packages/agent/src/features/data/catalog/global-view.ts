@@ -6,7 +6,7 @@ import { type ApiResponse, asMap, json, jsonList } from '../../../kit/http/api-r
 import { HttpError } from '../../../kit/http/http-error.js';
 import { readOptionsOf } from '../../../kit/http/read-options.js';
 import type { AnswerContext } from '../../../kit/http/route.js';
-import { cancelled } from '../../../request/local-read.js';
+import { cancelled } from '../../../request/request-error.js';
 import { ListIndexes } from './list-indexes.js';
 import type { ListFilter } from './list-query.js';
 import { summaryInstances, summaryServices } from './lookup-endpoints.js';
