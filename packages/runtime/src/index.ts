@@ -66,4 +66,6 @@ export type {
   StreamTransport,
 } from './transport.js';
 export { trustAnchors } from './trust-anchors.js';
+export type { TurnSource } from './turn-queue.js';
+export { TurnQueue, turnsOf } from './turn-queue.js';
 export { warnOnce } from './warn-once.js';

@@ -1,11 +1,10 @@
-import { seededRng, silentLogger } from '@konsul/runtime';
+import { seededRng, silentLogger, TurnQueue } from '@konsul/runtime';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { LocalRig, localConfig, registrationOf, settle } from '../../test/local/local-rig.js';
 import { serviceWith } from '../../test/support/definitions.js';
 import type { RegisterCommand } from '../features/data/catalog/commands.js';
 import { catalogDeregister, catalogRegister } from '../features/data/catalog/endpoints.js';
 import { RequestError } from '../request/request-error.js';
-import { Turns } from '../request/turns.js';
 
 let rig: LocalRig;
 beforeEach(() => {
@@ -19,7 +18,7 @@ const serviceIds = (): string[] => rig.requester.services('n1').map(({ id }) => 
  * Calls `onTurn` when a long task first yields to the event loop, so that a test can change
  * something in the middle of the task.
  */
-class InterruptedTurns extends Turns {
+class InterruptedTurns extends TurnQueue {
   onTurn: () => void = () => undefined;
   wasTaken = false;
 

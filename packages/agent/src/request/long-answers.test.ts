@@ -8,9 +8,10 @@ import {
   type PortListener,
   type RpcHandler,
 } from '@konsul/rpc';
-import { createSystemRng, systemClock } from '@konsul/runtime';
+import { createSystemRng, systemClock, TurnQueue } from '@konsul/runtime';
 import { afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { encodeCommand } from '../../test/support/commands.js';
+import { withDatacenterRules } from '../../test/support/datacenter-rules.js';
 import { kvList } from '../features/data/kv/endpoints.js';
 import type { KvPair } from '../features/data/kv/table.js';
 import { stateEndpoints } from '../features/registry.js';
@@ -20,13 +21,12 @@ import type { AclDemand } from './access-rule.js';
 import type { Authorizer } from './authorizer.js';
 import type { Endpoint, ServerEndpoint } from './endpoint.js';
 import { answerEnvelopeCodec, requestEnvelopeCodec } from './envelope-codec.js';
-import { REQUEST_METHOD } from './forwarder.js';
 import { answerInParts, LONG_REQUEST_METHOD } from './long-call.js';
+import { REQUEST_METHOD } from './peer-calls.js';
 import { toMethodError } from './remote-failure.js';
 import { RequestError } from './request-error.js';
 import { RequestPath } from './request-path.js';
 import type { ServerRole } from './server-role.js';
-import { Turns } from './turns.js';
 
 const endpoints = stateEndpoints as ReadonlyMap<string, Endpoint>;
 const VALUE_BYTES = 262_144;
@@ -56,7 +56,7 @@ interface AgentParts {
   readonly role?: Partial<ServerRole>;
   /** The servers that the agent knows, by datacenter. */
   readonly servers?: Readonly<Record<string, { readonly host: string; readonly port: number }>>;
-  readonly turns?: Turns;
+  readonly turns?: TurnQueue;
   readonly authorizer?: Authorizer;
   readonly cacheShare?: number;
 }
@@ -82,6 +82,7 @@ function createPath(parts: AgentParts): RequestPath {
     await connections.close();
   });
   const serverRole: ServerRole = {
+    callRules: [],
     isReadyLeader: true,
     leaderEndpoint: undefined,
     isLeaderKnown: true,
@@ -94,21 +95,23 @@ function createPath(parts: AgentParts): RequestPath {
     serve: () => Promise.reject(new Error('nothing is served here')),
     ...role,
   };
-  return new RequestPath({
-    datacenter,
-    endpoints,
-    router,
-    connections,
-    holdTimeoutMs: 7000,
-    callTimeoutMs: () => 60_000,
-    usesTls: false,
-    cacheShare,
-    clock: systemClock,
-    rng,
-    ...(turns === undefined ? {} : { turns }),
-    ...(authorizer === undefined ? {} : { authorizer }),
-    ...(role === undefined ? {} : { role: serverRole }),
-  });
+  return new RequestPath(
+    withDatacenterRules({
+      datacenter,
+      endpoints,
+      router,
+      connections,
+      holdTimeoutMs: 7000,
+      callTimeoutMs: () => 60_000,
+      usesTls: false,
+      cacheShare,
+      clock: systemClock,
+      rng,
+      ...(turns === undefined ? {} : { turns }),
+      ...(authorizer === undefined ? {} : { authorizer }),
+      ...(role === undefined ? {} : { role: serverRole }),
+    }),
+  );
 }
 
 /**
@@ -187,7 +190,7 @@ describe('lists that are longer than a frame', () => {
   });
 
   test('are read only as fast as their reader takes them', async () => {
-    const turns = new Turns();
+    const turns = new TurnQueue();
     const leader = await listen(createPath({ role: {}, turns }));
     const client = createPath({ servers: { dc1: leader } });
     const { value, rest } = await client.read(kvList, everything, { inParts: true });
@@ -219,7 +222,7 @@ describe('lists that are longer than a frame', () => {
   });
 
   test('are no longer read when the reader stops', async () => {
-    const turns = new Turns();
+    const turns = new TurnQueue();
     const leader = await listen(createPath({ role: {}, turns }));
     // The list is too large for this agent to hold, so it is streamed.
     const client = createPath({ servers: { dc1: leader }, cacheShare: 0.5 });

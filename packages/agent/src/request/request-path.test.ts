@@ -10,9 +10,11 @@ import { seededRng } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
+import { withDatacenterRules } from '../../test/support/datacenter-rules.js';
 import { kvApply, kvGet } from '../features/data/kv/endpoints.js';
 import { queryExecute } from '../features/data/queries/endpoints.js';
 import { federationWrite } from '../features/global/federation/endpoints.js';
+import { globalDataRule } from '../features/global/federation/server/global-data-rule.js';
 import { autopilotState } from '../features/operations/autopilot/endpoints.js';
 import { operatorRaftTransferLeader } from '../features/operations/operator/endpoints.js';
 import { snapshotSave } from '../features/operations/snapshots/endpoints.js';
@@ -21,12 +23,13 @@ import { stateSchema } from '../features/state-machine.js';
 import { isMalformed } from '../store/codec.js';
 import { StateHolder } from '../store/state-holder.js';
 import { Admission } from './admission.js';
-import { CROWD_PER_TURN } from './crowd.js';
+import { Call } from './call.js';
+import type { CallRule } from './call-rule.js';
 import type { Endpoint, ServerEndpoint } from './endpoint.js';
 import type { RequestEnvelope } from './envelope.js';
 import { answerEnvelopeCodec, requestEnvelopeCodec } from './envelope-codec.js';
-import type { Caller } from './relay-rule.js';
-import { RequestPath } from './request-path.js';
+import type { Caller } from './inbound-calls.js';
+import { RequestPath, type RequestPathOptions } from './request-path.js';
 import type { ServerRole } from './server-role.js';
 
 const endpoints = stateEndpoints as ReadonlyMap<string, Endpoint>;
@@ -40,11 +43,11 @@ const put = (key: string, value: string): Parameters<typeof kvApply.command>[0] 
 
 /** A server role over a real state. The tests decide about its leadership. */
 class FakeRole implements ServerRole {
+  callRules: ServerRole['callRules'] = [];
   readonly holder = new StateHolder(stateSchema);
   isReadyLeader = true;
   leaderEndpoint: ServerRole['leaderEndpoint'] = undefined;
   lastContactMs: number | undefined = 0;
-  globalRequests: ServerRole['globalRequests'];
   verifications = 0;
   readonly leaderListeners = new Set<() => void>();
   #index = 0;
@@ -134,11 +137,12 @@ beforeEach(() => {
 
 const createPath = (options: {
   isServer: boolean;
+  hasRules?: boolean;
   admit?: () => boolean;
   admission?: Admission;
   detour?: (datacenter: string) => boolean;
-}): RequestPath =>
-  new RequestPath({
+}): RequestPath => {
+  const parts: RequestPathOptions = {
     datacenter: 'dc1',
     endpoints,
     router,
@@ -152,7 +156,9 @@ const createPath = (options: {
     admission: options.admission,
     ...(options.detour === undefined ? {} : { detour: options.detour }),
     ...(options.admit === undefined ? {} : { admit: options.admit }),
-  });
+  };
+  return new RequestPath(options.hasRules === false ? parts : withDatacenterRules(parts));
+};
 
 const runQuery = (path: RequestPath, consistency: string, maxStaleMs = 0): Promise<unknown> => {
   const asked = { idOrName: 'q', segment: '', near: '', limit: 0, isOfMesh: false };
@@ -215,17 +221,54 @@ describe('on the leader', () => {
   test.each([true, false])(
     'the answer to a write of a global key says whether it is pending: %s',
     async (isHeld) => {
-      const path = createPath({ isServer: true });
-      role.globalRequests = {
+      const requests = {
         takes: () => true,
-        writeLocked: (commit) => commit(),
+        confirmRead: async () => undefined,
+        writeLocked: vi.fn(),
         write: async () => ({ answer: true as never, isHeld }),
       };
+      const dataLossGuard = { requireOwnData() {}, requireTokens() {}, regionsBlocker: vi.fn() };
+      role.callRules = [globalDataRule({ holder: role, requests, dataLossGuard })];
+      const path = createPath({ isServer: true });
       const onPending = vi.fn();
       expect(await path.write(kvApply, put('global/k', 'v'), { onPending })).toBe(true);
       expect(onPending).toHaveBeenCalledTimes(isHeld ? 0 : 1);
     },
   );
+
+  test('a call meets each step of all call rules in the order of their list', async () => {
+    const steps: string[] = [];
+    const noting = (name: string): CallRule => {
+      const note = <Value>(step: string, value: Value): Value => {
+        steps.push(`${step} ${name}`);
+        return value;
+      };
+      return {
+        requireReady: () => note('ready', undefined),
+        restrict: (_call, may) => note('restrict', may),
+        rightsForRequest: (_call, may) => note('rights', may),
+        wrapRead: (endpoint) => note('read', endpoint),
+        beforeConsistentRead: () => note('consistent', undefined),
+        interceptWrite: (write, next) => note('write', next)(write),
+      };
+    };
+    role.callRules = [noting('a'), noting('b')];
+    const path = createPath({ isServer: true });
+    const ofBoth = (...names: string[]) => names.flatMap((step) => [`${step} a`, `${step} b`]);
+    await path.write(kvApply, put('k', 'v'));
+    expect(steps.splice(0)).toEqual(ofBoth('ready', 'restrict', 'rights', 'write'));
+    await path.read(kvGet, { key: 'k' }, { consistency: 'consistent' });
+    // The rights are judged again after the wait for the other servers.
+    expect(steps).toEqual(
+      ofBoth('ready', 'restrict', 'rights', 'read', 'consistent', 'restrict', 'rights'),
+    );
+  });
+
+  test('a later call rule gets only the rights that an earlier one has left', async () => {
+    role.callRules = [{ restrict: () => () => false }, { restrict: (_call, may) => may }];
+    const path = createPath({ isServer: true });
+    await expect(path.write(kvApply, put('k', 'v'))).rejects.toMatchObject({ code: 'DENIED' });
+  });
 
   test('only a consistent read asks the other servers for confirmation', async () => {
     const path = createPath({ isServer: true });
@@ -260,8 +303,9 @@ describe('on the leader', () => {
   test('blocking reads that one change wakes are answered a few in each turn of the event loop', async () => {
     const path = createPath({ isServer: true });
     await path.write(kvApply, put('k', 'v1'));
+    const wakeUpsPerTurn = 16;
     let answerCount = 0;
-    const waiting = Array.from({ length: 10 * CROWD_PER_TURN }, async () => {
+    const waiting = Array.from({ length: 10 * wakeUpsPerTurn }, async () => {
       const { index } = await path.read(kvGet, { key: 'k' }, { minIndex: 1 });
       answerCount += 1;
       return index;
@@ -271,7 +315,7 @@ describe('on the leader', () => {
       await new Promise((resolve) => setImmediate(resolve));
       clock.runNext();
       // Allow two batches of answers: the first one is not delayed.
-      expect(answerCount - before).toBeLessThanOrEqual(2 * CROWD_PER_TURN);
+      expect(answerCount - before).toBeLessThanOrEqual(2 * wakeUpsPerTurn);
     }
     expect(new Set(await Promise.all(waiting))).toEqual(new Set([2]));
   });
@@ -911,6 +955,25 @@ describe('requests between agents', () => {
     expect(connections.calls).toEqual([]);
     await path.answerEnvelope(bytes('dc2', []), callerOf('dc1'));
     expect(connections.calls).toHaveLength(1);
+  });
+
+  test('a server without rules exchanges no calls with other datacenters', async () => {
+    addServer('b', 'dc2', 9002);
+    const path = createPath({ isServer: true, hasRules: false });
+    const refusal = { code: 'NO_PATH_TO_DATACENTER', detail: expect.stringContaining('no rules') };
+    const bytes = (fields: Partial<RequestEnvelope> = {}): Uint8Array =>
+      requestEnvelopeCodec.encode({
+        ...Call.ofRequest(kvGet as Endpoint, { key: 'k' }, {}).envelope(),
+        ...fields,
+      });
+    await expect(path.read(kvGet, { key: 'k' }, { datacenter: 'dc2' })).rejects.toMatchObject(
+      refusal,
+    );
+    expect(connections.calls).toEqual([]);
+    await expect(path.answerEnvelope(bytes(), callerOf('dc2'))).rejects.toMatchObject(refusal);
+    for (const claim of [{ route: ['dc2'] }, { tenant: 'dc2' }])
+      await expect(path.answerLong(bytes(claim), callerOf('dc1'))).rejects.toMatchObject(refusal);
+    await expect(path.answerEnvelope(bytes(), callerOf('dc1'))).resolves.toBeDefined();
   });
 
   test('the leader learns from which datacenter a forwarded call came', async () => {

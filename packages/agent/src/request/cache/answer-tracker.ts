@@ -1,10 +1,10 @@
+import { turnsOf } from '@konsul/runtime';
 import type { Call } from '../call.js';
 import type { AnswerMetadata } from '../envelope.js';
 import { type WaitingWorld, waitForFire } from '../local-read.js';
 import type { ServerRole } from '../server-role.js';
 import { jitteredWaitMs } from '../wait-time.js';
-import type { Changes, ChangesRequest } from './changes-endpoint.js';
-import { randomName } from './random-name.js';
+import { type Changes, type ChangesRequest, randomName } from './changes-endpoint.js';
 import type { ReadWatch } from './watched-read.js';
 
 /** A subscriber's session ends when its agent has sent nothing for this long. */
@@ -93,10 +93,11 @@ export class AnswerTracker {
     for (const answerId of forgotten) this.#forget(session, answerId);
     session.seenCount += session.reports.splice(0, seenCount - session.seenCount).length;
     if (options.minIndex > 0 && session.reports.length === 0) {
-      const { clock, rng, crowd } = this.#world;
+      const { clock, rng } = this.#world;
       const untilMs = clock.nowMs() + jitteredWaitMs(options.waitMs, rng);
       const onFire = (wake: () => void): (() => void) => this.#onNews(session, wake);
-      if (await (wait ?? waitForFire)({ onFire }, { untilMs, signal, clock })) await crowd.enter();
+      const isFired = await (wait ?? waitForFire)({ onFire }, { untilMs, signal, clock });
+      if (isFired) await turnsOf(clock).admit();
     }
     const isEnded = this.#sessions.get(subscriber) !== session;
     const mayConfirm = isStale || wait !== undefined || this.#role.isReadyLeader;

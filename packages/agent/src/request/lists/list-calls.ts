@@ -6,7 +6,7 @@ import { RequestError } from '../request-error.js';
 import { type PartOptions, partOptionsOf } from '../show-answer.js';
 import { HeldLists, type HeldPart } from './held-lists.js';
 import { joinParts } from './join-parts.js';
-import { Pace, valuesInTurns } from './pace.js';
+import { paceByWeight, valuesInTurns } from './pace.js';
 import { encodeHashes, LIST_WEIGHT_MAX, latin1, PARTS_WEIGHT_MAX } from './wire.js';
 
 /** One attempt to have a call answered by another agent. */
@@ -18,8 +18,8 @@ export interface Hop {
 }
 
 export interface ListCallsOptions extends PartOptions {
-  /** Whether a datacenter is outside of a region that this server enforces. */
-  readonly isOutside: (datacenter: string) => boolean;
+  /** Whether a datacenter must learn nothing about the data of the calls that it passes on. */
+  readonly isUntrusted: (datacenter: string) => boolean;
   readonly metrics?: Metrics | undefined;
 }
 
@@ -91,7 +91,7 @@ export class ListCalls {
       this.#options.metrics?.increment('rpc.lists.whole', 1, labels);
     }
     const named = offered.map((part) => (typeof part === 'string' ? held.part(part) : part));
-    const pace = new Pace(partOptionsOf(call, this.#options));
+    const pace = paceByWeight(partOptionsOf(call, this.#options));
     const weightMax = this.#weightMax;
     const joining = { endpoint: call.endpoint, named, held, key: keyOf(call), weightMax, pace };
     const parts = await joinParts(answer.messages(), joining).catch(throwRpcError);
@@ -115,9 +115,9 @@ export class ListCalls {
   #send(call: Call, { peer, send }: Hop): Promise<Answer> {
     const { heldParts, datacenter } = call.options;
     if (heldParts === undefined) return send(call);
-    // With the hashes, a relay outside of a region could test guesses about the region's data.
+    // With the hashes, a datacenter on the way could test guesses about the data.
     const next = peer.datacenter ?? datacenter;
-    const isLeaving = datacenter !== '' && next !== datacenter && this.#options.isOutside(next);
+    const isLeaving = datacenter !== '' && next !== datacenter && this.#options.isUntrusted(next);
     if (isLeaving || this.#offeredBytes + heldParts.length > HELD_PARTS_BYTES_MAX) {
       return send(call.with({ heldParts: new Uint8Array(0) }));
     }

@@ -1,15 +1,14 @@
-import type { Clock } from '@konsul/runtime';
+import { type Clock, turnsOf } from '@konsul/runtime';
 import type { AclPermissions } from '../access-rule.js';
 import { AnswerCache } from '../cache/answer-cache.js';
 import type { Call } from '../call.js';
-import type { Crowd } from '../crowd.js';
 import type { SharedEndpoint } from '../endpoint.js';
-import { cancelled } from '../local-read.js';
+import { cancelled } from '../request-error.js';
 import { type PartOptions, partOptionsOf } from '../show-answer.js';
-import type { CutList } from './cut-list.js';
-import type { EncodedParts } from './encoded-parts.js';
-import { Callers, type Cut, ListVersion } from './list-version.js';
-import { Pace } from './pace.js';
+import type { ChunkedList } from './chunked-list.js';
+import { type Build, Callers, ListVersion } from './list-version.js';
+import { paceByWeight } from './pace.js';
+import type { EncodedParts } from './part.js';
 import { rightsKeyOf } from './rights-key.js';
 import { type Selection, selectItems } from './select-items.js';
 import { latin1 } from './wire.js';
@@ -27,7 +26,6 @@ export interface WantedList {
 
 /** The things that selections share with the whole lists. */
 interface Shared {
-  readonly crowd: Crowd;
   readonly encoded: EncodedParts;
   readonly clock: Clock;
 }
@@ -41,8 +39,8 @@ export class SelectedLists {
   readonly #shared: Shared;
   readonly #cache: AnswerCache<ListVersion>;
   /** Selections from versions that a newer one has overtaken, while callers still come for them. */
-  readonly #late = new WeakMap<ListVersion, Map<string | undefined, CutList>>();
-  readonly #cuts = new Map<string, Cut>();
+  readonly #late = new WeakMap<ListVersion, Map<string | undefined, ChunkedList>>();
+  readonly #builds = new Map<string, Build>();
 
   constructor(options: PartOptions, shared: Shared, bytesMax: number) {
     this.#cache = new AnswerCache(bytesMax);
@@ -51,7 +49,7 @@ export class SelectedLists {
   }
 
   /** The items of one version that a caller gets. */
-  async of(whole: ListVersion, wanted: WantedList): Promise<CutList | undefined> {
+  async of(whole: ListVersion, wanted: WantedList): Promise<ChunkedList | undefined> {
     const { endpoint, call, may } = wanted;
     const seesAll = whole.demands.every((demand) => may(demand));
     const hasFilter = endpoint.sharing.filtering?.without(call.request) !== undefined;
@@ -63,7 +61,7 @@ export class SelectedLists {
       const known = key === undefined ? undefined : this.#cache.find(key);
       const list = known?.number === whole.number ? known.list : this.#late.get(whole)?.get(key);
       if (list !== undefined) return list;
-      const running = this.#cuts.get(key ?? '');
+      const running = this.#builds.get(key ?? '');
       if (running === undefined) {
         // A job that can still be refused would end the work for all of its callers.
         const isLong = (whole.list?.weight ?? 0) >= this.#options.partWeightMax;
@@ -72,19 +70,19 @@ export class SelectedLists {
         await admitting;
       } else if (running.version.number === whole.number && running.callers.join(call.signal)) {
         const version = await running.done;
-        await this.#shared.crowd.enter();
+        await turnsOf(this.#shared.clock).admit();
         return version.list;
       } else {
         // Its results save most of the work. Its failure is reported to its own callers.
         await running.done.catch(() => undefined);
-        await this.#shared.crowd.enter();
+        await turnsOf(this.#shared.clock).admit();
       }
     }
   }
 
-  #begin(whole: ListVersion, { endpoint, call, may }: WantedList, key: string | undefined): Cut {
+  #begin(whole: ListVersion, { endpoint, call, may }: WantedList, key: string | undefined): Build {
     const { encoded } = this.#shared;
-    const source = whole.list as CutList;
+    const source = whole.list as ChunkedList;
     const known = key === undefined ? undefined : this.#cache.find(key);
     const former = known?.restoredIndex === whole.restoredIndex ? known : undefined;
     const version = new ListVersion(whole.number, whole);
@@ -98,20 +96,20 @@ export class SelectedLists {
       encoded,
       partWeightMax: this.#options.partWeightMax,
       former: former?.list,
-      pace: new Pace(isQueued ? partOptionsOf(call, this.#options) : this.#options, callers),
+      pace: paceByWeight(isQueued ? partOptionsOf(call, this.#options) : this.#options, callers),
       may,
       filter: endpoint.sharing.filtering?.compile(call.request),
       selections: version.results as WeakMap<object, Selection>,
     });
-    const cut = { version, callers, done: this.#finish(key, { version, whole }, making) };
-    if (key !== undefined) this.#cuts.set(key, cut);
-    return cut;
+    const build = { version, callers, done: this.#finish(key, { version, whole }, making) };
+    if (key !== undefined) this.#builds.set(key, build);
+    return build;
   }
 
   async #finish(
     key: string | undefined,
     { version, whole }: { readonly version: ListVersion; readonly whole: ListVersion },
-    making: Promise<CutList>,
+    making: Promise<ChunkedList>,
   ): Promise<ListVersion> {
     const cache = this.#cache;
     try {
@@ -122,7 +120,7 @@ export class SelectedLists {
       }
       return version;
     } finally {
-      if (key !== undefined) this.#cuts.delete(key);
+      if (key !== undefined) this.#builds.delete(key);
       const isNewest = key !== undefined && (cache.find(key)?.number ?? 0) < version.number;
       if (isNewest && version.list !== undefined) version.keepIn(cache, key, this.#shared.clock);
       else version.release();

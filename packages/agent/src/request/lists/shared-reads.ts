@@ -1,4 +1,4 @@
-import type { Cancel, Metrics } from '@konsul/runtime';
+import { type Cancel, type Metrics, turnsOf } from '@konsul/runtime';
 import { ignoredWatches } from '../../store/watch-set.js';
 import type { AclPermissions } from '../access-rule.js';
 import type { Answer, Call } from '../call.js';
@@ -65,7 +65,7 @@ export class SharedReads {
     this.#role = role;
     this.#world = world;
     this.#options = options;
-    this.#lists = new SharedLists(role, world, options.parts, options.bytesMax);
+    this.#lists = new SharedLists(role, world.clock, options.parts, options.bytesMax);
   }
 
   /** Answers a short list from the first read, and any other from the shared lists. */
@@ -76,7 +76,7 @@ export class SharedReads {
     waiting?: Waiting,
   ): Promise<Answer | Unchanged> {
     const { sharing } = endpoint;
-    // A tenant's lists are not kept, since its filters could push all others out of the cache.
+    // These callers' lists are not kept, since their filters could push all others out of the cache.
     if (call.options.tenant !== undefined) return this.#show<never>(endpoint, call, first);
     if (sharing.isUnwatched?.(call.request) === true) {
       return this.#stream(endpoint, call, first, 'order');
@@ -103,11 +103,11 @@ export class SharedReads {
     { untilMs }: Unchanged,
     wait: typeof waitForFire = waitForFire,
   ): Promise<void> {
-    const { clock, crowd } = this.#world;
+    const { clock } = this.#world;
     const nextMs = (Math.floor(clock.nowMs() / RECHECK_MS) + 1) * RECHECK_MS;
     const onFire = (wake: () => void): Cancel => clock.schedule(nextMs, wake);
     await wait({ onFire }, { untilMs, signal: call.signal, clock });
-    await crowd.enter();
+    await turnsOf(clock).admit();
   }
 
   /** A short list does not wait in the queue of long answers. */
@@ -135,9 +135,9 @@ export class SharedReads {
     const { judge, parts } = this.#options;
     const asked = { endpoint, call, may: judge(call) };
     if (first.isShort !== true && !this.#lists.isKnown(asked)) await call.job?.admit();
-    // The callers resume in one turn, since a change between two turns would begin another cut. So
+    // The callers resume in one turn, since a change between two turns would begin another build. So
     // nothing before `present` may walk the list.
-    await this.#lists.outdatedCut(asked);
+    await this.#lists.outdatedBuild(asked);
     const { state } = this.#role;
     const may = judge(call);
     const { index, value } = endpoint.read(state, call.request, ignoredWatches);

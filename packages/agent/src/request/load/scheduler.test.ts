@@ -1,20 +1,20 @@
 import { createFederationRouter } from '@konsul/federation-router';
 import type { ConnectionPool } from '@konsul/rpc';
-import { Cancellation, type Clock, seededRng } from '@konsul/runtime';
+import { Cancellation, type Clock, seededRng, turnsOf } from '@konsul/runtime';
 import { expect, test } from 'vitest';
 import { encodeCommand } from '../../../test/support/commands.js';
 import { healthCheckOutputs } from '../../features/data/health/check-outputs.js';
 import { kvList } from '../../features/data/kv/endpoints.js';
 import { stateSchema } from '../../features/state-machine.js';
+import { demandAll } from '../../kit/access-rules.js';
 import { toHttpError } from '../../kit/http/http-error.js';
 import { count, listCodec, messageCodec, text } from '../../store/message.js';
 import { StateHolder } from '../../store/state-holder.js';
-import { type AclPermissions, demandAll, openRule } from '../access-rule.js';
+import { type AclPermissions, openRule } from '../access-rule.js';
 import type { ReadEndpoint, ServerEndpoint, WriteEndpoint } from '../endpoint.js';
 import { RequestError } from '../request-error.js';
 import { RequestPath } from '../request-path.js';
 import type { ServerRole } from '../server-role.js';
-import { Turns } from '../turns.js';
 import { callerOf } from './cost-ledger.js';
 
 type Size = { readonly size: number };
@@ -67,6 +67,7 @@ class Scene {
         return holder.state;
       },
       serve: async () => ({ size: 7 }),
+      callRules: [],
       onLeaderChanged: () => () => undefined,
       createWatchSet: () => holder.createWatchSet(),
       propose: ({ length: bytes }: Uint8Array) =>
@@ -94,7 +95,7 @@ class Scene {
       usesTls: false,
       clock,
       rng,
-      turns: new Turns({ clock, offload: (work) => work() }),
+      turns: turnsOf(clock),
       role: role as unknown as ServerRole,
       authorizer: { permissionsOf },
       overloaded: { raise: (evidence) => this.evidence.push(evidence) },

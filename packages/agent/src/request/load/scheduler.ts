@@ -1,6 +1,5 @@
 import { nextTick } from 'node:process';
-import type { Clock, Metrics } from '@konsul/runtime';
-import type { Turns } from '../turns.js';
+import type { Clock, Metrics, TurnQueue } from '@konsul/runtime';
 import { CostLedger } from './cost-ledger.js';
 import { Lane, type LaneName, type LaneTicket, type Step, type Waiter } from './lane.js';
 import { overloadEvidence } from './overload-evidence.js';
@@ -17,7 +16,7 @@ const EVIDENCE_INTERVAL_MS = 1000;
 
 export interface SchedulerOptions {
   readonly clock: Clock;
-  readonly turns: Turns;
+  readonly turns: TurnQueue;
   readonly metrics?: Metrics | undefined;
   /** Raised while work is refused or waits long. */
   readonly overloaded?: { raise(evidence: string): void } | undefined;
@@ -29,13 +28,14 @@ export interface TimedWaiter extends Waiter {
 }
 
 /**
- * Shares an agent's time among its callers. Work waits only while earlier work has used up the present
+ * Decides which caller's work runs next, so that callers share the agent's time. Long answers together
+ * hold one place in the queue of turns. A request waits only while earlier ones have used up the present
  * turn of the event loop, so Raft and urgent calls, which never wait here, are served in between.
  */
 export class Scheduler {
   readonly ledger: CostLedger;
   readonly clock: Clock;
-  readonly turns: Turns;
+  readonly turns: TurnQueue;
   readonly #options: SchedulerOptions;
   readonly #lanes: Readonly<Record<LaneName, Lane>>;
   /** The time of first steps since the event loop was last seen to turn. */

@@ -4,6 +4,7 @@ import {
   type Metrics,
   parseGoDurationMs,
   type Rng,
+  type TurnQueue,
 } from '@konsul/runtime';
 import { failedRead } from '../../kit/http/answer-read.js';
 import { type ApiResponse, text } from '../../kit/http/api-response.js';
@@ -12,9 +13,8 @@ import type { ReuseText } from '../../kit/http/json-text.js';
 import { parseWait } from '../../kit/http/read-options.js';
 import type { HttpConfig } from '../../kit/http/route.js';
 import { splitTarget, type UrlTarget } from '../../kit/http/url-path.js';
-import { CombinedReads } from '../../request/cache/combined-reads.js';
-import type { Turns } from '../../request/turns.js';
 import { jitteredWaitMs } from '../../request/wait-time.js';
+import { CombinedReads } from '../combined-reads.js';
 import type { Auditor } from './auditor.js';
 import type { CachedHttpResponse } from './cached-response.js';
 import type { Dispatcher } from './dispatcher.js';
@@ -39,7 +39,7 @@ export interface ResponderOptions {
   /** Memory limit for cached answers; 0 turns the cache off. */
   readonly responseCacheBytesMax: number;
   readonly audit: Auditor | undefined;
-  readonly turns: Turns;
+  readonly turns: TurnQueue;
   readonly metrics: Metrics;
   readonly clock: Clock;
   readonly rng: Rng;

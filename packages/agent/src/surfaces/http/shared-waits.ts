@@ -1,6 +1,5 @@
-import type { Clock } from '@konsul/runtime';
+import { type Clock, turnsOf } from '@konsul/runtime';
 import type { AnswerCache } from '../../request/cache/answer-cache.js';
-import { Crowd } from '../../request/crowd.js';
 import type { CachedHttpResponse } from './cached-response.js';
 
 /**
@@ -47,7 +46,7 @@ interface Group {
   /** The answer that the waiting requests already have. When it changes, the group is woken. */
   answer: CachedHttpResponse;
   /** Releases the answer, which the group keeps pinned in the cache and watched for changes. */
-  letGo: () => void;
+  unpin: () => void;
   isReading: boolean;
 }
 
@@ -71,11 +70,9 @@ export class SharedWaits {
    * handled individually.
    */
   readonly #unkept = new Map<string, number>();
-  readonly #crowd: Crowd;
 
   constructor(options: SharedWaitsOptions) {
     this.#options = options;
-    this.#crowd = new Crowd(options.clock);
   }
 
   /**
@@ -98,7 +95,7 @@ export class SharedWaits {
     if (known.index < request.minIndex || request.isCancelled) return undefined;
     const outcome = await this.#join(request, known);
     if (outcome === 'timeout') return await this.#present(request, 0);
-    await this.#crowd.enter();
+    await turnsOf(this.#options.clock).admit(this);
     return outcome;
   }
 
@@ -170,7 +167,7 @@ export class SharedWaits {
       requests: new Set(),
       read,
       answer,
-      letGo: this.#hold(answer),
+      unpin: this.#pin(answer),
       isReading: false,
     };
     this.#groups.set(key, group);
@@ -190,16 +187,16 @@ export class SharedWaits {
 
   #dissolve(key: string, group: Group): void {
     this.#groups.delete(key);
-    group.letGo();
+    group.unpin();
   }
 
-  #hold(answer: CachedHttpResponse): () => void {
+  #pin(answer: CachedHttpResponse): () => void {
     const { cache } = this.#options;
-    cache.hold(answer);
+    cache.pin(answer);
     const stopFollowing = answer.validator.follow();
     return () => {
       stopFollowing();
-      cache.letGo(answer);
+      cache.unpin(answer);
     };
   }
 
@@ -212,7 +209,7 @@ export class SharedWaits {
     for (let count = 1; group.requests.size > 0 && hasChanged(group.answer); count += 1) {
       // Yield before reading, so that the read does not run inside the code that reported the
       // change. That code may be in the middle of applying the log.
-      await this.#crowd.enter();
+      await turnsOf(this.#options.clock).admit(this);
       const answer = await this.#read(key, group.read, true);
       const requests = [...group.requests];
       // Compare the bodies only if the index does not decide, since they may have megabytes.
@@ -228,10 +225,10 @@ export class SharedWaits {
         else if (count > IDLE_READ_COUNT_MAX) request.wake?.(undefined);
       }
       if (answer === undefined || group.requests.size === 0) break;
-      const { letGo } = group;
+      const { unpin } = group;
       group.answer = answer;
-      group.letGo = this.#hold(answer);
-      letGo();
+      group.unpin = this.#pin(answer);
+      unpin();
     }
     group.isReading = false;
   }

@@ -1,0 +1,51 @@
+import type { ConnectionPool, Peer } from '@konsul/rpc';
+import type { ServerEndpoint } from '../request/endpoint.js';
+import type { AnswerMetadata } from '../request/envelope.js';
+import { answerEnvelopeCodec, requestEnvelopeCodec } from '../request/envelope-codec.js';
+import { REQUEST_METHOD } from '../request/peer-calls.js';
+import { isMalformed } from '../store/codec.js';
+
+interface Question<Request> {
+  readonly request: Request;
+  readonly deadlineMs: number;
+  readonly token?: string;
+}
+
+/**
+ * Sends a request to one specific server. The endpoint must be one that any server answers, without
+ * a leader. Rejects if no answer arrives or the answer cannot be decoded.
+ */
+export async function askServer<Request, Response>(
+  connections: ConnectionPool,
+  peer: Peer,
+  endpoint: ServerEndpoint<Request, Response>,
+  options: Question<Request>,
+): Promise<Response> {
+  return (await askServerInFull(connections, peer, endpoint, options)).answer;
+}
+
+/** Like {@link askServer}, with the answer's metadata. */
+export async function askServerInFull<Request, Response>(
+  connections: ConnectionPool,
+  peer: Peer,
+  endpoint: ServerEndpoint<Request, Response>,
+  options: Question<Request>,
+): Promise<{ readonly answer: Response; readonly metadata: AnswerMetadata }> {
+  const { request, deadlineMs, token = '' } = options;
+  const question = requestEnvelopeCodec.encode({
+    endpoint: endpoint.name,
+    datacenter: '',
+    token,
+    consistency: 'stale',
+    minIndex: 0,
+    waitMs: 0,
+    maxStaleMs: 0,
+    body: endpoint.request.encode(request),
+  });
+  const bytes = await connections.call(peer, REQUEST_METHOD, question, { deadlineMs });
+  const envelope = answerEnvelopeCodec.decode(bytes);
+  if (isMalformed(envelope)) throw new RangeError(envelope.reason);
+  const answer = endpoint.response.decode(envelope.body);
+  if (isMalformed(answer)) throw new RangeError(answer.reason);
+  return { answer, metadata: envelope };
+}

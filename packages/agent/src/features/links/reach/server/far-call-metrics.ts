@@ -1,0 +1,55 @@
+import type { Clock, Metrics } from '@konsul/runtime';
+import type { Call } from '../../../../request/call.js';
+import { RequestError } from '../../../../request/request-error.js';
+
+/** Endpoints whose requests name a service. */
+const SERVICE_ENDPOINTS: ReadonlySet<string> = new Set([
+  'Catalog.ServiceNodes',
+  'Health.ServiceNodes',
+]);
+
+/**
+ * The maximum number of services that get their own metric label. A limit is needed because callers
+ * can ask for any name.
+ */
+const SERVICE_COUNT_MAX = 500;
+
+/** Counts the requests that this datacenter sends to others. */
+export class FarCallMetrics {
+  readonly #parts: {
+    readonly datacenter: string;
+    readonly metrics: Metrics;
+    readonly clock: Clock;
+  };
+  readonly #services = new Set<string>();
+
+  constructor(parts: {
+    readonly datacenter: string;
+    readonly metrics: Metrics;
+    readonly clock: Clock;
+  }) {
+    this.#parts = parts;
+  }
+
+  /** Records a finished request. Requests to datacenters that do not exist are not counted. */
+  note(call: Call, datacenter: string, startedAtMs: number, error?: unknown): void {
+    const { metrics, clock, datacenter: own } = this.#parts;
+    if (error instanceof RequestError && error.code === 'NO_PATH_TO_DATACENTER') return;
+    const ends = { source_dc: own, target_dc: datacenter };
+    metrics.increment('cross_dc.queries_total', 1, { ...ends, service: this.#serviceOf(call) });
+    // Do not record the duration of a blocking query: it says nothing about the latency of the
+    // route.
+    if (call.options.minIndex > 0) return;
+    const seconds = (clock.nowMs() - startedAtMs) / 1000;
+    metrics.sample('cross_dc.query_duration_seconds', seconds, ends);
+  }
+
+  #serviceOf(call: Call): string {
+    if (!SERVICE_ENDPOINTS.has(call.endpoint.name)) return '';
+    const { service } = call.request as { readonly service: string };
+    const isKnown = this.#services.has(service);
+    if (!isKnown && this.#services.size >= SERVICE_COUNT_MAX) return 'other';
+    this.#services.add(service);
+    return service;
+  }
+}

@@ -1,0 +1,74 @@
+import type { Pace } from '@konsul/runtime';
+import { filteredOut } from '../../store/filtered.js';
+import { PASSED_OVER_WEIGHT } from '../long-answer.js';
+import { Chunker, type ChunkerOptions, REUSE_WORK } from './chunker.js';
+import type { Part } from './part.js';
+import { Hidden } from './sharing.js';
+
+let lastContentId = 0;
+
+/** One version of a list. */
+export interface ChunkedList {
+  readonly parts: readonly Part[];
+  readonly weight: number;
+  readonly itemCount: number;
+  /** Set if the list was made for one caller's rights, and lacks something because of them. */
+  readonly hidden: Hidden | undefined;
+  /** Stays the same from one version to the next while the items do. */
+  readonly contentId: number;
+}
+
+export interface ChunkOptions extends ChunkerOptions {
+  /** An earlier version of the list, whose unchanged parts are reused. */
+  readonly former: ChunkedList | undefined;
+  readonly pace: Pace;
+  /** Asked before each further turn. False ends the work. */
+  readonly fits?: (size: Pick<ChunkedList, 'weight' | 'itemCount'>) => boolean;
+}
+
+/** Walks a whole list, and chunks it into parts. @returns undefined if it does not fit. */
+export async function chunkList(
+  items: Iterable<unknown>,
+  options: ChunkOptions,
+): Promise<ChunkedList | undefined> {
+  const { former, pace, fits } = options;
+  const chunker = await chunkerAfter(options);
+  let hidden: Hidden | undefined;
+  for (const item of items) {
+    let work = PASSED_OVER_WEIGHT;
+    if (item instanceof Hidden) hidden = item.join(hidden);
+    else if (item !== filteredOut) work = Math.max(work, chunker.add(item));
+    if (!pace.isDue(work)) continue;
+    if (fits?.(chunker) === false) return undefined;
+    await pace.next();
+  }
+  return finishList(chunker, former, hidden);
+}
+
+/** A chunker that may reuse every part of the former version. */
+export async function chunkerAfter(options: ChunkOptions): Promise<Chunker> {
+  const { former, pace } = options;
+  const chunker = new Chunker(options);
+  for (const part of former?.parts ?? []) {
+    chunker.offer(part);
+    if (pace.isDue(2 * REUSE_WORK)) await pace.next();
+  }
+  return chunker;
+}
+
+/** @returns `former` itself if nothing has changed. */
+export function finishList(
+  chunker: Chunker,
+  former: ChunkedList | undefined,
+  hidden?: Hidden,
+): ChunkedList {
+  const parts = chunker.finish();
+  const isSame =
+    former?.parts.length === parts.length &&
+    former.hidden === hidden &&
+    former.parts.every((part, at) => part === parts[at]);
+  if (isSame) return former;
+  const { weight, itemCount } = chunker;
+  lastContentId += 1;
+  return { parts, weight, itemCount, hidden, contentId: lastContentId };
+}
