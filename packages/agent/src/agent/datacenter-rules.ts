@@ -38,7 +38,7 @@ export function createDatacenterRules(parts: DatacenterRuleParts): DatacenterRul
   const { datacenter, role, relays, waitingCountMax } = parts;
   return {
     inbound: [new TenantFilter(datacenter, role, waitingCountMax), relayFilter(datacenter, relays)],
-    outbound: (lent) => createOutbound(parts, lent),
+    outbound: (pathParts) => createOutbound(parts, pathParts),
     isUntrusted: (other) => residencyOf(role.state, datacenter)?.isOutside(other) === true,
   };
 }

@@ -25,7 +25,7 @@ export interface InboundFilter {
   intercept?(call: Call, requestBytes: number, next: Send): Promise<Answer> | undefined;
 }
 
-/** The means that the request path lends for calls to other datacenters. */
+/** The parts of the request path that the rules need to call other datacenters. */
 export interface OutboundParts {
   readonly forwarder: Pick<Forwarder, 'toServers' | 'outcome'>;
   /** Whether this server's state has every write that was acknowledged so far. */

@@ -62,7 +62,7 @@ export interface RequestPathOptions extends Omit<ForwarderOptions, 'turns' | 'li
   readonly heapLimitBytes?: number | undefined;
 }
 
-/** A server's two ways for a call. */
+/** Where a server sends a call, by the datacenter that the call is for. */
 interface ServerRoutes {
   readonly ownCalls: OwnDatacenterCalls;
   readonly toOtherDatacenter: Send;
