@@ -79,7 +79,6 @@ export async function pageVerdict(browser, { at, token, kind, name }) {
       await page.getByText('You may not see this.').waitFor();
       return DENIED;
     }
-    await response.finished();
     const shown = page.locator(view === 'map' ? '.datacenters > li' : 'main').first();
     const verdict = shown.locator('[data-verdict][data-examined]');
     return plain(
