@@ -1,4 +1,5 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { systemClock } from './clock.js';
 import { TurnQueue, turnsOf } from './turn-queue.js';
 
 /** A clock whose event loop the test turns. */
@@ -95,4 +96,29 @@ test('a slice that throws does not stop the queue', async () => {
   await expect(clock.turn()).rejects.toThrow('broken');
   await clock.turn();
   await expect(next).resolves.toBeUndefined();
+});
+
+test('the queue goes on after fake timers have dropped its callbacks', async () => {
+  const turns = turnsOf(systemClock);
+  onTestFinished(() => void vi.useRealTimers());
+  vi.useFakeTimers({ toFake: ['setImmediate'] });
+  const earlier = [turns.next(), ...Array.from({ length: 20 }, () => turns.admit())];
+  vi.useRealTimers();
+  await new Promise(setImmediate);
+  const later = [turns.next(), turns.admit()];
+  await expect(Promise.all([...earlier, ...later])).resolves.toHaveLength(23);
+});
+
+test('a clock may run deferred callbacks at once', async () => {
+  const turns = new TurnQueue({ defer: (callback) => callback() });
+  await turns.next();
+  await Promise.all(Array.from({ length: 40 }, () => turns.admit()));
+  expect(turns.count).toBe(1);
+});
+
+test('a burst of small steps asks the clock once', () => {
+  const defer = vi.fn();
+  const turns = new TurnQueue({ defer });
+  for (let step = 0; step < 2000; step += 1) void turns.admit();
+  expect(defer).toHaveBeenCalledTimes(1);
 });

@@ -24,7 +24,9 @@ interface SmallSteps {
  * The queue never waits for the work that it has started, so work that stalls or ends holds up no other.
  */
 export class TurnQueue implements TurnSource {
-  readonly #clock: Pick<Clock, 'defer'>;
+  readonly #requestSlice: () => void;
+  /** A callback of its own, so that work which times its slice does not count these steps. */
+  readonly #requestSmallSteps: () => void;
   /** The groups that wait for a slice. The first is served next. */
   readonly #slices = new Map<string, Waiters>();
   /** The groups that have had small steps in this turn. */
@@ -32,7 +34,8 @@ export class TurnQueue implements TurnSource {
   #count = 0;
 
   constructor(clock: Pick<Clock, 'defer'> = systemClock) {
-    this.#clock = clock;
+    this.#requestSlice = coalesced(clock, () => this.#giveSlice());
+    this.#requestSmallSteps = coalesced(clock, () => this.#giveSmallSteps());
   }
 
   /** The number of slices so far. */
@@ -52,10 +55,10 @@ export class TurnQueue implements TurnSource {
 
   /** Like {@link next}, for a driver that uses no promises. */
   defer(slice: () => void, group = 'foreground'): void {
-    if (this.#slices.size === 0) this.#clock.defer(this.#giveSlice);
     const waiting = this.#slices.get(group) ?? new Waiters();
     this.#slices.set(group, waiting);
     waiting.add(slice);
+    this.#requestSlice();
   }
 
   /**
@@ -66,39 +69,70 @@ export class TurnQueue implements TurnSource {
    * @returns undefined if the step may run at once; otherwise a promise that resolves in its turn.
    */
   admit(group?: unknown): Promise<void> | undefined {
-    if (this.#smallSteps.size === 0) this.#clock.defer(this.#giveSmallSteps);
     let steps = this.#smallSteps.get(group);
     if (steps === undefined) {
       steps = { freeCount: SMALL_STEPS_PER_TURN, waiting: new Waiters() };
       this.#smallSteps.set(group, steps);
+      this.#requestSmallSteps();
+    }
+    if (steps.freeCount > 0) {
+      steps.freeCount -= 1;
+      return undefined;
     }
     const { waiting } = steps;
-    if (steps.freeCount === 0) return new Promise((resolve) => waiting.add(resolve));
-    steps.freeCount -= 1;
-    return undefined;
+    return new Promise((resolve) => {
+      waiting.add(resolve);
+      this.#requestSmallSteps();
+    });
   }
 
-  readonly #giveSlice = (): void => {
+  #giveSlice(): void {
     const [group, waiting] = this.#slices.entries().next().value as [string, Waiters];
     this.#count += 1;
     const slice = waiting.take();
     this.#slices.delete(group);
     if (waiting.size > 0) this.#slices.set(group, waiting);
     // A callback that is deferred from within a deferred one runs in the next turn of the event loop.
-    if (this.#slices.size > 0) this.#clock.defer(this.#giveSlice);
+    if (this.#slices.size > 0) this.#requestSlice();
     // Last, since it may throw or wait again.
     slice?.();
-  };
+  }
 
-  /** Has its own callback, so that work which times its slice does not count these steps. */
-  readonly #giveSmallSteps = (): void => {
+  #giveSmallSteps(): void {
     for (const [group, steps] of this.#smallSteps) {
       const { waiting } = steps;
       if (waiting.size === 0) this.#smallSteps.delete(group);
       steps.freeCount = SMALL_STEPS_PER_TURN;
       for (; steps.freeCount > 0 && waiting.size > 0; steps.freeCount -= 1) waiting.take()?.();
     }
-    if (this.#smallSteps.size > 0) this.#clock.defer(this.#giveSmallSteps);
+    if (this.#smallSteps.size > 0) this.#requestSmallSteps();
+  }
+}
+
+/**
+ * Returns a function that defers `run`. All calls until then lead to one run.
+ *
+ * A later call asks the clock again: fake timers may drop a deferred callback, and a queue that relied
+ * on it would stop the work of all later tests in the process. A burst of calls asks only once, since
+ * one change may wake thousands of watchers.
+ */
+function coalesced(clock: Pick<Clock, 'defer'>, run: () => void): () => void {
+  let runCount = 0;
+  let isInBurst = false;
+  const endBurst = (): void => {
+    isInBurst = false;
+  };
+  return () => {
+    if (isInBurst) return;
+    isInBurst = true;
+    void Promise.resolve().then(endBurst);
+    const runCountThen = runCount;
+    clock.defer(() => {
+      if (runCount !== runCountThen) return;
+      runCount += 1;
+      endBurst();
+      run();
+    });
   };
 }
 
