@@ -115,7 +115,9 @@ class CatalogBackend implements DnsBackend {
   serviceInstances(lookup: ServiceLookup): ReturnType<DnsBackend['serviceInstances']> {
     const { requester, datacenter: ownDatacenter, onlyPassing } = this.#options;
     const parts: ResolverParts = {
-      ...{ requester, ownDatacenter, onlyPassing },
+      requester,
+      ownDatacenter,
+      onlyPassing,
       reading: (datacenter) => this.#reading(datacenter),
       find: (narrowed) => this.#find(narrowed),
     };

@@ -118,7 +118,9 @@ function narrowed(
 ): SubsetLookup {
   const place = datacenter.toLowerCase();
   return {
-    ...{ ...lookup, service, datacenter: place === ownDatacenter ? undefined : place },
+    ...lookup,
+    service,
+    datacenter: place === ownDatacenter ? undefined : place,
     ...(subset === '' ? {} : { isInSubset: subsetRule(entries.get(service), subset).matches }),
   };
 }

@@ -68,9 +68,11 @@ function publicChain(
 ): Message<'Chain'> {
   const secured = (commonTlsContext: Message<'Tls'>): Message<'Plugin'> =>
     plugin('TlsIn', {
-      ...{ commonTlsContext, requireClientCertificate: true },
+      commonTlsContext,
+      requireClientCertificate: true,
       // A resumed session would skip the check of the caller.
-      ...{ disableStatelessSessionResumption: true, disableStatefulSessionResumption: true },
+      disableStatelessSessionResumption: true,
+      disableStatefulSessionResumption: true,
     });
   if (protocol === 'tcp') {
     const admitted = callerGroupsOf(access, trustDomain).filter(
@@ -104,7 +106,8 @@ function localCluster(
   addressesOf: AddressesOf,
 ): Resource {
   return resourceOf('Cluster', name, {
-    ...{ connectTimeout: to.connectTimeoutMs, circuitBreakers: breakersOf() },
+    connectTimeout: to.connectTimeoutMs,
+    circuitBreakers: breakersOf(),
     ...protocolOptionsOf(to.protocol),
     altStatName: statNameOf(name),
     loadAssignment: { clusterName: name, ...endpointsOf([to.local], addressesOf) },

@@ -72,8 +72,12 @@ export class XdsListeners {
     this.#options = { ...options, logger: occasionalLogger(options) };
     const { config, clock, metrics, conditions } = options;
     this.#shared = {
-      ...{ clock, metrics, conditions, datacenter: config.datacenter },
-      ...{ log: createOccasionalLog(options), everywhere: listenHost('0.0.0.0') },
+      clock,
+      metrics,
+      conditions,
+      datacenter: config.datacenter,
+      log: createOccasionalLog(options),
+      everywhere: listenHost('0.0.0.0'),
       lookUp: async (name) => (await lookup(name, { all: true })).map(({ address }) => address),
     };
   }

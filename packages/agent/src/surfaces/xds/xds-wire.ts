@@ -93,7 +93,9 @@ function requestOf(bytes: Buffer): DiscoveryRequest {
   const { 1: id, 6: userAgent } = fieldsIn(node?.[0]);
   const textOf = (values: readonly Buffer[] | undefined): string => values?.[0]?.toString() ?? '';
   return {
-    ...{ nodeId: textOf(id), userAgent: textOf(userAgent), nonce: textOf(nonce) },
+    nodeId: textOf(id),
+    userAgent: textOf(userAgent),
+    nonce: textOf(nonce),
     type: RESOURCE_TYPES.find((type) => urlOf(type) === textOf(url)),
     names: names.map(String),
     version: textOf(version),

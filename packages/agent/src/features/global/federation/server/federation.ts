@@ -129,7 +129,11 @@ export class Federation {
     });
     this.requests = new RequestSender({
       checks,
-      ...{ context, holder, gates: this.#gates, writer: this.#writer, exchange: this.#exchange },
+      context,
+      holder,
+      gates: this.#gates,
+      writer: this.#writer,
+      exchange: this.#exchange,
       isLeading: () => this.#replicator !== undefined,
       propose: (entry) => this.#runBegun.then(() => consensus.propose(entry)),
     });

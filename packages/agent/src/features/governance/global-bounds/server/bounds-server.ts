@@ -127,7 +127,9 @@ function reportOf(
   const reason = use(federationServer).fallbackReason();
   return {
     ...usage,
-    ...{ maxBytes, maxItems, writesPerSecond },
+    maxBytes,
+    maxItems,
+    writesPerSecond,
     datacenter: config.datacenter,
     primary: roleOf(state).record?.primary ?? '',
     isRecording: treeOf(state, headTable).size > 0,

@@ -232,7 +232,13 @@ export function leafIssuer(
     const issuedAtMs = clock.nowMs();
     return {
       ...signed,
-      ...{ service, serviceUri, privateKeyPem, serial, notBeforeMs, notAfterMs, issuedAtMs },
+      service,
+      serviceUri,
+      privateKeyPem,
+      serial,
+      notBeforeMs,
+      notAfterMs,
+      issuedAtMs,
     };
   };
 }
