@@ -2,7 +2,7 @@
 local method, path, body, first, choices, asks, mark, markCount, hasNew
 local sent = 0
 -- Globals, because `done` runs in another Lua state and reads them through the thread.
-right, wrong, example = 0, 0, ""
+right, wrong, example, readsBodies = 0, 0, "", true
 
 -- A repeated question comes this many questions later, when its first answer has arrived.
 local REPEAT_DISTANCE = 200
@@ -11,6 +11,9 @@ function init(args)
   method, path, body, mark = args[1], args[2], args[3], args[4]
   markCount, first, choices, asks = tonumber(args[5]), tonumber(args[6]), tonumber(args[7]), tonumber(args[8])
   hasNew = (path .. body):find("{new}", 1, true) ~= nil
+  -- Without this function wrk copies no response into Lua, and counts bad statuses by itself.
+  if mark == "" then response = nil end
+  readsBodies = response ~= nil
 end
 
 local function filled(template, number)
@@ -57,7 +60,10 @@ end
 
 function done(summary)
   local errors = summary.errors
-  local failed = loader:get("wrong") + errors.connect + errors.read + errors.write + errors.timeout
+  local wasRead = loader:get("readsBodies")
+  local rightCount = wasRead and loader:get("right") or summary.requests - errors.status
+  local wrongCount = wasRead and loader:get("wrong") or errors.status
+  local failed = wrongCount + errors.connect + errors.read + errors.write + errors.timeout
   local busy = os.clock() * 1e6 / summary.duration
-  print(string.format("result %d %d %f %s", loader:get("right"), failed, busy, loader:get("example")))
+  print(string.format("result %d %d %f %s", rightCount, failed, busy, loader:get("example")))
 end

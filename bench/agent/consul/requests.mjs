@@ -24,6 +24,8 @@ const health = (path) => ({
 /** A health read with a filter that was never sent before, and that every instance passes. */
 export const NEW_READ = health(`${HEALTH}&filter=Service.Port%20!%3D%20{new}`);
 export const REPEATED_READ = health(HEALTH);
+/** wrk cannot search as many bodies as a cache gives. The instances are compared after the row. */
+const STATUS_ONLY_READ = { ...REPEATED_READ, mark: '' };
 export const PUT = {
   method: 'PUT',
   path: '/v1/kv/bench/k{choice}',
@@ -119,7 +121,7 @@ export const measureTwice = readRow(
 );
 export const measureRepeated = readRow(
   {},
-  { measure: 'health read, repeated', request: REPEATED_READ, hitShares: [0.9, Infinity] },
+  { measure: 'health read, repeated', request: STATUS_ONLY_READ, hitShares: [0.9, Infinity] },
 );
 export const measureNewAtClient = readRow(WITH_CLIENT, {
   measure: 'new filter at a client agent',

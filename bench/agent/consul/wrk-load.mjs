@@ -17,6 +17,7 @@ let runCount = 0;
  * A load of requests. In `path` and `body`, `{choice}` stands for the numbers below `choices` in
  * turn, and `{new}` for a number that no other run of this process uses. Each request is sent `asks`
  * times. A response is right if its status is 200 and it contains `mark` exactly `markCount` times.
+ * With an empty `mark`, only a status from 400 on is wrong.
  *
  * @returns a function that runs the load for whole seconds, and resolves with the number of
  * responses. It rejects if one of them is wrong.
