@@ -70,11 +70,6 @@ async function resultsAt(host, program, directory) {
       Object.assign(results, await callApi('GET', `${api}/agent/checks`));
       const waiting = CASES.find(([name]) => !results[name]?.Output);
       if (waiting !== undefined) throw new Error(`"${waiting[0]}" has no result`);
-      // The first check over TLS waits for the machine's authorities, which a busy machine reads slowly.
-      const late = CASES.find(
-        ([name, status]) => status !== 'critical' && results[name].Output.startsWith('Timed out'),
-      );
-      if (late !== undefined) throw new Error(`"${late[0]}" has timed out`);
     });
     return results;
   } finally {

@@ -3,6 +3,7 @@ import { Socket } from 'node:net';
 import { startReason } from '@konsul/runtime';
 import type { ConfiguredWatch, WatchHttpHandler } from '../config/watch-subject.js';
 import { createHttpProbe } from '../machine/checks/http-probe.js';
+import { parseProbeUrl } from '../machine/checks/probe-target.js';
 import type { MachineTrust } from '../outgoing/machine-trust.js';
 import { OutputTail } from '../outgoing/program-output.js';
 import { inShell, quotingOf } from '../outgoing/shell.js';
@@ -88,6 +89,8 @@ function createHttpHandler(handler: WatchHttpHandler, trust: MachineTrust): Watc
       tls: { skipsVerification: handler.tlsSkipVerify ?? false, serverName: '', trust },
       outputBytesMax: OUTPUT_BYTES_MAX,
     });
+    // Reading the machine's authorities can take seconds, which the timeout must not count.
+    if (parseProbeUrl(url)?.protocol === 'https:') await trust();
     const { status, output } = await send(AbortSignal.timeout(timeoutMs));
     if (status !== 'passing') throw new Error(output);
     return output;

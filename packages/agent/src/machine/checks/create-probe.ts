@@ -9,7 +9,7 @@ import { createHttpProbe } from './http-probe.js';
 import { withHttp2Session } from './http2-session.js';
 import type { Probe } from './probe.js';
 import { dialOver } from './probe-dial.js';
-import { parseGrpcAddress, parseProbeAddress } from './probe-target.js';
+import { parseGrpcAddress, parseProbeAddress, parseProbeUrl } from './probe-target.js';
 import { type ProbeTls, tlsOptionsOf } from './probe-tls.js';
 import { createScriptProbe } from './script-probe.js';
 import { createUdpProbe } from './udp-probe.js';
@@ -30,20 +30,25 @@ export function createProbe(check: CheckRegistration, context: ProbeContext): Pr
   const { outputBytesMax, trust } = context;
   if (check.http !== undefined) return httpProbeOf(check, check.http, context);
   if (check.args !== undefined) return programProbeOf(check, check.args, outputBytesMax);
-  const tls = tlsOf(check, trust);
+  const tls = usesTls(check) ? tlsOf(check, trust) : undefined;
   if (check.grpc !== undefined) {
     const target = parseGrpcAddress(check.grpc);
-    const usedTls = check.grpcUseTls === true ? tls : undefined;
-    return target === undefined ? undefined : createGrpcProbe({ ...target, tls: usedTls });
+    return target === undefined ? undefined : createGrpcProbe({ ...target, tls });
   }
   const target = parseProbeAddress(check.tcp ?? check.udp ?? check.h2ping ?? '');
   if (target === undefined) return undefined;
-  if (check.tcp !== undefined) {
-    return createTcpProbe(target, check.tcpUseTls === true ? tls : undefined, context.network);
-  }
+  if (check.tcp !== undefined) return createTcpProbe(target, tls, context.network);
   if (check.udp !== undefined) return createUdpProbe(target);
+  return createH2PingProbe(target, tls);
+}
+
+/** Whether the first connection of a check's probe is encrypted. */
+export function usesTls(check: CheckRegistration): boolean {
+  if (check.http !== undefined) return parseProbeUrl(check.http)?.protocol === 'https:';
+  if (check.grpc !== undefined) return check.grpcUseTls === true;
+  if (check.tcp !== undefined) return check.tcpUseTls === true;
   // Unlike other checks, HTTP/2 checks use TLS unless it is turned off.
-  return createH2PingProbe(target, check.h2pingUseTls === false ? undefined : tls);
+  return check.h2ping !== undefined && check.h2pingUseTls !== false;
 }
 
 function programProbeOf(

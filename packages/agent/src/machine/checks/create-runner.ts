@@ -6,7 +6,7 @@ import type { Requester } from '../../request/requester.js';
 import { tableKey } from '../../store/byte-string.js';
 import { SIDECAR_LISTENING } from '../sidecar.js';
 import { type AliasSource, LocalAliasCheck, RemoteAliasCheck } from './alias-check.js';
-import { createProbe } from './create-probe.js';
+import { createProbe, usesTls } from './create-probe.js';
 import { PeriodicCheck } from './periodic-check.js';
 import type { CheckRunner, ReportResult } from './probe.js';
 import { TtlCheck } from './ttl-check.js';
@@ -67,6 +67,8 @@ function createPeriodicCheck(
   const failuresBeforeCritical = registration.failuresBeforeCritical ?? 0;
   return new PeriodicCheck({
     probe,
+    // Reading the machine's authorities can take seconds on a busy machine.
+    prepare: usesTls(registration) ? context.trust : undefined,
     intervalMs: registration.intervalMs ?? 0,
     firstRunMsMax: context.dueInMs ?? Number.POSITIVE_INFINITY,
     isEager: registration.name === SIDECAR_LISTENING,

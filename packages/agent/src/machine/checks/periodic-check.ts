@@ -9,6 +9,11 @@ const INTERVAL_MS_MIN = 1000;
 
 export interface PeriodicCheckOptions {
   readonly probe: Probe;
+  /**
+   * The agent's own work before a probe. It does not count towards the timeout, since it says nothing
+   * about the service. If it fails, the probe still runs.
+   */
+  readonly prepare?: (() => Promise<unknown>) | undefined;
   /** Time between the end of one probe and the start of the next; at least 1 s. */
   readonly intervalMs: number;
   /** Brings the first run forward to a random moment within this time. */
@@ -56,6 +61,11 @@ export class PeriodicCheck implements CheckRunner {
   }
 
   async #look(): Promise<void> {
+    const { prepare } = this.#options;
+    if (prepare !== undefined) {
+      await prepare().catch(() => undefined);
+      if (this.#stopping.signal.aborted) return;
+    }
     const result = await this.#probeOnce();
     if (this.#stopping.signal.aborted) return;
     const status = this.#threshold.take(result.status);
