@@ -46,8 +46,11 @@ beforeEach(async () => {
   let index = 0;
   reconciler = new CatalogReconciler({
     context: {
-      ...{ config: { datacenter: 'dc1', nodeName: 'leader' }, clock },
-      ...{ logger: silentLogger, metrics: silentMetrics, conditions: silentConditions },
+      config: { datacenter: 'dc1', nodeName: 'leader' },
+      clock,
+      logger: silentLogger,
+      metrics: silentMetrics,
+      conditions: silentConditions,
       rng: seededRng(1),
     },
     consensus: {

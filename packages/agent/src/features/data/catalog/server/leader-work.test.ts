@@ -83,8 +83,12 @@ beforeEach(() => {
   restores = { count: 0, announcedCount: 0 };
   const config = { datacenter: 'dc1', nodeName: LEADER, tombstoneTtlMs: 60_000 };
   const context = {
-    ...{ config, clock, rng: seededRng(1) },
-    ...{ logger: silentLogger, metrics: silentMetrics, conditions: silentConditions },
+    config,
+    clock,
+    rng: seededRng(1),
+    logger: silentLogger,
+    metrics: silentMetrics,
+    conditions: silentConditions,
   };
   const parts = {
     context,
