@@ -5,23 +5,28 @@ import { Caller, startPair } from './global-pair.js';
 
 stopAgentsAfterEach();
 
+function limit({ agent: { agent } }: Caller, limits: object): Promise<void> {
+  const { config } = agent;
+  const globalData = { ...config.globalData, ...limits };
+  return agent.reload({ ...config, globalData, settings: { ...config.settings, globalData } });
+}
+
+test('a transaction in the primary counts once towards the quota', async () => {
+  const [dc1] = await startPair();
+  await limit(dc1, { maxBytes: 75_000 });
+  const set = (Key: string) => [{ KV: { Verb: 'set', Key, Value: btoa('x'.repeat(50_000)) } }];
+  await eventually(() => dc1.ok('PUT txn', set('global/first')));
+  expect(await dc1.ask('PUT txn', set('global/second'))).toMatchObject({ status: 413 });
+});
+
 test('the primary applies its quota and its rate limit to the writes of another datacenter', async () => {
   const [dc1, dc2] = await startPair();
-  const limit = (limits: object): Promise<void> => {
-    const { config } = dc1.agent.agent;
-    const globalData = { ...config.globalData, ...limits };
-    return dc1.agent.agent.reload({
-      ...config,
-      globalData,
-      settings: { ...config.settings, globalData },
-    });
-  };
   const token = await dc2.tokenWith('writer', 'key_prefix "global/" { policy = "write" }');
   const writer = new Caller(dc2.agent, token.SecretID);
   await writer.ok('PUT kv/global/large', 'x'.repeat(50_000));
 
   // Set a quota that the existing data already exceeds.
-  await limit({ maxBytes: 40_000 });
+  await limit(dc1, { maxBytes: 40_000 });
   expect(await writer.ask('PUT kv/global/new', 'x')).toMatchObject({
     status: 413,
     text: expect.stringMatching(/quota for global data is reached: \d+ of 40000 bytes.*max_bytes/),
@@ -40,7 +45,7 @@ test('the primary applies its quota and its rate limit to the writes of another 
   await writer.ok('DELETE kv/global/large');
   await writer.ok('PUT kv/global/new', 'x');
 
-  await limit({ writesPerSecond: 1 });
+  await limit(dc1, { writesPerSecond: 1 });
   const refusal = await eventually(async () => {
     const answers = await Promise.all(
       [1, 2, 3].map((at) => writer.ask(`PUT kv/global/${at}`, 'x')),

@@ -240,6 +240,24 @@ describe('a hub with tenants', () => {
     expect(await guess('bravo')).toEqual(await guess('delta'));
   });
 
+  test('tells a tenant without a grant nothing of its regions', async () => {
+    const root = await createRoot();
+    const [hub, alpha] = [await startSite(root, 'hub'), await startSite(root, 'alpha')];
+    await link(hub, alpha, TENANT);
+    const region = { Kind: 'region', Name: 'home', Datacenters: ['hub'], KeyPrefixes: ['alpha/'] };
+    await eventually(() => hub.operator.ok('PUT config', region));
+    const granted = new Caller(alpha.operator.agent, await tokenWith(hub, 'alpha', RULES));
+    await eventually(async () =>
+      expect((await granted.ask('GET kv/alpha/a?dc=hub')).text).toContain('denied by region'),
+    );
+
+    const anonymous = new Caller(alpha.operator.agent, 'anonymous');
+    expect(await anonymous.ask('GET kv/alpha/a?dc=hub')).toMatchObject({
+      status: 403,
+      text: expect.stringContaining('needs a token that "hub" has issued'),
+    });
+  });
+
   test('serves a tenant behind NAT, and calls it over its own connections', async () => {
     const root = await createRoot();
     const hub = await startSite(root, 'hub');
