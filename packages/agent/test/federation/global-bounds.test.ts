@@ -14,8 +14,10 @@ function limit({ agent: { agent } }: Caller, limits: object): Promise<void> {
 test('a transaction in the primary counts once towards the quota', async () => {
   const [dc1] = await startPair();
   await limit(dc1, { maxBytes: 75_000 });
+  // The quota holds only once the leader has measured the data, which this read waits for.
+  await eventually(() => dc1.ok('GET global/usage'));
   const set = (Key: string) => [{ KV: { Verb: 'set', Key, Value: btoa('x'.repeat(50_000)) } }];
-  await eventually(() => dc1.ok('PUT txn', set('global/first')));
+  await dc1.ok('PUT txn', set('global/first'));
   expect(await dc1.ask('PUT txn', set('global/second'))).toMatchObject({ status: 413 });
 });
 
