@@ -5,6 +5,7 @@ import {
   healthServiceNodes,
 } from '../../src/features/data/health/endpoints.js';
 import { kvList } from '../../src/features/data/kv/endpoints.js';
+import { OUTDATED_MS_MAX, SHORT_MS_MAX } from '../../src/request/lists/list-version.js';
 import { RECHECK_MS } from '../../src/request/lists/shared-reads.js';
 import { NOTICE_AFTER_MS, REJOIN_MS } from '../../src/request/lists/slow-answer.js';
 import { LIST_WEIGHT_MAX } from '../../src/request/lists/wire.js';
@@ -247,6 +248,69 @@ describe.each([
     scene.cluster.clock.advanceBy(RECHECK_MS);
     await scene.idle();
     expect(answers).toHaveLength(1);
+  });
+});
+
+describe('a short list', () => {
+  const ofService = (service: string) =>
+    `${filtered(`health/service/${service}`, 'Node.Node == n1')}&consistent`;
+
+  async function letListsExpire(scene: Scene): Promise<void> {
+    for (const stepMs of [2000, SHORT_MS_MAX, OUTDATED_MS_MAX]) {
+      scene.cluster.clock.advanceBy(stepMs);
+      await scene.idle();
+    }
+  }
+
+  test('leaves a server when its watchers have gone', async () => {
+    const scene = new Scene();
+    for (const service of ['db', 'unknown']) await scene.watch(ofService(service), undefined, '1s');
+    await letListsExpire(scene);
+    expect(scene.cluster.watchCount).toBe(0);
+  });
+
+  test('leaves a server if it is the rest of a long one', async () => {
+    const scene = new Scene();
+    const answers = await scene.watch(ofService('web'));
+    scene.commit(...Array.from({ length: NODE_COUNT }, (_, at) => make.deregister(at, 'web')));
+    await scene.idle();
+    expect(answers).toMatchObject([{ body: '[]' }]);
+    await letListsExpire(scene);
+    expect(scene.cluster.watchCount).toBe(0);
+  });
+
+  test('is not compared with one that the caller got with other rights', async () => {
+    const scene = new Scene();
+    const hiding = (...nodes: string[]) =>
+      make.setPolicy(
+        [make.RULES[0], ...nodes.map((node) => `node "${node}" { policy = "deny" }`)].join(' '),
+      );
+    const url = `${filtered('health/service/db', 'Node.Node != none')}&consistent`;
+    scene.commit(make.register(3, 'db'), hiding('n2', 'n3'));
+    await scene.client.get(`${url}&index=1`);
+    scene.commit(hiding('n3'));
+    await letListsExpire(scene);
+    const answers = await scene.watch(url);
+    scene.commit(make.deregister(2, 'db'));
+    await scene.idle();
+    expect(answers.map(({ body }) => JSON.parse(body).length)).toEqual([1]);
+  });
+
+  test('keeps a watch waiting after it was dropped, until its answer changes', async () => {
+    const scene = new Scene();
+    // Only the answer to a blocking query is remembered for the next one.
+    const { headers } = await scene.client.get(`${ofService('db')}&index=1`);
+    const answers: HttpResult[] = [];
+    const blocking = `${ofService('db')}&wait=5m&index=${headers['X-Consul-Index']}`;
+    void scene.client.get(blocking).then((answer) => answers.push(answer));
+    await scene.idle();
+    for (const at of [3, 4, 1]) {
+      expect(answers).toEqual([]);
+      await letListsExpire(scene);
+      scene.commit(make.register(at, 'db', 'critical'));
+      await scene.idle();
+    }
+    expect(answers).toMatchObject([{ body: expect.stringContaining('critical') }]);
   });
 });
 

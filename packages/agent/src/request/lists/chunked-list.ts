@@ -4,8 +4,15 @@ import { PASSED_OVER_WEIGHT } from '../long-answer.js';
 import { Chunker, type ChunkerOptions, REUSE_WORK } from './chunker.js';
 import type { Part } from './part.js';
 import { Hidden } from './sharing.js';
+import { hashOf } from './wire.js';
 
 let lastContentId = 0;
+
+/**
+ * Stays the same from one version of a list to the next while the items do. That of a short list is a
+ * hash, so it also stays the same if the list is dropped and built again.
+ */
+export type ContentId = number | string;
 
 /** One version of a list. */
 export interface ChunkedList {
@@ -14,8 +21,9 @@ export interface ChunkedList {
   readonly itemCount: number;
   /** Set if the list was made for one caller's rights, and lacks something because of them. */
   readonly hidden: Hidden | undefined;
-  /** Stays the same from one version to the next while the items do. */
-  readonly contentId: number;
+  /** Whether it weighs less than `partWeightMax`. */
+  readonly isShort: boolean;
+  readonly contentId: ContentId;
 }
 
 export interface ChunkOptions extends ChunkerOptions {
@@ -68,7 +76,13 @@ export function finishList(
     former.hidden === hidden &&
     former.parts.every((part, at) => part === parts[at]);
   if (isSame) return former;
-  const { weight, itemCount } = chunker;
+  const { weight, itemCount, isShort } = chunker;
   lastContentId += 1;
-  return { parts, weight, itemCount, hidden, contentId: lastContentId };
+  const contentId = isShort ? contentHashOf(parts, hidden) : lastContentId;
+  return { parts, weight, itemCount, hidden, isShort, contentId };
+}
+
+function contentHashOf(parts: readonly Part[], hidden: Hidden | undefined): string {
+  const marks = [hidden === Hidden.byToken, hidden === Hidden.withheld];
+  return hashOf([...marks, ...parts.map((part) => hashOf(part.passingBytes()))].join(' '));
 }

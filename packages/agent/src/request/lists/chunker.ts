@@ -38,6 +38,10 @@ export class Chunker {
     this.#weightMax = partWeightMax;
   }
 
+  get isShort(): boolean {
+    return this.weight < this.#weightMax;
+  }
+
   /** Lets the list use a former part, with its bytes and hash, if the same items come again. */
   offer(part: Part): void {
     this.#offered.set(this.#nameOf(part.items[0]), part);

@@ -1,15 +1,17 @@
 import type { AclPermissions } from '../access-rule.js';
 import type { Call } from '../call.js';
+import type { ChunkedList } from './chunked-list.js';
+import { rightsKeyOf } from './rights-key.js';
 import { hashOf, latin1 } from './wire.js';
 
 /** An answer must be remembered until its caller's next query first wakes. */
 const GENERATION_COUNT_MAX = 32_768;
-/** A caller has got different items with one index, since its rights have changed. */
-const AMBIGUOUS = -1;
+/** A caller may have got different items with one index, since its rights may have changed. */
+const AMBIGUOUS = '';
 
 /** A list that a caller has got. */
-export interface GivenAnswer {
-  readonly contentId: number;
+interface GivenAnswer {
+  readonly list: Pick<ChunkedList, 'contentId' | 'hidden'>;
   readonly index: number;
 }
 
@@ -18,8 +20,8 @@ export interface GivenAnswer {
  * since one whose rights have changed had other items at that index.
  */
 export class GivenAnswers {
-  #newer = new Map<string, number>();
-  #older = new Map<string, number>();
+  #newer = new Map<string, string>();
+  #older = new Map<string, string>();
 
   add(call: Call, may: AclPermissions, answer: GivenAnswer): void {
     // A caller gives the index 1 to get an answer at once.
@@ -29,17 +31,25 @@ export class GivenAnswers {
       this.#newer = new Map();
     }
     const key = keyOf(call, may, answer.index);
-    const isSame = (this.#find(key) ?? answer.contentId) === answer.contentId;
-    this.#newer.set(key, isSame ? answer.contentId : AMBIGUOUS);
+    const content = contentOf(answer, may);
+    this.#newer.set(key, (this.#find(key) ?? content) === content ? content : AMBIGUOUS);
   }
 
-  has(call: Call, may: AclPermissions, { contentId, index }: GivenAnswer): boolean {
-    return this.#find(keyOf(call, may, index)) === contentId;
+  has(call: Call, may: AclPermissions, answer: GivenAnswer): boolean {
+    const content = contentOf(answer, may);
+    return content !== AMBIGUOUS && this.#find(keyOf(call, may, answer.index)) === content;
   }
 
-  #find(key: string): number | undefined {
+  #find(key: string): string | undefined {
     return this.#newer.get(key) ?? this.#older.get(key);
   }
+}
+
+/** Includes the rights, since with other ones the caller may have got an answer that was not remembered. */
+function contentOf({ list }: GivenAnswer, may: AclPermissions): string {
+  const rights = rightsKeyOf(may);
+  if (rights === undefined && list.hidden !== undefined) return AMBIGUOUS;
+  return hashOf(`${rights} ${list.contentId}`);
 }
 
 function keyOf({ endpoint, options, body }: Call, may: AclPermissions, index: number): string {

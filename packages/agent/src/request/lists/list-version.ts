@@ -9,6 +9,11 @@ import type { ChunkedList } from './chunked-list.js';
 export const OUTDATED_MS_MAX = 10_000;
 /** A list that sums up rows keeps none of them, and is often polled. */
 const SUMMED_OUTDATED_MS_MAX = 300_000;
+/**
+ * A short list is kept this long, for callers that come together. It is quickly built again, and the
+ * lists of names that nobody asks for any more would otherwise fill the cache.
+ */
+export const SHORT_MS_MAX = 10_000;
 /** The memory of a list besides its items: its watches and entries in maps. */
 const OVERHEAD_BYTES = 4000;
 
@@ -20,6 +25,8 @@ export class ListVersion implements Cacheable {
   /** Higher for a later state. A selection has the number of the list that it was made from. */
   readonly number: number;
   isCurrent = true;
+  /** Not set for a short list that was read from many rows, nor for a selection, which follows its list. */
+  expiresIfShort = false;
   bytes = 0;
   /** Tells the states before and after a restore apart. */
   restoredIndex: number | undefined;
@@ -53,14 +60,15 @@ export class ListVersion implements Cacheable {
     return () => void this.#listeners.delete(callback);
   }
 
-  /** Puts this version into the cache, until some time after it is outdated. */
+  /** Puts this version into the cache, until some time after it is outdated; a short one briefly. */
   keepIn(cache: AnswerCache<ListVersion>, key: string, clock: Clock): void {
     this.bytes += OVERHEAD_BYTES + key.length;
     if (!cache.keep(key, this)) return;
-    this.#cancelExpiry = this.onFire(() => {
-      const atMs = clock.nowMs() + this.#outdatedMsMax;
-      this.#cancelTimer = clock.schedule(atMs, () => cache.drop(key, this));
-    });
+    const dropAfter = (delayMs: number): void => {
+      this.#cancelTimer = clock.schedule(clock.nowMs() + delayMs, () => cache.drop(key, this));
+    };
+    if (this.expiresIfShort && this.list?.isShort === true) dropAfter(SHORT_MS_MAX);
+    else this.#cancelExpiry = this.onFire(() => dropAfter(this.#outdatedMsMax));
   }
 
   release(): void {

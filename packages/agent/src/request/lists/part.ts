@@ -65,7 +65,7 @@ export class Part implements Run {
     return this.#digest;
   }
 
-  /** The bytes, for a list so long that keeping them would only push out those of other lists. */
+  /** The bytes, without keeping them: for a single use, or if they would push out those of other lists. */
   passingBytes(): Uint8Array {
     return this.#slot?.bytes ?? this.#kind.endpoint.response.encode(this.items);
   }

@@ -22,6 +22,8 @@ export interface WantedList {
   readonly endpoint: SharedEndpoint;
   readonly call: Call;
   readonly may: AclPermissions;
+  /** Whether reading the whole list is known to take less than a turn of the event loop. */
+  readonly isQuickToRead?: boolean | undefined;
 }
 
 /** The things that selections share with the whole lists. */

@@ -113,6 +113,9 @@ export class SharedLists {
     const { summing } = endpoint.sharing;
     const version = new ListVersion(this.#versionCount, watch, summing !== undefined);
     version.restoredIndex = restoredIndex;
+    // It is not known whether the rest of a long list is quick to read. Its next reader finds out.
+    const wasLong = known !== undefined && known.list?.isShort !== true;
+    version.expiresIfShort = wanted.isQuickToRead || wasLong || known?.expiresIfShort === true;
     // Equal parts from before a restore would keep a second copy of their rows.
     const former = known?.restoredIndex === restoredIndex ? known : undefined;
     const callers = new Callers(call.signal);

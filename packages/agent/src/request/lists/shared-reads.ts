@@ -9,7 +9,8 @@ import { type StateRead, type WaitingWorld, waitForFire } from '../local-read.js
 import { ListParts } from '../long-answer.js';
 import type { ServerRole } from '../server-role.js';
 import { type PartOptions, showAnswer } from '../show-answer.js';
-import { type GivenAnswer, GivenAnswers } from './given-answers.js';
+import type { ContentId } from './chunked-list.js';
+import { GivenAnswers } from './given-answers.js';
 import { SharedLists } from './shared-lists.js';
 import { showList, type WholeReason } from './show-list.js';
 import { noticeIfSlow } from './slow-answer.js';
@@ -37,13 +38,13 @@ export interface FirstRead extends StateRead<unknown> {
 }
 
 /** A blocking query that waits on, since its caller has the present items already. */
-export class Unchanged implements GivenAnswer {
+export class Unchanged {
   readonly index: number;
-  readonly contentId: number;
+  readonly contentId: ContentId;
   /** The end of the wait from here on. */
   readonly untilMs: number;
 
-  constructor({ index, contentId }: GivenAnswer, untilMs: number) {
+  constructor({ index, contentId }: Omit<Unchanged, 'untilMs'>, untilMs: number) {
     this.index = index;
     this.contentId = contentId;
     this.untilMs = untilMs;
@@ -51,7 +52,7 @@ export class Unchanged implements GivenAnswer {
 }
 
 /** A blocking query that may wait on: at first only its end, and later what it has last seen. */
-export type Waiting = Pick<Unchanged, 'untilMs'> & Partial<GivenAnswer>;
+export type Waiting = Pick<Unchanged, 'untilMs'> & Partial<Unchanged>;
 
 /** Answers the reads of endpoints whose lists are shared. */
 export class SharedReads {
@@ -142,7 +143,7 @@ export class SharedReads {
     const may = judge(call);
     const { index, value } = endpoint.read(state, call.request, ignoredWatches);
     const metadata = { ...first.metadata, index };
-    const list = await this.#lists.present({ endpoint, call, may });
+    const list = await this.#lists.present({ endpoint, call, may, isQuickToRead: first.isShort });
     if (list === undefined) {
       return await this.#stream(endpoint, call, { state, index, value, metadata, may }, 'size');
     }
@@ -152,14 +153,13 @@ export class SharedReads {
     const nowMs = this.#world.clock.nowMs();
     if (waiting !== undefined && nowMs < waiting.untilMs && index > (waiting.index ?? minIndex)) {
       const isKnown =
-        contentId === waiting.contentId ||
-        this.#given.has(call, may, { contentId, index: minIndex });
+        contentId === waiting.contentId || this.#given.has(call, may, { list, index: minIndex });
       const delayMs = endpoint.sharing.indexDelayMsMax?.(call.request) ?? Infinity;
       if (isKnown)
         return new Unchanged({ contentId, index }, Math.min(waiting.untilMs, nowMs + delayMs));
     }
     if (endpoint.sharing.isSelective?.(call.request) === true) {
-      this.#given.add(call, may, { contentId, index });
+      this.#given.add(call, may, { list, index });
     }
     const onWhole = (reason: WholeReason): void => this.#countWhole(call, reason);
     return await timed(call, () => showList(call, { list, metadata, may, onWhole }, parts));
