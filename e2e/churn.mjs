@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { AgentProcess, eventually, leaderOf } from '../test-support/processes/agent-process.mjs';
 import { Deployments, INSTANCE_COUNT } from './churn/deployments.mjs';
+import { liveBytesOf } from './churn/heap-snapshot.mjs';
 
 const METER = new URL('churn/heap-meter.mjs', import.meta.url).href;
 const SAMPLE_COUNT = 20;
@@ -16,6 +17,12 @@ const SAMPLE_COUNT = 20;
 const WORKER_COUNT = 16;
 /** Six bytes for each instance of the second half. */
 const GROWTH_MB_MAX = 3;
+const SNAPSHOT_MS_MAX = 300_000;
+/**
+ * The classes of the caches that neither a request nor time empties: the costs of callers, the answers that
+ * waiting queries are compared with, and the parts that rows share. The memory guide has their bounds.
+ */
+const LASTING_CACHES = ['FairQueue', 'GivenAnswers', 'SharedParts'];
 
 const startedAtMs = performance.now();
 const log = (line) => {
@@ -23,30 +30,59 @@ const log = (line) => {
 };
 
 class MeteredAgent extends AgentProcess {
-  #sampleCount = 0;
+  #lineCount = 0;
   #file;
 
   constructor(spec) {
     const file = join(spec.directory, `${spec.name}.heap`);
-    const flags = `--import=${METER} --heapsnapshot-signal=SIGWINCH --diagnostic-dir=${spec.directory}`;
     super({
       ...spec,
-      entry: ['env', '-C', spec.directory, `NODE_OPTIONS=${flags}`, `HEAP_FILE=${file}`],
+      entry: ['env', '-C', spec.directory, `NODE_OPTIONS=--import=${METER}`, `HEAP_FILE=${file}`],
     });
     this.#file = file;
   }
 
-  /** @returns the megabytes of the live heap, and of its part that is not compiled code. */
+  /** @returns the megabytes of the live heap. */
   async sample() {
-    this.signal('SIGUSR2');
-    const [bytes, codeBytes] = await eventually(`${this.name} reports its heap`, async () => {
-      const line = (await readFile(this.#file, 'utf8')).split('\n')[this.#sampleCount];
-      assert(line);
-      return line.split(' ').map(Number);
-    });
-    this.#sampleCount += 1;
-    return { all: bytes / 1e6, data: (bytes - codeBytes) / 1e6 };
+    return Number(await this.#ask('SIGUSR2')) / 1e6;
   }
+
+  /** @returns the name of the file. */
+  takeSnapshot() {
+    return this.#ask('SIGURG', SNAPSHOT_MS_MAX);
+  }
+
+  async #ask(signal, limitMs) {
+    this.signal(signal);
+    const readLine = async () => {
+      const line = (await readFile(this.#file, 'utf8')).split('\n')[this.#lineCount];
+      assert(line);
+      return line;
+    };
+    const line = await eventually(`${this.name} reports its heap`, readLine, limitMs);
+    this.#lineCount += 1;
+    return line;
+  }
+}
+
+/** @returns the megabytes of each agent's live heap, without compiled code and `LASTING_CACHES`. */
+async function measureData(agents, directory) {
+  const files = await Promise.all(agents.map((agent) => agent.takeSnapshot()));
+  const megabytes = [];
+  for (const file of files) {
+    megabytes.push((await liveBytesOf(join(directory, file), LASTING_CACHES)) / 1e6);
+  }
+  return megabytes;
+}
+
+/** The pause of a snapshot can cause an election, and a leader's heap is larger than a follower's. */
+function returnLeadership(agent, address) {
+  return eventually(`${address} leads again`, async () => {
+    const { Servers } = await agent.get('/v1/operator/raft/configuration');
+    const { ID, Leader } = Servers.find(({ Address }) => Address === address);
+    if (!Leader) await agent.post(`/v1/operator/raft/transfer-leader?id=${ID}`);
+    assert(Leader, 'another server leads');
+  });
 }
 
 async function startAgents(directory, serverCount, token) {
@@ -81,7 +117,7 @@ async function startAgents(directory, serverCount, token) {
   return { agents, client };
 }
 
-async function run(directory, { count, serverCount, hasSnapshots }) {
+async function run(directory, { count, serverCount }) {
   const token = randomUUID();
   const { agents, client } = await startAgents(directory, serverCount, token);
   const deployments = new Deployments(client.host, token);
@@ -96,8 +132,7 @@ async function run(directory, { count, serverCount, hasSnapshots }) {
     }
   };
   log(`${'instances'.padStart(9)}${agents.map(({ name }) => name.padStart(10)).join('')}  (MB)`);
-  const report = async (label, part) => {
-    const megabytes = await Promise.all(agents.map(async (agent) => (await agent.sample())[part]));
+  const report = (label, megabytes) => {
     log(label.padStart(9) + megabytes.map((one) => one.toFixed(1).padStart(10)).join(''));
     return megabytes;
   };
@@ -107,12 +142,13 @@ async function run(directory, { count, serverCount, hasSnapshots }) {
   for (let sample = 1; sample <= SAMPLE_COUNT; sample += 1) {
     const end = Math.ceil((count / INSTANCE_COUNT / SAMPLE_COUNT) * sample);
     await Promise.all(Array.from({ length: WORKER_COUNT }, (_, at) => replaceUntil(end, at)));
-    await report(String(started * INSTANCE_COUNT), 'all');
+    report(String(started * INSTANCE_COUNT), await Promise.all(agents.map((one) => one.sample())));
     if (sample % (SAMPLE_COUNT / 2) !== 0) continue;
     await deployments.emptyCaches();
-    emptied.push(await report('no caches', 'data'));
-    for (const agent of hasSnapshots ? agents : []) agent.signal('SIGWINCH');
+    const leader = await leaderOf(client);
+    emptied.push(report('no caches', await measureData(agents, directory)));
     for (const agent of agents) await leaderOf(agent);
+    await returnLeadership(client, leader);
   }
   for (const deployment of running) await deployments.end(deployment);
   await eventually('no deployment is left', async () => {
@@ -141,7 +177,7 @@ try {
     [count, serverCount].every((one) => Number.isInteger(one) && one > 0),
     '--count and --servers must be whole numbers above 0',
   );
-  await run(directory, { count, serverCount, hasSnapshots: values.snapshots });
+  await run(directory, { count, serverCount });
   log(
     `apart from its caches, no live heap grew by more than ${GROWTH_MB_MAX} MB in the second half`,
   );

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { Resolver } from 'node:dns/promises';
 import { Agent, request } from 'node:http';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 /** The instances of a deployment. All but three are registered by transactions. */
 export const INSTANCE_COUNT = 200;
@@ -13,6 +14,8 @@ const SERVICE_COUNT = 20;
 const UNKNOWN_COUNT = 12;
 /** The number of answers to `?cached` that an agent keeps. */
 const CACHED_COUNT_MAX = 256;
+/** A server drops a list of services five minutes after it has changed, and other lists sooner. */
+const LISTS_EXPIRE_MS = 305_000;
 const DNS_PORT = 8600;
 
 /** Starts and ends deployments through one agent. */
@@ -61,7 +64,10 @@ export class Deployments {
     await this.#call('GET', '/v1/agent/services', { token: randomUUID(), status: 403 });
   }
 
-  /** Changes the lasting token, which ends all answers that are cached and tracked for it. */
+  /**
+   * Changes the lasting token, which ends all answers that are cached and tracked for it, and waits until
+   * the servers' lists have expired.
+   */
   async emptyCaches() {
     const { AccessorID, Policies } = (await this.#call('GET', '/v1/acl/token/self')).value;
     await this.#endCachedQueries(Policies);
@@ -72,6 +78,7 @@ export class Deployments {
       await this.#call('GET', '/v1/health/service/none');
       await this.#call('GET', '/v1/health/service/none?stale');
     }
+    await sleep(LISTS_EXPIRE_MS);
   }
 
   /**

@@ -1,10 +1,10 @@
 // Measures the live heap of any program that is started with
 //   NODE_OPTIONS=--import=/path/to/heap-meter.mjs HEAP_FILE=heap.txt
-// On SIGUSR2 it collects garbage, and appends a line with two numbers: the bytes of the objects and
-// buffers that are left, and how many of these bytes are compiled code.
+// On SIGUSR2 it collects garbage, and appends a line with the bytes of the objects and buffers that are
+// left. On SIGURG it writes a heap snapshot into the working directory, and appends a line with its name.
 import { appendFileSync } from 'node:fs';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { getHeapCodeStatistics, setFlagsFromString } from 'node:v8';
+import { setFlagsFromString, writeHeapSnapshot } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { isMainThread } from 'node:worker_threads';
 
@@ -19,8 +19,7 @@ if (file !== undefined && isMainThread) {
     await nextTurn();
     collect();
     const { heapUsed, arrayBuffers } = process.memoryUsage();
-    const code = getHeapCodeStatistics();
-    const codeBytes = code.code_and_metadata_size + code.bytecode_and_metadata_size;
-    appendFileSync(file, `${heapUsed + arrayBuffers} ${codeBytes}\n`);
+    appendFileSync(file, `${heapUsed + arrayBuffers}\n`);
   });
+  process.on('SIGURG', () => appendFileSync(file, `${writeHeapSnapshot()}\n`));
 }
