@@ -21,6 +21,10 @@ export function listMachine() {
 /**
  * Members on virtual time, behind the DNS name `app`. `running` has the present process of each
  * node once it has started, and loses it at a crash.
+ *
+ * A process has the last value of each of its `gauges`, and the errors of its `fault` events as
+ * `faults`. If `replicate` rejects, the world fails; with `keepsRefusals`, the error is the process's
+ * `refusal` instead.
  */
 export function simulatedCluster({ seed = 1, count = 3, expect = 3, ...settings } = {}) {
   const world = new World({
@@ -43,6 +47,10 @@ export function simulatedCluster({ seed = 1, count = 3, expect = 3, ...settings 
     const logger = { debug() {}, info: write('info'), warn: write('warn'), error: write('error') };
     const machine = (settings.machine ?? listMachine)();
     const process = { node, name, cluster: undefined, group: undefined, machine };
+    Object.assign(process, { gauges: {}, faults: [], refusal: undefined });
+    const gauge = (metric, value) => {
+      process.gauges[metric] = value;
+    };
     processes.set(name, process);
     process.cluster = await startCluster({
       name: 'app',
@@ -55,12 +63,20 @@ export function simulatedCluster({ seed = 1, count = 3, expect = 3, ...settings 
       network,
       lookup,
       logger,
+      metrics: { increment() {}, sample() {}, gauge },
       ...options.cluster[name],
     });
+    process.cluster.on('fault', (error) => process.faults.push(error));
     settings.onStart?.(process);
     if (expect === 0) return;
     const replicate = { directory: '/data', expect, commands, machine };
-    process.group = await process.cluster.replicate({ ...replicate, ...options.replicate[name] });
+    try {
+      process.group = await process.cluster.replicate({ ...replicate, ...options.replicate[name] });
+    } catch (error) {
+      if (!settings.keepsRefusals) throw error;
+      process.refusal = error;
+      return;
+    }
     settings.onGroup?.(process);
   };
 
@@ -69,11 +85,24 @@ export function simulatedCluster({ seed = 1, count = 3, expect = 3, ...settings 
     names,
     log,
     options,
-    add(name) {
+    add(name, nodeOptions?) {
       if (!names.includes(name)) names.push(name);
       world.dns.set('app', names);
-      world.addNode(name, boot);
+      world.addNode(name, boot, nodeOptions);
     },
+    /** Starts a new node on a copy of another's disk. */
+    addCopy: (name, original) => sim.add(name, { diskImage: sim.saveDisk(original) }),
+    /** Cuts a node's power if it runs, and takes it out of `names` and DNS. */
+    remove(name) {
+      world.crash(name);
+      if (names.includes(name)) names.splice(names.indexOf(name), 1);
+      world.dns.set('app', names);
+    },
+    saveDisk: (name) => world.disk(name).save(),
+    /** Cuts a node's power. It has the saved disk at `world.restart`. */
+    restoreDisk: (name, image) => world.restoreDisk(name, image),
+    /** No sync ends until the returned function is called, not even after a restart. */
+    hangDisk: (name) => world.disk(name).stallSyncs(),
     at: (name) => processes.get(name),
     running: () => names.filter((name) => world.isRunning(name)).map(sim.at),
     leader: () => sim.running().find(({ group }) => group?.status().isLeader),
@@ -105,6 +134,14 @@ export function simulatedCluster({ seed = 1, count = 3, expect = 3, ...settings 
     async close(name) {
       await sim.run(() => sim.at(name).cluster.close());
       world.crash(name, { type: 'process' });
+    },
+    /** Closes members at one instant. Each process ends as soon as its own `close` resolves. */
+    async closeTogether(closing) {
+      const close = async (name) => {
+        await sim.at(name).cluster.close();
+        world.crash(name, { type: 'process' });
+      };
+      await sim.run(() => Promise.all(closing.map(close)));
     },
     describe() {
       const states = sim.running().map(({ name, cluster, group }) => {

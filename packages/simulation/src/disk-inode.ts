@@ -13,7 +13,7 @@ const SECTOR_BYTES = 512;
 /** The content of one file: as its readers see it, and as a crash would leave it. */
 export class DiskInode {
   #seen = new SparseBytes();
-  readonly #durable = new SparseBytes();
+  #durable = new SparseBytes();
   #pending: ContentChange[] = [];
   /** The changes of `#pending` that are durable although an earlier change is not. */
   readonly #durableAhead = new WeakSet<ContentChange>();
@@ -95,6 +95,14 @@ export class DiskInode {
       }
     }
     this.#seen = this.#durable.copy();
+  }
+
+  /** A file of its own with the content that readers see, all of it durable. */
+  copy(watchers: Iterable<(bytes: Uint8Array) => void>): DiskInode {
+    const copy = new DiskInode(watchers);
+    copy.#seen = this.#seen.copy();
+    copy.#durable = this.#seen.copy();
+    return copy;
   }
 
   /** Flips one bit, as ageing media do, without any error. @returns false when the file is empty. */

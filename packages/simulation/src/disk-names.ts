@@ -100,6 +100,19 @@ export class DiskNames {
     return inodes;
   }
 
+  paths(): string[] {
+    return [...this.#seen.keys()].sort();
+  }
+
+  /** The directories and files that processes see, all durable. It shares nothing with this one. */
+  copy(watchers: Iterable<(bytes: Uint8Array) => void>): DiskNames {
+    const copy = new DiskNames();
+    for (const directory of this.#directories) copy.#directories.add(directory);
+    for (const [path, inode] of this.#seen) copy.#seen.set(path, inode.copy(watchers));
+    copy.#durable = new Map(copy.#seen);
+    return copy;
+  }
+
   #change(change: NameChange): void {
     applyChange(this.#seen, change);
     this.#pending.push(change);

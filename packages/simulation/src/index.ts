@@ -19,6 +19,7 @@ export { deploymentPlans } from './deployment/deployment-plans.js';
 export type { RollOutOptions } from './deployment/roll-out.js';
 export { rollOut } from './deployment/roll-out.js';
 export type { DiskFault, DiskOperation } from './disk-faults.js';
+export type { DiskImage } from './disk-image.js';
 export type { VirtualDiskOptions } from './disk-state.js';
 export type { DeploymentPlan, Fault, FaultPlan, FaultType, PlannedFault } from './fault-plan.js';
 export { applyFaultPlan, beginFault, planEndMs } from './fault-plan.js';

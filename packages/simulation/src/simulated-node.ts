@@ -9,6 +9,7 @@ import type {
   StreamTransport,
 } from '@konsul/runtime';
 import type { ClockView, ClockViewOptions } from './clock-view.js';
+import type { DiskImage } from './disk-image.js';
 import type { MemoryNetwork } from './memory-network.js';
 import { nameNotFound } from './network-error.js';
 import type { RealWork } from './real-work.js';
@@ -71,6 +72,8 @@ export interface NodeOptions extends ClockViewOptions {
    * in which nodes are added.
    */
   readonly address?: string;
+  /** The files that the node's disk begins with, from `world.disk(name).save()`. Default none. */
+  readonly diskImage?: DiskImage | undefined;
 }
 
 /** The parts of a node for one run. */

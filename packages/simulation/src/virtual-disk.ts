@@ -1,5 +1,6 @@
 import type { Clock, Disk, DiskFile, DiskLock, OpenOptions } from '@konsul/runtime';
 import { type DiskFault, DiskFaults } from './disk-faults.js';
+import { contentOf, type DiskImage, imageOf } from './disk-image.js';
 import { DiskNames, normalPath } from './disk-names.js';
 import { DiskSession } from './disk-session.js';
 import type { DiskState, VirtualDiskOptions } from './disk-state.js';
@@ -19,15 +20,17 @@ export class VirtualDisk implements Disk {
   readonly #state: DiskState;
   #current: DiskSession;
 
-  constructor(options: VirtualDiskOptions) {
+  /** @param image - the files that the disk begins with. Default none. */
+  constructor(options: VirtualDiskOptions, image?: DiskImage) {
+    const watchers: DiskState['watchers'] = new Set();
     this.#state = {
       options,
-      names: new DiskNames(),
+      names: image === undefined ? new DiskNames() : contentOf(image).copy(watchers),
       faults: new DiskFaults(),
       locks: new Map(),
       stalls: new Set(),
       stalledSyncs: [],
-      watchers: new Set(),
+      watchers,
       incarnation: 0,
     };
     this.#current = this.#createSession(options.clock);
@@ -59,6 +62,14 @@ export class VirtualDisk implements Disk {
     this.#state.locks.clear();
     this.#state.stalledSyncs = [];
     this.#current = this.#createSession(this.#state.options.clock);
+  }
+
+  /**
+   * Saves all that was written, synced or not, as a snapshot of a frozen file system does. The process
+   * goes on. Locks and injected faults are not saved.
+   */
+  save(): DiskImage {
+    return imageOf(this.#state.names);
   }
 
   /** Makes operations fail until it is undone. */

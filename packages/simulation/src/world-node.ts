@@ -1,5 +1,6 @@
 import type { Rng } from '@konsul/runtime';
 import type { ClockView, ClockViewOptions } from './clock-view.js';
+import type { DiskImage } from './disk-image.js';
 import type { VirtualDiskOptions } from './disk-state.js';
 import type { MemoryNetwork } from './memory-network.js';
 import type { RealWork } from './real-work.js';
@@ -24,6 +25,7 @@ export interface WorldNodeOptions {
   readonly boot: Boot<ResolvingHost>;
   readonly clockOptions: ClockViewOptions;
   readonly diskOptions: Omit<VirtualDiskOptions, 'rng' | 'clock'>;
+  readonly diskImage: DiskImage | undefined;
   readonly clock: VirtualClock;
   readonly network: MemoryNetwork;
   readonly realWork: RealWork;
@@ -45,7 +47,7 @@ export class WorldNode {
   constructor(options: WorldNodeOptions) {
     this.#options = options;
     this.address = options.address;
-    this.disk = this.#createDisk('disk');
+    this.disk = this.#createDisk('disk', options.diskImage);
   }
 
   get isRunning(): boolean {
@@ -121,6 +123,13 @@ export class WorldNode {
     this.disk = this.#createDisk(`disk/${this.#incarnation}`);
   }
 
+  restoreDisk(image: DiskImage): void {
+    const disk = this.#createDisk(`disk/${this.#incarnation}`, image);
+    this.crash('power');
+    this.#options.trace('gets a saved disk');
+    this.disk = disk;
+  }
+
   pause(): void {
     if (this.#view === undefined || this.#isPaused) return;
     this.#options.trace('pause');
@@ -151,8 +160,8 @@ export class WorldNode {
     this.#view.jumpWall(byMs);
   }
 
-  #createDisk(concern: string): VirtualDisk {
+  #createDisk(concern: string, image?: DiskImage): VirtualDisk {
     const { diskOptions, clock, rng } = this.#options;
-    return new VirtualDisk({ ...diskOptions, rng: rng(concern), clock });
+    return new VirtualDisk({ ...diskOptions, rng: rng(concern), clock }, image);
   }
 }

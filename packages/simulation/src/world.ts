@@ -2,6 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type ProtocolCore, type Rng, seededRng } from '@konsul/runtime';
 import { AmbientTrap } from './ambient-trap.js';
 import { findLateness, requireCheckerResult } from './checker-result.js';
+import type { DiskImage } from './disk-image.js';
 import { MemoryNetwork } from './memory-network.js';
 import type { LinkScope, Undo } from './network-faults.js';
 import type { LinkOptions } from './network-link.js';
@@ -111,6 +112,7 @@ export class World {
       address,
       boot,
       clockOptions: options,
+      diskImage: options.diskImage,
       diskOptions: this.#options.disk ?? {},
       clock: this.clock,
       network: this.network,
@@ -189,6 +191,12 @@ export class World {
   /** Cuts a node's power and gives it an empty disk for its next `restart`. */
   loseDisk(name: string): void {
     this.#nodes.get(name).loseDisk();
+  }
+
+  /** Cuts a node's power and gives it a saved disk, its own or another's, for its next `restart`. */
+  restoreDisk(name: string, image: DiskImage): void {
+    requireOption('the result of save() of a disk', ['image', image], image !== undefined);
+    this.#nodes.get(name).restoreDisk(image);
   }
 
   /** Makes a node's monotonic clock run faster or slower; 1 is the normal speed. */
