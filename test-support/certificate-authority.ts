@@ -16,6 +16,10 @@ export interface IssueOptions {
   readonly ip?: string;
   /** Issues a certificate that expired yesterday. Default false. */
   readonly isExpired?: boolean;
+  /** The first and the last day, counted from today. Default: -5 and 5. */
+  readonly validDays?: readonly [number, number];
+  /** Default: both. */
+  readonly uses?: readonly ('serverAuth' | 'clientAuth')[];
 }
 
 /**
@@ -75,13 +79,14 @@ async function issue(
   ownKeys?: webcrypto.CryptoKeyPair,
 ): Promise<IssuedCertificate> {
   const { certificate, dnsName, uri, ip, isExpired = false } = options;
+  const { validDays = [-5, isExpired ? -1 : 5], uses = ['serverAuth', 'clientAuth'] } = options;
   const keys = ownKeys ?? (await webcrypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify']));
   const leaf = await x509.X509CertificateGenerator.create({
     serialNumber: nextSerial(),
     subject: `CN=${dnsName}`,
     issuer: certificate.subject,
-    notBefore: new Date(Date.now() - 5 * DAY_MS),
-    notAfter: new Date(Date.now() + (isExpired ? -DAY_MS : 5 * DAY_MS)),
+    notBefore: new Date(Date.now() + validDays[0] * DAY_MS),
+    notAfter: new Date(Date.now() + validDays[1] * DAY_MS),
     signingAlgorithm: ALGORITHM,
     publicKey: keys.publicKey,
     signingKey: options.keys.privateKey,
@@ -91,10 +96,7 @@ async function issue(
         ...(uri === undefined ? [] : [{ type: 'url' as const, value: uri }]),
         ...(ip === undefined ? [] : [{ type: 'ip' as const, value: ip }]),
       ]),
-      new x509.ExtendedKeyUsageExtension([
-        x509.ExtendedKeyUsage.serverAuth,
-        x509.ExtendedKeyUsage.clientAuth,
-      ]),
+      new x509.ExtendedKeyUsageExtension(uses.map((use) => x509.ExtendedKeyUsage[use])),
     ],
   });
   const key = Buffer.from(await webcrypto.subtle.exportKey('pkcs8', keys.privateKey));

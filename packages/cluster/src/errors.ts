@@ -8,6 +8,7 @@ import { isError } from '@konsul/runtime';
  * - `INVALID_CONFIG`: an option or an argument is wrong.
  * - `PORT_UNAVAILABLE`: no port could be opened.
  * - `WRONG_SECRET`: members of this name run, but have another secret or other certificates.
+ * - `INVALID_CERTIFICATE`: members run, but their certificate or this one's is unusable, as by expiry.
  * - `DIRECTORY_UNUSABLE`: the directory is in use, damaged, or belongs to another cluster.
  * - `INVALID_VALUE`: a request, an answer, a message or a command does not fit its schema, or JSON.
  * - `TOO_LARGE`: such a value is past its limit.
@@ -25,6 +26,7 @@ export type ClusterErrorCode =
   | 'INVALID_CONFIG'
   | 'PORT_UNAVAILABLE'
   | 'WRONG_SECRET'
+  | 'INVALID_CERTIFICATE'
   | 'DIRECTORY_UNUSABLE'
   | 'INVALID_VALUE'
   | 'TOO_LARGE'

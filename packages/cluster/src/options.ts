@@ -19,7 +19,7 @@ export const DEFAULT_TIMEOUT_MS = 15_000;
 /** The cluster's own methods and metadata begin with this. */
 export const OWN_PREFIX = '$';
 const SECRET_LENGTH_MIN = 32;
-const MAKE_SECRET = 'make one with "openssl rand -hex 32", and give it to every member';
+export const MAKE_SECRET = 'make one with "openssl rand -hex 32", and give it to every member';
 
 export const schemaRule: OptionRule = option.rule(
   'a Standard Schema, such as one of zod or valibot',
@@ -128,7 +128,7 @@ export function checkReplicateOptions(
 
 /** The entries of `peers`, not yet resolved. */
 export function peersOf({ peers = [] }: ClusterOptions, defaultPort: number): readonly Endpoint[] {
-  const texts = [peers].flat().flatMap((text) => text.split(/[\s,;]+/));
+  const texts = [peers].flat().flatMap((text) => withoutQuotes(text).split(/[\s,;]+/));
   return [...new Set(texts.filter((text) => text !== ''))].map((text) => {
     const peer = text.includes('/') ? undefined : parseEndpoint(text, defaultPort);
     if (peer !== undefined && peer.port !== 0) return peer;
@@ -137,6 +137,11 @@ export function peersOf({ peers = [] }: ClusterOptions, defaultPort: number): re
     const shown = text.includes('@') ? 'a URL' : JSON.stringify(text);
     return refuseOption(`each entry of peers must be ${wanted}; one is ${shown}`);
   });
+}
+
+/** No host has a quote in its name. Quotes come from a file of variables, or from a list in JSON. */
+function withoutQuotes(text: string): string {
+  return text.replace(/^\s*\[(\s*["'].*)?\]\s*$/s, '$1').replace(/["']/g, '');
 }
 
 /** The secrets, the current one first. Blanks around each are dropped, as a file's last newline. */

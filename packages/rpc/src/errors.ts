@@ -49,6 +49,7 @@ export interface RpcErrorOptions {
   /** Default false. */
   readonly isReceived?: boolean;
   readonly refusalCode?: string;
+  readonly dialPhase?: 'tls' | 'hello';
   readonly cause?: unknown;
 }
 
@@ -72,6 +73,8 @@ export class RpcError extends Error {
    * gateway or a busy port for `DIAL_FAILED`.
    */
   readonly refusalCode: string | undefined;
+  /** The step at which a direct dial got `HANDSHAKE_FAILED`. The hello follows the handshake of TLS. */
+  readonly dialPhase: 'tls' | 'hello' | undefined;
 
   constructor(code: RpcErrorCode, detail: string, options: RpcErrorOptions = {}) {
     super(
@@ -84,6 +87,7 @@ export class RpcError extends Error {
     this.remote = options.remote;
     this.isReceived = options.isReceived ?? false;
     this.refusalCode = options.refusalCode;
+    this.dialPhase = options.dialPhase;
   }
 }
 

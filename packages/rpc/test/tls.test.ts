@@ -308,6 +308,17 @@ describe('refused peers', () => {
     await metrics.reaches('rpc.port.rejected{tls-in-tls}', 1);
   });
 
+  test('a client that gives up a slow handshake, which counts as a timeout', async () => {
+    const { endpoint, metrics, clock } = await secured(dc1);
+    const { socket } = cluster.socket(endpoint);
+    socket.write(Uint8Array.of(3, 22, 3, 1));
+    await metrics.reaches('rpc.port.handshakes', 1);
+    clock.advanceBy(3_000);
+    socket.destroy();
+    await metrics.reaches('rpc.port.connections', 0);
+    expect(metrics.value('rpc.port.rejected{handshake-timeout}')).toBe(1);
+  });
+
   test('a client that starts TLS and then sends nothing', async () => {
     const { endpoint, metrics, clock } = await secured(dc1);
     const { socket, closed } = cluster.socket(endpoint);

@@ -1,5 +1,4 @@
 import { isIP } from 'node:net';
-import { isRpcError } from '@konsul/rpc';
 import { Cancellation, type Endpoint, FaultLog, formatEndpoint, shuffle } from '@konsul/runtime';
 import { formatAddress, type HostLookup, parseAddress } from '@konsul/swim';
 import {
@@ -9,10 +8,11 @@ import {
   placesToAsk,
   silentAddresses,
 } from '../core/peer-addresses.js';
-import { ClusterError, reasonOf } from '../errors.js';
+import { type ClusterError, reasonOf } from '../errors.js';
 import type { Host } from './host.js';
 import type { Membership } from './membership.js';
 import type { Port } from './port.js';
+import { tlsRefusalOf } from './tls-refusal.js';
 import { sleep, within } from './waiting.js';
 
 const ROUND_MS = 5_000;
@@ -53,7 +53,7 @@ export class Discovery {
     this.#faults = new FaultLog(parts.host);
   }
 
-  /** @throws ClusterError WRONG_SECRET when all members that were found refuse this one. */
+  /** @throws ClusterError WRONG_SECRET, INVALID_CERTIFICATE when TLS fails with all members found. */
   async start(resolved: ResolvedPeers): Promise<void> {
     const [refusal] = await this.#round(resolved, false);
     if (refusal !== undefined && this.#parts.membership.living().length === 1) throw refusal;
@@ -133,16 +133,12 @@ export class Discovery {
     const { port } = this.#parts;
     if (this.#stopping.aborted) return undefined;
     const cause = await port.ask(place, true).catch((error: unknown) => error);
-    if (!isRpcError(cause, 'HANDSHAKE_FAILED')) return undefined;
-    if ((await port.ask(place, false).catch(() => undefined)) === undefined) return undefined;
     const address = formatEndpoint(place);
-    const cure =
-      'Give all members the same secret, or certificates of one authority. ' +
-      'To change a secret, deploy [new, old] first';
-    const message = `a member of this cluster has another secret or other certificates. ${cure}`;
-    this.#faults.raise(address, 'secret', message, { address, reason: reasonOf(cause) });
-    const detail = `the member at ${address} has another secret or other certificates. ${cure}`;
-    return new ClusterError('WRONG_SECRET', detail, { cause });
+    const refusal = tlsRefusalOf(address, cause, port.certificateFault());
+    if (refusal === undefined) return undefined;
+    if ((await port.ask(place, false).catch(() => undefined)) === undefined) return undefined;
+    this.#faults.raise(address, refusal.code, refusal.detail, { address, reason: reasonOf(cause) });
+    return refusal;
   }
 
   #logLoneliness(): void {

@@ -11,6 +11,7 @@ import {
 import { type Endpoint, formatEndpoint, type Network } from '@konsul/runtime';
 import { PORT_COUNT } from '../core/peer-addresses.js';
 import { ClusterError, failureOf } from '../errors.js';
+import { CertificateWatch } from './certificate-watch.js';
 import type { Host } from './host.js';
 import type { OwnAddress } from './own-address.js';
 
@@ -38,6 +39,8 @@ export interface Port {
    * secret, but proves nothing. Rejects with an RpcError.
    */
   ask(at: Endpoint, useTls: boolean): Promise<{ clusterName: string; memberName: string }>;
+  /** The reason for which others refuse this member's certificate, if it can tell. */
+  certificateFault(): string | undefined;
   close(): Promise<void>;
 }
 
@@ -65,6 +68,7 @@ export async function openPort(options: PortOptions): Promise<Port> {
     stream.setHandlers({ data: () => stream.destroy(), close: cancel });
     stream.end();
   });
+  const certificate = tls && new CertificateWatch(tls, options.host);
   const closing = new Set<AbortController>();
   const dialForName = async (at: Endpoint, useTls: boolean): Promise<DialledConnection> => {
     const giveUp = new AbortController();
@@ -91,7 +95,9 @@ export async function openPort(options: PortOptions): Promise<Port> {
       stream.destroy();
       return { clusterName: other.datacenter, memberName: other.nodeName };
     },
+    certificateFault: () => certificate?.fault(),
     async close() {
+      certificate?.stop();
       for (const giveUp of closing) giveUp.abort();
       await Promise.all([pool.close(), listener.close()]);
     },
@@ -116,10 +122,12 @@ async function listen(options: PortOptions): Promise<{
       return { listener, identity, endpoint };
     } catch (cause) {
       const { code, message } = failureOf(cause);
-      if (code === 'EADDRINUSE' && tried < lastPort) continue;
+      // Windows answers EACCES for a port that is reserved, or that another process holds exclusively.
+      const isTaken = code === 'EADDRINUSE' || (code === 'EACCES' && process.platform === 'win32');
+      if (isTaken && tried < lastPort) continue;
       const ports =
         firstPort === lastPort ? `port ${firstPort} is` : `ports ${firstPort} to ${lastPort} are`;
-      const reason = code === 'EADDRINUSE' ? `${ports} in use; choose another port` : message;
+      const reason = isTaken ? `${ports} in use; choose another port` : message;
       throw new ClusterError('PORT_UNAVAILABLE', `cannot listen on ${listenHost}: ${reason}`, {
         cause,
       });

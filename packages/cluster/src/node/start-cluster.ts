@@ -16,6 +16,7 @@ import type {
 import type { Member } from '../core/member.js';
 import { ClusterError, closedError, isClusterError, reasonOf, refuseOption } from '../errors.js';
 import type { Group, ReplicateOptions } from '../group.js';
+import { directoryWarning, optionWarnings } from '../option-warnings.js';
 import {
   checked,
   checkedClusterOptions,
@@ -49,7 +50,7 @@ const READY_POLL_MS = 50;
  * await using cluster = await startCluster({ name: 'shop', peers: 'shop.internal', secret });
  * cluster.topic('stale').publish('prices');
  * ```
- * @throws ClusterError INVALID_CONFIG, PORT_UNAVAILABLE, WRONG_SECRET
+ * @throws ClusterError INVALID_CONFIG, PORT_UNAVAILABLE, WRONG_SECRET, INVALID_CERTIFICATE
  */
 export async function startCluster(given: ClusterOptions): Promise<Cluster> {
   const options = checkedClusterOptions(given);
@@ -59,6 +60,7 @@ export async function startCluster(given: ClusterOptions): Promise<Cluster> {
   const firstPort = Number(options.port ?? DEFAULT_PORT);
   const peers = peersOf(options, firstPort);
   const tls = credentialsOf(options);
+  for (const warning of optionWarnings(options)) host.logger.warn(warning);
   const resolved = await resolvePeers(peers, lookup, host);
   const address = ownAddressOf(options, peers, resolved.addresses);
   const port = await openPort({ ...address, clusterName, firstPort, tls, network, host });
@@ -181,6 +183,8 @@ class RunningMember {
     if (this.#closing.aborted) throw closedError();
     if (this.#opening !== undefined)
       refuseOption('a cluster has one replicated state, and replicate has been called already');
+    const warning = directoryWarning(options.directory);
+    if (warning !== undefined) this.#host.logger.warn(warning);
     this.#openingState = 'the directory is being opened';
     this.#opening = openReplica(options, {
       port: this.#port,

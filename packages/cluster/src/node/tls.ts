@@ -97,7 +97,8 @@ function pemOf(tls: ClusterCertificates): TlsMaterial {
   checkOptions(tls, CERTIFICATE_RULES, (problem) => refuseOption(`tls: ${problem}`));
   const pem = (key: keyof ClusterCertificates): string => {
     const text = textOf(tls[key], `tls.${key}`);
-    if (text.includes('-----BEGIN ')) return text;
+    // A variable often holds PEM in quotes, and with its line ends written as `\n`.
+    if (text.includes('-----BEGIN ')) return text.replace(/(\\r)?\\n|^\s*["']|["']\s*$/g, '\n');
     return refuseOption(`tls.${key} must be the content of a PEM file, not its path`);
   };
   return {

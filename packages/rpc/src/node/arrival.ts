@@ -18,6 +18,8 @@ import { stopReading } from './sockets.js';
 const BUSY_ALERT = Uint8Array.of(21, 3, 3, 0, 2, 2, 90);
 /** A waiting connection is not read beyond this size, which is ample for a TLS hello. */
 const WAITING_BYTES_MAX = 4096;
+/** A certificate is refused within a round trip. A caller that leaves after this time has given up. */
+const SLOW_HANDSHAKE_MS = 2_000;
 
 /** An accepted socket whose hello has been read but not answered yet. */
 export interface Greeting {
@@ -52,6 +54,7 @@ export interface ArrivalOptions {
  */
 export class Arrival implements WaitingDial {
   readonly #options: ArrivalOptions;
+  readonly #arrivedAtMs: number;
   #cancelTimer: Cancel;
   #leftMs: number;
   #endAtMs = 0;
@@ -74,9 +77,10 @@ export class Arrival implements WaitingDial {
     this.#options = options;
     const { socket, handshakeTimeoutMs, isSecured } = options;
     if (isSecured) this.#phase = 'secured';
+    this.#arrivedAtMs = options.clock.nowMs();
     this.#leftMs = handshakeTimeoutMs;
     this.#cancelTimer = this.#startTimer();
-    socket.once('close', () => this.reject(this.#phase === 'tls' ? 'tls-failed' : 'closed-early'));
+    socket.once('close', () => this.reject(this.#closeReason()));
     this.#socket = socket;
     this.#handshake = this.#newHandshake(isSecured);
     this.#listen(socket);
@@ -123,6 +127,12 @@ export class Arrival implements WaitingDial {
     if (answer === undefined) this.#options.socket.destroy();
     else refuse(this.#socket, answer);
     this.#options.onRejected(reason);
+  }
+
+  #closeReason(): AcceptRejectReason {
+    if (this.#phase !== 'tls') return 'closed-early';
+    const isSlow = this.#options.clock.nowMs() - this.#arrivedAtMs >= SLOW_HANDSHAKE_MS;
+    return isSlow ? 'handshake-timeout' : 'tls-failed';
   }
 
   #startTimer(): Cancel {

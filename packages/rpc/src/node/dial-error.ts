@@ -1,5 +1,5 @@
 import { dialReason, type Endpoint, formatEndpoint, isError, systemReason } from '@konsul/runtime';
-import { isRpcError, RpcError, type RpcErrorCode } from '../errors.js';
+import { isRpcError, RpcError, type RpcErrorCode, type RpcErrorOptions } from '../errors.js';
 
 /** The step in which a dial failed. */
 export type DialPhase = 'connect' | 'tls' | 'hello';
@@ -12,7 +12,8 @@ export type DialPhase = 'connect' | 'tls' | 'hello';
 export function dialError(to: Endpoint, phase: DialPhase, cause: unknown): RpcError {
   if (phase === 'connect')
     return failed(to, 'DIAL_FAILED', { reason: dialReason(to, cause), cause });
-  return failed(to, 'HANDSHAKE_FAILED', { reason: `${phase}: ${systemReason(cause)}`, cause });
+  const reason = `${phase}: ${systemReason(cause)}`;
+  return failed(to, 'HANDSHAKE_FAILED', { reason, dialPhase: phase, cause });
 }
 
 /**
@@ -22,6 +23,7 @@ export function dialError(to: Endpoint, phase: DialPhase, cause: unknown): RpcEr
 export function helloRefused(to: Endpoint, reason: string, refusalCode?: string): RpcError {
   return failed(to, 'HANDSHAKE_FAILED', {
     reason: `hello: ${reason}`,
+    dialPhase: 'hello',
     cause: new Error(reason),
     ...(refusalCode === undefined ? {} : { refusalCode }),
   });
@@ -88,10 +90,8 @@ export function isOthersCertificate(error: unknown): boolean {
   return isError(cause) && 'code' in cause && cause.code === 'ERR_TLS_CERT_ALTNAME_INVALID';
 }
 
-interface Failure {
+interface Failure extends RpcErrorOptions {
   readonly reason: string;
-  readonly cause?: unknown;
-  readonly refusalCode?: string;
 }
 
 function failed(to: Endpoint, code: RpcErrorCode, failure: Failure): RpcError {

@@ -35,8 +35,9 @@ const UNREMARKABLE: ReadonlySet<AcceptRejectReason> = new Set([
 
 /** The faults that last until somebody changes a setting. */
 const CURES: Partial<Record<AcceptRejectReason, string>> = {
+  // A caller closes without an alert, both when it refuses our certificate and when we were stalled.
   'tls-failed':
-    "one end does not trust the other's certificate: check that both have the same authority, or the same secret, and that the names in the certificates fit",
+    'a certificate was refused, or the caller gave up waiting; its log says which. Certificates need the same authority or secret, valid dates and fitting names',
   'plaintext-refused': 'this port demands TLS: give the caller certificates',
   'tls-not-configured': 'the caller uses TLS: give this port certificates',
   'tls-refused': 'use the same TLS settings at both ends',
