@@ -1,4 +1,4 @@
-// A secured federation of the last release is upgraded, and moves to the security files of each
+// A secured federation of release 0.3 is upgraded, and moves to the security files of each
 // datacenter by docs/guides/move-security-files.md, under writes. It then renews its authorities and
 // replaces its root by docs/guides/keys-and-certificates.md.
 //   npm run e2e -- secure-move [--from COMMIT] [--checkout FOLDER]
@@ -12,10 +12,12 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { AgentProcess, eventually } from '../test-support/processes/agent-process.mjs';
 import { ip, isInOwnNetwork } from '../test-support/processes/separate-network.mjs';
-import { builtRelease, LAST_RELEASE } from './releases/build-release.mjs';
+import { builtRelease } from './releases/build-release.mjs';
 import { commandsOf, shellIn, tokenIn } from './secure-files/guide.mjs';
 import { Writers } from './secure-files/writers.mjs';
 
+/** The last release in which all datacenters share their security files. */
+const OLD_RELEASE = 'd55848c4';
 const MOVE = 'move-security-files';
 const KEYS = 'keys-and-certificates';
 const SERVER_HOSTS = { dc1: ['127.0.69.1', '127.0.69.2', '127.0.69.3'], dc2: ['127.0.69.11'] };
@@ -180,7 +182,7 @@ async function run(directory, release) {
 
 const text = { type: 'string' };
 const options = { from: text, checkout: text, 'in-own-network': { type: 'boolean' } };
-const { from = LAST_RELEASE, checkout } = parseArgs({ options }).values;
+const { from = OLD_RELEASE, checkout } = parseArgs({ options }).values;
 // Building needs the registry, so it comes before the network of its own.
 const release = checkout ?? (await builtRelease(from, console.log));
 if (isInOwnNetwork()) {

@@ -41,10 +41,10 @@ export class ReleaseRecordings {
   }
 }
 
-/** The releases whose recordings of the agent have a file or folder. Earlier ones lack the feature. */
-export function releasesWith(name: string): string[] {
+/** The releases whose recordings of a package have a file or folder. Earlier ones lack the feature. */
+export function releasesWith(name: string, packageName = 'agent'): string[] {
   return RELEASES.filter((release) =>
-    existsSync(new ReleaseRecordings('agent', release).pathOf(name)),
+    existsSync(new ReleaseRecordings(packageName, release).pathOf(name)),
   );
 }
 

@@ -30,6 +30,7 @@ jobs:
           - npm run e2e -- soak
           - npm run e2e -- production --shared-files
           - npm run e2e -- upgrade
+          - npm run e2e -- upgrade --from d55848c4
           - npm run e2e -- upgrade --from 3eae0e35
           - npm run e2e -- upgrade --from fb859ea
           - npm run e2e -- traffic-upgrade
@@ -51,6 +52,7 @@ jobs:
           - npm run e2e -- rollout
           - npm run e2e -- rollout-upgrade
           - npm run e2e -- mixed-federation
+          - npm run e2e -- mixed-federation --from d55848c4
           - npm run e2e -- mixed-federation --from 3eae0e35
           - npm run e2e -- mixed-federation --from 5c0f5d65
           - npm run e2e -- mixed-lists

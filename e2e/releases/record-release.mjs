@@ -2,18 +2,20 @@
 //   node e2e/releases/record-release.mjs COMMIT NAME [PART...]
 // COMMIT is the release, which is built first. NAME is the folder in `test/fixtures` of the packages
 // that own the formats, and in `examples/fixtures`. Without parts (agent, raft, serf, port,
-// federation, failover, programs, surface) all are recorded. The present recordings are
+// federation, failover, cluster, programs, surface) all are recorded. The present recordings are
 //   fb859ea   release-0.0, which has no federations
 //   63a8915a  release-0.1
 //   5c0f5d65  release-0.1-format-3
 //   3eae0e35  release-0.1-format-4, the first with the parts `failover` and `surface`
 //   d55848c4  release-0.3
+//   16e6b6534 release-0.4, the first with the part `cluster`
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ip, isInOwnNetwork } from '../../test-support/processes/separate-network.mjs';
 import { builtRelease } from './build-release.mjs';
 import { recordAgents } from './record-agents.mjs';
+import { recordCluster } from './record-cluster.mjs';
 import { recordFailover } from './record-failover.mjs';
 import { recordFederation } from './record-federation.mjs';
 import { recordPort } from './record-port.mjs';
@@ -29,6 +31,7 @@ const recorders = {
   port: recordPort,
   federation: recordFederation,
   failover: recordFailover,
+  cluster: recordCluster,
   programs: recordPrograms,
   surface: recordSurface,
 };
