@@ -83,6 +83,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/client/test/many-locks.test.ts',
   'packages/discovery/test/service-agents.test.ts',
   'packages/cluster/src/sqlite/sqlite-machine.test.ts',
+  'packages/cluster/test/addresses.test.ts',
   'packages/cluster/test/disk-machine.test.ts',
   'packages/cluster/test/campaign/campaign.test.ts',
   'packages/cluster/test/campaign/many-members.test.ts',

@@ -55,7 +55,8 @@ export interface ClusterOptions {
   readonly port?: number | string | undefined;
   /**
    * The IP address at which others reach this member, with a port if that is mapped. Default: `host`,
-   * or else the address of this machine that is nearest to the peers.
+   * or else the address of this machine that is nearest to the peers. The member is not ready while
+   * peers answer but none reaches it there.
    */
   readonly advertise?: string | undefined;
   /** Default: warnings and errors go to the standard error. */

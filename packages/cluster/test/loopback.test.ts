@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { dial } from '@konsul/rpc';
 import { systemClock } from '@konsul/runtime';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { freePort } from '../../../test-support/free-port.js';
 import { isClusterError, silentLogger, startCluster } from '../src/index.js';
 import { materialOf } from '../src/node/tls.js';
 import { commands, listMachine, whoAreYou } from './simulated-cluster.js';
@@ -66,6 +67,15 @@ describe('TLS', () => {
     expect(error.message).toContain(first.name);
     expect(error.message).not.toContain(NEW);
     expect(first.members()).toHaveLength(1);
+  });
+
+  test('a process with another secret cannot dispute the address of a member', async () => {
+    const [port, otherPort] = [await freePort(), await freePort()];
+    const common = { name: 'disputed', host: '127.0.0.1' };
+    await start({ ...common, secret: NEW, port: otherPort, advertise: `127.0.0.1:${port}` });
+    const peer = await start(common);
+    const member = await start({ ...common, port, peers: [`127.0.0.1:${otherPort}`, peer.name] });
+    expect(member.status()).toMatchObject({ isReady: true, problem: undefined, memberCount: 2 });
   });
 
   test('another name is another cluster, also with the same secret', async () => {

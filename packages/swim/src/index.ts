@@ -8,6 +8,7 @@ export { type GossipKey, readGossipKey } from './key-text.js';
 export { Keyring, type KeyringSource, keyringOf, keyringRule } from './keyring.js';
 export type { AnnouncedPlace, HostLookup, PeerResolution } from './node/addresses.js';
 export {
+  announcedAddress,
   announcedPlace,
   readAddress,
   resolveAddress,

@@ -1,6 +1,5 @@
 import { isIP } from 'node:net';
 import { Cancellation, type Endpoint, FaultLog, formatEndpoint, shuffle } from '@konsul/runtime';
-import { formatAddress, type HostLookup, parseAddress } from '@konsul/swim';
 import {
   type Alias,
   type PeersView,
@@ -11,31 +10,28 @@ import {
 import { type ClusterError, reasonOf } from '../errors.js';
 import type { Host } from './host.js';
 import type { Membership } from './membership.js';
+import type { PeerResolver, ResolvedPeers } from './peer-resolver.js';
 import type { Port } from './port.js';
 import { tlsRefusalOf } from './tls-refusal.js';
-import { sleep, within } from './waiting.js';
+import { sleep } from './waiting.js';
 
 const ROUND_MS = 5_000;
 /** Members that start together find each other sooner. */
 const EARLY_ROUND_MS = 500;
 const EARLY_ROUND_COUNT = 10;
-const LOOKUP_TIMEOUT_MS = 5_000;
 const ADDRESS_COUNT_PER_ROUND = 32;
 const FAILED_COUNT_PER_ROUND = 3;
 
-/** The addresses of the entries of `peers`, and the entries that have none. */
-export interface ResolvedPeers {
-  readonly addresses: readonly Endpoint[];
-  readonly unresolved: readonly string[];
-}
-
 export interface DiscoveryParts {
-  readonly peers: readonly Endpoint[];
+  readonly resolver: PeerResolver;
   readonly firstPort: number;
-  readonly lookup: HostLookup;
   readonly port: Port;
   readonly membership: Membership;
   readonly host: Host;
+  /** If true, peers answer, and the log has named the reason why they are no members. */
+  readonly hasWrongAddress: () => boolean;
+  /** Called when another process of this cluster has answered at a place. */
+  readonly onMet: (place: Endpoint, memberName: string) => void;
 }
 
 /** Looks for members for as long as this one runs, so that islands merge. */
@@ -54,8 +50,8 @@ export class Discovery {
   }
 
   /** @throws ClusterError WRONG_SECRET, INVALID_CERTIFICATE when TLS fails with all members found. */
-  async start(resolved: ResolvedPeers): Promise<void> {
-    const [refusal] = await this.#round(resolved, false);
+  async start(): Promise<void> {
+    const [refusal] = await this.#round(this.#parts.resolver.latest, false);
     if (refusal !== undefined && this.#parts.membership.living().length === 1) throw refusal;
     void this.#run();
   }
@@ -71,12 +67,12 @@ export class Discovery {
   }
 
   async #run(): Promise<void> {
-    const { peers, lookup, host } = this.#parts;
+    const { resolver, host } = this.#parts;
     for (let count = 0; ; count += 1) {
       const isEarly = count < EARLY_ROUND_COUNT;
       await sleep(host.clock, isEarly ? EARLY_ROUND_MS : ROUND_MS, this.#stopping);
       if (this.#stopping.aborted) return;
-      await this.#round(await resolvePeers(peers, lookup, host), !isEarly);
+      await this.#round(await resolver.resolve(this.#stopping), !isEarly);
     }
   }
 
@@ -115,11 +111,17 @@ export class Discovery {
       const behind = placeBehind(place, this.#parts.firstPort);
       return behind === undefined || this.#stopping.aborted ? undefined : this.#ask(behind);
     }
-    if (memberName !== address)
+    const isOwnRun = found.run === port.run;
+    // Gossip cannot hold two members of one name, so the place of such a process counts as silent.
+    const isDuplicate = memberName === membership.name && !isOwnRun;
+    if (isDuplicate) this.#aliases.delete(address);
+    else if (memberName !== address)
       this.#aliases.set(address, { name: memberName, atMs: host.clock.nowMs() });
     const join = this.#lastJoin.then(async () => {
-      if (this.#stopping.aborted || membership.member(memberName)?.status === 'alive') return;
-      await membership.join(place);
+      if (this.#stopping.aborted || isOwnRun) return;
+      if (isDuplicate) await port.ask(place, true);
+      else if (membership.member(memberName)?.status !== 'alive') await membership.join(place);
+      this.#parts.onMet(place, memberName);
     });
     this.#lastJoin = join.catch(() => undefined);
     return join.then(
@@ -142,7 +144,7 @@ export class Discovery {
   }
 
   #logLoneliness(): void {
-    const silent = this.silentPeers();
+    const silent = this.#parts.hasWrongAddress() ? [] : this.silentPeers();
     if (this.#parts.membership.living().length > 1 || silent.length === 0) {
       this.#faults.clear('peers', 'this member has found its peers');
       return;
@@ -157,22 +159,6 @@ export class Discovery {
     const members = membership.all();
     return { own: port.endpoint, firstPort, addresses, members, aliases: this.#aliases };
   }
-}
-
-/** Never rejects, and does not wait long for a name server. */
-export async function resolvePeers(
-  peers: readonly Endpoint[],
-  lookup: HostLookup,
-  { clock }: Host,
-): Promise<ResolvedPeers> {
-  const resolve = async ({ host, port }: Endpoint): Promise<Endpoint[]> => {
-    const texts = isIP(host) === 0 ? await within(clock, LOOKUP_TIMEOUT_MS, lookup(host)) : [host];
-    const addresses = (texts ?? []).flatMap((text) => parseAddress(text) ?? []);
-    return addresses.map((address) => ({ host: formatAddress(address), port, name: host }));
-  };
-  const lists = await Promise.all(peers.map((peer) => resolve(peer).catch(() => [])));
-  const unresolved = peers.filter((_, at) => lists[at]?.length === 0).map(({ host }) => host);
-  return { addresses: lists.flat(), unresolved };
 }
 
 /** A name with addresses of both families lists each machine twice, so one family is dropped. */

@@ -1,9 +1,15 @@
 import { createAreaTransport } from '@konsul/area-transport';
-import { Cancellation, type CancelSignal, type Endpoint, formatEndpoint } from '@konsul/runtime';
+import {
+  Cancellation,
+  type CancelSignal,
+  type DatagramTransport,
+  type Endpoint,
+  formatEndpoint,
+} from '@konsul/runtime';
 import { createHashRing, createSerf, type HashRing, type Serf } from '@konsul/serf';
 import { isAlive, type Member, type Server } from '../core/member.js';
 import { decodeMember, encodeTags } from '../wire/tags.js';
-import { type Host, randomId } from './host.js';
+import type { Host } from './host.js';
 import { DIAL_TIMEOUT_MS, type Port } from './port.js';
 
 /** A change of one process. A restart at the same address is the end of one and the start of another. */
@@ -26,6 +32,7 @@ export class Membership {
   /** By the member's name. */
   readonly #failures = new Map<string, Cancellation>();
   readonly #listeners: ((changes: readonly MemberChange[]) => void)[] = [];
+  #onPacket: ((from: Endpoint) => void) | undefined;
   #list: readonly Member[] | undefined;
   #server: Server | undefined;
 
@@ -35,7 +42,7 @@ export class Membership {
     this.#port = port;
     this.#host = host;
     this.name = formatEndpoint(endpoint);
-    this.run = randomId(rng);
+    this.run = port.run;
     this.changedAtMs = clock.nowMs();
     const transport = createAreaTransport({
       pool,
@@ -51,7 +58,7 @@ export class Membership {
     this.#serf = createSerf({
       name: this.name,
       tags: encodeTags(this.run, undefined),
-      transport,
+      transport: { ...transport, datagrams: this.#watched(transport.datagrams) },
       advertise: endpoint,
       tuning: {
         isCoordinatesEnabled: false,
@@ -86,6 +93,11 @@ export class Membership {
   /** The listener is also called, without changes, when only tags have changed. */
   onChange(listener: (changes: readonly MemberChange[]) => void): void {
     this.#listeners.push(listener);
+  }
+
+  /** Sets the listener for gossip packets, which members send only to an announced address. */
+  onPacket(listener: (from: Endpoint) => void): void {
+    this.#onPacket = listener;
   }
 
   /** Members of every status, ordered by name. */
@@ -132,6 +144,18 @@ export class Membership {
   async stop(): Promise<void> {
     for (const failure of this.#failures.values()) failure.abort();
     await this.#serf.stop();
+  }
+
+  #watched(datagrams: DatagramTransport): DatagramTransport {
+    return {
+      listen: (receive) =>
+        datagrams.listen((from, bytes) => {
+          this.#onPacket?.(from);
+          receive(from, bytes);
+        }),
+      send: (to, bytes) => datagrams.send(to, bytes),
+      close: () => datagrams.close(),
+    };
   }
 
   #follow(names: readonly string[]): void {

@@ -1,9 +1,16 @@
 import { isIPv4 } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { type Endpoint, parseEndpoint } from '@konsul/runtime';
-import { announcedPlace, formatAddress, parseAddress } from '@konsul/swim';
+import { type Clock, type Endpoint, parseEndpoint } from '@konsul/runtime';
+import { announcedAddress, announcedHost, formatAddress, parseAddress } from '@konsul/swim';
 import type { ClusterOptions } from '../cluster.js';
+import type { MachineView } from '../core/address-proof.js';
 import { reasonOf, refuseOption } from '../errors.js';
+import type { PeerResolver } from './peer-resolver.js';
+import { sleep } from './waiting.js';
+
+/** Platforms publish the name of a new machine some seconds after its start. */
+const NAME_WAIT_MS = 10_000;
+const NAME_POLL_MS = 500;
 
 /** The addresses of a member. */
 export interface OwnAddress {
@@ -12,31 +19,70 @@ export interface OwnAddress {
   readonly announced: Endpoint;
 }
 
+interface MachineAddress {
+  /** The name of the network interface. */
+  readonly link: string;
+  readonly address: string;
+}
+
+/** The addresses that a member has chosen, and a way to see whether the choice still fits. */
+export interface AddressChoice extends OwnAddress {
+  readonly viewMachine: () => MachineView;
+}
+
 /**
- * Chooses where a member listens, and which address it announces.
+ * Resolves the peers, and chooses where a member listens and which address it announces. If only the
+ * peers can tell which of several addresses is right, it waits some seconds for their names.
  *
- * @param peers - as they were given.
- * @param resolved - the addresses of the peers.
+ * @param readMachine - gives the addresses of this machine, without loopback.
  */
-export function ownAddressOf(
+export async function chooseOwnAddress(
   options: ClusterOptions,
-  peers: readonly Endpoint[],
-  resolved: readonly Endpoint[],
-): OwnAddress {
+  resolver: PeerResolver,
+  clock: Clock,
+  readMachine: () => readonly MachineAddress[] = options.network ? () => [] : machineAddresses,
+): Promise<AddressChoice> {
   const advertise =
     options.advertise === undefined ? undefined : parseEndpoint(options.advertise, 0);
-  const isLocal = advertise === undefined && peers.every(({ host }) => isLoopback(host));
-  const loopback = peers.some(({ host }) => host === '::1') ? '::1' : '127.0.0.1';
-  const listenHost = options.host ?? (isLocal ? loopback : wildcard());
-  const own = listenHost === '0.0.0.0' ? machineAddresses().filter(isIPv4) : machineAddresses();
-  const isWildcard = listenHost === '0.0.0.0' || listenHost === '::';
-  const nearest = isWildcard ? nearestAddress(own, resolved) : undefined;
-  const host = advertise?.host ?? nearest ?? listenHost;
+  const listAddresses = (): string[] => readMachine().map(({ address }) => address);
+  const endMs = clock.nowMs() + NAME_WAIT_MS;
+  await resolver.resolve();
+  const listenHost = options.host ?? defaultHost(resolver.peers, advertise, listAddresses());
+  const isFree = advertise === undefined && (listenHost === '0.0.0.0' || listenHost === '::');
+  const usable = (): readonly string[] =>
+    listAddresses().filter((one) => isFree && (listenHost === '::' || isIPv4(one)));
+  const nearest = (): string | undefined => nearestAddress(usable(), resolver.latest.addresses);
+  const isOpen = (): boolean =>
+    resolver.latest.unresolved.length > 0 && usable().length > 1 && nearest() === undefined;
+  while (isOpen() && clock.nowMs() < endMs) {
+    await sleep(clock, NAME_POLL_MS);
+    await resolver.resolve();
+  }
+
+  const host = advertise
+    ? checkedHost(advertise.host, 'advertise')
+    : checkedHost(nearest() ?? announcedHost(listenHost, listAddresses()), 'host');
+  const ownLink = readMachine().find(({ address }) => address === host)?.link;
+  // A link that is down shows no address, and may come back with the same one.
+  const isSuccessor = ({ link, address }: MachineAddress): boolean =>
+    link === ownLink && isIPv4(address) === isIPv4(host);
+  const viewMachine = (): MachineView => {
+    try {
+      const hasMoved = !listAddresses().includes(host) && readMachine().some(isSuccessor);
+      return { hasMoved, nextHost: nearest() };
+    } catch {
+      // The system lists no interfaces while the process lacks file descriptors.
+      return { hasMoved: false, nextHost: undefined };
+    }
+  };
+  return { listenHost, announced: { host, port: advertise?.port ?? 0 }, viewMachine };
+}
+
+function checkedHost(host: string, optionName: string): string {
   try {
-    const { address } = announcedPlace({ host, port: 1 }, advertise && { host, port: 0 });
-    return { listenHost, announced: { host: formatAddress(address), port: advertise?.port ?? 0 } };
+    return formatAddress(announcedAddress(host, optionName));
   } catch (error) {
-    return refuseOption(reasonOf(error).replace('advertise.host', 'advertise'));
+    return refuseOption(reasonOf(error));
   }
 }
 
@@ -67,16 +113,23 @@ function sharedBits(a: Uint8Array, b: Uint8Array): number {
   return at * 8 + Math.clz32((a[at] ?? 0) ^ (b[at] ?? 0)) - 24;
 }
 
-/** `::` takes both families, but only a machine with IPv6 can bind it. */
-function wildcard(): string {
-  return machineAddresses().every(isIPv4) ? '0.0.0.0' : '::';
+function defaultHost(
+  peers: readonly Endpoint[],
+  advertise: Endpoint | undefined,
+  own: readonly string[],
+): string {
+  if (advertise === undefined && peers.every(({ host }) => isLoopback(host)))
+    return peers.some(({ host }) => host === '::1') ? '::1' : '127.0.0.1';
+  // `::` takes both families, but only a machine with IPv6 can bind it.
+  return own.every(isIPv4) ? '0.0.0.0' : '::';
 }
 
-function machineAddresses(): string[] {
-  return Object.values(networkInterfaces())
-    .flatMap((list) => list ?? [])
-    .filter(({ internal, address }) => !internal && !address.startsWith('fe80:'))
-    .map(({ address }) => address);
+function machineAddresses(): readonly MachineAddress[] {
+  return Object.entries(networkInterfaces()).flatMap(([link, list = []]) =>
+    list
+      .filter(({ internal, address }) => !internal && !address.startsWith('fe80:'))
+      .map(({ address }) => ({ link, address })),
+  );
 }
 
 function isLoopback(host: string): boolean {

@@ -12,7 +12,7 @@ import { type Endpoint, formatEndpoint, type Network } from '@konsul/runtime';
 import { PORT_COUNT } from '../core/peer-addresses.js';
 import { ClusterError, failureOf } from '../errors.js';
 import { CertificateWatch } from './certificate-watch.js';
-import type { Host } from './host.js';
+import { type Host, randomId } from './host.js';
 import type { OwnAddress } from './own-address.js';
 
 export const DIAL_TIMEOUT_MS = 3_000;
@@ -27,9 +27,25 @@ export interface PortOptions extends OwnAddress {
   readonly host: Host;
 }
 
+/** The process that listens at an address. */
+interface Listening {
+  readonly clusterName: string;
+  readonly memberName: string;
+  /** Empty for a member of 0.4. */
+  readonly run: string;
+}
+
+interface Identity {
+  readonly datacenter: string;
+  readonly nodeName: string;
+  readonly nodeId?: string;
+}
+
 /** The one port of a member, and its connections to others. */
 export interface Port {
   readonly endpoint: Endpoint;
+  /** Tells this process from all others, also from those that announce the same address. */
+  readonly run: string;
   readonly listener: PortListener;
   readonly pool: ConnectionPool;
   /** The rule of every route that carries data. */
@@ -38,7 +54,7 @@ export interface Port {
    * Asks who listens at an address. Without TLS it is cheap, and tells another cluster from a wrong
    * secret, but proves nothing. Rejects with an RpcError.
    */
-  ask(at: Endpoint, useTls: boolean): Promise<{ clusterName: string; memberName: string }>;
+  ask(at: Endpoint, useTls: boolean): Promise<Listening>;
   /** The reason for which others refuse this member's certificate, if it can tell. */
   certificateFault(): string | undefined;
   close(): Promise<void>;
@@ -48,7 +64,8 @@ export interface Port {
 export async function openPort(options: PortOptions): Promise<Port> {
   const { clusterName, listenHost, tls, network } = options;
   const { clock, rng, lowerLogger: logger, metrics } = options.host;
-  const { listener, identity, endpoint } = await listen(options);
+  const run = randomId(rng);
+  const { listener, identity, endpoint } = await listen(options, run);
   const pool = createConnectionPool({
     identity,
     tls,
@@ -87,13 +104,14 @@ export async function openPort(options: PortOptions): Promise<Port> {
   };
   return {
     endpoint,
+    run,
     listener,
     pool,
     admission: { fromDatacenters: [clusterName], isEncrypted: tls !== undefined },
     async ask(at, useTls) {
       const { stream, identity: other } = await dialForName(at, useTls);
       stream.destroy();
-      return { clusterName: other.datacenter, memberName: other.nodeName };
+      return { clusterName: other.datacenter, memberName: other.nodeName, run: other.nodeId };
     },
     certificateFault: () => certificate?.fault(),
     async close() {
@@ -105,9 +123,12 @@ export async function openPort(options: PortOptions): Promise<Port> {
 }
 
 /** Takes the first free port. The address is the member's name, so no dead process holds that. */
-async function listen(options: PortOptions): Promise<{
+async function listen(
+  options: PortOptions,
+  run: string,
+): Promise<{
   readonly listener: PortListener;
-  readonly identity: { readonly datacenter: string; readonly nodeName: string };
+  readonly identity: Identity;
   readonly endpoint: Endpoint;
 }> {
   const { clusterName, firstPort, listenHost, announced } = options;
@@ -117,8 +138,8 @@ async function listen(options: PortOptions): Promise<{
     try {
       const port = firstPort === 0 ? await freePort(options) : tried;
       const endpoint = { host: announced.host, port: announced.port || port };
-      const identity = { datacenter: clusterName, nodeName: formatEndpoint(endpoint) };
-      const listener = await listenAt(port, identity.nodeName, options);
+      const identity = { datacenter: clusterName, nodeName: formatEndpoint(endpoint), nodeId: run };
+      const listener = await listenAt(port, identity, options);
       return { listener, identity, endpoint };
     } catch (cause) {
       const { code, message } = failureOf(cause);
@@ -137,7 +158,11 @@ async function listen(options: PortOptions): Promise<{
 
 /** A listener needs its name before it listens, so the system's choice is made with another one. */
 async function freePort(options: PortOptions): Promise<number> {
-  const listener = await listenAt(0, 'starting', options);
+  const listener = await listenAt(
+    0,
+    { datacenter: options.clusterName, nodeName: 'starting' },
+    options,
+  );
   const port = listener.endpoint?.port ?? 0;
   await listener.close();
   return port;
@@ -145,7 +170,7 @@ async function freePort(options: PortOptions): Promise<number> {
 
 async function listenAt(
   port: number,
-  nodeName: string,
+  identity: Identity,
   options: PortOptions,
 ): Promise<PortListener> {
   const { clock, lowerLogger: logger, metrics } = options.host;
@@ -153,7 +178,7 @@ async function listenAt(
     host: options.listenHost,
     port,
     isExclusive: true,
-    identity: { datacenter: options.clusterName, nodeName },
+    identity,
     tls: options.tls,
     isTlsRequired: false,
     // The workers of a machine share an address.

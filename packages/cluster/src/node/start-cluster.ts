@@ -27,13 +27,15 @@ import {
 } from '../options.js';
 import type { WaitOptions } from '../wait-options.js';
 import type { Schema } from '../wire/json.js';
+import { AddressCheck, type AddressCheckParts } from './address-check.js';
 import { Calls } from './calls.js';
-import { Discovery, type DiscoveryParts, type ResolvedPeers, resolvePeers } from './discovery.js';
+import { Discovery, type DiscoveryParts } from './discovery.js';
 import { openReplica, type Replica } from './group/replica.js';
 import { type Host, hostOf } from './host.js';
 import { Links } from './links.js';
 import { Membership } from './membership.js';
-import { ownAddressOf } from './own-address.js';
+import { chooseOwnAddress } from './own-address.js';
+import { PeerResolver } from './peer-resolver.js';
 import { openPort, type Port } from './port.js';
 import { credentialsOf } from './tls.js';
 import { Topics } from './topics.js';
@@ -43,7 +45,8 @@ const READY_POLL_MS = 50;
 
 /**
  * Makes this process a member of a cluster. It resolves once the peers have been asked, whether any
- * has answered or not, and goes on looking for members in the background.
+ * has answered or not, and goes on looking for members in the background. On a machine with several
+ * addresses it first waits some seconds for `peers` to resolve, unless `host` or `advertise` names one.
  *
  * @example
  * ```ts
@@ -61,11 +64,14 @@ export async function startCluster(given: ClusterOptions): Promise<Cluster> {
   const peers = peersOf(options, firstPort);
   const tls = credentialsOf(options);
   for (const warning of optionWarnings(options)) host.logger.warn(warning);
-  const resolved = await resolvePeers(peers, lookup, host);
-  const address = ownAddressOf(options, peers, resolved.addresses);
+  const resolver = new PeerResolver(peers, lookup, host.clock);
+  // No port is open yet, and the clock's timers would let the process end while it waits for a name.
+  const hold = network === undefined ? setInterval(() => undefined, 60_000) : undefined;
+  const choosing = chooseOwnAddress(options, resolver, host.clock);
+  const { viewMachine, ...address } = await choosing.finally(() => hold && clearInterval(hold));
   const port = await openPort({ ...address, clusterName, firstPort, tls, network, host });
-  member = new RunningMember({ peers, firstPort, lookup, port, host }, methods);
-  await member.start(resolved);
+  member = new RunningMember({ resolver, firstPort, viewMachine, port, host }, methods);
+  await member.start();
   host.logger.info('this member has started', { cluster: clusterName, member: member.api.name });
   return member.api;
 }
@@ -78,6 +84,7 @@ class RunningMember {
   readonly #events: EventHub<ClusterEvents>;
   readonly #membership: Membership;
   readonly #discovery: Discovery;
+  readonly #addressCheck: AddressCheck;
   readonly #links: Links;
   readonly #calls: Calls;
   readonly #topics: Topics;
@@ -91,7 +98,8 @@ class RunningMember {
   #closed: Promise<void> | undefined;
 
   constructor(
-    parts: Omit<DiscoveryParts, 'membership'>,
+    parts: Pick<DiscoveryParts, 'resolver' | 'firstPort' | 'port' | 'host'> &
+      Pick<AddressCheckParts, 'viewMachine'>,
     methods: NonNullable<ClusterOptions['methods']>,
   ) {
     const { port, host } = parts;
@@ -107,7 +115,14 @@ class RunningMember {
     });
     this.#membership = membership;
     this.#links = links;
-    this.#discovery = new Discovery({ ...parts, membership });
+    this.#addressCheck = new AddressCheck({ ...parts, membership, links, onFault: this.#onFault });
+    this.#closing.addEventListener('abort', () => this.#addressCheck.stop());
+    this.#discovery = new Discovery({
+      ...parts,
+      membership,
+      hasWrongAddress: () => this.#addressCheck.problem !== undefined,
+      onMet: (place, memberName) => this.#addressCheck.onMet(place, memberName),
+    });
     this.#calls = new Calls({ methods, links, membership, host });
     this.#topics = new Topics({ links, membership, host, onFault: this.#onFault });
     this.#changes = new Changes(host.clock, READY_POLL_MS);
@@ -122,10 +137,11 @@ class RunningMember {
     this.api = this.#createApi();
   }
 
-  async start(resolved: ResolvedPeers): Promise<void> {
+  async start(): Promise<void> {
     try {
       await this.#membership.start();
-      await this.#discovery.start(resolved);
+      await this.#discovery.start();
+      await this.#addressCheck.start();
     } catch (error) {
       await this.#stop();
       throw error;
@@ -212,10 +228,11 @@ class RunningMember {
 
   #status(): ClusterStatus {
     const replica = this.#replica;
-    const closed = this.#closing.aborted ? closedError().detail : undefined;
+    // A wrong address is the cause of whatever the group reports.
+    const cutOff = this.#closing.aborted ? closedError().detail : this.#addressCheck.problem;
     const obstacle =
-      closed ?? this.#fault ?? (replica === undefined ? this.#openingState : replica.obstacle);
-    const problem = closed ?? replica?.problem ?? obstacle;
+      cutOff ?? this.#fault ?? (replica === undefined ? this.#openingState : replica.obstacle);
+    const problem = cutOff ?? replica?.problem ?? obstacle;
     return {
       isReady: obstacle === undefined,
       problem,

@@ -117,6 +117,20 @@ export function announcedEndpoint(bound: Endpoint, advertise: Endpoint | undefin
   return { host: advertise.host, port: advertise.port === 0 ? bound.port : advertise.port };
 }
 
+/**
+ * An announced host as bytes.
+ *
+ * @param optionName - the name under which the user has given the host.
+ * @throws SwimError INVALID_ADDRESS when no member could be reached at this host.
+ */
+export function announcedAddress(host: string, optionName: string): AddressBytes {
+  const address = parseAddress(host);
+  if (address !== undefined && isOfOneMachine(address)) return address;
+  const wanted = address === undefined ? 'an IP address' : 'the address of one machine';
+  const detail = `${optionName} must be ${wanted}; it is ${JSON.stringify(host)}`;
+  throw new SwimError('INVALID_ADDRESS', detail);
+}
+
 /** The announced address as bytes, with the port. */
 export interface AnnouncedPlace {
   readonly address: AddressBytes;
@@ -130,12 +144,7 @@ export interface AnnouncedPlace {
  */
 export function announcedPlace(bound: Endpoint, advertise: Endpoint | undefined): AnnouncedPlace {
   const { host, port } = announcedEndpoint(bound, advertise);
-  const address = parseAddress(host);
-  if (address === undefined || !isOfOneMachine(address)) {
-    const wanted = address === undefined ? 'an IP address' : 'the address of one machine';
-    const detail = `advertise.host must be ${wanted}; it is ${JSON.stringify(host)}`;
-    throw new SwimError('INVALID_ADDRESS', detail);
-  }
+  const address = announcedAddress(host, 'advertise.host');
   if (!Number.isInteger(port) || port < 1 || port > PORT_MAX) {
     const detail = `advertise.port must be 1 to ${PORT_MAX}, or 0 for the bound one; it is ${port}`;
     throw new SwimError('INVALID_ADDRESS', detail);
