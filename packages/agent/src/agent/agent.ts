@@ -30,6 +30,7 @@ import type { XdsListeners } from '../surfaces/xds/xds-listeners.js';
 import { raisingLimits } from '../telemetry/condition-metrics.js';
 import { startTelemetry } from '../telemetry/start-telemetry.js';
 import type { Watches } from '../watch/watches.js';
+import { createAgentAuthorizer } from './agent-authorizers.js';
 import type { AgentRun, ReloadOptions, RunOptions } from './agent-options.js';
 import { type ProxyParts, reportSidecars, startOwnProxies } from './agent-proxies.js';
 import {
@@ -134,7 +135,7 @@ class RunningAgent implements AgentRun {
 
   async start(tls: TlsCredentials | undefined): Promise<void> {
     this.#tls = tls;
-    const { config, clock, rng, logger } = this.#context;
+    const { config, clock, logger } = this.#context;
     const { dataDirectory, certificate } = this.#options;
     const connections = createAgentConnections(this.#context, tls, () => this.#parts.member);
     const usesTls = dialsWithTls(config);
@@ -151,19 +152,15 @@ class RunningAgent implements AgentRun {
     const cluster = { context: this.#context, router, lan: member.lan };
     const requester = certificate?.connect(cluster, requests) ?? requests;
     this.requester = requester;
+    const authorizer = createAgentAuthorizer(this.#context, { member, requester });
     const local = createLocalServices({
-      config,
+      ...this.#context,
       nodeId: this.nodeId,
       requester,
+      authorizer,
       machineToken: () => certificate?.tokens?.machine ?? '',
       probeNetwork: this.#options.host.probeNetwork,
       clusterSize: () => member.datacenterSize,
-      turns: this.#context.turns,
-      clock,
-      rng,
-      logger,
-      metrics: this.#context.metrics,
-      conditions: this.#context.conditions,
       ...(dataDirectory === undefined ? {} : { dataDirectory }),
     });
     const servedLeaves = new ServedLeaves();
@@ -174,6 +171,7 @@ class RunningAgent implements AgentRun {
       router,
       local,
       requester,
+      authorizer,
       servedLeaves,
       sidecars,
       prober: new Prober({ ...transport, context: this.#context, lan: member.lan, wan }),

@@ -17,10 +17,10 @@ import { createRecovery } from '../features/operations/operator/server/server-re
 import type { OwnSidecars } from '../features/operations/sidecars/agent/own-sidecars.js';
 import type { LocalServicesRuntime } from '../machine/local-services-options.js';
 import { createSyncedServices } from '../machine/synced-services.js';
+import type { AgentAuthorizer } from '../request/authorizer.js';
 import type { Requester } from '../request/requester.js';
 import { createDnsTrial } from '../surfaces/dns/dns-trial.js';
 import type { Telemetry } from '../telemetry/start-telemetry.js';
-import { createAgentAuthorizer } from './agent-authorizers.js';
 import type { ReloadOptions, RunOptions } from './agent-options.js';
 
 /** The parts of an agent that its HTTP API shows and controls. */
@@ -29,6 +29,7 @@ export interface LocalAgentParts extends Pick<AgentControl, 'leave'> {
   readonly router: FederationRouter;
   readonly local: LocalServicesRuntime;
   readonly requester: Requester;
+  readonly authorizer: AgentAuthorizer;
   readonly servedLeaves: ServedLeaves;
   readonly prober: Prober;
   readonly sidecars: OwnSidecars;
@@ -63,7 +64,7 @@ export function createLocalAgent(
     services,
     control: createControl(context, insides, parts),
     events,
-    authorizer: createAgentAuthorizer(context, { member, requester }),
+    authorizer: parts.authorizer,
     tokens,
     servedLeaves,
     prober,

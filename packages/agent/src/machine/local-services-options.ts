@@ -1,6 +1,7 @@
 import type { Clock, Disk, Logger, Metrics, Network, Rng, TurnQueue } from '@konsul/runtime';
 import type { AgentConfig } from '../config/agent-config.js';
 import type { LocalServices } from '../features/data/catalog/local-services.js';
+import type { AgentAuthorizer } from '../request/authorizer.js';
 import type { Requester } from '../request/requester.js';
 import type { Conditions } from '../telemetry/conditions.js';
 import type { ReloadedDefinitions } from './definitions.js';
@@ -31,6 +32,8 @@ export interface LocalServicesOptions {
   readonly nodeId: string;
   /** Sends requests to the catalogue. */
   readonly requester: Requester;
+  /** Decides which outputs an alias check may copy. */
+  readonly authorizer: AgentAuthorizer;
   /**
    * The number of members in the LAN pool. The larger the pool, the more this agent spreads its
    * requests over time.

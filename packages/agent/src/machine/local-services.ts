@@ -13,6 +13,7 @@ import type { ServiceDefinition } from '../features/data/catalog/model.js';
 import { unknownCheck, unknownService } from '../features/operations/agent/local-rights.js';
 import { createMachineTrust } from '../outgoing/machine-trust.js';
 import { headOf } from '../outgoing/program-output.js';
+import { openAuthorizer } from '../request/authorizer.js';
 import { RequestError } from '../request/request-error.js';
 import { AntiEntropy } from './anti-entropy.js';
 import { CheckSupervisor } from './check-supervisor.js';
@@ -342,12 +343,12 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
     const state = this.#state;
     const trust = createMachineTrust(process.env, logger);
     const source: AliasSource = {
-      hasService: (id) => state.services.has(id),
+      serviceNameOf: (id) => state.services.get(id)?.service.service,
       checks: () => Array.from(state.checks.values(), ({ check }) => check),
       isStatusUnknown: (id) => state.isStatusUnknown(id),
       onChange: (listener) => this.#registry.onChange(listener),
     };
-    return new CheckSupervisor(({ check, registration, token }, dueInMs) =>
+    return new CheckSupervisor(({ check, registration, token, origin }, dueInMs) =>
       createRunner(registration, {
         clock,
         rng,
@@ -355,6 +356,8 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
         token: () => token || defaultTokenOf(config),
         nodeName: config.nodeName,
         source,
+        // The author of the agent's files can read every check of this machine anyway.
+        authorizer: origin === 'file' ? openAuthorizer : this.#options.authorizer,
         trust,
         network: this.#options.probeNetwork,
         outputBytesMax: registration.outputBytesMax ?? config.checkOutputBytesMax,

@@ -30,6 +30,8 @@ export interface Found<Shared = never> {
   readonly share?: (() => Promise<Shared>) | undefined;
   /** Selects among the items that the caller may see. */
   readonly filter?: ItemFilter | undefined;
+  /** Set if `value` was read with the caller's rights, so that it may lack items already. */
+  readonly hidden?: Hidden | undefined;
 }
 
 /** The report of hidden items. */
@@ -42,15 +44,17 @@ export type Mark = Pick<AnswerMetadata, 'isTrimmed' | 'isByRegion'>;
  */
 export async function showAnswer<Shared = never>(
   call: Call,
-  { value, again, metadata, share, filter }: Found<Shared>,
+  { value, again, metadata, share, filter, hidden }: Found<Shared>,
   { may, parts }: { readonly may: AclPermissions; readonly parts: PartOptions },
 ): Promise<Answer | Shared> {
   const { endpoint } = call;
   const show = (part: unknown): Visible<unknown> => endpoint.rule.show(part, may);
   const markIn = (part: unknown, { isTrimmed }: Visible<unknown>): Mark | undefined =>
     isTrimmed ? markOf(endpoint.rule, part, may) : undefined;
-  const marked = (mark: Mark | undefined): AnswerMetadata =>
-    mark === undefined ? metadata : { ...metadata, ...mark };
+  // A tenant is not told what was hidden: by trying prefixes, tags and metadata, it could spell it.
+  const isTenant = call.options.tenant !== undefined;
+  const marked = (mark = hidden && markFor(hidden, may)): AnswerMetadata =>
+    mark === undefined || isTenant ? metadata : { ...metadata, ...mark };
   if (!isList(value)) {
     const shown = show(value);
     return Answer.ofValue(endpoint, shown.value, marked(markIn(value, shown)));
@@ -67,7 +71,7 @@ export async function showAnswer<Shared = never>(
   const firstMark = markIn(first, shown);
   if (rest.isDone) return Answer.ofValue(endpoint, matching(shown), marked(firstMark));
   const laterMark = async (): Promise<Mark | undefined> => {
-    if (!isTold(may) && may.withheld === undefined) return undefined;
+    if (isTenant || (!isTold(may) && may.withheld === undefined)) return undefined;
     // Never search `value` itself unless it is an array: that would use up the answer.
     const copy = Array.isArray(value) ? value : again?.();
     if (!isList(copy)) return undefined;

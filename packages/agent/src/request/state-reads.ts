@@ -51,10 +51,12 @@ export class StateReads {
 
   /** A read that does not block is one synchronous step, so that the scheduler sees its time. */
   async answer(
-    endpoint: ReadEndpoint<unknown, unknown>,
+    asked: ReadEndpoint<unknown, unknown>,
     call: Call,
     judged: AclPermissions | undefined,
   ): Promise<Answer> {
+    const wide = this.#wideRequest(asked, call);
+    const endpoint = wide === undefined ? asked : withIndexOf(wide, asked);
     if (call.options.minIndex > 0) return await this.#readBlocking(endpoint, call);
     const cached = this.#readToCache(endpoint, call);
     const read = cached ?? readPresent(endpoint, call.request, this.#role.state);
@@ -62,6 +64,12 @@ export class StateReads {
     const { index, value, state } = read;
     const first = { index, value, state, metadata, may: judged };
     return (await this.#show(endpoint, call, first)) as Answer;
+  }
+
+  /** The request whose index a tenant gets; undefined: that of its own request. */
+  #wideRequest(endpoint: ReadEndpoint<unknown, unknown>, call: Call): unknown {
+    if (call.options.tenant === undefined) return undefined;
+    return endpoint.widen?.(call.request, this.#options.judge(call));
   }
 
   async #readBlocking(endpoint: ReadEndpoint<unknown, unknown>, call: Call): Promise<Answer> {
@@ -103,6 +111,9 @@ export class StateReads {
     first: FirstRead,
     waiting?: Waiting,
   ): Promise<Answer | Unchanged> {
+    // A mirror must not take hidden keys for deleted ones. This report goes by the rights alone.
+    if (this.#wideRequest(endpoint, call) !== undefined)
+      Object.assign(first.metadata, { isTrimmed: true });
     if (isShared(endpoint)) return this.#lists.answer(endpoint, call, first, waiting);
     const { state, value, metadata } = first;
     const again = (): unknown => endpoint.read(state, call.request, ignoredWatches).value;
@@ -131,4 +142,18 @@ export class StateReads {
     onValidator(this.#options.validatorOf(call, read.watch));
     return read;
   }
+}
+
+/** The wide request is also the one that is watched, since the end of a wait tells as much. */
+function withIndexOf(
+  wide: unknown,
+  endpoint: ReadEndpoint<unknown, unknown>,
+): ReadEndpoint<unknown, unknown> {
+  return {
+    ...endpoint,
+    read: (state, request, watch) => ({
+      index: endpoint.read(state, wide, watch).index,
+      value: endpoint.read(state, request, ignoredWatches).value,
+    }),
+  };
 }

@@ -311,3 +311,43 @@ test('an open datacenter can have no tenant', async () => {
   });
   expect(await agent.get('/v1/operator/area')).toEqual([]);
 });
+
+test('a tenant gets the same answer for a right and a wrong guess at hidden data', async () => {
+  const root = await createRoot();
+  const [hub, acme] = await Promise.all([startSite(root, 'hub'), startSite(root, 'acme')]);
+  await Promise.all([link(hub, acme, '-tenant'), register(hub, 'vault', '10.0.0.7')]);
+  for (const Service of ['pay', 'vault']) {
+    const node = { Node: 'hidden', Address: '10.0.0.8', NodeMeta: { rack: '4' } };
+    const instance = { Service, Tags: ['4'], Meta: { pin: '4711' } };
+    await hub.caller.ok('PUT catalog/register', { ...node, Service: instance });
+  }
+  for (const key of ['4711', 'acme/a', 'later']) await hub.caller.ok(`PUT kv/${key}`, 'value');
+  const rules = ['service "vault"', 'node "vault-node"', 'key_prefix "acme/"'];
+  const policy = rules.map((rule) => `${rule} { policy = "read" }`).join('\n');
+  const { SecretID } = await hub.caller.tokenWith('find-vault', policy);
+  const read = async (path: string) => {
+    const url = `http://${acme.server.at('http')}/v1/${path}&dc=hub`;
+    const answer = await fetch(url, { headers: { 'X-Consul-Token': SecretID } });
+    const isTrimmed = answer.headers.has('X-Consul-Results-Filtered-By-ACLs');
+    const index = path.startsWith('kv/') ? Number(answer.headers.get('X-Consul-Index')) : 0;
+    return { status: answer.status, text: await answer.text(), isTrimmed, index };
+  };
+
+  const found = await read('catalog/services?filter=ServiceName == vault');
+  expect(JSON.parse(found.text)).toEqual({ vault: [] });
+  for (const path of [
+    'catalog/services?filter=ServiceMeta.pin matches "^GUESS"',
+    'catalog/nodes?node-meta=rack:GUESS',
+    'health/service/pay?tag=GUESS',
+    'kv/GUESS?keys',
+    'kv/GUESS?recurse',
+    'kv/GUESS?keys&index=1',
+  ]) {
+    const right = await read(path.replace('GUESS', '4'));
+    expect(right.status, path).toBeOneOf([200, 404]);
+    expect.soft(right, path).toEqual(await read(path.replace('GUESS', '5')));
+  }
+  const [own, all] = [await read('kv/acme/?keys'), await read('kv/?keys')];
+  expect([own.isTrimmed, all.isTrimmed]).toEqual([false, true]);
+  expect(own.index).toBeLessThan(all.index);
+});

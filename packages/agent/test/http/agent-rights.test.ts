@@ -126,11 +126,21 @@ describe('answers that the agent gives without the servers', () => {
     },
   );
 
-  test('are marked as incomplete only if a requested item is missing', async () => {
-    const path = '/v1/agent/services?filter=Service+%3D%3D+web';
-    const seen = await as(web('read'), 'GET', path);
-    expect(seen.headers).not.toHaveProperty('X-Consul-Results-Filtered-By-ACLs');
-  });
+  test.each([
+    ['services', 'Service', 'd'],
+    ['checks', 'CheckID', 'of-n'],
+    ['members', 'Name', 'node'],
+  ])(
+    'in agent/%s do not tell whether a hidden item matches a filter',
+    async (list, field, right) => {
+      for (const guess of [right, 'wrong']) {
+        const filter = encodeURIComponent(`${field} matches "^${guess}"`);
+        const seen = await as(web('read'), 'GET', `/v1/agent/${list}?filter=${filter}`);
+        expect(seen.body).toMatch(/^(\{\}|\[\])$/);
+        expect(seen.headers['X-Consul-Results-Filtered-By-ACLs']).toBe('true');
+      }
+    },
+  );
 
   test('include the version for every caller', async () => {
     expect(await as('', 'GET', '/v1/agent/version')).toMatchObject({ status: 200 });

@@ -9,6 +9,7 @@ import type {
   LocalServicesOptions,
   LocalServicesRuntime,
 } from '../../src/machine/local-services-options.js';
+import { openAuthorizer } from '../../src/request/authorizer.js';
 import { AgentConditions } from '../../src/telemetry/conditions.js';
 import { serviceWith } from '../support/definitions.js';
 import { CatalogRequester } from './catalog-requester.js';
@@ -55,6 +56,7 @@ export class LocalRig {
       config: localConfig,
       nodeId: 'id-1',
       requester: this.requester,
+      authorizer: openAuthorizer,
       clusterSize: () => 1,
       clock: this.clock,
       rng: seededRng(1),

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import type { MadeToken } from '../federation/global-pair.js';
 import { inFederation } from '../federation/simulated-calls.js';
 
 const PATH = '/v1/catalog/service/consul?cached';
@@ -40,5 +41,33 @@ test('?cached follows a lost right and a deleted token within the time of the ri
     await dc1.ok(`DELETE acl/token/${AccessorID}`);
     await federation.sleep(30_000);
     expect((await read()).status).toBe(403);
+  });
+});
+
+test.each([
+  ['deny', 500],
+  ['extend-cache', 200],
+])('with down_policy %s, ?cached gives a deleted token %i in an outage', async (policy, status) => {
+  const config = () => `acl { down_policy = "${policy}" }`;
+  const options = { datacenters: ['dc1'], clientCount: 1, config };
+  await inFederation(options, async ({ federation, dc1, until }) => {
+    const { AccessorID, SecretID: token } = await dc1.ok<MadeToken>('PUT acl/token', {
+      ServiceIdentities: [{ ServiceName: 'web' }],
+    });
+    const read = async (control = '') => {
+      const headers = { 'cache-control': control };
+      return (await federation.agent('dc1').request('GET', PATH, { token, headers })).status;
+    };
+    await read();
+    await dc1.ok(`DELETE acl/token/${AccessorID}`);
+    const heal = federation.world.block(['dc1-client1'], ['dc1-server1']);
+    await federation.sleep(20_000);
+    expect(await read()).toBe(200);
+    await federation.sleep(11_000);
+    for (const control of ['', 'max-age=9999', 'max-age=1, stale-if-error=9999'])
+      expect(await read(control), control).toBe(status);
+    await federation.sleep(400_000);
+    heal();
+    await until(async () => (await read('max-age=9999')) === 403);
   });
 });

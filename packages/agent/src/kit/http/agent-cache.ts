@@ -27,6 +27,8 @@ export interface AgentCacheOptions {
    * read again within this time. Default: no limit.
    */
   readonly rightsTtlMs?: () => number;
+  /** Whether rights that no server has confirmed within that time count as lost. Default: no. */
+  readonly deniesWhenDown?: () => boolean;
 }
 
 /** Limits for the age of an answer. */
@@ -51,10 +53,14 @@ export interface CachedAnswer<Response> {
 interface Entry {
   answer: ReadAnswer<unknown>;
   usedAtMs: number;
+  /** When a server last checked the token's rights; Infinity if the answer needs none. */
+  allowedAtMs: number;
   /** When the answer was last known to be current; undefined while it is kept up to date. */
   currentAtMs: number | undefined;
   /** False once the cache has stopped asking the servers for this answer. */
   isFollowed: boolean;
+  isRechecking: boolean;
+  readonly refresh: Refresh;
   readonly abort: AbortController;
 }
 
@@ -72,11 +78,13 @@ export class AgentCache {
   readonly #entries = new Map<string, Entry>();
   readonly #listsWeightMax: number;
   readonly #rightsTtlMs: () => number;
+  readonly #deniesWhenDown: () => boolean;
   #isStopped = false;
 
   constructor(requester: Requester, clock: Clock, options: AgentCacheOptions = {}) {
     const { cacheShare = 1, rightsTtlMs = () => Infinity } = options;
     this.#rightsTtlMs = rightsTtlMs;
+    this.#deniesWhenDown = options.deniesWhenDown ?? (() => false);
     this.#listsWeightMax = LISTS_WEIGHT_MAX * cacheShare;
     this.#requester = requester;
     this.#clock = clock;
@@ -98,8 +106,10 @@ export class AgentCache {
     const bytes = Buffer.from(endpoint.request.encode(request)).toString('base64');
     const key = JSON.stringify([endpoint.name, datacenter, token, bytes]);
     const known = this.#entries.get(key);
-    if (known !== undefined && this.#isFresh(known, maxAgeMs))
+    if (known !== undefined && this.#isFresh(known, maxAgeMs) && this.#isAllowed(known)) {
+      if (!known.isFollowed) void this.#recheck(key, known);
       return this.#hit(key, known, options);
+    }
     try {
       const answer = await this.#requester.read(endpoint, request, options);
       if (isInMemory(answer)) {
@@ -107,7 +117,7 @@ export class AgentCache {
         // that is being answered.
         const { consistency = 'default', maxStaleMs = 0, namedDatacenter = '' } = options;
         const isOpen = endpoint.rule.isOpen === true;
-        this.#keep(key, answer, (given) =>
+        this.#keep(key, { answer, isOpen }, (given) =>
           this.#requester.read(endpoint, request, {
             datacenter,
             token,
@@ -124,7 +134,7 @@ export class AgentCache {
     } catch (error) {
       const isRefused = isDenied(error);
       if (isRefused) this.#drop(key);
-      if (known === undefined || isRefused) throw error;
+      if (known === undefined || isRefused || !this.#isAllowed(known)) throw error;
       if (staleIfErrorMs === 0 || this.#ageOf(known) > staleIfErrorMs) throw error;
       return this.#hit(key, known, options);
     }
@@ -145,6 +155,25 @@ export class AgentCache {
     return maxAgeMs > 0 && this.#ageOf(entry) <= maxAgeMs;
   }
 
+  /** An answer that is kept up to date is allowed, since each of its queries checks the rights. */
+  #isAllowed(entry: Entry): boolean {
+    return entry.currentAtMs === undefined || !this.#deniesWhenDown() || !this.#isCheckDue(entry);
+  }
+
+  #isCheckDue({ allowedAtMs }: Entry): boolean {
+    return this.#clock.nowMs() - allowedAtMs > this.#rightsTtlMs();
+  }
+
+  /** Without this, a high `max-age` would serve a deleted token also after the servers are back. */
+  async #recheck(key: string, entry: Entry): Promise<void> {
+    if (entry.isRechecking || !this.#isCheckDue(entry)) return;
+    const { signal } = entry.abort;
+    entry.isRechecking = true;
+    const isAnswered = await entry.refresh({ signal }).then(() => true, isDenied);
+    entry.isRechecking = false;
+    if (isAnswered && !signal.aborted) this.#drop(key);
+  }
+
   /** A server checks the rights at the end of each wait, which it prolongs by up to a sixteenth. */
   #waitMs(): number {
     return Math.min(UNUSED_MS_MAX, Math.max(WAIT_MS_MIN, 0.9 * this.#rightsTtlMs()));
@@ -160,22 +189,29 @@ export class AgentCache {
     return { answer: entry.answer as ReadAnswer<Response>, isHit: true, ageMs };
   }
 
-  #keep(key: string, answer: ReadAnswer<unknown>, refresh: Refresh): void {
+  #keep(
+    key: string,
+    { answer, isOpen }: { readonly answer: ReadAnswer<unknown>; readonly isOpen: boolean },
+    refresh: Refresh,
+  ): void {
     this.#drop(key);
     if (this.#isStopped) return;
     const entry: Entry = {
       answer,
       usedAtMs: this.#clock.nowMs(),
+      allowedAtMs: isOpen ? Infinity : this.#clock.nowMs(),
       currentAtMs: undefined,
       isFollowed: true,
+      isRechecking: false,
+      refresh,
       abort: new AbortController(),
     };
     this.#entries.set(key, entry);
     this.#evict();
-    void this.#follow(key, entry, refresh);
+    void this.#follow(key, entry);
   }
 
-  async #follow(key: string, entry: Entry, refresh: Refresh): Promise<void> {
+  async #follow(key: string, entry: Entry): Promise<void> {
     const { signal } = entry.abort;
     while (!signal.aborted) {
       if (this.#clock.nowMs() - entry.usedAtMs > UNUSED_MS_MAX) return this.#drop(key);
@@ -183,12 +219,13 @@ export class AgentCache {
         // A query for an index that has passed is repeated until it reaches a server, and is then
         // answered at once. That shows that the answer is current again.
         const answer = await (entry.currentAtMs === undefined
-          ? this.#waitForChange(entry, refresh)
-          : refresh({ minIndex: 1, waitMs: INTERRUPTED_MS_MAX, signal }));
+          ? this.#waitForChange(entry)
+          : entry.refresh({ minIndex: 1, waitMs: INTERRUPTED_MS_MAX, signal }));
         if (signal.aborted) return;
         if (answer === undefined) continue;
         if (!isInMemory(answer)) return this.#drop(key);
         entry.answer = answer;
+        entry.allowedAtMs = Math.max(entry.allowedAtMs, this.#clock.nowMs());
         entry.currentAtMs = undefined;
         if (answer.sharedWeight !== undefined) this.#evict();
       } catch (error) {
@@ -205,7 +242,7 @@ export class AgentCache {
   }
 
   /** @returns undefined if the query has lost its server. The entry's age counts from then. */
-  async #waitForChange(entry: Entry, refresh: Refresh): Promise<ReadAnswer<unknown> | undefined> {
+  async #waitForChange(entry: Entry): Promise<ReadAnswer<unknown> | undefined> {
     const startedAtMs = this.#clock.nowMs();
     const query = new Cancellation();
     const cancel = (): void => query.abort();
@@ -215,7 +252,7 @@ export class AgentCache {
     };
     entry.abort.signal.addEventListener('abort', cancel);
     try {
-      return await refresh({ minIndex: entry.answer.index, signal: query, onInterrupted });
+      return await entry.refresh({ minIndex: entry.answer.index, signal: query, onInterrupted });
     } catch (error) {
       if (query.aborted) return undefined;
       throw error;

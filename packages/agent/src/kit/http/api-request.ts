@@ -170,7 +170,8 @@ export class ApiRequest {
 
   /**
    * The items that the caller may see. For a long list, call this for a few items at a time. If
-   * items are left out, a header of the answer says so, but only to a caller with a token.
+   * items are left out, a header of the answer says so, but only to a caller with a token. Apply
+   * the caller's filter afterwards, or that header tells whether a hidden item matches.
    *
    * @throws RequestError DENIED if items would be left out while the caller's rights are unknown.
    */

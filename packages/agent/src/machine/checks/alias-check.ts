@@ -2,9 +2,11 @@ import { backoffMs, type Cancel, type Clock, type Rng, randomRatio } from '@kons
 import { catalogNodeServices } from '../../features/data/catalog/endpoints.js';
 import type { CheckDefinition } from '../../features/data/catalog/model.js';
 import { healthNodeChecks } from '../../features/data/health/endpoints.js';
+import type { AclPermissions } from '../../request/access-rule.js';
+import type { AgentAuthorizer } from '../../request/authorizer.js';
 import type { Requester } from '../../request/requester.js';
 import { tableKey } from '../../store/byte-string.js';
-import { aliasResult, isAliased } from './alias-rule.js';
+import { aliasResult, isAliased, quotable } from './alias-rule.js';
 import type { CheckRunner, ReportResult } from './probe.js';
 
 /**
@@ -18,10 +20,14 @@ const RETRY_MS_MAX = 60_000;
  * this long to notice that a service without checks was added or removed.
  */
 const WAIT_MS = 60_000;
+/** The longest time for which a failure waits for the rights that decide about its output. */
+const RIGHTS_WAIT_MS = 250;
+const NO_RIGHTS: AclPermissions = () => false;
 
 /** The services and checks of this machine, as far as an alias check needs them. */
 export interface AliasSource {
-  hasService(id: string): boolean;
+  /** Undefined if no such service is registered. */
+  serviceNameOf(id: string): string | undefined;
   checks(): Iterable<CheckDefinition>;
   /** Whether the status of a check is only a placeholder, shortly after the agent's start. */
   isStatusUnknown(checkId: string): boolean;
@@ -34,11 +40,16 @@ export interface LocalAliasOptions {
   readonly serviceId: string;
   readonly node: string;
   readonly source: AliasSource;
+  readonly token: () => string;
+  readonly authorizer: AgentAuthorizer;
   readonly clock: Clock;
   readonly report: ReportResult;
 }
 
-/** Copies the health of another service of this machine, or of the machine itself. */
+/**
+ * Copies the health of another service of this machine, or of the machine itself. The status needs no
+ * right, so that a sidecar follows its service also while no server answers. The output needs one.
+ */
 export class LocalAliasCheck implements CheckRunner {
   readonly #options: LocalAliasOptions;
   #endListening: (() => void) | undefined;
@@ -66,19 +77,40 @@ export class LocalAliasCheck implements CheckRunner {
     if (this.#isPending) return;
     this.#isPending = true;
     this.#options.clock.defer(() => {
-      this.#isPending = false;
-      if (this.#endListening !== undefined) this.#look();
+      const watched = this.#watched();
+      if (watched.every(({ status }) => status === 'passing')) this.#look(watched, NO_RIGHTS);
+      else void this.#rights().then((may) => this.#look(this.#watched(), may));
     });
   }
 
-  #look(): void {
-    const { checkId, serviceId, node, source, report } = this.#options;
-    const others = [...source.checks()].filter((check) => check.checkId !== checkId);
+  #watched(): CheckDefinition[] {
+    const { checkId, serviceId, source } = this.#options;
+    return [...source.checks()].filter(
+      (one) => one.checkId !== checkId && isAliased(one, serviceId),
+    );
+  }
+
+  /** A token that is refused, or whose rights come late, may read nothing. */
+  #rights(): Promise<AclPermissions> {
+    const { authorizer, token, clock } = this.#options;
+    const ask = async (): Promise<AclPermissions> => await authorizer.permissionsOf(token());
+    return new Promise((resolve) => {
+      const deny = (): void => resolve(NO_RIGHTS);
+      const cancel = clock.schedule(clock.nowMs() + RIGHTS_WAIT_MS, deny);
+      void ask().then(resolve, deny).finally(cancel);
+    });
+  }
+
+  #look(watched: readonly CheckDefinition[], may: AclPermissions): void {
+    const { serviceId, node, source, report } = this.#options;
+    this.#isPending = false;
+    if (this.#endListening === undefined) return;
     // Wait for the first results, which count as changes, instead of copying a placeholder.
-    const watched = others.filter((check) => isAliased(check, serviceId));
     if (watched.some((check) => source.isStatusUnknown(check.checkId))) return;
-    const isServiceKnown = source.hasService(serviceId);
-    report(aliasResult({ serviceId, isServiceKnown, node }, watched));
+    const serviceName = source.serviceNameOf(serviceId);
+    const isServiceKnown = serviceName !== undefined;
+    const checks = watched.map((check) => quotable(check, serviceName ?? '', may));
+    report(aliasResult({ serviceId, isServiceKnown, node }, checks));
   }
 }
 

@@ -1,4 +1,6 @@
 import type { CheckDefinition } from '../../features/data/catalog/model.js';
+import { CANNOT_RUN_OUTPUT } from '../../features/data/catalog/reserved-names.js';
+import type { AclPermissions } from '../../request/access-rule.js';
 import { tableKey } from '../../store/byte-string.js';
 import type { ProbeResult } from './probe.js';
 
@@ -38,4 +40,20 @@ export function aliasResult(subject: AliasSubject, checks: Iterable<CheckDefinit
 /** Whether a check counts for an alias of a service: it belongs to that service or to the node. */
 export function isAliased(check: CheckDefinition, serviceId: string): boolean {
   return check.serviceId === '' || tableKey(check.serviceId) === tableKey(serviceId);
+}
+
+/** A check without its name and output, unless `/v1/agent/checks` shows it to these rights. */
+export function quotable(
+  check: CheckDefinition,
+  serviceName: string,
+  may: AclPermissions,
+): CheckDefinition {
+  const resource = check.serviceId === '' ? 'node' : 'service';
+  const name = resource === 'node' ? check.node : serviceName;
+  if (may({ resource, name, access: 'read' })) return check;
+  // This text stays, because it keeps the alias from deregistering its service.
+  const output = check.output.includes(CANNOT_RUN_OUTPUT)
+    ? CANNOT_RUN_OUTPUT
+    : `to show the output, the token of this alias needs ${resource}:read`;
+  return { ...check, name: 'hidden', output };
 }

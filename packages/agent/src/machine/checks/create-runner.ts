@@ -2,6 +2,7 @@ import type { Clock, Network, Rng } from '@konsul/runtime';
 import type { CheckRegistration } from '../../config/definitions.js';
 import type { MachineTrust } from '../../outgoing/machine-trust.js';
 import { headOf } from '../../outgoing/program-output.js';
+import type { AgentAuthorizer } from '../../request/authorizer.js';
 import type { Requester } from '../../request/requester.js';
 import { tableKey } from '../../store/byte-string.js';
 import { SIDECAR_LISTENING } from '../sidecar.js';
@@ -24,6 +25,7 @@ export interface RunnerContext {
   readonly nodeName: string;
   /** The services and checks of this machine, for alias checks. */
   readonly source: AliasSource;
+  readonly authorizer: AgentAuthorizer;
   readonly outputBytesMax: number;
   readonly trust: MachineTrust;
   /** Carries HTTP and TCP probes without TLS. Default: the real machine's network. */

@@ -1,4 +1,6 @@
 import { type Cancel, type Metrics, turnsOf } from '@konsul/runtime';
+import { filteredOut, filterMap } from '../../store/filtered.js';
+import type { State } from '../../store/state.js';
 import { ignoredWatches } from '../../store/watch-set.js';
 import type { AclPermissions } from '../access-rule.js';
 import type { Answer, Call } from '../call.js';
@@ -8,10 +10,11 @@ import { timed } from '../load/job.js';
 import { type StateRead, type WaitingWorld, waitForFire } from '../local-read.js';
 import { ListParts } from '../long-answer.js';
 import type { ServerRole } from '../server-role.js';
-import { type PartOptions, showAnswer } from '../show-answer.js';
+import { type Found, type PartOptions, showAnswer } from '../show-answer.js';
 import type { ContentId } from './chunked-list.js';
 import { GivenAnswers } from './given-answers.js';
 import { SharedLists } from './shared-lists.js';
+import { Hidden, type ListSumming } from './sharing.js';
 import { showList, type WholeReason } from './show-list.js';
 import { noticeIfSlow } from './slow-answer.js';
 
@@ -185,12 +188,18 @@ export class SharedReads {
     const { judge, parts } = this.#options;
     const again = (): unknown => endpoint.read(state, call.request, ignoredWatches).value;
     return timed(call, () => {
+      const rights = may ?? judge(call);
+      const { summing } = endpoint.sharing;
+      if (summing !== undefined) {
+        const found = { metadata, ...readSums(summing, state, call.request, rights) };
+        return showAnswer<Shared>(call, found, { may: rights, parts });
+      }
       // The route of a caller in this process applies the filter in any case. With `share`, only a
       // short list is answered here.
       const isOwn = share !== undefined && call.longAnswerUse === 'parts';
       const filter = isOwn ? undefined : endpoint.sharing.filtering?.compile(call.request);
       const found = { value, again, metadata, share, filter };
-      return showAnswer(call, found, { may: may ?? judge(call), parts });
+      return showAnswer(call, found, { may: rights, parts });
     });
   }
 
@@ -199,4 +208,23 @@ export class SharedReads {
     if (longAnswerUse === 'parts' || longAnswerUse === 'known-long') return;
     this.#options.metrics?.increment('rpc.lists.whole', 1, { op: endpoint.name, reason });
   }
+}
+
+/**
+ * Reads a list of sums for one answer. The endpoint's `read` would apply the request's filter to rows
+ * that the caller may not see. The report of those precedes the items, so it goes by the rights alone.
+ */
+function readSums(
+  summing: ListSumming<unknown, unknown>,
+  state: State,
+  request: unknown,
+  may: AclPermissions,
+): Pick<Found, 'value' | 'hidden'> {
+  const items = summing.readAs(state, request, may, { results: new WeakMap(), bytes: 0 });
+  const readsAll = (rights: AclPermissions): boolean =>
+    summing.demands.every((demand) => rights(demand));
+  return {
+    value: filterMap(items, (item) => (item instanceof Hidden ? filteredOut : item)),
+    hidden: readsAll(may) ? undefined : Hidden.from(may, readsAll),
+  };
 }

@@ -62,6 +62,7 @@ export function createHttpListeners(options: HttpListenersOptions): HttpListener
     audit,
     whyUnavailable,
     rightsTtlMs: (): number => (config.acl.isEnabled === true ? rightsTtlMs(config.acl) : Infinity),
+    deniesWhenDown: (): boolean => config.acl.downPolicy === 'deny',
   };
   const stop = async (): Promise<void> => {
     await Promise.all(started.splice(0).map((server) => server.stop()));

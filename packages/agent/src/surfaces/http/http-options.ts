@@ -71,6 +71,8 @@ export interface HttpServerOptions {
   readonly cacheShare?: number | undefined;
   /** How long `?cached` may trust the rights of a token. Default: no limit. */
   readonly rightsTtlMs?: () => number;
+  /** Whether `?cached` stops answering after that time without a server. Default: no. */
+  readonly deniesWhenDown?: () => boolean;
   /**
    * Returns the reason why requests currently get status 503, or undefined if they are answered
    * normally.

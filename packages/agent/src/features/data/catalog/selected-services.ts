@@ -212,7 +212,8 @@ class Selector {
         const verdict = node !== undefined && this.#judge(node, service);
         if (verdict === true) matching.push(service);
         else if (verdict !== false) hidden = verdict.join(hidden);
-        for (let left = steps; left > 0; left -= 1) yield filteredOut;
+        for (let left = verdict instanceof Hidden ? 1 : steps; left > 0; left -= 1)
+          yield filteredOut;
       }
       if (matching.length === part.instances.length) parts.push(part);
       else if (matching.length > 0) {

@@ -1,7 +1,7 @@
 import { demandAll, listOf } from '../../../kit/access-rules.js';
 import { outcomeCodec } from '../../../kit/plain-codecs.js';
 import { outcomeOf } from '../../../kit/write-outcome.js';
-import type { AccessRule, AclDemand } from '../../../request/access-rule.js';
+import type { AccessRule, AclDemand, AclPermissions } from '../../../request/access-rule.js';
 import type { ReadEndpoint } from '../../../request/endpoint.js';
 import type { ByteString } from '../../../store/byte-string.js';
 import type { Codec } from '../../../store/codec.js';
@@ -98,6 +98,10 @@ function listedKeys<Item>(
   };
 }
 
+function widenToAllKeys({ prefix }: KeysRequest, may: AclPermissions): KeysRequest | undefined {
+  return may({ isPrefix: true, ...keyRead(prefix) }) ? undefined : { prefix: '', separator: '' };
+}
+
 /** The pairs under a prefix, in byte order. */
 export const kvList: ReadEndpoint<KeysRequest, readonly KvPair[], Filtered<KvPair>> = {
   name: 'KVS.List',
@@ -106,6 +110,7 @@ export const kvList: ReadEndpoint<KeysRequest, readonly KvPair[], Filtered<KvPai
   rule: listedKeys(({ key }) => key),
   request: keysRequestCodec,
   response: kvPairsCodec,
+  widen: widenToAllKeys,
   sharing: pairsSharing,
   read: (state, { prefix }, watch) =>
     withGlobalHolders(state, { prefix, ...listKv(state, prefix, watch) }, watch),
@@ -122,6 +127,7 @@ export const kvKeys: ReadEndpoint<KeysRequest, readonly ByteString[], Filtered<B
   rule: listedKeys((key) => key),
   request: keysRequestCodec,
   response: keysCodec,
+  widen: widenToAllKeys,
   sharing: keysSharing,
   read: (state, request, watch) => listKvKeys(state, request, watch),
 };

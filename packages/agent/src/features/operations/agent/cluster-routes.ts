@@ -108,13 +108,13 @@ async function listMembers(
     // Pass `segment` on even if it is empty: the empty name stands for the default segment.
     ...(!request.query.has('segment') || segment === ALL_SEGMENTS ? {} : { segment }),
   });
-  const wanted = (members ?? []).filter((member) => filter.matches(memberView(member)));
-  const visible = await request.visible(wanted, ({ name }) => ({
+  const visible = await request.visible(members ?? [], ({ name }) => ({
     resource: 'node',
     name,
     access: 'read',
   }));
-  return json(members === undefined ? null : visible.map(memberView));
+  const wanted = visible.map(memberView).filter((view) => filter.matches(view));
+  return json(members === undefined ? null : wanted);
 }
 
 /** The releases that the tests run. Nomad starts the image of the first. */

@@ -98,10 +98,9 @@ export async function listOwn<Thing, View>(
   // refused.
   for (let at = 0; at === 0 || at < all.length; at += LOOKED_AT_COUNT_MAX) {
     if (at > 0) await turns.next();
-    const wanted = all
-      .slice(at, at + LOOKED_AT_COUNT_MAX)
-      .filter(([, thing]) => !filter.isActive || filter.matches(viewOf(thing)));
-    seen.push(...(await request.visible(wanted, ([, thing]) => demandOf(thing))));
+    const some = all.slice(at, at + LOOKED_AT_COUNT_MAX);
+    const visible = await request.visible(some, ([, thing]) => demandOf(thing));
+    seen.push(...visible.filter(([, thing]) => !filter.isActive || filter.matches(viewOf(thing))));
   }
   return asMap(jsonList(seen, ([id, thing]) => [id, viewOf(thing)] as const));
 }
