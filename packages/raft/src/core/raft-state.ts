@@ -104,6 +104,11 @@ export class RaftState {
    * term, and is 0 when a term begins. A heartbeat commits nothing beyond it.
    */
   matchedIndex = 0;
+  /**
+   * The commit index at which a leader's log contradicted this one. A higher commit index shows that
+   * this server follows a leader again.
+   */
+  divergedAtIndex: number | undefined;
 
   /**
    * The last entry given to the state machine. Only committed entries that are durable here are

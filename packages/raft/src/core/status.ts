@@ -1,6 +1,6 @@
 import type { Role } from './effect.js';
 import type { Configuration } from './membership.js';
-import type { ProgressState } from './progress.js';
+import type { Progress, ProgressState } from './progress.js';
 import type { RaftState } from './raft-state.js';
 
 /** A leader's knowledge of one follower. */
@@ -14,6 +14,8 @@ export interface PeerStatus {
   readonly inflightBytes: number;
   /** The latest instant at which the follower is known to have followed this leader. */
   readonly contactAtMs: number;
+  /** The last time at which the follower acknowledged new entries, or lacked none. */
+  readonly advancedAtMs?: number;
 }
 
 /** A copy of a server's state. It is cheap enough to ask for every second, not for every entry. */
@@ -47,6 +49,10 @@ export interface RaftStatus {
   readonly cachedBytes: number;
   /** Messages that wait for the disk. */
   readonly heldMessageCount: number;
+  /** The disk write in progress has taken longer than `storageStallTimeoutMs`. */
+  readonly isStorageStalled?: boolean;
+  /** This server has committed entries that its last leader lacks. */
+  readonly isDiverged?: boolean;
   /** Empty unless leading. */
   readonly peers: readonly PeerStatus[];
 }
@@ -74,6 +80,8 @@ export function describe(state: RaftState): RaftStatus {
     pendingReadCount: state.pendingReadCount,
     cachedBytes: state.log.windowBytes,
     heldMessageCount: state.outbox.heldCount,
+    isStorageStalled: state.isStorageStalled,
+    isDiverged: state.divergedAtIndex === state.commitIndex,
     peers: leader === undefined ? [] : [...leader.progress.values()].map(describePeer),
   };
 }
@@ -85,15 +93,8 @@ function lastLedAtMs({ leaderContactAtMs, ledUntilMs }: RaftState): number | und
   return Math.max(leaderContactAtMs, ledUntilMs);
 }
 
-function describePeer(progress: {
-  readonly id: string;
-  readonly state: ProgressState;
-  readonly matchIndex: number;
-  readonly nextIndex: number;
-  readonly inflight: { readonly count: number; readonly bytes: number };
-  readonly contactAtMs: number;
-}): PeerStatus {
-  const { id, state, matchIndex, nextIndex, inflight, contactAtMs } = progress;
+function describePeer(progress: Progress): PeerStatus {
+  const { id, state, matchIndex, nextIndex, inflight, contactAtMs, advancedAtMs } = progress;
   const inflightCount = inflight.count;
   return {
     id,
@@ -103,5 +104,6 @@ function describePeer(progress: {
     inflightCount,
     inflightBytes: inflight.bytes,
     contactAtMs,
+    advancedAtMs,
   };
 }

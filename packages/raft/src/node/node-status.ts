@@ -32,8 +32,14 @@ export function nodeStatusOf(status: RaftStatus, facts: DriverFacts): RaftNodeSt
     snapshotIndex: status.snapshotIndex,
     configuration: status.configuration,
     configurationIndex: status.configurationIndex,
-    peers: (role === 'leader' ? status.peers : []).map(({ id, state, matchIndex, contactAtMs }) => {
-      return { id, state, matchIndex, lastContactMs: nowMs - contactAtMs };
-    }),
+    isStorageStalled: status.isStorageStalled === true,
+    isDiverged: status.isDiverged === true,
+    peers: (role === 'leader' ? status.peers : []).map((peer) => ({
+      id: peer.id,
+      state: peer.state,
+      matchIndex: peer.matchIndex,
+      lastContactMs: nowMs - peer.contactAtMs,
+      lastProgressMs: nowMs - (peer.advancedAtMs ?? nowMs),
+    })),
   };
 }

@@ -71,6 +71,11 @@ export interface PeerSummary {
   readonly matchIndex: number;
   /** Milliseconds since the peer last confirmed this server as its leader. */
   readonly lastContactMs: number;
+  /**
+   * Milliseconds since the peer last stored new entries, or lacked none. A peer whose disk hangs
+   * stays in contact, but makes no progress.
+   */
+  readonly lastProgressMs?: number;
 }
 
 /** A node's knowledge of itself and its group. */
@@ -98,6 +103,10 @@ export interface RaftNodeStatus {
   readonly snapshotIndex: number;
   readonly configuration: Configuration;
   readonly configurationIndex: number;
+  /** A write to this node's disk has taken longer than `storageStallTimeoutMs`, and has not ended. */
+  readonly isStorageStalled?: boolean;
+  /** This node has committed entries that its last leader lacks, so it cannot follow or answer reads. */
+  readonly isDiverged?: boolean;
   /** Empty unless this node leads. */
   readonly peers: readonly PeerSummary[];
 }

@@ -35,6 +35,11 @@ export interface RecoverClusterOptions {
    * learner, so it may lack more acknowledged entries than a voter. Default false.
    */
   readonly isLearnerAllowed?: boolean;
+  /**
+   * Also recover from a log whose last configuration does not name this server: it was removed, or
+   * had not caught up yet. Default false.
+   */
+  readonly isNonMemberAllowed?: boolean;
   readonly rng?: Rng;
 }
 
@@ -45,7 +50,12 @@ const RULES: OptionRules<RecoverClusterOptions> = {
     snapshotStore: RAFT_OPTION_RULES.required.snapshotStore,
     configuration: option.group,
   },
-  optional: { isDryRun: option.flag, isLearnerAllowed: option.flag, rng: option.rng },
+  optional: {
+    isDryRun: option.flag,
+    isLearnerAllowed: option.flag,
+    isNonMemberAllowed: option.flag,
+    rng: option.rng,
+  },
 };
 
 /** The state that was found, and the new configuration that was (or would be) written. */
@@ -121,16 +131,18 @@ export async function recoverCluster(options: RecoverClusterOptions): Promise<Cl
 }
 
 function examine(
-  { id, configuration, isLearnerAllowed }: RecoverClusterOptions & { configuration: Configuration },
+  options: RecoverClusterOptions & { configuration: Configuration },
   log: LogState,
   snapshot: SnapshotMetadata | undefined,
 ): ClusterRecovery {
+  const { id, configuration } = options;
   if (log.lastIndex === 0) throw new RaftError('REFUSED', `${id} has no log to recover from`);
   const latest = log.configurationEntries.at(-1);
   const decoded = latest === undefined ? undefined : decodeConfiguration(latest.data);
   const previousConfiguration = decoded ?? snapshot?.configuration ?? emptyConfiguration;
   const isLearner = previousConfiguration.learners.some((learner) => learner.id === id);
-  if (!isVoter(previousConfiguration, id) && !(isLearner && isLearnerAllowed === true)) {
+  const isAllowed = isLearner ? options.isLearnerAllowed : options.isNonMemberAllowed;
+  if (!isVoter(previousConfiguration, id) && isAllowed !== true) {
     const known = previousConfiguration.voters.map((voter) => voter.id).join(', ');
     throw new RaftError('REFUSED', `${id} was no voter of the group; those are ${known}`);
   }

@@ -1,6 +1,6 @@
 import { commitTo } from '../commit.js';
 import { decodeConfiguration } from '../configuration-codec.js';
-import type { MessageRejection } from '../effect.js';
+import { contradictsCommit, noteDivergence } from '../divergence.js';
 import type { Entry } from '../entry.js';
 import { adoptConfiguration, notifyConfiguration } from '../leader-log.js';
 import type { Configuration } from '../membership.js';
@@ -19,9 +19,12 @@ export function onAppendRequest(state: RaftState, request: AppendRequest): void 
     refuse(state, request, { hintIndex: 0, hintTerm: 0 });
     return;
   }
-  const defect = findDefect(state, request);
-  if (defect !== undefined) {
-    reject(state, request, defect);
+  if (isMalformed(request)) {
+    state.outbox.notify({ type: 'message-rejected', from: request.from, reason: 'malformed' });
+    return;
+  }
+  if (isOfOtherHistory(state, request)) {
+    noteDivergence(state, request.from);
     return;
   }
   if (request.previousIndex < state.commitIndex) {
@@ -35,29 +38,27 @@ export function onAppendRequest(state: RaftState, request: AppendRequest): void 
   accept(state, request, request.entries);
 }
 
-function reject(state: RaftState, request: AppendRequest, reason: MessageRejection): void {
-  state.outbox.notify({ type: 'message-rejected', from: request.from, reason });
-}
-
-/**
- * Looks for entries that no correct leader sends: gaps, falling terms, or a conflict with a
- * committed entry.
- */
-function findDefect(state: RaftState, request: AppendRequest): MessageRejection | undefined {
+/** Looks for entries that no correct leader sends: gaps, falling terms, unreadable configurations. */
+function isMalformed(request: AppendRequest): boolean {
   let index = request.previousIndex;
   let term = request.previousTerm;
   for (const entry of request.entries) {
     index += 1;
-    if (entry.index !== index || entry.term < term || entry.term > request.term) return 'malformed';
+    if (entry.index !== index || entry.term < term || entry.term > request.term) return true;
     term = entry.term;
-    if (entry.kind === 'configuration' && decodeConfiguration(entry.data) === undefined) {
-      return 'malformed';
-    }
-    if (index > state.commitIndex) continue;
-    const ownTerm = state.log.termAt(index);
-    if (ownTerm !== undefined && ownTerm !== entry.term) return 'conflict-below-commit';
+    if (entry.kind === 'configuration' && decodeConfiguration(entry.data) === undefined)
+      return true;
   }
-  return undefined;
+  return false;
+}
+
+function isOfOtherHistory(state: RaftState, request: AppendRequest): boolean {
+  const { previousIndex, previousTerm, entries } = request;
+  if (previousIndex >= state.commitIndex) return false;
+  return (
+    contradictsCommit(state, previousIndex, previousTerm) ||
+    entries.some(({ index, term }) => contradictsCommit(state, index, term))
+  );
 }
 
 /**

@@ -1,4 +1,5 @@
 import { commitTo } from '../commit.js';
+import { contradictsCommit, noteDivergence } from '../divergence.js';
 import type { ReadIndexInput } from '../input.js';
 import { leaseEndMs } from '../lease.js';
 import type { ReadIndexRequest, ReadIndexResponse } from '../message.js';
@@ -73,6 +74,12 @@ export function onReadIndexResponse(state: RaftState, response: ReadIndexRespons
   if (read === undefined || response.from !== state.leader || response.term < state.term) return;
   state.forwardedReads.delete(response.readId);
   if (!response.isConfirmed) {
+    failReads(state, read.tokens, 'leadership-lost');
+    return;
+  }
+  // A leader confirms reads only at an entry of its own term.
+  if (contradictsCommit(state, response.index, response.term)) {
+    noteDivergence(state, response.from);
     failReads(state, read.tokens, 'leadership-lost');
     return;
   }
