@@ -144,6 +144,11 @@ export interface ClusterStatus {
    * `close` turns it false, so that the failure of one member does not take all others out of a load balancer.
    */
   readonly isReady: boolean;
+  /**
+   * By the last second's progress, the group keeps its majority without this member. It is false when
+   * that is not known, and true without `replicate`. It is no lock: two members can both say true.
+   */
+  readonly canStop: boolean;
   /** Says why this member is not ready, or why its group takes no commands. */
   readonly problem: string | undefined;
   readonly memberCount: number;
@@ -201,8 +206,8 @@ export interface Cluster extends EventSource<ClusterEvents>, AsyncDisposable {
     options: ReplicateOptions<Schema, Answer, Saved>,
   ): Promise<Group<SentBody<Schema>, Answer>>;
   /**
-   * Resolves when a deployment may stop the next member. After `replicate` that is when this member
-   * has the state and the leader hears from all voters. Without `timeoutMs` it waits for ever.
+   * Resolves when this member can serve. After `replicate` it must have caught up, and either vote or
+   * find all voters present, so a rolling deployment may then go on. Without `timeoutMs` it waits for ever.
    *
    * @throws ClusterError TIMEOUT, ABORTED, STOPPED, CLOSED
    */
@@ -210,7 +215,8 @@ export interface Cluster extends EventSource<ClusterEvents>, AsyncDisposable {
   status(): ClusterStatus;
   /**
    * Hands over leadership, vote and keys, lets running handlers and open commands end, sends the waiting
-   * messages, and stops. Each step has a limit of a few seconds, but a restore of the state is
+   * messages, and stops. Any number of members may close at once. A voter waits up to 15 s for a spare
+   * that stays to get its vote. The other steps have limits of seconds, but a restore of the state is
    * waited for. `replicate`, `ready`, `submit` and `read` fail with `CLOSED` only when closing has
    * ended. Never rejects.
    */

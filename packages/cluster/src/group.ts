@@ -61,7 +61,7 @@ export interface DiskMachine<Command, Answer> {
 
 /** The options of {@link Cluster.replicate}. */
 export interface ReplicateOptions<Schema, Answer, Saved> {
-  /** Holds the log and the server's id. It belongs to this process alone, and must never be copied. */
+  /** Holds the log and the server's id. It belongs to this process alone: a copy is refused. */
   readonly directory: string;
   /** The number of machines that vote, 1 to 9. Three survive the loss of one. Others keep a copy. */
   readonly expect: number | string;
@@ -76,7 +76,8 @@ export interface ReplicateOptions<Schema, Answer, Saved> {
     | DiskMachine<ReceivedBody<Schema>, Answer>;
   /**
    * Makes this server the only voter of a group that has lost its majority, and gives up the commands
-   * that it lacks. `status().problem` names the value. Other members ignore it, and it works once.
+   * that it lacks. `status().problem` names the value. Other members ignore it. It counts once, and
+   * has no effect if this server finds a leader, a majority or a newer log.
    */
   readonly recover?: string | undefined;
 }
@@ -103,6 +104,8 @@ export interface GroupStatus {
   readonly isLeader: boolean;
   /** The names of the voting members; the id for a voter whose address is not known. */
   readonly voters: readonly string[];
+  /** The voters that the group cannot count on: they are silent, close, or store no commands. */
+  readonly missingVoters: readonly string[];
   readonly raft: RaftNodeStatus | undefined;
 }
 

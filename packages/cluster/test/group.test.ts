@@ -24,7 +24,9 @@ describe('founding', () => {
     for (const process of sim.running())
       expect(await itemsAt(sim, process)).toEqual(['n1', 'n2', 'n3']);
     expect(new Set(sim.running().map(({ group }) => group.status().groupId)).size).toBe(1);
-    expect(sim.log.filter(({ level }) => level !== 'info')).toEqual([]);
+    expect(sim.log.filter(({ level }) => level !== 'info')).toMatchObject([
+      { level: 'warn', message: expect.stringContaining('a new group begins with an empty state') },
+    ]);
   });
 
   test('nobody is told to recover while the first voters enter the group', async () => {
@@ -336,7 +338,7 @@ describe('repair', () => {
     for (const undo of [heal, healNew, endSplit]) undo();
     await sim.until(sim.isAgreed);
     const error = await failureOf(sim, () => sim.at('n2').group.submit({ add: 'refused' }));
-    expect(error.message).toContain('start it with an empty directory');
+    expect(error.message).toContain('move its directory aside');
     expect(await add(sim, sim.at('n4'), 'a')).toBe(0);
   });
 });

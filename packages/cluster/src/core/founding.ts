@@ -5,6 +5,7 @@ import {
   machineOf,
   type Server,
   STAGES,
+  START_ANEW,
   serversOf,
   someOf,
 } from './member.js';
@@ -73,14 +74,37 @@ function isUncounted(
 }
 
 /** Says why a server must refuse commands because another group runs; undefined if none does. */
-export function rivalProblem(members: readonly Member[], group: string): string | undefined {
+export function rivalProblem(
+  members: readonly Member[],
+  group: string,
+): { readonly state: 'two-groups' | 'other-history'; readonly problem: string } | undefined {
   const rival = rankedGroups(members).find((other) => other.group !== group);
   if (rival?.rank !== RUNNING) return undefined;
-  if (rankOf(members, group) === RUNNING) return twoGroups(members, [group, rival.group]);
-  return (
+  if (rankOf(members, group) === RUNNING)
+    return { state: 'two-groups', problem: twoGroups(members, [group, rival.group]) };
+  const problem =
     `this server's directory is of another group than the one that runs at ${namesIn(members, rival.group)}. ` +
-    'Start it with an empty directory to join that group'
-  );
+    `To go on with its data, stop that group. To join that group, ${START_ANEW}`;
+  return { state: 'other-history', problem };
+}
+
+/** The value of `recover` that gives up a group of which no member holds the log. */
+export function abandonValue(group: string): string {
+  return `empty-${firstVotersOf(group)
+    .map((id) => id.slice(0, 4))
+    .join('')}`;
+}
+
+/** Hides the servers of the group that `recover` gives up, unless a living one holds its log. */
+export function withoutAbandoned(
+  members: readonly Member[],
+  recover: string | undefined,
+): readonly Member[] {
+  const isAbandoned = ({ server }: Member): boolean =>
+    server?.group !== undefined && abandonValue(server.group) === recover;
+  const holdsLog = (member: Member): boolean => isAlive(member) && member.server?.stage !== 'new';
+  if (recover === undefined || members.filter(isAbandoned).some(holdsLog)) return members;
+  return members.filter((member) => !isAbandoned(member));
 }
 
 export function firstVotersOf(group: string): readonly string[] {
@@ -132,7 +156,7 @@ function twoGroups(members: readonly Member[], groups: readonly string[]): strin
   const [one, other] = groups.map((group) => namesIn(members, group));
   return (
     `there are two groups, one at ${one} and one at ${other}. Stop the servers of the group ` +
-    'whose data you give up, and start them with empty directories'
+    'whose data you give up, move their directories aside, and restart them'
   );
 }
 

@@ -13,7 +13,7 @@ export const STAGES: readonly Stage[] = ['new', 'led', 'working'];
 export interface Server {
   /** Lives and dies with the server's directory. */
   readonly id: string;
-  /** The number of starts from this directory. Of two members with one id, the later start counts. */
+  /** The number of starts from this directory. */
   readonly startCount: number;
   readonly expect: number;
   /** The ids of the group's first voters, joined by dots. Undefined until it has entered a group. */
@@ -23,6 +23,27 @@ export interface Server {
   readonly recovery: Recovery | undefined;
 }
 
+/** The facts that a server keeps in its directory. */
+export interface OwnServer extends Server {
+  /** The last values of `recover` that it has used or refused. */
+  readonly spentRecovers: readonly string[];
+  /** The end of its log when it began a recovery that `recovery` does not record yet. */
+  readonly recoveringFrom: LogPosition | undefined;
+  readonly hasBeenReady: boolean;
+}
+
+/** A server that has entered a group. */
+export type GroupedServer = OwnServer & { readonly group: string };
+
+/** The last entry of a log. */
+export interface LogPosition {
+  readonly term: number;
+  readonly index: number;
+}
+
+/** The advice for a server that must give up its log. It destroys nothing. */
+export const START_ANEW = 'move its directory aside, and restart it';
+
 /** A restart of a group from the log of one server, after the loss of its majority. */
 export interface Recovery {
   /** The server whose log was taken. */
@@ -31,6 +52,10 @@ export interface Recovery {
   readonly count: number;
   /** Every entry of this or a later term comes after the recovery. */
   readonly term: number;
+  /** The end of the log that was taken. Release 0.4 does not record it. */
+  readonly from?: LogPosition | undefined;
+  /** The group has had enough voters since, so it may have taken commands. */
+  readonly isComplete?: boolean | undefined;
 }
 
 /** One process, as gossip shows it. */
@@ -60,19 +85,46 @@ export function isAlive(member: Member): boolean {
  * Names the machine of a member. A machine gets one vote, or the workers of one machine could found
  * a group alone. On loopback each process counts, so that a group can be tried on one computer.
  */
-export function machineOf({ host, name }: Member): string {
-  return host === '127.0.0.1' || host === '::1' ? name : host;
+export function machineOf(member: Member): string {
+  return isOnLoopback(member) ? member.name : member.host;
 }
 
-/** The servers of a group by their ids. A restarted server replaces its earlier process. */
+export function isOnLoopback({ host }: Member): boolean {
+  return host === '127.0.0.1' || host === '::1';
+}
+
+/**
+ * The servers of a group by their ids. Of two members with one id the living one counts, and
+ * otherwise the later start, since gossip shows a killed process for some seconds.
+ */
 export function serversOf(members: readonly Member[], group: string): Map<string, ServerMember> {
   const servers = new Map<string, ServerMember>();
+  const replaces = (one: ServerMember, other: ServerMember): boolean =>
+    isAlive(one) === isAlive(other)
+      ? one.server.startCount > other.server.startCount
+      : isAlive(one);
   for (const member of members.filter(isServer)) {
-    const { id, startCount } = member.server;
     if (member.server.group !== group) continue;
-    if (startCount > (servers.get(id)?.server.startCount ?? 0)) servers.set(id, member);
+    const other = servers.get(member.server.id);
+    if (other === undefined || replaces(member, other)) servers.set(member.server.id, member);
   }
   return servers;
+}
+
+/** The servers with which `own` shares a log, itself included. */
+export function serversWith(members: readonly Member[], own: Server): Map<string, ServerMember> {
+  const servers = own.group === undefined ? [] : [...serversOf(members, own.group)];
+  return new Map(servers.filter(([, { server }]) => !isRivalRecovery(own, server)));
+}
+
+/** Whether two servers have followed recoveries that did not know of each other. */
+export function isRivalRecovery({ recovery: one }: Server, { recovery: other }: Server): boolean {
+  return one?.count === other?.count && one?.id !== other?.id;
+}
+
+/** Positive if the first log is newer, by Raft's rule for elections. */
+export function compareLogs(one: LogPosition, other: LogPosition): number {
+  return one.term - other.term || one.index - other.index;
 }
 
 /** Lists a few names for a message. */

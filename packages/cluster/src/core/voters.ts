@@ -1,64 +1,60 @@
+import { FIRST_LED_INDEX, type GroupView, isClosing, isSettled, reportOf } from './group-view.js';
+import { isPresent, isStalled } from './health.js';
 import { isAlive, machineOf, type ServerMember } from './member.js';
 
 /** A server that gossip has given up is lost after this much silence towards the leader. */
 const GONE_AFTER_MS = 2_000;
 /** A server that gossip still shows is lost after this much, as when one link is broken. */
 const CUT_OFF_AFTER_MS = 30_000;
-const IN_CONTACT_MS = 1_000;
+/**
+ * Members that are stopped together get their signals within this time. A closing voter keeps its
+ * vote that long, so that no vote goes to a spare that is about to close.
+ */
+const TOGETHER_MS = 1_000;
 /** Below Raft's own limit for a promotion. */
 const SPARE_LAG_ENTRIES_MAX = 1_000;
-/** The first entry of a log names the first voters. Every later one comes from a leader. */
-export const FIRST_LED_INDEX = 2;
-
-/** A leader's knowledge of one follower. */
-export interface Progress {
-  readonly matchIndex: number;
-  readonly lastContactMs: number;
-}
-
-/** The facts by which a leader chooses the voters. */
-export interface VotersView {
-  readonly ownId: string;
-  readonly voters: readonly string[];
-  readonly learners: readonly string[];
-  readonly lastIndex: number;
-  readonly configurationIndex: number;
-  readonly progress: ReadonlyMap<string, Progress>;
-  readonly servers: ReadonlyMap<string, ServerMember>;
-}
+/** A successor has answered one of the last few heartbeats. */
+const SUCCESSOR_CONTACT_MS = 500;
 
 export type VotersChange =
   | { readonly type: 'add-learner'; readonly id: string; readonly address: string }
   | { readonly type: 'promote' | 'demote' | 'remove'; readonly id: string };
 
 /**
- * Plans the next change of the configuration; it is empty if none is due. A voter loses its vote
- * only to another server, or because `expect` was lowered, so a fault never makes the group smaller.
+ * Plans a leader's next change of the configuration; it is empty if none is due. A voter loses its
+ * vote only to another server, or because `expect` was lowered, so a fault never makes the group smaller.
  */
-export function planVoters(view: VotersView): readonly VotersChange[] {
-  const { ownId, voters, learners, servers } = view;
-  const staying = voters.filter((id) => !isLost(view, id));
-  const lost = voters.find((id) => !staying.includes(id));
-  const wanted = wantedVoterCount(servers);
-  const [spare] = sparesOf(view, staying);
-  const outgoing = lost ?? crowdedVoter(view, staying);
+export function planVoters(view: GroupView): readonly VotersChange[] {
+  if (!isSettled(view.log)) return [];
+  return planVotes(view) ?? planLearners(view);
+}
 
-  if (spare !== undefined && voters.length < wanted) return [{ type: 'promote', id: spare }];
-  if (voters.length > wanted) {
-    const id = outgoing ?? voters.find((voter) => voter !== ownId);
-    if (id !== undefined) return [{ type: 'demote', id }];
-  }
-  if (spare !== undefined && outgoing !== undefined) {
-    return [
-      { type: 'promote', id: spare },
-      { type: 'demote', id: outgoing },
-    ];
-  }
+function planVotes(view: GroupView): readonly VotersChange[] | undefined {
+  const { own, log, servers } = view;
+  // The leader comes last, since the loss of its vote ends its leadership.
+  const voters = [...log.voters].sort((a, b) => Number(a === own.id) - Number(b === own.id));
+  const lost = voters.find((id) => isLost(view, id));
+  const staying = voters.filter((id) => !isLost(view, id));
+  // A voter that has just fallen silent may be dead, and then the next spare must have its vote.
+  if (lost === undefined && !voters.every((id) => isPresent(view, id))) return undefined;
+  const spare = sparesOf(view, staying).find((id) => hasCaughtUp(view, id));
+  const outgoing = lost ?? voters.find((id) => sharesMachine(servers, id, voters));
+  const wanted = wantedVoterCount(servers);
+
+  if (voters.length > wanted) return [{ type: 'demote', id: outgoing ?? (voters[0] as string) }];
+  if (spare === undefined) return undefined;
+  const promotion: VotersChange = { type: 'promote', id: spare };
+  if (lost === undefined && voters.length < wanted) return [promotion];
+  return outgoing === undefined ? undefined : [promotion, { type: 'demote', id: outgoing }];
+}
+
+function planLearners(view: GroupView): readonly VotersChange[] {
+  const { voters, learners } = view.log;
   const known = new Set([...voters, ...learners]);
-  const fresh = [...servers].filter(([id, member]) => isAlive(member) && !known.has(id));
+  const fresh = [...view.servers.keys()].filter((id) => stays(view, id) && !known.has(id));
   return [
     // The log holds no addresses: gossip says where an id is.
-    ...fresh.map(([id]): VotersChange => ({ type: 'add-learner', id, address: id })),
+    ...fresh.map((id): VotersChange => ({ type: 'add-learner', id, address: id })),
     ...learners
       .filter((id) => isGone(view, id))
       .map((id): VotersChange => ({ type: 'remove', id })),
@@ -72,64 +68,72 @@ export function wantedVoterCount(servers: ReadonlyMap<string, ServerMember>): nu
   return Math.max(1, ...counted.map(({ server }) => server.expect));
 }
 
-/** The number of voters whose disks hold an entry of a leader, and the present configuration. */
-export function holderCount(view: VotersView): number {
-  const { ownId, voters, progress, servers } = view;
-  const neededIndex = Math.max(FIRST_LED_INDEX, view.configurationIndex);
-  const holds = (id: string): boolean =>
-    servers.has(id) && (progress.get(id)?.matchIndex ?? 0) >= neededIndex;
-  return voters.filter((id) => id === ownId || holds(id)).length;
+/** On a leader: the voter that should lead in its place. */
+export function successorOf(view: GroupView): string | undefined {
+  const { voters, progress } = view.log;
+  const isSilent = (lastContactMs: number): number => Number(lastContactMs > SUCCESSOR_CONTACT_MS);
+  return [...progress]
+    .filter(([id]) => voters.includes(id) && isPresent(view, id))
+    .sort(
+      ([, a], [, b]) =>
+        isSilent(a.lastContactMs) - isSilent(b.lastContactMs) || b.matchIndex - a.matchIndex,
+    )[0]?.[0];
 }
 
-/** The living servers without a vote on machines that have none, whether they have caught up or not. */
-export function candidatesOf(
-  servers: ReadonlyMap<string, ServerMember>,
-  voters: readonly string[],
-): readonly string[] {
-  const taken = new Set(voters.map((id) => machineOfId(servers, id)));
-  const isFree = (member: ServerMember): boolean =>
-    isAlive(member) && !taken.has(machineOf(member));
-  return [...servers].filter(([id, member]) => isFree(member) && !voters.includes(id)).map(idOf);
+/**
+ * Whether a closing server must run on for the sake of those that stay: one of them can take its
+ * vote, or a change of the voters may need it. A moment without a leader changes neither.
+ */
+export function isStillNeeded(view: GroupView): boolean {
+  const { own, log, servers } = view;
+  if (own.stage !== 'working') return false;
+  if (!isSettled(log)) return [...servers.keys()].some((id) => stays(view, id));
+  const staying = log.voters.filter((id) => stays(view, id));
+  return log.voters.includes(own.id) && sparesOf(view, staying).length > 0;
 }
 
-function sparesOf(view: VotersView, staying: readonly string[]): readonly string[] {
-  const neededIndex = Math.max(FIRST_LED_INDEX, view.lastIndex - SPARE_LAG_ENTRIES_MAX);
-  return candidatesOf(view.servers, staying).filter((id) => {
-    const progress = view.progress.get(id);
-    if (progress === undefined || !view.learners.includes(id)) return false;
-    return progress.matchIndex >= neededIndex && progress.lastContactMs < IN_CONTACT_MS;
-  });
+/** The servers without a vote on machines that have none, whether they have caught up or not. */
+function sparesOf(view: GroupView, stayingVoters: readonly string[]): readonly string[] {
+  const { servers, log } = view;
+  const isFree = (id: string): boolean =>
+    !log.voters.includes(id) && !sharesMachine(servers, id, stayingVoters);
+  return [...servers.keys()].filter((id) => stays(view, id) && isFree(id));
 }
 
-/** A voter that shares its machine with another one, as after a change of addresses. */
-function crowdedVoter(
-  { ownId, servers }: VotersView,
-  voters: readonly string[],
-): string | undefined {
-  const machines = voters.map((id) => machineOfId(servers, id));
-  const isShared = (at: number): boolean =>
-    machines.filter((one) => one === machines[at]).length > 1;
-  return voters.find((id, at) => id !== ownId && isShared(at));
+function hasCaughtUp(view: GroupView, id: string): boolean {
+  const { last, progress } = view.log;
+  const neededIndex = Math.max(FIRST_LED_INDEX, last.index - SPARE_LAG_ENTRIES_MAX);
+  return isPresent(view, id) && (progress.get(id)?.matchIndex ?? 0) >= neededIndex;
 }
 
-function isLost(view: VotersView, id: string): boolean {
-  if (view.servers.get(id)?.status === 'left') return true;
+function stays(view: GroupView, id: string): boolean {
+  const isSound = reportOf(view, id)?.fault === undefined;
+  return view.servers.get(id)?.status === 'alive' && !isClosing(view, id) && isSound;
+}
+
+function isLost(view: GroupView, id: string): boolean {
+  const contact = view.contacts.get(id);
+  if (contact?.report.isClosing === true) return contact.closingMs >= TOGETHER_MS;
+  if (view.servers.get(id)?.status === 'left' || isStalled(view, id)) return true;
   return isGone(view, id) || silenceMs(view, id) > CUT_OFF_AFTER_MS;
 }
 
-function isGone(view: VotersView, id: string): boolean {
+function isGone(view: GroupView, id: string): boolean {
   return view.servers.get(id)?.status !== 'alive' && silenceMs(view, id) > GONE_AFTER_MS;
 }
 
-function silenceMs({ progress }: VotersView, id: string): number {
-  return progress.get(id)?.lastContactMs ?? 0;
+function silenceMs({ log }: GroupView, id: string): number {
+  return log.progress.get(id)?.lastContactMs ?? 0;
 }
 
-function machineOfId(servers: ReadonlyMap<string, ServerMember>, id: string): string {
-  const member = servers.get(id);
-  return member === undefined ? id : machineOf(member);
-}
-
-function idOf([id]: readonly [string, ServerMember]): string {
-  return id;
+function sharesMachine(
+  servers: ReadonlyMap<string, ServerMember>,
+  id: string,
+  others: readonly string[],
+): boolean {
+  const machineOfId = (one: string): string => {
+    const member = servers.get(one);
+    return member === undefined ? one : machineOf(member);
+  };
+  return others.some((other) => other !== id && machineOfId(other) === machineOfId(id));
 }

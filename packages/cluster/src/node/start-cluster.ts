@@ -235,6 +235,7 @@ class RunningMember {
     const problem = cutOff ?? replica?.problem ?? obstacle;
     return {
       isReady: obstacle === undefined,
+      canStop: replica?.canStop ?? this.#opening === undefined,
       problem,
       memberCount: this.#membership.living().length,
     };
@@ -264,7 +265,7 @@ class RunningMember {
     this.#discovery.stop();
     const replica = await this.#opening?.catch(() => undefined);
     const steps = [
-      () => replica?.handOverLeadership(),
+      () => replica?.beginClosing(),
       // The keys move first, so that callers do not wait for the handlers that still run here.
       () => this.#membership.leave(),
       () => this.#calls.drain(),

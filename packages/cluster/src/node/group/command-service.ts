@@ -42,9 +42,10 @@ export class CommandService {
   /** Sends a batch to the leader, or through `relay`. Throws an RpcError. */
   send(batch: CommandBatch, attempt: Attempt, relay?: Member): AsyncIterable<string> {
     const { server, links } = this.#parts;
-    if (server.isLeading) return this.#propose(batch);
-    const to = relay ?? server.leader;
-    if (to === undefined) throw notHere(server.problem?.text ?? 'no leader is known');
+    const { isLeading, leader, problem } = server.status;
+    if (isLeading) return this.#propose(batch);
+    const to = relay ?? leader;
+    if (to === undefined) throw notHere(problem ?? 'no leader is known');
     const method = relay === undefined ? SUBMIT_METHOD : RELAY_METHOD;
     return textsOf(links.stream(to, method, encodeCommands(batch), attempt));
   }
@@ -59,9 +60,10 @@ export class CommandService {
 
   async *#propose(batch: CommandBatch): AsyncGenerator<string> {
     const { server, host } = this.#parts;
-    if (batch.group !== server.own.group) throw notHere('the leader is of another group');
-    if (server.problem !== undefined) throw notHere(server.problem.text);
-    if (!server.isLeading) throw notHere('the leader has changed');
+    const { own, problem, isLeading } = server.status;
+    if (batch.group !== own.group) throw notHere('the leader is of another group');
+    if (problem !== undefined) throw notHere(problem);
+    if (!isLeading) throw notHere('the leader has changed');
     const nowMs = host.clock.wallMs();
     const proposals = batch.lines.map((line) => this.#proposeOne(encodeEntry(batch, line, nowMs)));
     let part: string[] = [];
@@ -86,7 +88,7 @@ export class CommandService {
       const message = `the leader, which may run an older program, says: ${reasonOf(error)}`;
       return encodeFailure({ code: 'INVALID_VALUE', message });
     }
-    return server.raft?.propose(Buffer.from(entry)).catch(() => SEND_AGAIN) ?? SEND_AGAIN;
+    return server.status.raft?.propose(Buffer.from(entry)).catch(() => SEND_AGAIN) ?? SEND_AGAIN;
   }
 }
 

@@ -1,268 +1,253 @@
-import type { Raft, RaftNodeStatus } from '@konsul/raft';
-import { Cancellation, FaultLog } from '@konsul/runtime';
-import { chooseGroup, firstVotersOf } from '../../core/founding.js';
+import type { Raft } from '@konsul/raft';
+import { Cancellation, type CancelSignal } from '@konsul/runtime';
+import { abandonValue, chooseGroup, withoutAbandoned } from '../../core/founding.js';
+import { FIRST_LED_INDEX, type GroupView } from '../../core/group-view.js';
 import {
-  type GroupProblem,
-  groupProblem,
-  nextRecovery,
-  progressOf,
-} from '../../core/group-problem.js';
-import { type Server, type ServerMember, serversOf } from '../../core/member.js';
-import { FIRST_LED_INDEX, holderCount, planVoters, type VotersView } from '../../core/voters.js';
-import { reasonOf } from '../../errors.js';
-import { OWN_PREFIX } from '../../options.js';
+  isAlive,
+  isOnLoopback,
+  type Member,
+  type OwnServer,
+  type ServerMember,
+} from '../../core/member.js';
+import { chooseRecovery, isOpenRecover, spendRecover } from '../../core/recovery.js';
+import { type Condition, conditionOf } from '../../core/server-state.js';
+import { recoveryOf, stageOf } from '../../core/stages.js';
+import { closedError, reasonOf } from '../../errors.js';
 import { textOfBytes } from '../../wire/json.js';
-import type { Links } from '../links.js';
-import { Changes, sleep } from '../waiting.js';
-import { type GroupedServer, recoverGroup, type ServerParts, startRaftNode } from './raft-node.js';
-import type { ReplicatedState } from './replicated-state.js';
+import { type Links, notHere } from '../links.js';
+import { Changes, sleep, within } from '../waiting.js';
+import { laterCopyError, requireOnlyProcess } from './copied-directory.js';
+import { LocalServer, type LocalServerParts } from './local-server.js';
+import { Observer } from './observer.js';
+import { Reports, SERVER_METHOD } from './reports.js';
 import { groupIdOf } from './server-directory.js';
 
-/** Answers with the server's group, or with its id while it has none. */
-const SERVER_METHOD = `${OWN_PREFIX}server`;
 const REVIEW_MS = 250;
 const RETRY_MS = 50;
-/** Elections and deployments cause shorter problems. */
-const LASTING_MS = 5_000;
+/** A closing leader waits this long to hear which voters close, too. */
+const CLOSING_NEWS_MS = 200;
+const RAFT_NEWS = [
+  'role-changed',
+  'leader-changed',
+  'configuration-changed',
+  'configuration-committed',
+] as const;
+const ENTERING: Condition = { state: 'no-group', problem: 'this server is entering its group' };
 
-export interface GroupServerParts extends ServerParts {
-  readonly state: ReplicatedState;
+export interface GroupServerParts extends LocalServerParts {
   readonly links: Links;
+  readonly closing: CancelSignal;
+  readonly recover: string | undefined;
   readonly silentPeers: () => readonly string[];
   readonly onFault: (error: unknown) => void;
 }
 
-/** Why this member serves no commands. */
-export type Problem =
-  | GroupProblem
-  | { readonly reason: 'no-group' | 'stopped'; readonly text: string };
+/** The result of one review. It never changes, so all its fields are of one instant. */
+export interface ServerStatus extends Condition {
+  readonly own: OwnServer;
+  readonly raft: Raft<string> | undefined;
+  /** Undefined in the states `no-group` and `stopped`. */
+  readonly view: GroupView | undefined;
+  readonly leader: ServerMember | undefined;
+  readonly isLeading: boolean;
+}
 
-/** Runs the rules of a group for one server: it finds its group, runs Raft, and chooses the voters. */
+/**
+ * Moves one server through the states of ADR 50. After every change, and four times a second, it
+ * gives the rules a view, begins the step that they choose, and publishes the status.
+ */
 export class GroupServer {
-  /** Notified when the leader, the problem or the voters may have changed. */
+  /** Notified with each new status. */
   readonly changes: Changes;
-  own: Server;
-  raft: Raft<string> | undefined;
-  /** As of the last change; ask `raft` for indexes. */
-  status: RaftNodeStatus | undefined;
-  servers: ReadonlyMap<string, ServerMember> = new Map();
-  problem: Problem | undefined = { reason: 'no-group', text: 'this server is starting' };
   readonly #parts: GroupServerParts;
-  readonly #faults: FaultLog;
+  readonly #local: LocalServer;
+  readonly #reports: Reports;
+  readonly #observer: Observer;
   readonly #stopping = new Cancellation();
-  readonly #listeners: (() => void)[] = [];
-  #problemSinceMs: number;
-  #entering: Promise<void> | undefined;
-  #isChangingVoters = false;
-  #isStarted = false;
+  readonly #listeners: ((status: ServerStatus) => void)[] = [];
+  #status: ServerStatus;
+  /** The start, an entry into a group, or a recovery. No review runs meanwhile. Never rejects. */
+  #step: Promise<void> | undefined = Promise.resolve();
 
-  constructor(own: Server, parts: GroupServerParts) {
-    this.own = own;
+  constructor(own: OwnServer, parts: GroupServerParts) {
     this.#parts = parts;
-    this.#faults = new FaultLog(parts.host);
-    this.#problemSinceMs = parts.host.clock.nowMs();
     this.changes = new Changes(parts.host.clock, RETRY_MS);
+    this.#local = new LocalServer(own, parts, (raft) => {
+      for (const name of RAFT_NEWS) raft.on(name, () => this.#review());
+      raft.on('fault', (error) => this.#fail(error));
+    });
+    this.#reports = new Reports(parts);
+    this.#observer = new Observer({ local: this.#local, reports: this.#reports, ...parts });
+    this.#status = this.#statusOf({ state: 'no-group', problem: 'this server is starting' });
   }
 
-  get leader(): ServerMember | undefined {
-    return this.servers.get(this.status?.leader?.id ?? '');
+  get status(): ServerStatus {
+    return this.#status;
   }
 
-  get isLeading(): boolean {
-    return this.status?.role === 'leader';
+  /** The view of this instant, for rules that count milliseconds. */
+  look(): GroupView | undefined {
+    return this.#status.view && this.#observer.view();
   }
 
-  /** Whether this server must not even pass a command on, since its group may be the wrong one. */
-  get isBarred(): boolean {
-    const reason = this.problem?.reason;
-    return (
-      reason === 'rival' || reason === 'recovered' || reason === 'no-group' || reason === 'stopped'
-    );
-  }
-
-  onChange(listener: () => void): void {
+  onChange(listener: (status: ServerStatus) => void): void {
     this.#listeners.push(listener);
   }
 
-  async start(recover: string | undefined): Promise<void> {
-    const { directory, membership, links } = this.#parts;
-    const { group } = this.own;
-    if (group !== undefined) {
-      const own = { ...this.own, group };
-      const isRecovered = recover === nextRecovery(own) && (await recoverGroup(own, this.#parts));
-      const { term } = (await this.#startRaft(own)).status();
-      const count = (own.recovery?.count ?? 0) + 1;
-      if (isRecovered) this.own = { ...own, recovery: { id: own.id, count, term } };
-    }
-    await directory.save(this.own);
-    links.handle(SERVER_METHOD, async () => Buffer.from(this.own.group ?? `id ${this.own.id}`));
-    this.#isStarted = true;
+  /** @throws ClusterError DIRECTORY_UNUSABLE, and the errors of Raft's start */
+  async start(): Promise<void> {
+    const { membership, links, recover } = this.#parts;
+    const local = this.#local;
+    await requireOnlyProcess(local.own.id, this.#reports, this.#parts);
+    await local.start(recover);
+    if (this.#stopping.aborted) return;
+    links.handle(SERVER_METHOD, async () => Buffer.from(local.own.group ?? `id ${local.own.id}`));
+    this.#reports.open(() => {
+      if (this.#stopping.aborted) throw notHere('this server has stopped');
+      return this.#observer.report();
+    });
+    this.#step = undefined;
     membership.onChange(() => this.#review());
-    membership.announce(this.own);
+    membership.announce(local.own);
     void this.#run();
   }
 
+  noteReady(): void {
+    const { own } = this.#local;
+    const { recover, host } = this.#parts;
+    if (this.#stopping.aborted) return;
+    if (!own.hasBeenReady) this.#save({ hasBeenReady: true });
+    // Empty disks cannot remember that this value is spent.
+    if (recover === abandonValue(own.group ?? ''))
+      host.logger.warn('recover has no effect, since the group has its data; remove it');
+  }
+
+  /** Tells all servers that this one closes. A leader waits a moment for their answers. */
+  async announceClosing(): Promise<void> {
+    const { own, view, leader, isLeading } = this.#status;
+    this.#observer.noteClosing();
+    const answers = [...(view?.servers.values() ?? [])]
+      .filter((member) => member.server.id !== own.id && (isAlive(member) || member === leader))
+      .map((member) => this.#reports.ask(member));
+    if (isLeading) await within(this.#parts.host.clock, CLOSING_NEWS_MS, Promise.all(answers));
+  }
+
   async stop(): Promise<void> {
-    this.#stopping.abort();
-    await this.#entering;
-    await this.raft?.stop();
-    this.changes.notify();
+    this.#halt(closedError().detail);
+    await this.#step;
+    await this.#local.raft?.stop();
   }
 
   async #run(): Promise<void> {
-    while (!this.#stopping.aborted) {
+    for (;;) {
       await sleep(this.#parts.host.clock, REVIEW_MS, this.#stopping);
-      this.#review();
+      if (this.#stopping.aborted) return;
+      this.#observer.tick();
+      // A step can hang with its disk, and a lasting problem must reach the log.
+      if (this.#step === undefined) this.#review();
+      else this.#publish(ENTERING);
     }
   }
 
   #review(): void {
-    if (!this.#isStarted || this.#stopping.aborted) return;
-    const { membership, host } = this.#parts;
-    const { group } = this.own;
-    const status = this.raft?.status();
-    this.status = status;
-    this.servers = group === undefined ? new Map() : serversOf(membership.all(), group);
+    if (this.#step !== undefined || this.#stopping.aborted) return;
+    const copyError = laterCopyError(this.#observer.identity, this.#reports, this.#parts);
+    const view = this.#observer.view();
+    if (copyError !== undefined) this.#fail(copyError);
+    else if (view === undefined) this.#publish(this.#chooseGroup(undefined) ?? ENTERING);
     // A change of the own server comes back here, as a change of the members.
-    if (status !== undefined && this.#advance(status)) return;
-    const choice = chooseGroup({
-      own: this.own,
-      members: membership.all(),
-      silentPeers: group === undefined ? this.#parts.silentPeers() : [],
-      stillForMs: host.clock.nowMs() - membership.changedAtMs,
-      hasFirstConfiguration: (status?.configurationIndex ?? 0) < FIRST_LED_INDEX,
-    });
-    if (choice.type === 'enter' || choice.type === 'found') {
-      this.#entering ??= this.#enter(choice.group, choice.type === 'found')
-        .catch((error: unknown) => this.#fail(error))
-        .finally(() => {
-          this.#entering = undefined;
-        });
-    }
-    const text = choice.type === 'wait' ? choice.reason : 'this server is entering its group';
-    const isBetween = status === undefined || choice.type === 'enter';
-    this.#setProblem(isBetween ? { reason: 'no-group', text } : this.#problemOf(status));
-    if (status?.role === 'leader' && !this.isBarred) this.#changeVoters(status);
-    this.#tell();
-  }
-
-  #tell(): void {
-    for (const listener of this.#listeners) listener();
-    this.changes.notify();
-  }
-
-  #problemOf({
-    configuration,
-    leader,
-    lastIndex,
-    lastTerm = 0,
-  }: RaftNodeStatus): Problem | undefined {
-    const { voters, votersOutgoing } = configuration;
-    return groupProblem({
-      own: this.own as GroupedServer,
-      members: this.#parts.membership.all(),
-      voters: (votersOutgoing.length > 0 ? votersOutgoing : voters).map(({ id }) => id),
-      leaderId: leader?.id,
-      lastTerm,
-      lastIndex,
-    });
-  }
-
-  #setProblem(problem: Problem | undefined): void {
-    const { clock, metrics } = this.#parts.host;
-    const nowMs = clock.nowMs();
-    const hasEntered = this.problem?.reason === 'no-group' && problem?.reason !== 'no-group';
-    if (this.problem === undefined || hasEntered) this.#problemSinceMs = nowMs;
-    this.problem = problem;
-    metrics.gauge('cluster.group.works', Number(problem === undefined));
-    if (problem === undefined) this.#faults.clear('group', 'the group takes commands');
-    else if (nowMs - this.#problemSinceMs >= LASTING_MS) {
-      const reason = problem.reason === 'no-group' ? problem.text : problem.reason;
-      this.#faults.raise('group', reason, 'the group takes no commands', { problem: problem.text });
+    else if (!this.#advance(view)) {
+      const between = this.#chooseGroup(view) ?? this.#chooseRecovery(view);
+      this.#reports.refresh(view, this.#parts.closing.aborted);
+      if (between === undefined) this.#publish(conditionOf(view), view);
+      else this.#publish(between);
     }
   }
 
   /** @returns whether the server's stage or recovery has changed. */
-  #advance(status: RaftNodeStatus): boolean {
-    const { directory, membership, state } = this.#parts;
-    const { lastIndex, appliedTerm = 0, role, configuration } = status;
-    const isHeld =
-      role === 'leader' &&
-      configuration.votersOutgoing.length === 0 &&
-      holderCount(this.#votersView(status)) >= this.#firstVoterCount();
-    const hasWorked = isHeld || state.hasCommands();
-    const own = progressOf(this.own, { servers: this.servers, lastIndex, appliedTerm, hasWorked });
-    if (own === this.own) return false;
-    this.own = own;
-    directory.save(own).catch((error: unknown) => this.#fail(error));
-    membership.announce(own);
+  #advance(view: GroupView): boolean {
+    const stage = stageOf(view, this.#parts.state.hasCommands());
+    const recovery = recoveryOf(view);
+    if (stage === view.own.stage && recovery === view.own.recovery) return false;
+    this.#save({ stage, recovery });
+    this.#parts.membership.announce(this.#local.own);
     return true;
   }
 
-  #firstVoterCount(): number {
-    return Math.min(firstVotersOf(this.own.group ?? '').length, this.own.expect);
+  /** @returns undefined if the server stays in its group. */
+  #chooseGroup(view: GroupView | undefined): Condition | undefined {
+    const { membership, host, recover, silentPeers } = this.#parts;
+    const { own } = this.#local;
+    // A server that has entered the group again has seen its data.
+    const isAbandoning = recover !== abandonValue(own.group ?? '');
+    const members = withoutAbandoned(membership.all(), isAbandoning ? recover : undefined);
+    const choice = chooseGroup({
+      own,
+      members,
+      silentPeers: own.group === undefined ? silentPeers() : [],
+      stillForMs: host.clock.nowMs() - membership.changedAtMs,
+      hasFirstConfiguration: (view?.log.configurationIndex ?? 0) < FIRST_LED_INDEX,
+    });
+    if (choice.type === 'stay') return undefined;
+    if (choice.type === 'wait') return { state: 'no-group', problem: choice.reason };
+    const { type, group } = choice;
+    return this.#take(() => (type === 'found' ? this.#found(group, members) : this.#enter(group)));
   }
 
-  #votersView(status: RaftNodeStatus): VotersView {
-    const { configuration, configurationIndex, lastIndex, peers } = status;
-    return {
-      ownId: this.own.id,
-      voters: configuration.voters.map(({ id }) => id),
-      learners: configuration.learners.map(({ id }) => id),
-      lastIndex,
-      configurationIndex,
-      progress: new Map(peers.map((peer) => [peer.id, peer])),
-      servers: this.servers,
-    };
+  /** @returns undefined unless a recovery has begun. */
+  #chooseRecovery(view: GroupView): Condition | undefined {
+    const { recover, closing, host } = this.#parts;
+    if (recover === undefined || closing.aborted || !isOpenRecover(view.own, recover))
+      return undefined;
+    const choice = chooseRecovery(view, recover);
+    if (choice.type === 'wait') return undefined;
+    const spentRecovers = spendRecover(view.own, recover);
+    if (choice.type === 'recover')
+      return this.#take(() => this.#local.recover(view.log.last, spentRecovers));
+    this.#save({ spentRecovers });
+    host.logger.warn(`recover has no effect, since ${choice.reason}; remove it`);
+    return undefined;
   }
 
-  #changeVoters(status: RaftNodeStatus): void {
-    const { configuration, configurationIndex, commitIndex } = status;
-    if (this.#isChangingVoters || configuration.votersOutgoing.length > 0) return;
-    const changes = configurationIndex <= commitIndex ? planVoters(this.#votersView(status)) : [];
-    if (changes.length === 0) return;
+  #take(step: () => Promise<void>): Condition {
+    const before = this.#local.own;
+    // The step begins at once, on the facts by which it was chosen, and Raft may call back from it.
+    this.#step = Promise.resolve();
+    this.#step = step().then(
+      () => {
+        const { own } = this.#local;
+        this.#step = undefined;
+        if (own !== before && !this.#stopping.aborted) this.#parts.membership.announce(own);
+      },
+      (error: unknown) => this.#fail(error),
+    );
+    return ENTERING;
+  }
+
+  async #enter(group: string): Promise<void> {
+    if (!(await this.#local.enter(group))) return;
+    const fields = { id: this.#local.own.id, groupId: groupIdOf(group) };
+    this.#parts.host.logger.info('this server has entered the group', fields);
+  }
+
+  async #found(group: string, members: readonly Member[]): Promise<void> {
     const { logger } = this.#parts.host;
-    const named = changes.map(({ type, id }) => `${type} ${this.servers.get(id)?.name ?? id}`);
-    this.#isChangingVoters = true;
-    void this.raft
-      ?.changeMembership(changes, { expectedConfigurationIndex: configurationIndex })
-      .then(
-        () => logger.info('the servers of the group have changed', { changes: named.join(', ') }),
-        (error: unknown) => logger.debug('a change of the servers is put off', { error }),
-      )
-      .finally(() => {
-        this.#isChangingVoters = false;
-      });
-  }
-
-  async #enter(chosen: string, isFounding: boolean): Promise<void> {
-    const { directory, membership, state, host } = this.#parts;
-    if (isFounding && !(await this.#haveAllNoGroup())) return;
-    const { raft: former, own: before, status: chosenAt } = this;
-    this.raft = undefined;
-    await former?.stop();
-    if (this.#stopping.aborted) return;
-    // A leader may have counted on this disk since the choice was made.
-    const last = former?.status();
-    const isLed = (last?.lastIndex ?? 0) >= FIRST_LED_INDEX;
-    const isCounted =
-      before.stage === 'new' ? isLed : last?.configurationIndex !== chosenAt?.configurationIndex;
-    const isKept = isCounted || state.hasCommands();
-    if (!isKept) this.own = { ...before, group: chosen, stage: 'new', recovery: undefined };
-    await directory.save(this.own);
-    await this.#startRaft(this.own as GroupedServer);
-    const message = isFounding
-      ? 'this server has founded the group'
-      : 'this server has entered the group';
-    if (!isKept) host.logger.info(message, { id: before.id, groupId: groupIdOf(chosen) });
-    membership.announce(this.own);
+    if (!(await this.#haveAllNoGroup(members.filter(isAlive)))) return;
+    if (this.#stopping.aborted || !(await this.#local.enter(group))) return;
+    const fields = { id: this.#local.own.id, groupId: groupIdOf(group) };
+    logger.info('this server has founded the group', fields);
+    // Nothing tells a first start from the loss of all disks. Groups on loopback are mostly trials.
+    if (members.every(isOnLoopback)) return;
+    const message =
+      'a new group begins with an empty state. If this cluster had data, stop all members, and start them with their former directories';
+    logger.warn(message, fields);
   }
 
   /** Tags may be old, so a founder asks each member. */
-  async #haveAllNoGroup(): Promise<boolean> {
+  async #haveAllNoGroup(members: readonly Member[]): Promise<boolean> {
     const { links, membership } = this.#parts;
     const { changedAtMs } = membership;
-    const answers = membership.living().map((member) =>
+    const answers = members.map((member) =>
       links.call(member, SERVER_METHOD, new Uint8Array(0), { timeoutMs: 5_000 }).then(
         (bytes) => textOfBytes(bytes) === `id ${member.server?.id}`,
         () => false,
@@ -272,31 +257,38 @@ export class GroupServer {
     return haveNone && membership.changedAtMs === changedAtMs;
   }
 
-  async #startRaft(own: GroupedServer): Promise<Raft<string>> {
-    const raft = await startRaftNode(own, this.#parts.state.stateMachine, this.#parts);
-    const news = [
-      'role-changed',
-      'leader-changed',
-      'configuration-changed',
-      'configuration-committed',
-    ] as const;
-    for (const name of news) raft.on(name, () => this.#review());
-    raft.on('fault', (error) => this.#fail(error));
-    this.raft = raft;
-    return raft;
+  #save(changes: Partial<OwnServer>): void {
+    this.#local.save(changes).catch((error: unknown) => this.#fail(error));
+  }
+
+  #publish(condition: Condition, view?: GroupView): void {
+    this.#status = this.#statusOf(condition, view);
+    // A listener can cause a review, and the later listeners must not get the older status.
+    for (const listener of this.#listeners) listener(this.#status);
+    this.changes.notify();
+  }
+
+  #statusOf({ state, problem }: Condition, view?: GroupView): ServerStatus {
+    const { own, raft } = this.#local;
+    const leaderId = view?.log.leaderId ?? '';
+    const leader = view?.servers.get(leaderId);
+    return { state, problem, own, raft, view, leader, isLeading: leaderId === own.id };
+  }
+
+  #halt(problem: string): void {
+    if (this.#stopping.aborted) return;
+    this.#stopping.abort();
+    this.#publish({ state: 'stopped', problem });
   }
 
   /** Withdraws the server from gossip, so that the leader gives its vote to another one. */
   #fail(error: unknown): void {
     if (this.#stopping.aborted) return;
-    this.#stopping.abort();
-    const text = `this member's copy of the state has stopped: ${reasonOf(error)}. Mend the cause, and restart it`;
-    this.problem = { reason: 'stopped', text };
-    this.status = undefined;
-    this.raft?.stop().catch(() => undefined);
-    this.#parts.host.metrics.gauge('cluster.group.works', 0);
+    this.#halt(
+      `this member's copy of the state has stopped: ${reasonOf(error)}. Mend the cause, and restart it`,
+    );
+    this.stop().catch(() => undefined);
     this.#parts.membership.announce(undefined);
     this.#parts.onFault(error);
-    this.#tell();
   }
 }

@@ -55,8 +55,8 @@ export class LeaderTasks {
   }
 
   #follow(): void {
-    const { isLeading, problem, status } = this.#server;
-    const term = isLeading && problem === undefined && !this.#isClosed ? status?.term : undefined;
+    const { isLeading, problem, view } = this.#server.status;
+    const term = isLeading && problem === undefined && !this.#isClosed ? view?.log.term : undefined;
     if (term === this.#term) return;
     this.#term = term;
     for (const entry of this.#entries) this.#restart(entry);
@@ -73,7 +73,7 @@ export class LeaderTasks {
   async #run(task: LeaderTask, signal: AbortSignal, term: number): Promise<void> {
     while (!signal.aborted) {
       // The task finds every earlier command in the state.
-      const isCurrent = await this.#server.raft?.readIndex({ signal }).then(
+      const isCurrent = await this.#server.status.raft?.readIndex({ signal }).then(
         () => true,
         () => false,
       );

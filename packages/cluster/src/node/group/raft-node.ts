@@ -8,8 +8,7 @@ import {
 } from '@konsul/raft';
 import { createProtocolStreamTransport } from '@konsul/rpc';
 import { firstVotersOf } from '../../core/founding.js';
-import { livingCount } from '../../core/group-problem.js';
-import { type Server, serversOf } from '../../core/member.js';
+import { type GroupedServer, serversWith } from '../../core/member.js';
 import type { Host } from '../host.js';
 import type { Membership } from '../membership.js';
 import { DIAL_TIMEOUT_MS, type Port } from '../port.js';
@@ -28,15 +27,13 @@ export interface ServerParts {
   readonly host: Host;
 }
 
-/** A server that has entered a group. */
-export type GroupedServer = Server & { readonly group: string };
-
 /** Starts the Raft node of a server. Its log holds ids only, and gossip says where each one is. */
 export async function startRaftNode(
-  { id, group, stage }: GroupedServer,
+  ownServer: () => GroupedServer,
   stateMachine: StateMachine<string>,
   { directory, port, membership, host }: ServerParts,
 ): Promise<Raft<string>> {
+  const { id, group, stage } = ownServer();
   const { clock, rng, lowerLogger: logger, metrics } = host;
   const { listener, pool, endpoint: localEndpoint, admission } = port;
   const transport = createStreamRaftTransport({
@@ -49,7 +46,7 @@ export async function startRaftNode(
     }),
     nodeId: id,
     address: id,
-    addressOf: (peer) => serversOf(membership.all(), group).get(peer)?.name ?? null,
+    addressOf: (peer) => serversWith(membership.all(), ownServer()).get(peer)?.name ?? null,
     clusterId: groupIdOf(group),
     connectTimeoutMs: DIAL_TIMEOUT_MS,
     backoffMaxMs: 500,
@@ -85,37 +82,19 @@ export async function startRaftNode(
   }
 }
 
-/**
- * Makes a stopped server the only voter of its group, unless a majority of the voters is here.
- *
- * @returns whether it has done so.
- */
-export async function recoverGroup(
+/** Makes a stopped server the only voter of its group, whatever its log says of it. */
+export async function makeOnlyVoter(
   { id, group }: GroupedServer,
-  { directory, membership, host }: ServerParts,
-): Promise<boolean> {
-  const options = {
+  { directory, host }: ServerParts,
+): Promise<void> {
+  await recoverCluster({
     id,
     configuration: configurationOf([id]),
     isLearnerAllowed: true,
+    isNonMemberAllowed: true,
     rng: host.rng,
-  };
-  const found = await recoverCluster({
-    ...options,
     ...directory.storesOf(id, group),
-    isDryRun: true,
   });
-  const voters = found.previousConfiguration.voters.map((voter) => voter.id);
-  const others = voters.filter((voter) => voter !== id);
-  const otherCount = livingCount(others, serversOf(membership.all(), group));
-  if (otherCount > 0 && (otherCount + voters.length - others.length) * 2 > voters.length) {
-    host.logger.warn('recover has no effect, since a majority of the voters is here; remove it');
-    return false;
-  }
-  const { lastIndex } = await recoverCluster({ ...options, ...directory.storesOf(id, group) });
-  const message = "the group is recovered from this server's log; later commands are lost";
-  host.logger.warn(message, { id, lastIndex });
-  return true;
 }
 
 function configurationOf(ids: readonly string[]): { voters: { id: string; address: string }[] } {

@@ -1,79 +1,81 @@
-import type { RaftNodeStatus } from '@konsul/raft';
 import type { CancelSignal } from '@konsul/runtime';
-import { someOf } from '../../core/member.js';
+import { isReadyWithoutAllVoters, missingVotersProblem, PRESENT_MS } from '../../core/health.js';
+import { STATES } from '../../core/server-state.js';
 import { reasonOf } from '../../errors.js';
-import { OWN_PREFIX } from '../../options.js';
 import { textOfBytes } from '../../wire/json.js';
 import type { Host } from '../host.js';
 import type { Links } from '../links.js';
 import { sleep } from '../waiting.js';
 import type { GroupServer } from './group-server.js';
+import { VOTERS_METHOD } from './reports.js';
 
-/** Answers with the reason why no voter may be stopped; with nothing if one may. */
-const VOTERS_METHOD = `${OWN_PREFIX}voters`;
-const CONTACT_MS = 1_000;
 const RETRY_MS = 200;
+const CATCHING_UP = 'this server is catching up';
 
-/** Finds out when a deployment may stop the next member without costing the group its majority. */
+/**
+ * Finds out when this member can serve: it has caught up, and votes or finds all voters present. It
+ * then stays ready until it has a fault of its own.
+ */
 export class Readiness {
-  /** Undefined once this member has been ready. */
-  obstacle: string | undefined = 'this server is starting';
   readonly #server: GroupServer;
   readonly #links: Links;
   readonly #host: Host;
+  readonly #closing: CancelSignal;
+  #obstacle: string | undefined;
 
-  constructor(server: GroupServer, links: Links, host: Host) {
+  constructor(
+    server: GroupServer,
+    parts: { readonly links: Links; readonly host: Host; readonly closing: CancelSignal },
+  ) {
     this.#server = server;
-    this.#links = links;
-    this.#host = host;
-    links.handle(VOTERS_METHOD, async () => Buffer.from((await this.#checkVoters()) ?? ''));
+    this.#links = parts.links;
+    this.#host = parts.host;
+    this.#closing = parts.closing;
+    parts.links.handle(VOTERS_METHOD, async () => Buffer.from((await this.#checkVoters()) ?? ''));
+    server.onChange(({ state }) => {
+      if (this.#obstacle === undefined && !STATES[state].staysReady) void this.#watch();
+    });
+    void this.#watch();
   }
 
-  async watch(closing: CancelSignal): Promise<void> {
-    while (!closing.aborted && this.#server.problem?.reason !== 'stopped') {
-      this.obstacle = await this.#check().catch(reasonOf);
-      if (this.obstacle === undefined) return;
-      await sleep(this.#host.clock, RETRY_MS, closing);
+  /** The reason why this member is not ready. */
+  get obstacle(): string | undefined {
+    return this.#obstacle && (this.#server.status.problem ?? this.#obstacle);
+  }
+
+  async #watch(): Promise<void> {
+    const server = this.#server;
+    this.#obstacle = CATCHING_UP;
+    while (!this.#closing.aborted && server.status.state !== 'stopped') {
+      const obstacle = await this.#check().catch(reasonOf);
+      this.#obstacle = server.status.state === 'serving' ? obstacle : CATCHING_UP;
+      if (this.#obstacle === undefined) return server.noteReady();
+      await sleep(this.#host.clock, RETRY_MS, this.#closing);
     }
   }
 
   async #check(): Promise<string | undefined> {
-    const { problem, leader, raft } = this.#server;
-    if (problem !== undefined) return problem.text;
+    const { state, leader, raft } = this.#server.status;
+    if (state !== 'serving') return CATCHING_UP;
     if (leader === undefined) return 'no leader is known';
-    this.obstacle = 'this server is catching up';
     await raft?.readIndex();
-    const attempt = { timeoutMs: 5 * CONTACT_MS };
-    return (
-      textOfBytes(await this.#links.call(leader, VOTERS_METHOD, new Uint8Array(0), attempt)) ||
-      undefined
-    );
+    const view = this.#server.look();
+    if (view !== undefined && isReadyWithoutAllVoters(view)) return undefined;
+    const attempt = { timeoutMs: 5 * PRESENT_MS };
+    const answer = await this.#links.call(leader, VOTERS_METHOD, new Uint8Array(0), attempt);
+    return textOfBytes(answer) || undefined;
   }
 
-  /** Gossip takes seconds to see a death, so each voter must answer the leader after the question. */
   async #checkVoters(): Promise<string | undefined> {
     const server = this.#server;
     const { clock } = this.#host;
     const askedAtMs = clock.nowMs();
-    const obstacle = (): string | undefined => {
-      const status = server.raft?.status();
-      if (status?.role !== 'leader') return 'the leader has changed';
-      if (status.configuration.votersOutgoing.length > 0) return 'the voters are changing';
-      const silent = this.#silentVoters(status, clock.nowMs() - askedAtMs);
-      return silent.length === 0 ? undefined : `the group lacks the voter ${someOf(silent)}`;
+    const problem = (): string | undefined => {
+      const view = server.look();
+      if (view === undefined) return 'the leader has changed';
+      return missingVotersProblem(view, clock.nowMs() - askedAtMs);
     };
-    await server.changes.until(() => obstacle() === undefined, CONTACT_MS);
-    return obstacle();
-  }
-
-  #silentVoters({ id: ownId, configuration, peers }: RaftNodeStatus, elapsedMs: number): string[] {
-    const { servers } = this.#server;
-    const heard = peers
-      .filter(({ lastContactMs }) => lastContactMs < elapsedMs)
-      .map(({ id }) => id);
-    const isHere = (id: string): boolean =>
-      servers.get(id)?.status === 'alive' && (id === ownId || heard.includes(id));
-    const silent = configuration.voters.filter(({ id }) => !isHere(id));
-    return silent.map(({ id }) => servers.get(id)?.name ?? id);
+    await server.changes.until(() => problem() === undefined, PRESENT_MS);
+    return problem();
   }
 }

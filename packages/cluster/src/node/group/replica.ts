@@ -1,6 +1,9 @@
 import { isRaftError } from '@konsul/raft';
-import { type CancelSignal, option } from '@konsul/runtime';
-import { candidatesOf } from '../../core/voters.js';
+import { option } from '@konsul/runtime';
+import { nameOf } from '../../core/group-view.js';
+import { canStop } from '../../core/health.js';
+import { type OwnServer, serversWith } from '../../core/member.js';
+import { missingVoters, STATES } from '../../core/server-state.js';
 import { ClusterError, closedError, isClusterError, reasonOf } from '../../errors.js';
 import type { Group, GroupStatus, ReplicateOptions, SubmitOptions } from '../../group.js';
 import {
@@ -12,21 +15,24 @@ import {
 } from '../../options.js';
 import type { WaitOptions } from '../../wait-options.js';
 import { encodeChecked, type Schema } from '../../wire/json.js';
+import type { Host } from '../host.js';
 import { abortedError, within } from '../waiting.js';
 import { CommandService } from './command-service.js';
 import { GroupServer, type GroupServerParts } from './group-server.js';
+import { handOverLeadership, handOverVote } from './hand-over.js';
 import { LeaderTasks } from './leader-tasks.js';
 import { Readiness } from './readiness.js';
 import { openState, type ReplicatedState } from './replicated-state.js';
 import { groupIdOf, lockDirectory } from './server-directory.js';
+import { Signals } from './signals.js';
 import { Submitter } from './submitter.js';
+import { VoterChanges } from './voter-changes.js';
 
-/** The limit of each step of `close`. */
-const STEP_MS = 3_000;
+/** `close` waits this long for open commands, and for a disk that may hang. */
+const COMMANDS_MS = 3_000;
+const DISK_MS = 10_000;
 
-export type ReplicaParts = Omit<GroupServerParts, 'directory' | 'state'> & {
-  readonly closing: CancelSignal;
-};
+export type ReplicaParts = Omit<GroupServerParts, 'directory' | 'state' | 'recover'>;
 
 /**
  * Opens this member's copy of a replicated state.
@@ -37,7 +43,7 @@ export async function openReplica(
   options: ReplicateOptions<Schema, unknown, unknown>,
   parts: ReplicaParts,
 ): Promise<Replica> {
-  const { directory: path, commands, machine, recover } = options;
+  const { directory: path, commands, machine } = options;
   const { host, port, closing } = parts;
   const clusterName = port.pool.identity.datacenter;
   const directory = await lockDirectory({ path, clusterName, host }, closing);
@@ -47,9 +53,14 @@ export async function openReplica(
     const own = await directory.load(Number(options.expect));
     state = await openState(machine, { commands, directory: path, host });
     if (own.group === undefined && state.hasCommands()) throw directory.foreignState();
-    const all = { ...parts, directory, state };
+    const recover = recoverOf(options.recover, own, host);
+    const all = { ...parts, directory, state, recover };
     server = new GroupServer(own, all);
-    await server.start(recover?.trim());
+    const signals = new Signals(host);
+    const voterChanges = new VoterChanges(host);
+    server.onChange((status) => signals.show(status));
+    server.onChange((status) => voterChanges.follow(status));
+    await server.start();
     return new Replica(server, commands, all);
   } catch (cause) {
     await server?.stop().catch(() => undefined);
@@ -58,18 +69,29 @@ export async function openReplica(
   }
 }
 
+/** Takes the value also with the quotes that it is printed in, and warns if it can have no effect. */
+function recoverOf(given: string | undefined, own: OwnServer, host: Host): string | undefined {
+  const value = given?.replace(/^[\s'"]+|[\s'"]+$/g, '').toLowerCase();
+  if (value === undefined || value === '') return undefined;
+  if (own.spentRecovers.includes(value))
+    host.logger.warn('recover has no effect, since each value counts once; remove it');
+  else if (!/^(empty-|[\da-f]{12}(-|$))/.test(value))
+    host.logger.warn('recover has no effect, since it is no value that status().problem prints');
+  return value;
+}
+
 /** This member's copy of a replicated state, and the steps that close it. */
 export class Replica {
   readonly group: Group<unknown, unknown>;
   readonly #server: GroupServer;
   readonly #commands: Schema;
-  readonly #parts: ReplicaParts & GroupServerParts;
+  readonly #parts: GroupServerParts;
   readonly #submitter: Submitter;
   readonly #tasks: LeaderTasks;
   readonly #readiness: Readiness;
   #isClosed = false;
 
-  constructor(server: GroupServer, commands: Schema, parts: ReplicaParts & GroupServerParts) {
+  constructor(server: GroupServer, commands: Schema, parts: GroupServerParts) {
     const { links, membership, host } = parts;
     const service = new CommandService({ server, commands, links, host });
     this.#server = server;
@@ -77,12 +99,10 @@ export class Replica {
     this.#parts = parts;
     this.#submitter = new Submitter({ server, service, membership, host });
     this.#tasks = new LeaderTasks(server, host);
-    this.#readiness = new Readiness(server, links, host);
-    server.onChange(() => {
-      if (server.problem?.reason === 'stopped')
-        this.#submitter.failAll('STOPPED', server.problem.text);
+    this.#readiness = new Readiness(server, parts);
+    server.onChange(({ state, problem = '' }) => {
+      if (state === 'stopped') this.#submitter.failAll('STOPPED', problem);
     });
-    void this.#readiness.watch(parts.closing);
     this.group = {
       submit: (command, options) => this.#submit(command, options),
       read: (query, options) => this.#read(query, options),
@@ -94,65 +114,50 @@ export class Replica {
     };
   }
 
-  /** The reason why this member has not yet been ready. */
+  /** The reason why this member is not ready. */
   get obstacle(): string | undefined {
     return this.#readiness.obstacle;
   }
 
   get problem(): string | undefined {
-    return this.#server.problem?.text;
+    return this.#server.status.problem;
   }
 
-  /** Ends the leader's tasks, and makes another voter the leader. */
-  async handOverLeadership(): Promise<void> {
-    await this.#tasks.close();
-    const { raft, servers, changes } = this.#server;
-    const status = raft?.status();
-    if (status?.role !== 'leader') return;
-    const isFit = (id: string): boolean =>
-      servers.get(id)?.status === 'alive' &&
-      status.configuration.voters.some((one) => one.id === id);
-    const isSilent = (lastContactMs: number): number => Number(lastContactMs > 500);
-    const [successor] = status.peers
-      .filter(({ id }) => isFit(id))
-      .sort(
-        (a, b) =>
-          isSilent(a.lastContactMs) - isSilent(b.lastContactMs) || b.matchIndex - a.matchIndex,
-      );
-    if (successor === undefined) return;
-    await raft?.transferLeadership(successor.id).catch(() => undefined);
-    // The successor needs this server's vote.
-    await changes.until(() => this.#server.leader !== undefined, STEP_MS / 3);
+  get canStop(): boolean {
+    const view = this.#server.look();
+    return view !== undefined && canStop(view);
+  }
+
+  /** Tells the other servers, ends the leader's tasks, and makes a voter that stays the leader. */
+  async beginClosing(): Promise<void> {
+    await Promise.all([this.#server.announceClosing(), this.#tasks.close()]);
+    await handOverLeadership(this.#server);
   }
 
   /** Lets the open commands end, waits for the leader to give this server's vote away, and stops. */
   async close(): Promise<void> {
     const server = this.#server;
-    const { state, directory } = this.#parts;
+    const { state, host } = this.#parts;
     this.#isClosed = true;
-    await server.changes.until(() => this.#submitter.openCount === 0, STEP_MS);
+    await server.changes.until(() => this.#submitter.openCount === 0, COMMANDS_MS);
     this.#submitter.failAll('CLOSED', closedError().detail);
-    await server.changes.until(() => !this.#hasVoteToGive(), STEP_MS);
-    await this.handOverLeadership();
+    await handOverVote(server, host);
+    await handOverLeadership(server);
+    const stopped = this.#stop().then(() => true);
+    for (let isRestoring = true; isRestoring; ) {
+      isRestoring = state.isRestoring();
+      if (await within(host.clock, DISK_MS, stopped)) return;
+    }
+    host.logger.warn('the disk does not answer; the directory stays locked until it does');
+  }
+
+  async #stop(): Promise<void> {
+    const { state, directory } = this.#parts;
     try {
-      await server.stop().finally(() => state.close());
+      await this.#server.stop().finally(() => state.close());
     } finally {
       await directory.close();
     }
-  }
-
-  #hasVoteToGive(): boolean {
-    const { status, servers, own, problem } = this.#server;
-    if (status === undefined || problem !== undefined) return false;
-    const { voters, votersOutgoing } = status.configuration;
-    const ids = voters.map(({ id }) => id);
-    if (!ids.includes(own.id))
-      return (
-        votersOutgoing.length > 0 ||
-        (this.#server.raft?.status().commitIndex ?? 0) < status.configurationIndex
-      );
-    const staying = ids.filter((id) => servers.get(id)?.status === 'alive');
-    return candidatesOf(servers, staying).length > 0;
   }
 
   async #submit(command: unknown, options: SubmitOptions | undefined): Promise<unknown> {
@@ -176,7 +181,9 @@ export class Replica {
       this.#requireRunning();
       if (signal?.aborted === true) throw abortedError(signal);
       // A group that has not begun to work may yet be given up for one that holds commands.
-      const raft = server.own.stage === 'working' && !server.isBarred ? server.raft : undefined;
+      const { status } = server;
+      const raft =
+        status.own.stage === 'working' && STATES[status.state].takesPart ? status.raft : undefined;
       const reading = raft?.readIndex(signal === undefined ? undefined : { signal });
       const index = await (reading && within(clock, endMs - clock.nowMs(), reading))?.catch(
         (error) => {
@@ -193,21 +200,24 @@ export class Replica {
   }
 
   #requireRunning(): void {
-    const { problem } = this.#server;
+    const { state, problem = '' } = this.#server.status;
     if (this.#isClosed) throw closedError();
-    if (problem?.reason === 'stopped') throw new ClusterError('STOPPED', problem.text);
+    if (state === 'stopped') throw new ClusterError('STOPPED', problem);
   }
 
   #status(): GroupStatus {
-    const { own, leader, isLeading, servers } = this.#server;
-    const raft = this.#server.raft?.status();
+    const { own, leader, isLeading, view, raft: node } = this.#server.status;
+    const raft = node?.status();
+    const servers = view?.servers ?? serversWith(this.#parts.membership.all(), own);
+    const shown = (id: string): string => nameOf({ servers }, id);
     return {
       id: own.id,
       groupId: own.group === undefined ? undefined : groupIdOf(own.group),
       problem: this.#isClosed ? closedError().detail : this.problem,
       leader: this.#isClosed ? undefined : leader?.name,
       isLeader: isLeading && !this.#isClosed,
-      voters: raft?.configuration.voters.map(({ id }) => servers.get(id)?.name ?? id) ?? [],
+      voters: raft?.configuration.voters.map(({ id }) => shown(id)) ?? [],
+      missingVoters: view === undefined ? [] : missingVoters(view).map(shown),
       raft,
     };
   }

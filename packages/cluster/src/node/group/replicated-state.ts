@@ -28,6 +28,8 @@ export interface ReplicatedState {
   readonly stateMachine: StateMachine<string>;
   /** Whether the state holds a command, or a snapshot. */
   hasCommands(): boolean;
+  /** Whether a machine on disk is being replaced, which can take minutes. */
+  isRestoring(): boolean;
   close(): Promise<void>;
 }
 
@@ -66,10 +68,12 @@ function inMemory(
     refuseOption(`machine.restore must take the result of machine.snapshot: ${reasonOf(error)}`);
   }
   let table = new AnswerTable();
-  let hasCommands = false;
+  let appliedIndex = 0;
   const stateMachine: StateMachine<string> = {
+    // A recovery starts a second Raft node on this state.
+    lastApplied: () => appliedIndex,
     apply(entries) {
-      hasCommands = true;
+      appliedIndex = entries.at(-1)?.index ?? appliedIndex;
       return entries.map((entry) => applyOnce(entry, { table, rules, machine }));
     },
     snapshot() {
@@ -83,7 +87,7 @@ function inMemory(
         });
       return { data: chunksOf([`${head}\n`, text]) };
     },
-    async restore(_, data) {
+    async restore({ index }, data) {
       const chunks: Uint8Array[] = [];
       for await (const chunk of data) chunks.push(chunk);
       const bytes = Buffer.concat(chunks);
@@ -93,10 +97,15 @@ function inMemory(
       if (format !== SNAPSHOT_FORMAT) throw new Error('a newer release wrote the snapshot');
       machine.restore(decodeState({ text: bytes.toString('utf8', lineEnd + 1), mark }));
       table = new AnswerTable(records);
-      hasCommands = true;
+      appliedIndex = index;
     },
   };
-  return { stateMachine, hasCommands: () => hasCommands, close: () => Promise.resolve() };
+  return {
+    stateMachine,
+    hasCommands: () => appliedIndex > 0,
+    isRestoring: () => false,
+    close: () => Promise.resolve(),
+  };
 }
 
 function onDisk(machine: DiskMachine<unknown, unknown>, rules: Rules): ReplicatedState {
@@ -118,6 +127,7 @@ function onDisk(machine: DiskMachine<unknown, unknown>, rules: Rules): Replicate
     changes.clear();
   };
   let table = load();
+  let isRestoring = false;
   const stateMachine: StateMachine<string> = {
     lastApplied: () => appliedIndex,
     apply(entries) {
@@ -130,12 +140,22 @@ function onDisk(machine: DiskMachine<unknown, unknown>, rules: Rules): Replicate
     },
     snapshot: () => machine.snapshot(),
     async restore({ index }, data) {
-      await machine.restore(data);
+      isRestoring = true;
+      try {
+        await machine.restore(data);
+      } finally {
+        isRestoring = false;
+      }
       table = load();
       machine.transaction(() => store(index));
     },
   };
-  return { stateMachine, hasCommands: () => appliedIndex > 0, close: async () => machine.close() };
+  return {
+    stateMachine,
+    hasCommands: () => appliedIndex > 0,
+    isRestoring: () => isRestoring,
+    close: async () => machine.close(),
+  };
 }
 
 /** Throws if this server cannot do what the others do; to skip the entry would fork the state. */

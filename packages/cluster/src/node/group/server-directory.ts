@@ -6,7 +6,7 @@ import {
   type SnapshotStore,
 } from '@konsul/raft';
 import { type CancelSignal, type DiskLock, writeFileAtomically } from '@konsul/runtime';
-import { type Server, STAGES } from '../../core/member.js';
+import { type OwnServer, type Server, STAGES } from '../../core/member.js';
 import { ClusterError, closedError, failureOf, isClusterError, reasonOf } from '../../errors.js';
 import { textOfBytes } from '../../wire/json.js';
 import { type Host, randomId } from '../host.js';
@@ -14,11 +14,12 @@ import { sleep } from '../waiting.js';
 
 const FORMAT = 1;
 const FILE = 'server.json';
+const PROBE_FILE = 'probe';
 const LOG_PREFIX = 'raft-';
 /** A process manager may start a process before it stops the one that it replaces. */
 const LOCK_WAIT_MS = 60_000;
 const LOCK_RETRY_MS = 100;
-const START_EMPTY = 'Empty the directory to start this member as a new server';
+const START_EMPTY = 'Move the directory aside to start this member as a new server';
 
 export interface DirectoryOptions {
   readonly path: string;
@@ -50,36 +51,46 @@ export class ServerDirectory {
   }
 
   /** Reads the server for a further start, or makes a new one. */
-  async load(expect: number): Promise<Server> {
+  async load(expect: number): Promise<OwnServer> {
     const { path, clusterName, host } = this.#options;
     const names = await host.disk.list(path);
     if (!names.includes(FILE)) {
       if (names.some((name) => name.startsWith(LOG_PREFIX)))
         throw this.unusable(`it has a log but no ${FILE}. ${START_EMPTY}`);
       const id = randomId(host.rng);
-      return { id, startCount: 1, expect, group: undefined, stage: 'new', recovery: undefined };
+      return nextStart(
+        { id, startCount: 0, group: undefined, stage: 'new', recovery: undefined },
+        expect,
+      );
     }
     const saved = parse(await host.disk.readFile(`${path}/${FILE}`));
     if (saved === undefined) throw this.unusable(`${FILE} is damaged. ${START_EMPTY}`);
     if (saved.format !== FORMAT) throw this.unusable('a newer release of @konsul/cluster wrote it');
     if (saved.cluster !== clusterName)
       throw this.unusable(`it belongs to the cluster "${saved.cluster}", not to "${clusterName}"`);
-    const { id, startCount, group, stage, recovery } = saved;
+    const { group, stage } = saved;
     const isLogDue = group !== undefined && stage !== 'new';
     // A voter that has forgotten its log could elect a leader that lacks acknowledged commands.
     if (isLogDue && (await host.disk.list(`${this.#folderOf(group)}/log`)).length === 0)
       throw this.unusable(`its log is missing. ${START_EMPTY}`);
-    return { id, startCount: startCount + 1, expect, group, stage, recovery };
+    return nextStart(saved, expect);
   }
 
   /** Writes happen in the order of the calls. */
-  save({ id, startCount, group, stage, recovery }: Server): Promise<void> {
+  save({ expect: _, ...server }: OwnServer): Promise<void> {
     const { path, clusterName: cluster, host } = this.#options;
-    const saved = { format: FORMAT, cluster, id, startCount, group, stage, recovery };
+    const saved = { format: FORMAT, cluster, ...server };
     const bytes = Buffer.from(`${JSON.stringify(saved, undefined, 2)}\n`);
-    const write = this.#lastWrite.then(() => writeFileAtomically(host.disk, path, FILE, bytes));
-    this.#lastWrite = write.catch(() => undefined);
-    return write;
+    return this.#inOrder(() => writeFileAtomically(host.disk, path, FILE, bytes));
+  }
+
+  /** Settles when the disk has answered a durable write. */
+  probe(): Promise<void> {
+    const { path, host } = this.#options;
+    return this.#inOrder(async () => {
+      const file = await host.disk.open(`${path}/${PROBE_FILE}`, { create: true, isSecret: true });
+      await file.writeDurably(0, Buffer.from('\n')).finally(() => file.close());
+    });
   }
 
   storesOf(nodeId: string, group: string): { logStore: LogStore; snapshotStore: SnapshotStore } {
@@ -104,6 +115,12 @@ export class ServerDirectory {
   async close(): Promise<void> {
     await this.#lastWrite;
     await this.#lock.release();
+  }
+
+  #inOrder(work: () => Promise<void>): Promise<void> {
+    const write = this.#lastWrite.then(work);
+    this.#lastWrite = write.catch(() => undefined);
+    return write;
   }
 
   #folderOf(group: string): string {
@@ -148,7 +165,23 @@ function unusable(path: string, reason: string, cause: unknown): ClusterError {
   return new ClusterError('DIRECTORY_UNUSABLE', `cannot use ${path}: ${reason}`, { cause });
 }
 
-type Saved = Omit<Server, 'expect'> & { readonly format: number; readonly cluster: string };
+/** Release 0.4 writes only the fields of `Server`, and ignores the others. */
+type SavedServer = Omit<Server, 'expect'> & Partial<OwnServer>;
+type Saved = SavedServer & { readonly format: number; readonly cluster: string };
+
+function nextStart(saved: SavedServer, expect: number): OwnServer {
+  return {
+    id: saved.id,
+    startCount: saved.startCount + 1,
+    expect,
+    group: saved.group,
+    stage: saved.stage,
+    recovery: saved.recovery,
+    spentRecovers: saved.spentRecovers ?? [],
+    recoveringFrom: saved.recoveringFrom,
+    hasBeenReady: saved.hasBeenReady === true,
+  };
+}
 
 function parse(bytes: Uint8Array): Saved | undefined {
   try {

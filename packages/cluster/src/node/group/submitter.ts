@@ -1,6 +1,7 @@
 import { isRpcError } from '@konsul/rpc';
 import { type Cancel, Cancellation, pick } from '@konsul/runtime';
 import { isAlive, type Member } from '../../core/member.js';
+import { STATES } from '../../core/server-state.js';
 import { ClusterError, type ClusterErrorCode, reasonOf } from '../../errors.js';
 import type { SubmitOptions } from '../../group.js';
 import { DEFAULT_TIMEOUT_MS } from '../../options.js';
@@ -21,6 +22,7 @@ const IN_FLIGHT_BATCH_COUNT_MAX = 8;
 const ATTEMPT_TIMEOUT_MS = 5_000;
 /** The open commands are searched for timeouts at most this often. */
 const EXPIRY_STEP_MS = 20;
+const NO_ANSWER = 'the leader has not answered';
 
 export interface SubmitterParts {
   readonly server: GroupServer;
@@ -41,6 +43,7 @@ interface OpenCommand {
   isInFlight: boolean;
   /** An attempt that has ended may have brought it into the log. */
   mayHaveRun: boolean;
+  lastFailure: string;
 }
 
 /**
@@ -57,7 +60,6 @@ export class Submitter {
   #inFlightCount = 0;
   #isSendDue = false;
   #isRelayed = false;
-  #lastFailure = 'the leader has not answered';
   #leaderId: string | undefined;
   #leaderChange = new Cancellation();
   #expiry: { readonly atMs: number; readonly cancel: Cancel } | undefined;
@@ -91,6 +93,7 @@ export class Submitter {
         stopListening: undefined,
         isInFlight: false,
         mayHaveRun: false,
+        lastFailure: NO_ANSWER,
       };
       if (signal !== undefined) {
         const onAbort = (): void =>
@@ -119,7 +122,7 @@ export class Submitter {
   }
 
   #followLeader(): void {
-    const leaderId = this.#parts.server.status?.leader?.id;
+    const leaderId = this.#parts.server.status.view?.log.leaderId;
     if (leaderId === this.#leaderId) return;
     this.#leaderId = leaderId;
     this.#isRelayed = false;
@@ -151,7 +154,7 @@ export class Submitter {
     // The batch keeps its place while it waits, so an outage costs the same for any number of commands.
     for (let rest = commands.filter(isOpen); rest.length > 0; rest = rest.filter(isOpen)) {
       const leaderChange = this.#leaderChange;
-      if (!this.#parts.server.isBarred) await this.#attempt(rest);
+      if (STATES[this.#parts.server.status.state].takesPart) await this.#attempt(rest);
       if (rest.some(isOpen) && leaderChange === this.#leaderChange)
         await this.#parts.server.changes.next();
     }
@@ -164,14 +167,16 @@ export class Submitter {
     while (this.#floor < this.#nextNumber && !this.#open.has(this.#floor)) this.#floor += 1;
     const lines = commands.map(({ line }) => line);
     const batch = {
-      group: server.own.group ?? '',
+      group: server.status.own.group ?? '',
       sender: membership.run,
       floor: this.#floor,
       lines,
     };
     const attempt = { timeoutMs: ATTEMPT_TIMEOUT_MS, signal: this.#leaderChange };
-    const relay = this.#isRelayed || server.leader === undefined ? this.#pickRelay() : undefined;
+    const relay =
+      this.#isRelayed || server.status.leader === undefined ? this.#pickRelay() : undefined;
     let hasReachedLog = true;
+    let failure = NO_ANSWER;
     for (const command of commands) command.isInFlight = true;
     try {
       let at = 0;
@@ -179,20 +184,22 @@ export class Submitter {
         for (const outcome of JSON.parse(part) as Outcome[]) this.#settle(commands[at++], outcome);
     } catch (error) {
       hasReachedLog = !isRpcError(error) || error.mayHaveRun;
-      this.#lastFailure = reasonOf(error);
+      failure = attempt.signal.aborted ? 'the leader has changed' : reasonOf(error);
       if (!attempt.signal.aborted) this.#isRelayed = relay === undefined && !isNotHere(error);
     }
     for (const command of commands) {
       command.isInFlight = false;
+      command.lastFailure = failure;
       command.mayHaveRun ||= hasReachedLog;
     }
   }
 
   #pickRelay(): Member | undefined {
     const { server, membership, host } = this.#parts;
+    const { leader, view } = server.status;
     const isOther = (member: Member): boolean =>
-      member !== server.leader && member.name !== membership.name;
-    return pick(host.rng, [...server.servers.values()].filter(isAlive).filter(isOther));
+      member !== leader && member.name !== membership.name;
+    return pick(host.rng, [...(view?.servers.values() ?? [])].filter(isAlive).filter(isOther));
   }
 
   #settle(command: OpenCommand | undefined, outcome: Outcome): void {
@@ -219,11 +226,11 @@ export class Submitter {
   #expire(): void {
     const { server, host } = this.#parts;
     const nowMs = host.clock.nowMs();
-    const reason = server.problem?.text ?? this.#lastFailure;
     let nextMs = Number.POSITIVE_INFINITY;
     for (const command of this.#open.values()) {
       if (command.endMs > nowMs) nextMs = Math.min(nextMs, command.endMs);
       else {
+        const reason = server.status.problem ?? command.lastFailure;
         const detail = `the command has no answer after ${command.timeoutMs} ms: ${reason}`;
         this.#end(command).reject(
           new ClusterError('TIMEOUT', detail, { mayHaveRun: mayHaveRun(command) }),

@@ -1,0 +1,122 @@
+import type { GroupedServer, LogPosition, Member, ServerMember } from './member.js';
+
+/** The first entry of a log names the first voters. Every later one comes from a leader. */
+export const FIRST_LED_INDEX = 2;
+
+/** A leader's knowledge of one follower. */
+export interface Progress {
+  readonly matchIndex: number;
+  /** The leader knows where the two logs agree, and sends no snapshot. */
+  readonly isReplicating: boolean;
+  readonly lastContactMs: number;
+  /** The time since the follower last stored new entries, or lacked none. */
+  readonly lastProgressMs: number;
+}
+
+/** The state of a server's Raft node. */
+export interface LogView {
+  readonly term: number;
+  readonly leaderId: string | undefined;
+  readonly last: LogPosition;
+  readonly commitIndex: number;
+  readonly appliedTerm: number;
+  readonly configurationIndex: number;
+  readonly voters: readonly string[];
+  /** During a change of the voters, those from before it. */
+  readonly outgoingVoters: readonly string[];
+  readonly learners: readonly string[];
+  /** Empty unless the server leads. */
+  readonly progress: ReadonlyMap<string, Progress>;
+}
+
+/** A leader's judgement of its voters. */
+export interface Health {
+  readonly voters: readonly string[];
+  /** The voters that have made no progress in the last second, or are closing. */
+  readonly missing: readonly string[];
+  /** The voters that have stored nothing for seconds, although they lack entries. */
+  readonly stalled: readonly string[];
+  /** The configuration is committed, and no change of it is under way. */
+  readonly isSettled: boolean;
+  /** Too few voters store entries, so no command is committed. */
+  readonly isStalled: boolean;
+}
+
+/** The facts that servers tell each other directly, since gossip is late and knows no progress. */
+export interface Report {
+  readonly id: string;
+  readonly run: string;
+  /** By the wall clock. */
+  readonly startedAtMs: number;
+  readonly last: LogPosition;
+  readonly hasLeader: boolean;
+  readonly isClosing: boolean;
+  /** The server has its own value of `recover`, and has not yet decided on it. */
+  readonly wantsRecovery: boolean;
+  readonly fault?: 'disk-hangs' | 'diverged' | undefined;
+  /** Only from a leader. */
+  readonly health?: Health | undefined;
+}
+
+/** The last that was heard from one server. */
+export interface Contact {
+  /** A member of release 0.4 sends no report, and only its `health` can be asked for. */
+  readonly report: Partial<Report>;
+  readonly ageMs: number;
+  /** The time since it first said that it closes; 0 if it has not. */
+  readonly closingMs: number;
+}
+
+/** All that a server of a group knows at one instant. The rules read nothing else. */
+export interface GroupView {
+  readonly own: GroupedServer;
+  /** Members of every status, this one included. */
+  readonly members: readonly Member[];
+  /** The servers with which this one shares a log, by their ids. */
+  readonly servers: ReadonlyMap<string, ServerMember>;
+  /** By the server's id, this one's included. */
+  readonly contacts: ReadonlyMap<string, Contact>;
+  readonly log: LogView;
+  /** The time since this server last knew a leader, or has started. */
+  readonly leaderlessMs: number;
+}
+
+/** A server that is asked answers at least this often. */
+const REPORT_AGE_MS_MAX = 3_000;
+
+/** The report of a server, if it is recent. */
+export function reportOf({ contacts }: GroupView, id: string): Partial<Report> | undefined {
+  const contact = contacts.get(id);
+  return contact !== undefined && contact.ageMs <= REPORT_AGE_MS_MAX ? contact.report : undefined;
+}
+
+export function isClosing({ servers, contacts }: GroupView, id: string): boolean {
+  return servers.get(id)?.status === 'left' || contacts.get(id)?.report.isClosing === true;
+}
+
+export function isSettled({ outgoingVoters, configurationIndex, commitIndex }: LogView): boolean {
+  return outgoingVoters.length === 0 && configurationIndex <= commitIndex;
+}
+
+/** During a change of the voters, both the old and the new ones. */
+export function allVoters({ voters, outgoingVoters }: LogView): readonly string[] {
+  return [...new Set([...voters, ...outgoingVoters])];
+}
+
+export function isMajority(voters: readonly string[], counts: (id: string) => boolean): boolean {
+  return voters.filter(counts).length * 2 > voters.length;
+}
+
+/** During a change of the voters, Raft needs a majority of the old ones, too. */
+export function isQuorum(log: LogView, counts: (id: string) => boolean): boolean {
+  const { voters, outgoingVoters } = log;
+  return (
+    isMajority(voters, counts) &&
+    (outgoingVoters.length === 0 || isMajority(outgoingVoters, counts))
+  );
+}
+
+/** The address of a server, or its id if gossip does not show it. */
+export function nameOf({ servers }: Pick<GroupView, 'servers'>, id: string): string {
+  return servers.get(id)?.name ?? id;
+}

@@ -1,0 +1,61 @@
+import type { Report } from '../../core/group-view.js';
+import type { Member } from '../../core/member.js';
+import { sleep, within } from '../waiting.js';
+import type { ServerParts } from './raft-node.js';
+import type { Reports } from './reports.js';
+
+/** A restart at a new address waits this long for its former address. */
+const ANSWER_MS = 1_000;
+/** Release 0.4 answers without its id, so gossip gets this long to show who has the address. */
+const GOSSIP_MS = 3_000;
+
+/**
+ * Keeps a copy of a directory from starting beside the original. Raft would count the two as one
+ * voter, which forgets votes and commands.
+ *
+ * @throws ClusterError DIRECTORY_UNUSABLE while another process with this id answers.
+ */
+export async function requireOnlyProcess(
+  id: string,
+  reports: Reports,
+  parts: ServerParts,
+): Promise<void> {
+  const { clock } = parts.host;
+  const check = async (member: Member): Promise<void> => {
+    const report = await within(clock, ANSWER_MS, reports.ask(member));
+    if (report === undefined) return;
+    if (report.id === undefined) await sleep(clock, GOSSIP_MS);
+    const isListed = othersWithId(id, parts).some(({ run }) => run === member.run);
+    if (report.id === undefined ? isListed : report.id === id) throw copyError(member, parts);
+  };
+  await Promise.all(othersWithId(id, parts).map(check));
+}
+
+/** Two processes with one id may start apart and meet later. Then the later one gets this error. */
+export function laterCopyError(
+  own: Pick<Report, 'id' | 'run' | 'startedAtMs'>,
+  reports: Reports,
+  parts: ServerParts,
+): Error | undefined {
+  for (const member of othersWithId(own.id, parts)) {
+    reports.askEvery(ANSWER_MS, member);
+    const startedAtMs = reports.contactOf(member)?.report.startedAtMs;
+    if (startedAtMs === undefined) continue;
+    if (startedAtMs === own.startedAtMs ? member.run < own.run : startedAtMs < own.startedAtMs)
+      return copyError(member, parts);
+  }
+  return undefined;
+}
+
+function othersWithId(id: string, { membership }: ServerParts): readonly Member[] {
+  return membership
+    .living()
+    .filter(({ server, run }) => server?.id === id && run !== membership.run);
+}
+
+function copyError({ name }: Member, { directory }: ServerParts): Error {
+  return directory.unusable(
+    `the member at ${name} runs with the same id, so one of the two directories is a copy. ` +
+      'Each process needs a directory of its own',
+  );
+}

@@ -1,0 +1,102 @@
+import type { Raft } from '@konsul/raft';
+import { abandonValue } from '../../core/founding.js';
+import { FIRST_LED_INDEX } from '../../core/group-view.js';
+import type { GroupedServer, LogPosition, OwnServer } from '../../core/member.js';
+import { makeOnlyVoter, type ServerParts, startRaftNode } from './raft-node.js';
+import type { ReplicatedState } from './replicated-state.js';
+
+export interface LocalServerParts extends ServerParts {
+  readonly state: ReplicatedState;
+}
+
+/**
+ * This member's server as its directory records it, and the Raft node on that directory. It carries
+ * out the steps between the states, one at a time, and decides none of them.
+ */
+export class LocalServer {
+  readonly #parts: LocalServerParts;
+  readonly #onStart: (raft: Raft<string>) => void;
+  #own: OwnServer;
+  #raft: Raft<string> | undefined;
+
+  constructor(own: OwnServer, parts: LocalServerParts, onStart: (raft: Raft<string>) => void) {
+    this.#own = own;
+    this.#parts = parts;
+    this.#onStart = onStart;
+  }
+
+  get own(): OwnServer {
+    return this.#own;
+  }
+
+  /** The last node that was started. It does not run during a step. */
+  get raft(): Raft<string> | undefined {
+    return this.#raft;
+  }
+
+  /** Leaves a group that `recover` gives up, unless a leader has written to this disk. */
+  async start(recover: string | undefined): Promise<void> {
+    const { group } = this.#own;
+    if (group === undefined) return this.save({});
+    const raft = await this.#startRaft();
+    if (recover !== abandonValue(group) || isLed(raft)) return this.save({});
+    await raft.stop();
+    if (isLed(raft)) return this.start(undefined);
+    this.#raft = undefined;
+    await this.save({ group: undefined, recovery: undefined });
+  }
+
+  /** `own` shows the changes at once. */
+  save(changes: Partial<OwnServer>): Promise<void> {
+    this.#own = { ...this.#own, ...changes };
+    return this.#parts.directory.save(this.#own);
+  }
+
+  /** @returns false if a leader has counted on this disk since the call, so that the server stays. */
+  async enter(group: string): Promise<boolean> {
+    const former = this.#raft;
+    const configurationIndex = former?.status().configurationIndex;
+    await former?.stop();
+    const isCounted =
+      this.#own.stage === 'new'
+        ? isLed(former)
+        : former?.status().configurationIndex !== configurationIndex;
+    const isFree = !isCounted && !this.#parts.state.hasCommands();
+    if (isFree) await this.save({ group, stage: 'new', recovery: undefined });
+    await this.#startRaft();
+    return isFree;
+  }
+
+  /** Makes this server the only voter. After a crash, the next start finds out how far it came. */
+  async recover(from: LogPosition, spentRecovers: readonly string[]): Promise<void> {
+    await this.#raft?.stop();
+    await this.save({ recoveringFrom: from, spentRecovers });
+    await makeOnlyVoter(this.#own as GroupedServer, this.#parts);
+    await this.#startRaft();
+  }
+
+  async #startRaft(): Promise<Raft<string>> {
+    const own = (): GroupedServer => this.#own as GroupedServer;
+    const { recoveringFrom } = this.#own;
+    const raft = await startRaftNode(own, this.#parts.state.stateMachine, this.#parts);
+    this.#raft = raft;
+    this.#onStart(raft);
+    if (recoveringFrom !== undefined) await this.#recordRecovery(raft, recoveringFrom);
+    return raft;
+  }
+
+  #recordRecovery(raft: Raft<string>, from: LogPosition): Promise<void> {
+    const { id, recovery: former } = this.#own;
+    const { configuration, term } = raft.status();
+    if (configuration.voters.some((voter) => voter.id !== id))
+      return this.save({ recoveringFrom: undefined });
+    const message = "the group is recovered from this server's log; later commands are lost";
+    this.#parts.host.logger.warn(message, { id, lastIndex: from.index });
+    const recovery = { id, count: (former?.count ?? 0) + 1, term, from };
+    return this.save({ recoveringFrom: undefined, recovery });
+  }
+}
+
+function isLed(raft: Raft<string> | undefined): boolean {
+  return (raft?.status().lastIndex ?? 0) >= FIRST_LED_INDEX;
+}

@@ -1,0 +1,110 @@
+import type { RaftNodeStatus } from '@konsul/raft';
+import type { Contact, GroupView, LogView, Report } from '../../core/group-view.js';
+import { healthOf } from '../../core/health.js';
+import { type GroupedServer, serversWith } from '../../core/member.js';
+import { isOpenRecover } from '../../core/recovery.js';
+import { DiskWatch } from './disk-watch.js';
+import type { LocalServer } from './local-server.js';
+import type { ServerParts } from './raft-node.js';
+import type { Reports } from './reports.js';
+
+/** A voter that cannot campaign never forgets its leader, so the last contact counts. */
+const LEADER_CONTACT_MS = 2_000;
+
+export interface ObserverParts extends ServerParts {
+  readonly local: LocalServer;
+  readonly reports: Reports;
+  readonly recover: string | undefined;
+}
+
+/** Gathers the facts of Raft, gossip, the disk and the reports into the view that the rules read. */
+export class Observer {
+  readonly #parts: ObserverParts;
+  readonly #disk: DiskWatch;
+  readonly #startedAtMs: number;
+  #leaderlessSinceMs: number | undefined;
+  #closingAtMs: number | undefined;
+
+  constructor(parts: ObserverParts) {
+    this.#parts = parts;
+    this.#disk = new DiskWatch(parts.directory);
+    this.#startedAtMs = parts.host.clock.wallMs();
+  }
+
+  get identity(): Pick<Report, 'id' | 'run' | 'startedAtMs'> {
+    const { local, membership } = this.#parts;
+    return { id: local.own.id, run: membership.run, startedAtMs: this.#startedAtMs };
+  }
+
+  noteClosing(): void {
+    this.#closingAtMs ??= this.#parts.host.clock.nowMs();
+  }
+
+  tick(): void {
+    const { local, reports, membership } = this.#parts;
+    if (local.raft !== undefined) this.#disk.tick(local.raft.status());
+    reports.forgetAllBut(membership.all());
+  }
+
+  /** Undefined while no Raft node runs. */
+  view(): GroupView | undefined {
+    const { local, reports, membership, host } = this.#parts;
+    const status = local.raft?.status();
+    if (status?.isRunning !== true) return undefined;
+    const nowMs = host.clock.nowMs();
+    const own = local.own as GroupedServer;
+    const members = membership.all();
+    const servers = serversWith(members, own);
+    const contacts = new Map<string, Contact>();
+    for (const [id, member] of servers) {
+      const contact = reports.contactOf(member);
+      if (contact !== undefined) contacts.set(id, contact);
+    }
+    const closingMs = nowMs - (this.#closingAtMs ?? nowMs);
+    contacts.set(own.id, { report: this.#reportOf(status), ageMs: 0, closingMs });
+    this.#leaderlessSinceMs = status.leader ? undefined : (this.#leaderlessSinceMs ?? nowMs);
+    const leaderlessMs = nowMs - (this.#leaderlessSinceMs ?? nowMs);
+    return { own, members, servers, contacts, log: logViewOf(status), leaderlessMs };
+  }
+
+  report(): Report {
+    const status = this.#parts.local.raft?.status();
+    const view = status?.role === 'leader' ? this.view() : undefined;
+    return { health: view && healthOf(view), ...this.#reportOf(status) };
+  }
+
+  #reportOf(status: RaftNodeStatus | undefined): Report {
+    const { local, recover = '' } = this.#parts;
+    const { lastTerm = 0, lastIndex = 0, leaderContactMs = 0, leader, isDiverged } = status ?? {};
+    return {
+      last: { term: lastTerm, index: lastIndex },
+      hasLeader: leader !== undefined && leaderContactMs < LEADER_CONTACT_MS,
+      isClosing: this.#closingAtMs !== undefined,
+      wantsRecovery: isOpenRecover(local.own, recover) || local.own.recoveringFrom !== undefined,
+      fault: isDiverged ? 'diverged' : this.#disk.isHanging ? 'disk-hangs' : undefined,
+      ...this.identity,
+    };
+  }
+}
+
+function logViewOf(status: RaftNodeStatus): LogView {
+  const { configuration, lastTerm = 0, appliedTerm = 0 } = status;
+  const progress = status.peers.map(
+    ({ id, state, matchIndex, lastContactMs, lastProgressMs = 0 }) => {
+      const isReplicating = state === 'replicate';
+      return [id, { matchIndex, isReplicating, lastContactMs, lastProgressMs }] as const;
+    },
+  );
+  return {
+    term: status.term,
+    leaderId: status.role === 'leader' ? status.id : status.leader?.id,
+    last: { term: lastTerm, index: status.lastIndex },
+    commitIndex: status.commitIndex,
+    appliedTerm,
+    configurationIndex: status.configurationIndex,
+    voters: configuration.voters.map(({ id }) => id),
+    outgoingVoters: configuration.votersOutgoing.map(({ id }) => id),
+    learners: configuration.learners.map(({ id }) => id),
+    progress: new Map(progress),
+  };
+}
