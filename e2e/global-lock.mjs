@@ -17,10 +17,10 @@ import {
   ownCheckout,
   startCommand,
 } from '../test-support/processes/agent-process.mjs';
+import { builtRelease } from '../test-support/processes/build-release.mjs';
 import { Fleet } from '../test-support/processes/closed-federation.mjs';
 import { ip, isInOwnNetwork } from '../test-support/processes/separate-network.mjs';
 import { cutOff, startVoters, wholePrimary } from './federation/voting-datacenters.mjs';
-import { builtRelease } from './releases/build-release.mjs';
 
 /** Longer than a term can last without renewals, so that every fault shows its effect. */
 const FAULT_MS = 12_000;

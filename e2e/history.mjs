@@ -11,9 +11,9 @@ import {
   leaderOf,
   ownCheckout,
 } from '../test-support/processes/agent-process.mjs';
+import { builtRelease } from '../test-support/processes/build-release.mjs';
 import { openLoopback } from '../test-support/processes/firewall.mjs';
 import { isInOwnNetwork } from '../test-support/processes/separate-network.mjs';
-import { builtRelease } from './releases/build-release.mjs';
 
 const OLD_RELEASE = '63a8915a';
 const FEDERATION = '/v1/operator/federation';

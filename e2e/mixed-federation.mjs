@@ -7,10 +7,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { eventually, ownCheckout } from '../test-support/processes/agent-process.mjs';
+import {
+  builtRelease,
+  LAST_RELEASE,
+  logFormatOf,
+} from '../test-support/processes/build-release.mjs';
 import { Fleet } from '../test-support/processes/closed-federation.mjs';
 import { openLoopback } from '../test-support/processes/firewall.mjs';
 import { isInOwnNetwork } from '../test-support/processes/separate-network.mjs';
-import { builtRelease, LAST_RELEASE, logFormatOf } from './releases/build-release.mjs';
 import { GlobalLoad } from './releases/global-load.mjs';
 
 const FEDERATION = 'operator/federation';

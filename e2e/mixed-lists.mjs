@@ -32,7 +32,7 @@ import {
   leaderOf,
   ownCheckout,
 } from '../test-support/processes/agent-process.mjs';
-import { builtRelease } from './releases/build-release.mjs';
+import { builtRelease } from '../test-support/processes/build-release.mjs';
 
 /** The last release whose servers ignore the filter of a list. */
 const OLD_RELEASE = 'd55848c4';

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { eventually } from '../test-support/processes/agent-process.mjs';
+import { builtRelease } from '../test-support/processes/build-release.mjs';
 import { Fleet } from '../test-support/processes/closed-federation.mjs';
 import { ip, isInOwnNetwork } from '../test-support/processes/separate-network.mjs';
 import { accessCases } from './production/access.mjs';
@@ -19,7 +20,6 @@ import { regionCases } from './production/regions.mjs';
 import { copyCases, rotationCases } from './production/round-trips.mjs';
 import { runbookCases } from './production/runbooks.mjs';
 import { writeCases } from './production/writes.mjs';
-import { builtRelease } from './releases/build-release.mjs';
 
 /** The parts of the test. They run in this order, and the runbooks destroy datacenters. */
 const PARTS = {

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { parseArgs } from 'node:util';
 import { AgentProcess, eventually, leaderOf } from '../test-support/processes/agent-process.mjs';
-import { builtRelease } from './releases/build-release.mjs';
+import { builtRelease } from '../test-support/processes/build-release.mjs';
 import { SteadyWriters } from './releases/steady-load.mjs';
 import { federate, log, runScript } from './rollouts/script.mjs';
 

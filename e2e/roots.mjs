@@ -9,11 +9,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { eventually } from '../test-support/processes/agent-process.mjs';
+import { builtRelease } from '../test-support/processes/build-release.mjs';
 import { Fleet } from '../test-support/processes/closed-federation.mjs';
 import { ip, isInOwnNetwork } from '../test-support/processes/separate-network.mjs';
 import { RightsTable } from './federation/rights-table.mjs';
 import { wholePrimary } from './federation/voting-datacenters.mjs';
-import { builtRelease } from './releases/build-release.mjs';
 
 /** The last release in which a new primary makes a new root. */
 const GROWING_RELEASE = '3eae0e35';

@@ -11,8 +11,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { AgentProcess, eventually } from '../test-support/processes/agent-process.mjs';
+import { builtRelease } from '../test-support/processes/build-release.mjs';
 import { ip, isInOwnNetwork } from '../test-support/processes/separate-network.mjs';
-import { builtRelease } from './releases/build-release.mjs';
 import { commandsOf, shellIn, tokenIn } from './secure-files/guide.mjs';
 import { Writers } from './secure-files/writers.mjs';
 

@@ -18,7 +18,7 @@ import {
   ownCheckout,
   startProgram,
 } from '../test-support/processes/agent-process.mjs';
-import { builtRelease } from './releases/build-release.mjs';
+import { builtRelease } from '../test-support/processes/build-release.mjs';
 
 const HOSTS = ['127.0.27.11', '127.0.27.12', '127.0.27.13'];
 const UPSTREAM = { host: HOSTS[0], port: 9191 };

@@ -10,7 +10,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { eventually, leaderOf, ownCheckout } from '../test-support/processes/agent-process.mjs';
-import { builtRelease, LAST_RELEASE, logFormatOf } from './releases/build-release.mjs';
+import {
+  builtRelease,
+  LAST_RELEASE,
+  logFormatOf,
+} from '../test-support/processes/build-release.mjs';
 import { CatalogWatch, SteadyWriters } from './releases/steady-load.mjs';
 import { UpgradeCluster } from './releases/upgrade-cluster.mjs';
 

@@ -1,5 +1,5 @@
 // Runs a service on @konsul/cluster under load, through kills and deployments:
-//   npm run e2e -- cluster [--only machines,ipv6,pm2]
+//   npm run e2e -- cluster [--only machines,blue-green]
 // Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -7,7 +7,16 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 
 /** Each part is a program, since it needs a network of its own. */
-const PARTS = ['machines', 'ipv6', 'pm2'];
+const PARTS = [
+  'machines',
+  'ipv6',
+  'pm2',
+  'blue-green',
+  'upgrade',
+  'containers',
+  'late-name',
+  'new-address',
+];
 
 const { values } = parseArgs({ options: { only: { type: 'string' } } });
 const parts = values.only?.split(',') ?? PARTS;

@@ -12,8 +12,8 @@
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { builtRelease } from '../../test-support/processes/build-release.mjs';
 import { ip, isInOwnNetwork } from '../../test-support/processes/separate-network.mjs';
-import { builtRelease } from './build-release.mjs';
 import { recordAgents } from './record-agents.mjs';
 import { recordCluster } from './record-cluster.mjs';
 import { recordFailover } from './record-failover.mjs';

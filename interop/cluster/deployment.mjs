@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { closeSync, openSync, rmSync, writeFileSync, writeSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   endProgram,
@@ -14,14 +14,29 @@ import { PROGRAM } from './ledgers.mjs';
 
 const NAME = 'ledger.internal';
 const WITH_HOSTS = ['unshare', '--mount', 'sh', '-c', 'mount --bind "$0" /etc/hosts && exec "$@"'];
+/** The time that the guide asks for. */
+const CLOSE_MS_MAX = 30_000;
+const HOSTS_BYTES = 1024;
 export const SLOTS = [0, 1, 2];
 
 export const newSecret = () => randomBytes(32).toString('hex');
 
+/** Node lists the addresses of a link only when the kernel has marked it as up, a moment later. */
+export function linkIsUp(entry, link) {
+  const [command, ...words] = [...entry, 'ip', 'link', 'show', link];
+  return eventually('the link is up', () =>
+    assert.ok(spawnSync(command, words).stdout.includes('state UP')),
+  );
+}
+
 export class Deployment {
   /** For the members that start from here on. */
   secrets = [newSecret()];
-  #machines = [];
+  program = PROGRAM;
+  /** By slot: the `address` behind the name, the `entry` to the member's network, and its `advertise`. */
+  machines = [];
+  #disks = [];
+  #diskCount = 0;
   #children = [];
   #network;
   #directory;
@@ -46,13 +61,18 @@ export class Deployment {
 
   async startAll() {
     for (const slot of SLOTS) await this.move(slot);
-    for (const slot of SLOTS) this.#spawn(slot);
+    this.spawnAll();
     await this.#ledgers.working(this.pids);
+  }
+
+  /** Starts all members, and waits for nothing. */
+  spawnAll() {
+    for (const slot of SLOTS) this.spawn(slot);
   }
 
   /** Starts a member, and waits until it is ready. */
   async start(slot) {
-    this.#spawn(slot);
+    this.spawn(slot);
     await this.#ledgers.noted([this.pids[slot]], 'ready');
   }
 
@@ -62,28 +82,42 @@ export class Deployment {
 
   async close(slot) {
     const child = this.#children[slot];
-    await endProgram(child);
+    await endProgram(child, 'SIGTERM', CLOSE_MS_MAX);
     assert.equal(child.exitCode ?? child.signalCode, 0, 'a member must end by itself after close');
   }
 
   loseDisk(slot) {
-    rmSync(join(this.#directory, `data-${slot}`), { recursive: true });
+    rmSync(this.#disks[slot], { recursive: true });
   }
 
   /** Gives the slot a machine with a new address. The old address then drops all packets. */
   async move(slot) {
-    this.#machines[slot]?.remove();
-    const machine = await this.#network.addPod();
-    this.#machines[slot] = machine;
-    // Node lists the addresses of a link only when the kernel has marked it as up, a moment later.
-    const [command, ...words] = [...machine.entry, 'ip', 'link', 'show', 'eth0'];
-    await eventually('the link is up', () =>
-      assert.ok(spawnSync(command, words).stdout.includes('state UP')),
-    );
-    // The file never shrinks, so it is overwritten in place, and no reader finds it empty.
-    const file = openSync(this.#hostsPath, 'r+');
-    writeSync(file, this.#machines.map(({ address }) => `${address} ${NAME}\n`).join(''));
-    closeSync(file);
+    this.machines[slot]?.remove();
+    this.machines[slot] = await this.#network.addPod();
+    await linkIsUp(this.machines[slot].entry, 'eth0');
+    this.publish();
+  }
+
+  /** Lets the name resolve to these machines. */
+  publish(machines = this.machines) {
+    const lines = machines.map(({ address }) => `${address} ${NAME}\n`).join('');
+    // The file keeps its size and is overwritten in place, so no reader finds it empty.
+    writeFileSync(this.#hostsPath, lines.padEnd(HOSTS_BYTES, '\n'), { flag: 'r+' });
+  }
+
+  /** Starts three members on new machines and empty disks. Once they are ready, the old ones close together. */
+  async replaceAll() {
+    const added = SLOTS.map((slot) => slot + SLOTS.length);
+    for (const slot of added) await this.move(slot);
+    await Promise.all(added.map((slot) => this.start(slot)));
+    await Promise.all(SLOTS.map((slot) => this.close(slot)));
+    for (const slot of SLOTS) {
+      this.loseDisk(slot);
+      this.machines[slot].remove();
+    }
+    for (const list of [this.machines, this.#children, this.#disks]) list.splice(0, SLOTS.length);
+    this.publish();
+    await this.#ledgers.working(this.pids);
   }
 
   /** Replaces each member in turn, as soon as the one before is ready. */
@@ -96,25 +130,29 @@ export class Deployment {
   }
 
   /** Checks the ledgers, and closes all members at once. @returns the figures. */
-  async finish() {
+  async finish(tolerated) {
     await this.#ledgers.working(this.pids);
-    const figures = await this.#ledgers.check(this.pids);
+    const figures = await this.#ledgers.check(this.pids, tolerated);
     await Promise.all(SLOTS.map((slot) => this.close(slot)));
     return figures;
   }
 
-  #spawn(slot) {
+  spawn(slot) {
+    this.#disks[slot] ??= join(this.#directory, `member-${this.#diskCount++}`);
     const env = {
       PATH: process.env.PATH,
       // Let a name in the hosts file have several addresses.
       RESOLV_MULTI: 'on',
       PEERS: NAME,
       SECRETS: this.secrets.join(),
-      DATA: join(this.#directory, `data-${slot}`),
+      DATA: this.#disks[slot],
+      ADVERTISE: this.machines[slot].advertise,
       LEDGERS: this.#ledgers.folder,
     };
-    const entry = [...this.#machines[slot].entry, ...WITH_HOSTS, this.#hostsPath];
-    const logPath = join(this.#directory, `member-${slot}.log`);
-    this.#children[slot] = startCommand([...entry, process.execPath, PROGRAM], logPath, { env });
+    const entry = [...this.machines[slot].entry, ...WITH_HOSTS, this.#hostsPath];
+    const logPath = `${this.#disks[slot]}.log`;
+    this.#children[slot] = startCommand([...entry, process.execPath, this.program], logPath, {
+      env,
+    });
   }
 }

@@ -62,6 +62,16 @@ class Ledgers {
     return eventually(`${pids} have noted "${type}"`, () => pids.forEach(check));
   }
 
+  /** Waits until a process has a note of this type whose reason matches. @returns the reason. */
+  said(pid, type, pattern) {
+    return eventually(`${pid} has noted "${type}" with ${pattern}`, () => {
+      const reasons = this.of(pid)
+        .all(type)
+        .map(({ reason }) => reason);
+      return reasons.find((reason) => pattern.test(reason)) ?? assert.fail(reasons.at(-1));
+    });
+  }
+
   /** Waits until each of the processes has had further commands answered. */
   async working(pids) {
     await this.noted(pids, 'ready');
@@ -80,12 +90,12 @@ class Ledgers {
   }
 
   /** Ends the load of the living processes, and checks all ledgers. @returns the figures. */
-  async check(pids) {
+  async check(pids, tolerated) {
     for (const pid of pids) process.kill(pid, 'SIGUSR2');
     await this.noted(pids, 'quiet');
     for (const pid of pids) process.kill(pid, 'SIGHUP');
     await this.noted(pids, 'state');
-    const commands = checkCommands(this.read());
+    const commands = checkCommands(this.read(), tolerated);
     const messages = await eventually(
       'each message or its gap',
       () => checkMessages(this.read()),

@@ -9,7 +9,7 @@ import { defineMethod, startCluster } from '@konsul/cluster';
 const SUBMITTER_COUNT = 4;
 const PAUSE_MS = 20;
 
-const { LEDGERS, DATA, PEERS, SECRETS } = process.env;
+const { LEDGERS, DATA, PEERS, SECRETS, ADVERTISE } = process.env;
 const run = randomUUID().slice(0, 8);
 const ledger = openSync(join(LEDGERS, `${run}.jsonl`), 'a');
 
@@ -23,6 +23,7 @@ const echo = defineMethod({ name: 'echo', isRepeatable: true });
 const cluster = await startCluster({
   name: 'ledger',
   peers: PEERS,
+  advertise: ADVERTISE,
   secret: SECRETS.split(','),
   methods: [echo.handle((key) => key)],
 });
@@ -31,7 +32,7 @@ process.send?.('ready');
 const topic = cluster.topic('numbers');
 topic.subscribe((message) => note('heard', message), { onGap: (source) => note('gap', source) });
 note('started', { run, name: cluster.name, pid: process.pid });
-cluster.on('fault', (error) => note('failed', { reason: String(error) }));
+cluster.on('fault', (error) => note('fault', { reason: String(error) }));
 
 let isLoading = true;
 let load;

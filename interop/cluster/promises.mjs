@@ -4,10 +4,17 @@ import assert from 'node:assert/strict';
 /** A receiver that runs this long after a message must have it, or know of the gap. */
 const GAP_NOTICE_MS = 20_000;
 
-/** No submit or call has failed, and each acknowledged command is once at its place in every copy. */
-export function checkCommands(ledgers) {
+/**
+ * Each acknowledged command is once at its place in every copy, and nothing has failed.
+ *
+ * @param tolerated - matches the failures that a test has caused on purpose.
+ */
+export function checkCommands(ledgers, tolerated) {
   const all = (type) => ledgers.flatMap((ledger) => ledger.all(type));
-  assert.deepEqual(all('failed').slice(0, 10), []);
+  const failures = ['failed', 'fault']
+    .flatMap(all)
+    .filter(({ reason }) => !tolerated?.test(reason));
+  assert.deepEqual(failures.slice(0, 10), []);
   const [ids, ...copies] = all('state').map((state) => state.ids);
   for (const copy of copies) assert.ok(copy.join() === ids.join(), 'the copies differ');
   assert.equal(new Set(ids).size, ids.length, 'a command has run twice');

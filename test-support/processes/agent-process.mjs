@@ -76,9 +76,9 @@ export function startProgram(path, words, logPath, entry = []) {
  *
  * @returns exit code or signal.
  */
-export async function endProgram(child, signal = 'SIGTERM') {
+export async function endProgram(child, signal = 'SIGTERM', limitMs = STOP_MS_MAX) {
   if (child.exitCode === null && child.signalCode === null) {
-    const late = setTimeout(() => child.kill('SIGKILL'), STOP_MS_MAX);
+    const late = setTimeout(() => child.kill('SIGKILL'), limitMs);
     const ended = once(child, 'exit');
     child.kill(signal);
     await ended;

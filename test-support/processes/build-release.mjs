@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ownCheckout } from '../../test-support/processes/agent-process.mjs';
+import { ownCheckout } from './agent-process.mjs';
 
 /**
  * The folder for built releases. Git ignores it, and it is deleted when packages are installed from
