@@ -2,6 +2,9 @@ name: ci
 on:
   push: { branches: [main] }
   pull_request:
+  workflow_dispatch:
+    inputs:
+      stages: { description: "The stages of .ci/run; empty for all.", type: string }
   workflow_call:
     inputs:
       nodes:
@@ -20,4 +23,5 @@ jobs:
       - uses: ./.github/actions/linux
         with: { node: "${{ matrix.node }}" }
       # Root installs the real peers, and runs the tests of containers and of the owners of files.
-      - run: sudo --preserve-env=PATH .ci/without-skips .ci/run
+      - run: sudo env "PATH=$PATH" .ci/without-skips .ci/run "$STAGES"
+        env: { STAGES: "${{ inputs.stages }}" }

@@ -76,15 +76,16 @@ jobs:
           - npm run e2e -- generated-clients
           - npm run e2e -- long-life
           - npm run e2e -- publish
-          - sudo --preserve-env=PATH npm run e2e -- runtimes
-          - sudo --preserve-env=PATH npm run peers-test
-          - sudo --preserve-env=PATH node interop/kubernetes-sync.mjs
-          - sudo --preserve-env=PATH node interop/consul-dashboard.mjs
-          - sudo --preserve-env=PATH npm run e2e -- move-from-consul
-          - sudo --preserve-env=PATH npm run e2e -- move-federation
-          - sudo --preserve-env=PATH npm run e2e -- move-link
-          - sudo --preserve-env=PATH npm run e2e -- backup-store
-          - sudo --preserve-env=PATH bash interop/run-debian.sh --tools
+          # sudo looks for a program in its own path, which lacks this Node. So `env` looks for it.
+          - sudo env "PATH=$PATH" npm run e2e -- runtimes
+          - sudo env "PATH=$PATH" npm run peers-test
+          - sudo env "PATH=$PATH" node interop/kubernetes-sync.mjs
+          - sudo env "PATH=$PATH" node interop/consul-dashboard.mjs
+          - sudo env "PATH=$PATH" npm run e2e -- move-from-consul
+          - sudo env "PATH=$PATH" npm run e2e -- move-federation
+          - sudo env "PATH=$PATH" npm run e2e -- move-link
+          - sudo env "PATH=$PATH" npm run e2e -- backup-store
+          - sudo env "PATH=$PATH" bash interop/run-debian.sh --tools
     steps:
       - uses: actions/checkout@v7
         with: { fetch-depth: 0 }

@@ -1,10 +1,13 @@
 // `npm test` and the groups `slow`, `processes` and `federations` of `npm run e2e` divide all test
 // files between them.
-import { defineConfig, type ViteUserConfig } from 'vitest/config';
+import { defineConfig, type TestUserConfig, type ViteUserConfig } from 'vitest/config';
 import { rootDirectory } from '../checkout.js';
 import { packageTests } from '../package-tests.js';
 import { ProgramsFirst } from '../programs-first.js';
 import { useTemporaryFolder } from '../temporary-folder.mjs';
+import { PackageSummary } from './package-summary.js';
+
+type Reporters = Extract<TestUserConfig['reporters'], unknown[]>;
 
 /** The folders that have a `vitest.config.ts`. */
 export const TEST_FOLDERS = [
@@ -59,8 +62,15 @@ export function testsIn(folders: readonly string[]): string[] {
 /**
  * A run with one project for each group, and not for each package. Vitest transforms and loads the
  * sources anew for each project, and that takes as long as the tests of most packages.
+ *
+ * A brief run prints only its failures and a summary. TEST_REPORT names a file for a report in JSON.
  */
-export function suite(groups: readonly TestGroup[]): ViteUserConfig {
+export function suite(groups: readonly TestGroup[], { isBrief = false } = {}): ViteUserConfig {
+  const outputFile = process.env['TEST_REPORT'];
+  const reporters: Reporters = isBrief
+    ? [new PackageSummary(), ['minimal', { summary: true }]]
+    : ['default'];
+  if (outputFile) reporters.push(['json', { outputFile }]);
   useTemporaryFolder();
   const projects = groups.map(({ name, include, exclude = [], hasRealClock = false }) => {
     const config = packageTests(name, { hasRealClock });
@@ -71,6 +81,7 @@ export function suite(groups: readonly TestGroup[]): ViteUserConfig {
     root: rootDirectory,
     test: {
       projects,
+      reporters,
       maxWorkers: WORKERS,
       sequence: { sequencer: ProgramsFirst },
       coverage: {

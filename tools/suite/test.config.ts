@@ -5,7 +5,7 @@ const runtime = testsIn(['packages/runtime']);
 /** These tests force many garbage collections, which are slow in a worker that has run agents. */
 const fuzz = ['packages/*/test/wire-fuzz.test.ts', 'test-support/fuzz-campaign.test.ts'];
 
-export default suite([
+const groups = [
   {
     name: 'all',
     include: testsIn(TEST_FOLDERS),
@@ -13,4 +13,6 @@ export default suite([
   },
   { name: 'fuzz', include: fuzz },
   { name: 'runtime', include: runtime, hasRealClock: true },
-]);
+];
+
+export default suite(groups, { isBrief: true });
