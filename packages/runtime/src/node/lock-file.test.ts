@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
 import { lockFile } from './lock-file.js';
 
@@ -20,6 +20,12 @@ const HELD = ['lock', expect.stringMatching(/^lock\.\w+\.sock$/)];
 /** The id of a process that has ended. */
 function deadProcessId(): number {
   return spawnSync(process.execPath, ['-e', '']).pid;
+}
+
+function imitate(platform: string): void {
+  const real = process.platform;
+  Object.defineProperty(process, 'platform', { value: platform });
+  onTestFinished(() => void Object.defineProperty(process, 'platform', { value: real }));
 }
 
 describe('a lock file', () => {
@@ -105,6 +111,37 @@ describe('a lock file', () => {
 
   it('is taken over if its process id now belongs to another program', async () => {
     await writeFile(path, JSON.stringify({ pid: process.pid, startedAtTicks: '1' }));
+    await (await lockFile(path)).release();
+  });
+
+  it.runIf(spawnSync('ps').status === 0)(
+    'on macOS is taken over if a later process has its id',
+    async () => {
+      imitate('darwin');
+      const lock = await lockFile(path);
+      const holder = { ...JSON.parse(await readFile(path, 'utf8')), startedAtTicks: '' };
+      await lock.release();
+      await writeFile(path, JSON.stringify(holder));
+      await expect(lockFile(path)).rejects.toMatchObject({ code: 'LOCKED' });
+      await writeFile(
+        path,
+        JSON.stringify({ ...holder, startedAtMs: holder.startedAtMs - 3_600_000 }),
+      );
+      await (await lockFile(path)).release();
+    },
+  );
+
+  it('on Windows is taken over once its pipe is gone, whoever has its id', async () => {
+    // Other systems take the name of the pipe for a file in the working directory.
+    const cwd = process.cwd();
+    process.chdir(directory);
+    onTestFinished(() => process.chdir(cwd));
+    imitate('win32');
+    const lock = await lockFile(path);
+    const holder = await readFile(path);
+    await expect(lockFile(path)).rejects.toMatchObject({ code: 'LOCKED' });
+    await lock.release();
+    await writeFile(path, holder);
     await (await lockFile(path)).release();
   });
 

@@ -3,6 +3,7 @@ import { link, readFile, rm, writeFile } from 'node:fs/promises';
 import { isError } from '../core/is-error.js';
 import type { DiskLock } from '../disk.js';
 import { isListening, isSocketName, listenBeside, removeSocket } from './lock-socket.js';
+import { hasStartedAfter } from './process-start.js';
 
 /**
  * The content of a lock file: the process that holds the lock. The start time distinguishes it from
@@ -11,6 +12,8 @@ import { isListening, isSocketName, listenBeside, removeSocket } from './lock-so
 interface Holder {
   readonly pid: number;
   readonly startedAtTicks: string;
+  /** The time of day of its start, for systems that have no ticks. */
+  readonly startedAtMs: number | undefined;
   /** The name of the holder's socket, which also shows other containers that the holder lives. */
   readonly socket: string | undefined;
 }
@@ -27,9 +30,10 @@ const ATTEMPT_COUNT = 3;
  */
 export async function lockFile(path: string): Promise<DiskLock> {
   const { startedAtTicks } = await processStatus(process.pid);
+  const startedAtMs = Math.ceil(performance.timeOrigin);
   const socket = await listenBeside(path);
   try {
-    await takeLock(path, { pid: process.pid, startedAtTicks, socket: socket?.name });
+    await takeLock(path, { pid: process.pid, startedAtTicks, startedAtMs, socket: socket?.name });
   } catch (error) {
     await socket?.close();
     throw error;
@@ -144,8 +148,14 @@ async function readHolder(path: string): Promise<Holder | 'unclear' | 'none'> {
   try {
     const holder = JSON.parse(text) as Partial<Holder>;
     const socket = isSocketName(holder.socket) ? holder.socket : undefined;
+    const startedAtMs = typeof holder.startedAtMs === 'number' ? holder.startedAtMs : undefined;
     return typeof holder.pid === 'number'
-      ? { pid: holder.pid, startedAtTicks: String(holder.startedAtTicks ?? ''), socket }
+      ? {
+          pid: holder.pid,
+          startedAtTicks: String(holder.startedAtTicks ?? ''),
+          startedAtMs,
+          socket,
+        }
       : 'unclear';
   } catch {
     return 'unclear';
@@ -162,9 +172,11 @@ async function isProcessRunning(holder: Holder): Promise<boolean> {
   try {
     process.kill(holder.pid, 0);
   } catch (error) {
-    // EPERM: the process runs, but belongs to another user.
-    return hasCode(error, 'EPERM');
+    // EPERM: a process has this id, but belongs to another user.
+    if (!hasCode(error, 'EPERM')) return false;
   }
+  if (holder.startedAtMs !== undefined && (await hasStartedAfter(holder.pid, holder.startedAtMs)))
+    return false;
   const { isDead, startedAtTicks } = await processStatus(holder.pid);
   if (isDead) return false;
   const isSame = startedAtTicks === holder.startedAtTicks;

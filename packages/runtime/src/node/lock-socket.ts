@@ -11,6 +11,7 @@ const STEM_LENGTH_MAX = 24;
 /**
  * A Unix socket beside a lock file, which shows that the lock's holder lives. The kernel closes it
  * with its process. Unlike a process id, it means the same in every container of the machine.
+ * On Windows it is a named pipe, which has no file.
  */
 export interface LockSocket {
   /** The file's name, which no other holder has had. */
@@ -57,6 +58,7 @@ export async function isListening(lockPath: string, name: string): Promise<boole
     // The backlog of a frozen holder fills up. Linux then says EAGAIN, but other systems refuse the
     // connection as if nobody listened.
     if (code === 'EAGAIN') return true;
+    if (process.platform === 'win32') return code === 'ENOENT' ? false : undefined;
     return code === 'ECONNREFUSED' && process.platform === 'linux' ? false : undefined;
   }
 }
@@ -80,6 +82,7 @@ async function atSocket(
   name: string,
   use: (path: string) => Promise<void>,
 ): Promise<void> {
+  if (process.platform === 'win32') return await use(`\\\\.\\pipe\\konsul-${name}`);
   const whole = join(dirname(lockPath), name);
   if (Buffer.byteLength(whole) <= PATH_BYTES_MAX) return await use(whole);
   const directory = await open(dirname(lockPath), 'r');
