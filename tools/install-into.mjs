@@ -47,8 +47,10 @@ run('npx', root, [
   ...building,
   ...workspaces.map((name) => `--filter=${name}`),
 ]);
-const packing = ['pack', '--json', '--ignore-scripts', `--pack-destination=${tarballs}`];
-const packed = run('npm', root, [...packing, ...workspaces.map((name) => `--workspace=${name}`)]);
+const packing = ['pack', '--json', '--ignore-scripts'];
+const packed = run('npm', root, [...packing, ...workspaces.map((name) => `--workspace=${name}`)], {
+  npm_config_pack_destination: tarballs,
+});
 // npm 11 prints a list, and npm 12 an object.
 const files = Object.values(JSON.parse(packed)).map(({ filename }) => filename);
 const installing = ['install', '--no-audit', '--no-fund', '--ignore-scripts'];
@@ -73,16 +75,18 @@ function readManifest(directory) {
 }
 
 /**
- * Runs a program.
+ * Runs a program through the shell, since npm is a script on Windows. Nothing is quoted, so a user's
+ * path must go into `variables`.
  *
  * @returns its output; ends this process when it fails.
  */
-function run(program, cwd, args) {
-  const { status, stdout, stderr, error } = spawnSync(program, args, {
+function run(program, cwd, args, variables = {}) {
+  const { status, stdout, stderr, error } = spawnSync([program, ...args].join(' '), {
+    env: { ...process.env, ...variables },
     cwd,
     encoding: 'utf8',
     maxBuffer: 64 * 1024 * 1024,
-    shell: process.platform === 'win32',
+    shell: true,
   });
   if (status === 0) return stdout;
   process.stderr.write(`${stdout ?? ''}${stderr ?? ''}${error?.message ?? ''}\n`);

@@ -1,21 +1,17 @@
 // Prepares a checkout: installs missing packages and builds. Running Konsul needs only some
 // packages; tests, type checks and releases also need the tools.
 import { spawn } from 'node:child_process';
-import { existsSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { constants } from 'node:os';
 import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const SIGNALS = /** @type {const} */ (['SIGINT', 'SIGTERM', 'SIGHUP']);
-const NODE_MIN = 20;
 const isWindows = process.platform === 'win32';
 
 /** @param {{ withTools: boolean }} needs */
 export async function prepare({ withTools }) {
-  if (Number(process.versions.node.split('.')[0]) < NODE_MIN) {
-    process.stderr.write(`Konsul needs Node ${NODE_MIN} or newer; this is ${process.version}\n`);
-    process.exit(1);
-  }
+  await import('./check-node.mjs');
   // Keep tools that are installed: with --omit=dev npm would remove them.
   const hasTools = existsSync(`${root}node_modules/vitest`);
   if (!isInstalled() || (withTools && !hasTools)) {
@@ -28,21 +24,29 @@ export async function prepare({ withTools }) {
 
 function isInstalled() {
   const installed = `${root}node_modules/.package-lock.json`;
-  if (!existsSync(installed)) return false;
+  if (!existsSync(installed) || !hasNativeBundler()) return false;
   return statSync(installed).mtimeMs >= statSync(`${root}package-lock.json`).mtimeMs;
+}
+
+/** npm leaves this optional package out without an error when its Node is too old. */
+function hasNativeBundler() {
+  const scope = `${root}node_modules/@rolldown`;
+  const name = `binding-${process.platform}-${process.arch}`;
+  return existsSync(scope) && readdirSync(scope).some((entry) => entry.startsWith(name));
 }
 
 /** Runs a command. Ends this process when the command fails. A signal ends both. */
 async function run(title, command, args) {
   const stopClock = showTime(title);
-  const child = spawn(command, args, {
+  // On Windows `npm` is a script, which only a shell can start. A shell takes one line.
+  const shell = isWindows && command === 'npm';
+  const child = spawn(shell ? [command, ...args].join(' ') : command, shell ? [] : args, {
     cwd: root,
     stdio: ['ignore', 'pipe', 'pipe'],
     // Start the command in its own process group, so that all its processes can be ended together.
     // Not on Windows, where `detached` would open a window.
     detached: !isWindows,
-    // On Windows `npm` is a script, which only a shell can start.
-    shell: isWindows && command === 'npm',
+    shell,
   });
   const end = (signal) => {
     if (isWindows) child.kill(signal);

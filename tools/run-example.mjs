@@ -1,6 +1,5 @@
 // Runs a program of examples/ with the built packages: npm run example -- swim-three-members
 import { existsSync, readdirSync } from 'node:fs';
-import { register } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { prepare } from './prepare.mjs';
 import { useTemporaryFolder } from './temporary-folder.mjs';
@@ -29,7 +28,7 @@ if (!existsSync(new URL('../packages/agent/dist/index.js', import.meta.url))) {
   await prepare({ withTools: false });
 }
 useTemporaryFolder();
-register('./typescript-loader.mjs', import.meta.url);
+await import('./register-typescript.mjs');
 const url = new URL(program, examples);
 process.argv = [process.execPath, fileURLToPath(url), ...words];
 await import(url);

@@ -13,7 +13,8 @@ function runExample(...words: string[]): {
 
 test('an example runs on the built packages by its name or its path', () => {
   for (const name of ['router-soft-fail', 'examples/router-soft-fail.ts']) {
-    const { status, stdout } = runExample(name);
+    const { status, stdout, stderr } = runExample(name);
+    expect(stderr).not.toContain('DeprecationWarning');
     expect(stdout).toContain('calls to dc2 go to');
     expect(status).toBe(0);
   }

@@ -3,14 +3,13 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { readdir } from 'node:fs/promises';
-import { register } from 'node:module';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { AgentProcess, eventually, leaderOf } from '../../test-support/processes/agent-process.mjs';
 import { checks, coordinate, externalNode, services, writeKeys } from './filling.mjs';
 import { filesOf, writeFixture } from './fixture-files.mjs';
 
-register('../../tools/typescript-loader.mjs', import.meta.url);
+await import('../../tools/register-typescript.mjs');
 const { contentsOf } = await import('../../packages/agent/test/support/contents.ts');
 
 const SERVER_HOST = '127.0.8.1';

@@ -4,7 +4,6 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
-import { register } from 'node:module';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
@@ -14,7 +13,7 @@ import { writeKeys } from './filling.mjs';
 import { filesOf, writeFixture } from './fixture-files.mjs';
 import { fill, level, reachSnapshot, SNAPSHOT_AFTER } from './record-agents.mjs';
 
-register('../../tools/typescript-loader.mjs', import.meta.url);
+await import('../../tools/register-typescript.mjs');
 const { contentsOf } = await import('../../packages/agent/test/support/contents.ts');
 
 const FEDERATION = '/v1/operator/federation';

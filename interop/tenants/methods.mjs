@@ -1,10 +1,9 @@
 // Calls every method of a server port, with each certificate that a tenant has or can make.
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
-import { register } from 'node:module';
 import { join } from 'node:path';
 
-register('../../tools/typescript-loader.mjs', import.meta.url);
+await import('../../tools/register-typescript.mjs');
 const fromAgent = (path) => import(`../../packages/agent/${path}`);
 
 /** The calls that keep an area's link, which need no token. */
