@@ -89,6 +89,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/cluster/test/campaign/many-members.test.ts',
   'packages/cluster/test/group.test.ts',
   'packages/cluster/test/loopback.test.ts',
+  'packages/cluster/test/quiet-log.test.ts',
   'packages/cluster/test/released-data.test.ts',
   'packages/cluster/test/topics.test.ts',
   'packages/federation-router/src/node/federated-server.test.ts',

@@ -57,3 +57,18 @@ test('very many peers fill neither the log nor the memory, and make room when th
   log.raise('another', 'refused', 'told');
   expect(lines.at(-1)).toEqual(['warn', 'told', {}]);
 });
+
+test('a fault has lasted only if its failures were unbroken and unexpected', () => {
+  const { clock, log } = rig();
+  const failsAfter = (delayMs: number, graceMs = 15_000) => {
+    clock.advanceBy(delayMs);
+    return log.hasLasted('a', () => graceMs);
+  };
+  expect([failsAfter(0), failsAfter(14_999), failsAfter(1)]).toEqual([false, false, true]);
+  log.clear('a', 'a is back');
+  expect([failsAfter(1), failsAfter(15_000)]).toEqual([false, true]);
+  expect([failsAfter(1, Infinity), failsAfter(30_000)]).toEqual([false, false]);
+  expect([failsAfter(61_000), failsAfter(15_000)]).toEqual([false, true]);
+  expect(log.hasLasted('b', () => undefined)).toBe(true);
+  expect(log.hasLasted('c', () => JSON.parse('throws'))).toBe(true);
+});

@@ -5,6 +5,8 @@ import type { LogFields, Logger } from './logger.js';
 /** A peer may cause this many warnings at once, and then one per `REFILL_MS`. */
 const BURST_COUNT = 5;
 const REFILL_MS = 60_000;
+/** Failures that lie further apart say nothing about the time between them. */
+const GAP_MS_MAX = 60_000;
 const PEER_COUNT_MAX = 1024;
 const REASON_COUNT_MAX = 16;
 
@@ -13,6 +15,8 @@ interface PeerFaults {
   readonly reasons: Set<string>;
   readonly warnings: TokenBucket;
   raisedAtMs: number;
+  /** The first of the failures that `hasLasted` counts as one fault. */
+  sinceMs: number | undefined;
   omittedCount: number;
 }
 
@@ -33,6 +37,23 @@ export class FaultLog {
   constructor(parts: { readonly logger: Logger; readonly clock: Pick<Clock, 'nowMs'> }) {
     this.#logger = parts.logger;
     this.#clock = parts.clock;
+  }
+
+  /**
+   * Notes a failure, and tells whether the peer has been failing for `graceMs` since its last `clear`.
+   * `Infinity` means that the failure is expected, so the time until the next one does not count.
+   *
+   * @param graceMsOf - gives `graceMs`. It may be a program's callback, so an error counts as 0.
+   */
+  hasLasted(peer: string, graceMsOf: () => number | undefined): boolean {
+    const graceMs = orZero(graceMsOf);
+    const nowMs = this.#clock.nowMs();
+    const gapMs = nowMs - (this.#peers.get(peer)?.raisedAtMs ?? nowMs);
+    const faults = this.#touch(peer, nowMs);
+    if (faults === undefined) return false;
+    const sinceMs = gapMs > GAP_MS_MAX ? nowMs : (faults.sinceMs ?? nowMs);
+    faults.sinceMs = graceMs === Infinity ? undefined : sinceMs;
+    return nowMs - sinceMs >= graceMs;
   }
 
   /** Logs a warning, unless this reason was logged for the peer since its last `clear`. */
@@ -56,9 +77,11 @@ export class FaultLog {
    * cheap enough to be called at every success.
    */
   clear(peer: string, message: string, fields: LogFields = {}): void {
-    const reasons = this.#peers.get(peer)?.reasons;
-    if (reasons === undefined || reasons.size === 0) return;
-    reasons.clear();
+    const faults = this.#peers.get(peer);
+    if (faults === undefined) return;
+    faults.sinceMs = undefined;
+    if (faults.reasons.size === 0) return;
+    faults.reasons.clear();
     this.#logger.info(message, fields);
   }
 
@@ -73,6 +96,7 @@ export class FaultLog {
       reasons: new Set<string>(),
       warnings: new TokenBucket({ capacityCount: BURST_COUNT, refillMs: REFILL_MS, nowMs }),
       raisedAtMs: nowMs,
+      sinceMs: undefined,
       omittedCount: 0,
     };
     this.#peers.delete(peer);
@@ -88,5 +112,13 @@ export class FaultLog {
       return nowMs - raisedAtMs >= BURST_COUNT * REFILL_MS && this.#peers.delete(peer);
     }
     return false;
+  }
+}
+
+function orZero(durationMsOf: () => number | undefined): number {
+  try {
+    return Number(durationMsOf()) || 0;
+  } catch {
+    return 0;
   }
 }

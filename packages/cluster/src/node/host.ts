@@ -13,7 +13,6 @@ import {
   systemClock,
 } from '@konsul/runtime';
 import type { ClusterOptions } from '../cluster.js';
-import { lowerLogger, type PresenceOf } from './lower-logger.js';
 
 /** The machine under a member, and its outputs. */
 export interface Host {
@@ -21,8 +20,8 @@ export interface Host {
   readonly rng: Rng;
   readonly disk: Disk;
   readonly logger: Logger;
-  /** For the packages below. */
-  readonly lowerLogger: Logger;
+  /** The time for which a link to an address must fail before that is logged. */
+  readonly faultGraceMs: (address: string | undefined) => number;
   readonly metrics: Metrics;
 }
 
@@ -34,13 +33,13 @@ const standardErrorLogger: Logger = {
   error: (message, fields) => writeLine('error', message, fields),
 };
 
-export function hostOf(options: ClusterOptions, presenceOf: PresenceOf): Host {
+export function hostOf(options: ClusterOptions, faultGraceMs: Host['faultGraceMs']): Host {
   const { clock = systemClock, rng = createSystemRng(), disk = nodeDisk } = options;
   const { logger, metrics } = hostOutputs({
     logger: options.logger ?? standardErrorLogger,
     metrics: options.metrics,
   });
-  return { clock, rng, disk, logger, lowerLogger: lowerLogger(logger, clock, presenceOf), metrics };
+  return { clock, rng, disk, logger, faultGraceMs, metrics };
 }
 
 /** Twelve random hexadecimal digits. */

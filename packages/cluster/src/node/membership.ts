@@ -37,7 +37,7 @@ export class Membership {
   #server: Server | undefined;
 
   constructor(port: Port, host: Host, onFault: (error: unknown) => void) {
-    const { clock, rng, lowerLogger: logger, metrics } = host;
+    const { clock, rng, logger, metrics } = host;
     const { pool, listener, endpoint } = port;
     this.#port = port;
     this.#host = host;

@@ -63,7 +63,7 @@ export interface Port {
 /** @throws ClusterError PORT_UNAVAILABLE */
 export async function openPort(options: PortOptions): Promise<Port> {
   const { clusterName, listenHost, tls, network } = options;
-  const { clock, rng, lowerLogger: logger, metrics } = options.host;
+  const { clock, rng, logger, metrics } = options.host;
   const run = randomId(rng);
   const { listener, identity, endpoint } = await listen(options, run);
   const pool = createConnectionPool({
@@ -75,6 +75,7 @@ export async function openPort(options: PortOptions): Promise<Port> {
     keepAliveIntervalMs: 5_000,
     keepAliveTimeoutMs: 10_000,
     reconnect: { delayMsMax: 500 },
+    faultGraceMs: options.host.faultGraceMs,
     clock,
     rng,
     logger,
@@ -173,7 +174,7 @@ async function listenAt(
   identity: Identity,
   options: PortOptions,
 ): Promise<PortListener> {
-  const { clock, lowerLogger: logger, metrics } = options.host;
+  const { clock, logger, metrics } = options.host;
   const listener = createPortListener({
     host: options.listenHost,
     port,

@@ -41,6 +41,8 @@ import { credentialsOf } from './tls.js';
 import { Topics } from './topics.js';
 import { abortedError, Changes } from './waiting.js';
 
+/** Gossip has given up a dead member by then, and a restarted one is back. */
+const FAULT_GRACE_MS = 15_000;
 const READY_POLL_MS = 50;
 
 /**
@@ -59,7 +61,7 @@ export async function startCluster(given: ClusterOptions): Promise<Cluster> {
   const options = checkedClusterOptions(given);
   const { name: clusterName, network, lookup = systemLookup, methods = [] } = options;
   let member: RunningMember | undefined;
-  const host = hostOf(options, (address) => member?.presenceOf(address));
+  const host = hostOf(options, (address) => member?.faultGraceMs(address) ?? 0);
   const firstPort = Number(options.port ?? DEFAULT_PORT);
   const peers = peersOf(options, firstPort);
   const tls = credentialsOf(options);
@@ -149,11 +151,12 @@ class RunningMember {
     this.#host.clock.defer(() => this.#calls.open());
   }
 
-  /** To a member that is closing, all others are gone. */
-  presenceOf(address: string): string | null | undefined {
-    if (this.#closing.aborted) return null;
+  /** A member that dies or restarts has a line of its own, so its links need none. */
+  faultGraceMs(address: string | undefined): number {
+    if (this.#closing.aborted || address === undefined) return Infinity;
     const member = this.#membership.member(address);
-    return member === undefined || member.status === 'alive' ? member?.run : null;
+    if (member === undefined) return 0;
+    return member.status === 'alive' ? FAULT_GRACE_MS : Infinity;
   }
 
   #createApi(): Cluster {

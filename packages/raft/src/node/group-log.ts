@@ -101,6 +101,7 @@ export class GroupLog {
   }
 
   #raise(reason: keyof typeof GROUP_FAULTS, fields: LogFields): void {
+    if (this.#environment.areOutagesLogged === false && reason !== 'storage-stalled') return;
     const [message, cure] = GROUP_FAULTS[reason];
     this.#faults.raise(GROUP, reason, message, { reason, ...fields, cure });
   }

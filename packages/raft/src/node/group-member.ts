@@ -239,7 +239,8 @@ export class GroupMember<Result> {
   #fail(cause: unknown): void {
     if (!this.#isRunning) return;
     const fields = stopFields(cause, this.#applyLoop.applied.index);
-    this.#environment.logger.error('the node stopped because of an error', fields);
+    const { logger, areOutagesLogged = true } = this.#environment;
+    if (areOutagesLogged) logger.error('the node stopped because of an error', fields);
     this.#halt(new RaftError('STOPPED', 'the node stopped because of an error', { cause }));
     this.#events.emit('fault', cause);
   }

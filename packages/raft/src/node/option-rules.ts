@@ -52,6 +52,7 @@ export const RAFT_OPTION_RULES: OptionRules<RaftOptions<unknown>> = {
     clock: option.clock,
     rng: option.rng,
     logger: option.logger,
+    areOutagesLogged: option.flag,
     metrics: option.metrics,
   },
 };

@@ -32,6 +32,11 @@ export interface RaftOptions<Result> {
   readonly rng?: Rng;
   readonly logger?: Logger;
   /**
+   * Whether `logger` is told that this server has no group, leader or quorum, or has stopped with a
+   * `fault`. Turn it off if the program reports these itself, with cures of its own. Default true.
+   */
+  readonly areOutagesLogged?: boolean;
+  /**
    * Gets `raft.commitTime` (proposal to result), `raft.leader.lastContact`, `raft.fsm.apply` and
    * other metrics that operators of Consul know; the package's README lists them.
    */

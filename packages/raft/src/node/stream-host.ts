@@ -46,6 +46,7 @@ export interface StreamHostSettings {
   readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;
+  readonly faultGraceMs?: (address: string | undefined) => number;
   readonly metrics: Metrics;
 }
 

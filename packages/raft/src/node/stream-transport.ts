@@ -63,6 +63,12 @@ export interface StreamRaftTransportOptions {
   readonly rng?: Rng;
   /** Gets each lasting fault of a connection once, with its likely cure, and its end. */
   readonly logger?: Logger;
+  /**
+   * A further time for which a peer must be unreachable before that is logged. It is asked at each
+   * failure, with the peer's address if it has one; answer `Infinity` for a peer that is known to be
+   * down. Default 0.
+   */
+  readonly faultGraceMs?: (address: string | undefined) => number;
   /** Counts `raft.transport.dropped`, `.rejected` (by reason) and `.unanswered`. */
   readonly metrics?: Metrics;
 }
@@ -90,6 +96,7 @@ const HOST_RULES: OptionRules<StreamRaftHostOptions> = {
     clock: option.clock,
     rng: option.rng,
     logger: option.logger,
+    faultGraceMs: option.callback,
     metrics: option.metrics,
   },
 };

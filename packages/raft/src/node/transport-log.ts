@@ -68,6 +68,7 @@ const NOT_RAFT_CURE =
 
 export interface TransportLogOptions {
   readonly logger: Logger;
+  readonly faultGraceMs?: (address: string | undefined) => number;
   readonly clock: Clock;
   readonly clusterId: string;
   readonly nodeId: string;
@@ -99,7 +100,7 @@ export class TransportLog {
     };
     if (reason === 'other-group') {
       this.#otherGroups.raise(peer, reason, 'a peer belongs to another Raft group', fields);
-    } else {
+    } else if (this.#links.hasLasted(peer, () => this.#options.faultGraceMs?.(address))) {
       this.#links.raise(peer, reason, 'a Raft peer cannot be reached', fields);
     }
   }

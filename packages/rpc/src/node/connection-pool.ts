@@ -82,8 +82,10 @@ class Pool implements TypedConnectionPool {
     const { logger, metrics } = hostOutputs(options);
     this.#logger = logger;
     this.#occasionalLog = createOccasionalLog({ logger, clock: this.#clock });
-    const { areDialFaultsLogged = true } = options;
-    this.#dialLog = areDialFaultsLogged ? new DialLog({ logger, clock: this.#clock }) : undefined;
+    const { areDialFaultsLogged = true, faultGraceMs } = options;
+    this.#dialLog = areDialFaultsLogged
+      ? new DialLog({ logger, clock: this.#clock }, faultGraceMs)
+      : undefined;
     this.#metrics = metrics;
     const { rng = createSystemRng() } = options;
     this.#paths = new PeerPaths(this.#clock, rng, metrics);

@@ -37,8 +37,13 @@ const CURES: ReadonlyMap<string, string> = new Map([
 /** Logs why a pool cannot connect to a peer, once for each reason, and when it can again. */
 export class DialLog {
   readonly #faults: FaultLog;
+  readonly #graceMs: ((address: string) => number) | undefined;
 
-  constructor(parts: { readonly logger: Logger; readonly clock: Clock }) {
+  constructor(
+    parts: { readonly logger: Logger; readonly clock: Clock },
+    graceMs?: (address: string) => number,
+  ) {
+    this.#graceMs = graceMs;
     this.#faults = new FaultLog(parts);
   }
 
@@ -48,6 +53,7 @@ export class DialLog {
     const cure = CURES.get(code) ?? certificateCure(code) ?? generalCure(error);
     // A peer that refuses one protocol may serve another, whose dials must not end this fault.
     const key = error.code === 'HANDSHAKE_FAILED' ? routeOf(dialled) : nameOf(dialled.peer);
+    if (!this.#faults.hasLasted(key, () => this.#graceMs?.(formatEndpoint(dialled.peer)))) return;
     const fields = { address: nameOf(dialled.peer), reason: error.detail, cure };
     this.#faults.raise(key, code, 'cannot connect to a peer', fields);
   }

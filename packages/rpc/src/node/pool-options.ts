@@ -66,6 +66,11 @@ export interface PoolOptions {
    * Turn it off if the program reports such peers itself. Default true.
    */
   readonly areDialFaultsLogged?: boolean;
+  /**
+   * The time for which dials to `host:port` must fail before that warning. It is asked at each
+   * failure; answer `Infinity` for a peer that is known to be down. Default 0.
+   */
+  readonly faultGraceMs?: (address: string) => number;
   /** The network to dial on, such as a simulated one. Default: the machine's TCP. */
   readonly network?: Network | undefined;
   readonly clock?: Clock;
@@ -106,6 +111,7 @@ export const POOL_RULES: OptionRules<PoolOptions> = {
     requestBytesMax: option.anything,
     reconnect: nestedOptions(RECONNECT_RULES),
     areDialFaultsLogged: option.flag,
+    faultGraceMs: option.callback,
     network: option.network,
     clock: option.clock,
     rng: option.rng,

@@ -34,7 +34,7 @@ export async function startRaftNode(
   { directory, port, membership, host }: ServerParts,
 ): Promise<Raft<string>> {
   const { id, group, stage } = ownServer();
-  const { clock, rng, lowerLogger: logger, metrics } = host;
+  const { clock, rng, logger, metrics } = host;
   const { listener, pool, endpoint: localEndpoint, admission } = port;
   const transport = createStreamRaftTransport({
     streams: createProtocolStreamTransport({
@@ -50,6 +50,7 @@ export async function startRaftNode(
     clusterId: groupIdOf(group),
     connectTimeoutMs: DIAL_TIMEOUT_MS,
     backoffMaxMs: 500,
+    faultGraceMs: host.faultGraceMs,
     clock,
     rng,
     logger,
@@ -62,6 +63,7 @@ export async function startRaftNode(
     transport,
     ...directory.storesOf(id, group),
     config: { timeMultiplier: TIME_MULTIPLIER, applyBytesMax: APPLY_BYTES },
+    areOutagesLogged: false,
     clock,
     rng,
     logger,
