@@ -63,6 +63,7 @@ describe('a sender that goes', () => {
     const { core, tell } = receiverOf(a, b, { name: 'c', run: 'stays' });
     expect(tell('sender-left', 1_000)).toEqual([]);
     tell('sender-left', 2_000, b);
+    expect(core.nextDeadlineMs()).toBe(16_000);
     expect(tell('tick', 15_999)).toEqual([]);
     expect(core.nextDeadlineMs()).toBe(16_000);
     expect(tell('tick', 16_000)).toEqual([gap(16_000)]);

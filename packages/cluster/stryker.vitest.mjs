@@ -1,0 +1,2 @@
+// Stryker needs isolated test files: with the package's shared modules, it runs no test after the first failure.
+export default { test: { include: ['src/core/**/*.test.ts'], testTimeout: 60_000 } };
