@@ -92,6 +92,42 @@ describe('recovery after the loss of a quorum', () => {
     await cluster.stop();
   });
 
+  it.each([5, 60])(
+    'keeps a survivor with %i further commands from answering reads',
+    async (count) => {
+      const { cluster, server } = await survivor();
+      const others = [...cluster.servers.values()].filter((one) => one !== server);
+      for (const { id } of others) cluster.network.connect(id);
+      await cluster.pass(5_000);
+      const other = await cluster.leader(others);
+      for (let at = 0; at < count; at += 1)
+        await cluster.until(other.raft.propose(command('given up', 'v')));
+      for (const { id } of others) cluster.network.disconnect(id);
+      await cluster.until(recover(server));
+      await cluster.restart(server);
+      await cluster.pass(5_000);
+      for (const { id } of [server, other]) cluster.network.connect(id);
+      await cluster.until(server.raft.addLearner({ id: other.id, address: `${other.id}:1` }));
+      await cluster.pass(1_000);
+      await expect(cluster.until(other.raft.readIndex())).rejects.toMatchObject({
+        code: 'DROPPED',
+      });
+      expect([server, other].map(({ raft }) => raft.status().isDiverged)).toEqual([false, true]);
+      await cluster.stop();
+    },
+  );
+
+  it('takes a log that does not name the server only if that is allowed', async () => {
+    const { cluster, server } = await survivor();
+    const unnamed = { id: 'x', configuration: alone('x'), isLearnerAllowed: true };
+    await expect(cluster.until(recover(server, unnamed))).rejects.toMatchObject({
+      code: 'REFUSED',
+    });
+    const found = await cluster.until(recover(server, { ...unnamed, isNonMemberAllowed: true }));
+    expect(found.configurationIndex).toBe(found.lastIndex + 1);
+    await cluster.stop();
+  });
+
   it('changes nothing in a dry run, and says how complete the log is', async () => {
     const { cluster, server } = await survivor();
     const first = await cluster.until(recover(server, { isDryRun: true }));
