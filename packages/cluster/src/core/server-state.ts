@@ -111,8 +111,8 @@ function ownFault(view: GroupView): Condition | undefined {
   }
   const problem =
     noMajority(view) ??
-    "this server holds commands that the group's leader lacks, as when directories were restored from " +
-      'different times. To go on with its data, stop all other members, and read its status again. ' +
+    "this server's log is of another history: it holds commands that the group's leader lacks, as when " +
+      'directories were restored from different times. To go on with its data, stop all other members, and read its status again. ' +
       `To go on with the leader's data, ${START_ANEW}`;
   return { state: 'other-history', problem };
 }
