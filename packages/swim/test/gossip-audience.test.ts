@@ -70,6 +70,28 @@ describe('gossip in a small cluster', () => {
   });
 });
 
+test('the address of a dead member gets news of others only after that member was heard there', () => {
+  const bench = new CoreBench(quiet);
+  const namesSentAfter = (news: AliveMessage): readonly unknown[] => {
+    bench.takeSent();
+    bench.hear('m2', news);
+    bench.run(2_000);
+    const packets = bench.takeSent().filter(({ to }) => to === hostOf('m1'));
+    const messages = packets.flatMap((packet) => packet.messages);
+    return [...new Set(messages.map((one) => 'node' in one && one.node))];
+  };
+  for (const name of ['m1', 'm2']) bench.hear(name, alive(name));
+  // Neither a sign from before its death counts, nor one of another member at its address.
+  bench.hear('m1', dead('m0', 1, 'm1'));
+  bench.run(2_000);
+  bench.hear('m2', dead('m1', 1, 'm2'));
+  expect(namesSentAfter(alive('m3'))).toEqual(['m1']);
+  bench.hear('m1', dead('m0', 2, 'stranger'), dead('unknown', 1, 'm1'));
+  expect(namesSentAfter(alive('m4'))).toEqual(['m1']);
+  bench.hear('m1', dead('m0', 3, 'm1'));
+  expect(namesSentAfter(alive('m5'))).toContain('m5');
+});
+
 describe("gossip of the delegate's messages", () => {
   const payload = Uint8Array.of(7);
   const queueOf = (): BroadcastQueue => {

@@ -3,6 +3,7 @@ import {
   createMemoryLogStore,
   createMemorySnapshotStore,
   createRaft,
+  formGroup,
   type RaftMessage,
   type SnapshotStore,
 } from '../../src/index.js';
@@ -108,3 +109,26 @@ it.each([
     await cluster.stop();
   },
 );
+
+it.each([
+  ['founds a group of empty servers', false, ['a', 'b']],
+  ['founds none if a server has voted, whose leader may hold commands', true, []],
+])('formGroup %s', async (_, hasVoted, expected) => {
+  const cluster = new VirtualCluster();
+  const [a, b] = [cluster.add('a'), cluster.add('b')];
+  for (const { raft } of [a, b]) await cluster.until(raft.start());
+  if (hasVoted) {
+    const candidate = cluster.network.transport('c');
+    const ignore = (): void => undefined;
+    await candidate.start({ message: ignore, snapshot: ignore, unreachable: ignore });
+    const kind = { type: 'vote-request', isPreVote: false, isTransfer: false } as const;
+    candidate.send({ ...kind, term: 2, lastIndex: 1, lastTerm: 1, from: 'c', to: 'b' });
+    await cluster.eventually(() => b.raft.status().term === 2);
+  }
+  const common = { addresses: ['a:1', 'b:1'], clock: cluster.clock };
+  const ofB = formGroup({ ...common, raft: b.raft, address: 'b:1', ask: async () => undefined });
+  formGroup({ ...common, raft: a.raft, address: 'a:1', ask: async () => ofB.report() });
+  await cluster.pass(2500);
+  expect(a.raft.configuration().voters.map(({ id }) => id)).toEqual(expected);
+  await cluster.stop();
+});
