@@ -85,6 +85,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/cluster/src/sqlite/sqlite-machine.test.ts',
   'packages/cluster/test/addresses.test.ts',
   'packages/cluster/test/deployments.test.ts',
+  'packages/cluster/test/directory-size.test.ts',
   'packages/cluster/test/disk-machine.test.ts',
   'packages/cluster/test/campaign/campaign.test.ts',
   'packages/cluster/test/campaign/many-members.test.ts',

@@ -75,6 +75,11 @@ export interface ReplicateOptions<Schema, Answer, Saved> {
     | MemoryMachine<ReceivedBody<Schema>, Answer, Saved>
     | DiskMachine<ReceivedBody<Schema>, Answer>;
   /**
+   * The room for the log of commands in `directory`, besides the snapshots. A state of over twice this
+   * size, and a member that is catching up, need more. Default 128 MiB; 1 MiB to 1 TiB.
+   */
+  readonly logBytesMax?: number | string | undefined;
+  /**
    * Makes this server the only voter of a group that has lost its majority, and gives up the commands
    * that it lacks. `status().problem` names the value. Other members ignore it. It counts once, and
    * has no effect if this server finds a leader, a majority or a newer log.

@@ -65,6 +65,7 @@ const REPLICATE_RULES: OptionRules<ReplicateOptions<unknown, unknown, unknown>> 
   required: { directory: option.text, expect: integerOrDigits(1, 9), machine: machineProblem },
   optional: {
     commands: schemaRule,
+    logBytesMax: integerOrDigits(2 ** 20, 2 ** 40),
     recover: option.rule('a text', (value) => typeof value === 'string'),
   },
 };

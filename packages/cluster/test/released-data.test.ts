@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, readdir, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import Libsql from 'libsql';
@@ -59,6 +59,16 @@ async function startMembers(directories, createState) {
   return members;
 }
 
+/** The files with data that others than their owner may read. Windows has no such modes. */
+async function openFilesIn(folder) {
+  const open = [];
+  for (const path of await readdir(folder, { recursive: true })) {
+    if (!/\.(wal|snapshot|json)$/.test(path) || process.platform === 'win32') continue;
+    if (((await stat(join(folder, path))).mode & 0o077) !== 0) open.push(path);
+  }
+  return open;
+}
+
 describe.each(releasesWith('memory-ids.json', 'cluster'))('the directories of %s', (release) => {
   const recordings = new ReleaseRecordings('cluster', release);
 
@@ -85,5 +95,6 @@ describe.each(releasesWith('memory-ids.json', 'cluster'))('the directories of %s
       expect(await group.read(query)).toEqual(state);
     }
     expect(await members[0].group.submit('order', { id: 'new' })).toBe(3);
+    expect(await openFilesIn(folder)).toEqual([]);
   });
 });

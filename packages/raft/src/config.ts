@@ -51,6 +51,7 @@ type ReloadableKey =
   | 'trailingEntries'
   | 'laggingEntriesMax'
   | 'laggingBytesMax'
+  | 'logBytesMax'
   | 'messageBytesMax'
   | 'inflightMessagesMax'
   | 'inflightBytesMax'
@@ -70,6 +71,7 @@ const reloadableKeys: Readonly<Record<ReloadableKey, true>> = {
   trailingEntries: true,
   laggingEntriesMax: true,
   laggingBytesMax: true,
+  logBytesMax: true,
   messageBytesMax: true,
   inflightMessagesMax: true,
   inflightBytesMax: true,
@@ -144,6 +146,7 @@ const bounds: { readonly [Key in keyof RaftConfig]-?: readonly [min: number, max
   trailingEntries: [0, 1_000_000_000],
   laggingEntriesMax: [0, 1_000_000_000],
   laggingBytesMax: [0, 1_048_576 * mebibyte],
+  logBytesMax: [0, 1_048_576 * mebibyte],
   catchUpLagEntriesMax: [0, 1_000_000_000],
   promotionRoundsMax: [1, 1_000],
   timeMultiplier: [0.01, 1_000],
@@ -213,7 +216,10 @@ function checkBounds(config: RaftConfigOptions): void {
   }
 }
 
-type RequiredKey = Exclude<keyof RaftConfig, 'laggingBytesMax' | 'snapshotReplayMs'>;
+type RequiredKey = Exclude<
+  keyof RaftConfig,
+  'laggingBytesMax' | 'logBytesMax' | 'snapshotReplayMs'
+>;
 
 function checkOrder(config: RaftConfig, low: RequiredKey, high: RequiredKey): void {
   if (config[low] <= config[high]) return;

@@ -50,6 +50,7 @@ export { Pace, paceOf } from './pace.js';
 export { PendingCommands } from './pending-commands.js';
 export type { FromPromClientOptions, PromClient } from './prom-client.js';
 export { fromPromClient } from './prom-client.js';
+export { secretDisk } from './secret-disk.js';
 export { plainAddress, SourceLimits } from './source-limits.js';
 export type { SchemaIssue, SchemaResult, StandardSchema } from './standard-schema.js';
 export { describeIssues } from './standard-schema.js';

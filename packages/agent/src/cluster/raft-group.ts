@@ -12,7 +12,7 @@ import {
   type WalLogStoreOptions,
 } from '@konsul/raft';
 import { type ConnectionPool, createProtocolStreamTransport, type PortListener } from '@konsul/rpc';
-import { formatEndpoint, type Metrics, type Rng } from '@konsul/runtime';
+import { formatEndpoint, type Metrics, type Rng, secretDisk } from '@konsul/runtime';
 import { LOG_ENTRY_BYTES_MAX } from '../config/cross-checks.js';
 import type { DataDirectory } from '../config/data-directory.js';
 import { dialsWithTls } from '../config/tls-material.js';
@@ -24,7 +24,6 @@ import type { PoolMember } from './gossip/pool-member.js';
 import { LeaderContact } from './leader-contact.js';
 import { raftLogger } from './raft-logger.js';
 import { ReplicatedState, type StateRules } from './replicated-state.js';
-import { secretDisk } from './secret-disk.js';
 
 const ENTRY_OVERHEAD_BYTES = 64 * 1024;
 /** The time between two checks whether the log has been replayed. Raft has no event for that. */
@@ -212,6 +211,7 @@ export function createDiskStores(
 ): { readonly logStore: LogStore; readonly snapshotStore: SnapshotStore } {
   const { datacenter, nodeId, metrics, rng } = owner;
   const { path } = directory;
+  // The log and its snapshots hold all tokens.
   const disk = secretDisk(directory.disk);
   return {
     logStore: createWalLogStore({

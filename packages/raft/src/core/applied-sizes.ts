@@ -8,6 +8,12 @@ const groupBytesMin = 16 * 1024;
 export class AppliedSizes {
   /** Consecutive groups of entries, oldest first. */
   #groups: { lastIndex: number; bytes: number }[] = [];
+  /** The sizes of the entries up to this one are unknown, since they were applied before the start. */
+  readonly startIndex: number;
+
+  constructor(startIndex: number) {
+    this.startIndex = startIndex;
+  }
 
   add(lastIndex: number, bytes: number): void {
     const group = this.#groups.at(-1);

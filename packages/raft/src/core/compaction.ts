@@ -3,10 +3,14 @@ import type { RaftState } from './raft-state.js';
 import type { LeaderRole } from './roles.js';
 import { isInContact } from './step-down.js';
 
+/** The share of `logBytesMax` that stays in the log after a snapshot. */
+const TRAILING_SHARE = 1 / 8;
+
 /**
  * Drops the entries that the snapshot of `snapshotIndex` covers, but keeps the last
  * `trailingEntries` of them, so that a slightly slow follower needs no snapshot. A leader also keeps
  * the entries that advancing followers still need, up to `laggingBytesMax` and `laggingEntriesMax`.
+ * `logBytesMax` lowers both.
  *
  * Source: dissertation, section 5.1.
  */
@@ -16,10 +20,10 @@ export function compact(state: RaftState, snapshotIndex: number): void {
   const served = followers.filter((progress) => isWaitedFor(state, progress));
   const lowest = Math.max(
     snapshotIndex - config.laggingEntriesMax,
-    state.appliedSizes.indexWithin(config.laggingBytesMax ?? Number.POSITIVE_INFINITY),
+    state.appliedSizes.indexWithin(laggingBytesOf(state)),
   );
   const wanted = Math.max(lowest, Math.min(...served.map(neededAfter)));
-  const throughIndex = Math.min(snapshotIndex - config.trailingEntries, wanted);
+  const throughIndex = Math.min(trailingAfter(state, snapshotIndex), wanted);
   if (throughIndex <= log.baseIndex) return;
   for (const progress of followers) {
     if (neededAfter(progress) >= throughIndex) continue;
@@ -35,6 +39,22 @@ export function compact(state: RaftState, snapshotIndex: number): void {
   state.appliedSizes.compactThrough(throughIndex);
   state.configurations.compactThrough(throughIndex);
   state.outbox.emit({ type: 'compact', throughIndex });
+}
+
+/** The entries after this index stay for any follower. Those of unknown size count as too large. */
+function trailingAfter({ config, appliedSizes }: RaftState, snapshotIndex: number): number {
+  const { trailingEntries, logBytesMax = 0 } = config;
+  const byCount = snapshotIndex - trailingEntries;
+  if (logBytesMax === 0) return byCount;
+  const byBytes = appliedSizes.indexWithin(logBytesMax * TRAILING_SHARE);
+  return Math.min(snapshotIndex, Math.max(byCount, byBytes, appliedSizes.startIndex));
+}
+
+/** A large snapshot travels long, and its receiver needs all that is written meanwhile. */
+function laggingBytesOf({ config, snapshot }: RaftState): number {
+  const { laggingBytesMax = Number.POSITIVE_INFINITY, logBytesMax = 0 } = config;
+  if (logBytesMax === 0) return laggingBytesMax;
+  return Math.min(laggingBytesMax, Math.max(logBytesMax, 2 * (snapshot?.sizeBytes ?? 0)));
 }
 
 /** Ends the catch-up of the followers that have come close to the commit index. */

@@ -113,6 +113,14 @@ export interface RaftCoreConfig {
    */
   readonly laggingBytesMax?: number;
   /**
+   * Bounds the log in bytes, whatever the number of entries; 0 means no bound. A snapshot is taken
+   * after half of it, and an eighth is kept behind the snapshot. The rest is room for the store's
+   * segments, which should have an eighth each. There are two exceptions: a snapshot waits for a
+   * quarter of the last one's size, and for a follower that is catching up a leader keeps this bound
+   * or twice the snapshot's size in addition. Default 0; 0 to 1,048,576 MiB.
+   */
+  readonly logBytesMax?: number;
+  /**
    * A request to make a learner a voter at once is refused if the learner is more than this many
    * entries behind. Automatic promotion uses catch-up rounds instead. Default 1,024; 0 to
    * 1,000,000,000.
@@ -149,6 +157,7 @@ export const defaultCoreConfig: RaftCoreConfig = {
   trailingEntries: 10_240,
   laggingEntriesMax: 1_000_000_000,
   laggingBytesMax: 1024 * 1024 * 1024,
+  logBytesMax: 0,
   catchUpLagEntriesMax: 1_024,
   promotionRoundsMax: 10,
 };

@@ -124,7 +124,7 @@ export class RaftState {
   /** Invariant: the sum of the bytes in `applyingBatches`. */
   applyingBytes = 0;
   applyLoadId: number | undefined;
-  readonly appliedSizes: AppliedSizes = new AppliedSizes();
+  readonly appliedSizes: AppliedSizes;
 
   readonly loads: Map<number, OpenLoad> = new Map();
   lastLoadId = 0;
@@ -169,6 +169,7 @@ export class RaftState {
     this.log = new RaftLog(new TermRuns(base, recovered.terms, recovered.lastIndex));
     this.appliedIndex = recovered.appliedIndex ?? snapshotIndex;
     this.applyingIndex = this.appliedIndex;
+    this.appliedSizes = new AppliedSizes(this.appliedIndex);
     const commitIndex = Math.max(recovered.hardState.commitIndex, snapshotIndex, this.appliedIndex);
     this.commitIndex = Math.min(commitIndex, recovered.lastIndex);
     this.configurations = recoverConfigurations(recovered);

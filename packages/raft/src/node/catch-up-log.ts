@@ -4,7 +4,7 @@ import type { RaftNotification } from '../core/effect.js';
 const LEFT_BEHIND =
   'a follower cannot catch up: more was written meanwhile than the log keeps for it, so it needs another snapshot';
 const CURE =
-  'give it a faster link or disk, write less, or keep more of the log (laggingBytesMax, laggingEntriesMax or trailingEntries)';
+  'give it a faster link or disk, write less, or keep more of the log (logBytesMax, laggingBytesMax, laggingEntriesMax or trailingEntries)';
 
 /** Logs the followers that a leader has left behind, and their return. */
 export class CatchUpLog {

@@ -21,7 +21,10 @@ const STOP_MS_MAX = 5000;
 
 /** The settings that decide when snapshots are taken. */
 export interface SnapshotRules
-  extends Pick<RaftConfig, 'snapshotThresholdEntries' | 'snapshotSizeFactor' | 'snapshotReplayMs'> {
+  extends Pick<
+    RaftConfig,
+    'snapshotThresholdEntries' | 'snapshotSizeFactor' | 'snapshotReplayMs' | 'logBytesMax'
+  > {
   /** True if the program has set the threshold, which then holds whatever a snapshot costs. */
   readonly isThresholdSet: boolean;
 }
@@ -87,7 +90,7 @@ export class SnapshotSchedule {
     this.#bytes += work.bytes;
     this.#replayMs += work.durationMs;
     if (this.#options.snapshots.isRunning) return;
-    if (this.#isLogLong() || this.#isReplaySlow()) void this.take();
+    if (this.#isLogLong() || this.#isLogLarge() || this.#isReplaySlow()) void this.take();
   }
 
   /**
@@ -105,6 +108,8 @@ export class SnapshotSchedule {
   async take(): Promise<void> {
     try {
       await this.#options.snapshots.take();
+      // The log may have filled meanwhile, and no further entry need follow.
+      if (!this.#options.snapshots.isRunning && this.#isLogLarge()) void this.take();
     } catch (error) {
       if (isRaftError(error, 'STOPPED') || isRaftError(error, 'REFUSED')) return;
       this.#options.logger.error('a snapshot was not taken', { error });
@@ -139,12 +144,23 @@ export class SnapshotSchedule {
     if (threshold === 0) return false;
     const sizeBytes = this.#options.snapshots.last?.sizeBytes ?? 0;
     if (factor > 0 && this.#bytes >= Math.max(factor * sizeBytes, LOG_BYTES_MIN)) return true;
-    const count = this.#appliedIndex - this.#imageIndex;
-    if (count < threshold) return false;
-    // A state on disk skips entries at its start. They count with the mean size of the others, or
-    // the log of a server that restarts often would never be compacted.
-    const logBytes = (this.#bytes / Math.max(this.#count, 1)) * count;
-    return this.rules.isThresholdSet || logBytes >= sizeBytes * LOG_SHARE_MIN;
+    if (this.#appliedIndex - this.#imageIndex < threshold) return false;
+    return this.rules.isThresholdSet || this.#logBytes() >= sizeBytes * LOG_SHARE_MIN;
+  }
+
+  #isLogLarge(): boolean {
+    const { logBytesMax = 0 } = this.rules;
+    if (logBytesMax === 0) return false;
+    const sizeBytes = this.#options.snapshots.last?.sizeBytes ?? 0;
+    return this.#logBytes() >= Math.max(logBytesMax / 2, sizeBytes * LOG_SHARE_MIN);
+  }
+
+  /**
+   * The size of the log since the last image. A state on disk skips entries at its start. They count
+   * with the mean size of the others, or the log of a server that restarts often would never shrink.
+   */
+  #logBytes(): number {
+    return (this.#bytes / Math.max(this.#count, 1)) * (this.#appliedIndex - this.#imageIndex);
   }
 
   #isReplaySlow(): boolean {

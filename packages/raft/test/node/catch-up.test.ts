@@ -136,6 +136,14 @@ test('the log is kept for a follower that was down while it was offered snapshot
   await group.stop();
 });
 
+test('a follower catches up although more than logBytesMax is written meanwhile', async () => {
+  const group = new BusyGroup({ ...small, logBytesMax: 64 * 1024 });
+  await group.join();
+  await group.write(8, 1000);
+  expect([group.lag, group.installedCount]).toEqual([0, 1]);
+  await group.stop();
+});
+
 test('beyond the bound of bytes the leader warns once, and logs the end', async () => {
   const group = new BusyGroup({ ...small, laggingBytesMax: 64 * 1024 });
   await group.join();

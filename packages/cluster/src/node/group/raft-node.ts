@@ -62,7 +62,11 @@ export async function startRaftNode(
     stateMachine,
     transport,
     ...directory.storesOf(id, group),
-    config: { timeMultiplier: TIME_MULTIPLIER, applyBytesMax: APPLY_BYTES },
+    config: {
+      timeMultiplier: TIME_MULTIPLIER,
+      applyBytesMax: APPLY_BYTES,
+      logBytesMax: directory.logBytesMax,
+    },
     areOutagesLogged: false,
     clock,
     rng,

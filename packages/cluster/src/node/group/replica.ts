@@ -28,6 +28,7 @@ import { Signals } from './signals.js';
 import { Submitter } from './submitter.js';
 import { VoterChanges } from './voter-changes.js';
 
+const LOG_BYTES_MAX = 128 * 1024 * 1024;
 /** `close` waits this long for open commands, and for a disk that may hang. */
 const COMMANDS_MS = 3_000;
 const DISK_MS = 10_000;
@@ -46,7 +47,8 @@ export async function openReplica(
   const { directory: path, commands, machine } = options;
   const { host, port, closing } = parts;
   const clusterName = port.pool.identity.datacenter;
-  const directory = await lockDirectory({ path, clusterName, host }, closing);
+  const logBytesMax = Number(options.logBytesMax ?? LOG_BYTES_MAX);
+  const directory = await lockDirectory({ path, clusterName, host, logBytesMax }, closing);
   let state: ReplicatedState | undefined;
   let server: GroupServer | undefined;
   try {

@@ -5,7 +5,7 @@ import {
   type LogStore,
   type SnapshotStore,
 } from '@konsul/raft';
-import { type CancelSignal, type DiskLock, writeFileAtomically } from '@konsul/runtime';
+import { type CancelSignal, type DiskLock, secretDisk, writeFileAtomically } from '@konsul/runtime';
 import { type OwnServer, type Server, STAGES } from '../../core/member.js';
 import { ClusterError, closedError, failureOf, isClusterError, reasonOf } from '../../errors.js';
 import { textOfBytes } from '../../wire/json.js';
@@ -16,6 +16,7 @@ const FORMAT = 1;
 const FILE = 'server.json';
 const PROBE_FILE = 'probe';
 const LOG_PREFIX = 'raft-';
+const SEGMENT_BYTES_MAX = 16 * 1024 * 1024;
 /** A process manager may start a process before it stops the one that it replaces. */
 const LOCK_WAIT_MS = 60_000;
 const LOCK_RETRY_MS = 100;
@@ -24,6 +25,7 @@ const START_EMPTY = 'Move the directory aside to start this member as a new serv
 export interface DirectoryOptions {
   readonly path: string;
   readonly clusterName: string;
+  readonly logBytesMax: number;
   readonly host: Host;
 }
 
@@ -44,6 +46,10 @@ export class ServerDirectory {
   constructor(options: DirectoryOptions, lock: DiskLock) {
     this.#options = options;
     this.#lock = lock;
+  }
+
+  get logBytesMax(): number {
+    return this.#options.logBytesMax;
   }
 
   get path(): string {
@@ -69,6 +75,9 @@ export class ServerDirectory {
     if (saved.cluster !== clusterName)
       throw this.unusable(`it belongs to the cluster "${saved.cluster}", not to "${clusterName}"`);
     const { group, stage } = saved;
+    // Release 0.4 let the owner's group read the logs and the snapshots.
+    for (const name of names.filter((one) => one.startsWith(LOG_PREFIX)))
+      await host.disk.makeSecret?.(`${path}/${name}`);
     const isLogDue = group !== undefined && stage !== 'new';
     // A voter that has forgotten its log could elect a leader that lacks acknowledged commands.
     if (isLogDue && (await host.disk.list(`${this.#folderOf(group)}/log`)).length === 0)
@@ -81,7 +90,9 @@ export class ServerDirectory {
     const { path, clusterName: cluster, host } = this.#options;
     const saved = { format: FORMAT, cluster, ...server };
     const bytes = Buffer.from(`${JSON.stringify(saved, undefined, 2)}\n`);
-    return this.#inOrder(() => writeFileAtomically(host.disk, path, FILE, bytes));
+    return this.#inOrder(() =>
+      writeFileAtomically(host.disk, path, FILE, bytes, { isSecret: true }),
+    );
   }
 
   /** Settles when the disk has answered a durable write. */
@@ -95,10 +106,18 @@ export class ServerDirectory {
 
   storesOf(nodeId: string, group: string): { logStore: LogStore; snapshotStore: SnapshotStore } {
     const { disk, rng, metrics } = this.#options.host;
-    const common = { clusterId: groupIdOf(group), nodeId, disk };
+    const common = { clusterId: groupIdOf(group), nodeId, disk: secretDisk(disk) };
+    // The log frees only whole segments, so they must be small beside its bound.
+    const segmentBytes = Math.min(SEGMENT_BYTES_MAX, Math.floor(this.logBytesMax / 8));
     const folder = this.#folderOf(group);
     return {
-      logStore: createWalLogStore({ ...common, directory: `${folder}/log`, rng, metrics }),
+      logStore: createWalLogStore({
+        ...common,
+        directory: `${folder}/log`,
+        segmentBytes,
+        rng,
+        metrics,
+      }),
       snapshotStore: createFileSnapshotStore({ ...common, directory: `${folder}/snapshots` }),
     };
   }

@@ -1,6 +1,6 @@
-import type { Disk } from '@konsul/runtime';
+import type { Disk } from './disk.js';
 
-/** A disk whose new files only their owner may read. The log and its snapshots hold all tokens. */
+/** A disk whose new files only their owner may read. */
 export function secretDisk(disk: Disk): Disk {
   return {
     open: (path, options) => disk.open(path, { ...options, isSecret: true }),
