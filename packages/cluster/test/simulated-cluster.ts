@@ -75,6 +75,7 @@ export function simulatedCluster({ seed = 1, count = 3, expect = 3, ...settings 
     } catch (error) {
       if (!settings.keepsRefusals) throw error;
       process.refusal = error;
+      settings.onRefusal?.(process, error);
       return;
     }
     settings.onGroup?.(process);

@@ -1,15 +1,14 @@
 import { test } from 'vitest';
-import { runSeed } from './run-seed.js';
+import { runSeed, SCENE_NAMES } from './run-seed.js';
 
-const SEED_FROM = Number(process.env['SIM_FROM'] ?? 17);
-const SEED_COUNT = Number(process.env['SIM_SEEDS'] ?? 4);
+test.each([17, 18, 19, 20])('the promises hold through random faults: seed %i', async (seed) => {
+  await runSeed(seed, { scene: 'random' });
+});
 
-test.each(Array.from({ length: SEED_COUNT }, (_, index) => SEED_FROM + index))(
-  'the promises of the guide hold through deployments: seed %i',
-  async (seed) => void (await runSeed(seed)),
-  120_000,
-);
+test.each(SCENE_NAMES)('the promises hold, and the signals are true: %s', async (scene) => {
+  await runSeed(1, { scene });
+});
 
 test('a founder that returns after another founding is not told to empty its directory', async () => {
-  await runSeed(487);
+  await runSeed(487, { scene: 'random' });
 });

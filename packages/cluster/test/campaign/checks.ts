@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { checkLinearizability } from '@konsul/simulation';
 import { TOPICS } from './workload.js';
 
-const label = ({ name, number, cluster }) => `${name} (process ${number}, ${cluster.name})`;
+export const label = ({ name, number, cluster }) => `${name} (process ${number}, ${cluster.name})`;
+const codesOf = ({ isOutsider }) =>
+  isOutsider ? /^(TIMEOUT|CLOSED|STOPPED)$/ : /^(TIMEOUT|CLOSED)$/;
 const isAnswered = ({ returnedAtMs }) => returnedAtMs !== undefined;
 
 /** All copies are the same, and the copies of processes that have ended were on the way to it. */
@@ -11,6 +13,7 @@ export function checkCopies({ processes }, running) {
   for (const process of processes) {
     const { items, filler } = process.machine;
     const isWhole = running.includes(process);
+    if (!isWhole && (process.isOutsider || process.isTurnedBack)) continue;
     const expected = isWhole
       ? [last.items, last.filler]
       : [last.items.slice(0, items.length), last.filler.slice(0, filler.length)];
@@ -26,8 +29,8 @@ export function checkCommands(calls, list) {
   const places = new Map(list.map((item, at) => [item, at]));
   assert.equal(places.size, list.length, 'a command has run twice');
   const possible = new Set();
-  for (const { item, answer, error } of calls) {
-    if (error !== undefined) assert.match(error.code, /^(TIMEOUT|CLOSED)$/, error.message);
+  for (const { process, item, answer, error } of calls) {
+    if (error !== undefined) assert.match(error.code, codesOf(process), error.message);
     if (error?.mayHaveRun !== false) possible.add(item);
     if (answer !== undefined) assert.equal(places.get(item), answer, `${item} is lost or moved`);
   }
@@ -46,7 +49,7 @@ export function checkHistory({ submits, reads }, items, endMs) {
     write.returnedAtMs = Math.min(write.returnedAtMs, returnedAtMs);
   }
   const history = [...writes.values()].map((write) => ({ ...write, input: 'add' }));
-  for (const { error } of reads) assert.match(error?.code ?? 'TIMEOUT', /^(TIMEOUT|CLOSED)$/);
+  for (const { process, error } of reads) assert.match(error?.code ?? 'TIMEOUT', codesOf(process));
   for (const { answer, calledAtMs, returnedAtMs } of reads.filter(isAnswered)) {
     const [length, item] = answer;
     assert.equal(item, items[length - 1], 'a read saw another list');
@@ -126,6 +129,8 @@ export function checkProblems({ processes, submits, reads }, wasPaused) {
     );
   }
   for (const process of processes) {
+    // `Advice` judges these by the commands that they hold.
+    if (process.isOutsider || process.isLeftByRecovery) continue;
     const advice = process.problems.find(({ text }) => /empty director/.test(text ?? ''));
     assert.equal(advice, undefined, `${label(process)} says at ${advice?.atMs}: ${advice?.text}`);
   }

@@ -3,6 +3,8 @@ import { beginFault, generateDeploymentPlan } from '@konsul/simulation';
 
 export const FAULTS_MS = 16_000;
 export const STRANGER = 'x';
+/** The faults that only stop and start processes. */
+const STOPS = ['crash', 'close', 'move', 'lose-disk', 'reuse-address'];
 
 /** The deployments of the simulator, and in some plans one broken link and members that close. */
 export function drawPlan(rng, nodes) {
@@ -33,6 +35,9 @@ export class Faults {
   /** The faults that have begun, as texts. */
   script = [];
   openCount = 0;
+  /** The end of the last fault that keeps running members from each other. */
+  cutUntilMs = Number.NEGATIVE_INFINITY;
+  #slowUntilMs = 0;
   #sim;
   #expect;
   #lostIds = new Set();
@@ -53,6 +58,9 @@ export class Faults {
   /** Gives the whole list while there are enough empty disks for a second group. */
   lookupOf = (node) => async (name) => {
     const { names, world } = this.#sim;
+    const { clock } = node;
+    const waitMs = this.#slowUntilMs - world.clock.nowMs();
+    if (waitMs > 0) await new Promise((wake) => clock.schedule(clock.nowMs() + waitMs, wake));
     const hasNoGroup = (one) => this.#groups.get(one)?.status().groupId === undefined;
     const maySplit =
       names.length + this.#lostCount >= 2 * this.#expect &&
@@ -87,8 +95,12 @@ export class Faults {
     const toMs = nowMs + durationMs;
     if (fault.type === 'pause') this.#pauses.push({ node: fault.node, fromMs: nowMs, toMs });
     if (fault.type === 'long-partition') this.#pauses.push({ fromMs: nowMs + 120_000, toMs });
+    if (!STOPS.includes(fault.type)) this.cutUntilMs = Math.max(this.cutUntilMs, toMs);
     if (fault.type === 'close') void this.#close(fault.node).then(endAfter);
-    else endAfter(beginFault(world, fault));
+    else if (fault.type === 'dns-slow') {
+      this.#slowUntilMs = toMs;
+      endAfter(() => {});
+    } else endAfter(beginFault(world, fault));
   }
 
   /** @returns a function that starts the node again. */

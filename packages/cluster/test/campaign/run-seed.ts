@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { pick, randomBelow, seededRng, silentLogger } from '@konsul/runtime';
 import { startCluster } from '../../src/index.js';
 import { simulatedCluster } from '../simulated-cluster.js';
+import { Advice } from './advice.js';
 import {
   checkCommands,
   checkCopies,
@@ -11,6 +12,10 @@ import {
   checkTopics,
 } from './checks.js';
 import { drawPlan, FAULTS_MS, Faults, STRANGER } from './faults.js';
+import { Operator } from './operator.js';
+import { SCENES } from './scenes/all.js';
+import { watchSignals } from './signals.js';
+import { Truth } from './truth.js';
 import { campaignMachine, TOPICS, Workload } from './workload.js';
 
 /**
@@ -24,51 +29,109 @@ const LAST_MESSAGES_MS = 16_000;
 const LASTING_MS = 5_000;
 const COMMIT_MS = 15;
 
-/** Runs one seed, and throws if a promise of the guide is broken. One seed in 20 has snapshots. */
-export async function runSeed(seed, onEnd?) {
+export const SCENE_NAMES = ['random', ...Object.keys(SCENES)];
+
+/** Every fourth seed has random faults. The scenes take turns in the others. */
+function sceneOf(seed) {
+  const names = Object.keys(SCENES);
+  return seed % 4 === 0 ? 'random' : names[(seed - Math.ceil(seed / 4)) % names.length];
+}
+
+/** Races end differently if a sync takes longer than a round trip, so scenes vary both. */
+function drawShape(rng, scene) {
+  if (scene === 'random') {
+    const count = 3 + randomBelow(rng, 5);
+    return { count, expect: count >= 5 ? pick(rng, [3, 5]) : 3, linkMs: 2, syncMs: 5 };
+  }
+  const expect = pick(rng, [3, 3, 3, 3, 3, 5]);
+  return {
+    count: expect + pick(rng, SCENES[scene].spares),
+    expect,
+    linkMs: pick(rng, [0.2, 2, 2, 10]),
+    syncMs: pick(rng, [1, 5, 5, 40]),
+  };
+}
+
+/** Runs one seed, and throws if promises are broken. The message lists the first breach of each. */
+export async function runSeed(seed, { scene = sceneOf(seed), onEnd = undefined } = {}) {
   const rng = seededRng(seed);
-  const count = 3 + randomBelow(rng, 5);
-  const expect = count >= 5 ? pick(rng, [3, 5]) : 3;
-  const workload = new Workload(() => sim.world.clock.nowMs());
+  const shape = drawShape(rng, scene);
+  const { count, expect } = shape;
+  const parts = setUp(seed, shape);
+  const { sim, workload, faults, breaches, report } = parts;
+  let cause: unknown;
+  try {
+    if (scene === 'random') await playRandomFaults(parts, rng);
+    else await playScene(SCENES[scene], new Operator({ ...parts, rng, expect }));
+    await recover(sim, workload);
+    await check(sim, workload, faults);
+  } catch (error) {
+    cause = error;
+    report('the run ends', error.message.split('\n')[0]);
+  }
+  onEnd?.(sim);
+  if (breaches.size === 0) return;
+  const head = `seed ${seed}, ${scene}, ${count} members, expect ${expect}:`;
+  throw new Error([head, ...breaches.values(), '', ...faults.script].join('\n'), { cause });
+}
+
+function setUp(seed, { count, expect, linkMs, syncMs }) {
+  const upTo = (maxMs) => ({ type: 'uniform', minMs: maxMs / 10, maxMs });
+  const nowMs = () => sim.world.clock.nowMs();
+  const breaches = new Map();
+  const report = (rule, detail) => {
+    if (!breaches.has(rule)) breaches.set(rule, `  at ${Math.round(nowMs())}, ${rule}: ${detail}`);
+  };
+  const workload = new Workload(nowMs, (process, error) => advice.hear(process, error.message));
   const sim = simulatedCluster({
     seed,
     count,
     expect,
     isStarted: false,
-    world: { disk: { syncLatency: { type: 'uniform', minMs: 0.5, maxMs: 5 } } },
+    keepsRefusals: true,
+    world: { link: { latency: upTo(linkMs) }, disk: { syncLatency: upTo(syncMs) } },
     machine: campaignMachine,
     lookupOf: (node) => faults.lookupOf(node),
-    onStart: workload.onStart,
+    onStart(process) {
+      truth.watchDisk(process.name);
+      workload.onStart(process);
+    },
+    onRefusal: workload.onFault,
     onGroup(process) {
       faults.onGroup(process);
       workload.onGroup(process);
     },
   });
   const faults = new Faults(sim, expect);
+  const truth = new Truth(sim, faults);
+  const advice = new Advice({ sim, truth, report });
+  watchSignals({ sim, truth, workload, advice, report });
   sim.world.dns.set('app', []);
   for (const name of [...sim.names]) sim.add(name);
+  return { sim, workload, faults, truth, breaches, report };
+}
+
+async function playScene({ play }, operator) {
+  await operator.untilReady();
+  await operator.untilCommandsRun('after the founding');
+  await operator.sleep(0, 2_000);
+  await play(operator);
+}
+
+/** One seed in 20 has snapshots. */
+async function playRandomFaults({ sim, workload, faults }, rng) {
   addStranger(sim.world);
   for (const planned of drawPlan(rng, sim.names)) {
     faults.schedule(planned);
     const submit = () => workload.submitBefore(COMMIT_MS, sim.running());
     sim.world.clock.schedule(Math.max(0, planned.atMs - COMMIT_MS), submit);
   }
-  try {
-    if (randomBelow(rng, 2) === 0) await killFounder(sim, faults, rng);
-    if (seed % 20 === 0) await cutLog(sim, workload, faults, rng);
-    sim.world.clock.schedule(sim.world.clock.nowMs() + 60_000, () => {
-      workload.pauseMsMax = 4_000;
-    });
-    await sim.world.runUntilAsync(() => faults.openCount === 0, 2 * 3_600_000);
-    const recoveryMs = await recover(sim, workload);
-    await check(sim, workload, faults);
-    return { recoveryMs, workload };
-  } catch (error) {
-    const head = `seed ${seed}, ${count} members, expect ${expect}: ${error.message}`;
-    throw new Error([head, ...faults.script].join('\n'), { cause: error });
-  } finally {
-    onEnd?.(sim);
-  }
+  if (randomBelow(rng, 2) === 0) await killFounder(sim, faults, rng);
+  if (sim.world.seed % 20 === 0) await cutLog(sim, workload, faults, rng);
+  sim.world.clock.schedule(sim.world.clock.nowMs() + 60_000, () => {
+    workload.pauseMsMax = 4_000;
+  });
+  await sim.world.runUntilAsync(() => faults.openCount === 0, 2 * 3_600_000);
 }
 
 /** A cluster of another name, which takes and gives addresses, and must stay alone. */
@@ -107,7 +170,6 @@ async function cutLog(sim, workload, faults, rng) {
   faults.schedule({ atMs, durationMs: randomBelow(rng, 5_000), fault });
 }
 
-/** @returns the time until everything worked again. */
 async function recover(sim, workload) {
   const { clock } = sim.world;
   const startMs = clock.nowMs();
@@ -151,7 +213,6 @@ async function recover(sim, workload) {
       undefined,
       `a call at ${call.process.name} at ${call.calledAtMs} fails after the faults: ${call.error}`,
     );
-  return recoveryMs;
 }
 
 async function check(sim, workload, faults) {

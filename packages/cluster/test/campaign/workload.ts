@@ -29,9 +29,16 @@ export class Workload {
   /** The longest pause of a client between two of its steps. */
   pauseMsMax = 1_000;
   isStopped = false;
+  /** Clients neither submit nor read while this is set. */
+  isIdle = false;
+  /** The commands that any client has got an answer to. */
+  acknowledged = new Set();
+  #answeredCount = 0;
   #nowMs;
+  #onError;
 
-  constructor(nowMs) {
+  constructor(nowMs, onError) {
+    this.#onError = onError;
     this.#nowMs = nowMs;
   }
 
@@ -40,12 +47,14 @@ export class Workload {
     const number = this.processes.push(process) - 1;
     const startMs = this.#nowMs();
     Object.assign(process, { number, startMs, publishedAtMs: [], heard: [], problems: [] });
+    Object.assign(process, { openCalls: new Set(), answeredAtMs: Number.NEGATIVE_INFINITY });
+    process.answeredCountAtStart = this.#answeredCount;
     process.run = cluster.members().find(({ name }) => name === cluster.name).run;
     /** By run: the time at which another member was last taken off this one's list. */
     process.givenUpAtMs = new Map();
     for (const event of ['member-failed', 'member-left'])
       cluster.on(event, ({ run }) => process.givenUpAtMs.set(run, this.#nowMs()));
-    cluster.on('fault', process.node.fail);
+    cluster.on('fault', (error) => this.onFault(process, error));
     for (const topic of TOPICS) {
       const note = (event) => process.heard.push({ ...event, topic, atMs: this.#nowMs() });
       cluster.topic(topic).subscribe(([from, count]) => note({ from, count }), {
@@ -54,7 +63,13 @@ export class Workload {
     }
   };
 
+  onFault = (process, error) => {
+    if (process.isOutsider) this.#onError(process, error);
+    else process.node.fail(error);
+  };
+
   onGroup = (process) => {
+    process.id = process.group.status().id;
     const { clock, rng } = process.node;
     process.group.whileLeader((_, token) =>
       this.leaderships.push({ process, token, atMs: this.#nowMs() }),
@@ -63,10 +78,7 @@ export class Workload {
       if (this.isStopped || process.isClosing) return;
       process.problems.push({ atMs: this.#nowMs(), text: process.group.status().problem });
       this.publish(process);
-      const choice = randomBelow(rng, 6);
-      if (choice < 2) this.read(process);
-      else if (choice < 5) this.submit(process, { hasId: choice === 4 });
-      else this.#repeat(process);
+      if (!this.isIdle) this.#call(process);
       clock.schedule(clock.nowMs() + randomBelow(rng, this.pauseMsMax), step);
     };
     step();
@@ -107,6 +119,29 @@ export class Workload {
     }
   }
 
+  /** After a restore of all disks, any earlier command may be gone, and tokens begin further back. */
+  turnBack() {
+    const open = ({ process, item, calledAtMs, error }) => ({
+      process,
+      item,
+      calledAtMs,
+      error,
+      timeoutMs: 0,
+    });
+    this.submits = this.submits.map(open);
+    this.reads = [];
+    this.leaderships = [];
+    this.#answeredCount = 0;
+    for (const process of this.processes) process.isTurnedBack = true;
+  }
+
+  #call(process) {
+    const choice = randomBelow(process.node.rng, 6);
+    if (choice < 2) this.read(process);
+    else if (choice < 5) this.submit(process, { hasId: choice === 4 });
+    else this.#repeat(process);
+  }
+
   /** Submits a recent command with an id again, whichever member has sent it and however it ended. */
   #repeat(process) {
     const recent = this.submits.slice(-30).filter(({ hasId }) => hasId);
@@ -115,9 +150,21 @@ export class Workload {
 
   #record(list, call, outcome) {
     list.push(Object.assign(call, { calledAtMs: this.#nowMs() }));
-    return outcome.then(
-      (answer) => Object.assign(call, { answer, returnedAtMs: this.#nowMs() }),
-      (error) => Object.assign(call, { error, failedAtMs: this.#nowMs() }),
-    );
+    const { process, item } = call;
+    if (list !== this.fillers) process.openCalls.add(call);
+    const onAnswer = (answer) => {
+      process.openCalls.delete(call);
+      if (list === this.submits) {
+        process.answeredAtMs = this.#nowMs();
+        this.acknowledged.add(item);
+        this.#answeredCount = Math.max(this.#answeredCount, answer + 1);
+      }
+      return Object.assign(call, { answer, returnedAtMs: this.#nowMs() });
+    };
+    return outcome.then(onAnswer, (error) => {
+      process.openCalls.delete(call);
+      this.#onError(process, error);
+      return Object.assign(call, { error, failedAtMs: this.#nowMs() });
+    });
   }
 }
