@@ -94,7 +94,6 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/cluster/test/quiet-log.test.ts',
   'packages/cluster/test/released-data.test.ts',
   'packages/cluster/test/topics.test.ts',
-  'packages/federation-router/src/node/federated-server.test.ts',
   'packages/mesh/src/core/admission.property.test.ts',
   'packages/mesh/test/http-traffic.test.ts',
   'packages/mesh/test/proxy-rules.test.ts',
