@@ -1,7 +1,7 @@
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -45,3 +45,48 @@ test('the counter of the README gives no number twice, while a process is killed
   const all = [a, returned, b, c].flatMap(({ numbers }) => numbers());
   expect(new Set(all).size).toBe(all.length);
 });
+
+// Only an interactive shell expands `!` and numbers its jobs as the reader's does.
+for (const [shell, ...flags] of [
+  ['bash', '--norc', '-i'],
+  ['zsh', '-f', '-i'],
+] as const) {
+  const isInstalled = spawnSync(shell, ['-c', ':']).status === 0;
+  test.runIf(isInstalled)(
+    `the README's commands start, stop and restart counters in ${shell}`,
+    async () => {
+      const readme = readFileSync(new URL('../README.md', import.meta.url), 'utf8');
+      const [, start, prose = ''] =
+        /(export CLUSTER_SECRET.*?)```\n\n(.*?)\n\n/s.exec(readme) ?? [];
+      const [endOne, bringBack, endAll] = [...prose.matchAll(/`(.*?)`/g)].map(([, text]) => text);
+      const cwd = mkdtempSync(join(tmpdir(), 'konsul-counter-'));
+      onTestFinished(() => rmSync(cwd, { recursive: true, force: true, maxRetries: 5 }));
+      symlinkSync(program, join(cwd, 'counter.mjs'));
+      const env = { PATH: process.env['PATH'], HOME: cwd };
+      const child = spawn(shell, flags, { cwd, env, detached: true });
+      let isClosed = false;
+      // The pipes close when the shell and all counters have ended.
+      child.once('close', () => {
+        isClosed = true;
+      });
+      onTestFinished(() => void (isClosed || child.kill('SIGHUP')));
+      let output = '';
+      child.stdout.on('data', (bytes) => {
+        output += bytes;
+      });
+      child.stderr.resume();
+      const lately = () => new Set(output.match(/process \d+(?=: \d+\n)/g)?.slice(-6)).size;
+
+      for (const [command, count] of [
+        [start, 3],
+        [endOne, 2],
+        [bringBack, 3],
+      ]) {
+        child.stdin.write(`${command}\n`);
+        await expect.poll(lately).toBe(count);
+      }
+      child.stdin.write(`${endAll}\nwait; exit\n`);
+      await expect.poll(() => isClosed).toBe(true);
+    },
+  );
+}

@@ -1,6 +1,14 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { allCommandBlocks, commandBlocksOf, zshProblems } from './command-blocks.js';
+import { readText } from './checkout.js';
+import {
+  allCommandBlocks,
+  allDocuments,
+  commandBlocksOf,
+  inlineCommandsOf,
+  jobReferences,
+  zshProblems,
+} from './command-blocks.js';
 
 const blocks = allCommandBlocks();
 const documents = [...new Set(blocks.map(({ document }) => document))];
@@ -10,6 +18,21 @@ test.each(documents)('commands in %s have the same effect in bash and in zsh', (
     .filter((block) => block.document === document)
     .flatMap(({ line, text }) => zshProblems(text).map((problem) => `line ${line}: ${problem}`));
   expect(problems).toEqual([]);
+});
+
+test('commands in sentences have the same effect in both, and no command depends on job numbers', () => {
+  const problems = allDocuments().flatMap((path) => {
+    const text = readText(path);
+    const found = [...jobReferences(text), ...inlineCommandsOf(text).flatMap(zshProblems)];
+    return found.map((problem) => `${path}: ${problem}`);
+  });
+  expect(problems).toEqual([]);
+});
+
+test('commands and references to jobs are found in a sentence', () => {
+  const text = '`kill -9 %1` ends `one`, as does `kill $one`. `kill $(jobs -p)` ends all.';
+  expect(jobReferences(text)).toEqual(['kill -9 %1', '$(jobs -p)']);
+  expect(inlineCommandsOf(text)).toEqual(['kill -9 %1', 'kill $one', 'kill $(jobs -p)']);
 });
 
 // The shells to test with, if installed. macOS comes with zsh; on Debian, `interop/run-debian.sh`

@@ -18,10 +18,31 @@ export function commandBlocksOf(document: string, text: string): CommandBlock[] 
   }));
 }
 
+export function allDocuments(): string[] {
+  return listFiles().filter((path) => path.endsWith('.md') && !path.startsWith('.changeset/'));
+}
+
 export function allCommandBlocks(): CommandBlock[] {
-  return listFiles()
-    .filter((path) => path.endsWith('.md') && !path.startsWith('.changeset/'))
-    .flatMap((path) => commandBlocksOf(path, readText(path)));
+  return allDocuments().flatMap((path) => commandBlocksOf(path, readText(path)));
+}
+
+const JOB_NUMBER = /\b(?:kill|wait|fg|bg|disown) [^`\n;|&]*%\d+/g;
+const JOB_LIST = /\$\(jobs\b[^)]*\)|\bjobs -p *\|/g;
+
+/**
+ * Finds commands that depend on a shell's table of jobs, in blocks and in sentences. In zsh a loop
+ * takes a job's number itself, and `jobs -p` prints more than ids. `$!` is the same in every shell.
+ */
+export function jobReferences(text: string): string[] {
+  return [JOB_NUMBER, JOB_LIST].flatMap((pattern) => text.match(pattern) ?? []);
+}
+
+/** The commands of well-known programs inside a document's sentences, but no `[OPTIONS]` of a synopsis. */
+export function inlineCommandsOf(text: string): string[] {
+  return (
+    text.match(/(?<=`)(?:npm|npx|node|curl|dig|kill|export|kubectl|docker|pm2) [^`[\n]+(?=`)/g) ??
+    []
+  );
 }
 
 const HERE_DOCUMENT = /<<-?\s*(['"]?)(\w+)\1([^\n]*)\n[\s\S]*?^\s*\2$/gm;
