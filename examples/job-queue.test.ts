@@ -1,13 +1,23 @@
+import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { clusterPrograms, hasSignals } from '../test-support/cluster-programs.js';
 import { freePort } from '../test-support/free-port.js';
 
 type Job = { id: string; attempts: number; result: string | null };
+
+function askToStop(port: number | undefined, seconds: number) {
+  const script = fileURLToPath(new URL('job-queue/can-stop.js', import.meta.url));
+  return promisify(execFile)(process.execPath, [script, `${seconds}`], {
+    env: { PORT: `${port}` },
+  });
+}
 
 test.runIf(hasSignals)(
   'a kill of a worker and of the leader loses and doubles no job',
@@ -40,6 +50,7 @@ test.runIf(hasSignals)(
     expect(await readiness()).toBe(503);
     workers.push(...(await Promise.all([1, 2].map(start))));
     await expect.poll(readiness).toBe(200);
+    await Promise.all(workers.map((worker) => askToStop(worker.port, 60)));
     const get = async <Body>(at: number, path: string) =>
       (await (await fetch(`${workers[at]?.url}${path}`)).json()) as Body;
     const put = async (at: number, id: string) =>
@@ -69,7 +80,11 @@ test.runIf(hasSignals)(
       await workers[at]?.end('SIGKILL');
       await underWay;
       victim = undefined;
-      workers[at] = await start(at);
+      const survivor = workers[(at + 1) % 3];
+      await expect.poll(async () => (await fetch(`${survivor?.url}/can-stop`)).status).toBe(503);
+      expect((await fetch(`${survivor?.url}/ready`)).status).toBe(200);
+      await expect(askToStop(survivor?.port, 1)).rejects.toThrow('should not stop');
+      [workers[at]] = await Promise.all([start(at), askToStop(survivor?.port, 60)]);
       expect(await put(at, 'job-0')).toBe(200);
     }
 

@@ -4,7 +4,7 @@ WORKDIR /app
 COPY package.json package-lock.json ./
 COPY konsul-packages konsul-packages
 RUN npm ci --omit=dev --ignore-scripts && install -d -o node -g node /data
-COPY queue.js ./
+COPY queue.js can-stop.js ./
 USER 1000
 ENV DATA=/data HOST=0.0.0.0 PORT=8080
 EXPOSE 7950 8080

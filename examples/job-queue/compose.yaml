@@ -3,8 +3,10 @@
 x-worker: &worker
   build: .
   restart: unless-stopped
-  stop_grace_period: 60s
+  # A running job may take 30 s, and `close` 45 s.
+  stop_grace_period: 90s
   environment:
+    CLUSTER_NAME: ${CLUSTER_NAME:-jobs}
     PEERS: a,b,c
     CLUSTER_SECRET: ${CLUSTER_SECRET:?}
     OLD_CLUSTER_SECRET: ${OLD_CLUSTER_SECRET:-}

@@ -1,6 +1,6 @@
 // Three workers on one machine, under PM2. Set CLUSTER_SECRET and WEBHOOK, and make the folder `cwd`.
 //   pm2 start ecosystem.config.cjs
-//   pm2 reload jobs --parallel 1
+//   pm2 reload jobs --parallel 1 --update-env
 module.exports = {
   apps: [
     {
@@ -15,7 +15,7 @@ module.exports = {
       wait_ready: true,
       listen_timeout: 30_000,
       // The default of 1.6 s would cut a running job and `close` short.
-      kill_timeout: 60_000,
+      kill_timeout: 90_000,
       env: { PORT: 8080 },
     },
   ],

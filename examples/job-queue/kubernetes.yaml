@@ -27,6 +27,7 @@ kind: PodDisruptionBudget
 metadata:
   name: jobs
 spec:
+  # This limits drains. A rollout ignores it.
   maxUnavailable: 1
   selector:
     matchLabels: { app: jobs }
@@ -38,16 +39,19 @@ metadata:
 spec:
   serviceName: jobs-peers
   replicas: 3
-  # The first pod cannot become ready alone. Updates still replace one pod at a time.
+  # The first pod cannot become ready alone. An update replaces one pod at a time, but goes on while
+  # a pod with a lower number is not ready. So ask each pod first: node can-stop.js
   podManagementPolicy: Parallel
+  # A new pod must stay ready this long before the next one stops. It gets traffic at once.
+  minReadySeconds: 10
   selector:
     matchLabels: { app: jobs }
   template:
     metadata:
       labels: { app: jobs }
     spec:
-      # A running job may take 30 s, and `close` follows it.
-      terminationGracePeriodSeconds: 60
+      # `preStop` and a running job may take 30 s each, and `close` follows them.
+      terminationGracePeriodSeconds: 90
       automountServiceAccountToken: false
       affinity:
         # Each pod has an address of its own, so the cluster cannot see that two share a node.
@@ -84,9 +88,10 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 2
           lifecycle:
-            # The Service needs a moment to stop sending requests here.
+            # The Service needs a moment to stop sending requests here. Then wait for a member that
+            # is restarting. The pod stops after this hook, also if it fails.
             preStop:
-              exec: { command: [sleep, "5"] }
+              exec: { command: [sh, -c, "sleep 5; node can-stop.js 25"] }
           resources:
             requests: { cpu: 100m, memory: 256Mi }
           securityContext:

@@ -32,6 +32,7 @@ function apply(database, { type, id, body, leaseMs, result }, { nowMs }) {
 }
 
 const cluster = await startCluster({ name, port, peers: PEERS, secret }); // cluster
+cluster.on('fault', () => process.exit(1)); // cluster
 process.send?.('ready'); // PM2 then stops the worker that holds this one's directory
 const machine = sqliteMachine({ open: (path) => new Database(path), schema, apply }); // cluster
 const group = await cluster.replicate({ directory: DATA, expect: 3, commands, machine }); // cluster
@@ -45,6 +46,7 @@ const LIST = 'SELECT id, attempts, result FROM jobs ORDER BY rowid';
 app.get('/jobs', () => group.read(() => machine.database.prepare(LIST).all()));
 app.get('/status', async () => group.status()); // cluster
 app.get('/ready', (_, reply) => reply.code(cluster.status().isReady ? 200 : 503).send()); // cluster
+app.get('/can-stop', (_, reply) => reply.code(cluster.status().canStop ? 200 : 503).send()); // cluster
 console.log(`listening at ${await app.listen({ host: HOST, port: Number(PORT) })}`);
 
 async function runOneJob() {

@@ -24,7 +24,7 @@ const cluster = await startCluster({
   name: 'ledger',
   peers: PEERS,
   advertise: ADVERTISE,
-  secret: SECRETS.split(','),
+  secret: SECRETS?.split(',') ?? [process.env.CLUSTER_SECRET, process.env.OLD_CLUSTER_SECRET],
   methods: [echo.handle((key) => key)],
 });
 // PM2 then stops the worker that holds this one's directory.

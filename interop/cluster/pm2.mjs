@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { silentLogger, startCluster } from '@konsul/cluster';
 import ecosystem from '../../examples/job-queue/ecosystem.config.cjs';
 import { ip, isInOwnNetwork } from '../../test-support/processes/separate-network.mjs';
 import { step } from '../peers/peer-test.mjs';
@@ -20,6 +21,7 @@ async function test({ directory, ledgers }) {
   const env = {
     PATH: process.env.PATH,
     HOME: directory,
+    CLUSTER_SECRET: newSecret(),
     PM2_HOME: home,
     PM2_DISABLE_VERSION_CHECK: 'true',
     PM2_DISCRETE_MODE: 'true',
@@ -31,7 +33,7 @@ async function test({ directory, ledgers }) {
     ...ecosystem.apps[0],
     script: PROGRAM,
     cwd: directory,
-    env: { SECRETS: newSecret(), LEDGERS: ledgers.folder },
+    env: { LEDGERS: ledgers.folder },
   };
   writeFileSync(join(directory, 'ecosystem.json'), JSON.stringify({ apps: [app] }));
   let pids;
@@ -42,17 +44,32 @@ async function test({ directory, ledgers }) {
     await ledgers.working(pids);
   };
 
-  const reloads = [['--parallel', '1'], ['--parallel', '1'], []];
+  // The first two change the secret, as docs/guides/deploy-a-cluster.md does.
+  const oldSecret = env.CLUSTER_SECRET;
+  const inTurn = ['--parallel', '1', '--update-env'];
+  const reloads = [
+    [inTurn, { CLUSTER_SECRET: newSecret(), OLD_CLUSTER_SECRET: oldSecret }],
+    [inTurn, { OLD_CLUSTER_SECRET: '' }],
+    [[], {}],
+  ];
   // The daemon of PM2 is no child of this process, and would outlive a failed or interrupted test.
   const killDaemon = () => pm2('kill');
   process.once('exit', killDaemon);
   for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1));
   await step('pm2 start', () => deploy('start', 'ecosystem.json'));
-  for (const flags of reloads) {
+  for (const [flags, variables] of reloads) {
+    Object.assign(env, variables);
     const words = ['reload', app.name, ...flags];
     await step(`pm2 ${words.join(' ')}`, () => deploy(...words));
   }
   await step('nothing is lost or doubled', () => ledgers.check(pids));
+  await step('the old secret is refused', async () => {
+    const started = startCluster({ name: 'ledger', secret: oldSecret, logger: silentLogger });
+    await assert.rejects(
+      started.then((cluster) => cluster.close()),
+      { code: 'WRONG_SECRET' },
+    );
+  });
   await step('pm2 kill', () => void killDaemon());
   process.off('exit', killDaemon);
   const all = ledgers.read();

@@ -26,6 +26,15 @@ export async function checkJobQueue(api) {
     assert.deepEqual([status.expectedPods, status.desiredHealthy], [3, 2]);
     return items;
   });
+  const [, script] = /node (\S+)/.exec(
+    pod.spec.containers[0].lifecycle.preStop.exec.command.at(-1),
+  );
+  const image = readFileSync(join(ownCheckout, 'examples/job-queue/Dockerfile'), 'utf8');
+  assert.match(
+    image,
+    new RegExp(`^COPY .*${script}`, 'm'),
+    'the image needs the script of preStop',
+  );
   const peers = pod.spec.containers[0].env.find(({ name }) => name === 'PEERS').value;
   const { spec } = await get(`services/${peers}`);
   assert.deepEqual([spec.clusterIP, spec.publishNotReadyAddresses], ['None', true]);

@@ -23,7 +23,9 @@ test.each([
 ])('the secret %s gets a warning that does not show it', (secret, text) => {
   expect(warningsOf({ secret })).toEqual([expect.stringContaining(text)]);
   expect(warningsOf({ secret })[0]).not.toContain(secret.slice(1, -1));
-  expect(warningsOf({ secret: [random(0), Buffer.from(secret)] })[0]).toMatch(/^the old secret/);
+  expect(warningsOf({ secret: [random(0), Buffer.from(secret)] })[0]).toMatch(
+    new RegExp(`^the old secret.*${text}`),
+  );
 });
 
 test.each(['hex', 'base64', 'base64url'])('random secrets in %s get no warning', (encoding) => {
@@ -48,6 +50,13 @@ test.each(['"a,[::1]:2"', "'a', '[::1]:2'", '["a", "[::1]:2"]', '"a [::1]:2"\r\n
     ]);
   },
 );
+
+test('an old secret gets a warning until its variable is empty', () => {
+  expect(warningsOf({ secret: [random(0), random(1)] })).toEqual([
+    expect.stringContaining('still admits'),
+  ]);
+  expect(warningsOf({ secret: [random(0), ''] })).toEqual([]);
+});
 
 test('ordinary peers and directories get no warning', () => {
   expect(warningsOf({ peers: 'jobs_a, null.example, fe80::1%eth0, fe80::2%eth0' })).toEqual([]);

@@ -16,6 +16,9 @@ const TWO_SECRETS = /^[\w+/=-]{32,}[\s,;]+[\w+/=-]{32,}$/;
 const DISTINCT_COUNT_MIN = 6;
 
 const UNREPLACED = 'holds a variable that was not replaced by its value';
+/** A process manager can keep a variable that the operator has removed. */
+const OLD_SECRET =
+  'the old secret still admits its holders; remove it once all members have the new one';
 const KEPT_QUOTES = 'is enclosed in quotes, as "docker run --env-file" leaves them';
 
 /**
@@ -24,12 +27,12 @@ const KEPT_QUOTES = 'is enclosed in quotes, as "docker run --env-file" leaves th
  */
 export function optionWarnings(options: ClusterOptions): readonly string[] {
   const hasSecret = options.tls === undefined && options.network === undefined;
+  const secrets = hasSecret ? secretsOf(options) : [];
   return [
     textWarning('name', options.name),
     peersWarning([options.peers ?? []].flat().join(',')),
-    ...(hasSecret ? secretsOf(options) : []).map((secret, at) =>
-      secretWarning(at === 0 ? 'secret' : 'the old secret', secret),
-    ),
+    ...secrets.map((secret, at) => secretWarning(at === 0 ? 'secret' : 'the old secret', secret)),
+    secrets.length > 1 ? OLD_SECRET : undefined,
   ].filter((warning) => warning !== undefined);
 }
 
