@@ -92,14 +92,20 @@ test.each(SEEDS)('a member whose public address changes turns unready (seed %d)'
   expect(sim.problemOf('n3')).toContain('Set advertise');
 });
 
-test("a process that announces another member's address is the one that is unready", async () => {
+test.each(SEEDS)("a process with a member's address does it no harm (seed %d)", async (seed) => {
   const advertise = {};
-  const sim = routedCluster({ count: 2, advertise });
+  const sim = routedCluster({ seed, expect: 3, advertise });
   await sim.settle();
-  advertise.n3 = sim.world.addressOf('n1');
-  sim.add('n3');
-  await sim.staysReady(['n1', 'n2'], 40_000);
-  expect(sim.problemOf('n3')).toContain('Set advertise');
+  const members = sim.at('n2').cluster.members();
+  const lineCount = sim.log.length;
+  advertise.n4 = sim.world.addressOf('n1');
+  sim.add('n4');
+  await sim.staysReady(['n1', 'n2', 'n3'], 40_000);
+  expect(sim.problemOf('n4')).toContain('Set advertise');
+  await sim.close('n4');
+  await sim.staysReady(['n1', 'n2', 'n3'], 10_000);
+  expect(sim.log.slice(lineCount).filter(({ node }) => node !== 'n4')).toEqual([]);
+  expect(sim.at('n2').cluster.members()).toEqual(members);
 });
 
 test.each(SEEDS)('partitions and broken links leave all ready (seed %d)', async (seed) => {

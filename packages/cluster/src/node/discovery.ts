@@ -13,12 +13,14 @@ import type { Membership } from './membership.js';
 import type { PeerResolver, ResolvedPeers } from './peer-resolver.js';
 import type { Port } from './port.js';
 import { tlsRefusalOf } from './tls-refusal.js';
-import { sleep } from './waiting.js';
+import { sleep, within } from './waiting.js';
 
 const ROUND_MS = 5_000;
 /** Members that start together find each other sooner. */
 const EARLY_ROUND_MS = 500;
 const EARLY_ROUND_COUNT = 10;
+/** Many NATs drop a dial to their own outer address, which must not delay the start for long. */
+const OWN_DIAL_MS = 500;
 const ADDRESS_COUNT_PER_ROUND = 32;
 const FAILED_COUNT_PER_ROUND = 3;
 
@@ -120,7 +122,10 @@ export class Discovery {
     const join = this.#lastJoin.then(async () => {
       if (this.#stopping.aborted || isOwnRun) return;
       if (isDuplicate) await port.ask(place, true);
-      else if (membership.member(memberName)?.status !== 'alive') await membership.join(place);
+      else if (membership.member(memberName)?.status !== 'alive') {
+        if (await this.#isAddressTaken()) return this.#parts.onMet(port.endpoint, membership.name);
+        await membership.join(place);
+      }
       this.#parts.onMet(place, memberName);
     });
     this.#lastJoin = join.catch(() => undefined);
@@ -128,6 +133,18 @@ export class Discovery {
       () => void this.#faults.clear(address, 'a peer has accepted this member', { address }),
       () => this.#explainRefusal(place),
     );
+  }
+
+  /** Whether this member's address leads to another member, which a first join would displace. */
+  async #isAddressTaken(): Promise<boolean> {
+    const { port, host, membership } = this.#parts;
+    if (membership.all().length > 1) return false;
+    const isTaken = async (useTls: boolean): Promise<boolean> => {
+      const found = await port.ask(port.endpoint, useTls).catch(() => undefined);
+      const isMember = found?.clusterName === port.pool.identity.datacenter;
+      return isMember && found.memberName === membership.name && found.run !== port.run;
+    };
+    return (await within(host.clock, OWN_DIAL_MS, isTaken(false))) === true && isTaken(true);
   }
 
   /** TLS has failed for good if the peer still answers without it; otherwise it is just stopping. */
