@@ -70,7 +70,7 @@ export function suite(groups: readonly TestGroup[], { isBrief = false } = {}): V
   const reporters: Reporters = isBrief
     ? [new PackageSummary(), ['minimal', { summary: true }]]
     : ['default'];
-  if (outputFile) reporters.push(['json', { outputFile }]);
+  if (outputFile) reporters.push('json');
   useTemporaryFolder();
   const projects = groups.map(({ name, include, exclude = [], hasRealClock = false }) => {
     const config = packageTests(name, { hasRealClock });
@@ -82,6 +82,7 @@ export function suite(groups: readonly TestGroup[], { isBrief = false } = {}): V
     test: {
       projects,
       reporters,
+      ...(outputFile && { outputFile }),
       maxWorkers: WORKERS,
       sequence: { sequencer: ProgramsFirst },
       coverage: {
