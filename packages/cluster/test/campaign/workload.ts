@@ -69,7 +69,8 @@ export class Workload {
   };
 
   onGroup = (process) => {
-    process.id = process.group.status().id;
+    const { id, raft: raftAtStart } = process.group.status();
+    Object.assign(process, { id, raftAtStart });
     const { clock, rng } = process.node;
     process.group.whileLeader((_, token) =>
       this.leaderships.push({ process, token, atMs: this.#nowMs() }),

@@ -78,11 +78,13 @@ export async function restoreAll(operator) {
   const { leader } = await operator.roles();
   sim.at(leader).isOutsider = false;
   await operator.sleep(0, 6_000);
-  start(late);
+  if (late.length > 0) start(late);
   await operator.sleep(4_000);
   const { items } = sim.at(leader).machine;
   const hasForked = ({ machine }) => machine.items.some((item, at) => item !== (items[at] ?? item));
-  const forked = sim.running().filter(hasForked);
+  // Entries that repeat a command change no state, but make another history all the same.
+  const isAhead = (one) => one.raftAtStart.commitIndex > sim.at(leader).raftAtStart.lastIndex;
+  const forked = sim.running().filter((one) => hasForked(one) || isAhead(one));
   for (const process of sim.running()) process.isOutsider = forked.includes(process);
   if (forked.length === 0) return;
   for (const process of forked) process.ownFault = 'its log is of another history';
