@@ -1,2 +1,3 @@
 // Stryker needs isolated test files: with the package's shared modules, it runs no test after the first failure.
+// biome-ignore lint/style/noDefaultExport: Vitest reads the default export.
 export default { test: { include: ['src/core/**/*.test.ts'], testTimeout: 60_000 } };
