@@ -23,6 +23,8 @@ export function viewOf({
   reports = {},
   others = [],
   leaderlessMs = 0,
+  ledMs = 0,
+  readsFailingMs = 0,
   ...differences
 } = {}) {
   const { id: ownId = 'a' } = own;
@@ -69,6 +71,8 @@ export function viewOf({
     contacts: new Map(contacts),
     log,
     leaderlessMs,
+    ledMs,
+    readsFailingMs,
   };
 }
 

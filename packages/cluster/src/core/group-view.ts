@@ -36,6 +36,8 @@ export interface Health {
   readonly missing: readonly string[];
   /** The voters that have stored nothing for seconds, although they lack entries. */
   readonly stalled: readonly string[];
+  /** The servers, also spares, that have not answered for seconds. */
+  readonly silent: readonly string[];
   /** The configuration is committed, and no change of it is under way. */
   readonly isSettled: boolean;
   /** Too few voters store entries, so no command is committed. */
@@ -79,6 +81,10 @@ export interface GroupView {
   readonly log: LogView;
   /** The time since this server last knew a leader, or has started. */
   readonly leaderlessMs: number;
+  /** The time for which it has known its present leader. */
+  readonly ledMs: number;
+  /** The time for which all reads at this server have failed; 0 if none is tried. */
+  readonly readsFailingMs: number;
 }
 
 /** A server that is asked answers at least this often. */

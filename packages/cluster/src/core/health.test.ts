@@ -1,8 +1,21 @@
 import { expect, test } from 'vitest';
 import { FAILED, HANGS, viewOf } from '../../test/views.js';
-import { canStop, healthOf, isReadyWithoutAllVoters, missingVotersProblem } from './health.js';
+import {
+  canStop,
+  healthOf,
+  isReadyWithoutAllVoters,
+  isUnheard,
+  missingVotersProblem,
+} from './health.js';
 
-const WELL = { voters: [...'abc'], missing: [], stalled: [], isSettled: true, isStalled: false };
+const WELL = {
+  voters: [...'abc'],
+  missing: [],
+  stalled: [],
+  silent: [],
+  isSettled: true,
+  isStalled: false,
+};
 
 test.each([
   ['is a little slow', { progress: { c: { lastContactMs: 999, lastProgressMs: 999 } } }, [], []],
@@ -42,6 +55,26 @@ test.each([
   ['a voter without news', 'b', { a: null }, false],
 ])('canStop of %s', (_, id, reports, expected) => {
   expect(canStop(viewOf({ own: { id }, servers: { d: {} }, reports }))).toBe(expected);
+});
+
+test.each([
+  [5_000, { ageMs: 5_000 }, true],
+  [5_000, null, true],
+  [4_999, { ageMs: 60_000 }, false],
+  [60_000, { ageMs: 4_999 }, false],
+  [0, { health: healthOf(viewOf({ progress: { b: { lastContactMs: 5_000 } } })) }, true],
+  [0, { health: healthOf(viewOf({ progress: { b: { lastContactMs: 4_999 } } })) }, false],
+])(
+  'a follower is unheard after 5 s without an answer in either direction: %#',
+  (ledMs, a, expected) => {
+    expect(isUnheard(viewOf({ own: { id: 'b' }, ledMs, reports: { a } }))).toBe(expected);
+  },
+);
+
+test("failing reads count at a follower, but a leader's problem would stop its commands", () => {
+  const at = (id, readsFailingMs) =>
+    isUnheard(viewOf({ own: { id }, ledMs: 9_000, readsFailingMs }));
+  expect([at('b', 4_999), at('b', 5_000), at('a', 5_000)]).toEqual([false, true, false]);
 });
 
 test('nobody can stop without a leader, or in a group of two', () => {

@@ -49,9 +49,21 @@ export function healthOf(view: GroupView): Health | undefined {
     voters,
     missing: voters.filter((id) => !isPresent(view, id)),
     stalled,
+    silent: [...log.progress]
+      .filter(([, one]) => one.lastContactMs >= STALLED_MS)
+      .map(([id]) => id),
     isSettled: isSettled(log),
     isStalled: stalled.length > 0 && !isQuorum(log, stores),
   };
+}
+
+/** Whether a follower hears its leader, while its own calls or answers have not arrived for seconds. */
+export function isUnheard(view: GroupView): boolean {
+  const { own, log, contacts, ledMs, readsFailingMs } = view;
+  if (log.leaderId === own.id) return false;
+  const ageMs = contacts.get(log.leaderId ?? '')?.ageMs ?? ledMs;
+  const unansweredMs = Math.min(Math.max(ageMs, readsFailingMs), ledMs);
+  return unansweredMs >= STALLED_MS || healthOf(view)?.silent.includes(own.id) === true;
 }
 
 /** Whether the group keeps its majority without this server. False if that is not known. */

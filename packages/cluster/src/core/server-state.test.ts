@@ -29,6 +29,7 @@ test('the states are those of the table in ADR 50', () => {
 
 test.each([
   ['all are well', {}],
+  ['it is a spare', { leaderId: 'b', voters: [...'bc'] }],
   ["one voter's disk hangs", { reports: { c: HANGS } }],
   ['the leader has sent no report', { leaderId: 'b' }],
   ['a recovered server is dead', { servers: { b: { ...FAILED, recovery: recovery('b', 5) } } }],
@@ -45,7 +46,18 @@ test.each([
   ['two-groups', /there are two groups/, { servers: { x: { group: 'x', expect: 1 } } }],
   ['disk-hangs', /this server's disk does not answer/, { reports: { a: HANGS } }],
   ['other-history', /leader lacks.*stop all other members.*move its directory aside/, DIVERGED],
-  ['not-added', /leader to add it.*with their directories$/, { ...NO_LEADER, voters: [] }],
+  [
+    'not-added',
+    /leader to add it.*with their directories$/,
+    { ...NO_LEADER, voters: [], learners: [] },
+  ],
+  ['not-added', /leader to add it/, { ...NO_LEADER, voters: [...'xyz'], learners: [] }],
+  ['not-added', /catching up/, { leaderId: 'b', voters: [...'xyz'], learners: [] }],
+  [
+    'no-progress',
+    /b:1, but gets no answers/,
+    { leaderId: 'b', ledMs: 5_000, reports: { b: null } },
+  ],
   [
     'no-leader',
     /^no leader is known; 2 of 3 voters are here$/,

@@ -1,6 +1,6 @@
 import { rivalProblem } from './founding.js';
 import { allVoters, type GroupView, isMajority, nameOf, reportOf } from './group-view.js';
-import { healthOf } from './health.js';
+import { healthOf, isUnheard } from './health.js';
 import {
   compareLogs,
   isAlive,
@@ -117,8 +117,12 @@ function ownFault(view: GroupView): Condition | undefined {
   return { state: 'other-history', problem };
 }
 
+/** A log that does not name its server may end at voters that were replaced long ago. */
 function notAdded(view: GroupView): Condition | undefined {
-  if (view.log.voters.length > 0) return undefined;
+  const { own, log } = view;
+  if ([...allVoters(log), ...log.learners].includes(own.id)) return undefined;
+  if (log.leaderId !== undefined)
+    return { state: 'not-added', problem: 'this server is catching up' };
   const head =
     "this server waits for the group's leader to add it. If the group has no majority, start its " +
     'voters with their directories';
@@ -160,6 +164,10 @@ function fewVoters(view: GroupView): Condition | undefined {
 }
 
 function noProgress(view: GroupView): Condition | undefined {
+  if (isUnheard(view)) {
+    const problem = `this server hears its leader ${nameOf(view, view.log.leaderId ?? '')}, but gets no answers from it; check this member's address and links`;
+    return { state: 'no-progress', problem };
+  }
   const health = healthOf(view);
   if (health?.isStalled !== true) return undefined;
   const problem = `too few voters store commands: ${namesOf(view, health.stalled)} answers, but stores nothing. Check its disk and its status`;

@@ -130,7 +130,7 @@ export class GroupLog {
       ? ['the leader of another Raft group sends to this server', TWO_GROUPS_CURE]
       : [
           'this server has committed entries that its Raft leader lacks, and cannot follow',
-          'two groups were bootstrapped, or one was recovered; save the data of this server, and add it again with an empty directory and a new id',
+          'two groups were bootstrapped, one was recovered, or disks were restored from different times; save the data of this server, and add it again with an empty directory and a new id',
         ];
     this.#errors.raise(from, message, message, { ...this.#peer(from), reason, cure });
   }

@@ -112,6 +112,10 @@ export class GroupServer {
     void this.#run();
   }
 
+  noteRead(isAnswered: boolean): void {
+    this.#observer.noteRead(isAnswered);
+  }
+
   noteReady(): void {
     const { own } = this.#local;
     const { recover, host } = this.#parts;

@@ -10,6 +10,8 @@ import type { Reports } from './reports.js';
 
 /** A voter that cannot campaign never forgets its leader, so the last contact counts. */
 const LEADER_CONTACT_MS = 2_000;
+/** A read that keeps failing does so at least this often. */
+const READ_GAP_MS = 3_000;
 
 export interface ObserverParts extends ServerParts {
   readonly local: LocalServer;
@@ -22,7 +24,8 @@ export class Observer {
   readonly #parts: ObserverParts;
   readonly #disk: DiskWatch;
   readonly #startedAtMs: number;
-  #leaderlessSinceMs: number | undefined;
+  #leader: { readonly id: string | undefined; readonly sinceMs: number } | undefined;
+  #failedReads: { readonly firstMs: number; readonly lastMs: number } | undefined;
   #closingAtMs: number | undefined;
 
   constructor(parts: ObserverParts) {
@@ -40,8 +43,18 @@ export class Observer {
     this.#closingAtMs ??= this.#parts.host.clock.nowMs();
   }
 
+  noteRead(isAnswered: boolean): void {
+    if (isAnswered) this.#failedReads = undefined;
+    else {
+      const lastMs = this.#parts.host.clock.nowMs();
+      this.#failedReads = { firstMs: this.#failedReads?.firstMs ?? lastMs, lastMs };
+    }
+  }
+
   tick(): void {
-    const { local, reports, membership } = this.#parts;
+    const { local, reports, membership, host } = this.#parts;
+    if (host.clock.nowMs() - (this.#failedReads?.lastMs ?? 0) > READ_GAP_MS)
+      this.#failedReads = undefined;
     if (local.raft !== undefined) this.#disk.tick(local.raft.status());
     reports.forgetAllBut(membership.all());
   }
@@ -62,9 +75,13 @@ export class Observer {
     }
     const closingMs = nowMs - (this.#closingAtMs ?? nowMs);
     contacts.set(own.id, { report: this.#reportOf(status), ageMs: 0, closingMs });
-    this.#leaderlessSinceMs = status.leader ? undefined : (this.#leaderlessSinceMs ?? nowMs);
-    const leaderlessMs = nowMs - (this.#leaderlessSinceMs ?? nowMs);
-    return { own, members, servers, contacts, log: logViewOf(status), leaderlessMs };
+    const log = logViewOf(status);
+    if (this.#leader === undefined || this.#leader.id !== log.leaderId)
+      this.#leader = { id: log.leaderId, sinceMs: nowMs };
+    const lastedMs = nowMs - this.#leader.sinceMs;
+    const [leaderlessMs, ledMs] = log.leaderId === undefined ? [lastedMs, 0] : [0, lastedMs];
+    const readsFailingMs = nowMs - (this.#failedReads?.firstMs ?? nowMs);
+    return { own, members, servers, contacts, log, leaderlessMs, ledMs, readsFailingMs };
   }
 
   report(): Report {

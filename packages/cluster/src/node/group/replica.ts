@@ -190,9 +190,13 @@ export class Replica {
       const index = await (reading && within(clock, endMs - clock.nowMs(), reading))?.catch(
         (error) => {
           if (isRaftError(error)) reason = reasonOf(error);
+          if (isRaftError(error, 'DROPPED')) server.noteRead(false);
         },
       );
-      if (index !== undefined) return await query();
+      if (index !== undefined) {
+        server.noteRead(true);
+        return await query();
+      }
       await server.changes.next();
     }
     throw new ClusterError(

@@ -117,7 +117,10 @@ export class Reports {
     const method = voters === undefined ? SERVER_METHOD : VOTERS_METHOD;
     const answer = await this.#links.call(member, method, NOTHING, ATTEMPT);
     if (voters === undefined || answer.length > 0) return { run };
-    return { run, health: { voters, missing: [], stalled: [], isSettled: true, isStalled: false } };
+    return {
+      run,
+      health: { voters, missing: [], stalled: [], silent: [], isSettled: true, isStalled: false },
+    };
   }
 
   #note(report: Partial<Report> & Pick<Report, 'run'>, atMs: number): void {
