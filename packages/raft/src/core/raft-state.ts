@@ -200,6 +200,10 @@ export class RaftState {
     return { term: this.term, votedFor: this.votedFor, commitIndex: this.commitIndex };
   }
 
+  get isDiverged(): boolean {
+    return this.divergedAtIndex === this.commitIndex;
+  }
+
   get isSelfVoter(): boolean {
     return isVoter(this.configuration, this.id);
   }

@@ -81,7 +81,7 @@ export function describe(state: RaftState): RaftStatus {
     cachedBytes: state.log.windowBytes,
     heldMessageCount: state.outbox.heldCount,
     isStorageStalled: state.isStorageStalled,
-    isDiverged: state.divergedAtIndex === state.commitIndex,
+    isDiverged: state.isDiverged,
     peers: leader === undefined ? [] : [...leader.progress.values()].map(describePeer),
   };
 }

@@ -93,7 +93,7 @@ describe('recovery after the loss of a quorum', () => {
   });
 
   it.each([5, 60])(
-    'keeps a survivor with %i further commands from answering reads',
+    'keeps a survivor with %i further commands from reads, and from snapshots',
     async (count) => {
       const { cluster, server } = await survivor();
       const others = [...cluster.servers.values()].filter((one) => one !== server);
@@ -113,6 +113,10 @@ describe('recovery after the loss of a quorum', () => {
         code: 'DROPPED',
       });
       expect([server, other].map(({ raft }) => raft.status().isDiverged)).toEqual([false, true]);
+      for (let at = 0; at < 120; at += 1)
+        await cluster.until(server.raft.propose(command('later', 'v')));
+      await cluster.pass(2_000);
+      expect(other.machine.values.has('given up')).toBe(true);
       await cluster.stop();
     },
   );

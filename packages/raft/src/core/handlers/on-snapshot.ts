@@ -1,6 +1,7 @@
 import { noteApplied } from '../apply.js';
 import { commitTo } from '../commit.js';
 import { compact } from '../compaction.js';
+import { contradictsCommit, noteDivergence } from '../divergence.js';
 import type { SnapshotMetadata } from '../entry.js';
 import type {
   SnapshotInstalledInput,
@@ -32,6 +33,12 @@ import { noteMatch } from './on-append-response.js';
  */
 export function onSnapshotOffer(state: RaftState, offer: SnapshotOffer): void {
   if (!followLeader(state, offer)) {
+    answerOffer(state, offer, { isInstalled: false, index: 0 });
+    return;
+  }
+  // A snapshot would erase the only copy of the entries that this leader lacks.
+  if (state.isDiverged || contradictsCommit(state, offer.snapshot.index, offer.snapshot.term)) {
+    noteDivergence(state, offer.from);
     answerOffer(state, offer, { isInstalled: false, index: 0 });
     return;
   }
