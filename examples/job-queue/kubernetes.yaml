@@ -51,7 +51,7 @@ spec:
       labels: { app: jobs }
     spec:
       # `preStop` and a running job may take 30 s each, and `close` follows them.
-      terminationGracePeriodSeconds: 90
+      terminationGracePeriodSeconds: 120
       automountServiceAccountToken: false
       affinity:
         # Each pod has an address of its own, so the cluster cannot see that two share a node.

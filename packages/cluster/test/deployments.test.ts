@@ -51,6 +51,15 @@ describe('closing', () => {
     expect(logged(sim, 'timed out')).toEqual([]);
   });
 
+  test('voters whose disks pause while they close still hand their votes over', async () => {
+    const sim = await working({ count: 6 });
+    const voters = votersOf(sim);
+    for (const name of voters)
+      sim.world.clock.schedule(sim.world.clock.nowMs() + 8_000, sim.hangDisk(name));
+    await sim.closeTogether(voters);
+    expect(await add(sim, sim.running()[0].name, 'b')).toBe(1);
+  });
+
   test('a voter whose vote cannot move says so', async () => {
     const sim = await working({ count: 4 });
     const [last, ...others] = votersOf(sim);

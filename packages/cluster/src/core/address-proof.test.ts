@@ -37,10 +37,9 @@ function reachedBy(witness, atMs = 0) {
   return proof;
 }
 
-/** Runs a check at 10 s. */
-function check(proof, reports, machine = {}) {
-  proof.begin(reports, 10_000);
-  proof.end(10_000, reports, () => ({ hasMoved: false, ...machine }));
+function check(proof, reports, machine = {}, atMs = 10_000) {
+  proof.begin(reports, atMs);
+  proof.end(atMs, reports, () => ({ hasMoved: false, ...machine }));
   return proof.problem;
 }
 const thrice = (...given) => [check(...given), check(...given), check(...given)];
@@ -105,12 +104,21 @@ describe('an address that was reached', () => {
 
   test.each([
     ['a packet', (proof) => proof.onReached(peer.announced, 1)],
-    ['a check without answers', (proof) => check(proof, [])],
+    ['a minute without answers', (proof) => check(proof, [], {}, 70_000)],
   ])('gets three new checks after %s', (_, interrupt) => {
     const proof = reachedBy(peer);
     thrice(proof, [missed(peer)]);
     interrupt(proof);
     expect(thrice(proof, [missed(peer)])).toEqual([undefined, undefined, UNREACHED]);
+  });
+
+  test('stays wrong while its only witness restarts', () => {
+    const proof = reachedBy(peer);
+    thrice(proof, [missed(peer)]);
+    expect([check(proof, [], {}, 69_999), check(proof, [missed(peer)])]).toEqual([
+      UNREACHED,
+      UNREACHED,
+    ]);
   });
 
   test('is a fault once the machine has lost it', () => {

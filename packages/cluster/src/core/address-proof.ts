@@ -5,6 +5,8 @@ import { someOf } from './member.js';
 const QUIET_MS = 3_000;
 /** A single check can fail because a partition began during it, or because the process was paused. */
 const FAILED_CHECK_COUNT = 3;
+/** A verdict outlasts the restart of its only witness. After this time the member serves alone. */
+const VERDICT_MS = 60_000;
 
 /** Another process of this cluster, which can be asked to dial this member's address. */
 export interface Witness {
@@ -45,6 +47,7 @@ export class AddressProof {
   #reachedAtMs = Number.NEGATIVE_INFINITY;
   #isReachedFromAfar = false;
   #failedCount = 0;
+  #failedAtMs = 0;
   #unreached: AddressProblem | undefined;
   #duplicate: AddressProblem | undefined;
   /** The processes of one machine reach each other at a wrong address, too. */
@@ -93,6 +96,7 @@ export class AddressProof {
     const name = formatEndpoint(this.#own);
     const doubles = reports.filter((one) => this.isOwn(one.announced) && one.found === 'other-run');
     this.#duplicate = doubles.length > 0 ? duplicate(name, doubles) : undefined;
+    const verdict = this.#unreached;
     this.#unreached = undefined;
     if (this.isReachedSince(startMs - QUIET_MS)) return;
 
@@ -100,6 +104,11 @@ export class AddressProof {
     const wasProven = this.#isProven();
     // A member that is bound to the lost address cannot ask anybody.
     const hasFailed = reports.length > 0 || (hasMoved && wasProven);
+    if (hasFailed) this.#failedAtMs = startMs;
+    else if (verdict !== undefined && startMs - this.#failedAtMs < VERDICT_MS) {
+      this.#unreached = verdict;
+      return;
+    }
     this.#failedCount = hasFailed ? this.#failedCount + 1 : 0;
     if (this.#failedCount < FAILED_CHECK_COUNT) {
       if (hasFailed && !wasProven) this.#unreached = unreached(name, reports);

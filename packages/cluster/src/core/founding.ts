@@ -12,6 +12,7 @@ import {
 
 /** A founder waits until the members have not changed for this long. */
 export const STILL_MS = 2_000;
+export const ABANDON_PREFIX = 'empty-';
 
 /** The facts by which a server chooses its group. */
 export interface FoundingView {
@@ -90,7 +91,7 @@ export function rivalProblem(
 
 /** The value of `recover` that gives up a group of which no member holds the log. */
 export function abandonValue(group: string): string {
-  return `empty-${firstVotersOf(group)
+  return `${ABANDON_PREFIX}${firstVotersOf(group)
     .map((id) => id.slice(0, 4))
     .join('')}`;
 }

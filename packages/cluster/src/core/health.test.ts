@@ -24,6 +24,7 @@ test.each([
   ['is silent', { progress: { c: { lastContactMs: 1_000, lastProgressMs: 9_000 } } }, ['c'], []],
   ['is silent in an idle group', { progress: { c: { lastContactMs: 1_000 } } }, ['c'], []],
   ['needs a snapshot', { progress: { c: { isReplicating: false } } }, ['c'], []],
+  ['is far behind', { commitIndex: 10_010, progress: { c: { matchIndex: 9 } } }, ['c'], []],
   ['is unknown', { progress: { c: null } }, ['c'], []],
   ['closes', { reports: { c: { closingMs: 0 } } }, ['c'], []],
   ['has left', { servers: { c: { status: 'left' } } }, ['c'], []],

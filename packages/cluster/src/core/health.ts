@@ -15,6 +15,8 @@ import { machineOf, someOf } from './member.js';
 export const PRESENT_MS = 1_000;
 /** A busy disk pauses for shorter times. */
 const STALLED_MS = 5_000;
+/** Commands would wait about a second for a voter that lacks more entries. */
+const LAG_ENTRIES_MAX = 10_000;
 
 /** On a leader: whether the group can count on a server. */
 export function isPresent(view: GroupView, id: string): boolean {
@@ -22,6 +24,7 @@ export function isPresent(view: GroupView, id: string): boolean {
   if (id === view.own.id) return true;
   const progress = view.log.progress.get(id);
   if (progress?.isReplicating !== true) return false;
+  if (view.log.commitIndex - progress.matchIndex > LAG_ENTRIES_MAX) return false;
   return Math.max(progress.lastContactMs, progress.lastProgressMs) < PRESENT_MS;
 }
 

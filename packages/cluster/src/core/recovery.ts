@@ -3,7 +3,7 @@ import { FIRST_LED_INDEX, type GroupView, isQuorum, nameOf, reportOf } from './g
 import { compareLogs, isAlive, type LogPosition, type OwnServer, someOf } from './member.js';
 
 /** Members that restart together have met within this time, so nobody is given up before. */
-const MEETING_MS = 10_000;
+export const MEETING_MS = 10_000;
 /** `recover` waits this long for members that run, but have not told of their logs. */
 const UNHEARD_WAIT_MS = 30_000;
 const SPENT_COUNT_MAX = 16;
@@ -65,7 +65,7 @@ export function lastResort(view: GroupView): string | undefined {
   if (following !== undefined)
     return `${nameOf(view, following)} has a leader, so check this member's links`;
   if (unheard.length > 0)
-    return `The log may be at ${someOf(unheard)}, which runs but does not tell of it`;
+    return `The log may be at ${someOf(unheard)}, which runs but does not tell of it. Mend that member, or stop it if its disk is lost`;
   const lost = 'If those are lost for good';
   const isEmpty = log.last.index < FIRST_LED_INDEX;
   const better = newer ?? (isEmpty ? unknown[0] : undefined);

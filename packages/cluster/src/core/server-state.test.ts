@@ -99,7 +99,8 @@ describe('after a recovery', () => {
   test.each([
     [recovery('b', 10), {}, 'waits to catch up'],
     [recovery('b', 9), { last: { term: 50, index: 10 } }, 'waits to catch up'],
-    [recovery('b', 9), {}, 'move its directory aside'],
+    [recovery('b', 9), {}, 'no command yet, so stop its servers'],
+    [recovery('b', 9, COMPLETE), {}, 'stop the recovered group.*move its directory aside'],
     [recovery('b', 10, { from: undefined }), {}, 'move its directory aside'],
   ])('a server that has not followed it takes no part: %#', (other, facts, text) => {
     expect(conditionOf(viewOf({ servers: { b: { recovery: other } }, ...facts }))).toEqual({

@@ -79,7 +79,7 @@ function otherRecovery({ own, members, log }: GroupView): Condition | undefined 
       const problem =
         isCovered || log.last.term >= recovery.term
           ? `${head}, which waits to catch up with it`
-          : `${head}. If this lasts, this server holds commands that the recovery gave up. To join that group, ${START_ANEW}`;
+          : `${head}. If this lasts, this server holds commands that the recovery gave up. ${choices(recovery)}`;
       return { state: 'other-history', problem };
     }
     if (own.recovery === undefined || !isRivalRecovery(own, server)) continue;
@@ -93,6 +93,12 @@ function otherRecovery({ own, members, log }: GroupView): Condition | undefined 
     return { state: 'two-groups', problem };
   }
   return undefined;
+}
+
+function choices({ from, isComplete }: Recovery): string {
+  if (from !== undefined && isComplete !== true)
+    return 'The recovered group has taken no command yet, so stop its servers, move their directories aside, and restart them';
+  return `To go on with them, stop the recovered group. To join that group, ${START_ANEW}`;
 }
 
 /** Whether one recovered group holds every command of another. It is never true of both. */
@@ -170,7 +176,7 @@ function noProgress(view: GroupView): Condition | undefined {
   }
   const health = healthOf(view);
   if (health?.isStalled !== true) return undefined;
-  const problem = `too few voters store commands: ${namesOf(view, health.stalled)} answers, but stores nothing. Check its disk and its status`;
+  const problem = `too few voters store commands: ${namesOf(view, health.stalled)} answers, but stores nothing. Unless it is loading a snapshot, check its disk and its status`;
   return { state: 'no-progress', problem };
 }
 

@@ -100,7 +100,7 @@ export class AddressCheck {
   }
 
   async #check(): Promise<void> {
-    const { host, viewMachine } = this.#parts;
+    const { host, membership, viewMachine } = this.#parts;
     const proof = this.#proof;
     const startMs = host.clock.nowMs();
     const open = new Set(this.#witnesses(startMs));
@@ -122,7 +122,15 @@ export class AddressCheck {
     };
     await this.#changes.until(isDone, Number.POSITIVE_INFINITY);
     if (this.#stopping.aborted) return;
-    proof.end(startMs, reports, viewMachine);
+    // A member whose peers have all left serves alone, at whichever address.
+    const isAlone =
+      membership.all().filter(({ status }) => status !== 'left').length === 1 &&
+      reports.length === 0;
+    proof.end(
+      startMs,
+      reports,
+      isAlone ? () => ({ hasMoved: false, nextHost: undefined }) : viewMachine,
+    );
     this.#report();
   }
 

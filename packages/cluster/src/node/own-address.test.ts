@@ -73,3 +73,11 @@ test.each([
   addresses = later;
   expect(viewMachine().hasMoved).toBe(hasMoved);
 });
+
+test('an address that was there from the start is no successor of a floating one', async () => {
+  const fixed = { link: 'eth0', address: '10.0.0.1' };
+  let addresses = [{ link: 'eth0', address: '10.0.0.9' }, fixed];
+  const { announced, viewMachine } = await choose({ read: () => addresses });
+  addresses = addresses.filter(({ address }) => address !== announced.host);
+  expect([addresses.length, viewMachine().hasMoved]).toEqual([1, false]);
+});

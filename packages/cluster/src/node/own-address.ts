@@ -63,9 +63,10 @@ export async function chooseOwnAddress(
     ? checkedHost(advertise.host, 'advertise')
     : checkedHost(nearest() ?? announcedHost(listenHost, listAddresses()), 'host');
   const ownLink = readMachine().find(({ address }) => address === host)?.link;
+  const formerAddresses = listAddresses();
   // A link that is down shows no address, and may come back with the same one.
   const isSuccessor = ({ link, address }: MachineAddress): boolean =>
-    link === ownLink && isIPv4(address) === isIPv4(host);
+    link === ownLink && isIPv4(address) === isIPv4(host) && !formerAddresses.includes(address);
   const viewMachine = (): MachineView => {
     try {
       const hasMoved = !listAddresses().includes(host) && readMachine().some(isSuccessor);

@@ -1,5 +1,5 @@
 import type { Report } from '../../core/group-view.js';
-import type { Member } from '../../core/member.js';
+import { isAlive, type Member } from '../../core/member.js';
 import { sleep, within } from '../waiting.js';
 import type { ServerParts } from './raft-node.js';
 import type { Reports } from './reports.js';
@@ -23,9 +23,12 @@ export async function requireOnlyProcess(
   const { clock } = parts.host;
   const check = async (member: Member): Promise<void> => {
     const report = await within(clock, ANSWER_MS, reports.ask(member));
-    if (report === undefined) return;
+    // Release 0.4 answers also after it has given its directory to this process.
+    if (report === undefined || (report.id === undefined && !isAlive(member))) return;
     if (report.id === undefined) await sleep(clock, GOSSIP_MS);
-    const isListed = othersWithId(id, parts).some(({ run }) => run === member.run);
+    const isListed = othersWithId(id, parts)
+      .filter(isAlive)
+      .some(({ run }) => run === member.run);
     if (report.id === undefined ? isListed : report.id === id) throw copyError(member, parts);
   };
   await Promise.all(othersWithId(id, parts).map(check));
@@ -37,7 +40,7 @@ export function laterCopyError(
   reports: Reports,
   parts: ServerParts,
 ): Error | undefined {
-  for (const member of othersWithId(own.id, parts)) {
+  for (const member of othersWithId(own.id, parts).filter(isAlive)) {
     reports.askEvery(ANSWER_MS, member);
     const startedAtMs = reports.contactOf(member)?.report.startedAtMs;
     if (startedAtMs === undefined) continue;
@@ -47,10 +50,14 @@ export function laterCopyError(
   return undefined;
 }
 
+/** A member that has left votes on until it has closed. */
 function othersWithId(id: string, { membership }: ServerParts): readonly Member[] {
   return membership
-    .living()
-    .filter(({ server, run }) => server?.id === id && run !== membership.run);
+    .all()
+    .filter(
+      ({ server, run, status }) =>
+        server?.id === id && run !== membership.run && status !== 'failed',
+    );
 }
 
 function copyError({ name }: Member, { directory }: ServerParts): Error {

@@ -1,6 +1,11 @@
 import type { Raft } from '@konsul/raft';
 import { Cancellation, type CancelSignal } from '@konsul/runtime';
-import { abandonValue, chooseGroup, withoutAbandoned } from '../../core/founding.js';
+import {
+  ABANDON_PREFIX,
+  abandonValue,
+  chooseGroup,
+  withoutAbandoned,
+} from '../../core/founding.js';
 import { FIRST_LED_INDEX, type GroupView } from '../../core/group-view.js';
 import {
   isAlive,
@@ -9,7 +14,7 @@ import {
   type OwnServer,
   type ServerMember,
 } from '../../core/member.js';
-import { chooseRecovery, isOpenRecover, spendRecover } from '../../core/recovery.js';
+import { chooseRecovery, isOpenRecover, MEETING_MS, spendRecover } from '../../core/recovery.js';
 import { type Condition, conditionOf } from '../../core/server-state.js';
 import { recoveryOf, stageOf } from '../../core/stages.js';
 import { closedError, reasonOf } from '../../errors.js';
@@ -185,11 +190,13 @@ export class GroupServer {
     // A server that has entered the group again has seen its data.
     const isAbandoning = recover !== abandonValue(own.group ?? '');
     const members = withoutAbandoned(membership.all(), isAbandoning ? recover : undefined);
+    // The holders of an abandoned group's log get time to show up.
+    const delayMs = recover?.startsWith(ABANDON_PREFIX) === true ? MEETING_MS : 0;
     const choice = chooseGroup({
       own,
       members,
       silentPeers: own.group === undefined ? silentPeers() : [],
-      stillForMs: host.clock.nowMs() - membership.changedAtMs,
+      stillForMs: host.clock.nowMs() - membership.changedAtMs - delayMs,
       hasFirstConfiguration: (view?.log.configurationIndex ?? 0) < FIRST_LED_INDEX,
     });
     if (choice.type === 'stay') return undefined;

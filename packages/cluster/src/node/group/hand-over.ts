@@ -20,9 +20,7 @@ export async function handOverLeadership(server: GroupServer): Promise<void> {
 export async function handOverVote(server: GroupServer, { logger }: Host): Promise<void> {
   const isFree = (): boolean => {
     const view = server.look();
-    const { takesPart, staysReady } = STATES[server.status.state];
-    // A server with a fault of its own can help no change of the voters.
-    return view === undefined || !(takesPart && staysReady) || !isStillNeeded(view);
+    return view === undefined || !STATES[server.status.state].takesPart || !isStillNeeded(view);
   };
   await server.changes.until(isFree, VOTE_MS);
   if (isFree()) return;

@@ -139,18 +139,30 @@ export class Replica {
   /** Lets the open commands end, waits for the leader to give this server's vote away, and stops. */
   async close(): Promise<void> {
     const server = this.#server;
-    const { state, host } = this.#parts;
+    const { host } = this.#parts;
     this.#isClosed = true;
     await server.changes.until(() => this.#submitter.openCount === 0, COMMANDS_MS);
     this.#submitter.failAll('CLOSED', closedError().detail);
     await handOverVote(server, host);
     await handOverLeadership(server);
     const stopped = this.#stop().then(() => true);
-    for (let isRestoring = true; isRestoring; ) {
-      isRestoring = state.isRestoring();
-      if (await within(host.clock, DISK_MS, stopped)) return;
+    // Its error is thrown below, but may come during a probe.
+    stopped.catch(() => undefined);
+    for (let isBusy = true; isBusy; ) {
+      isBusy = await this.#isRestoring();
+      if (await within(host.clock, DISK_MS, stopped)) break;
+      if (!isBusy)
+        host.logger.warn('the disk does not answer; the directory stays locked until it does');
     }
-    host.logger.warn('the disk does not answer; the directory stays locked until it does');
+  }
+
+  /** A large restore takes minutes, so it is waited for while the disk answers. */
+  async #isRestoring(): Promise<boolean> {
+    const { state, directory, host } = this.#parts;
+    if (!state.isRestoring()) return false;
+    return (
+      (await within(host.clock, DISK_MS, Promise.allSettled([directory.probe()]))) !== undefined
+    );
   }
 
   async #stop(): Promise<void> {

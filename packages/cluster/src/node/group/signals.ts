@@ -54,7 +54,7 @@ export class Signals {
     if (nowMs - this.#stalledSinceMs < STALL_LASTING_MS) return;
     const voters = stalled.map((id) => nameOf(view, id)).join(', ');
     const message =
-      'a voter stores no commands, and no spare has taken its vote; check its disk and its status';
+      'a voter stores no commands, and no spare has taken its vote. Unless it is loading a snapshot, check its disk and its status';
     this.#faults.raise('voters', voters, message, { voters });
   }
 }
