@@ -51,10 +51,11 @@ export async function showAnswer<Shared = never>(
   const show = (part: unknown): Visible<unknown> => endpoint.rule.show(part, may);
   const markIn = (part: unknown, { isTrimmed }: Visible<unknown>): Mark | undefined =>
     isTrimmed ? markOf(endpoint.rule, part, may) : undefined;
-  // A tenant is not told what was hidden: by trying prefixes, tags and metadata, it could spell it.
-  const isTenant = call.options.tenant !== undefined;
-  const marked = (mark = hidden && markFor(hidden, may)): AnswerMetadata =>
-    mark === undefined || isTenant ? metadata : { ...metadata, ...mark };
+  const fixed = markByRights(call, may);
+  const marked = (found = hidden && markFor(hidden, may)): AnswerMetadata => {
+    const mark = fixed ?? found;
+    return mark === undefined ? metadata : { ...metadata, ...mark };
+  };
   if (!isList(value)) {
     const shown = show(value);
     return Answer.ofValue(endpoint, shown.value, marked(markIn(value, shown)));
@@ -71,7 +72,7 @@ export async function showAnswer<Shared = never>(
   const firstMark = markIn(first, shown);
   if (rest.isDone) return Answer.ofValue(endpoint, matching(shown), marked(firstMark));
   const laterMark = async (): Promise<Mark | undefined> => {
-    if (isTenant || (!isTold(may) && may.withheld === undefined)) return undefined;
+    if (fixed !== undefined || (!isTold(may) && may.withheld === undefined)) return undefined;
     // Never search `value` itself unless it is an array: that would use up the answer.
     const copy = Array.isArray(value) ? value : again?.();
     if (!isList(copy)) return undefined;
@@ -95,6 +96,19 @@ export async function showAnswer<Shared = never>(
     isStreamed ? { ...list, bytesMin: Infinity } : list,
     marked(mark),
   );
+}
+
+/** A tenant's report, which may be empty. Undefined if the items of the answer decide. */
+function markByRights({ endpoint, request, options }: Call, may: AclPermissions): Mark | undefined {
+  if (options.tenant === undefined || endpoint.kind !== 'read') return undefined;
+  const report = endpoint.tenantReport?.(request, may) ?? 'never';
+  if (report === 'if-found') return undefined;
+  if (report === 'never') return {};
+  const hidden = Hidden.from(
+    may,
+    (granted) => endpoint.tenantReport?.(request, granted) !== 'always',
+  );
+  return markFor(hidden, may) ?? {};
 }
 
 /**

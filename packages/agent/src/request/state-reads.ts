@@ -111,9 +111,6 @@ export class StateReads {
     first: FirstRead,
     waiting?: Waiting,
   ): Promise<Answer | Unchanged> {
-    // A mirror must not take hidden keys for deleted ones. This report goes by the rights alone.
-    if (this.#wideRequest(endpoint, call) !== undefined)
-      Object.assign(first.metadata, { isTrimmed: true });
     if (isShared(endpoint)) return this.#lists.answer(endpoint, call, first, waiting);
     const { state, value, metadata } = first;
     const again = (): unknown => endpoint.read(state, call.request, ignoredWatches).value;

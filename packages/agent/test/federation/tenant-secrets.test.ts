@@ -312,42 +312,116 @@ test('an open datacenter can have no tenant', async () => {
   expect(await agent.get('/v1/operator/area')).toEqual([]);
 });
 
-test('a tenant gets the same answer for a right and a wrong guess at hidden data', async () => {
+async function startWithHiddenData() {
   const root = await createRoot();
   const [hub, acme] = await Promise.all([startSite(root, 'hub'), startSite(root, 'acme')]);
   await Promise.all([link(hub, acme, '-tenant'), register(hub, 'vault', '10.0.0.7')]);
   for (const Service of ['pay', 'vault']) {
-    const node = { Node: 'hidden', Address: '10.0.0.8', NodeMeta: { rack: '4' } };
+    const node = { Node: 'hidden-4', Address: '10.0.0.8', NodeMeta: { rack: '4' } };
     const instance = { Service, Tags: ['4'], Meta: { pin: '4711' } };
-    await hub.caller.ok('PUT catalog/register', { ...node, Service: instance });
+    const Check = { Name: Service, ServiceID: Service, Status: 'passing' };
+    await hub.caller.ok('PUT catalog/register', { ...node, Service: instance, Check });
   }
   for (const key of ['4711', 'acme/a', 'later']) await hub.caller.ok(`PUT kv/${key}`, 'value');
   const rules = ['service "vault"', 'node "vault-node"', 'key_prefix "acme/"'];
   const policy = rules.map((rule) => `${rule} { policy = "read" }`).join('\n');
   const { SecretID } = await hub.caller.tokenWith('find-vault', policy);
-  const read = async (path: string) => {
-    const url = `http://${acme.server.at('http')}/v1/${path}&dc=hub`;
-    const answer = await fetch(url, { headers: { 'X-Consul-Token': SecretID } });
+  const read = async (path: string, token = SecretID) => {
+    const url = `http://${acme.server.at('http')}/v1/${path}${path.includes('?') ? '&' : '?'}dc=hub`;
+    const answer = await fetch(url, { headers: { 'X-Consul-Token': token } });
     const isTrimmed = answer.headers.has('X-Consul-Results-Filtered-By-ACLs');
-    const index = path.startsWith('kv/') ? Number(answer.headers.get('X-Consul-Index')) : 0;
-    return { status: answer.status, text: await answer.text(), isTrimmed, index };
+    const isByRegion = answer.headers.has('X-Konsul-Filtered-By-Region');
+    const index = Number(answer.headers.get('X-Consul-Index'));
+    return { status: answer.status, text: await answer.text(), isTrimmed, isByRegion, index };
   };
+  return { hub, read, run: (line: string) => konsul(acme.server, SecretID, line) };
+}
 
+test('a tenant gets the same answer for a right and a wrong guess at hidden data', async () => {
+  const { hub, read } = await startWithHiddenData();
+  for (const guess of ['4', '5']) {
+    const Service = { Service: 'vault', Tags: [guess] };
+    await hub.caller.ok('POST query', { Name: `tag-${guess}`, Service });
+  }
+  // The indexes of the tables must differ from those of the hidden rows.
+  await register(hub, 'later', '10.0.0.9');
   const found = await read('catalog/services?filter=ServiceName == vault');
   expect(JSON.parse(found.text)).toEqual({ vault: [] });
   for (const path of [
     'catalog/services?filter=ServiceMeta.pin matches "^GUESS"',
+    'catalog/services?node-meta=rack:GUESS',
     'catalog/nodes?node-meta=rack:GUESS',
+    'catalog/nodes?filter=Meta.rack == "GUESS"',
+    'catalog/service/vault?tag=GUESS',
+    'catalog/service/vault?node-meta=rack:GUESS',
     'health/service/pay?tag=GUESS',
+    'health/service/vault?tag=GUESS&index=1',
+    'health/service/vault?filter=Service.Meta.pin matches "^GUESS"',
+    'health/checks/vault?node-meta=rack:GUESS',
+    'health/state/any?node-meta=rack:GUESS',
+    'catalog/node/hidden-GUESS',
+    'health/node/hidden-GUESS',
+    'query/tag-GUESS/execute',
     'kv/GUESS?keys',
     'kv/GUESS?recurse',
     'kv/GUESS?keys&index=1',
   ]) {
-    const right = await read(path.replace('GUESS', '4'));
-    expect(right.status, path).toBeOneOf([200, 404]);
-    expect.soft(right, path).toEqual(await read(path.replace('GUESS', '5')));
+    // The hub's own registration may raise an index between the two reads.
+    await eventually(async () => {
+      const right = await read(path.replace('GUESS', '4'));
+      expect(right.status, path).toBeOneOf([200, 404]);
+      expect(right, path).toEqual(await read(path.replace('GUESS', '5')));
+    });
   }
   const [own, all] = [await read('kv/acme/?keys'), await read('kv/?keys')];
   expect([own.isTrimmed, all.isTrimmed]).toEqual([false, true]);
   expect(own.index).toBeLessThan(all.index);
+});
+
+test('a tenant is told of hidden data wherever that confirms no guess', async () => {
+  const { hub, read, run } = await startWithHiddenData();
+  const expectAll = async (paths: string[], expected: object, token?: string) => {
+    for (const path of paths) expect.soft(await read(path, token), path).toMatchObject(expected);
+  };
+  const [whole, trimmed] = [
+    { status: 200, isTrimmed: false },
+    { isTrimmed: true, isByRegion: false },
+  ];
+  await hub.caller.ok('POST query', { Name: 'vault', Service: { Service: 'vault' } });
+  const ofVault = ['catalog/service/vault', 'health/service/VAULT?passing', 'query/vault/execute'];
+  const lists = ['catalog/services', 'catalog/nodes', 'health/state/any'];
+  await expectAll([...ofVault, ...lists, 'health/checks/vault', 'health/service/pay'], trimmed);
+  expect(await run('kv export -datacenter=hub acme')).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('acme/a'),
+  });
+
+  await hub.caller.ok('PUT catalog/deregister', { Node: 'hidden-4' });
+  for (const key of ['4711', 'later']) await hub.caller.ok(`DELETE kv/${key}`);
+  ofVault.push(
+    'catalog/node/vault-node',
+    'health/service/vault?tag=a',
+    'catalog/services?filter=ServiceName == vault',
+  );
+  await expectAll([...ofVault, 'kv/?recurse', 'kv/acme?keys'], whole);
+  const rules = `service_prefix "" { policy = "read" }
+    key_prefix "acme/" { policy = "read" }
+    key_prefix "acme/secret/" { policy = "deny" }`;
+  const { SecretID } = await hub.caller.tokenWith('no-nodes', rules);
+  await expectAll(
+    [...ofVault, 'kv/acme?keys', 'kv/acme/?keys', 'kv/acme/s?keys'],
+    trimmed,
+    SecretID,
+  );
+
+  await hub.caller.ok('PUT kv/acme/eu/a', 'value');
+  const region = { Kind: 'region', Name: 'eu', Datacenters: ['hub'], Services: ['vault'] };
+  await eventually(() => hub.caller.ok('PUT config', { ...region, KeyPrefixes: ['acme/eu/'] }));
+  await expectAll(['kv/?keys', 'kv/acme?recurse', 'kv/acme/?keys'], { isByRegion: true });
+  const reader = await hub.caller.tokenWith('reader', READ_ALL);
+  await expectAll(
+    ['catalog/services', 'catalog/node/vault-node'],
+    { isByRegion: true },
+    reader.SecretID,
+  );
 });

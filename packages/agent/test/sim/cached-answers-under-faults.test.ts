@@ -68,6 +68,26 @@ test.each([
       expect(await read(control), control).toBe(status);
     await federation.sleep(400_000);
     heal();
-    await until(async () => (await read('max-age=9999')) === 403);
+    await until(async () => (await dc1.ask('GET catalog/nodes')).status === 200);
+    expect(await read('max-age=9999')).toBe(403);
+  });
+});
+
+test('a high max-age gets the cached answer in the outage after a long one', async () => {
+  const options = { datacenters: ['dc1'], clientCount: 1 };
+  await inFederation(options, async ({ federation, dc1, until }) => {
+    const headers = { 'cache-control': 'max-age=9999' };
+    const read = () => federation.agent('dc1').request('GET', PATH, { headers });
+    await read();
+    for (const outageMs of [400_000, 40_000]) {
+      const heal = federation.world.block(['dc1-client1'], ['dc1-server1']);
+      await federation.sleep(outageMs);
+      expect((await read()).status).toBe(200);
+      await federation.sleep(60_000);
+      heal();
+      await until(async () => (await dc1.ask('GET catalog/nodes')).status === 200);
+      expect((await read()).headers['x-cache']).toBe('HIT');
+      await federation.sleep(1000);
+    }
   });
 });

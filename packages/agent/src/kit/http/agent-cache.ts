@@ -18,6 +18,8 @@ const INTERRUPTED_MS_MAX = 300_000;
 /** The time that a call takes to notice a silent server. The age of an answer includes it. */
 const DETECTION_MS = 2000;
 const WAIT_MS_MIN = 1000;
+/** The longest time for which a cached answer waits for a server to check its token again. */
+const RECHECK_WAIT_MS = 500;
 
 export interface AgentCacheOptions {
   /** The factor for the bounds of the cache. Default 1. */
@@ -59,7 +61,8 @@ interface Entry {
   currentAtMs: number | undefined;
   /** False once the cache has stopped asking the servers for this answer. */
   isFollowed: boolean;
-  isRechecking: boolean;
+  /** Set while a server is asked for the rights. Resolves when callers stop waiting for it. */
+  recheck: Promise<void> | undefined;
   readonly refresh: Refresh;
   readonly abort: AbortController;
 }
@@ -105,11 +108,13 @@ export class AgentCache {
     const { maxAgeMs, staleIfErrorMs } = bounds;
     const bytes = Buffer.from(endpoint.request.encode(request)).toString('base64');
     const key = JSON.stringify([endpoint.name, datacenter, token, bytes]);
-    const known = this.#entries.get(key);
-    if (known !== undefined && this.#isFresh(known, maxAgeMs) && this.#isAllowed(known)) {
-      if (!known.isFollowed) void this.#recheck(key, known);
-      return this.#hit(key, known, options);
+    let known = this.#entries.get(key);
+    if (known?.isFollowed === false && this.#isUsable(known, maxAgeMs) && this.#isCheckDue(known)) {
+      await this.#awaitRecheck(key, known);
+      known = this.#entries.get(key);
     }
+    if (known !== undefined && this.#isUsable(known, maxAgeMs))
+      return this.#hit(key, known, options);
     try {
       const answer = await this.#requester.read(endpoint, request, options);
       if (isInMemory(answer)) {
@@ -150,6 +155,10 @@ export class AgentCache {
     return currentAtMs === undefined ? 0 : this.#clock.nowMs() - currentAtMs;
   }
 
+  #isUsable(entry: Entry, maxAgeMs: number | undefined): boolean {
+    return this.#isFresh(entry, maxAgeMs) && this.#isAllowed(entry);
+  }
+
   #isFresh(entry: Entry, maxAgeMs: number | undefined): boolean {
     if (maxAgeMs === undefined) return entry.isFollowed;
     return maxAgeMs > 0 && this.#ageOf(entry) <= maxAgeMs;
@@ -165,13 +174,27 @@ export class AgentCache {
   }
 
   /** Without this, a high `max-age` would serve a deleted token also after the servers are back. */
-  async #recheck(key: string, entry: Entry): Promise<void> {
-    if (entry.isRechecking || !this.#isCheckDue(entry)) return;
-    const { signal } = entry.abort;
-    entry.isRechecking = true;
-    const isAnswered = await entry.refresh({ signal }).then(() => true, isDenied);
-    entry.isRechecking = false;
-    if (isAnswered && !signal.aborted) this.#drop(key);
+  #awaitRecheck(key: string, entry: Entry): Promise<void> {
+    entry.recheck ??= new Promise((resolve) => {
+      const cancel = this.#clock.schedule(this.#clock.nowMs() + RECHECK_WAIT_MS, resolve);
+      void this.#recheck(key, entry).then(() => {
+        entry.recheck = undefined;
+        cancel();
+        resolve();
+      });
+    });
+    return entry.recheck;
+  }
+
+  async #recheck(key: string, { refresh, abort: { signal } }: Entry): Promise<void> {
+    try {
+      const answer = await refresh({ signal });
+      if (signal.aborted) return;
+      if (isInMemory(answer)) this.#keep(key, { answer, isOpen: false }, refresh);
+      else this.#drop(key);
+    } catch (error) {
+      if (isDenied(error) && !signal.aborted) this.#drop(key);
+    }
   }
 
   /** A server checks the rights at the end of each wait, which it prolongs by up to a sixteenth. */
@@ -202,7 +225,7 @@ export class AgentCache {
       allowedAtMs: isOpen ? Infinity : this.#clock.nowMs(),
       currentAtMs: undefined,
       isFollowed: true,
-      isRechecking: false,
+      recheck: undefined,
       refresh,
       abort: new AbortController(),
     };

@@ -4,10 +4,12 @@ import type { CheckDefinition } from '../../features/data/catalog/model.js';
 import { healthNodeChecks } from '../../features/data/health/endpoints.js';
 import type { AclPermissions } from '../../request/access-rule.js';
 import type { AgentAuthorizer } from '../../request/authorizer.js';
+import { RequestError } from '../../request/request-error.js';
 import type { Requester } from '../../request/requester.js';
 import { tableKey } from '../../store/byte-string.js';
-import { aliasResult, isAliased, quotable } from './alias-rule.js';
-import type { CheckRunner, ReportResult } from './probe.js';
+import { isSame } from '../../store/structural-equality.js';
+import { aliasResult, areKnown, isAliased, quotable } from './alias-rule.js';
+import type { CheckRunner, ProbeResult, ReportResult } from './probe.js';
 
 /**
  * Pause between two reads. In a busy cluster some check changes all the time, and each change ends
@@ -23,6 +25,7 @@ const WAIT_MS = 60_000;
 /** The longest time for which a failure waits for the rights that decide about its output. */
 const RIGHTS_WAIT_MS = 250;
 const NO_RIGHTS: AclPermissions = () => false;
+const ALL_RIGHTS: AclPermissions = () => true;
 
 /** The services and checks of this machine, as far as an alias check needs them. */
 export interface AliasSource {
@@ -54,6 +57,12 @@ export class LocalAliasCheck implements CheckRunner {
   readonly #options: LocalAliasOptions;
   #endListening: (() => void) | undefined;
   #isPending = false;
+  #isAsking = false;
+  #failureCount = 0;
+  #cancelWait: Cancel | undefined;
+  #cancelRetry: Cancel | undefined;
+  /** The last reported result, with nothing hidden. */
+  #reported: ProbeResult | undefined;
 
   constructor(options: LocalAliasOptions) {
     this.#options = options;
@@ -67,6 +76,8 @@ export class LocalAliasCheck implements CheckRunner {
   stop(): void {
     this.#endListening?.();
     this.#endListening = undefined;
+    this.#endWait();
+    this.#cancelRetry?.();
   }
 
   /**
@@ -77,9 +88,11 @@ export class LocalAliasCheck implements CheckRunner {
     if (this.#isPending) return;
     this.#isPending = true;
     this.#options.clock.defer(() => {
+      this.#isPending = false;
+      if (this.#endListening === undefined) return;
       const watched = this.#watched();
       if (watched.every(({ status }) => status === 'passing')) this.#look(watched, NO_RIGHTS);
-      else void this.#rights().then((may) => this.#look(this.#watched(), may));
+      else void this.#lookWithRights();
     });
   }
 
@@ -90,27 +103,60 @@ export class LocalAliasCheck implements CheckRunner {
     );
   }
 
-  /** A token that is refused, or whose rights come late, may read nothing. */
-  #rights(): Promise<AclPermissions> {
-    const { authorizer, token, clock } = this.#options;
-    const ask = async (): Promise<AclPermissions> => await authorizer.permissionsOf(token());
-    return new Promise((resolve) => {
-      const deny = (): void => resolve(NO_RIGHTS);
-      const cancel = clock.schedule(clock.nowMs() + RIGHTS_WAIT_MS, deny);
-      void ask().then(resolve, deny).finally(cancel);
+  /** If the rights come late, the status is reported first, and the output follows. */
+  async #lookWithRights(): Promise<void> {
+    const { clock } = this.#options;
+    this.#cancelWait ??= clock.schedule(clock.nowMs() + RIGHTS_WAIT_MS, () => {
+      this.#cancelWait = undefined;
+      const watched = this.#watched();
+      // Each report leads here again, so slow rights would hide and show one output without end.
+      if (!isSame(this.#result(watched, ALL_RIGHTS), this.#reported))
+        this.#look(watched, undefined);
     });
+    if (this.#isAsking) return;
+    this.#cancelRetry?.();
+    this.#isAsking = true;
+    const may = await this.#rights();
+    this.#isAsking = false;
+    if (this.#endListening === undefined) return;
+    this.#failureCount = areKnown(may) ? 0 : this.#failureCount + 1;
+    if (this.#failureCount > 0) {
+      const delayMs = backoffMs(this.#failureCount, { minMs: PAUSE_MS, maxMs: RETRY_MS_MAX });
+      this.#cancelRetry = clock.schedule(clock.nowMs() + delayMs, () => this.#lookSoon());
+    }
+    this.#look(this.#watched(), may);
   }
 
-  #look(watched: readonly CheckDefinition[], may: AclPermissions): void {
-    const { serviceId, node, source, report } = this.#options;
-    this.#isPending = false;
-    if (this.#endListening === undefined) return;
+  /** Undefined if the lookup fails. A token that is refused may read nothing. */
+  async #rights(): Promise<AclPermissions | undefined> {
+    const { authorizer, token } = this.#options;
+    try {
+      return await authorizer.permissionsOf(token());
+    } catch (error) {
+      return error instanceof RequestError && error.code === 'DENIED' ? NO_RIGHTS : undefined;
+    }
+  }
+
+  #endWait(): void {
+    this.#cancelWait?.();
+    this.#cancelWait = undefined;
+  }
+
+  #look(watched: readonly CheckDefinition[], may: AclPermissions | undefined): void {
+    const { source, report } = this.#options;
+    this.#endWait();
     // Wait for the first results, which count as changes, instead of copying a placeholder.
     if (watched.some((check) => source.isStatusUnknown(check.checkId))) return;
+    this.#reported = this.#result(watched, ALL_RIGHTS);
+    report(this.#result(watched, may));
+  }
+
+  #result(watched: readonly CheckDefinition[], may: AclPermissions | undefined): ProbeResult {
+    const { serviceId, node, source } = this.#options;
     const serviceName = source.serviceNameOf(serviceId);
     const isServiceKnown = serviceName !== undefined;
     const checks = watched.map((check) => quotable(check, serviceName ?? '', may));
-    report(aliasResult({ serviceId, isServiceKnown, node }, checks));
+    return aliasResult({ serviceId, isServiceKnown, node }, checks);
   }
 }
 

@@ -42,18 +42,27 @@ export function isAliased(check: CheckDefinition, serviceId: string): boolean {
   return check.serviceId === '' || tableKey(check.serviceId) === tableKey(serviceId);
 }
 
-/** A check without its name and output, unless `/v1/agent/checks` shows it to these rights. */
+/** False also for the rights that `acl.down_policy` gives while no server answers. */
+export function areKnown(may: AclPermissions | undefined): boolean {
+  return may !== undefined && may.bearer?.unknownBecause === undefined;
+}
+
+/**
+ * A check without its name and output, unless `/v1/agent/checks` shows it to these rights.
+ * @param may - undefined while the rights are unknown.
+ */
 export function quotable(
   check: CheckDefinition,
   serviceName: string,
-  may: AclPermissions,
+  may: AclPermissions | undefined,
 ): CheckDefinition {
   const resource = check.serviceId === '' ? 'node' : 'service';
   const name = resource === 'node' ? check.node : serviceName;
-  if (may({ resource, name, access: 'read' })) return check;
+  if (may?.({ resource, name, access: 'read' })) return check;
+  const reason = areKnown(may)
+    ? `to show the output, the token of this alias needs ${resource}:read`
+    : 'the output is hidden until a server tells the rights of the token of this alias';
   // This text stays, because it keeps the alias from deregistering its service.
-  const output = check.output.includes(CANNOT_RUN_OUTPUT)
-    ? CANNOT_RUN_OUTPUT
-    : `to show the output, the token of this alias needs ${resource}:read`;
+  const output = check.output.includes(CANNOT_RUN_OUTPUT) ? CANNOT_RUN_OUTPUT : reason;
   return { ...check, name: 'hidden', output };
 }

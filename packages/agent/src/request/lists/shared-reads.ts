@@ -191,7 +191,7 @@ export class SharedReads {
       const rights = may ?? judge(call);
       const { summing } = endpoint.sharing;
       if (summing !== undefined) {
-        const found = { metadata, ...readSums(summing, state, call.request, rights) };
+        const found = { metadata, ...readSums(summing, state, call, rights) };
         return showAnswer<Shared>(call, found, { may: rights, parts });
       }
       // The route of a caller in this process applies the filter in any case. With `share`, only a
@@ -217,10 +217,13 @@ export class SharedReads {
 function readSums(
   summing: ListSumming<unknown, unknown>,
   state: State,
-  request: unknown,
+  { request, options }: Call,
   may: AclPermissions,
 ): Pick<Found, 'value' | 'hidden'> {
-  const items = summing.readAs(state, request, may, { results: new WeakMap(), bytes: 0 });
+  const items =
+    options.tenant === undefined
+      ? summing.readAs(state, request, may, { results: new WeakMap(), bytes: 0 })
+      : summing.readAsTenant(state, request, may);
   const readsAll = (rights: AclPermissions): boolean =>
     summing.demands.every((demand) => rights(demand));
   return {

@@ -53,6 +53,7 @@ import { validateRegistration, withKnownName } from './register.js';
 import { listSelectedServices, servicesSharing } from './selected-services.js';
 import { type ServiceTags, showService } from './service-tags.js';
 import { instancesOfService, type ServiceInstance, servicesOfNode } from './services.js';
+import { instancesReport, namedNodeReport, nodesReport, servicesReport } from './tenant-reports.js';
 import { deregistrationDemands, registrationDemands } from './write-rights.js';
 
 const registerCodec: Codec<RegisterCommand> = entryCodec(registerCommand);
@@ -78,6 +79,7 @@ export const catalogListNodes: ReadEndpoint<
   request: nodesRequestCodec,
   response: nodesCodec,
   sharing: nodesSharing,
+  tenantReport: nodesReport,
   read(state, { nodeMeta, near }, watch) {
     const { index, value } = listNodes(state, watch, nodeMetaFilter(nodeMeta));
     return { index, value: sortByDistance(state, value, { near, nodeOf: ({ node }) => node }) };
@@ -104,6 +106,7 @@ export const catalogListServices: ReadEndpoint<
   request: nodesRequestCodec,
   response: servicesCodec,
   sharing: servicesSharing,
+  tenantReport: servicesReport,
   read: listSelectedServices,
 };
 
@@ -125,6 +128,7 @@ export const catalogServiceNodes: ReadEndpoint<
   request: serviceRequestCodec,
   response: serviceInstancesCodec,
   sharing: instanceSharing('service'),
+  tenantReport: (request, may) => instancesReport(request, request.tags, may),
   read(state, request, watch) {
     const { index, value } = instancesOfService(state, serviceQueryOf(request), watch);
     const order = { near: request.near, nodeOf: ({ node }: ServiceInstance) => node.node };
@@ -147,6 +151,7 @@ export const catalogNodeServices: ReadEndpoint<
   ),
   request: nameRequestCodec,
   response: nodePartsCodec,
+  tenantReport: namedNodeReport,
   read(state, { name }, watch) {
     const node = getNode(state, name, watch).value;
     const { index, value: services } = servicesOfNode(state, node?.node ?? name, watch);

@@ -60,7 +60,10 @@ export const servicesSharing: ListSharing<NodesRequest, ServiceTags> = {
   summing: {
     demands: READ_ALL,
     isShort: (state) => treeOf(state, serviceTable).size <= SHORT_COUNT_MAX,
-    readAs: servicesFor,
+    // Without a filter, the rights are applied to the finished list.
+    readAs: (state, request, may, memo) =>
+      servicesFor(state, request, may, { memo, hidesFirst: Boolean(request.filter) }),
+    readAsTenant: (state, request, may) => servicesFor(state, request, may, { hidesFirst: true }),
   },
 };
 
@@ -88,14 +91,18 @@ function* servicesFor(
   state: State,
   request: NodesRequest,
   may: AclPermissions,
-  memo: Memo,
+  { memo, hidesFirst }: { readonly memo?: Memo; readonly hidesFirst: boolean },
 ): Generator<ServiceTags | Hidden | typeof filteredOut> {
   const readsAll = READ_ALL.every((demand) => may(demand));
   let hidden: Hidden | undefined;
   const onHidden = (one: Hidden): void => {
     hidden = one.join(hidden);
   };
-  const runs = selectedRuns(state, request, { may: readsAll ? undefined : may, memo, onHidden });
+  const runs = selectedRuns(state, request, {
+    may: hidesFirst && !readsAll ? may : undefined,
+    memo,
+    onHidden,
+  });
   const show = showService(may);
   for (const found of joinServices(runs, may(READ_ALL[0]))) {
     if (found === filteredOut) {
@@ -119,7 +126,7 @@ function* selectedRuns(
   request: NodesRequest,
   caller: {
     readonly may?: AclPermissions | undefined;
-    readonly memo?: Memo;
+    readonly memo?: Memo | undefined;
     readonly onHidden?: (hidden: Hidden) => void;
   },
 ): Generator<Run | typeof filteredOut> {
@@ -128,8 +135,7 @@ function* selectedRuns(
     return;
   }
   const { may, memo, onHidden } = caller;
-  // Without a filter, the rights are applied to the finished list.
-  const selector = new Selector(state, request, request.filter ? may : undefined);
+  const selector = new Selector(state, request, may);
   for (const run of runsOf(state)) {
     if (run === filteredOut) {
       yield run;

@@ -21,6 +21,7 @@ import { sortByDistance } from '../catalog/node-order.js';
 import type { ServiceHealth } from '../catalog/service-health.js';
 import { instancesOfService, nearestWithChecks } from '../catalog/services.js';
 import { checkTable, nodeTable } from '../catalog/table.js';
+import { instancesReport, namedNodeReport, nodesReport } from '../catalog/tenant-reports.js';
 import {
   checksInStateSharing,
   isStatus,
@@ -51,6 +52,7 @@ export const healthServiceNodes: ReadEndpoint<
   request: serviceRequestCodec,
   response: serviceHealthCodec,
   sharing: healthSharing('service'),
+  tenantReport: (request, may) => instancesReport(request, request.tags, may),
   read(state, request, watch) {
     const { index, value } = instancesOfService(state, serviceQueryOf(request), watch);
     return { index, value: nearestWithChecks(state, value, request) };
@@ -69,6 +71,7 @@ export const healthNodeChecks: ReadEndpoint<
   request: nameRequestCodec,
   response: checksCodec,
   sharing: nodeChecksSharing,
+  tenantReport: namedNodeReport,
   read: (state, { name }, watch) => checksOfNode(state, name, watch),
 };
 
@@ -84,6 +87,7 @@ export const healthServiceChecks: ReadEndpoint<
   request: checksRequestCodec,
   response: checksCodec,
   sharing: serviceChecksSharing,
+  tenantReport: ({ name, nodeMeta }, may) => instancesReport({ service: name, nodeMeta }, [], may),
   read: (state, request, watch) =>
     arrange(state, { request, watch, found: checksOfService(state, request.name, watch) }),
 };
@@ -103,6 +107,7 @@ export const healthChecksInState: ReadEndpoint<
   request: checksRequestCodec,
   response: checksCodec,
   sharing: checksInStateSharing,
+  tenantReport: nodesReport,
   read(state, request, watch) {
     if (!isStatus(request.name)) return { index: tablesIndex(state, checkTable), value: [] };
     const found = checksInStatus(state, request.name, watch);

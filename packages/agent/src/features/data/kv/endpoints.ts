@@ -2,7 +2,7 @@ import { demandAll, listOf } from '../../../kit/access-rules.js';
 import { outcomeCodec } from '../../../kit/plain-codecs.js';
 import { outcomeOf } from '../../../kit/write-outcome.js';
 import type { AccessRule, AclDemand, AclPermissions } from '../../../request/access-rule.js';
-import type { ReadEndpoint } from '../../../request/endpoint.js';
+import type { ReadEndpoint, TenantReport } from '../../../request/endpoint.js';
 import type { ByteString } from '../../../store/byte-string.js';
 import type { Codec } from '../../../store/codec.js';
 import { entryCodec } from '../../../store/command-set.js';
@@ -98,8 +98,21 @@ function listedKeys<Item>(
   };
 }
 
+function readsAll(prefix: ByteString, may: AclPermissions): boolean {
+  return may({ isPrefix: true, ...keyRead(prefix) });
+}
+
 function widenToAllKeys({ prefix }: KeysRequest, may: AclPermissions): KeysRequest | undefined {
-  return may({ isPrefix: true, ...keyRead(prefix) }) ? undefined : { prefix: '', separator: '' };
+  return readsAll(prefix, may) ? undefined : { prefix: '', separator: '' };
+}
+
+/** A mirror must not take hidden keys for deleted ones, so a prefix that may have some is reported. */
+function keysReport({ prefix }: KeysRequest, may: AclPermissions): TenantReport {
+  if (readsAll(prefix, may)) return 'never';
+  if (prefix === '') return 'if-found';
+  // `acme` stands for `acme/` if the token's rights begin there, and so do not cover its siblings.
+  const isOwnFolder = readsAll(`${prefix}/`, may) && !may(keyRead(`${prefix}\0`));
+  return isOwnFolder ? 'never' : 'always';
 }
 
 /** The pairs under a prefix, in byte order. */
@@ -111,6 +124,7 @@ export const kvList: ReadEndpoint<KeysRequest, readonly KvPair[], Filtered<KvPai
   request: keysRequestCodec,
   response: kvPairsCodec,
   widen: widenToAllKeys,
+  tenantReport: keysReport,
   sharing: pairsSharing,
   read: (state, { prefix }, watch) =>
     withGlobalHolders(state, { prefix, ...listKv(state, prefix, watch) }, watch),
@@ -128,6 +142,7 @@ export const kvKeys: ReadEndpoint<KeysRequest, readonly ByteString[], Filtered<B
   request: keysRequestCodec,
   response: keysCodec,
   widen: widenToAllKeys,
+  tenantReport: keysReport,
   sharing: keysSharing,
   read: (state, request, watch) => listKvKeys(state, request, watch),
 };

@@ -17,6 +17,7 @@ import type { GlobalWriteEndpoint } from '../../global-rule.js';
 import { isVisibleInstance } from '../catalog/instance-query.js';
 import { type NodesRequest, nodesRequestCodec, serviceHealthCodec } from '../catalog/messages.js';
 import type { ServiceHealth } from '../catalog/service-health.js';
+import { instancesReport } from '../catalog/tenant-reports.js';
 import { deleteQuery, deleteQueryCommand, setQuery, setQueryCommand } from './commands.js';
 import { findQuery, queryOfId } from './find.js';
 import { type InstancesRequest, instancesOfQuery } from './instances.js';
@@ -148,6 +149,10 @@ export const queryInstances: ReadEndpoint<
   rule: listOf<ServiceHealth>(isVisibleInstance),
   request: instancesRequestCodec,
   response: serviceHealthCodec,
+  tenantReport({ service: query }, may) {
+    const guesses = [...query.tags, ...Object.keys(query.serviceMeta), ...query.ignoredCheckIds];
+    return instancesReport(query, guesses, may);
+  },
   read: instancesOfQuery,
 };
 
