@@ -36,7 +36,11 @@ const TESTS = [
   ['backup-store', 1, 'an automatic backup goes encrypted to a store, and restores new servers'],
   ['catalogue', 4, 'three servers hold 300,000 instances through a deployment, with no election'],
   ['churn', 28, 'a million instances come and go, while the heap of each agent must level off'],
-  ['cluster', 15, 'a service on @konsul/cluster: kills, blue/green, upgrades, wrong addresses, PM2'],
+  [
+    'cluster',
+    15,
+    'a service on @konsul/cluster: kills, blue/green, upgrades, wrong addresses, PM2',
+  ],
   ['cures', 2, 'the cures of `konsul explain` that need files or processes, with a restart'],
   ['cut-off', 2, 'a datacenter that is cut off from the primary, restarts and catches up'],
   ['demo', 2, '`konsul demo` with each network model'],

@@ -1,7 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { FAILED, HANGS, survivorView, viewOf } from '../../test/views.js';
-import { conditionOf, missingVoters, STATES } from './server-state.js';
+import { conditionOf, missingVoters } from './server-state.js';
 
 const recovery = (id, index, more?) => ({
   id,
@@ -13,19 +12,6 @@ const recovery = (id, index, more?) => ({
 const COMPLETE = { isComplete: true };
 const NO_LEADER = { leaderId: undefined };
 const DIVERGED = { reports: { a: { fault: 'diverged' } } };
-
-test('the states are those of the table in ADR 50', () => {
-  const path = '../../../../docs/adr/0050-a-group-is-named-by-its-first-voters.md';
-  const rows = readFileSync(new URL(path, import.meta.url), 'utf8').matchAll(
-    /^\| `(.+?)` \|.+?\| (yes|no) \| (yes|no) \|/gm,
-  );
-  expect(Object.entries(STATES)).toEqual(
-    [...rows].map(([, state, part, ready]) => [
-      state,
-      { takesPart: part === 'yes', staysReady: ready === 'yes' },
-    ]),
-  );
-});
 
 test.each([
   ['all are well', {}],

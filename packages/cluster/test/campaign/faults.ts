@@ -68,9 +68,10 @@ export class Faults {
     return maySplit ? names.map((one) => world.addressOf(one)) : node.lookup(name);
   };
 
-  wasPaused = ({ name }, fromMs, toMs) =>
+  wasPaused = (process, fromMs, toMs) =>
     this.#pauses.some(
-      (pause) => (pause.node ?? name) === name && pause.fromMs <= toMs && pause.toMs >= fromMs,
+      (pause) =>
+        (pause.process ?? process) === process && pause.fromMs <= toMs && pause.toMs >= fromMs,
     );
 
   schedule({ atMs, durationMs, fault }) {
@@ -93,7 +94,8 @@ export class Faults {
         this.openCount -= 1;
       });
     const toMs = nowMs + durationMs;
-    if (fault.type === 'pause') this.#pauses.push({ node: fault.node, fromMs: nowMs, toMs });
+    if (fault.type === 'pause')
+      this.#pauses.push({ process: this.#sim.at(fault.node) ?? 'none', fromMs: nowMs, toMs });
     if (fault.type === 'long-partition') this.#pauses.push({ fromMs: nowMs + 120_000, toMs });
     if (!STOPS.includes(fault.type)) this.cutUntilMs = Math.max(this.cutUntilMs, toMs);
     if (fault.type === 'close') void this.#close(fault.node).then(endAfter);
