@@ -396,8 +396,16 @@ test('a tenant is told of hidden data wherever that confirms no guess', async ()
     stdout: expect.stringContaining('acme/a'),
   });
 
+  await hub.caller.ok('PUT kv/acme-old/a', 'value');
+  await expectAll(['kv/acme?keys'], trimmed);
+  const denied = await hub.caller.tokenWith(
+    'no-pay',
+    `${READ_ALL}\nservice_prefix "pa" { policy = "deny" }`,
+  );
+  await expectAll(['health/service/PAY', 'health/service/PAX'], whole, denied.SecretID);
+
   await hub.caller.ok('PUT catalog/deregister', { Node: 'hidden-4' });
-  for (const key of ['4711', 'later']) await hub.caller.ok(`DELETE kv/${key}`);
+  for (const key of ['4711', 'later', 'acme-old/a']) await hub.caller.ok(`DELETE kv/${key}`);
   ofVault.push(
     'catalog/node/vault-node',
     'health/service/vault?tag=a',

@@ -137,9 +137,10 @@ export class AgentCache {
       }
       return { answer, isHit: false, ageMs: 0 };
     } catch (error) {
-      const isRefused = isDenied(error);
-      if (isRefused) this.#drop(key);
-      if (known === undefined || isRefused || !this.#isAllowed(known)) throw error;
+      if (isDenied(error)) this.#drop(key);
+      // A refresh may have been refused meanwhile.
+      known = this.#entries.get(key);
+      if (known === undefined || !this.#isAllowed(known)) throw error;
       if (staleIfErrorMs === 0 || this.#ageOf(known) > staleIfErrorMs) throw error;
       return this.#hit(key, known, options);
     }

@@ -27,7 +27,8 @@ export function instancesReport(
   guesses: readonly string[],
   may: AclPermissions,
 ): TenantReport {
-  if (!reads('service', request.service, may)) return 'always';
+  const byName = nameReport('service', request.service, may);
+  if (byName !== 'if-found') return byName;
   return guesses.length > 0 ? guessReport(may) : nodesReport(request, may);
 }
 
@@ -35,7 +36,7 @@ export function namedNodeReport({ name }: NameRequest, may: AclPermissions): Ten
   // Rights go by names, so they do not tell whether the node with an id is hidden.
   if (NODE_ID.test(name) && !may({ resource: 'node', name: '', access: 'read', isPrefix: true }))
     return guessReport(may);
-  return reads('node', name, may) ? 'if-found' : 'always';
+  return nameReport('node', name, may);
 }
 
 function guessReport(may: AclPermissions): TenantReport {
@@ -46,7 +47,13 @@ function readsAny(resource: 'node' | 'service', may: AclPermissions): boolean {
   return may({ resource, name: '', access: 'read', isAny: true });
 }
 
-/** Lookups ignore the letter case, and rights do not. */
-function reads(resource: 'node' | 'service', asked: string, may: AclPermissions): boolean {
-  return [asked, asked.toLowerCase()].some((name) => may({ resource, name, access: 'read' }));
+/** Lookups ignore the letter case, and rights do not, so other capitals may be a guess at a denied name. */
+function nameReport(
+  resource: 'node' | 'service',
+  asked: string,
+  may: AclPermissions,
+): TenantReport {
+  const reads = (name: string): boolean => may({ resource, name, access: 'read' });
+  if (reads(asked.toLowerCase())) return 'if-found';
+  return reads(asked) ? guessReport(may) : 'always';
 }

@@ -110,9 +110,9 @@ function widenToAllKeys({ prefix }: KeysRequest, may: AclPermissions): KeysReque
 function keysReport({ prefix }: KeysRequest, may: AclPermissions): TenantReport {
   if (readsAll(prefix, may)) return 'never';
   if (prefix === '') return 'if-found';
-  // `acme` stands for `acme/` if the token's rights begin there, and so do not cover its siblings.
+  // `acme` is no guess if the token's rights begin at `acme/`: the policy has named it.
   const isOwnFolder = readsAll(`${prefix}/`, may) && !may(keyRead(`${prefix}\0`));
-  return isOwnFolder ? 'never' : 'always';
+  return isOwnFolder ? 'if-found' : 'always';
 }
 
 /** The pairs under a prefix, in byte order. */
