@@ -51,6 +51,17 @@ describe('closing', () => {
     expect(logged(sim, 'timed out')).toEqual([]);
   });
 
+  test.each(SEEDS)(
+    'a spare that closes after the voters have left keeps none waiting: seed %i',
+    async (seed) => {
+      const sim = await working({ seed, count: 4 });
+      for (const name of votersOf(sim)) void sim.at(name).cluster.close();
+      await sim.sleep(500);
+      await sim.closeTogether(sim.names);
+      expect(logged(sim, 'timed out')).toEqual([]);
+    },
+  );
+
   test('voters whose disks pause while they close still hand their votes over', async () => {
     const sim = await working({ count: 6 });
     const voters = votersOf(sim);

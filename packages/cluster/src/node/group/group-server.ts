@@ -6,7 +6,7 @@ import {
   chooseGroup,
   withoutAbandoned,
 } from '../../core/founding.js';
-import { FIRST_LED_INDEX, type GroupView } from '../../core/group-view.js';
+import { FIRST_LED_INDEX, type GroupView, reportOf } from '../../core/group-view.js';
 import {
   isAlive,
   isOnLoopback,
@@ -135,8 +135,13 @@ export class GroupServer {
   async announceClosing(): Promise<void> {
     const { own, view, leader, isLeading } = this.#status;
     this.#observer.noteClosing();
+    // A voter that has left may still wait for this server to take its vote.
+    const isRunning = (member: ServerMember): boolean =>
+      isAlive(member) ||
+      member === leader ||
+      (view && reportOf(view, member.server.id)) !== undefined;
     const answers = [...(view?.servers.values() ?? [])]
-      .filter((member) => member.server.id !== own.id && (isAlive(member) || member === leader))
+      .filter((member) => member.server.id !== own.id && isRunning(member))
       .map((member) => this.#reports.ask(member));
     if (isLeading) await within(this.#parts.host.clock, CLOSING_NEWS_MS, Promise.all(answers));
   }
