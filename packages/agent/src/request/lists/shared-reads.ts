@@ -221,7 +221,7 @@ function readSums(
   may: AclPermissions,
 ): Pick<Found, 'value' | 'hidden'> {
   const items =
-    options.tenant === undefined
+    options.tenant === undefined || summing.readAsTenant === undefined
       ? summing.readAs(state, request, may, { results: new WeakMap(), bytes: 0 })
       : summing.readAsTenant(state, request, may);
   const readsAll = (rights: AclPermissions): boolean =>

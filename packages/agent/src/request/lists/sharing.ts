@@ -86,7 +86,7 @@ export interface ListSumming<Request, Item> {
   /** Reads the list for one caller. It depends on no more than `read` watches. */
   readAs(state: State, request: Request, may: AclPermissions, memo: Memo): Filtered<Item | Hidden>;
   /** Like `readAs`, but no condition of the request is tested on a row that the caller may not see. */
-  readAsTenant(state: State, request: Request, may: AclPermissions): Filtered<Item | Hidden>;
+  readAsTenant?(state: State, request: Request, may: AclPermissions): Filtered<Item | Hidden>;
 }
 
 /** Results that one version of a list leaves to the next, by the objects that they are made from. */
