@@ -147,6 +147,7 @@ const bounds: { readonly [Key in keyof RaftConfig]-?: readonly [min: number, max
   laggingEntriesMax: [0, 1_000_000_000],
   laggingBytesMax: [0, 1_048_576 * mebibyte],
   logBytesMax: [0, 1_048_576 * mebibyte],
+  firstReplayEntriesMax: [0, Number.MAX_SAFE_INTEGER],
   catchUpLagEntriesMax: [0, 1_000_000_000],
   promotionRoundsMax: [1, 1_000],
   timeMultiplier: [0.01, 1_000],
@@ -218,7 +219,7 @@ function checkBounds(config: RaftConfigOptions): void {
 
 type RequiredKey = Exclude<
   keyof RaftConfig,
-  'laggingBytesMax' | 'logBytesMax' | 'snapshotReplayMs'
+  'firstReplayEntriesMax' | 'laggingBytesMax' | 'logBytesMax' | 'snapshotReplayMs'
 >;
 
 function checkOrder(config: RaftConfig, low: RequiredKey, high: RequiredKey): void {

@@ -131,6 +131,11 @@ export interface RaftCoreConfig {
    * Default 10; 1 to 1,000.
    */
   readonly promotionRoundsMax: number;
+  /**
+   * A follower with an empty log gets the newest snapshot if that covers more than this many entries,
+   * even if the log still has them. With 0, a new server applies no old command. Default: no limit.
+   */
+  readonly firstReplayEntriesMax?: number;
 }
 
 /** Defaults for a LAN of healthy machines: a new leader in well under a second. */

@@ -20,7 +20,10 @@ export function replicate(state: RaftState, leader: LeaderRole): void {
  * @returns whether an append was sent.
  */
 function sendNext(state: RaftState, leader: LeaderRole, progress: Progress): boolean {
-  if (state.log.termAt(progress.nextIndex - 1) === undefined) {
+  if (
+    state.log.termAt(progress.nextIndex - 1) === undefined ||
+    beginsWithSnapshot(state, progress)
+  ) {
     offerSnapshot(state, leader, progress);
     return false;
   }
@@ -43,6 +46,13 @@ function sendNext(state: RaftState, leader: LeaderRole, progress: Progress): boo
   });
   state.outbox.emit({ type: 'load', requestId, ...range });
   return false;
+}
+
+/** The log serves as well if snapshots keep failing. */
+function beginsWithSnapshot({ snapshot, config }: RaftState, progress: Progress): boolean {
+  if (progress.nextIndex > 1 || snapshot === undefined || progress.failedSnapshotCount > 1)
+    return false;
+  return snapshot.index > (config.firstReplayEntriesMax ?? Number.POSITIVE_INFINITY);
 }
 
 /**
