@@ -84,6 +84,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/discovery/test/service-agents.test.ts',
   'packages/cluster/src/sqlite/sqlite-machine.test.ts',
   'packages/cluster/test/addresses.test.ts',
+  'packages/cluster/test/copies.test.ts',
   'packages/cluster/test/deployments.test.ts',
   'packages/cluster/test/directory-size.test.ts',
   'packages/cluster/test/disk-machine.test.ts',

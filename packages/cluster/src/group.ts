@@ -46,7 +46,7 @@ export interface DiskMachine<Command, Answer> {
    */
   isFault(error: unknown): boolean;
   /**
-   * Runs `work`. After a crash all its changes of the state and of `records` must be there, or
+   * Runs `work`. After a crash or an error all its changes of the state and of `records` must be there, or
    * none. The newest transactions may be lost, since the log repeats them.
    */
   transaction(work: () => void): void;
@@ -57,6 +57,25 @@ export interface DiskMachine<Command, Answer> {
   /** Replaces the state and the records by an image, wholly or not at all. */
   restore(data: AsyncIterable<Uint8Array>): Promise<void>;
   close(): void | Promise<void>;
+  /** The number of rows that the last `apply` has changed. The members compare it. */
+  readonly changedCount?: number;
+  /**
+   * On the leader: names the part of the state that the members compare after `previous`, or the first
+   * one. Hashing a part should take some milliseconds.
+   */
+  nextPart?(previous: unknown): AuditPart;
+  /**
+   * A 32-bit hash of a part, without the records. It is called inside `transaction`. Without this
+   * method, members compare only outcomes.
+   */
+  digest?(part: unknown): number;
+}
+
+/** A part of a state on disk, which all members hash at one entry of the log. */
+export interface AuditPart {
+  /** Names the part, as JSON. */
+  readonly part: unknown;
+  readonly isLast: boolean;
 }
 
 /** The options of {@link Cluster.replicate}. */

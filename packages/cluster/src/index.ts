@@ -17,6 +17,7 @@ export type {
 export type { ClusterErrorCode, ClusterErrorOptions } from './errors.js';
 export { ClusterError, isClusterError } from './errors.js';
 export type {
+  AuditPart,
   CommandContext,
   DiskMachine,
   Group,

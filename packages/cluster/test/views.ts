@@ -62,7 +62,12 @@ export function viewOf({
     ageMs,
     closingMs: closingMs ?? 0,
   }));
-  const ownServer = { spentRecovers: [], hasBeenReady: false, ...byId.get(ownId).server };
+  const ownServer = {
+    spentRecovers: [],
+    skipped: [],
+    hasBeenReady: false,
+    ...byId.get(ownId).server,
+  };
   const fellows = serversWith(members, ownServer);
   return {
     own: ownServer,

@@ -56,6 +56,13 @@ export interface Report {
   /** The server has its own value of `recover`, and has not yet decided on it. */
   readonly wantsRecovery: boolean;
   readonly fault?: 'disk-hangs' | 'diverged' | undefined;
+  /** The last entry that its copy holds. */
+  readonly appliedIndex: number;
+  /** Its copy is known to differ from the one that counts. */
+  readonly differs: boolean;
+  /** The value of `recover` for a command that it cannot apply. */
+  readonly failedAt?: string | undefined;
+  readonly skipped: readonly string[];
   /** Only from a leader. */
   readonly health?: Health | undefined;
 }

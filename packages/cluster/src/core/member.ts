@@ -21,6 +21,8 @@ export interface Server {
   readonly stage: Stage;
   /** The last recovery of the group that this server has followed. */
   readonly recovery: Recovery | undefined;
+  /** False for a member of release 0.4. */
+  readonly comparesCopies?: boolean;
 }
 
 /** The facts that a server keeps in its directory. */
@@ -30,6 +32,8 @@ export interface OwnServer extends Server {
   /** The end of its log when it began a recovery that `recovery` does not record yet. */
   readonly recoveringFrom: LogPosition | undefined;
   readonly hasBeenReady: boolean;
+  /** The newest commands that the group has skipped, by their values of `recover`. */
+  readonly skipped: readonly string[];
 }
 
 /** A server that has entered a group. */
@@ -68,6 +72,8 @@ export interface Member {
   readonly run: string;
   readonly status: 'alive' | 'left' | 'failed';
   readonly server: Server | undefined;
+  /** The value of `recover` for a command at which it has failed. It outlives `server`. */
+  readonly failedAt?: string | undefined;
 }
 
 /** A member that has called `replicate`. */

@@ -1,6 +1,7 @@
 import { abandonValue } from './founding.js';
 import { FIRST_LED_INDEX, type GroupView, isQuorum, nameOf, reportOf } from './group-view.js';
 import { compareLogs, isAlive, type LogPosition, type OwnServer, someOf } from './member.js';
+import { stoppedElsewhere } from './skip.js';
 
 /** Members that restart together have met within this time, so nobody is given up before. */
 export const MEETING_MS = 10_000;
@@ -60,7 +61,8 @@ export function lastResort(view: GroupView): string | undefined {
   const { own, log } = view;
   if (reportOf(view, own.id)?.wantsRecovery === true)
     return 'This server looks for newer logs before it goes on with its own';
-  if (view.leaderlessMs < MEETING_MS) return undefined;
+  const stopped = stoppedElsewhere(view);
+  if (stopped !== undefined || view.leaderlessMs < MEETING_MS) return stopped;
   const { newer, following, unheard, unknown } = surveyOf(view);
   if (following !== undefined)
     return `${nameOf(view, following)} has a leader, so check this member's links`;

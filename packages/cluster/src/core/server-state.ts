@@ -20,11 +20,13 @@ export type ServerState =
   | 'two-groups'
   | 'other-history'
   | 'disk-hangs'
+  | 'command-fails'
   | 'not-added'
   | 'no-majority'
   | 'no-leader'
   | 'few-voters'
   | 'no-progress'
+  | 'differs'
   | 'serving';
 
 /** The rights of a server in one state. Only a leader that is `serving` puts commands into the log. */
@@ -41,11 +43,13 @@ export const STATES: Readonly<Record<ServerState, StateRules>> = {
   'two-groups': { takesPart: false, staysReady: true },
   'other-history': { takesPart: false, staysReady: false },
   'disk-hangs': { takesPart: true, staysReady: false },
+  'command-fails': { takesPart: false, staysReady: false },
   'not-added': { takesPart: true, staysReady: true },
   'no-majority': { takesPart: true, staysReady: true },
   'no-leader': { takesPart: true, staysReady: true },
   'few-voters': { takesPart: true, staysReady: true },
   'no-progress': { takesPart: true, staysReady: true },
+  differs: { takesPart: true, staysReady: true },
   serving: { takesPart: true, staysReady: true },
 };
 
@@ -61,10 +65,12 @@ export function conditionOf(view: GroupView): Condition {
     rivalProblem(view.members, view.own.group) ??
     otherRecovery(view) ??
     ownFault(view) ??
+    commandFails(view) ??
     notAdded(view) ??
     noLeader(view) ??
     fewVoters(view) ??
-    noProgress(view) ?? { state: 'serving', problem: undefined }
+    noProgress(view) ??
+    differs(view) ?? { state: 'serving', problem: undefined }
   );
 }
 
@@ -123,6 +129,13 @@ function ownFault(view: GroupView): Condition | undefined {
   return { state: 'other-history', problem };
 }
 
+function commandFails(view: GroupView): Condition | undefined {
+  if (reportOf(view, view.own.id)?.failedAt === undefined) return undefined;
+  const problem =
+    'this server cannot apply a command, and asks the others whether to skip it; see its log';
+  return { state: 'command-fails', problem };
+}
+
 /** A log that does not name its server may end at voters that were replaced long ago. */
 function notAdded(view: GroupView): Condition | undefined {
   const { own, log } = view;
@@ -178,6 +191,16 @@ function noProgress(view: GroupView): Condition | undefined {
   if (health?.isStalled !== true) return undefined;
   const problem = `too few voters store commands: ${namesOf(view, health.stalled)} answers, but stores nothing. Unless it is loading a snapshot, check its disk and its status`;
   return { state: 'no-progress', problem };
+}
+
+function differs(view: GroupView): Condition | undefined {
+  const { own, log, servers } = view;
+  if (reportOf(view, own.id)?.differs !== true) return undefined;
+  // Nothing could repair a copy under a leader of release 0.4.
+  if (servers.get(log.leaderId ?? '')?.server.comparesCopies === false) return undefined;
+  const problem =
+    "this member's copy differs from the group's, and is being replaced. If this lasts, the members run different programs, or apply is not deterministic";
+  return { state: 'differs', problem };
 }
 
 /** The voters that the group cannot count on. Without a leader's judgement, those that are not here. */

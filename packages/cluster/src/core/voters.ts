@@ -69,11 +69,14 @@ export function wantedVoterCount(servers: ReadonlyMap<string, ServerMember>): nu
 }
 
 /** On a leader: the voter that should lead in its place. */
-export function successorOf(view: GroupView): string | undefined {
+export function successorOf(
+  view: GroupView,
+  among: readonly string[] = view.log.voters,
+): string | undefined {
   const { voters, progress } = view.log;
   const isSilent = (lastContactMs: number): number => Number(lastContactMs > SUCCESSOR_CONTACT_MS);
   return [...progress]
-    .filter(([id]) => voters.includes(id) && isPresent(view, id))
+    .filter(([id]) => voters.includes(id) && among.includes(id) && isPresent(view, id))
     .sort(
       ([, a], [, b]) =>
         isSilent(a.lastContactMs) - isSilent(b.lastContactMs) || b.matchIndex - a.matchIndex,

@@ -35,6 +35,7 @@ export class Membership {
   #onPacket: ((from: Endpoint) => void) | undefined;
   #list: readonly Member[] | undefined;
   #server: Server | undefined;
+  #failedAt: string | undefined;
 
   constructor(port: Port, host: Host, onFault: (error: unknown) => void) {
     const { clock, rng, logger, metrics } = host;
@@ -134,7 +135,13 @@ export class Membership {
     this.#server = server;
     this.#follow([this.name]);
     // Gossip goes on spreading the tags after a timeout, and a member that has left needs none.
-    this.#serf.setTags(encodeTags(this.run, server)).catch(() => undefined);
+    this.#serf.setTags(encodeTags(this.run, server, this.#failedAt)).catch(() => undefined);
+  }
+
+  /** Tells the others of a command at which this member has failed. Gossip keeps it after its end. */
+  announceFailure(failedAt: string | undefined): void {
+    this.#failedAt = failedAt;
+    this.announce(this.#server);
   }
 
   async leave(): Promise<void> {

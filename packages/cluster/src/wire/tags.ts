@@ -2,15 +2,25 @@ import type { SerfMember, Tags } from '@konsul/serf';
 import { type Member, type Recovery, type Server, STAGES } from '../core/member.js';
 
 /** The gossip tags of a member. */
-export function encodeTags(run: string, server: Server | undefined): Tags {
-  if (server === undefined) return { run };
+export function encodeTags(run: string, server: Server | undefined, failedAt?: string): Tags {
+  const common = failedAt === undefined ? { run } : { run, failedAt };
+  if (server === undefined) return common;
   const { id, startCount, expect, group = '', stage } = server;
   const recovery = server.recovery === undefined ? '' : JSON.stringify(server.recovery);
-  return { run, id, starts: String(startCount), expect: String(expect), group, stage, recovery };
+  return {
+    id,
+    starts: String(startCount),
+    expect: String(expect),
+    group,
+    stage,
+    recovery,
+    audits: '1',
+    ...common,
+  };
 }
 
 export function decodeMember({ name, endpoint, status, tags }: SerfMember): Member {
-  const { run = '', id, starts, expect, group, stage, recovery } = tags;
+  const { run = '', id, starts, expect, group, stage, recovery, audits, failedAt } = tags;
   const server = (id: string): Server => ({
     id,
     startCount: Number(starts),
@@ -18,6 +28,7 @@ export function decodeMember({ name, endpoint, status, tags }: SerfMember): Memb
     group: group || undefined,
     stage: STAGES.find((known) => known === stage) ?? 'new',
     recovery: recovery ? (JSON.parse(recovery) as Recovery) : undefined,
+    comparesCopies: audits !== undefined,
   });
   return {
     name,
@@ -27,5 +38,6 @@ export function decodeMember({ name, endpoint, status, tags }: SerfMember): Memb
     // A member that is leaving still answers, and still owns its keys.
     status: status === 'leaving' ? 'alive' : status,
     server: id === undefined ? undefined : server(id),
+    failedAt,
   };
 }

@@ -1,3 +1,4 @@
+import { droppedKeyCount } from '../../core/digest.js';
 import type { Member } from '../../core/member.js';
 import { reasonOf } from '../../errors.js';
 import { OWN_PREFIX } from '../../options.js';
@@ -11,6 +12,7 @@ import {
   SEND_AGAIN,
 } from '../../wire/command-codec.js';
 import { type Schema, textOfBytes, validated } from '../../wire/json.js';
+import type { Succession } from '../copy/succession.js';
 import type { Host } from '../host.js';
 import { type Attempt, type Links, notHere, passOn } from '../links.js';
 import type { GroupServer } from './group-server.js';
@@ -22,6 +24,7 @@ const PART_LENGTH = 64 * 1024;
 
 export interface CommandServiceParts {
   readonly server: GroupServer;
+  readonly succession: Succession;
   readonly commands: Schema;
   readonly links: Links;
   readonly host: Host;
@@ -59,11 +62,15 @@ export class CommandService {
   }
 
   async *#propose(batch: CommandBatch): AsyncGenerator<string> {
-    const { server, host } = this.#parts;
-    const { own, problem, isLeading } = server.status;
+    const { server, succession, host } = this.#parts;
+    // The entries of earlier leaders may show that this copy differs.
+    if (server.status.isLeading && !server.isCurrentLeader())
+      await server.status.raft?.readIndex().catch(() => undefined);
+    const { own, problem } = server.status;
     if (batch.group !== own.group) throw notHere('the leader is of another group');
     if (problem !== undefined) throw notHere(problem);
-    if (!isLeading) throw notHere('the leader has changed');
+    if (!server.isCurrentLeader()) throw notHere('the leader has changed');
+    if (!succession.takesCommands) throw notHere('the leader is handing over');
     const nowMs = host.clock.wallMs();
     const proposals = batch.lines.map((line) => this.#proposeOne(encodeEntry(batch, line, nowMs)));
     let part: string[] = [];
@@ -83,7 +90,10 @@ export class CommandService {
     const { server, commands } = this.#parts;
     try {
       // A command that does not fit stops a server, so the leader keeps it out of the log.
-      validated(commands, decodeEntry(entry).command, 'the command');
+      const { command, droppedCount } = decodeEntry(entry);
+      const taken = validated(commands, command, 'the command');
+      if (droppedCount !== undefined && droppedKeyCount(command, taken) > droppedCount)
+        throw new Error('the command has a field that its schema would drop');
     } catch (error) {
       const message = `the leader, which may run an older program, says: ${reasonOf(error)}`;
       return encodeFailure({ code: 'INVALID_VALUE', message });

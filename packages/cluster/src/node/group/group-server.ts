@@ -16,6 +16,7 @@ import {
 } from '../../core/member.js';
 import { chooseRecovery, isOpenRecover, MEETING_MS, spendRecover } from '../../core/recovery.js';
 import { type Condition, conditionOf } from '../../core/server-state.js';
+import { skippedCommands } from '../../core/skip.js';
 import { recoveryOf, stageOf } from '../../core/stages.js';
 import { closedError, reasonOf } from '../../errors.js';
 import { textOfBytes } from '../../wire/json.js';
@@ -79,7 +80,7 @@ export class GroupServer {
     this.changes = new Changes(parts.host.clock, RETRY_MS);
     this.#local = new LocalServer(own, parts, (raft) => {
       for (const name of RAFT_NEWS) raft.on(name, () => this.#review());
-      raft.on('fault', (error) => this.#fail(error));
+      raft.on('fault', (error) => this.fail(error));
     });
     this.#reports = new Reports(parts);
     this.#observer = new Observer({ local: this.#local, reports: this.#reports, ...parts });
@@ -88,6 +89,19 @@ export class GroupServer {
 
   get status(): ServerStatus {
     return this.#status;
+  }
+
+  /** Unlike `status.own`, this shows a change at once. */
+  get own(): OwnServer {
+    return this.#local.own;
+  }
+
+  /** Whether this server leads, and has applied `index` and all entries of earlier leaders. */
+  isCurrentLeader(index = 0): boolean {
+    const { isLeading, view } = this.#status;
+    if (!isLeading || this.#parts.state.storage.appliedIndex < index) return false;
+    const term = view?.log.term;
+    return view?.log.appliedTerm === term || this.#local.raft?.status().appliedTerm === term;
   }
 
   /** The view of this instant, for rules that count milliseconds. */
@@ -131,6 +145,10 @@ export class GroupServer {
       host.logger.warn('recover has no effect, since the group has its data; remove it');
   }
 
+  noteSkipped(skipped: readonly string[]): Promise<void> {
+    return this.#local.save({ skipped });
+  }
+
   /** Tells all servers that this one closes. A leader waits a moment for their answers. */
   async announceClosing(): Promise<void> {
     const { own, view, leader, isLeading } = this.#status;
@@ -167,12 +185,12 @@ export class GroupServer {
     if (this.#step !== undefined || this.#stopping.aborted) return;
     const copyError = laterCopyError(this.#observer.identity, this.#reports, this.#parts);
     const view = this.#observer.view();
-    if (copyError !== undefined) this.#fail(copyError);
+    if (copyError !== undefined) this.fail(copyError);
     else if (view === undefined) this.#publish(this.#chooseGroup(undefined) ?? ENTERING);
     // A change of the own server comes back here, as a change of the members.
     else if (!this.#advance(view)) {
       const between = this.#chooseGroup(view) ?? this.#chooseRecovery(view);
-      this.#reports.refresh(view, this.#parts.closing.aborted);
+      this.#reports.refresh(view);
       if (between === undefined) this.#publish(conditionOf(view), view);
       else this.#publish(between);
     }
@@ -182,6 +200,8 @@ export class GroupServer {
   #advance(view: GroupView): boolean {
     const stage = stageOf(view, this.#parts.state.hasCommands());
     const recovery = recoveryOf(view);
+    const skipped = skippedCommands(view);
+    if (skipped !== view.own.skipped) this.#save({ skipped });
     if (stage === view.own.stage && recovery === view.own.recovery) return false;
     this.#save({ stage, recovery });
     this.#parts.membership.announce(this.#local.own);
@@ -235,7 +255,7 @@ export class GroupServer {
         this.#step = undefined;
         if (own !== before && !this.#stopping.aborted) this.#parts.membership.announce(own);
       },
-      (error: unknown) => this.#fail(error),
+      (error: unknown) => this.fail(error),
     );
     return ENTERING;
   }
@@ -274,7 +294,7 @@ export class GroupServer {
   }
 
   #save(changes: Partial<OwnServer>): void {
-    this.#local.save(changes).catch((error: unknown) => this.#fail(error));
+    this.#local.save(changes).catch((error: unknown) => this.fail(error));
   }
 
   #publish(condition: Condition, view?: GroupView): void {
@@ -298,7 +318,7 @@ export class GroupServer {
   }
 
   /** Withdraws the server from gossip, so that the leader gives its vote to another one. */
-  #fail(error: unknown): void {
+  fail(error: unknown): void {
     if (this.#stopping.aborted) return;
     this.#halt(
       `this member's copy of the state has stopped: ${reasonOf(error)}. Mend the cause, and restart it`,

@@ -1,5 +1,6 @@
 import { STATES } from '../../core/server-state.js';
 import { isStillNeeded, successorOf } from '../../core/voters.js';
+import type { Succession } from '../copy/succession.js';
 import type { Host } from '../host.js';
 import type { GroupServer } from './group-server.js';
 
@@ -7,11 +8,13 @@ const ELECTION_MS = 1_000;
 const VOTE_MS = 15_000;
 
 /** Makes a voter that stays the leader. If none stays, this server leads on, and moves the votes. */
-export async function handOverLeadership(server: GroupServer): Promise<void> {
+export async function handOverLeadership(
+  server: GroupServer,
+  succession: Succession,
+): Promise<void> {
   const view = server.look();
-  const successor = view && successorOf(view);
-  if (successor === undefined) return;
-  await server.status.raft?.transferLeadership(successor).catch(() => undefined);
+  if (view === undefined || successorOf(view) === undefined) return;
+  await succession.handOver().catch(() => undefined);
   // The successor needs this server's vote.
   await server.changes.until(() => server.status.leader !== undefined, ELECTION_MS);
 }

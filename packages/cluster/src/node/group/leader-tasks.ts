@@ -1,8 +1,9 @@
 import { createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
 import type { LeaderTask } from '../../group.js';
+import type { ReplicatedState } from '../copy/replicated-state.js';
 import type { Host } from '../host.js';
 import { sleep, within } from '../waiting.js';
-import type { GroupServer } from './group-server.js';
+import type { GroupServer, GroupServerParts } from './group-server.js';
 
 const RESTART_MS = 1_000;
 const END_MS = 2_000;
@@ -18,6 +19,7 @@ interface Entry {
 /** Runs the tasks of `whileLeader` for as long as this server leads a group that works. */
 export class LeaderTasks {
   readonly #server: GroupServer;
+  readonly #state: ReplicatedState;
   readonly #host: Host;
   readonly #occasionalLog: OccasionalLog;
   readonly #entries = new Set<Entry>();
@@ -25,7 +27,8 @@ export class LeaderTasks {
   #term: number | undefined;
   #isClosed = false;
 
-  constructor(server: GroupServer, host: Host) {
+  constructor(server: GroupServer, { host, state }: GroupServerParts) {
+    this.#state = state;
     this.#server = server;
     this.#host = host;
     this.#occasionalLog = createOccasionalLog(host);
@@ -74,7 +77,7 @@ export class LeaderTasks {
     while (!signal.aborted) {
       // The task finds every earlier command in the state.
       const isCurrent = await this.#server.status.raft?.readIndex({ signal }).then(
-        () => true,
+        () => !this.#state.hash.differs,
         () => false,
       );
       try {

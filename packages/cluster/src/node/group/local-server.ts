@@ -2,8 +2,8 @@ import type { Raft } from '@konsul/raft';
 import { abandonValue } from '../../core/founding.js';
 import { FIRST_LED_INDEX } from '../../core/group-view.js';
 import type { GroupedServer, LogPosition, OwnServer } from '../../core/member.js';
+import type { ReplicatedState } from '../copy/replicated-state.js';
 import { makeOnlyVoter, type ServerParts, startRaftNode } from './raft-node.js';
-import type { ReplicatedState } from './replicated-state.js';
 
 export interface LocalServerParts extends ServerParts {
   readonly state: ReplicatedState;

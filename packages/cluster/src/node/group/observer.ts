@@ -3,9 +3,9 @@ import type { Contact, GroupView, LogView, Report } from '../../core/group-view.
 import { healthOf } from '../../core/health.js';
 import { type GroupedServer, serversWith } from '../../core/member.js';
 import { isOpenRecover } from '../../core/recovery.js';
+import { skipValue } from '../../core/skip.js';
 import { DiskWatch } from './disk-watch.js';
-import type { LocalServer } from './local-server.js';
-import type { ServerParts } from './raft-node.js';
+import type { LocalServer, LocalServerParts } from './local-server.js';
 import type { Reports } from './reports.js';
 
 /** A voter that cannot campaign never forgets its leader, so the last contact counts. */
@@ -13,7 +13,7 @@ const LEADER_CONTACT_MS = 2_000;
 /** A read that keeps failing does so at least this often. */
 const READ_GAP_MS = 3_000;
 
-export interface ObserverParts extends ServerParts {
+export interface ObserverParts extends LocalServerParts {
   readonly local: LocalServer;
   readonly reports: Reports;
   readonly recover: string | undefined;
@@ -44,7 +44,8 @@ export class Observer {
   }
 
   noteRead(isAnswered: boolean): void {
-    if (isAnswered) this.#failedReads = undefined;
+    // A copy that is being replaced applies nothing, so its reads fail without a fault of the leader.
+    if (isAnswered || this.#parts.state.hash.differs) this.#failedReads = undefined;
     else {
       const lastMs = this.#parts.host.clock.nowMs();
       this.#failedReads = { firstMs: this.#failedReads?.firstMs ?? lastMs, lastMs };
@@ -91,7 +92,7 @@ export class Observer {
   }
 
   #reportOf(status: RaftNodeStatus | undefined): Report {
-    const { local, recover = '' } = this.#parts;
+    const { local, state, recover = '' } = this.#parts;
     const { lastTerm = 0, lastIndex = 0, leaderContactMs = 0, leader, isDiverged } = status ?? {};
     return {
       last: { term: lastTerm, index: lastIndex },
@@ -99,6 +100,10 @@ export class Observer {
       isClosing: this.#closingAtMs !== undefined,
       wantsRecovery: isOpenRecover(local.own, recover) || local.own.recoveringFrom !== undefined,
       fault: isDiverged ? 'diverged' : this.#disk.isHanging ? 'disk-hangs' : undefined,
+      appliedIndex: state.storage.appliedIndex,
+      differs: state.hash.differs,
+      failedAt: state.failedAt && skipValue(local.own.group ?? '', state.failedAt),
+      skipped: local.own.skipped,
       ...this.identity,
     };
   }

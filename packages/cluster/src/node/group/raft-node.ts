@@ -65,6 +65,7 @@ export async function startRaftNode(
     config: {
       timeMultiplier: TIME_MULTIPLIER,
       applyBytesMax: APPLY_BYTES,
+      firstReplayEntriesMax: 0,
       logBytesMax: directory.logBytesMax,
     },
     areOutagesLogged: false,

@@ -1,8 +1,9 @@
 import type { CancelSignal } from '@konsul/runtime';
 import { isReadyWithoutAllVoters, missingVotersProblem, PRESENT_MS } from '../../core/health.js';
-import { STATES } from '../../core/server-state.js';
+import { type ServerState, STATES } from '../../core/server-state.js';
 import { reasonOf } from '../../errors.js';
 import { textOfBytes } from '../../wire/json.js';
+import type { Comparison } from '../copy/comparison.js';
 import type { Host } from '../host.js';
 import type { Links } from '../links.js';
 import { sleep } from '../waiting.js';
@@ -10,14 +11,17 @@ import type { GroupServer } from './group-server.js';
 import { VOTERS_METHOD } from './reports.js';
 
 const RETRY_MS = 200;
+/** The repair of a large copy takes minutes, and the copy may agree only at its end. */
+const AGREEMENT_MS = 3_600_000;
 const CATCHING_UP = 'this server is catching up';
 
 /**
- * Finds out when this member can serve: it has caught up, and votes or finds all voters present. It
- * then stays ready until it has a fault of its own.
+ * Finds out when this member can serve: it has caught up, its copy agrees, and it votes or finds all
+ * voters present. It then stays ready until it has a fault of its own.
  */
 export class Readiness {
   readonly #server: GroupServer;
+  readonly #comparison: Comparison;
   readonly #links: Links;
   readonly #host: Host;
   readonly #closing: CancelSignal;
@@ -25,9 +29,11 @@ export class Readiness {
 
   constructor(
     server: GroupServer,
+    comparison: Comparison,
     parts: { readonly links: Links; readonly host: Host; readonly closing: CancelSignal },
   ) {
     this.#server = server;
+    this.#comparison = comparison;
     this.#links = parts.links;
     this.#host = parts.host;
     this.#closing = parts.closing;
@@ -48,7 +54,7 @@ export class Readiness {
     this.#obstacle = CATCHING_UP;
     while (!this.#closing.aborted && server.status.state !== 'stopped') {
       const obstacle = await this.#check().catch(reasonOf);
-      this.#obstacle = server.status.state === 'serving' ? obstacle : CATCHING_UP;
+      this.#obstacle = mayServe(server.status.state) ? obstacle : CATCHING_UP;
       if (this.#obstacle === undefined) return server.noteReady();
       await sleep(this.#host.clock, RETRY_MS, this.#closing);
     }
@@ -56,9 +62,10 @@ export class Readiness {
 
   async #check(): Promise<string | undefined> {
     const { state, leader, raft } = this.#server.status;
-    if (state !== 'serving') return CATCHING_UP;
+    if (!mayServe(state)) return CATCHING_UP;
     if (leader === undefined) return 'no leader is known';
     await raft?.readIndex();
+    if ((await this.#comparison.read(() => true, AGREEMENT_MS)) === undefined) return CATCHING_UP;
     const view = this.#server.look();
     if (view !== undefined && isReadyWithoutAllVoters(view)) return undefined;
     const attempt = { timeoutMs: 5 * PRESENT_MS };
@@ -78,4 +85,9 @@ export class Readiness {
     await server.changes.until(() => problem() === undefined, PRESENT_MS);
     return problem();
   }
+}
+
+/** While two programs run, a copy agrees only for moments, and that must not halt the deployment. */
+function mayServe(state: ServerState): boolean {
+  return state === 'serving' || state === 'differs';
 }

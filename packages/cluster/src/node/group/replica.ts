@@ -14,7 +14,14 @@ import {
   WAIT_RULES,
 } from '../../options.js';
 import type { WaitOptions } from '../../wait-options.js';
-import { encodeChecked, type Schema } from '../../wire/json.js';
+import { encodeCommand } from '../../wire/command-codec.js';
+import type { Schema } from '../../wire/json.js';
+import { Auditor } from '../copy/auditor.js';
+import { Comparison } from '../copy/comparison.js';
+import { takeFreshSnapshot } from '../copy/fresh-snapshot.js';
+import { openState, type ReplicatedState } from '../copy/replicated-state.js';
+import { stateHooks } from '../copy/state-hooks.js';
+import { Succession } from '../copy/succession.js';
 import type { Host } from '../host.js';
 import { abortedError, within } from '../waiting.js';
 import { CommandService } from './command-service.js';
@@ -22,7 +29,6 @@ import { GroupServer, type GroupServerParts } from './group-server.js';
 import { handOverLeadership, handOverVote } from './hand-over.js';
 import { LeaderTasks } from './leader-tasks.js';
 import { Readiness } from './readiness.js';
-import { openState, type ReplicatedState } from './replicated-state.js';
 import { groupIdOf, lockDirectory } from './server-directory.js';
 import { Signals } from './signals.js';
 import { Submitter } from './submitter.js';
@@ -53,17 +59,15 @@ export async function openReplica(
   let server: GroupServer | undefined;
   try {
     const own = await directory.load(Number(options.expect));
-    state = await openState(machine, { commands, directory: path, host });
-    if (own.group === undefined && state.hasCommands()) throw directory.foreignState();
     const recover = recoverOf(options.recover, own, host);
+    const hooks = stateHooks(() => server as GroupServer, { recover, ...parts });
+    state = await openState(machine, { commands, directory: path, host, hooks });
+    if (own.group === undefined && state.hasCommands()) throw directory.foreignState();
     const all = { ...parts, directory, state, recover };
     server = new GroupServer(own, all);
-    const signals = new Signals(host);
-    const voterChanges = new VoterChanges(host);
-    server.onChange((status) => signals.show(status));
-    server.onChange((status) => voterChanges.follow(status));
+    const replica = new Replica(server, commands, all);
     await server.start();
-    return new Replica(server, commands, all);
+    return replica;
   } catch (cause) {
     await server?.stop().catch(() => undefined);
     await Promise.allSettled([state?.close(), directory.close()]);
@@ -75,9 +79,9 @@ export async function openReplica(
 function recoverOf(given: string | undefined, own: OwnServer, host: Host): string | undefined {
   const value = given?.replace(/^[\s'"]+|[\s'"]+$/g, '').toLowerCase();
   if (value === undefined || value === '') return undefined;
-  if (own.spentRecovers.includes(value))
+  if (own.spentRecovers.includes(value) || own.skipped.includes(value))
     host.logger.warn('recover has no effect, since each value counts once; remove it');
-  else if (!/^(empty-|[\da-f]{12}(-|$))/.test(value))
+  else if (!/^(empty-|skip-|[\da-f]{12}(-|$))/.test(value))
     host.logger.warn('recover has no effect, since it is no value that status().problem prints');
   return value;
 }
@@ -91,17 +95,27 @@ export class Replica {
   readonly #submitter: Submitter;
   readonly #tasks: LeaderTasks;
   readonly #readiness: Readiness;
+  readonly #comparison: Comparison;
+  readonly #succession: Succession;
   #isClosed = false;
 
   constructor(server: GroupServer, commands: Schema, parts: GroupServerParts) {
     const { links, membership, host } = parts;
-    const service = new CommandService({ server, commands, links, host });
+    const succession = new Succession(server, new Auditor(server, parts), parts);
+    const service = new CommandService({ server, succession, commands, links, host });
+    const signals = new Signals(host);
+    const voterChanges = new VoterChanges(succession, parts);
+    server.onChange((status) => signals.show(status));
+    server.onChange((status) => voterChanges.follow(status));
+    this.#succession = succession;
+    this.#comparison = new Comparison(server, parts);
+    void this.#comparison.run();
     this.#server = server;
     this.#commands = commands;
     this.#parts = parts;
     this.#submitter = new Submitter({ server, service, membership, host });
-    this.#tasks = new LeaderTasks(server, host);
-    this.#readiness = new Readiness(server, parts);
+    this.#tasks = new LeaderTasks(server, parts);
+    this.#readiness = new Readiness(server, this.#comparison, parts);
     server.onChange(({ state, problem = '' }) => {
       if (state === 'stopped') this.#submitter.failAll('STOPPED', problem);
     });
@@ -133,7 +147,7 @@ export class Replica {
   /** Tells the other servers, ends the leader's tasks, and makes a voter that stays the leader. */
   async beginClosing(): Promise<void> {
     await Promise.all([this.#server.announceClosing(), this.#tasks.close()]);
-    await handOverLeadership(this.#server);
+    await handOverLeadership(this.#server, this.#succession);
   }
 
   /** Lets the open commands end, waits for the leader to give this server's vote away, and stops. */
@@ -144,7 +158,9 @@ export class Replica {
     await server.changes.until(() => this.#submitter.openCount === 0, COMMANDS_MS);
     this.#submitter.failAll('CLOSED', closedError().detail);
     await handOverVote(server, host);
-    await handOverLeadership(server);
+    await handOverLeadership(server, this.#succession);
+    await this.#succession.finish();
+    await this.#snapshotAtClose();
     const stopped = this.#stop().then(() => true);
     // Its error is thrown below, but may come during a probe.
     stopped.catch(() => undefined);
@@ -165,6 +181,20 @@ export class Replica {
     );
   }
 
+  /** The next program must not apply old commands again. A state on disk needs nothing for that. */
+  async #snapshotAtClose(): Promise<void> {
+    const { state, host } = this.#parts;
+    const { raft, state: serverState } = this.#server.status;
+    if (raft === undefined || state.storage.isOnDisk || !state.hasCommands()) return;
+    if (!STATES[serverState].staysReady) return;
+    const taking = takeFreshSnapshot(raft).then(() => '', reasonOf);
+    const reason = (await within(host.clock, DISK_MS, taking)) ?? 'it takes too long';
+    if (reason !== '')
+      host.logger.warn('a snapshot was not taken, so the next start applies old commands', {
+        reason,
+      });
+  }
+
   async #stop(): Promise<void> {
     const { state, directory } = this.#parts;
     try {
@@ -176,7 +206,7 @@ export class Replica {
 
   async #submit(command: unknown, options: SubmitOptions | undefined): Promise<unknown> {
     const given = checked(options, SUBMIT_RULES);
-    const json = encodeChecked(this.#commands, command, 'the command');
+    const json = encodeCommand(this.#commands, command);
     this.#requireRunning();
     return this.#submitter.submit(json, given);
   }
@@ -207,7 +237,8 @@ export class Replica {
       );
       if (index !== undefined) {
         server.noteRead(true);
-        return await query();
+        const found = await this.#comparison.read(query, endMs - clock.nowMs(), signal);
+        if (found !== undefined) return await found[0];
       }
       await server.changes.next();
     }

@@ -29,8 +29,8 @@ interface Heard {
 }
 
 /**
- * Exchanges reports: with the leader twice a second, and with all servers while this one closes or
- * has no leader.
+ * Exchanges reports: with the leader twice a second, and with all servers while this one closes,
+ * has no leader, or cannot apply a command.
  */
 export class Reports {
   readonly #links: Links;
@@ -63,9 +63,10 @@ export class Reports {
   }
 
   /** Begins the exchanges that are due. */
-  refresh(view: GroupView, isClosing: boolean): void {
+  refresh(view: GroupView): void {
     const { own, servers, log, leaderlessMs } = view;
-    const asksAll = isClosing || leaderlessMs >= SURVEY_AFTER_MS;
+    const { isClosing, failedAt } = view.contacts.get(own.id)?.report ?? {};
+    const asksAll = isClosing === true || failedAt !== undefined || leaderlessMs >= SURVEY_AFTER_MS;
     for (const [id, member] of servers) {
       if (id === own.id) continue;
       if (id === log.leaderId) this.askEvery(LEADER_PAUSE_MS, member, log.voters);

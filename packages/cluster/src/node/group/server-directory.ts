@@ -4,17 +4,19 @@ import {
   createWalLogStore,
   type LogStore,
   type SnapshotStore,
+  type StateMachineSnapshot,
 } from '@konsul/raft';
 import { type CancelSignal, type DiskLock, secretDisk, writeFileAtomically } from '@konsul/runtime';
 import { type OwnServer, type Server, STAGES } from '../../core/member.js';
 import { ClusterError, closedError, failureOf, isClusterError, reasonOf } from '../../errors.js';
 import { textOfBytes } from '../../wire/json.js';
 import { type Host, randomId } from '../host.js';
-import { sleep } from '../waiting.js';
+import { abortedError, sleep } from '../waiting.js';
 
 const FORMAT = 1;
 const FILE = 'server.json';
 const PROBE_FILE = 'probe';
+const KEPT_FILE = 'differing-copy';
 const LOG_PREFIX = 'raft-';
 const SEGMENT_BYTES_MAX = 16 * 1024 * 1024;
 /** A process manager may start a process before it stops the one that it replaces. */
@@ -102,6 +104,42 @@ export class ServerDirectory {
       const file = await host.disk.open(`${path}/${PROBE_FILE}`, { create: true, isSecret: true });
       await file.writeDurably(0, Buffer.from('\n')).finally(() => file.close());
     });
+  }
+
+  /**
+   * Stores an image of a copy that differs, unless an earlier one is still there.
+   *
+   * @returns the path of the new file.
+   */
+  async keepFirstCopy(
+    take: () => StateMachineSnapshot | Promise<StateMachineSnapshot>,
+    signal: CancelSignal,
+  ): Promise<string | undefined> {
+    const { disk } = this.#options.host;
+    if ((await disk.list(this.path)).includes(KEPT_FILE)) return undefined;
+    const path = `${this.path}/${KEPT_FILE}`;
+    const file = await disk.open(`${path}.new`, { create: true, isSecret: true });
+    let image: StateMachineSnapshot | undefined;
+    try {
+      await file.truncate(0);
+      image = await take();
+      let position = 0;
+      for await (const chunk of image.data) {
+        if (signal.aborted) throw abortedError(signal);
+        // One flush at the end would stall the log's writes for seconds.
+        await file.writeDurably(position, chunk);
+        position += chunk.length;
+      }
+    } catch (error) {
+      await file.truncate(0);
+      throw error;
+    } finally {
+      image?.release?.();
+      await file.close();
+    }
+    await disk.rename(`${path}.new`, path);
+    await disk.syncDirectory(this.path);
+    return path;
   }
 
   storesOf(nodeId: string, group: string): { logStore: LogStore; snapshotStore: SnapshotStore } {
@@ -199,6 +237,7 @@ function nextStart(saved: SavedServer, expect: number): OwnServer {
     spentRecovers: saved.spentRecovers ?? [],
     recoveringFrom: saved.recoveringFrom,
     hasBeenReady: saved.hasBeenReady === true,
+    skipped: saved.skipped ?? [],
   };
 }
 

@@ -33,7 +33,7 @@ export class Signals {
     metrics.gauge('cluster.group.works', Number(problem === undefined));
     if (problem === undefined) this.#faults.clear('group', 'the group takes commands');
     else if (state !== 'stopped' && nowMs - this.#problemSinceMs >= LASTING_MS) {
-      const isOwn = ['disk-hangs', 'other-history', 'not-added'].includes(state);
+      const isOwn = ['disk-hangs', 'other-history', 'not-added', 'differs'].includes(state);
       const message = isOwn ? 'this member cannot serve' : 'the group takes no commands';
       // The other texts hold advice, which must reach the log when it changes.
       this.#faults.raise('group', state === 'no-leader' ? state : problem, message, { problem });

@@ -1,16 +1,25 @@
-import type { Raft } from '@konsul/raft';
+import { isRaftError, type Raft } from '@konsul/raft';
 import { type GroupView, nameOf } from '../../core/group-view.js';
 import { STATES } from '../../core/server-state.js';
 import { planVoters, successorOf } from '../../core/voters.js';
+import { takeFreshSnapshot } from '../copy/fresh-snapshot.js';
+import type { ReplicatedState } from '../copy/replicated-state.js';
+import type { Succession } from '../copy/succession.js';
 import type { Host } from '../host.js';
-import type { ServerStatus } from './group-server.js';
+import type { GroupServerParts, ServerStatus } from './group-server.js';
 
 /** Carries out a leader's changes of the voters, one at a time. */
 export class VoterChanges {
   readonly #host: Host;
+  readonly #succession: Succession;
+  readonly #state: ReplicatedState;
   #isBusy = false;
+  /** The last snapshot that was begun for new servers. */
+  #snapshot = { ids: [] as readonly string[], isRunning: false };
 
-  constructor(host: Host) {
+  constructor(succession: Succession, { host, state }: GroupServerParts) {
+    this.#succession = succession;
+    this.#state = state;
     this.#host = host;
   }
 
@@ -18,7 +27,7 @@ export class VoterChanges {
     if (this.#isBusy || !isLeading || !STATES[state].takesPart) return;
     if (raft === undefined || view === undefined) return;
     // Raft notices a disk that hangs only while it writes, and an idle leader writes nothing.
-    const work = state === 'disk-hangs' ? stepDown(raft, view) : this.#change(raft, view);
+    const work = state === 'disk-hangs' ? this.#succession.handOver() : this.#change(raft, view);
     if (work === undefined) return;
     this.#isBusy = true;
     void work
@@ -32,17 +41,39 @@ export class VoterChanges {
 
   #change(raft: Raft<string>, view: GroupView): Promise<void> | undefined {
     const changes = planVoters(view);
-    if (changes.length === 0) return undefined;
-    const named = changes.map(({ type, id }) => `${type} ${nameOf(view, id)}`).join(', ');
-    return raft
-      .changeMembership(changes, { expectedConfigurationIndex: view.log.configurationIndex })
-      .then(() =>
-        this.#host.logger.info('the servers of the group have changed', { changes: named }),
-      );
+    const idsOf = (wanted: string): string[] =>
+      changes.filter(({ type }) => type === wanted).map(({ id }) => id);
+    if (changes.length === 0 || !this.#hasSnapshotFor(raft, idsOf('add-learner'))) return undefined;
+    const change = async (): Promise<void> => {
+      await raft.changeMembership(changes, {
+        expectedConfigurationIndex: view.log.configurationIndex,
+      });
+      const named = changes.map(({ type, id }) => `${type} ${nameOf(view, id)}`).join(', ');
+      this.#host.logger.info('the servers of the group have changed', { changes: named });
+    };
+    if (!idsOf('demote').includes(view.own.id)) return change();
+    // Raft would choose the next leader without a look at its copy.
+    if (successorOf(view) !== undefined) return this.#succession.handOver();
+    return this.#succession.handOverBy(idsOf('promote')[0] ?? '', change);
   }
-}
 
-function stepDown(raft: Raft<string>, view: GroupView): Promise<void> | undefined {
-  const successor = successorOf(view);
-  return successor === undefined ? undefined : raft.transferLeadership(successor);
+  /** New servers begin with the present state. If the snapshot fails, they get the log. */
+  #hasSnapshotFor(raft: Raft<string>, ids: readonly string[]): boolean {
+    if (ids.length === 0 || !this.#state.hasCommands()) return true;
+    if (this.#snapshot.isRunning || this.#state.hash.differs) return false;
+    if (ids.some((id) => this.#snapshot.ids.includes(id))) return true;
+    const snapshot = { ids, isRunning: true };
+    this.#snapshot = snapshot;
+    void takeFreshSnapshot(raft)
+      .catch((error: unknown) => {
+        if (isRaftError(error, 'STOPPED') || isRaftError(error, 'REFUSED')) return;
+        this.#host.logger.error('a snapshot was not taken, so new members apply old commands', {
+          error,
+        });
+      })
+      .finally(() => {
+        snapshot.isRunning = false;
+      });
+    return false;
+  }
 }

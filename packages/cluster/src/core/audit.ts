@@ -1,0 +1,49 @@
+import { isMajority } from './group-view.js';
+
+/** The result of one audit on one copy. */
+export interface Finding {
+  /** The outcome hash at the audit's entry. */
+  readonly hash: number;
+  /** The hash of the audited part of the state; undefined if that has none, as with a cycle. */
+  readonly digest: number | undefined;
+}
+
+export interface AuditFacts {
+  readonly leaderId: string;
+  readonly voters: readonly string[];
+  /** By the id of each server that has answered; null if its copy differs already, or it cannot compare. */
+  readonly findings: ReadonlyMap<string, Finding | null>;
+  /** The leader still waits for voters that have not answered. */
+  readonly isPatient: boolean;
+}
+
+/** The servers whose outcomes are the leader's, by their states. */
+export interface Verdict {
+  readonly agreeing: readonly string[];
+  readonly differing: readonly string[];
+}
+
+/**
+ * The leader's state counts, unless a majority of the voters has its outcomes and shares another
+ * state. Then the leader is damaged, and must not overwrite them.
+ *
+ * @returns undefined while the voters that have not answered could make such a majority.
+ */
+export function judgeAudit(facts: AuditFacts): Verdict | undefined {
+  const { leaderId, voters, findings, isPatient } = facts;
+  const own = findings.get(leaderId);
+  const ids = [...findings]
+    .filter(([, one]) => one !== null && one.hash === own?.hash)
+    .map(([id]) => id);
+  const digestAt = (id: string): number | undefined =>
+    ids.includes(id) ? findings.get(id)?.digest : undefined;
+  if (own?.digest === undefined) return { agreeing: ids, differing: [] };
+  const rivals = voters.map(digestAt).filter((one) => one !== undefined && one !== own.digest);
+  const winner = rivals.find((rival) => isMajority(voters, (id) => digestAt(id) === rival));
+  const mayWin = (rival: number | undefined): boolean =>
+    isMajority(voters, (id) => digestAt(id) === rival || !findings.has(id));
+  if (winner === undefined && isPatient && rivals.some(mayWin)) return undefined;
+  const right = winner ?? own.digest;
+  const differing = ids.filter((id) => (digestAt(id) ?? right) !== right);
+  return { agreeing: ids.filter((id) => !differing.includes(id)), differing };
+}

@@ -1,0 +1,190 @@
+import { isRaftError } from '@konsul/raft';
+import { createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
+import { type Finding, judgeAudit } from '../../core/audit.js';
+import { isStalled, PRESENT_MS } from '../../core/health.js';
+import type { ServerMember } from '../../core/member.js';
+import type { AuditPart } from '../../group.js';
+import { encodeAudit } from '../../wire/command-codec.js';
+import type { GroupServer, GroupServerParts } from '../group/group-server.js';
+import { notHere } from '../links.js';
+import { copyCall, handleCopyCall } from './copy-calls.js';
+
+const FINDING_MS = 2_000;
+/** The pause after an audit, as a multiple of its cost. A state in memory is hashed in one turn. */
+const PAUSE_FACTOR = { disk: 30, memory: 100 };
+const PASS_PAUSE_MS = 1_000;
+/** Without commands, only a change from outside can make a copy differ. */
+const IDLE_PAUSE_MS = 600_000;
+/** A voter that restarts is back within this time, and may settle whose state is damaged. */
+const PATIENCE_MS = 15_000;
+
+/**
+ * Compares whole states. The leader writes an entry at which every member hashes the same part of its
+ * state, collects the hashes, and tells the members that differ.
+ */
+export class Auditor {
+  readonly #server: GroupServer;
+  readonly #parts: GroupServerParts;
+  readonly #log: OccasionalLog;
+  /** Never rejects. */
+  #running: Promise<unknown> | undefined;
+  #queued: Promise<unknown> | undefined;
+  #dueAtMs = 0;
+  /** The last pass over the whole state that this member has begun. */
+  #pass = { term: 0, index: 0, atMs: 0 };
+  #undecided: { readonly part: AuditPart; readonly sinceMs: number } | undefined;
+  #finalTerm: number | undefined;
+
+  constructor(server: GroupServer, parts: GroupServerParts) {
+    const { links, state, host } = parts;
+    this.#server = server;
+    this.#parts = parts;
+    this.#log = createOccasionalLog(host);
+    handleCopyCall(links, 'checkpoint', async (index) => {
+      if (!server.isCurrentLeader(index)) await this.#catchUp();
+      if (!server.status.isLeading || state.hash.differs)
+        throw notHere("this member's copy does not count");
+      return state.hash.at(index) ?? null;
+    });
+    handleCopyCall(links, 'audit', async () => {
+      this.#pass = { term: 0, index: 0, atMs: 0 };
+      this.#queued ??= Promise.resolve(this.#running).then(() => {
+        this.#queued = undefined;
+        return this.audit();
+      });
+      await this.#queued;
+      return null;
+    });
+    handleCopyCall(links, 'finding', async ({ index, isFinal }) => {
+      // A copy that is being replaced applies nothing.
+      if (!state.hash.differs && state.hash.index < index) await this.#catchUp();
+      if (isFinal) this.#finalTerm = server.status.view?.log.term;
+      const finding = state.lastAudit?.index === index ? state.lastAudit.finding : undefined;
+      return { differs: state.hash.differs, finding };
+    });
+    handleCopyCall(links, 'invalidate', async (index) => {
+      state.invalidate(index);
+      return null;
+    });
+  }
+
+  /** Whether the present leader has said that it writes no more commands. */
+  get hasFinalAudit(): boolean {
+    return this.#finalTerm === this.#server.status.view?.log.term;
+  }
+
+  /** Begins an audit if this server leads, and one is due. */
+  tick(): void {
+    const { state, host } = this.#parts;
+    const { isLeading, state: serverState, view } = this.#server.status;
+    const nowMs = host.clock.nowMs();
+    if (!isLeading) this.#undecided = undefined;
+    if (!isLeading || serverState !== 'serving' || !state.hasCommands()) return;
+    if (this.#running !== undefined || nowMs < this.#dueAtMs) return;
+    const { term, index, atMs } = this.#pass;
+    const isInPass = this.#undecided !== undefined || state.lastAudit?.audit.isLast === false;
+    const isChanged = state.commandIndex > index || term !== view?.log.term;
+    if (isInPass || isChanged || nowMs - atMs >= IDLE_PAUSE_MS) void this.audit();
+  }
+
+  /**
+   * Audits the next part. Never rejects.
+   *
+   * @param occasion - before a handover no voter is waited for; after a final audit no command follows.
+   * @returns the servers that agree.
+   */
+  async audit(occasion?: 'handover' | 'final'): Promise<readonly string[]> {
+    const { host } = this.#parts;
+    while (this.#running !== undefined) await this.#running;
+    this.#dueAtMs = host.clock.nowMs() + PASS_PAUSE_MS;
+    const running = this.#audit(occasion)
+      .catch((error: unknown) => {
+        if (!isRaftError(error)) this.#log.warn('audit', 'the states were not compared', { error });
+        return [];
+      })
+      .finally(() => {
+        this.#running = undefined;
+      });
+    this.#running = running;
+    return running;
+  }
+
+  /** The followers that answer, with the states of their copies once they have applied `index`. */
+  async findings(
+    index: number,
+    isFinal = false,
+  ): Promise<Map<string, { differs: boolean; finding?: Finding | undefined } | undefined>> {
+    const answers = this.#followers().map((member) =>
+      copyCall(this.#parts.links, member, ['finding', { index, isFinal }], {
+        timeoutMs: FINDING_MS,
+      }).then(
+        (answer) => [[member.server.id, answer] as const],
+        () => [],
+      ),
+    );
+    return new Map((await Promise.all(answers)).flat());
+  }
+
+  async #audit(occasion: 'handover' | 'final' | undefined): Promise<readonly string[]> {
+    const { state, host } = this.#parts;
+    const { raft, own, view } = this.#server.status;
+    if (view === undefined || raft === undefined) return [];
+    if (!this.#server.isCurrentLeader()) await raft.readIndex();
+    if (state.hash.differs) return [];
+    const part = this.#undecided?.part ?? this.#nextPart(view.log.term);
+    const { checkpoint } = state.hash;
+    await raft.propose(Buffer.from(encodeAudit({ checkpoint, ...part }, host.clock.wallMs())));
+    const { index = 0, finding, durationMs = 0 } = state.lastAudit ?? {};
+    if (finding === undefined) return [];
+    const findings = new Map<string, Finding | null>([[own.id, finding]]);
+    for (const [id, answer] of await this.findings(index, occasion === 'final')) {
+      if (answer?.differs !== false) findings.set(id, null);
+      else if (answer.finding !== undefined) findings.set(id, answer.finding);
+    }
+    const nowMs = host.clock.nowMs();
+    const sinceMs = this.#undecided?.sinceMs ?? nowMs;
+    const isPatient = occasion === undefined && nowMs - sinceMs < PATIENCE_MS;
+    const verdict = judgeAudit({ leaderId: own.id, voters: view.log.voters, findings, isPatient });
+    const costMs = durationMs * PAUSE_FACTOR[state.storage.isOnDisk ? 'disk' : 'memory'];
+    this.#dueAtMs = nowMs + Math.max(costMs, part.isLast || !verdict ? PASS_PAUSE_MS : 0);
+    this.#undecided = verdict === undefined ? { part, sinceMs } : undefined;
+    if (verdict === undefined || !this.#server.status.isLeading) return [];
+    await Promise.all(verdict.differing.map((id) => this.#invalidate(view.servers.get(id), index)));
+    if (verdict.differing.length > 0 && !part.isLast) this.#dueAtMs += PASS_PAUSE_MS;
+    return verdict.agreeing;
+  }
+
+  /** A new leader goes on where the last one has stopped. */
+  #nextPart(term: number): AuditPart {
+    const { state, host } = this.#parts;
+    const last = state.lastAudit?.audit;
+    if (last?.isLast === false) return state.storage.nextPart(last.part);
+    this.#pass = { term, index: state.hash.index, atMs: host.clock.nowMs() };
+    return state.storage.nextPart(undefined);
+  }
+
+  async #invalidate(member: ServerMember | undefined, index: number): Promise<void> {
+    if (member === undefined) return;
+    await copyCall(this.#parts.links, member, ['invalidate', index], {
+      timeoutMs: FINDING_MS,
+    }).catch(() => {
+      this.#pass = { term: 0, index: 0, atMs: 0 };
+    });
+  }
+
+  #followers(): readonly ServerMember[] {
+    const view = this.#server.look();
+    if (view === undefined) return [];
+    return [...view.log.progress]
+      .filter(
+        ([id, one]) => one.isReplicating && one.lastContactMs < PRESENT_MS && !isStalled(view, id),
+      )
+      .flatMap(([id]) => view.servers.get(id) ?? []);
+  }
+
+  async #catchUp(): Promise<void> {
+    await this.#server.status.raft?.readIndex().catch(() => {
+      throw notHere('the leader has changed');
+    });
+  }
+}

@@ -1,0 +1,150 @@
+import { Cancellation, type CancelSignal } from '@konsul/runtime';
+import type { ServerMember } from '../../core/member.js';
+import { STATES } from '../../core/server-state.js';
+import type { GroupServer, GroupServerParts } from '../group/group-server.js';
+import { Changes } from '../waiting.js';
+import { copyCall, handleCopyCall } from './copy-calls.js';
+import { Repair } from './repair.js';
+
+const ROUND_MS = 250;
+const CHECKPOINT_MS = 1_000;
+const FIRST_AUDIT_MS = 5_000;
+
+/** Compares this member's outcomes with the leader's, and lets queries run only on a copy that agrees. */
+export class Comparison {
+  readonly #server: GroupServer;
+  readonly #parts: GroupServerParts;
+  readonly #repair: Repair;
+  readonly #rounds: Changes;
+  /** Each is called once: with true while the copy agrees, or with false when the server has stopped. */
+  readonly #readers = new Set<(agrees: boolean) => void>();
+  #leadership = '';
+  #leaderChange = new Cancellation();
+  #agreedIndex = 0;
+  #isAudited = false;
+  #isRoundDue = false;
+
+  constructor(server: GroupServer, parts: GroupServerParts) {
+    this.#server = server;
+    this.#parts = parts;
+    this.#repair = new Repair(server, parts);
+    this.#rounds = new Changes(parts.host.clock, ROUND_MS);
+    server.onChange(({ view, state }) => {
+      const leadership = view === undefined ? state : `${view.log.term} ${view.log.leaderId}`;
+      if (leadership === this.#leadership) return;
+      this.#leadership = leadership;
+      this.#agreedIndex = 0;
+      this.#leaderChange.abort();
+      this.#leaderChange = new Cancellation();
+      this.#beginRound();
+    });
+    handleCopyCall(parts.links, 'agree', async (timeoutMs) => {
+      // A repair may be under way, and its image lacks the last commands.
+      await parts.state.hold(() => Promise.resolve());
+      await server.status.raft?.readIndex();
+      this.#repair.hurry();
+      return (await this.read(() => true, timeoutMs)) !== undefined;
+    });
+  }
+
+  async run(): Promise<void> {
+    while (this.#server.status.state !== 'stopped') {
+      this.#isRoundDue = false;
+      await this.#round().catch((error: unknown) =>
+        this.#parts.host.logger.debug('a comparison of the copy is put off', { error }),
+      );
+      if (!this.#isRoundDue) await this.#rounds.next();
+    }
+    this.#callReaders(false);
+  }
+
+  /**
+   * Calls `query` at a moment when the copy is known to agree. Call it after Raft's `readIndex`.
+   *
+   * @returns undefined if no such moment has come in time.
+   */
+  read<Result>(
+    query: () => Result,
+    timeoutMs: number,
+    signal?: CancelSignal,
+  ): [Result] | Promise<[Result] | undefined> {
+    if (this.#agrees()) return [query()];
+    const { clock } = this.#parts.host;
+    return new Promise((resolve, reject) => {
+      const reader = (agrees: boolean): void => {
+        this.#readers.delete(reader);
+        cancelTimer();
+        signal?.removeEventListener('abort', giveUp);
+        try {
+          resolve(agrees ? [query()] : undefined);
+        } catch (error) {
+          reject(error);
+        }
+      };
+      const giveUp = (): void => reader(false);
+      const cancelTimer = clock.schedule(clock.nowMs() + timeoutMs, giveUp);
+      signal?.addEventListener('abort', giveUp);
+      this.#readers.add(reader);
+      if (this.#server.status.state === 'stopped' || signal?.aborted === true) giveUp();
+      else this.#beginRound();
+    });
+  }
+
+  #agrees(): boolean {
+    const { isLeading, leader } = this.#server.status;
+    const { hash } = this.#parts.state;
+    // Nothing could repair a copy under a leader of release 0.4.
+    if (!isLeading && leader?.server.comparesCopies === false) return true;
+    return !hash.differs && (isLeading || hash.index === this.#agreedIndex);
+  }
+
+  #beginRound(): void {
+    this.#isRoundDue = true;
+    this.#rounds.notify();
+  }
+
+  async #round(): Promise<void> {
+    const { isLeading, leader, state: serverState } = this.#server.status;
+    const { state, links } = this.#parts;
+    const signal = this.#leaderChange;
+    if (!STATES[serverState].takesPart) return;
+    if (state.hash.index === 0) this.#isAudited = true;
+    if (this.#agrees()) return this.#callReaders(true);
+    if (isLeading || leader === undefined || state.failedAt !== undefined) return;
+    if (!this.#isAudited) {
+      // Another program, or a person, may have changed the state while no process ran.
+      this.#isAudited = true;
+      await copyCall(links, leader, ['audit', null], { timeoutMs: FIRST_AUDIT_MS, signal });
+    }
+    const compare = (): Promise<boolean> => this.#compare(leader, signal);
+    // A query must see the very state that was compared.
+    const isHeld = this.#readers.size > 0 && !state.hash.differs;
+    const isCompared = await (isHeld ? state.hold(compare) : compare());
+    if (!isCompared || !state.hash.differs) return;
+    // With another program the next command differs again, so queries run on the fresh image.
+    await this.#repair.run(leader, signal, () => this.#noteAgreement(state.hash.index, signal));
+  }
+
+  /** @returns false if this member is too far behind the leader to compare. */
+  async #compare(leader: ServerMember, signal: Cancellation): Promise<boolean> {
+    const { state, links } = this.#parts;
+    const { index } = state.hash;
+    const checkpoint = await copyCall(links, leader, ['checkpoint', index], {
+      timeoutMs: CHECKPOINT_MS,
+      signal,
+    });
+    if (checkpoint === null || checkpoint === undefined || signal.aborted) return false;
+    state.compare(checkpoint);
+    this.#noteAgreement(index, signal);
+    return true;
+  }
+
+  #noteAgreement(index: number, leaderChange: Cancellation): void {
+    if (!leaderChange.aborted && !this.#parts.state.hash.differs) this.#agreedIndex = index;
+    if (this.#agrees()) this.#callReaders(true);
+  }
+
+  #callReaders(agrees: boolean): void {
+    for (const reader of this.#readers) reader(agrees);
+  }
+}

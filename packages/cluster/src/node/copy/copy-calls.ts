@@ -1,0 +1,56 @@
+import { isRpcError } from '@konsul/rpc';
+import type { Finding } from '../../core/audit.js';
+import type { Member } from '../../core/member.js';
+import type { Checkpoint } from '../../core/outcome-hash.js';
+import { OWN_PREFIX } from '../../options.js';
+import { textOfBytes } from '../../wire/json.js';
+import type { Attempt, Links } from '../links.js';
+
+/** The calls by which members compare their copies, each with its request and its answer. */
+interface CopyCalls {
+  /** To the leader: its outcome hash at an index, if it still has that. */
+  checkpoint: [index: number, answer: Checkpoint | null];
+  /** To the leader: ends when it has run an audit. */
+  audit: [nothing: null, answer: null];
+  /** From the leader: the state of a copy once it has applied an index. */
+  finding: [
+    request: { readonly index: number; readonly isFinal: boolean },
+    answer: { readonly differs: boolean; readonly finding?: Finding | undefined },
+  ];
+  /** From the leader: the audit at this index has shown that the copy differs. */
+  invalidate: [index: number, answer: null];
+  /** From the leader: catch up, repair the copy at once if need be, and say whether it agrees. */
+  agree: [timeoutMs: number, answer: boolean];
+}
+
+export function handleCopyCall<Name extends keyof CopyCalls>(
+  links: Links,
+  name: Name,
+  handler: (request: CopyCalls[Name][0]) => Promise<CopyCalls[Name][1]>,
+): void {
+  links.handle(`${OWN_PREFIX}${name}`, async (_, body) =>
+    Buffer.from(JSON.stringify(await handler(JSON.parse(textOfBytes(body))))),
+  );
+}
+
+/**
+ * Rejects with an RpcError.
+ *
+ * @returns undefined from a member of release 0.4, which compares nothing.
+ */
+export async function copyCall<Name extends keyof CopyCalls>(
+  links: Links,
+  member: Member,
+  [name, request]: readonly [Name, CopyCalls[Name][0]],
+  attempt: Attempt,
+): Promise<CopyCalls[Name][1] | undefined> {
+  try {
+    const body = Buffer.from(JSON.stringify(request));
+    return JSON.parse(textOfBytes(await links.call(member, `${OWN_PREFIX}${name}`, body, attempt)));
+  } catch (error) {
+    // A process that has just started at the member's address knows no method either.
+    if (isRpcError(error, 'UNKNOWN_METHOD') && member.server?.comparesCopies !== true)
+      return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,127 @@
+import type { StateMachineSnapshot } from '@konsul/raft';
+import { AnswerTable } from '../../core/answer-table.js';
+import { digestOf } from '../../core/digest.js';
+import type { OutcomeHash, SavedHash } from '../../core/outcome-hash.js';
+import { reasonOf, refuseOption } from '../../errors.js';
+import type { AuditPart, CommandContext, MemoryMachine } from '../../group.js';
+import { decodeState, encodeState } from '../../wire/state-json.js';
+import { type Host, randomId } from '../host.js';
+import { type Storage, WHOLE_STATE } from './storage.js';
+
+const SNAPSHOT_FORMAT = 1;
+const CHUNK_BYTES = 1024 * 1024;
+/** A snapshot that blocks the process for longer may cost a leader its leadership. */
+const SLOW_SNAPSHOT_MS = 400;
+
+/** The first line of a snapshot. Release 0.4 writes no `hash`, and ignores it. */
+interface Head {
+  readonly format: number;
+  readonly mark?: string | undefined;
+  readonly records: readonly (readonly [string, string])[];
+  readonly hash?: SavedHash;
+}
+
+export class MemoryStorage implements Storage {
+  readonly isOnDisk = false;
+  appliedIndex = 0;
+  table: AnswerTable = new AnswerTable();
+  readonly #machine: MemoryMachine<unknown, unknown, unknown>;
+  readonly #hash: OutcomeHash;
+  readonly #host: Host;
+
+  /** @throws ClusterError INVALID_CONFIG */
+  constructor(machine: MemoryMachine<unknown, unknown, unknown>, hash: OutcomeHash, host: Host) {
+    this.#machine = machine;
+    this.#hash = hash;
+    this.#host = host;
+    // A mistake in these two should show at the start, so the empty state goes through a snapshot.
+    const initial = machine.snapshot();
+    if (initial === undefined) refuseOption('machine.snapshot must return the state');
+    try {
+      machine.restore(decodeState(encodeState(initial, `$${randomId(host.rng)}`)));
+    } catch (error) {
+      refuseOption(`machine.restore must take the result of machine.snapshot: ${reasonOf(error)}`);
+    }
+  }
+
+  transaction(work: () => void): void {
+    work();
+  }
+
+  advance(index: number): void {
+    this.appliedIndex = index;
+  }
+
+  reload(): void {
+    // An entry fails before it reaches the machine, and the earlier ones stay applied.
+  }
+
+  apply(command: unknown, context: CommandContext): unknown {
+    return this.#machine.apply(command, context);
+  }
+
+  isFault(): boolean {
+    return false;
+  }
+
+  outcomeOf(answer: unknown): number {
+    return tryDigest(() => answer) ?? 0;
+  }
+
+  nextPart(): AuditPart {
+    return WHOLE_STATE;
+  }
+
+  digest(): number | undefined {
+    return tryDigest(() => this.#machine.snapshot());
+  }
+
+  snapshot(): StateMachineSnapshot {
+    const { clock, rng, logger } = this.#host;
+    const startMs = clock.nowMs();
+    const { text, mark } = encodeState(this.#machine.snapshot(), `$${randomId(rng)}`);
+    const records = [...this.table.records()];
+    const head: Head = { format: SNAPSHOT_FORMAT, mark, records, hash: this.#hash.saved };
+    const data = chunksOf([`${JSON.stringify(head)}\n`, text]);
+    const durationMs = Math.round(clock.nowMs() - startMs);
+    if (durationMs > SLOW_SNAPSHOT_MS)
+      logger.warn('a snapshot has blocked the process; keep so large a state on disk', {
+        durationMs,
+      });
+    return { data };
+  }
+
+  async restore(index: number, data: AsyncIterable<Uint8Array>): Promise<void> {
+    const chunks: Uint8Array[] = [];
+    for await (const chunk of data) chunks.push(chunk);
+    const bytes = Buffer.concat(chunks);
+    const lineEnd = bytes.indexOf('\n');
+    const { format, mark, records, hash } = JSON.parse(bytes.toString('utf8', 0, lineEnd)) as Head;
+    if (format !== SNAPSHOT_FORMAT) throw new Error('a newer release wrote the snapshot');
+    this.#machine.restore(decodeState({ text: bytes.toString('utf8', lineEnd + 1), mark }));
+    this.table = new AnswerTable(records);
+    this.appliedIndex = index;
+    this.#hash.load(index, hash);
+  }
+
+  close(): void {
+    // The program owns the state.
+  }
+}
+
+/** A value with a cycle has no digest, and must stop nothing. */
+function tryDigest(value: () => unknown): number | undefined {
+  try {
+    return digestOf(value());
+  } catch {
+    return undefined;
+  }
+}
+
+function* chunksOf(texts: readonly string[]): Generator<Uint8Array> {
+  for (const text of texts) {
+    const bytes = Buffer.from(text);
+    for (let at = 0; at < bytes.length; at += CHUNK_BYTES)
+      yield bytes.subarray(at, at + CHUNK_BYTES);
+  }
+}

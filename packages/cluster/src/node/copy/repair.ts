@@ -1,0 +1,124 @@
+import { isRpcError } from '@konsul/rpc';
+import { type CancelSignal, createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
+import type { Member } from '../../core/member.js';
+import { reasonOf } from '../../errors.js';
+import { OWN_PREFIX } from '../../options.js';
+import { textOfBytes } from '../../wire/json.js';
+import type { GroupServer, GroupServerParts } from '../group/group-server.js';
+import { notHere } from '../links.js';
+import { takeFreshSnapshot } from './fresh-snapshot.js';
+
+/** The request is the caller's id. The leader answers with the index of an image, and then its bytes. */
+const IMAGE_METHOD = `${OWN_PREFIX}image`;
+const IMAGE_MS = 3_600_000;
+const CATCH_UP_MS = 10_000;
+/** While two programs run, each repair is soon undone, so repairs get a fifth of the time at most. */
+const PAUSE_FACTOR = 4;
+const PAUSE_MS_MIN = 1_000;
+
+/** Replaces a copy by the leader's. Raft cannot, since it ignores a snapshot of a committed index. */
+export class Repair {
+  readonly #server: GroupServer;
+  readonly #parts: GroupServerParts;
+  readonly #log: OccasionalLog;
+  #dueAtMs = 0;
+  #lastSource: string | undefined;
+
+  constructor(server: GroupServer, parts: GroupServerParts) {
+    this.#server = server;
+    this.#parts = parts;
+    this.#log = createOccasionalLog(parts.host);
+    parts.links.handle(IMAGE_METHOD, (_, body) => this.#send(textOfBytes(body)));
+  }
+
+  /** Ends the pause after the last repair. */
+  hurry(): void {
+    this.#dueAtMs = 0;
+  }
+
+  /** Does nothing during the pause. `onReplaced` runs before any entry is applied to the image. */
+  async run(leader: Member, signal: CancelSignal, onReplaced: () => void): Promise<void> {
+    const { state, host } = this.#parts;
+    const { clock, logger, metrics } = host;
+    const startMs = clock.nowMs();
+    if (startMs < this.#dueAtMs && leader.run === this.#lastSource) return;
+    this.#lastSource = leader.run;
+    const message =
+      "this member's copy differs from the leader's, and is being replaced. That is expected while a changed apply is deployed; otherwise apply is not deterministic, or something else changes the state";
+    this.#log.warn('differs', message, { leader: leader.name, index: state.hash.index });
+    try {
+      await state.hold(() => this.#replace(leader, signal).then(onReplaced));
+      metrics.increment('cluster.group.repairs');
+      logger.info("this member's copy is replaced", {
+        durationMs: Math.round(clock.nowMs() - startMs),
+      });
+      // Raft logs its own failures, and the copy is found again if an old snapshot brings it back.
+      this.#replaceSnapshot().catch(() => undefined);
+    } catch (error) {
+      // After an error of the machine itself, nobody knows what it holds.
+      if (!isRpcError(error)) this.#server.fail(error);
+      else if (!signal.aborted)
+        this.#log.warn('repair', 'the copy was not replaced', { reason: reasonOf(error) });
+    }
+    const nowMs = clock.nowMs();
+    this.#dueAtMs = nowMs + Math.max(PAUSE_MS_MIN, PAUSE_FACTOR * (nowMs - startMs));
+  }
+
+  async #replace(leader: Member, signal: CancelSignal): Promise<void> {
+    const { state, links } = this.#parts;
+    const id = Buffer.from(this.#server.status.own.id);
+    await this.#keepAside(signal);
+    const stream = links.stream(leader, IMAGE_METHOD, id, { timeoutMs: IMAGE_MS, signal });
+    try {
+      await state.replace(Number(textOfBytes((await stream.next()).value as Uint8Array)), stream);
+    } finally {
+      await stream.return(undefined);
+    }
+  }
+
+  /** The copy that differs may hold the right data, as after a fork under release 0.4. */
+  async #keepAside(signal: CancelSignal): Promise<void> {
+    const { state, directory, host } = this.#parts;
+    try {
+      const path = await directory.keepFirstCopy(() => state.storage.snapshot(), signal);
+      if (path !== undefined)
+        host.logger.warn('the copy that differs is kept; delete it if you do not need it', {
+          path,
+        });
+    } catch (error) {
+      if (!signal.aborted) this.#log.warn('aside', 'the copy that differs was not kept', { error });
+    }
+  }
+
+  /** The last snapshot on this disk still holds the copy that differed. */
+  async #replaceSnapshot(): Promise<void> {
+    const { raft } = this.#server.status;
+    await raft?.readIndex();
+    if (raft !== undefined && !this.#parts.state.hash.differs) await takeFreshSnapshot(raft);
+  }
+
+  async *#send(id: string): AsyncGenerator<Uint8Array> {
+    const server = this.#server;
+    const { directory, state } = this.#parts;
+    const { raft, own } = server.status;
+    if (raft === undefined) throw notHere('this server has no group');
+    // A new index, since Raft keeps a snapshot of the present one, which may predate a repair here.
+    const snapshotIndex = await raft
+      .barrier()
+      .then(() => takeFreshSnapshot(raft))
+      .catch((error: unknown) => {
+        throw notHere(reasonOf(error));
+      });
+    // A state on disk that is ahead of its log would not open after a crash.
+    const isLogged = (): boolean =>
+      (server.look()?.log.progress.get(id)?.matchIndex ?? 0) >= snapshotIndex;
+    await server.changes.until(() => isLogged() || !server.status.isLeading, CATCH_UP_MS);
+    const store = directory.storesOf(own.id, own.group ?? '').snapshotStore;
+    const snapshot = (await store.list()).find(({ index }) => index === snapshotIndex);
+    if (!isLogged() || snapshot === undefined)
+      throw notHere('the caller lacks entries of this leader');
+    if (state.hash.differs) throw notHere("the leader's own copy differs");
+    yield Buffer.from(String(snapshotIndex));
+    yield* (await store.open(snapshot.id)).data;
+  }
+}

@@ -1,0 +1,272 @@
+import {
+  type CommandEntry,
+  RaftError,
+  type StateMachine,
+  type StateMachineSnapshot,
+} from '@konsul/raft';
+import { createOccasionalLog, invariant } from '@konsul/runtime';
+import type { Finding } from '../../core/audit.js';
+import type { LogPosition } from '../../core/member.js';
+import { type Checkpoint, OutcomeHash } from '../../core/outcome-hash.js';
+import type { DiskMachine, MemoryMachine } from '../../group.js';
+import { isOnDisk } from '../../options.js';
+import { type Audit, decodeEntry, encodeFailure, SEND_AGAIN } from '../../wire/command-codec.js';
+import { type Schema, textOfBytes } from '../../wire/json.js';
+import type { Host } from '../host.js';
+import { DiskStorage } from './disk-storage.js';
+import { MemoryStorage } from './memory-storage.js';
+import { type CommandRules, runCommand, SKIPPED } from './run-command.js';
+import type { Storage } from './storage.js';
+
+const FORGOTTEN = encodeFailure({
+  code: 'ANSWER_LOST',
+  message: 'the command was sent again after its answer had been dropped for lack of room',
+});
+
+export type Machine = MemoryMachine<unknown, unknown, unknown> | DiskMachine<unknown, unknown>;
+
+/** The questions that a state has for its server. */
+export interface StateHooks {
+  /** The term in which this server leads. Nobody awaits the answers of other entries here. */
+  leadingTerm(): number | undefined;
+  /** Whether the leader may still ask for the result of the audit at this index. */
+  isRecent(index: number): boolean;
+  isSkipped(position: LogPosition): boolean;
+  /** Resolves if the group skips an entry that has failed, and otherwise rejects. */
+  onFailure(position: LogPosition, error: unknown): Promise<void>;
+}
+
+export interface StateParts {
+  readonly commands: Schema;
+  readonly directory: string;
+  readonly host: Host;
+  readonly hooks: StateHooks;
+}
+
+/** The last audit entry that a copy has applied. */
+export interface AppliedAudit {
+  readonly index: number;
+  readonly audit: Audit;
+  /** Undefined if the entry was too old to be worth the work. */
+  readonly finding: Finding | undefined;
+  readonly durationMs: number;
+}
+
+export async function openState(machine: Machine, parts: StateParts): Promise<ReplicatedState> {
+  const hash = new OutcomeHash();
+  if (!isOnDisk(machine))
+    return new ReplicatedState(new MemoryStorage(machine, hash, parts.host), hash, parts);
+  await machine.open(parts.directory);
+  try {
+    return new ReplicatedState(new DiskStorage(machine, hash), hash, parts);
+  } catch (error) {
+    await machine.close();
+    throw error;
+  }
+}
+
+/**
+ * This member's copy. It stands between Raft and the storage, so that it can be held still, and be
+ * replaced by an image that is ahead of Raft. Results are outcomes in JSON.
+ */
+export class ReplicatedState {
+  readonly stateMachine: StateMachine<string>;
+  readonly storage: Pick<Storage, 'isOnDisk' | 'appliedIndex' | 'nextPart' | 'snapshot'>;
+  readonly hash: Pick<OutcomeHash, 'index' | 'differs' | 'checkpoint' | 'at'>;
+  readonly #storage: Storage;
+  readonly #hash: OutcomeHash;
+  readonly #parts: StateParts;
+  readonly #rules: CommandRules;
+  /** Never rejects. */
+  #held: Promise<void> | undefined;
+  #isRestoring = false;
+  /** After a replacement: the last entry of the image that Raft has not given yet. */
+  #aheadIndex = 0;
+  #commandIndex = 0;
+  #lastAudit: AppliedAudit | undefined;
+  #failedAt: LogPosition | undefined;
+
+  constructor(storage: Storage, hash: OutcomeHash, parts: StateParts) {
+    this.storage = this.#storage = storage;
+    this.hash = this.#hash = hash;
+    this.#parts = parts;
+    this.#rules = {
+      storage,
+      commands: parts.commands,
+      occasionalLog: createOccasionalLog(parts.host),
+    };
+    this.stateMachine = {
+      // Also in memory, since a recovery starts a second Raft node on this state.
+      lastApplied: () => storage.appliedIndex,
+      apply: (entries) => this.#whenFree(() => this.#apply(entries)),
+      snapshot: () => this.#whenFree(() => this.#snapshot()),
+      restore: ({ index }, data) => this.hold(() => this.#restore(index, data)),
+    };
+  }
+
+  /** The last entry that was no audit; 0 if this process has applied none. */
+  get commandIndex(): number {
+    return this.#commandIndex;
+  }
+
+  get lastAudit(): AppliedAudit | undefined {
+    return this.#lastAudit;
+  }
+
+  /** The entry that this copy cannot apply. */
+  get failedAt(): LogPosition | undefined {
+    return this.#failedAt;
+  }
+
+  /** Whether the state holds a command, or a snapshot. */
+  hasCommands(): boolean {
+    return this.#storage.appliedIndex > 0;
+  }
+
+  /** Whether the machine is being replaced, which can take minutes. */
+  isRestoring(): boolean {
+    return this.#isRestoring;
+  }
+
+  /** Runs `work` while nothing else changes the state. */
+  async hold<Result>(work: () => Promise<Result>): Promise<Result> {
+    while (this.#held !== undefined) await this.#held;
+    const free = (): void => {
+      this.#held = undefined;
+    };
+    const working = Promise.resolve().then(work);
+    this.#held = working.then(free, free);
+    return working;
+  }
+
+  /** Restores an image that is not behind this state, and not ahead of its log. Call it inside `hold`. */
+  async replace(index: number, data: AsyncIterable<Uint8Array>): Promise<void> {
+    invariant(index >= this.#storage.appliedIndex, 'an image lacks entries that Raft has given');
+    const givenIndex = this.#aheadIndex > 0 ? 0 : this.#storage.appliedIndex;
+    await this.#restore(index, data);
+    if (this.#hash.index > givenIndex) this.#aheadIndex = this.#hash.index;
+  }
+
+  compare(leader: Checkpoint): void {
+    if (this.#hash.compare(leader)) this.#saveHash();
+  }
+
+  /** Marks this copy as differing, unless it has been replaced since that audit. */
+  invalidate(auditIndex: number): void {
+    if (this.#lastAudit?.index !== auditIndex) return;
+    this.#hash.invalidate(this.#lastAudit.finding?.digest ?? 0);
+    this.#saveHash();
+  }
+
+  /** Makes this copy the one that counts. */
+  accept(): void {
+    this.#hash.accept();
+    this.#saveHash();
+  }
+
+  close(): Promise<void> {
+    return this.hold(async () => this.#storage.close());
+  }
+
+  /** A copy that is killed before its repair must still know that it differs. */
+  #saveHash(): void {
+    if (!this.#isRestoring && this.#failedAt === undefined)
+      this.#storage.transaction(() => undefined);
+  }
+
+  #whenFree<Result>(work: () => Result | Promise<Result>): Result | Promise<Result> {
+    return this.#held === undefined ? work() : this.#held.then(() => this.#whenFree(work));
+  }
+
+  #apply(entries: readonly CommandEntry[]): string[] | Promise<string[]> {
+    const storage = this.#storage;
+    const leadingTerm = this.#parts.hooks.leadingTerm();
+    // Only the leader's answers count. A replay that kept its answers could also fill the heap.
+    const results = entries.map(() => SEND_AGAIN);
+    let open: CommandEntry | undefined;
+    try {
+      storage.transaction(() => {
+        for (const [at, entry] of entries.entries()) {
+          if (entry.index >= this.#aheadIndex) this.#aheadIndex = 0;
+          if (entry.index <= storage.appliedIndex) continue;
+          open = entry;
+          const text = this.#applyOne(entry);
+          if (entry.term === leadingTerm && !this.#hash.differs) results[at] = text;
+          storage.advance(entry.index);
+          open = undefined;
+        }
+      });
+      return results;
+    } catch (error) {
+      if (open === undefined || this.#parts.hooks.isSkipped(open)) throw error;
+      return this.#awaitSkip(open, error).then(() => this.#whenFree(() => this.#apply(entries)));
+    }
+  }
+
+  #awaitSkip({ term, index }: LogPosition, error: unknown): Promise<void> {
+    this.#failedAt = { term, index };
+    return this.hold(async () => {
+      await this.#parts.hooks.onFailure({ term, index }, error);
+      this.#storage.reload();
+      this.#failedAt = undefined;
+    });
+  }
+
+  #applyOne(logEntry: CommandEntry): string {
+    const { index, data } = logEntry;
+    const entry = decodeEntry(textOfBytes(data));
+    let digest = 0;
+    const text = this.#storage.table.once(entry, index, () => {
+      const result = this.#parts.hooks.isSkipped(logEntry)
+        ? SKIPPED
+        : runCommand(entry, index, this.#rules);
+      digest = result.digest;
+      return result.text;
+    });
+    this.#hash.add(index, digest);
+    if (entry.audit === undefined) this.#commandIndex = index;
+    else this.#audit(entry.audit, index);
+    return text ?? FORGOTTEN;
+  }
+
+  #audit(audit: Audit, index: number): void {
+    const { host, hooks } = this.#parts;
+    const startMs = host.clock.nowMs();
+    // This exposes a replay by another program, even if the leader of that time is gone.
+    this.#hash.compare(audit.checkpoint);
+    const isWanted = !this.#hash.differs && hooks.isRecent(index);
+    const { hash } = this.#hash.checkpoint;
+    const finding = isWanted ? { hash, digest: this.#storage.digest(audit.part) } : undefined;
+    this.#lastAudit = { index, audit, finding, durationMs: host.clock.nowMs() - startMs };
+  }
+
+  /** Raft stops if `snapshot` throws, but only logs an image whose data does. The state is sound. */
+  async #snapshot(): Promise<StateMachineSnapshot> {
+    if (this.#aheadIndex > 0)
+      return failedImage(new RaftError('REFUSED', 'the state is ahead of the log'));
+    try {
+      return await this.hold(async () => this.#storage.snapshot());
+    } catch (error) {
+      this.#parts.host.metrics.increment('cluster.group.failedSnapshots');
+      return failedImage(error);
+    }
+  }
+
+  async #restore(index: number, data: AsyncIterable<Uint8Array>): Promise<void> {
+    this.#isRestoring = true;
+    try {
+      await this.#storage.restore(index, data);
+      this.#lastAudit = undefined;
+      this.#aheadIndex = 0;
+    } finally {
+      this.#isRestoring = false;
+    }
+  }
+}
+
+function failedImage(error: unknown): StateMachineSnapshot {
+  const fail = (): never => {
+    throw error;
+  };
+  return { data: { [Symbol.iterator]: fail } };
+}

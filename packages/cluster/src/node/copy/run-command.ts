@@ -1,0 +1,65 @@
+import type { OccasionalLog } from '@konsul/runtime';
+import { droppedKeyCount, mix } from '../../core/digest.js';
+import { failureOf, reasonOf } from '../../errors.js';
+import { refusePromise } from '../../options.js';
+import { type DecodedEntry, encodeFailure } from '../../wire/command-codec.js';
+import { encodeValue, type Schema, validated } from '../../wire/json.js';
+import type { Storage } from './storage.js';
+
+/** The text of an error differs between versions of Node, so all errors have one hash. */
+const THREW = -1;
+
+/** The result of a command on one copy. */
+export interface CommandResult {
+  /** For its sender, in JSON. */
+  readonly text: string;
+  /** For the outcome hash. */
+  readonly digest: number;
+}
+
+export interface CommandRules {
+  readonly storage: Storage;
+  readonly commands: Schema;
+  readonly occasionalLog: OccasionalLog;
+}
+
+export const SKIPPED: CommandResult = {
+  text: encodeFailure({
+    code: 'REMOTE',
+    message: 'the command has stopped every member, and was skipped',
+    remote: { code: 'SKIPPED', message: 'the command was skipped' },
+  }),
+  digest: THREW,
+};
+
+/** Throws if this copy cannot do what the others may do. */
+export function runCommand(entry: DecodedEntry, index: number, rules: CommandRules): CommandResult {
+  const { storage, commands, occasionalLog } = rules;
+  const subject = `the command at index ${index}, perhaps of a newer program,`;
+  const command = validated(commands, entry.command, subject);
+  const droppedCount = droppedKeyCount(entry.command, command);
+  let answer: unknown;
+  try {
+    answer = refusePromise(storage.apply(command, { index, nowMs: entry.nowMs }));
+  } catch (error) {
+    if (storage.isFault(error)) throw error;
+    // The caller gets no stack, and these two errors are mistakes of the program, not refusals.
+    if (error instanceof TypeError || error instanceof ReferenceError)
+      occasionalLog.warn('apply', 'apply threw', { index, error });
+    const { code, message } = failureOf(error);
+    const remote = { code, message: message.slice(0, 4096) };
+    const text = encodeFailure({
+      code: 'REMOTE',
+      message: `apply threw: ${remote.message}`,
+      remote,
+    });
+    return { text, digest: THREW };
+  }
+  try {
+    const { text } = encodeValue(answer, 'its answer');
+    return { text, digest: mix(mix(0, droppedCount), storage.outcomeOf(answer)) };
+  } catch (error) {
+    const message = `the command has run, but ${reasonOf(error)}`;
+    return { text: encodeFailure({ code: 'ANSWER_LOST', message }), digest: droppedCount };
+  }
+}

@@ -1,0 +1,75 @@
+import { FaultLog } from '@konsul/runtime';
+import type { LogPosition } from '../../core/member.js';
+import { chooseSkip, skippedCommands, skipValue } from '../../core/skip.js';
+import { reasonOf } from '../../errors.js';
+import type { GroupServer, GroupServerParts } from '../group/group-server.js';
+import type { StateHooks } from './replicated-state.js';
+
+/** A member that is further behind does not hash its state for an audit. */
+const RECENT_ENTRIES = 5_000;
+const AUDIT_GAP_MS = 100;
+const LASTING_MS = 3_000;
+
+type HookParts = Pick<GroupServerParts, 'host' | 'membership' | 'recover'>;
+
+/** @param server - is first called when Raft applies an entry. */
+export function stateHooks(server: () => GroupServer, parts: HookParts): StateHooks {
+  let auditedAtMs = Number.NEGATIVE_INFINITY;
+  return {
+    leadingTerm() {
+      const { isLeading, view } = server().status;
+      return isLeading ? view?.log.term : undefined;
+    },
+    isRecent(index) {
+      const { raft, leader, isLeading } = server().status;
+      if (isLeading && server().isCurrentLeader()) return true;
+      const lag = leader && raft ? raft.status().commitIndex - index : Number.POSITIVE_INFINITY;
+      const nowMs = parts.host.clock.nowMs();
+      // The log of a quiet group is mostly audits, so a replay meets many in one batch.
+      if (lag > RECENT_ENTRIES || (lag > 0 && nowMs - auditedAtMs < AUDIT_GAP_MS)) return false;
+      auditedAtMs = nowMs;
+      return true;
+    },
+    isSkipped(position) {
+      const { skipped, group = '' } = server().own;
+      return skipped.length > 0 && skipped.includes(skipValue(group, position));
+    },
+    onFailure: (position, error) => awaitSkip(server(), position, error, parts),
+  };
+}
+
+/** Raft runs on meanwhile, so the others learn that the command is committed, and can be asked. */
+async function awaitSkip(
+  server: GroupServer,
+  position: LogPosition,
+  cause: unknown,
+  { host, membership, recover }: HookParts,
+): Promise<void> {
+  const value = skipValue(server.own.group ?? '', position);
+  const faults = new FaultLog(host);
+  const startMs = host.clock.nowMs();
+  const { index } = position;
+  membership.announceFailure(value);
+  while (server.status.state !== 'stopped') {
+    await server.changes.next();
+    const view = server.look();
+    if (view === undefined) continue;
+    const waitedMs = host.clock.nowMs() - startMs;
+    const choice = chooseSkip(view, { position, recover, waitedMs });
+    if (choice.type === 'stop') throw new Error(`${reasonOf(cause)}. ${choice.advice}`, { cause });
+    if (choice.type === 'skip') {
+      await server.noteSkipped(skippedCommands(view, [value]));
+      membership.announceFailure(undefined);
+      host.logger.warn('a command that stopped the group is skipped', {
+        index,
+        reason: reasonOf(cause),
+      });
+      return;
+    }
+    if (waitedMs >= LASTING_MS)
+      faults.raise('skip', choice.reason, `a command is not skipped yet: ${choice.reason}`, {
+        index,
+      });
+  }
+  throw cause;
+}

@@ -1,0 +1,30 @@
+import type { StateMachineSnapshot } from '@konsul/raft';
+import type { AnswerTable } from '../../core/answer-table.js';
+import type { AuditPart, CommandContext } from '../../group.js';
+
+/** A program's machine together with the cluster's own records, in memory or on disk. */
+export interface Storage {
+  /** The state outlives the process, so a start replays no command. */
+  readonly isOnDisk: boolean;
+  /** The state holds all entries up to here. */
+  readonly appliedIndex: number;
+  readonly table: AnswerTable;
+  /** Runs `work`, which calls `advance` after each entry, and then stores the records. */
+  transaction(work: () => void): void;
+  advance(index: number): void;
+  /** Makes the records fit the state again after `transaction` has thrown. */
+  reload(): void;
+  apply(command: unknown, context: CommandContext): unknown;
+  /** Whether an error of `apply` is no answer, since other members may not get it. */
+  isFault(error: unknown): boolean;
+  /** A hash of what the last `apply` did, which is the same wherever it did the same. */
+  outcomeOf(answer: unknown): number;
+  nextPart(previous: unknown): AuditPart;
+  /** Undefined if the state cannot be hashed. Never throws. */
+  digest(part: unknown): number | undefined;
+  snapshot(): StateMachineSnapshot | Promise<StateMachineSnapshot>;
+  restore(index: number, data: AsyncIterable<Uint8Array>): Promise<void>;
+  close(): void | Promise<void>;
+}
+
+export const WHOLE_STATE: AuditPart = { part: null, isLast: true };

@@ -1,0 +1,129 @@
+import { allVoters } from '../../core/group-view.js';
+import { successorOf } from '../../core/voters.js';
+import type { GroupServer, GroupServerParts } from '../group/group-server.js';
+import { within } from '../waiting.js';
+import type { Auditor } from './auditor.js';
+import { copyCall } from './copy-calls.js';
+
+const AUDIT_MS = 3_000;
+/** Commands wait this long at most for the repair of a successor. */
+const AGREE_MS = 30_000;
+/** A leader whose copy differs waits this long for voters that are not here. */
+const ABSENT_VOTER_MS = 3_000;
+
+/** Keeps the leadership on a copy that holds what callers were told. */
+export class Succession {
+  readonly #server: GroupServer;
+  readonly #auditor: Auditor;
+  readonly #parts: GroupServerParts;
+  #pauseCount = 0;
+  #differsSinceMs: number | undefined;
+
+  constructor(server: GroupServer, auditor: Auditor, parts: GroupServerParts) {
+    this.#server = server;
+    this.#auditor = auditor;
+    this.#parts = parts;
+    server.onChange(({ isLeading, state }) => {
+      if (!isLeading || state !== 'differs') this.#differsSinceMs = undefined;
+      if (this.#pauseCount > 0 || !isLeading) return;
+      if (state === 'differs') void this.#paused(() => this.#giveWay()).catch(() => undefined);
+      else auditor.tick();
+    });
+  }
+
+  /** No command may come between the comparison of a successor and the change of the leader. */
+  get takesCommands(): boolean {
+    const { hash, failedAt } = this.#parts.state;
+    return this.#pauseCount === 0 && !hash.differs && failedAt === undefined;
+  }
+
+  /** Makes a voter that stays the leader, once its copy agrees. Rejects if Raft refuses. */
+  handOver(): Promise<void> {
+    return this.#paused(async () => {
+      const agreeing = await this.#audit('handover');
+      const view = this.#server.look();
+      const id = view && (successorOf(view, agreeing) ?? successorOf(view));
+      if (id === undefined) return;
+      if (agreeing?.includes(id) === false) await this.#awaitAgreement(id);
+      await this.#server.status.raft?.transferLeadership(id);
+    });
+  }
+
+  /** Runs a change of the voters that ends this leadership, once the copy of `id` agrees. */
+  handOverBy(id: string, change: () => Promise<void>): Promise<void> {
+    return this.#paused(async () => {
+      if ((await this.#audit('handover'))?.includes(id) === false) await this.#awaitAgreement(id);
+      await change();
+    });
+  }
+
+  /**
+   * When all members close, the leader ends its commands, and the others wait for that. Otherwise the
+   * next program would apply the last commands on some of them.
+   */
+  async finish(): Promise<void> {
+    const server = this.#server;
+    this.#pauseCount += 1;
+    const isDone = (): boolean => {
+      const { view, isLeading } = server.status;
+      const leader = view?.contacts.get(view.log.leaderId ?? '');
+      return isLeading || leader?.report.isClosing !== true || this.#auditor.hasFinalAudit;
+    };
+    if (this.#parts.state.hasCommands()) await server.changes.until(isDone, AUDIT_MS);
+    if (server.status.isLeading) await this.#audit('final');
+  }
+
+  /** @returns the servers that agree; undefined if this leader has nothing to compare, or cannot. */
+  async #audit(occasion: 'handover' | 'final'): Promise<readonly string[] | undefined> {
+    const { state, host } = this.#parts;
+    if (!state.hasCommands() || this.#server.status.state !== 'serving') return undefined;
+    return (await within(host.clock, AUDIT_MS, this.#auditor.audit(occasion))) ?? [];
+  }
+
+  async #awaitAgreement(id: string): Promise<void> {
+    const { links, host, state } = this.#parts;
+    const member = this.#server.status.view?.servers.get(id);
+    if (member === undefined || state.hash.differs) return;
+    const agrees = await copyCall(links, member, ['agree', AGREE_MS], {
+      timeoutMs: AGREE_MS,
+    }).catch(() => false);
+    if (agrees !== false) return;
+    const message =
+      "the next leader's copy was not confirmed to agree; if it differs, its outcomes count";
+    host.logger.warn(message, { successor: member.name });
+  }
+
+  async #giveWay(): Promise<void> {
+    const { state, host } = this.#parts;
+    const { raft } = this.#server.status;
+    const sinceMs = this.#differsSinceMs ?? host.clock.nowMs();
+    this.#differsSinceMs = sinceMs;
+    await raft?.readIndex();
+    const answers = await this.#auditor.findings(state.hash.index);
+    const view = this.#server.look();
+    if (view?.log.leaderId !== this.#server.status.own.id || !state.hash.differs) return;
+    const idsWith = (differs: false | undefined): string[] =>
+      [...answers].filter(([, answer]) => answer?.differs === differs).map(([id]) => id);
+    // A voter of release 0.4 cannot tell, which is better than a copy that is known to differ.
+    const id = successorOf(view, idsWith(false)) ?? successorOf(view, idsWith(undefined));
+    if (id !== undefined) return raft?.transferLeadership(id);
+    const isHopeless = (voter: string): boolean =>
+      voter === view.own.id || answers.get(voter)?.differs === true;
+    if (!allVoters(view.log).every(isHopeless) && host.clock.nowMs() - sinceMs < ABSENT_VOTER_MS)
+      return;
+    if (this.#parts.closing.aborted) return;
+    host.logger.error(
+      "no voter that is here has the outcomes that callers were told, so this member's copy counts. A changed or random apply has run while the last leader did not close properly",
+    );
+    state.accept();
+  }
+
+  async #paused(work: () => Promise<void>): Promise<void> {
+    this.#pauseCount += 1;
+    try {
+      await work();
+    } finally {
+      this.#pauseCount -= 1;
+    }
+  }
+}
