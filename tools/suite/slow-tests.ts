@@ -82,6 +82,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/client/test/changing-credentials.test.ts',
   'packages/client/test/many-locks.test.ts',
   'packages/discovery/test/service-agents.test.ts',
+  'packages/cluster/src/sqlite/row-digests.test.ts',
   'packages/cluster/src/sqlite/sqlite-machine.test.ts',
   'packages/cluster/test/addresses.test.ts',
   'packages/cluster/test/copies.test.ts',

@@ -13,6 +13,9 @@ export interface SqliteDatabase {
   close(): unknown;
 }
 
+/** The cluster's own table. */
+export const RECORDS = 'konsul_records';
+
 /** The result codes that tell of the machine or the file, and nothing of a statement. */
 const FAULTS: Readonly<Record<string, number>> = {
   INTERNAL: 2,
@@ -29,23 +32,67 @@ const FAULTS: Readonly<Record<string, number>> = {
   NOLFS: 22,
   NOTADB: 26,
 };
-/** A statement that was kept across a restore fails so, and only on the restored member. */
-const CLOSED = /^(the )?database (connection )?is not open|^statement has been finalized/i;
+/** A statement can contradict a full-text index, and does so on every member. */
+const CORRUPT_VTAB = 267;
 const CAUSE_DEPTH_MAX = 8;
 
-/** Whether other members would not get this error. Query builders wrap it, so causes count too. */
+type DriverError = Error & { readonly code?: unknown; readonly errcode?: unknown };
+
+/** Whether other members would not get this error. */
 export function isSqliteFault(thrown: unknown): boolean {
-  let error = thrown;
-  for (let depth = 0; depth < CAUSE_DEPTH_MAX && isError(error); depth += 1) {
-    const { code, errcode } = error as { code?: unknown; errcode?: unknown };
-    const name = /^SQLITE_([A-Z]+)/.exec(String(code))?.[1];
-    if (name !== undefined && name in FAULTS) return true;
-    // The low byte of an extended result code is the primary one.
-    if (typeof errcode === 'number' && Object.values(FAULTS).includes(errcode & 0xff)) return true;
-    if (CLOSED.test(error.message)) return true;
-    error = error.cause;
-  }
-  return false;
+  return causesOf(thrown).some((error) => faultOf(error) !== undefined);
+}
+
+export function isSqliteFull(thrown: unknown): boolean {
+  return causesOf(thrown).some((error) => faultOf(error) === 'FULL');
+}
+
+/** Whether a driver refuses a closed connection. A text alone proves nothing: it may be a caller's. */
+export function isClosedError(thrown: unknown): boolean {
+  return causesOf(thrown).some(({ code, name, message }) =>
+    code === 'ERR_INVALID_STATE'
+      ? message === 'database is not open' || message === 'statement has been finalized'
+      : name === 'TypeError' && message === 'The database connection is not open',
+  );
+}
+
+/** Query builders wrap the driver's error. */
+function causesOf(thrown: unknown): DriverError[] {
+  const errors: DriverError[] = [];
+  for (let error = thrown; errors.length < CAUSE_DEPTH_MAX && isError(error); error = error.cause)
+    errors.push(error);
+  return errors;
+}
+
+function faultOf({ code, errcode }: DriverError): string | undefined {
+  if (typeof code !== 'string' || code === 'SQLITE_CORRUPT_VTAB' || errcode === CORRUPT_VTAB)
+    return undefined;
+  // The low byte of an extended result code is the primary one.
+  if (code === 'ERR_SQLITE_ERROR')
+    return Object.keys(FAULTS).find((name) => FAULTS[name] === (Number(errcode) & 0xff));
+  const name = /^SQLITE_([A-Z]+)/.exec(code)?.[1];
+  return name !== undefined && name in FAULTS ? name : undefined;
+}
+
+export function quoted(identifier: string): string {
+  return `"${identifier.replaceAll('"', '""')}"`;
+}
+
+export function rowsOf<Row>(
+  database: SqliteDatabase,
+  sql: string,
+  parameters: readonly (string | number)[] = [],
+): Row[] {
+  return database.prepare(sql).all(...(parameters as string[])) as Row[];
+}
+
+/** Prepares a query for the column `value` of one row. libsql's `get` is much faster than its `all`. */
+export function valueReader(database: SqliteDatabase, sql: string): () => unknown {
+  const statement: SqliteStatement & { get?(): unknown } = database.prepare(sql);
+  return () => {
+    const row = statement.get === undefined ? statement.all()[0] : statement.get();
+    return (row as { value: unknown } | undefined)?.value;
+  };
 }
 
 /** The first row of a query as numbers, also from a driver that is set to give BigInts. */

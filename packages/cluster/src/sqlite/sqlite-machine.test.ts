@@ -1,24 +1,17 @@
-import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import fs, { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { StateMachineSnapshot } from '@konsul/raft';
 import Libsql from 'libsql';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { DRIVERS } from '../../test/sqlite-drivers.js';
 import { isSqliteFault, type SqliteDatabase } from './driver.js';
 import { sqliteMachine } from './sqlite-machine.js';
 
 type Command = string | ((database: SqliteDatabase) => unknown);
 
-const builtIn = process.getBuiltinModule?.('node:sqlite') as
-  | { DatabaseSync: new (path: string) => SqliteDatabase }
-  | undefined;
 const openLibsql = (path: string): SqliteDatabase => new Libsql(path);
-const DRIVERS = [
-  { name: 'libsql', open: openLibsql },
-  ...(builtIn
-    ? [{ name: 'node:sqlite', open: (path: string) => new builtIn.DatabaseSync(path) }]
-    : []),
-];
 const ITEMS = 'CREATE TABLE IF NOT EXISTS items (name UNIQUE)';
 const insert = (name: string) => `INSERT INTO items VALUES ('${name}')`;
 const fill = (count: number) => `
@@ -110,6 +103,83 @@ describe.each(DRIVERS)('with $name', ({ open }) => {
     await member.take(await start());
     expect(() => member.run(() => kept.run())).toThrow();
   });
+
+  test('a connection that was kept across a restore is a fault', async () => {
+    const member = await start();
+    const kept = member.machine.database;
+    await member.take(await start());
+    expect(() => member.run(() => kept.exec('SELECT 1'))).toThrow('not open');
+    expect(() => member.run(() => kept.prepare('SELECT 1'))).toThrow('not open');
+  });
+
+  test("a caller's text in an error is no fault", async () => {
+    const member = await start();
+    await member.take(await start());
+    for (const text of ['database is not open', 'The database connection is not open']) {
+      for (const error of [new Error(text), new TypeError(`${text} is no user`)]) {
+        const refuse = () => {
+          throw error;
+        };
+        expect(member.run(refuse)).toEqual([error.message]);
+      }
+    }
+  });
+
+  test('the end of AUTOINCREMENT refuses a command, and a full database is still a fault', async () => {
+    const schema = `${ITEMS}; CREATE TABLE ids (id INTEGER PRIMARY KEY AUTOINCREMENT)`;
+    const { run, names } = await start({ schema });
+    const last = 'INSERT INTO ids VALUES (9223372036854775807)';
+    const next = `${insert('x')}; INSERT INTO ids VALUES (NULL)`;
+    const refusal = expect.stringContaining('AUTOINCREMENT');
+    expect(run(insert('a'), `${last}; ${next}`, last, next, insert('b'))).toEqual([
+      refusal,
+      refusal,
+    ]);
+    expect(names()).toEqual(['a', 'b']);
+    const small = await start({ schema });
+    expect(() => small.run('PRAGMA max_page_count = 20', fill(500))).toThrow('full');
+  });
+
+  test('a second delete from a full-text index refuses its command', async () => {
+    const schema = `${ITEMS}; CREATE VIRTUAL TABLE words USING fts5(text, content='')`;
+    const { run, names } = await start({ schema });
+    const add = "INSERT INTO words (rowid, text) VALUES (1, 'fox')";
+    const remove = "INSERT INTO words (words, rowid, text) VALUES ('delete', 1, 'fox')";
+    expect(run(insert('a'), add, remove, remove, insert('b'))).toHaveLength(1);
+    expect(names()).toEqual(['a', 'b']);
+  });
+
+  test.skipIf(process.platform === 'win32')(
+    'a read-only root keeps temporary data in memory',
+    async () => {
+      const access = vi.spyOn(fs, 'accessSync').mockImplementation(() => expect.fail('EROFS'));
+      syncBuiltinESMExports();
+      const { run, rows } = await start().finally(() => {
+        access.mockRestore();
+        syncBuiltinESMExports();
+      });
+      const check = () => expect(rows('PRAGMA temp_store')).toEqual([{ temp_store: 2 }]);
+      check();
+      expect(run(check)).toEqual([]);
+    },
+  );
+
+  test.each(['get', 'run', 'all'])(
+    'a kept statement with RETURNING survives an error of %s',
+    async (method) => {
+      const { run, names } = await start();
+      let kept: unknown;
+      const results = [];
+      const add = (name) => (database) => {
+        kept ??= database.prepare('INSERT INTO items VALUES (?) RETURNING name');
+        results.push(kept[method](name));
+      };
+      expect(run(add('a'), add('a'), add('b'))).toEqual([expect.stringContaining('UNIQUE')]);
+      expect(names()).toEqual(['a', 'b']);
+      const due = { get: { name: 'b' }, run: { lastInsertRowid: 2 }, all: [{ name: 'b' }] };
+      expect(results[1]).toMatchObject(due[method]);
+    },
+  );
 
   test('a reader cannot write', async () => {
     const { machine } = await start();
@@ -269,14 +339,31 @@ test.each([
   [{ code: 'SQLITE_IOERR_WRITE' }, true],
   [{ code: 'SQLITE_BUSY' }, true],
   [{ code: 'SQLITE_NOMEM' }, true],
-  [{ code: 'ERR_SQLITE_ERROR', errcode: 267 }, true],
+  [{ code: 'ERR_SQLITE_ERROR', errcode: 779 }, true],
+  [{ code: 'ERR_SQLITE_ERROR', errcode: 267 }, false],
+  [{ errcode: 13 }, false],
   [{ cause: Object.assign(new Error(), { code: 'SQLITE_FULL' }) }, true],
-  [{ message: 'The database connection is not open' }, true],
+  [{ message: 'The database connection is not open' }, false],
   [{ code: 'SQLITE_CONSTRAINT_UNIQUE' }, false],
   [{ code: 'ERR_SQLITE_ERROR', errcode: 2067 }, false],
   [{ code: 'FULL' }, false],
 ])('an error with %j is a fault: %s', (fields, isFault) => {
   expect(isSqliteFault(Object.assign(new Error('failed'), fields))).toBe(isFault);
+});
+
+test.each(['get', 'run', 'all'])('no parameter of %s makes libsql abort', async (method) => {
+  const apply = (database, [place, value]) =>
+    database.prepare(`INSERT INTO t VALUES (${place}) -- why?`)[method](value);
+  const machine = sqliteMachine({ open: openLibsql, schema: 'CREATE TABLE t (a INTEGER)', apply });
+  await machine.open(makeDirectory());
+  onTestFinished(() => machine.close());
+  const add = (...command) =>
+    machine.transaction(() => machine.apply(command, { index: 1, nowMs: 0 }));
+  for (const value of [true, [false], Buffer.from('a'), null]) add('?', value);
+  add(':a', Object.freeze({ a: true }));
+  expect(() => add('?', { a: 1 })).toThrow('cannot bind an object');
+  const stored = machine.database.prepare('SELECT quote(a) FROM t WHERE ?').pluck().all(true);
+  expect(stored).toEqual(['1', '0', "X'61'", 'NULL', '1']);
 });
 
 test('mistakes in the options are named', async () => {

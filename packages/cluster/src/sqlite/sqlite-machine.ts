@@ -1,9 +1,11 @@
 import type { StateMachineSnapshot } from '@konsul/raft';
 import { checkOptions, disposable, type OptionRules, option } from '@konsul/runtime';
 import { ClusterError, reasonOf, refuseOption } from '../errors.js';
-import type { CommandContext, DiskMachine, MachineRecords } from '../group.js';
+import type { AuditPart, CommandContext, DiskMachine, MachineRecords } from '../group.js';
 import { isAsync, refusePromise } from '../options.js';
-import { isSqliteFault, type SqliteDatabase } from './driver.js';
+import { isOutOfIds } from './disk-room.js';
+import { isClosedError, isSqliteFault, isSqliteFull, type SqliteDatabase } from './driver.js';
+import { guardLibsql } from './libsql-guard.js';
 import { StateDatabase } from './state-database.js';
 import { StateFiles } from './state-files.js';
 
@@ -75,6 +77,9 @@ class Machine<Database extends SqliteDatabase, Command, Answer>
   /** The changes of the open transaction, to repeat them if a statement rolls all of it back. */
   #changes: (() => unknown)[] = [];
   #isInTransaction = false;
+  /** From then on, a statement that `apply` has kept fails on this member alone. */
+  #hasClosedConnection = false;
+  #changedCount = 0;
 
   constructor(options: SqliteMachineOptions<Database, Command, Answer>) {
     this.#options = options;
@@ -86,6 +91,10 @@ class Machine<Database extends SqliteDatabase, Command, Answer>
     return this.#isInTransaction ? writer : reader;
   }
 
+  get changedCount(): number {
+    return this.#changedCount;
+  }
+
   async open(directory: string): Promise<void> {
     if (this.#parts !== undefined) refuseOption('machine is in use; each member needs its own');
     const files = await StateFiles.open(directory);
@@ -94,22 +103,38 @@ class Machine<Database extends SqliteDatabase, Command, Answer>
   }
 
   apply(command: Command, context: CommandContext): Answer {
-    const { writer } = this.#opened().state;
-    orFault(() => writer.exec('SAVEPOINT konsul_command'));
+    const { writer, counter } = this.#opened().state;
+    orFault(() => {
+      writer.exec('SAVEPOINT konsul_command');
+      counter.begin();
+    });
     let answer: Answer;
     try {
       const run = (): Answer => refusePromise(this.#options.apply(writer, command, context));
       answer = this.#change(run);
     } catch (error) {
+      if (isSqliteFull(error)) throw orFault(() => this.#explainFull(error));
       if (!this.isFault(error)) orFault(() => this.#undoCommand(writer));
       throw error;
     }
-    orFault(() => writer.exec('RELEASE konsul_command'));
+    orFault(() => {
+      this.#changedCount = counter.end();
+      writer.exec('RELEASE konsul_command');
+    });
     return answer;
   }
 
   isFault(error: unknown): boolean {
+    if (this.#hasClosedConnection && isClosedError(error)) return true;
     return error instanceof TransactionFault || isSqliteFault(error);
+  }
+
+  nextPart(previous: unknown): AuditPart {
+    return this.#opened().state.digests.nextPart(previous);
+  }
+
+  digest(part: unknown): number {
+    return this.#opened().state.digests.digest(part);
   }
 
   transaction(work: () => void): void {
@@ -141,6 +166,7 @@ class Machine<Database extends SqliteDatabase, Command, Answer>
     const parts = this.#opened();
     const old = parts.state;
     parts.state = this.#connect(parts.files.path);
+    this.#hasClosedConnection = true;
     old.close();
     await parts.files.removeOthers();
   }
@@ -148,6 +174,7 @@ class Machine<Database extends SqliteDatabase, Command, Answer>
   close(): void {
     const state = this.#parts?.state;
     this.#parts = undefined;
+    this.#hasClosedConnection = true;
     state?.close();
   }
 
@@ -156,7 +183,9 @@ class Machine<Database extends SqliteDatabase, Command, Answer>
       const database = this.#options.open(file);
       const rule = option.methods<SqliteDatabase>('exec', 'prepare', 'close');
       const problem = rule(database, 'the result of open');
-      return problem === undefined ? database : refuseOption(problem);
+      if (problem !== undefined) refuseOption(problem);
+      guardLibsql(database);
+      return database;
     };
     return new StateDatabase(path, open, this.#options.schema ?? '');
   }
@@ -170,6 +199,16 @@ class Machine<Database extends SqliteDatabase, Command, Answer>
     const result = change();
     this.#changes.push(change);
     return result;
+  }
+
+  /** Undoes the command. Gives a refusal if it has run out of ids, and otherwise the fault itself. */
+  #explainFull(error: unknown): unknown {
+    const { state, files } = this.#opened();
+    this.#undoCommand(state.writer);
+    if (!isOutOfIds(state.writer, files.path)) return error;
+    return new RangeError(
+      'SQLITE_FULL although the disk has room: an AUTOINCREMENT table has probably used its last id, 9223372036854775807',
+    );
   }
 
   #undoCommand(writer: Database): void {
@@ -187,9 +226,9 @@ class Machine<Database extends SqliteDatabase, Command, Answer>
 class TransactionFault extends Error {}
 
 /** The failure of a step around a command leaves the state unknown, so it must not be an answer. */
-function orFault(step: () => unknown): void {
+function orFault<Result>(step: () => Result): Result {
   try {
-    step();
+    return step();
   } catch (cause) {
     const message = `the transaction around a command has failed, or apply has ended it: ${reasonOf(cause)}`;
     throw new TransactionFault(message, { cause });

@@ -3,10 +3,14 @@ import { promisify } from 'node:util';
 import type { StateMachineSnapshot } from '@konsul/raft';
 import { reasonOf, refuseOption } from '../errors.js';
 import type { MachineRecords } from '../group.js';
-import { isSqliteFault, numbersOf, type SqliteDatabase } from './driver.js';
+import { ChangeCounter } from './change-counter.js';
+import { chooseTempStore } from './disk-room.js';
+import { isSqliteFault, numbersOf, RECORDS, type SqliteDatabase } from './driver.js';
+import { RowDigests } from './row-digests.js';
 
 const CHUNK_BYTES = 1024 * 1024;
-const RECORDS = 'konsul_records';
+/** Another program, such as SQLite's shell, may hold the lock for a moment. */
+const BUSY_MS = 1_000;
 const CHECKPOINTS = 'PRAGMA wal_autocheckpoint = 1000';
 /**
  * A snapshot holds the whole file, so the file must shrink with the data. Commits need no sync, since
@@ -28,6 +32,8 @@ export class StateDatabase<Database extends SqliteDatabase> {
   /** Cannot write, since a change outside of a command would reach no other member. */
   readonly reader: Database;
   readonly records: MachineRecords;
+  readonly counter: ChangeCounter;
+  readonly digests: RowDigests;
   readonly #path: string;
   readonly #open: (path: string) => Database;
   /** Stays open as long as a connection does: to close it would drop SQLite's POSIX locks. */
@@ -44,6 +50,9 @@ export class StateDatabase<Database extends SqliteDatabase> {
     let writer: Database | undefined;
     try {
       writer = open(path);
+      if (numbersOf(writer, 'PRAGMA busy_timeout')[0] === 0)
+        writer.exec(`PRAGMA busy_timeout = ${BUSY_MS}`);
+      chooseTempStore(writer);
       writer.exec(SETTINGS);
       if (fstatSync(this.#descriptor).size === 0)
         refuseOption('open must open the path that it gets, and no other database');
@@ -54,7 +63,10 @@ export class StateDatabase<Database extends SqliteDatabase> {
       applySchema(writer, schema);
       this.writer = writer;
       this.records = recordsOf(writer);
+      this.counter = new ChangeCounter(writer);
+      this.digests = new RowDigests(writer);
       this.reader = open(path);
+      chooseTempStore(this.reader);
       this.reader.exec('PRAGMA query_only = ON');
     } catch (error) {
       writer?.close();
