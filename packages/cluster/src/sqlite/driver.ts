@@ -74,6 +74,14 @@ function faultOf({ code, errcode }: DriverError): string | undefined {
   return name !== undefined && name in FAULTS ? name : undefined;
 }
 
+export function rollBack(database: SqliteDatabase): void {
+  try {
+    database.exec('ROLLBACK');
+  } catch {
+    // SQLite rolls back by itself after some errors, such as a full disk.
+  }
+}
+
 export function quoted(identifier: string): string {
   return `"${identifier.replaceAll('"', '""')}"`;
 }

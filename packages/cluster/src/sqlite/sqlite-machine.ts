@@ -4,7 +4,13 @@ import { ClusterError, reasonOf, refuseOption } from '../errors.js';
 import type { AuditPart, CommandContext, DiskMachine, MachineRecords } from '../group.js';
 import { isAsync, refusePromise } from '../options.js';
 import { isOutOfIds } from './disk-room.js';
-import { isClosedError, isSqliteFault, isSqliteFull, type SqliteDatabase } from './driver.js';
+import {
+  isClosedError,
+  isSqliteFault,
+  isSqliteFull,
+  rollBack,
+  type SqliteDatabase,
+} from './driver.js';
 import { guardLibsql } from './libsql-guard.js';
 import { StateDatabase } from './state-database.js';
 import { StateFiles } from './state-files.js';
@@ -145,11 +151,7 @@ class Machine<Database extends SqliteDatabase, Command, Answer>
       work();
       writer.exec('COMMIT');
     } catch (error) {
-      try {
-        writer.exec('ROLLBACK');
-      } catch {
-        // SQLite rolls back by itself after some errors, such as a full disk.
-      }
+      rollBack(writer);
       throw error;
     } finally {
       this.#changes = [];

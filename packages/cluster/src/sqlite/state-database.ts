@@ -5,7 +5,7 @@ import { reasonOf, refuseOption } from '../errors.js';
 import type { MachineRecords } from '../group.js';
 import { ChangeCounter } from './change-counter.js';
 import { chooseTempStore } from './disk-room.js';
-import { isSqliteFault, numbersOf, RECORDS, type SqliteDatabase } from './driver.js';
+import { isSqliteFault, numbersOf, RECORDS, rollBack, type SqliteDatabase } from './driver.js';
 import { RowDigests } from './row-digests.js';
 
 const CHUNK_BYTES = 1024 * 1024;
@@ -136,6 +136,8 @@ function applySchema(database: SqliteDatabase, schema: string): void {
   try {
     database.exec(`BEGIN IMMEDIATE; ${schema}\n; COMMIT`);
   } catch (error) {
+    // libsql would keep the lock after `close`.
+    rollBack(database);
     if (isSqliteFault(error)) throw error;
     refuseOption(`schema: ${reasonOf(error)}`);
   }
