@@ -16,10 +16,12 @@ const PARTS = [
   'containers',
   'late-name',
   'new-address',
+  'repair',
 ];
 
 const { values } = parseArgs({ options: { only: { type: 'string' } } });
-const parts = values.only?.split(',') ?? PARTS;
+// `repair` needs 15 GB of disk, so it runs only by its name.
+const parts = values.only?.split(',') ?? PARTS.filter((name) => name !== 'repair');
 for (const name of parts) assert(PARTS.includes(name), `${name} is none of ${PARTS}`);
 for (const name of parts) {
   const program = fileURLToPath(new URL(`cluster/${name}.mjs`, import.meta.url));
