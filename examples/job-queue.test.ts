@@ -12,6 +12,8 @@ import { freePort } from '../test-support/free-port.js';
 
 type Job = { id: string; attempts: number; result: string | null };
 
+const STAND_IN = new URL('../test-support/better-sqlite3-stand-in.mjs', import.meta.url);
+
 function askToStop(port: number | undefined, seconds: number) {
   const script = fileURLToPath(new URL('job-queue/can-stop.js', import.meta.url));
   return promisify(execFile)(process.execPath, [script, `${seconds}`], {
@@ -44,6 +46,7 @@ test.runIf(hasSignals)(
         DATA: join(folder, `${at}`),
         WEBHOOK: `http://127.0.0.1:${port}/${at}`,
         LEASE_MS: '3000',
+        NODE_OPTIONS: process.getBuiltinModule?.('node:sqlite') ? '' : `--import=${STAND_IN}`,
       });
     const workers = [await start(0)];
     const readiness = async () => (await fetch(`${workers[0]?.url}/ready`)).status;

@@ -1,8 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sqliteMachine, startCluster } from '@konsul/cluster'; // cluster
 import Fastify from 'fastify';
-import Database from 'libsql';
 import { z } from 'zod';
+
+// Node 20 has no node:sqlite.
+const Database =
+  process.getBuiltinModule?.('node:sqlite')?.DatabaseSync ??
+  (await import('better-sqlite3')).default;
 
 const { CLUSTER_NAME: name = 'jobs', CLUSTER_PORT: port, PEERS } = process.env; // cluster
 const secret = [process.env.CLUSTER_SECRET, process.env.OLD_CLUSTER_SECRET]; // cluster

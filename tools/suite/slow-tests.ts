@@ -95,6 +95,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/cluster/test/loopback.test.ts',
   'packages/cluster/test/quiet-log.test.ts',
   'packages/cluster/test/released-data.test.ts',
+  'packages/cluster/test/sqlite-copies.test.ts',
   'packages/cluster/test/topics.test.ts',
   'packages/mesh/src/core/admission.property.test.ts',
   'packages/mesh/test/http-traffic.test.ts',
