@@ -1,3 +1,4 @@
+import { text } from 'node:stream/consumers';
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { simulatedCluster } from './simulated-cluster.js';
@@ -170,41 +171,84 @@ test('a state that has no snapshot stops nothing, and a new member gets the log'
 });
 
 describe('a command that stops members', () => {
-  const strict = { commands: z.object({ add: z.number().max(9) }) };
   const hasStopped = (sim, name) => sim.at(name).faults.length > 0;
   const valueAt = (sim, name) => /recover: '(.+?)'/.exec(sim.at(name).group.status().problem)?.[1];
 
-  /** The log holds 1, 10 and 2, and the members of `names` cannot apply the 10. */
-  async function stopped(names, count = 3) {
-    const sim = await sums({ count });
-    for (const amount of [1, 10, 2]) await add(sim, 'n1', amount);
-    await readAll(sim);
-    for (const name of sim.names) sim.world.crash(name, { type: 'process' });
-    restart(sim, names, strict);
-    await sim.until(() => names.every((name) => hasStopped(sim, name)));
+  /** A sum with transactions, which a restart loses. It fails at amounts above `limit`. */
+  function diskSum(limit) {
+    const state = { sum: 0, records: {} };
+    const load = (json) => void Object.assign(state, JSON.parse(json));
+    return {
+      state,
+      open() {},
+      close() {},
+      isFault: (error) => error.message === 'overflow',
+      apply({ add }) {
+        state.sum += add;
+        if (add > limit) throw new Error('overflow');
+      },
+      transaction(work) {
+        const before = JSON.stringify(state);
+        try {
+          work();
+        } catch (error) {
+          load(before);
+          throw error;
+        }
+      },
+      records: {
+        entries: () => Object.entries(state.records),
+        set: (key, value) => Reflect.set(state.records, key, value),
+        delete: (key) => Reflect.deleteProperty(state.records, key),
+      },
+      snapshot: () => ({ data: [Buffer.from(JSON.stringify(state))] }),
+      restore: async (data) => load(await text(data)),
+    };
+  }
+
+  /** The log holds 1, 10 and 2. `n3` is down, and the others have stopped at the 10. */
+  async function stopped(program = { limit: 9 }) {
+    const sim = await sums({ machine: () => diskSum(program.limit) });
+    await sim.close('n3');
+    for (const add of [1, 10, 2])
+      sim
+        .at('n1')
+        .group.submit({ add })
+        .catch(() => undefined);
+    await sim.until(() => hasStopped(sim, 'n1') && hasStopped(sim, 'n2'));
     return sim;
   }
 
   test('is skipped by the printed value, also for members that come later', async () => {
-    const sim = await stopped(['n1', 'n2']);
-    restart(sim, ['n1', 'n2'], { ...strict, recover: valueAt(sim, 'n1') });
+    const sim = await stopped();
+    restart(sim, ['n1', 'n2'], { recover: valueAt(sim, 'n1') });
     expect(await readAll(await sim.settle())).toEqual([3, 3]);
-    restart(sim, sim.names, strict);
+    restart(sim, sim.names, {});
     sim.add('n4');
     expect(await readAll(await sim.settle())).toEqual([3, 3, 3, 3]);
   });
 
   test('is not skipped by a minority, or once a member has applied it', async () => {
-    const sim = await stopped(['n1', 'n2']);
-    const options = { ...strict, recover: valueAt(sim, 'n1') };
+    const program = { limit: 9 };
+    const sim = await stopped(program);
+    const options = { recover: valueAt(sim, 'n1') };
     restart(sim, ['n1'], options);
     await sim.sleep(20_000);
     expect(nodesThatLog(sim, 'once a majority of the voters')).toEqual(['n1']);
+    program.limit = 10;
     restart(sim, ['n3']);
-    restart(sim, ['n1', 'n2'], options);
-    await sim.until(() => hasStopped(sim, 'n1') && hasStopped(sim, 'n2'));
+    await sim.until(() => hasStopped(sim, 'n1'));
     expect(sim.at('n1').group.status().problem).toContain(
       'has applied the command, so recover has no effect',
     );
+  });
+
+  test('is not offered for a skip if only a stricter schema refuses it', async () => {
+    const sim = await sums();
+    await add(sim, 'n1', 10);
+    await sim.sleep(500);
+    restart(sim, sim.names, { commands: z.object({ add: z.number().max(9) }) });
+    await sim.until(() => sim.names.every((name) => hasStopped(sim, name) && sim.at(name).group));
+    expect(sim.names.filter((name) => valueAt(sim, name))).toEqual([]);
   });
 });

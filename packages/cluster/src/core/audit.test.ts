@@ -1,15 +1,23 @@
 import { expect, test } from 'vitest';
-import { judgeAudit } from './audit.js';
+import { judgeAudit, UNREADABLE } from './audit.js';
 
-const FINDINGS = { '!': null, '?': { hash: 0, digest: undefined }, x: { hash: 9, digest: 2 } };
+const FINDINGS = {
+  '!': null,
+  '?': { hash: 0, digest: undefined },
+  u: { hash: 0, digest: UNREADABLE },
+  x: { hash: 9, digest: 2 },
+};
 
 // One character for each of a, b, c and so on, of which a leads: a digest, - for no answer, ! for a
-// copy that differs already, ? for no digest, and x for other outcomes.
+// copy that differs already, ? for no digest, u for an unreadable state, and x for other outcomes.
 test.each([
   ['111', 3, true, 'abc', ''],
   ['112', 3, true, 'ab', 'c'],
   ['122', 3, true, 'bc', 'a'],
   ['123', 3, true, 'a', 'bc'],
+  ['1uu', 3, true, 'a', 'bc'],
+  ['u1u', 3, true, 'b', 'ac'],
+  ['uuu', 3, true, 'abc', ''],
   ['12x', 3, true, 'a', 'b'],
   ['12!', 3, true, 'a', 'b'],
   ['12-', 3, false, 'a', 'b'],

@@ -1,5 +1,8 @@
 import { isMajority } from './group-view.js';
 
+/** The digest of a part that a machine cannot read. No 32-bit hash equals it, and it never counts. */
+export const UNREADABLE = 0.5;
+
 /** The result of one audit on one copy. */
 export interface Finding {
   /** The outcome hash at the audit's entry. */
@@ -38,12 +41,14 @@ export function judgeAudit(facts: AuditFacts): Verdict | undefined {
   const digestAt = (id: string): number | undefined =>
     ids.includes(id) ? findings.get(id)?.digest : undefined;
   if (own?.digest === undefined) return { agreeing: ids, differing: [] };
-  const rivals = voters.map(digestAt).filter((one) => one !== undefined && one !== own.digest);
+  const rivals = voters
+    .map(digestAt)
+    .filter((one) => one !== undefined && one !== own.digest && one !== UNREADABLE);
   const winner = rivals.find((rival) => isMajority(voters, (id) => digestAt(id) === rival));
   const mayWin = (rival: number | undefined): boolean =>
     isMajority(voters, (id) => digestAt(id) === rival || !findings.has(id));
   if (winner === undefined && isPatient && rivals.some(mayWin)) return undefined;
-  const right = winner ?? own.digest;
+  const right = winner ?? (own.digest === UNREADABLE ? rivals[0] : undefined) ?? own.digest;
   const differing = ids.filter((id) => (digestAt(id) ?? right) !== right);
   return { agreeing: ids.filter((id) => !differing.includes(id)), differing };
 }

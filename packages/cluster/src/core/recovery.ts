@@ -7,6 +7,7 @@ import { stoppedElsewhere } from './skip.js';
 export const MEETING_MS = 10_000;
 /** `recover` waits this long for members that run, but have not told of their logs. */
 const UNHEARD_WAIT_MS = 30_000;
+const STOPPED_MS = 60_000;
 const SPENT_COUNT_MAX = 16;
 
 /** The answer of a server to the option `recover`. */
@@ -58,11 +59,17 @@ export function chooseRecovery(view: GroupView, value: string): RecoveryChoice {
  * server from which that loses no command that a running member holds.
  */
 export function lastResort(view: GroupView): string | undefined {
+  const stopped = stoppedElsewhere(view);
+  if (stopped === undefined) return adviceFromLogs(view);
+  // A member also stops at a command when its disk dies.
+  return view.leaderlessMs < STOPPED_MS ? stopped : `${stopped}. ${adviceFromLogs(view)}`;
+}
+
+function adviceFromLogs(view: GroupView): string | undefined {
   const { own, log } = view;
   if (reportOf(view, own.id)?.wantsRecovery === true)
     return 'This server looks for newer logs before it goes on with its own';
-  const stopped = stoppedElsewhere(view);
-  if (stopped !== undefined || view.leaderlessMs < MEETING_MS) return stopped;
+  if (view.leaderlessMs < MEETING_MS) return undefined;
   const { newer, following, unheard, unknown } = surveyOf(view);
   if (following !== undefined)
     return `${nameOf(view, following)} has a leader, so check this member's links`;

@@ -79,7 +79,7 @@ export function stoppedElsewhere(view: GroupView): string | undefined {
   const appliedIndex = reportOf(view, view.own.id)?.appliedIndex ?? 0;
   const member = view.members.find(({ failedAt = '' }) => indexOf(failedAt) > appliedIndex);
   if (member === undefined) return undefined;
-  return `${member.name} has stopped at a command, and still has its log. If every member stops there, restart all with the option recover: '${member.failedAt}'`;
+  return `${member.name} has stopped at a command. If every member stops there, restart all with the option recover: '${member.failedAt}'`;
 }
 
 function indexOf(value: string): number {

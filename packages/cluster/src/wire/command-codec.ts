@@ -11,6 +11,8 @@ import { encodeChecked, type Json, type Schema, textOfBytes, validated } from '.
 // keys that the sender's schema drops, or an audit.
 
 const FORMAT = 1;
+/** Schemas, snapshots and audits walk a value by recursion, on every member. */
+const DEPTH_MAX = 1_000;
 
 /** The part of a batch that its commands share. */
 export interface BatchHead {
@@ -57,10 +59,19 @@ export const SEND_AGAIN = 'null';
  */
 export function encodeCommand(schema: Schema, command: unknown): Json {
   const json = encodeChecked(undefined, command, 'the command');
-  if (schema === undefined) return json;
+  const mayBeDeep = json.bytes > 2 * DEPTH_MAX;
+  if (schema === undefined && !mayBeDeep) return json;
   const [input] = JSON.parse(json.text) as unknown[];
+  if (mayBeDeep && isDeeperThan(DEPTH_MAX, input))
+    throw new ClusterError('INVALID_VALUE', `the command is nested more than ${DEPTH_MAX} deep`);
+  if (schema === undefined) return json;
   const count = droppedKeyCount(input, validated(schema, input, 'the command'));
   return { text: `${json.text},${count}`, bytes: json.bytes };
+}
+
+function isDeeperThan(depth: number, value: unknown): boolean {
+  if (typeof value !== 'object' || value === null) return false;
+  return depth === 0 || Object.values(value).some((item) => isDeeperThan(depth - 1, item));
 }
 
 /** @param command - as `encodeCommand` writes it. */

@@ -1,7 +1,7 @@
 import { isRaftError } from '@konsul/raft';
 import { createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
 import { type Finding, judgeAudit } from '../../core/audit.js';
-import { isStalled, PRESENT_MS } from '../../core/health.js';
+import { isPresent, isStalled, PRESENT_MS } from '../../core/health.js';
 import type { ServerMember } from '../../core/member.js';
 import type { AuditPart } from '../../group.js';
 import { encodeAudit } from '../../wire/command-codec.js';
@@ -16,7 +16,8 @@ const PASS_PAUSE_MS = 1_000;
 /** Without commands, only a change from outside can make a copy differ. */
 const IDLE_PAUSE_MS = 600_000;
 /** A voter that restarts is back within this time, and may settle whose state is damaged. */
-const PATIENCE_MS = 15_000;
+const PATIENCE_MS = 60_000;
+const NO_PASS = { term: 0, index: 0, atMs: 0 };
 
 /**
  * Compares whole states. The leader writes an entry at which every member hashes the same part of its
@@ -28,11 +29,14 @@ export class Auditor {
   readonly #log: OccasionalLog;
   /** Never rejects. */
   #running: Promise<unknown> | undefined;
-  #queued: Promise<unknown> | undefined;
+  #queued: Promise<readonly string[]> | undefined;
   #dueAtMs = 0;
   /** The last pass over the whole state that this member has begun. */
-  #pass = { term: 0, index: 0, atMs: 0 };
+  #pass = NO_PASS;
   #undecided: { readonly part: AuditPart; readonly sinceMs: number } | undefined;
+  /** The servers that have missed a part of the present pass. */
+  readonly #missing = new Set<string>();
+  #isOutvoted = false;
   #finalTerm: number | undefined;
 
   constructor(server: GroupServer, parts: GroupServerParts) {
@@ -47,13 +51,12 @@ export class Auditor {
       return state.hash.at(index) ?? null;
     });
     handleCopyCall(links, 'audit', async () => {
-      this.#pass = { term: 0, index: 0, atMs: 0 };
+      this.#pass = NO_PASS;
       this.#queued ??= Promise.resolve(this.#running).then(() => {
         this.#queued = undefined;
         return this.audit();
       });
-      await this.#queued;
-      return null;
+      return this.#queued;
     });
     handleCopyCall(links, 'finding', async ({ index, isFinal }) => {
       // A copy that is being replaced applies nothing.
@@ -73,6 +76,11 @@ export class Auditor {
     return this.#finalTerm === this.#server.status.view?.log.term;
   }
 
+  /** Whether the last audit that this member led has found its own state to be the wrong one. */
+  get isOutvoted(): boolean {
+    return this.#isOutvoted;
+  }
+
   /** Begins an audit if this server leads, and one is due. */
   tick(): void {
     const { state, host } = this.#parts;
@@ -80,24 +88,27 @@ export class Auditor {
     const nowMs = host.clock.nowMs();
     if (!isLeading) this.#undecided = undefined;
     if (!isLeading || serverState !== 'serving' || !state.hasCommands()) return;
-    if (this.#running !== undefined || nowMs < this.#dueAtMs) return;
+    // The cost of the last leader's audit counts, too, or an audit that causes an election would repeat.
+    const isRested = state.isRested(PAUSE_FACTOR[state.storage.isOnDisk ? 'disk' : 'memory']);
+    if (this.#running !== undefined || nowMs < this.#dueAtMs || !isRested) return;
     const { term, index, atMs } = this.#pass;
     const isInPass = this.#undecided !== undefined || state.lastAudit?.audit.isLast === false;
     const isChanged = state.commandIndex > index || term !== view?.log.term;
-    if (isInPass || isChanged || nowMs - atMs >= IDLE_PAUSE_MS) void this.audit();
+    const isAnyBack = view !== undefined && [...this.#missing].some((id) => isPresent(view, id));
+    if (isInPass || isChanged || isAnyBack || nowMs - atMs >= IDLE_PAUSE_MS) void this.audit();
   }
 
   /**
    * Audits the next part. Never rejects.
    *
-   * @param occasion - before a handover no voter is waited for; after a final audit no command follows.
+   * @param isFinal - no command follows it.
    * @returns the servers that agree.
    */
-  async audit(occasion?: 'handover' | 'final'): Promise<readonly string[]> {
+  async audit(isFinal = false): Promise<readonly string[]> {
     const { host } = this.#parts;
     while (this.#running !== undefined) await this.#running;
     this.#dueAtMs = host.clock.nowMs() + PASS_PAUSE_MS;
-    const running = this.#audit(occasion)
+    const running = this.#audit(isFinal)
       .catch((error: unknown) => {
         if (!isRaftError(error)) this.#log.warn('audit', 'the states were not compared', { error });
         return [];
@@ -125,7 +136,7 @@ export class Auditor {
     return new Map((await Promise.all(answers)).flat());
   }
 
-  async #audit(occasion: 'handover' | 'final' | undefined): Promise<readonly string[]> {
+  async #audit(isFinal: boolean): Promise<readonly string[]> {
     const { state, host } = this.#parts;
     const { raft, own, view } = this.#server.status;
     if (view === undefined || raft === undefined) return [];
@@ -134,21 +145,27 @@ export class Auditor {
     const part = this.#undecided?.part ?? this.#nextPart(view.log.term);
     const { checkpoint } = state.hash;
     await raft.propose(Buffer.from(encodeAudit({ checkpoint, ...part }, host.clock.wallMs())));
-    const { index = 0, finding, durationMs = 0 } = state.lastAudit ?? {};
+    const { index = 0, finding } = state.lastAudit ?? {};
     if (finding === undefined) return [];
     const findings = new Map<string, Finding | null>([[own.id, finding]]);
-    for (const [id, answer] of await this.findings(index, occasion === 'final')) {
+    for (const [id, answer] of await this.findings(index, isFinal)) {
       if (answer?.differs !== false) findings.set(id, null);
       else if (answer.finding !== undefined) findings.set(id, answer.finding);
     }
     const nowMs = host.clock.nowMs();
     const sinceMs = this.#undecided?.sinceMs ?? nowMs;
-    const isPatient = occasion === undefined && nowMs - sinceMs < PATIENCE_MS;
+    const isPatient = nowMs - sinceMs < PATIENCE_MS;
     const verdict = judgeAudit({ leaderId: own.id, voters: view.log.voters, findings, isPatient });
-    const costMs = durationMs * PAUSE_FACTOR[state.storage.isOnDisk ? 'disk' : 'memory'];
-    this.#dueAtMs = nowMs + Math.max(costMs, part.isLast || !verdict ? PASS_PAUSE_MS : 0);
+    for (const id of view.log.progress.keys()) if (!findings.has(id)) this.#missing.add(id);
+    this.#dueAtMs = nowMs + (part.isLast || !verdict ? PASS_PAUSE_MS : 0);
     this.#undecided = verdict === undefined ? { part, sinceMs } : undefined;
     if (verdict === undefined || !this.#server.status.isLeading) return [];
+    this.#isOutvoted = verdict.differing.includes(own.id);
+    if (!isPatient && !this.#isOutvoted && verdict.differing.length > 0)
+      this.#log.warn(
+        'tie',
+        "states differ, and no majority is here to decide, so the leader's counts",
+      );
     await Promise.all(verdict.differing.map((id) => this.#invalidate(view.servers.get(id), index)));
     if (verdict.differing.length > 0 && !part.isLast) this.#dueAtMs += PASS_PAUSE_MS;
     return verdict.agreeing;
@@ -160,6 +177,7 @@ export class Auditor {
     const last = state.lastAudit?.audit;
     if (last?.isLast === false) return state.storage.nextPart(last.part);
     this.#pass = { term, index: state.hash.index, atMs: host.clock.nowMs() };
+    this.#missing.clear();
     return state.storage.nextPart(undefined);
   }
 
@@ -168,7 +186,7 @@ export class Auditor {
     await copyCall(this.#parts.links, member, ['invalidate', index], {
       timeoutMs: FINDING_MS,
     }).catch(() => {
-      this.#pass = { term: 0, index: 0, atMs: 0 };
+      this.#pass = NO_PASS;
     });
   }
 

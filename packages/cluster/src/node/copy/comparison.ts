@@ -8,7 +8,9 @@ import { Repair } from './repair.js';
 
 const ROUND_MS = 250;
 const CHECKPOINT_MS = 1_000;
-const FIRST_AUDIT_MS = 5_000;
+const FIRST_AUDIT_MS = 3_000;
+/** A group that takes no commands runs no audit either, but should still answer reads. */
+const FIRST_AUDIT_TRIES = 3;
 
 /** Compares this member's outcomes with the leader's, and lets queries run only on a copy that agrees. */
 export class Comparison {
@@ -21,7 +23,7 @@ export class Comparison {
   #leadership = '';
   #leaderChange = new Cancellation();
   #agreedIndex = 0;
-  #isAudited = false;
+  #auditTries = FIRST_AUDIT_TRIES;
   #isRoundDue = false;
 
   constructor(server: GroupServer, parts: GroupServerParts) {
@@ -104,17 +106,23 @@ export class Comparison {
   }
 
   async #round(): Promise<void> {
-    const { isLeading, leader, state: serverState } = this.#server.status;
+    const { isLeading, leader, own, raft, state: serverState } = this.#server.status;
     const { state, links } = this.#parts;
     const signal = this.#leaderChange;
     if (!STATES[serverState].takesPart) return;
-    if (state.hash.index === 0) this.#isAudited = true;
+    if (state.hash.index === 0 || state.hash.differs) this.#auditTries = 0;
     if (this.#agrees()) return this.#callReaders(true);
     if (isLeading || leader === undefined || state.failedAt !== undefined) return;
-    if (!this.#isAudited) {
+    if (this.#auditTries > 0) {
       // Another program, or a person, may have changed the state while no process ran.
-      this.#isAudited = true;
-      await copyCall(links, leader, ['audit', null], { timeoutMs: FIRST_AUDIT_MS, signal });
+      await raft?.readIndex();
+      this.#auditTries -= 1;
+      const agreeing = await copyCall(links, leader, ['audit', null], {
+        timeoutMs: FIRST_AUDIT_MS,
+        signal,
+      });
+      if (agreeing?.includes(own.id) !== true) return;
+      this.#auditTries = 0;
     }
     const compare = (): Promise<boolean> => this.#compare(leader, signal);
     // A query must see the very state that was compared.

@@ -10,8 +10,8 @@ import type { Attempt, Links } from '../links.js';
 interface CopyCalls {
   /** To the leader: its outcome hash at an index, if it still has that. */
   checkpoint: [index: number, answer: Checkpoint | null];
-  /** To the leader: ends when it has run an audit. */
-  audit: [nothing: null, answer: null];
+  /** To the leader: runs an audit, and answers with the servers that agree. */
+  audit: [nothing: null, answer: readonly string[]];
   /** From the leader: the state of a copy once it has applied an index. */
   finding: [
     request: { readonly index: number; readonly isFinal: boolean },

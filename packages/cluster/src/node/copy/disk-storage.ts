@@ -1,5 +1,6 @@
 import type { StateMachineSnapshot } from '@konsul/raft';
 import { AnswerTable } from '../../core/answer-table.js';
+import { UNREADABLE } from '../../core/audit.js';
 import type { OutcomeHash, SavedHash } from '../../core/outcome-hash.js';
 import type { AuditPart, CommandContext, DiskMachine } from '../../group.js';
 import { type Storage, WHOLE_STATE } from './storage.js';
@@ -8,8 +9,6 @@ import { type Storage, WHOLE_STATE } from './storage.js';
 const APPLIED = 'applied';
 /** The record with the outcome hash. Release 0.4 lets it go stale, so it begins with its `applied`. */
 const HASH = 'hash';
-/** The digest of a part that this machine cannot read. */
-const UNREADABLE = -1;
 
 export class DiskStorage implements Storage {
   readonly isOnDisk = true;

@@ -53,7 +53,7 @@ export class MemoryStorage implements Storage {
   }
 
   reload(): void {
-    // An entry fails before it reaches the machine, and the earlier ones stay applied.
+    // Nothing is rolled back in memory.
   }
 
   apply(command: unknown, context: CommandContext): unknown {

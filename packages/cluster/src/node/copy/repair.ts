@@ -1,7 +1,7 @@
 import { isRpcError } from '@konsul/rpc';
 import { type CancelSignal, createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
 import type { Member } from '../../core/member.js';
-import { reasonOf } from '../../errors.js';
+import { failureOf, reasonOf } from '../../errors.js';
 import { OWN_PREFIX } from '../../options.js';
 import { textOfBytes } from '../../wire/json.js';
 import type { GroupServer, GroupServerParts } from '../group/group-server.js';
@@ -11,6 +11,7 @@ import { takeFreshSnapshot } from './fresh-snapshot.js';
 /** The request is the caller's id. The leader answers with the index of an image, and then its bytes. */
 const IMAGE_METHOD = `${OWN_PREFIX}image`;
 const IMAGE_MS = 3_600_000;
+const FULL_DISK: ReadonlySet<string> = new Set(['ENOSPC', 'EDQUOT']);
 const CATCH_UP_MS = 10_000;
 /** While two programs run, each repair is soon undone, so repairs get a fifth of the time at most. */
 const PAUSE_FACTOR = 4;
@@ -55,8 +56,13 @@ export class Repair {
       // Raft logs its own failures, and the copy is found again if an old snapshot brings it back.
       this.#replaceSnapshot().catch(() => undefined);
     } catch (error) {
-      // After an error of the machine itself, nobody knows what it holds.
-      if (!isRpcError(error)) this.#server.fail(error);
+      if (FULL_DISK.has(failureOf(error).code))
+        this.#log.warn(
+          'full',
+          'the disk is too full to replace the copy; make room, as by deleting differing-copy',
+        );
+      // After another error of the machine itself, nobody knows what it holds.
+      else if (!isRpcError(error)) this.#server.fail(error);
       else if (!signal.aborted)
         this.#log.warn('repair', 'the copy was not replaced', { reason: reasonOf(error) });
     }

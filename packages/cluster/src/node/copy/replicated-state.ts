@@ -18,6 +18,11 @@ import { MemoryStorage } from './memory-storage.js';
 import { type CommandRules, runCommand, SKIPPED } from './run-command.js';
 import type { Storage } from './storage.js';
 
+/** A member that is further behind does not hash its state, since the leader would not wait for it. */
+const AUDIT_LAG_MAX = 5_000;
+/** The log of a quiet group is mostly audits, so a member that catches up spends a tenth on them. */
+const CATCH_UP_FACTOR = 10;
+
 const FORGOTTEN = encodeFailure({
   code: 'ANSWER_LOST',
   message: 'the command was sent again after its answer had been dropped for lack of room',
@@ -29,8 +34,8 @@ export type Machine = MemoryMachine<unknown, unknown, unknown> | DiskMachine<unk
 export interface StateHooks {
   /** The term in which this server leads. Nobody awaits the answers of other entries here. */
   leadingTerm(): number | undefined;
-  /** Whether the leader may still ask for the result of the audit at this index. */
-  isRecent(index: number): boolean;
+  /** The number of committed entries after an audit; 0 for one that this server leads. */
+  lagOf(index: number): number;
   isSkipped(position: LogPosition): boolean;
   /** Resolves if the group skips an entry that has failed, and otherwise rejects. */
   onFailure(position: LogPosition, error: unknown): Promise<void>;
@@ -49,7 +54,6 @@ export interface AppliedAudit {
   readonly audit: Audit;
   /** Undefined if the entry was too old to be worth the work. */
   readonly finding: Finding | undefined;
-  readonly durationMs: number;
 }
 
 export async function openState(machine: Machine, parts: StateParts): Promise<ReplicatedState> {
@@ -84,6 +88,7 @@ export class ReplicatedState {
   #aheadIndex = 0;
   #commandIndex = 0;
   #lastAudit: AppliedAudit | undefined;
+  #lastDigest = { startMs: 0, endMs: 0 };
   #failedAt: LogPosition | undefined;
 
   constructor(storage: Storage, hash: OutcomeHash, parts: StateParts) {
@@ -126,6 +131,12 @@ export class ReplicatedState {
   /** Whether the machine is being replaced, which can take minutes. */
   isRestoring(): boolean {
     return this.#isRestoring;
+  }
+
+  /** Whether the last hashing of the state lies back `factor` times its duration. */
+  isRested(factor: number): boolean {
+    const { startMs, endMs } = this.#lastDigest;
+    return this.#parts.host.clock.nowMs() - endMs >= factor * (endMs - startMs);
   }
 
   /** Runs `work` while nothing else changes the state. */
@@ -198,7 +209,10 @@ export class ReplicatedState {
       });
       return results;
     } catch (error) {
-      if (open === undefined || this.#parts.hooks.isSkipped(open)) throw error;
+      // A command that this program cannot read may have been applied by an earlier one, so only a
+      // fault of the machine can lead to a skip.
+      if (open === undefined || !storage.isFault(error) || this.#parts.hooks.isSkipped(open))
+        throw error;
       return this.#awaitSkip(open, error).then(() => this.#whenFree(() => this.#apply(entries)));
     }
   }
@@ -234,10 +248,13 @@ export class ReplicatedState {
     const startMs = host.clock.nowMs();
     // This exposes a replay by another program, even if the leader of that time is gone.
     this.#hash.compare(audit.checkpoint);
-    const isWanted = !this.#hash.differs && hooks.isRecent(index);
+    const lag = hooks.lagOf(index);
+    const isRecent = lag === 0 || (lag <= AUDIT_LAG_MAX && this.isRested(CATCH_UP_FACTOR));
+    const isWanted = isRecent && !this.#hash.differs;
     const { hash } = this.#hash.checkpoint;
     const finding = isWanted ? { hash, digest: this.#storage.digest(audit.part) } : undefined;
-    this.#lastAudit = { index, audit, finding, durationMs: host.clock.nowMs() - startMs };
+    this.#lastAudit = { index, audit, finding };
+    if (isWanted) this.#lastDigest = { startMs, endMs: host.clock.nowMs() };
   }
 
   /** Raft stops if `snapshot` throws, but only logs an image whose data does. The state is sound. */

@@ -5,30 +5,21 @@ import { reasonOf } from '../../errors.js';
 import type { GroupServer, GroupServerParts } from '../group/group-server.js';
 import type { StateHooks } from './replicated-state.js';
 
-/** A member that is further behind does not hash its state for an audit. */
-const RECENT_ENTRIES = 5_000;
-const AUDIT_GAP_MS = 100;
 const LASTING_MS = 3_000;
 
 type HookParts = Pick<GroupServerParts, 'host' | 'membership' | 'recover'>;
 
 /** @param server - is first called when Raft applies an entry. */
 export function stateHooks(server: () => GroupServer, parts: HookParts): StateHooks {
-  let auditedAtMs = Number.NEGATIVE_INFINITY;
   return {
     leadingTerm() {
       const { isLeading, view } = server().status;
       return isLeading ? view?.log.term : undefined;
     },
-    isRecent(index) {
-      const { raft, leader, isLeading } = server().status;
-      if (isLeading && server().isCurrentLeader()) return true;
-      const lag = leader && raft ? raft.status().commitIndex - index : Number.POSITIVE_INFINITY;
-      const nowMs = parts.host.clock.nowMs();
-      // The log of a quiet group is mostly audits, so a replay meets many in one batch.
-      if (lag > RECENT_ENTRIES || (lag > 0 && nowMs - auditedAtMs < AUDIT_GAP_MS)) return false;
-      auditedAtMs = nowMs;
-      return true;
+    lagOf(index) {
+      const { raft, leader } = server().status;
+      if (server().isCurrentLeader()) return 0;
+      return leader && raft ? raft.status().commitIndex - index : Number.POSITIVE_INFINITY;
     },
     isSkipped(position) {
       const { skipped, group = '' } = server().own;

@@ -8,14 +8,18 @@ import { copyCall } from './copy-calls.js';
 const AUDIT_MS = 3_000;
 /** Commands wait this long at most for the repair of a successor. */
 const AGREE_MS = 30_000;
-/** A leader whose copy differs waits this long for voters that are not here. */
-const ABSENT_VOTER_MS = 3_000;
+/**
+ * A leader whose copy differs waits for voters that are not here: briefly after a leader's death,
+ * longer when all may be starting, and longest when it knows that they have a better copy.
+ */
+const ABSENT_VOTER_MS = { usual: 3_000, afterStart: 10_000, outvoted: 60_000 };
 
 /** Keeps the leadership on a copy that holds what callers were told. */
 export class Succession {
   readonly #server: GroupServer;
   readonly #auditor: Auditor;
   readonly #parts: GroupServerParts;
+  readonly #startMs: number;
   #pauseCount = 0;
   #differsSinceMs: number | undefined;
 
@@ -23,6 +27,7 @@ export class Succession {
     this.#server = server;
     this.#auditor = auditor;
     this.#parts = parts;
+    this.#startMs = parts.host.clock.nowMs();
     server.onChange(({ isLeading, state }) => {
       if (!isLeading || state !== 'differs') this.#differsSinceMs = undefined;
       if (this.#pauseCount > 0 || !isLeading) return;
@@ -40,7 +45,7 @@ export class Succession {
   /** Makes a voter that stays the leader, once its copy agrees. Rejects if Raft refuses. */
   handOver(): Promise<void> {
     return this.#paused(async () => {
-      const agreeing = await this.#audit('handover');
+      const agreeing = await this.#audit();
       const view = this.#server.look();
       const id = view && (successorOf(view, agreeing) ?? successorOf(view));
       if (id === undefined) return;
@@ -52,7 +57,7 @@ export class Succession {
   /** Runs a change of the voters that ends this leadership, once the copy of `id` agrees. */
   handOverBy(id: string, change: () => Promise<void>): Promise<void> {
     return this.#paused(async () => {
-      if ((await this.#audit('handover'))?.includes(id) === false) await this.#awaitAgreement(id);
+      if ((await this.#audit())?.includes(id) === false) await this.#awaitAgreement(id);
       await change();
     });
   }
@@ -70,14 +75,14 @@ export class Succession {
       return isLeading || leader?.report.isClosing !== true || this.#auditor.hasFinalAudit;
     };
     if (this.#parts.state.hasCommands()) await server.changes.until(isDone, AUDIT_MS);
-    if (server.status.isLeading) await this.#audit('final');
+    if (server.status.isLeading) await this.#audit(true);
   }
 
   /** @returns the servers that agree; undefined if this leader has nothing to compare, or cannot. */
-  async #audit(occasion: 'handover' | 'final'): Promise<readonly string[] | undefined> {
+  async #audit(isFinal = false): Promise<readonly string[] | undefined> {
     const { state, host } = this.#parts;
     if (!state.hasCommands() || this.#server.status.state !== 'serving') return undefined;
-    return (await within(host.clock, AUDIT_MS, this.#auditor.audit(occasion))) ?? [];
+    return (await within(host.clock, AUDIT_MS, this.#auditor.audit(isFinal))) ?? [];
   }
 
   async #awaitAgreement(id: string): Promise<void> {
@@ -107,10 +112,15 @@ export class Succession {
     // A voter of release 0.4 cannot tell, which is better than a copy that is known to differ.
     const id = successorOf(view, idsWith(false)) ?? successorOf(view, idsWith(undefined));
     if (id !== undefined) return raft?.transferLeadership(id);
-    const isHopeless = (voter: string): boolean =>
-      voter === view.own.id || answers.get(voter)?.differs === true;
-    if (!allVoters(view.log).every(isHopeless) && host.clock.nowMs() - sinceMs < ABSENT_VOTER_MS)
-      return;
+    const others = allVoters(view.log).filter((voter) => voter !== view.own.id);
+    const isKnownBetter =
+      this.#auditor.isOutvoted || others.some((voter) => answers.get(voter)?.differs === false);
+    const endMs = Math.max(
+      sinceMs + ABSENT_VOTER_MS[isKnownBetter ? 'outvoted' : 'usual'],
+      this.#startMs + ABSENT_VOTER_MS.afterStart,
+    );
+    const allDiffer = others.every((voter) => answers.get(voter)?.differs === true);
+    if (!allDiffer && host.clock.nowMs() < endMs) return;
     if (this.#parts.closing.aborted) return;
     host.logger.error(
       "no voter that is here has the outcomes that callers were told, so this member's copy counts. A changed or random apply has run while the last leader did not close properly",

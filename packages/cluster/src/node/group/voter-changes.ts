@@ -8,6 +8,8 @@ import type { Succession } from '../copy/succession.js';
 import type { Host } from '../host.js';
 import type { GroupServerParts, ServerStatus } from './group-server.js';
 
+const FRESH_MS = 10_000;
+
 /** Carries out a leader's changes of the voters, one at a time. */
 export class VoterChanges {
   readonly #host: Host;
@@ -15,7 +17,7 @@ export class VoterChanges {
   readonly #state: ReplicatedState;
   #isBusy = false;
   /** The last snapshot that was begun for new servers. */
-  #snapshot = { ids: [] as readonly string[], isRunning: false };
+  #snapshot = { ids: [] as readonly string[], isRunning: false, endMs: 0 };
 
   constructor(succession: Succession, { host, state }: GroupServerParts) {
     this.#succession = succession;
@@ -61,8 +63,10 @@ export class VoterChanges {
   #hasSnapshotFor(raft: Raft<string>, ids: readonly string[]): boolean {
     if (ids.length === 0 || !this.#state.hasCommands()) return true;
     if (this.#snapshot.isRunning || this.#state.hash.differs) return false;
-    if (ids.some((id) => this.#snapshot.ids.includes(id))) return true;
-    const snapshot = { ids, isRunning: true };
+    const { ids: served, endMs } = this.#snapshot;
+    if (this.#host.clock.nowMs() - endMs < FRESH_MS && ids.some((id) => served.includes(id)))
+      return true;
+    const snapshot = { ids, isRunning: true, endMs: 0 };
     this.#snapshot = snapshot;
     void takeFreshSnapshot(raft)
       .catch((error: unknown) => {
@@ -73,6 +77,7 @@ export class VoterChanges {
       })
       .finally(() => {
         snapshot.isRunning = false;
+        snapshot.endMs = this.#host.clock.nowMs();
       });
     return false;
   }
