@@ -94,6 +94,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/cluster/test/group.test.ts',
   'packages/cluster/test/loopback.test.ts',
   'packages/cluster/test/quiet-log.test.ts',
+  'packages/cluster/test/recipes.test.ts',
   'packages/cluster/test/released-data.test.ts',
   'packages/cluster/test/sqlite-copies.test.ts',
   'packages/cluster/test/topics.test.ts',

@@ -45,7 +45,7 @@ export function simulatedCluster({ seed = 1, count = 3, expect = 3, ...settings 
     const write = (level) => (message, fields) =>
       log.push({ atMs: Math.round(world.clock.nowMs()), node: name, level, message, ...fields });
     const logger = { debug() {}, info: write('info'), warn: write('warn'), error: write('error') };
-    const machine = (settings.machine ?? listMachine)();
+    const machine = (settings.machine ?? listMachine)(node);
     const process = { node, name, cluster: undefined, group: undefined, machine };
     Object.assign(process, { gauges: {}, faults: [], refusal: undefined });
     const gauge = (metric, value) => {
@@ -69,7 +69,12 @@ export function simulatedCluster({ seed = 1, count = 3, expect = 3, ...settings 
     process.cluster.on('fault', (error) => process.faults.push(error));
     settings.onStart?.(process);
     if (expect === 0) return;
-    const replicate = { directory: '/data', expect, commands, machine };
+    const replicate = {
+      directory: '/data',
+      expect,
+      commands: settings.commandsOf?.(process) ?? commands,
+      machine,
+    };
     try {
       process.group = await process.cluster.replicate({ ...replicate, ...options.replicate[name] });
     } catch (error) {
