@@ -29,8 +29,9 @@ export function checkCommands(calls, list) {
   const places = new Map(list.map((item, at) => [item, at]));
   assert.equal(places.size, list.length, 'a command has run twice');
   const possible = new Set();
-  for (const { process, item, answer, error } of calls) {
-    if (error !== undefined) assert.match(error.code, codesOf(process), error.message);
+  for (const { process, item, amount, answer, error } of calls) {
+    const isTooNew = amount !== undefined && /schema would drop/.test(error?.message ?? '');
+    if (error !== undefined && !isTooNew) assert.match(error.code, codesOf(process), error.message);
     if (error?.mayHaveRun !== false) possible.add(item);
     if (answer !== undefined) assert.equal(places.get(item), answer, `${item} is lost or moved`);
   }

@@ -78,6 +78,7 @@ export class Operator {
   kill(names) {
     const type = this.pick(['power', 'process']);
     this.note(`kill ${names} (${type})`);
+    this.copies.beforeLossOf(names);
     for (const name of names) this.world.crash(name, { type });
   }
 
@@ -138,6 +139,7 @@ export class Operator {
   /** Cuts some members off from the others, until the returned function is called. */
   isolate(names) {
     this.note(`cut ${names} off`);
+    this.copies.beforeLossOf(names);
     const others = this.sim.names.filter((name) => !names.includes(name));
     const undo = this.world.partition([names, others]);
     this.faults.cutUntilMs = Number.POSITIVE_INFINITY;

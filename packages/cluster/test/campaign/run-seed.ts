@@ -11,12 +11,13 @@ import {
   checkTokens,
   checkTopics,
 } from './checks.js';
+import { Copies } from './copies.js';
 import { drawPlan, FAULTS_MS, Faults, STRANGER } from './faults.js';
 import { Operator } from './operator.js';
 import { SCENES } from './scenes/all.js';
 import { watchSignals } from './signals.js';
 import { Truth } from './truth.js';
-import { campaignMachine, TOPICS, Workload } from './workload.js';
+import { TOPICS, Workload } from './workload.js';
 
 /**
  * After the last fault, all members agree, are ready and see no problem within this time. A member
@@ -49,6 +50,7 @@ function drawShape(rng, scene) {
     expect,
     linkMs: pick(rng, [0.2, 2, 2, 10]),
     syncMs: pick(rng, [1, 5, 5, 40]),
+    isOnDisk: SCENES[scene].storages !== undefined && pick(rng, SCENES[scene].storages) === 'disk',
   };
 }
 
@@ -58,13 +60,14 @@ export async function runSeed(seed, { scene = sceneOf(seed), onEnd = undefined }
   const shape = drawShape(rng, scene);
   const { count, expect } = shape;
   const parts = setUp(seed, shape);
-  const { sim, workload, faults, breaches, report } = parts;
+  const { sim, workload, faults, copies, breaches, report } = parts;
   let cause: unknown;
   try {
     if (scene === 'random') await playRandomFaults(parts, rng);
     else await playScene(SCENES[scene], new Operator({ ...parts, rng, expect }));
     await recover(sim, workload);
     await check(sim, workload, faults);
+    copies.check(workload);
   } catch (error) {
     cause = error;
     report('the run ends', error.message.split('\n')[0]);
@@ -75,7 +78,7 @@ export async function runSeed(seed, { scene = sceneOf(seed), onEnd = undefined }
   throw new Error([head, ...breaches.values(), '', ...faults.script].join('\n'), { cause });
 }
 
-function setUp(seed, { count, expect, linkMs, syncMs }) {
+function setUp(seed, { count, expect, linkMs, syncMs, isOnDisk = false }) {
   const upTo = (maxMs) => ({ type: 'uniform', minMs: maxMs / 10, maxMs });
   const nowMs = () => sim.world.clock.nowMs();
   const breaches = new Map();
@@ -90,7 +93,8 @@ function setUp(seed, { count, expect, linkMs, syncMs }) {
     isStarted: false,
     keepsRefusals: true,
     world: { link: { latency: upTo(linkMs) }, disk: { syncLatency: upTo(syncMs) } },
-    machine: campaignMachine,
+    machine: (node) => copies.machineOf(node),
+    commandsOf: ({ machine }) => machine.program.commands,
     lookupOf: (node) => faults.lookupOf(node),
     onStart(process) {
       truth.watchDisk(process.name);
@@ -103,12 +107,13 @@ function setUp(seed, { count, expect, linkMs, syncMs }) {
     },
   });
   const faults = new Faults(sim, expect);
+  const copies = new Copies(sim, isOnDisk);
   const truth = new Truth(sim, faults);
   const advice = new Advice({ sim, truth, report });
   watchSignals({ sim, truth, workload, advice, report });
   sim.world.dns.set('app', []);
   for (const name of [...sim.names]) sim.add(name);
-  return { sim, workload, faults, truth, breaches, report };
+  return { sim, workload, faults, copies, truth, breaches, report };
 }
 
 async function playScene({ play }, operator) {

@@ -4,20 +4,6 @@ import { pick, randomBelow, randomBetween } from '@konsul/runtime';
 const FILLER_COUNT = 16_500;
 export const TOPICS = ['news', 'sport'];
 
-/** Two replicated lists. Filler has its own, which keeps it out of the history. */
-export function campaignMachine() {
-  const machine = {
-    items: [],
-    filler: [],
-    apply: ({ add }) => (add.startsWith('#') ? machine.filler : machine.items).push(add) - 1,
-    snapshot: () => [machine.items, machine.filler],
-    restore(saved) {
-      [machine.items, machine.filler] = saved;
-    },
-  };
-  return machine;
-}
-
 /** Clients at every member, and the record of all that they saw. */
 export class Workload {
   /** Every process that has started, also those that have ended. */
@@ -93,12 +79,16 @@ export class Workload {
   submit(process, { hasId = false, item = `item ${this.submits.length}` } = {}) {
     const timeoutMs = pick(process.node.rng, [5, 1_000, 15_000, 15_000]);
     const options = { timeoutMs, id: hasId ? item : undefined };
-    const call = { process, item, hasId, timeoutMs };
-    return this.#record(this.submits, call, process.group.submit({ add: item }, options));
+    // A command with an id may be repeated by a program that lacks the field.
+    const amount = hasId ? undefined : process.machine.program.sentAmount;
+    const command = amount === undefined ? { add: item } : { add: item, amount };
+    const call = { process, item, amount, hasId, timeoutMs };
+    return this.#record(this.submits, call, process.group.submit(command, options));
   }
 
   read(process) {
-    const query = () => [process.machine.items.length, process.machine.items.at(-1)];
+    const { machine } = process;
+    const query = () => [[machine.items.length, machine.items.at(-1)], [...machine.values]];
     return this.#record(this.reads, { process, timeoutMs: 15_000 }, process.group.read(query));
   }
 
@@ -153,14 +143,14 @@ export class Workload {
     list.push(Object.assign(call, { calledAtMs: this.#nowMs() }));
     const { process, item } = call;
     if (list !== this.fillers) process.openCalls.add(call);
-    const onAnswer = (answer) => {
+    const onAnswer = ([answer, value]) => {
       process.openCalls.delete(call);
       if (list === this.submits) {
         process.answeredAtMs = this.#nowMs();
         this.acknowledged.add(item);
         this.#answeredCount = Math.max(this.#answeredCount, answer + 1);
       }
-      return Object.assign(call, { answer, returnedAtMs: this.#nowMs() });
+      return Object.assign(call, { answer, value, returnedAtMs: this.#nowMs() });
     };
     return outcome.then(onAnswer, (error) => {
       process.openCalls.delete(call);

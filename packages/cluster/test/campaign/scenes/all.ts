@@ -1,4 +1,13 @@
+import { MENDED, NEW_FIELD } from '../programs.js';
 import { changeAddress, lateName, wrongAddress } from './addresses.js';
+import {
+  changeProgram,
+  damageCopy,
+  failSnapshots,
+  migration,
+  randomApply,
+  sameOutcomes,
+} from './changes.js';
 import {
   blueGreen,
   drain,
@@ -10,9 +19,11 @@ import {
 import { copyDisk, hangDisk, restoreAll, restoreOne } from './disks.js';
 import { followAdvice, leaveRecover, recoverTwice } from './recoveries.js';
 
+const storages = ['memory', 'disk'];
+
 /**
  * A scene begins with a working group under load, and leaves every node of `sim.names` running. A seed
- * chooses among its `spares`, the numbers of members without a vote.
+ * chooses among its `spares`, the numbers of members without a vote, and among its `storages`.
  */
 export const SCENES = {
   'blue-green': { play: blueGreen, spares: [0] },
@@ -33,4 +44,12 @@ export const SCENES = {
   'late-name': { play: lateName, spares: [0, 1] },
   'change-address': { play: changeAddress, spares: [0, 1] },
   'wrong-address': { play: wrongAddress, spares: [0, 1] },
+  'new-field': { play: changeProgram(NEW_FIELD), spares: [0, 0, 1], storages },
+  'mended-apply': { play: changeProgram(MENDED), spares: [0, 0, 1], storages },
+  'random-apply': { play: randomApply, spares: [0, 0, 1], storages },
+  'same-outcomes': { play: sameOutcomes, spares: [0, 0, 1], storages: ['disk'] },
+  migration: { play: migration, spares: [0, 0, 1], storages: ['disk'] },
+  'damaged-follower': { play: damageCopy('follower'), spares: [0, 1], storages },
+  'damaged-leader': { play: damageCopy('leader'), spares: [0, 1], storages },
+  'failed-snapshots': { play: failSnapshots, spares: [0] },
 };
