@@ -101,7 +101,8 @@ export interface ReplicateOptions<Schema, Answer, Saved> {
   /**
    * Makes this server the only voter of a group that has lost its majority, and gives up the commands
    * that it lacks. `status().problem` names the value. Other members ignore it. It counts once, and
-   * has no effect if this server finds a leader, a majority or a newer log.
+   * has no effect if this server finds a leader, a majority or a newer log. Another printed value
+   * skips a command at which all members stop.
    */
   readonly recover?: string | undefined;
 }

@@ -12,6 +12,8 @@ import { copyCall, handleCopyCall } from './copy-calls.js';
 const FINDING_MS = 2_000;
 /** The pause after an audit, as a multiple of its cost. A state in memory is hashed in one turn. */
 const PAUSE_FACTOR = { disk: 30, memory: 100 };
+/** A part on disk is small, so a longer duration shows a stall of the process, and no cost. */
+const PART_PAUSE_MS_MAX = 2_000;
 const PASS_PAUSE_MS = 1_000;
 /** Without commands, only a change from outside can make a copy differ. */
 const IDLE_PAUSE_MS = 600_000;
@@ -89,7 +91,9 @@ export class Auditor {
     if (!isLeading) this.#undecided = undefined;
     if (!isLeading || serverState !== 'serving' || !state.hasCommands()) return;
     // The cost of the last leader's audit counts, too, or an audit that causes an election would repeat.
-    const isRested = state.isRested(PAUSE_FACTOR[state.storage.isOnDisk ? 'disk' : 'memory']);
+    const isRested = state.storage.isOnDisk
+      ? state.isRested(PAUSE_FACTOR.disk, PART_PAUSE_MS_MAX)
+      : state.isRested(PAUSE_FACTOR.memory);
     if (this.#running !== undefined || nowMs < this.#dueAtMs || !isRested) return;
     const { term, index, atMs } = this.#pass;
     const isInPass = this.#undecided !== undefined || state.lastAudit?.audit.isLast === false;

@@ -134,9 +134,11 @@ export class ReplicatedState {
   }
 
   /** Whether the last hashing of the state lies back `factor` times its duration. */
-  isRested(factor: number): boolean {
+  isRested(factor: number, pauseMsMax: number = Number.POSITIVE_INFINITY): boolean {
     const { startMs, endMs } = this.#lastDigest;
-    return this.#parts.host.clock.nowMs() - endMs >= factor * (endMs - startMs);
+    return (
+      this.#parts.host.clock.nowMs() - endMs >= Math.min(factor * (endMs - startMs), pauseMsMax)
+    );
   }
 
   /** Runs `work` while nothing else changes the state. */
