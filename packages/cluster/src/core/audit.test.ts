@@ -17,7 +17,7 @@ test.each([
   ['123', 3, true, 'a', 'bc'],
   ['1uu', 3, true, 'a', 'bc'],
   ['u1u', 3, true, 'b', 'ac'],
-  ['uuu', 3, true, 'abc', ''],
+  ['u1', 1, true, '', ''],
   ['12x', 3, true, 'a', 'b'],
   ['12!', 3, true, 'a', 'b'],
   ['12-', 3, false, 'a', 'b'],

@@ -49,6 +49,7 @@ export function judgeAudit(facts: AuditFacts): Verdict | undefined {
     isMajority(voters, (id) => digestAt(id) === rival || !findings.has(id));
   if (winner === undefined && isPatient && rivals.some(mayWin)) return undefined;
   const right = winner ?? (own.digest === UNREADABLE ? rivals[0] : undefined) ?? own.digest;
+  if (right === UNREADABLE) return { agreeing: [], differing: [] };
   const differing = ids.filter((id) => (digestAt(id) ?? right) !== right);
   return { agreeing: ids.filter((id) => !differing.includes(id)), differing };
 }

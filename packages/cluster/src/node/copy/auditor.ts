@@ -89,6 +89,7 @@ export class Auditor {
     const { isLeading, state: serverState, view } = this.#server.status;
     const nowMs = host.clock.nowMs();
     if (!isLeading) this.#undecided = undefined;
+    if (!isLeading && !state.hash.differs) this.#isOutvoted = false;
     if (!isLeading || serverState !== 'serving' || !state.hasCommands()) return;
     // The cost of the last leader's audit counts, too, or an audit that causes an election would repeat.
     const isRested = state.storage.isOnDisk
@@ -160,7 +161,9 @@ export class Auditor {
     const sinceMs = this.#undecided?.sinceMs ?? nowMs;
     const isPatient = nowMs - sinceMs < PATIENCE_MS;
     const verdict = judgeAudit({ leaderId: own.id, voters: view.log.voters, findings, isPatient });
-    for (const id of view.log.progress.keys()) if (!findings.has(id)) this.#missing.add(id);
+    for (const id of view.log.progress.keys())
+      if (!findings.has(id) && !isPresent(this.#server.status.view ?? view, id))
+        this.#missing.add(id);
     this.#dueAtMs = nowMs + (part.isLast || !verdict ? PASS_PAUSE_MS : 0);
     this.#undecided = verdict === undefined ? { part, sinceMs } : undefined;
     if (verdict === undefined || !this.#server.status.isLeading) return [];
