@@ -51,7 +51,7 @@ function digestOfObject(value: object): number {
     return hash;
   }
   if (tag === '[object Uint8Array]') return (value as Uint8Array).reduce(mix, hash);
-  if (tag === '[object Date]') return mix(KINDS.date, digestOf((value as Date).getTime()));
+  if (tag === '[object Date]') return mix(KINDS.date, digestOf(Number(value)));
   const record = value as Record<string, unknown> & { readonly toJSON?: unknown };
   if (typeof record.toJSON === 'function') return digestOf(record.toJSON());
   hash = KINDS.object;
