@@ -24,6 +24,7 @@ test.each([
   ['12-', 3, true, undefined, undefined],
   ['11-', 3, true, 'ab', ''],
   ['1?-', 3, true, 'ab', ''],
+  ['?12', 3, true, 'abc', ''],
   ['?22', 3, true, 'abc', ''],
   ['11222', 3, true, 'ab', 'cde'],
   ['11222', 5, true, 'cde', 'ab'],

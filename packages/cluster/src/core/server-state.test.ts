@@ -15,6 +15,10 @@ const DIVERGED = { reports: { a: { fault: 'diverged' } } };
 
 test.each([
   ['all are well', {}],
+  [
+    'it differs under a leader of release 0.4',
+    { leaderId: 'b', servers: { b: { comparesCopies: false } }, reports: { a: { differs: true } } },
+  ],
   ['it is a spare', { leaderId: 'b', voters: [...'bc'] }],
   ["one voter's disk hangs", { reports: { c: HANGS } }],
   ['the leader has sent no report', { leaderId: 'b' }],
@@ -30,6 +34,8 @@ test.each([
 
 test.each([
   ['two-groups', /there are two groups/, { servers: { x: { group: 'x', expect: 1 } } }],
+  ['differs', /is being replaced/, { reports: { a: { differs: true } } }],
+  ['command-fails', /whether to skip it/, { reports: { a: { failedAt: 'skip' } } }],
   ['disk-hangs', /this server's disk does not answer/, { reports: { a: HANGS } }],
   ['other-history', /leader lacks.*stop all other members.*move its directory aside/, DIVERGED],
   [

@@ -57,3 +57,12 @@ test('a member that has not reached the command advises no recovery from its own
   expect(adviceAt(7)).toMatch(/^x:1 has stopped at a command.*recover: 'skip-/);
   expect(adviceAt(8)).toContain("recover: 'a-t2-i10'");
 });
+
+test('after a minute it names its own log, too, since a disk that dies also stops at a command', () => {
+  const facts = {
+    others: [{ ...plainMember('x', 'failed'), failedAt: VALUE }],
+    reports: { a: BEHIND },
+  };
+  expect(lastResort(survivorView({ leaderlessMs: 59_999, ...facts }))).not.toContain('a-t2-i10');
+  expect(lastResort(survivorView({ leaderlessMs: 60_000, ...facts }))).toMatch(/skip-.*a-t2-i10/);
+});

@@ -101,16 +101,22 @@ test.each([
     { progress: { b: silent(501), c: { ...silent(500), matchIndex: 9 } } },
     'c',
   ],
+  ['keeps up', { progress: { b: { lastProgressMs: 1_000 } } }, 'c'],
   ['does not close', { reports: { b: { closingMs: 0 } } }, 'c'],
   ['is a voter that stays', { servers: { b: LEFT }, reports: { c: HANGS } }, undefined],
 ])('the successor of a leader %s', (_, facts, id) => {
   expect(successorOf(withSpare(facts))).toBe(id);
 });
 
+test('the successor is one of the voters whose copies agree', () => {
+  expect(successorOf(withSpare({}), ['d', 'c'])).toBe('c');
+});
+
 describe('a closing server', () => {
   const closing = (ids) => Object.fromEntries([...ids].map((id) => [id, { closingMs: 0 }]));
 
   test.each([
+    ['gossip has forgotten a voter', { reports: closing('a'), servers: { c: null } }, true],
     ['a spare stays', { reports: closing('abc') }, true],
     ['there is no leader for a moment', { reports: closing('abc'), leaderId: undefined }, true],
     [
