@@ -35,7 +35,9 @@ export async function machineCases(fleet, check) {
     await client.konsul('machine services remove unlisted-web');
     assert.deepEqual(await client.get('operator/machines/services'), []);
     await eventually('the pool forgets it', async () => {
-      await client.konsul(`force-leave -prune ${machine.name}`);
+      // An earlier attempt may have pruned it since, and the command fails for an unknown node.
+      if ((await client.konsul('members')).includes(machine.name))
+        await client.konsul(`force-leave -prune ${machine.name}`);
       assert.doesNotMatch(await client.konsul('members'), /client-11/);
     });
   });
