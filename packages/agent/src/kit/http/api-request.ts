@@ -48,7 +48,7 @@ export class ApiRequest {
   readonly query: URLSearchParams;
   readonly signal: CancelSignal;
   readonly #parts: ApiRequestParts;
-  #leftOut: Set<string> | undefined;
+  #leftOut: Map<string, string> | undefined;
   #isPending = false;
   #isDurable = false;
   #rolloutId: string | undefined;
@@ -253,12 +253,15 @@ export class ApiRequest {
     return { ...this.options, consistency, onFreshness };
   }
 
-  /** Notes, for the header `X-Konsul-Left-Out`, that an overview has not asked a datacenter. */
+  /**
+   * Notes, for the header `X-Konsul-Left-Out`, that an overview has not asked a datacenter. The last
+   * note counts, since a link can fail or return between two calls of one request.
+   */
   leaveOut(datacenter: string, { code, reason }: RequestError): void {
-    this.#leftOut ??= new Set();
+    this.#leftOut ??= new Map();
     const link = code === 'DATACENTER_UNREACHABLE' ? ';unreachable' : '';
     const role = reason === 'TENANT' ? ';tenant' : reason === 'CLOSED_TO_TENANTS' ? ';hub' : '';
-    this.#leftOut.add(`${datacenter}${role}${link}`);
+    this.#leftOut.set(datacenter, `${datacenter}${role}${link}`);
   }
 
   /** Headers that are added to any answer that the route returns, but not if it throws. */
@@ -271,7 +274,7 @@ export class ApiRequest {
         : {}),
       ...(this.#rolloutId === undefined ? {} : { 'X-Konsul-Rollout': this.#rolloutId }),
       ...(this.#route.length > 0 ? { 'X-Konsul-Route': this.#route.join(' ') } : {}),
-      ...(this.#leftOut && { 'X-Konsul-Left-Out': [...this.#leftOut].sort().join(', ') }),
+      ...(this.#leftOut && { 'X-Konsul-Left-Out': [...this.#leftOut.values()].sort().join(', ') }),
       ...(this.#isTrimmed ? { 'X-Consul-Results-Filtered-By-ACLs': 'true' } : {}),
       ...(this.#isByRegion ? { 'X-Konsul-Filtered-By-Region': 'true' } : {}),
     };
