@@ -49,6 +49,13 @@ export interface ClusterOptions {
   readonly tls?: ClusterCertificates | TlsCredentials | undefined;
   /** The handlers of calls, each made by `handle` of a method from `defineMethod`. */
   readonly methods?: readonly (readonly [name: string, handler: RpcHandler])[] | undefined;
+  /**
+   * With `'typed'`, requests, messages, commands and answers keep `Buffer`, `Uint8Array`, `Date`, `Map`,
+   * `Set`, `BigInt`, `undefined` and all numbers. Other classes are refused, and so are these values
+   * while a member lacks the option. Default: JSON, with a warning for each kind of value that it
+   * changes; `'json'` has no warnings.
+   */
+  readonly codec?: 'typed' | 'json' | undefined;
   /** The IP address to listen on. Default: all, or loopback if no peer is on another machine. */
   readonly host?: string | undefined;
   /** The member takes the first free one of 64 ports from here. Default 7950; 0 for any port. */
@@ -154,6 +161,13 @@ export interface ClusterStatus {
   readonly memberCount: number;
 }
 
+/** An async `apply` gives no group, so a program that uses one does not compile. */
+type UnlessAsync<Answer, Result> = [Answer] extends [never]
+  ? Result
+  : Answer extends PromiseLike<unknown>
+    ? never
+    : Result;
+
 /** This process as a member of its cluster. `await using` closes it. */
 export interface Cluster extends EventSource<ClusterEvents>, AsyncDisposable {
   /** The name of this member: its address, as `host:port`. */
@@ -191,20 +205,26 @@ export interface Cluster extends EventSource<ClusterEvents>, AsyncDisposable {
     request: NoInfer<Request>,
     options?: ClusterCallOptions,
   ): Promise<readonly MemberAnswer<Answer>[]>;
-  /** A topic, whose messages travel as JSON. Both ends check them against the schema. */
+  /** A topic. Both ends check its messages against the schema. */
   topic<Schema extends StandardSchema<unknown> | undefined = undefined>(
     name: string,
     schema?: Schema,
   ): Topic<SentBody<Schema>, ReceivedBody<Schema>>;
+  /** A topic whose messages have a type, which nothing checks while the program runs. */
+  topic<Value>(name: string): Topic<Value>;
   /**
    * Keeps a state equal on all members. Every member calls it, once. It resolves when the directory
    * is open, and does not wait for other members.
    *
    * @throws ClusterError INVALID_CONFIG, DIRECTORY_UNUSABLE, CLOSED
    */
+  replicate<Answer, Schema extends undefined = undefined, Saved = never, Command = unknown>(
+    options: ReplicateOptions<Schema, Answer, Saved, Command>,
+  ): Promise<UnlessAsync<Answer, Group<Command, Answer>>>;
+  /** The same, with a schema that gives commands their type. */
   replicate<Answer, Schema extends StandardSchema<unknown> | undefined = undefined, Saved = never>(
     options: ReplicateOptions<Schema, Answer, Saved>,
-  ): Promise<Group<SentBody<Schema>, Answer>>;
+  ): Promise<UnlessAsync<Answer, Group<SentBody<Schema>, Answer>>>;
   /**
    * Resolves when this member can serve. After `replicate` it must have caught up, and either vote or
    * find all voters present, so a rolling deployment may then go on. Without `timeoutMs` it waits for ever.

@@ -1,4 +1,4 @@
-import type { RemoteFailure } from '@konsul/rpc';
+import { isRpcError, type RemoteFailure } from '@konsul/rpc';
 import { isError } from '@konsul/runtime';
 
 /**
@@ -10,7 +10,7 @@ import { isError } from '@konsul/runtime';
  * - `WRONG_SECRET`: members of this name run, but have another secret or other certificates.
  * - `INVALID_CERTIFICATE`: members run, but their certificate or this one's is unusable, as by expiry.
  * - `DIRECTORY_UNUSABLE`: the directory is in use, damaged, or belongs to another cluster.
- * - `INVALID_VALUE`: a request, an answer, a message or a command does not fit its schema, or JSON.
+ * - `INVALID_VALUE`: a request, an answer, a message or a command does not fit its schema, or the codec.
  * - `TOO_LARGE`: such a value is past its limit.
  * - `OVERLOADED`: too many calls or commands are open. Try again later.
  * - `UNKNOWN_METHOD`: the member has no handler for the method.
@@ -91,6 +91,7 @@ export function reasonOf(thrown: unknown): string {
 
 /** The code and the message of a thrown value, as a caller gets them. */
 export function failureOf(thrown: unknown): RemoteFailure {
+  if (isRpcError(thrown) && thrown.remote !== undefined) return thrown.remote;
   const code = isError(thrown) && 'code' in thrown ? thrown.code : undefined;
   return { code: typeof code === 'string' ? code : 'INTERNAL', message: reasonOf(thrown) };
 }

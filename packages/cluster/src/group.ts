@@ -13,7 +13,7 @@ export interface CommandContext {
 /** A state in memory. */
 export interface MemoryMachine<Command, Answer, Saved> {
   /**
-   * Changes the state, and returns the command's answer, which travels as JSON. It runs on every
+   * Changes the state, and returns the command's answer, which travels by the cluster's `codec`. It runs on every
    * member, so it must depend on nothing but the state and its arguments, and must not be `async`.
    * An error that it throws becomes the answer; changes before the throw stay.
    */
@@ -79,20 +79,23 @@ export interface AuditPart {
 }
 
 /** The options of {@link Cluster.replicate}. */
-export interface ReplicateOptions<Schema, Answer, Saved> {
+export interface ReplicateOptions<Schema, Answer, Saved, Command = ReceivedBody<Schema>> {
   /** Holds the log and the server's id. It belongs to this process alone: a copy is refused. */
   readonly directory: string;
   /** The number of machines that vote, 1 to 9. Three survive the loss of one. Others keep a copy. */
   readonly expect: number | string;
   /**
-   * The schema of commands, which travel as JSON. Every member applies it, so it must have no random
-   * defaults. Default: any JSON.
+   * The schema of commands. Every member applies it, so it must have no random defaults. Default:
+   * commands are not checked, and have the type that `apply` takes.
    */
   readonly commands?: Schema;
   /** The state, in memory or on disk. */
   readonly machine:
-    | MemoryMachine<ReceivedBody<Schema>, Answer, Saved>
-    | DiskMachine<ReceivedBody<Schema>, Answer>;
+    | (MemoryMachine<Command, Answer, Saved> & {
+        /** Only a state on disk has it. */
+        readonly transaction?: undefined;
+      })
+    | DiskMachine<Command, Answer>;
   /**
    * The room for the log of commands in `directory`, besides the snapshots. A state of over twice this
    * size, and a member that is catching up, need more. Default 128 MiB; 1 MiB to 1 TiB.

@@ -48,6 +48,7 @@ const CLUSTER_RULES: OptionRules<ClusterOptions> = {
     secret: option.anything,
     tls: option.group,
     methods: option.rule('a list of handlers, each from handle of a method', isHandlerList),
+    codec: option.rule("'typed' or 'json'", (value) => value === 'typed' || value === 'json'),
     host: option.rule('an IP address', (value) => typeof value === 'string' && isIP(value) !== 0),
     port: integerOrDigits(0, 65_535),
     advertise: option.rule('an IP address, with or without a port', isIpWithPort),

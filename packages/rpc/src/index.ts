@@ -20,7 +20,7 @@ export type { RemoteFailure, RpcErrorCode, RpcErrorOptions } from './errors.js';
 export { isRpcError, RpcError } from './errors.js';
 export type { IdentityOptions } from './identity.js';
 // For the side that accepts connections and answers calls.
-export type { Body } from './node/body.js';
+export type { Body, BodyCodec } from './node/body.js';
 export type { CallContext, MethodHandler, RpcHandler } from './node/call-context.js';
 export { isHandlerFault, type MethodErrorOptions, methodError } from './node/call-failure.js';
 // For the side that opens connections and makes calls.
@@ -65,7 +65,6 @@ export type {
 } from './node/tls-options.js';
 export { createTlsCredentials, serverNameOf } from './node/tls-options.js';
 export type {
-  BodyCodec,
   BodyFormat,
   DefinedMethod,
   MethodOptions,

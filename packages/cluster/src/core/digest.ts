@@ -66,10 +66,17 @@ function digestOfObject(value: object): number {
 /** The number of keys of a command that its schema has dropped. */
 export function droppedKeyCount(input: unknown, output: unknown): number {
   if (input === output || !isObject(input) || !isObject(output)) return 0;
+  if (isCollection(input) && isCollection(output)) return droppedKeyCount([...input], [...output]);
   let count = 0;
-  for (const key of Object.keys(input))
-    count += Object.hasOwn(output, key) ? droppedKeyCount(input[key], output[key]) : 1;
+  for (const key of Object.keys(input)) {
+    if (Object.hasOwn(output, key)) count += droppedKeyCount(input[key], output[key]);
+    else if (input[key] !== undefined) count += 1;
+  }
   return count;
+}
+
+function isCollection(value: object): value is Set<unknown> {
+  return !Array.isArray(value) && Symbol.iterator in value;
 }
 
 function isObject(value: unknown): value is Record<string, unknown> {

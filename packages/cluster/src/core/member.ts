@@ -74,6 +74,8 @@ export interface Member {
   readonly server: Server | undefined;
   /** The value of `recover` for a command at which it has failed. It outlives `server`. */
   readonly failedAt?: string | undefined;
+  /** Its program has turned the typed codec on. */
+  readonly isTyped?: boolean;
 }
 
 /** A member that has called `replicate`. */

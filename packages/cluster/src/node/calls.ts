@@ -22,6 +22,7 @@ import {
   refuseOption,
 } from '../errors.js';
 import { CALL_RULES, checkArgument, checked, DEFAULT_TIMEOUT_MS, OWN_PREFIX } from '../options.js';
+import type { Codec } from './codec.js';
 import type { Host } from './host.js';
 import { type Attempt, isNotHere, type Links, notHere } from './links.js';
 import type { Membership } from './membership.js';
@@ -29,6 +30,8 @@ import { abortedError, Changes } from './waiting.js';
 
 /** The metadata with the key of `callOwner`. */
 const KEY = `${OWN_PREFIX}key`;
+/** The metadata by which a caller asks for a typed answer. */
+const TYPED = `${OWN_PREFIX}typed`;
 /** Checked here, so that a call to this member itself has the same limit. It fits into a frame. */
 const BODY_BYTES_MAX = 15 * 1024 * 1024;
 const TOO_LARGE = `${OWN_PREFIX}TOO_LARGE`;
@@ -61,6 +64,7 @@ export interface CallsParts {
   readonly methods: NonNullable<ClusterOptions['methods']>;
   readonly links: Links;
   readonly membership: Membership;
+  readonly codec: Codec;
   readonly host: Host;
 }
 
@@ -68,6 +72,7 @@ export interface CallsParts {
 export class Calls {
   readonly #parts: CallsParts;
   readonly #changes: Changes;
+  readonly #methods = new WeakMap<object, unknown>();
   #state: 'starting' | 'running' | 'draining' | 'closed' = 'starting';
   #runningCount = 0;
   #exchangedAtMs = Number.NEGATIVE_INFINITY;
@@ -76,7 +81,8 @@ export class Calls {
     this.#parts = parts;
     this.#changes = new Changes(parts.host.clock, RETRY_MS);
     parts.membership.onChange(() => this.#changes.notify());
-    for (const [name, handler] of parts.methods) parts.links.handle(name, this.#guarded(handler));
+    for (const [name, handler] of parts.methods)
+      parts.links.handle(name, this.#guarded(name, handler));
   }
 
   /** Handlers run from here on. They may use the result of `startCluster`, so they wait for it. */
@@ -110,14 +116,13 @@ export class Calls {
 
   async call<Request, Answer>(
     to: ClusterMember | string,
-    method: TypedMethod<Request, Answer>,
+    defined: TypedMethod<Request, Answer>,
     request: Request,
     options?: ClusterCallOptions,
   ): Promise<Answer> {
     const name = typeof to === 'string' ? to : to?.name;
     checkArgument('member', name, option.text);
-    const attempt = attemptOf(options);
-    const body = encode(method, request);
+    const { method, body, attempt } = this.#prepare(defined, request, options);
     const member = this.#parts.membership.member(name);
     if (this.#state === 'closed') throw closedError();
     if (member?.status !== 'alive')
@@ -126,12 +131,11 @@ export class Calls {
   }
 
   async callAll<Request, Answer>(
-    method: TypedMethod<Request, Answer>,
+    defined: TypedMethod<Request, Answer>,
     request: Request,
     options?: ClusterCallOptions,
   ): Promise<readonly MemberAnswer<Answer>[]> {
-    const attempt = attemptOf(options);
-    const body = encode(method, request);
+    const { method, body, attempt } = this.#prepare(defined, request, options);
     if (this.#state === 'closed') throw closedError();
     const ask = (member: Member): Promise<MemberAnswer<Answer>> =>
       this.#attempt(member, method, body, attempt).then(
@@ -143,13 +147,13 @@ export class Calls {
 
   async callOwner<Request, Answer>(
     key: string,
-    method: TypedMethod<Request, Answer>,
+    defined: TypedMethod<Request, Answer>,
     request: Request,
     options?: ClusterCallOptions,
   ): Promise<Answer> {
     const { clock } = this.#parts.host;
-    const { timeoutMs, signal, metadata: given } = attemptOf(options);
-    const body = encode(method, request);
+    const { method, body, attempt } = this.#prepare(defined, request, options);
+    const { timeoutMs, signal, metadata: given } = attempt;
     checkArgument('key', key, KEY_RULE);
     const metadata = { ...given, [KEY]: key };
     const startMs = clock.nowMs();
@@ -172,6 +176,27 @@ export class Calls {
         throw new ClusterError('TIMEOUT', detail, { mayHaveRun, cause: error });
       }
     }
+  }
+
+  #prepare<Request, Answer>(
+    defined: TypedMethod<Request, Answer>,
+    request: Request,
+    options: ClusterCallOptions | undefined,
+  ): { method: TypedMethod<Request, Answer>; body: Uint8Array; attempt: Attempt } {
+    const { codec } = this.#parts;
+    const { timeoutMs, signal, metadata } = attemptOf(options);
+    checkArgument('method', defined, METHOD_RULE);
+    if (!this.#methods.has(defined))
+      this.#methods.set(defined, defined.withCodec?.(codec.ofCaller(defined.name)) ?? defined);
+    const method = this.#methods.get(defined) as TypedMethod<Request, Answer>;
+    // A method that is written by hand reads its answers itself.
+    const isTyped = codec.isTyped && method !== defined;
+    const attempt = {
+      timeoutMs,
+      signal,
+      metadata: isTyped ? { [TYPED]: '1', ...metadata } : metadata,
+    };
+    return { method, body: encode(method, request), attempt };
   }
 
   async #attempt<Answer>(
@@ -222,14 +247,17 @@ export class Calls {
     if (other.name !== membership.name) membership.join(other).catch(() => undefined);
   }
 
-  #guarded(handler: RpcHandler): RpcHandler {
-    const { membership } = this.#parts;
+  #guarded(name: string, handler: RpcHandler): RpcHandler {
+    const { membership, codec } = this.#parts;
+    const plain = { codec: codec.ofHandler(name, false) };
+    const typed = { codec: codec.ofHandler(name, true) };
     return async (context, body) => {
       while (this.#state === 'starting') await this.#changes.next();
       if (this.#state !== 'running') throw notHere('the member is closing');
       const key = context.metadata?.[KEY];
       if (key !== undefined && membership.owner(key)?.name !== membership.name)
         throw notHere('the member sees another owner of the key');
+      Object.assign(context, context.metadata?.[TYPED] === undefined ? plain : typed);
       this.#runningCount += 1;
       try {
         const answer = (await handler(context, body)) as Uint8Array;
@@ -244,7 +272,6 @@ export class Calls {
 }
 
 function encode<Request>(method: TypedMethod<Request, unknown>, request: Request): Uint8Array {
-  checkArgument('method', method, METHOD_RULE);
   let body: Uint8Array;
   try {
     body = method.encodeRequest(request);
@@ -259,11 +286,15 @@ function tooLarge(subject: string, body: Uint8Array): string {
   return `${subject} has ${body.length} bytes; the limit is ${BODY_BYTES_MAX}`;
 }
 
-/** A handler may pass its own metadata on, but its key says nothing about the next call. */
+/** A handler may pass its own metadata on, but the cluster's entries say nothing about the next call. */
 function attemptOf(options: ClusterCallOptions | undefined): Attempt {
   const { timeoutMs = DEFAULT_TIMEOUT_MS, signal, metadata } = checked(options, CALL_RULES);
   if (metadata === undefined) return { timeoutMs, signal };
-  const { [KEY]: _, ...others } = callMetadata({ metadata }, refuseOption) ?? {};
+  const {
+    [KEY]: _key,
+    [TYPED]: _typed,
+    ...others
+  } = callMetadata({ metadata }, refuseOption) ?? {};
   return { timeoutMs, signal, metadata: others };
 }
 

@@ -187,7 +187,7 @@ class OwnCall implements CallContext {
 }
 
 function asRemote(cause: unknown): RpcError {
-  if (cause instanceof RpcError && cause.code === 'REMOTE' && !cause.isReceived) return cause;
+  if (isRpcError(cause, 'REMOTE') && !cause.isReceived) return cause;
   const remote = failureOf(cause);
   return new RpcError('REMOTE', remote.message, { mayHaveRun: true, remote, cause });
 }

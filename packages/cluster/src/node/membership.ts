@@ -6,7 +6,7 @@ import {
   type Endpoint,
   formatEndpoint,
 } from '@konsul/runtime';
-import { createHashRing, createSerf, type HashRing, type Serf } from '@konsul/serf';
+import { createHashRing, createSerf, type HashRing, type Serf, type Tags } from '@konsul/serf';
 import { isAlive, type Member, type Server } from '../core/member.js';
 import { decodeMember, encodeTags } from '../wire/tags.js';
 import type { Host } from './host.js';
@@ -26,6 +26,7 @@ export class Membership {
   changedAtMs: number;
   readonly #port: Port;
   readonly #host: Host;
+  readonly #isTyped: boolean;
   readonly #serf: Serf;
   readonly #ring: HashRing;
   readonly #members = new Map<string, Member>();
@@ -37,11 +38,12 @@ export class Membership {
   #server: Server | undefined;
   #failedAt: string | undefined;
 
-  constructor(port: Port, host: Host, onFault: (error: unknown) => void) {
+  constructor(port: Port, host: Host, isTyped: boolean, onFault: (error: unknown) => void) {
     const { clock, rng, logger, metrics } = host;
     const { pool, listener, endpoint } = port;
     this.#port = port;
     this.#host = host;
+    this.#isTyped = isTyped;
     this.name = formatEndpoint(endpoint);
     this.run = port.run;
     this.changedAtMs = clock.nowMs();
@@ -58,7 +60,7 @@ export class Membership {
     });
     this.#serf = createSerf({
       name: this.name,
-      tags: encodeTags(this.run, undefined),
+      tags: this.#tags(),
       transport: { ...transport, datagrams: this.#watched(transport.datagrams) },
       advertise: endpoint,
       tuning: {
@@ -135,7 +137,7 @@ export class Membership {
     this.#server = server;
     this.#follow([this.name]);
     // Gossip goes on spreading the tags after a timeout, and a member that has left needs none.
-    this.#serf.setTags(encodeTags(this.run, server, this.#failedAt)).catch(() => undefined);
+    this.#serf.setTags(this.#tags()).catch(() => undefined);
   }
 
   /** Tells the others of a command at which this member has failed. Gossip keeps it after its end. */
@@ -151,6 +153,16 @@ export class Membership {
   async stop(): Promise<void> {
     for (const failure of this.#failures.values()) failure.abort();
     await this.#serf.stop();
+  }
+
+  #tags(): Tags {
+    const { run } = this;
+    return encodeTags({
+      run,
+      server: this.#server,
+      failedAt: this.#failedAt,
+      isTyped: this.#isTyped,
+    });
   }
 
   #watched(datagrams: DatagramTransport): DatagramTransport {

@@ -25,10 +25,11 @@ import {
   peersOf,
   WAIT_RULES,
 } from '../options.js';
+import type { Schema } from '../schema.js';
 import type { WaitOptions } from '../wait-options.js';
-import type { Schema } from '../wire/json.js';
 import { AddressCheck, type AddressCheckParts } from './address-check.js';
 import { Calls } from './calls.js';
+import { Codec } from './codec.js';
 import { Discovery, type DiscoveryParts } from './discovery.js';
 import { openReplica, type Replica } from './group/replica.js';
 import { type Host, hostOf } from './host.js';
@@ -59,7 +60,7 @@ const READY_POLL_MS = 50;
  */
 export async function startCluster(given: ClusterOptions): Promise<Cluster> {
   const options = checkedClusterOptions(given);
-  const { name: clusterName, network, lookup = systemLookup, methods = [] } = options;
+  const { name: clusterName, network, lookup = systemLookup } = options;
   let member: RunningMember | undefined;
   const host = hostOf(options, (address) => member?.faultGraceMs(address) ?? 0);
   const firstPort = Number(options.port ?? DEFAULT_PORT);
@@ -72,7 +73,7 @@ export async function startCluster(given: ClusterOptions): Promise<Cluster> {
   const choosing = chooseOwnAddress(options, resolver, host.clock);
   const { viewMachine, ...address } = await choosing.finally(() => hold && clearInterval(hold));
   const port = await openPort({ ...address, clusterName, firstPort, tls, network, host });
-  member = new RunningMember({ resolver, firstPort, viewMachine, port, host }, methods);
+  member = new RunningMember({ resolver, firstPort, viewMachine, port, host }, options);
   await member.start();
   host.logger.info('this member has started', { cluster: clusterName, member: member.api.name });
   return member.api;
@@ -88,6 +89,7 @@ class RunningMember {
   readonly #discovery: Discovery;
   readonly #addressCheck: AddressCheck;
   readonly #links: Links;
+  readonly #codec: Codec;
   readonly #calls: Calls;
   readonly #topics: Topics;
   readonly #changes: Changes;
@@ -102,10 +104,11 @@ class RunningMember {
   constructor(
     parts: Pick<DiscoveryParts, 'resolver' | 'firstPort' | 'port' | 'host'> &
       Pick<AddressCheckParts, 'viewMachine'>,
-    methods: NonNullable<ClusterOptions['methods']>,
+    { methods = [], codec: name }: ClusterOptions,
   ) {
     const { port, host } = parts;
-    const membership = new Membership(port, host, this.#onFault);
+    const codec = new Codec({ name, living: () => membership.living(), logger: host.logger });
+    const membership: Membership = new Membership(port, host, codec.isTyped, this.#onFault);
     const links = new Links(port, membership, host);
     this.#port = port;
     this.#host = host;
@@ -117,6 +120,7 @@ class RunningMember {
     });
     this.#membership = membership;
     this.#links = links;
+    this.#codec = codec;
     this.#addressCheck = new AddressCheck({ ...parts, membership, links, onFault: this.#onFault });
     this.#closing.addEventListener('abort', () => this.#addressCheck.stop());
     this.#discovery = new Discovery({
@@ -125,8 +129,8 @@ class RunningMember {
       hasWrongAddress: () => this.#addressCheck.problem !== undefined,
       onMet: (place, memberName) => this.#addressCheck.onMet(place, memberName),
     });
-    this.#calls = new Calls({ methods, links, membership, host });
-    this.#topics = new Topics({ links, membership, host, onFault: this.#onFault });
+    this.#calls = new Calls({ methods, links, membership, codec, host });
+    this.#topics = new Topics({ links, membership, codec, host, onFault: this.#onFault });
     this.#changes = new Changes(host.clock, READY_POLL_MS);
     membership.onChange((changes) => {
       for (const { type, member } of changes) {
@@ -209,6 +213,7 @@ class RunningMember {
       port: this.#port,
       membership: this.#membership,
       links: this.#links,
+      codec: this.#codec,
       host: this.#host,
       closing: this.#closing,
       silentPeers: () => this.#discovery.silentPeers(),

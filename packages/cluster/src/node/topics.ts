@@ -5,8 +5,16 @@ import { type ReceiverEffect, type ReceiverInput, TopicReceiver } from '../core/
 import { type SenderEffect, type SenderInput, TopicSender } from '../core/topic-sender.js';
 import { closedError, reasonOf } from '../errors.js';
 import { checkArgument, checked, OWN_PREFIX, schemaRule, shortText } from '../options.js';
-import { encodeChecked, type Schema, validated } from '../wire/json.js';
-import { decodeBatch, encodeBatch, type TopicMessage } from '../wire/topic-codec.js';
+import { type Schema, validated } from '../schema.js';
+import { checkedSize, decodeValue } from '../wire/json.js';
+import {
+  decodeBatch,
+  encodeBatch,
+  encodeMessage,
+  type TopicMessage,
+  valueOfMessage,
+} from '../wire/topic-codec.js';
+import type { Codec } from './codec.js';
 import type { Host } from './host.js';
 import { type Links, notHere, passOn } from './links.js';
 import type { MemberChange, Membership } from './membership.js';
@@ -22,6 +30,7 @@ const SUBSCRIBE_RULES = { required: {}, optional: { onGap: option.callback } };
 export interface TopicsParts {
   readonly links: Links;
   readonly membership: Membership;
+  readonly codec: Codec;
   readonly host: Host;
   readonly onFault: (error: unknown) => void;
 }
@@ -71,16 +80,14 @@ export class Topics {
     checkArgument('the name of a topic', name, NAME_RULE);
     if (schema !== undefined) checkArgument('schema', schema, schemaRule);
     const subject = `a message of topic "${name}"`;
-    const start = `[${JSON.stringify(name)},`;
+    const quoted = JSON.stringify(name);
     return {
       publish: (value) => {
         if (this.#state !== 'running') throw closedError();
-        const { text, bytes } = encodeChecked(schema, value, subject);
-        this.#sender.input({
-          type: 'publish',
-          text: `${start}${text}]`,
-          bytes: bytes + start.length,
-        });
+        const json = this.#parts.codec.encode(value, subject);
+        const bytes = checkedSize(json, subject) + quoted.length;
+        if (schema !== undefined) validated(schema, decodeValue(json), subject);
+        this.#sender.input({ type: 'publish', text: encodeMessage(quoted, json), bytes });
       },
       subscribe: (listener, options) => {
         checkArgument('listener', listener, option.callback);
@@ -176,18 +183,25 @@ export class Topics {
   #executeReceiving(effect: ReceiverEffect<TopicMessage>): void {
     const source = { sender: effect.sender };
     if (effect.type === 'deliver') {
-      for (const [topic, [value]] of effect.messages) this.#deliverToAll(topic, value, source);
+      for (const message of effect.messages) this.#deliverToAll(message, source);
       return;
     }
     const all = [...this.#subscriptions.values()].flatMap((ofTopic) => [...ofTopic]);
     for (const one of all) if (one.sinceMs <= effect.untilMs) this.#reportGap(one, source);
   }
 
-  #deliverToAll(topic: string, value: unknown, source: MessageSource): void {
-    const all = this.#subscriptions.get(topic);
+  #deliverToAll(message: TopicMessage, source: MessageSource): void {
+    const all = this.#subscriptions.get(message[0]);
+    if (all === undefined) return;
+    let value: unknown;
+    try {
+      value = valueOfMessage(message);
+    } catch (error) {
+      for (const one of [...all]) this.#drop(one, source, error);
+      return;
+    }
     // A subscription that a listener makes begins with the next message.
-    for (const one of [...(all ?? [])])
-      if (all?.has(one) === true) this.#deliver(one, value, source);
+    for (const one of [...all]) if (all.has(one)) this.#deliver(one, value, source);
   }
 
   #deliver(subscription: Subscription, given: unknown, source: MessageSource): void {
@@ -196,16 +210,21 @@ export class Topics {
     try {
       value = validated(schema, given, 'the message');
     } catch (error) {
-      const fields = { topic, ...source, reason: reasonOf(error) };
-      this.#occasionalLog.warn(
-        `schema ${topic}`,
-        'a message was dropped; it counts as a gap',
-        fields,
-      );
-      this.#reportGap(subscription, source);
+      this.#drop(subscription, source, error);
       return;
     }
     this.#guarded(topic, () => listener(value, source));
+  }
+
+  #drop(subscription: Subscription, source: MessageSource, error: unknown): void {
+    const { topic } = subscription;
+    const fields = { topic, ...source, reason: reasonOf(error) };
+    this.#occasionalLog.warn(
+      `schema ${topic}`,
+      'a message was dropped; it counts as a gap',
+      fields,
+    );
+    this.#reportGap(subscription, source);
   }
 
   #reportGap({ topic, onGap }: Subscription, source: MessageSource): void {

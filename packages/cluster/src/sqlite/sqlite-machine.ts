@@ -25,7 +25,7 @@ export interface SqliteMachineOptions<Database, Command, Answer> {
    */
   readonly schema?: string | undefined;
   /**
-   * Changes the database, and returns the command's answer, which travels as JSON. It runs on every
+   * Changes the database, and returns the command's answer. It runs on every
    * member, so it must use neither `random()` nor the current time, and must not be `async`. If it
    * throws, its changes are undone and the error is the answer.
    */

@@ -3,16 +3,25 @@ import type { CommandIdentity } from '../core/answer-table.js';
 import { droppedKeyCount } from '../core/digest.js';
 import type { Checkpoint } from '../core/outcome-hash.js';
 import { ClusterError, type ClusterErrorCode } from '../errors.js';
-import { encodeChecked, type Json, type Schema, textOfBytes, validated } from './json.js';
+import { type Schema, validated } from '../schema.js';
+import {
+  checkedSize,
+  DEPTH_MAX,
+  decodeValue,
+  type Json,
+  TYPED_PREFIX,
+  textOfBytes,
+} from './json.js';
+import { revive, VALUE_MARK } from './typed-json.js';
 
 // An entry of the log is the JSON [format, nowMs, sender, floor, number, id, [command]]. A member
 // sends the leader one line with the JSON of a head, and a line with the last three items of each
 // entry. The leader answers with lists of outcomes. Release 0.4 ignores an eighth item: the number of
-// keys that the sender's schema drops, or an audit.
+// keys that the sender's schema drops, or an audit. A ninth says that the sender takes typed answers.
+// The line of a typed command has a prefix, and its entry has format 2; release 0.4 refuses both.
 
 const FORMAT = 1;
-/** Schemas, snapshots and audits walk a value by recursion, on every member. */
-const DEPTH_MAX = 1_000;
+const TYPED_FORMAT = 2;
 
 /** The part of a batch that its commands share. */
 export interface BatchHead {
@@ -31,6 +40,14 @@ export interface DecodedEntry extends CommandIdentity {
   /** Undefined if the sender has no schema, or is of release 0.4. */
   readonly droppedCount: number | undefined;
   readonly audit: Audit | undefined;
+  readonly isTyped: boolean;
+  readonly takesTypedAnswer: boolean;
+}
+
+/** The last items of an entry, from the command on. */
+export interface EncodedCommand extends Json {
+  /** The size of the command alone. */
+  readonly bytes: number;
 }
 
 /** The part of the state that members hash at this entry, and the leader's outcomes before it. */
@@ -47,26 +64,36 @@ export interface CommandFailure {
   readonly remote?: RemoteFailure;
 }
 
-/** A value as `encodeValue` writes it, a failure, or null for a command that must be sent again. */
-export type Outcome = readonly unknown[] | CommandFailure | null;
+/** Release 0.4 gets one if it repeats the id of another member's command, and sees a failure. */
+interface TypedAnswer extends CommandFailure {
+  readonly typed: unknown;
+}
+
+/** An answer, as a list of at most one item or typed; a failure; or null to send the command again. */
+export type Outcome = readonly unknown[] | TypedAnswer | CommandFailure | null;
 
 export const SEND_AGAIN = 'null';
+const TYPED_ANSWER_START = '{"code":"ANSWER_LOST","message":"the answer needs the codec","typed":';
 
 /**
- * Encodes a command, and after it the number of keys that this member's schema drops.
+ * Checks a command as its receivers will get it: plain JSON changes a Date, for example.
  *
  * @throws ClusterError INVALID_VALUE, TOO_LARGE
  */
-export function encodeCommand(schema: Schema, command: unknown): Json {
-  const json = encodeChecked(undefined, command, 'the command');
-  const mayBeDeep = json.bytes > 2 * DEPTH_MAX;
-  if (schema === undefined && !mayBeDeep) return json;
-  const [input] = JSON.parse(json.text) as unknown[];
+export function encodeCommand(
+  schema: Schema,
+  json: Json,
+  takesTypedAnswer: boolean,
+): EncodedCommand {
+  const bytes = checkedSize(json, 'the command');
+  // Typed JSON is bounded while it is encoded.
+  const mayBeDeep = !json.isTyped && bytes > 2 * DEPTH_MAX;
+  const input = schema !== undefined || mayBeDeep ? decodeValue(json) : undefined;
   if (mayBeDeep && isDeeperThan(DEPTH_MAX, input))
     throw new ClusterError('INVALID_VALUE', `the command is nested more than ${DEPTH_MAX} deep`);
-  if (schema === undefined) return json;
-  const count = droppedKeyCount(input, validated(schema, input, 'the command'));
-  return { text: `${json.text},${count}`, bytes: json.bytes };
+  const count = schema ? droppedKeyCount(input, validated(schema, input, 'the command')) : null;
+  const more = takesTypedAnswer ? `,${count},1` : count === null ? '' : `,${count}`;
+  return { text: `[${json.text}]${more}`, isTyped: json.isTyped, bytes };
 }
 
 function isDeeperThan(depth: number, value: unknown): boolean {
@@ -75,8 +102,9 @@ function isDeeperThan(depth: number, value: unknown): boolean {
 }
 
 /** @param command - as `encodeCommand` writes it. */
-export function encodeLine(number: number, id: string | undefined, command: string): string {
-  return `${number},${JSON.stringify(id ?? null)},${command}`;
+export function encodeLine(number: number, id: string | undefined, command: Json): string {
+  const prefix = command.isTyped ? TYPED_PREFIX : '';
+  return `${prefix}${number},${JSON.stringify(id ?? null)},${command.text}`;
 }
 
 export function encodeCommands({ lines, ...head }: CommandBatch): Uint8Array {
@@ -89,12 +117,14 @@ export function decodeCommands(bytes: Uint8Array): CommandBatch {
 }
 
 export function encodeEntry({ sender, floor }: BatchHead, line: string, nowMs: number): string {
-  return `[${FORMAT},${Math.floor(nowMs)},${JSON.stringify(sender)},${floor},${line}]`;
+  const isTyped = line.startsWith(TYPED_PREFIX);
+  const [format, items] = isTyped ? [TYPED_FORMAT, line.slice(1)] : [FORMAT, line];
+  return `[${format},${Math.floor(nowMs)},${JSON.stringify(sender)},${floor},${items}]`;
 }
 
 /** Its number is below its floor, so every release takes it for a repeat, and runs no command. */
 export function encodeAudit(audit: Audit, nowMs: number): string {
-  const line = encodeLine(0, undefined, `[],${JSON.stringify(audit)}`);
+  const line = encodeLine(0, undefined, { text: `[],${JSON.stringify(audit)}`, isTyped: false });
   return encodeEntry({ group: '', sender: 'audit', floor: 1 }, line, nowMs);
 }
 
@@ -108,16 +138,45 @@ export function decodeEntry(text: string): DecodedEntry {
     number,
     string | null,
     unknown[],
-    (number | Audit)?,
+    (number | Audit | null)?,
+    1?,
   ];
-  const [format, nowMs, sender, floor, number, id, command, more] = JSON.parse(text) as Entry;
-  if (format !== FORMAT) throw new Error('a newer release of @konsul/cluster wrote the command');
+  const [format, nowMs, sender, floor, number, id, [parsed], more, flag] = JSON.parse(
+    text,
+  ) as Entry;
+  const isTyped = format === TYPED_FORMAT;
+  if (format !== FORMAT && !isTyped)
+    throw new Error('a newer release of @konsul/cluster wrote the command');
   const isSound =
     Number.isSafeInteger(floor) && Number.isSafeInteger(number) && /^\w+$/.test(sender);
   if (!isSound) throw new Error('the command has no sender or no number');
   const droppedCount = typeof more === 'number' ? more : undefined;
-  const audit = typeof more === 'object' ? more : undefined;
-  return { nowMs, sender, floor, number, id, command: command[0], droppedCount, audit };
+  const audit = typeof more === 'object' && more !== null ? more : undefined;
+  const command = isTyped ? revive(parsed, VALUE_MARK) : parsed;
+  const takesTypedAnswer = flag === 1;
+  return {
+    nowMs,
+    sender,
+    floor,
+    number,
+    id,
+    command,
+    droppedCount,
+    audit,
+    isTyped,
+    takesTypedAnswer,
+  };
+}
+
+/** @throws ClusterError TOO_LARGE */
+export function encodeAnswer(json: Json): string {
+  checkedSize(json, 'its answer');
+  return json.isTyped ? `${TYPED_ANSWER_START}${json.text}}` : `[${json.text}]`;
+}
+
+/** @returns the answer as a list of at most one item, or the failure. */
+export function decodeOutcome(outcome: NonNullable<Outcome>): readonly unknown[] | CommandFailure {
+  return 'typed' in outcome ? [revive(outcome.typed, VALUE_MARK)] : outcome;
 }
 
 export function encodeFailure(failure: CommandFailure): string {

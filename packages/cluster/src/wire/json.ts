@@ -1,80 +1,91 @@
-import { describeIssues, type StandardSchema } from '@konsul/runtime';
-import { ClusterError, reasonOf, refuseOption } from '../errors.js';
+import { ClusterError } from '../errors.js';
+import { describeKind, hasToJson, kindOf, Marker, revive, VALUE_MARK } from './typed-json.js';
 
 /** The largest message, command or answer, in bytes of JSON. */
 export const VALUE_BYTES_MAX: number = 1024 * 1024;
-const ISSUE_COUNT_MAX = 10;
+/** Schemas, snapshots and audits walk a value by recursion, on every member. */
+export const DEPTH_MAX = 1_000;
+/** No JSON begins with it, so a member of release 0.4 refuses a text that does. */
+export const TYPED_PREFIX = '!';
 
-/** A schema; undefined takes any JSON. */
-export type Schema = StandardSchema<unknown> | undefined;
-
-/** A value as JSON, with its size. */
+/** A value as text. */
 export interface Json {
+  /** Empty for undefined. */
   readonly text: string;
-  readonly bytes: number;
+  /** The text has marks, so it must be read as typed JSON. */
+  readonly isTyped: boolean;
 }
+
+const MARKER_OPTIONS = {
+  mark: VALUE_MARK,
+  depthMax: DEPTH_MAX,
+  convert(value: unknown): never {
+    throw new TypeError(`it holds ${describeKind(value)}; convert that to plain data`);
+  },
+};
 
 export function textOfBytes(bytes: Uint8Array): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString();
 }
 
-/**
- * Encodes a value as a list of one item, or of none for undefined.
- *
- * @throws ClusterError INVALID_VALUE, TOO_LARGE
- */
-export function encodeValue(value: unknown, subject: string): Json {
-  let text: string;
-  try {
-    text = `[${JSON.stringify(value) ?? ''}]`;
-  } catch (cause) {
-    throw new ClusterError('INVALID_VALUE', `${subject} is not JSON: ${reasonOf(cause)}`, {
-      cause,
-    });
-  }
-  const bytes = Buffer.byteLength(text) - 2;
-  if (bytes <= VALUE_BYTES_MAX) return { text, bytes };
-  const limit = `the limit is ${VALUE_BYTES_MAX}. Store large data elsewhere, and send its key`;
-  throw new ClusterError('TOO_LARGE', `${subject} has ${bytes} bytes of JSON; ${limit}`);
+export function encodePlain(value: unknown): Json {
+  return { text: JSON.stringify(value) ?? '', isTyped: false };
 }
 
 /**
- * Encodes a value, and checks it as its receivers will get it: JSON changes a Date, for example.
+ * Encodes a value with its types. One that needs no mark stays plain JSON.
  *
- * @throws ClusterError INVALID_VALUE, TOO_LARGE
+ * @returns also the first part that plain JSON would change.
+ * @throws for an instance of another class, a function, and a value that is too deep.
  */
-export function encodeChecked(schema: Schema, value: unknown, subject: string): Json {
-  const json = encodeValue(value, subject);
-  if (json.text.includes('{}')) refuseEmptied(value, subject);
-  if (schema !== undefined) validated(schema, (JSON.parse(json.text) as unknown[])[0], subject);
-  return json;
+export function encodeTyped(value: unknown): Json & { readonly damage?: string | undefined } {
+  const marker = new Marker(MARKER_OPTIONS);
+  const data = value === undefined ? value : marker.encode(value);
+  if (!marker.isMarked) return encodePlain(value);
+  return { text: JSON.stringify(data), isTyped: true, damage: marker.firstDamage };
+}
+
+export function decodeValue({ text, isTyped }: Json): unknown {
+  const parsed: unknown = text === '' ? undefined : JSON.parse(text);
+  return isTyped ? revive(parsed, VALUE_MARK) : parsed;
+}
+
+/** Calls `report` with each part of a value that plain JSON changes. */
+export function findDamage(value: unknown, report: (part: unknown) => void, depth = 0): void {
+  const kind = kindOf(value);
+  if (kind === 'json' || depth > DEPTH_MAX) return;
+  if (kind === 'Array') {
+    for (const item of value as unknown[]) findDamage(item, report, depth + 1);
+    return;
+  }
+  if (kind !== 'Object') report(value);
+  const hasFields = kind === 'Object' || (kind === 'other' && !hasToJson(value));
+  if (!hasFields || ArrayBuffer.isView(value)) return;
+  for (const item of Object.values(value as object))
+    if (item !== undefined) findDamage(item, report, depth + 1);
 }
 
 /** JSON writes these values as `{}`. A promise is usually a forgotten `await`. */
-function refuseEmptied(value: unknown, subject: string): void {
+export function refuseEmptied(value: unknown, subject: string): void {
   JSON.stringify(value, (_, item: unknown) => {
     const kind = [Promise, Map, Set].find((type) => item instanceof type);
     if (kind === undefined) return item;
+    const advice = kind === Promise ? '' : "; give startCluster codec: 'typed'";
     throw new ClusterError(
       'INVALID_VALUE',
-      `${subject} holds a ${kind.name}, which JSON would empty`,
+      `${subject} holds a ${kind.name}, which JSON would empty${advice}`,
     );
   });
 }
 
 /**
- * The value that a schema makes of its input.
+ * The bytes of a message, a command or its answer.
  *
- * @throws ClusterError INVALID_VALUE
+ * @throws ClusterError TOO_LARGE
  */
-export function validated(schema: Schema, value: unknown, subject: string): unknown {
-  if (schema === undefined) return value;
-  const result = schema['~standard'].validate(value);
-  if (result instanceof Promise) {
-    result.catch(() => undefined);
-    refuseOption(`the schema of ${subject} must not be async`);
-  }
-  if (result.issues === undefined) return result.value;
-  const issues = describeIssues(result.issues.slice(0, ISSUE_COUNT_MAX));
-  throw new ClusterError('INVALID_VALUE', `${subject} does not fit its schema, as JSON: ${issues}`);
+export function checkedSize({ text }: Json, subject: string): number {
+  const bytes = Buffer.byteLength(text);
+  if (bytes <= VALUE_BYTES_MAX) return bytes;
+  const limit = `the limit is ${VALUE_BYTES_MAX}. Store large data elsewhere, and send its key`;
+  throw new ClusterError('TOO_LARGE', `${subject} has ${bytes} bytes of JSON; ${limit}`);
 }

@@ -2,8 +2,10 @@ import type { SerfMember, Tags } from '@konsul/serf';
 import { type Member, type Recovery, type Server, STAGES } from '../core/member.js';
 
 /** The gossip tags of a member. */
-export function encodeTags(run: string, server: Server | undefined, failedAt?: string): Tags {
-  const common = failedAt === undefined ? { run } : { run, failedAt };
+export function encodeTags(own: Pick<Member, 'run' | 'server' | 'failedAt' | 'isTyped'>): Tags {
+  const { run, server, failedAt, isTyped } = own;
+  const codec = isTyped === true ? 'typed' : 'json';
+  const common = failedAt === undefined ? { run, codec } : { run, codec, failedAt };
   if (server === undefined) return common;
   const { id, startCount, expect, group = '', stage } = server;
   const recovery = server.recovery === undefined ? '' : JSON.stringify(server.recovery);
@@ -20,7 +22,7 @@ export function encodeTags(run: string, server: Server | undefined, failedAt?: s
 }
 
 export function decodeMember({ name, endpoint, status, tags }: SerfMember): Member {
-  const { run = '', id, starts, expect, group, stage, recovery, audits, failedAt } = tags;
+  const { run = '', id, starts, expect, group, stage, recovery, audits, failedAt, codec } = tags;
   const server = (id: string): Server => ({
     id,
     startCount: Number(starts),
@@ -39,5 +41,6 @@ export function decodeMember({ name, endpoint, status, tags }: SerfMember): Memb
     status: status === 'leaving' ? 'alive' : status,
     server: id === undefined ? undefined : server(id),
     failedAt,
+    isTyped: codec === 'typed',
   };
 }

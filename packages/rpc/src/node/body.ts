@@ -16,3 +16,9 @@ export function bytesOf(body: unknown, subject: string): Uint8Array {
   const problem = `${subject} must be a Uint8Array or a text, not ${kind}`;
   throw new RpcError('INVALID_BODY', `${problem}; a method of defineMethod takes other values`);
 }
+
+/** Turns values into bytes and back. `decode` throws for bytes that it cannot read. */
+export interface BodyCodec<Value> {
+  encode(value: Value): Uint8Array;
+  decode(bytes: Uint8Array): Value;
+}

@@ -1,6 +1,6 @@
 import { Cancellation, type CancelSignal, type Endpoint } from '@konsul/runtime';
 import type { AbortReason, CallMetadata, Hello } from '../core/index.js';
-import type { Body } from './body.js';
+import type { Body, BodyCodec } from './body.js';
 import type { AcceptedConnection } from './protocol-route.js';
 
 /**
@@ -41,6 +41,8 @@ export interface CallContext {
   readonly signal: AbortSignal;
   /** Like `signal`, and cheaper, but not accepted by the APIs of Node. This package always sets it. */
   readonly cancellation?: CancelSignal;
+  /** A handler from `defineMethod` uses it in place of JSON. This package never sets it. */
+  readonly codec?: BodyCodec<unknown> | undefined;
 }
 
 const NO_METADATA: CallMetadata = Object.freeze({});

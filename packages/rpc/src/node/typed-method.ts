@@ -6,15 +6,9 @@ import {
   type StandardSchema,
 } from '@konsul/runtime';
 import { isRpcError, RpcError, refuseOption } from '../errors.js';
-import { bytesOf } from './body.js';
+import { type BodyCodec, bytesOf } from './body.js';
 import type { CallContext, RpcHandler } from './call-context.js';
 import { methodError } from './call-failure.js';
-
-/** Turns values into bytes and back. `decode` throws for bytes that it cannot read. */
-export interface BodyCodec<Value> {
-  encode(value: Value): Uint8Array;
-  decode(bytes: Uint8Array): Value;
-}
 
 /** The format of a request or an answer: a codec, or a schema for a value that travels as JSON. */
 export type BodyFormat = StandardSchema<unknown> | BodyCodec<unknown>;
@@ -56,6 +50,11 @@ export interface TypedMethod<Request, Answer> {
   readonly encodeRequest: (request: Request) => Uint8Array;
   /** Rejects with RpcError `INVALID_BODY`; the call has run. */
   readonly decodeAnswer: (bytes: Uint8Array) => Promise<Answer>;
+  /**
+   * The same method with another codec in place of JSON. Its schemas, and codecs of its own, stay. The
+   * server gives that codec to the handler as `codec` of the call's context.
+   */
+  withCodec?(codec: BodyCodec<unknown>): TypedMethod<Request, Answer>;
 }
 
 /** Both sides of a typed method. */
@@ -105,15 +104,28 @@ export function defineMethod<
   checkOptions<MethodOptions<unknown, unknown>>(options, RULES, refuseOption);
   const { name, request, response, isRepeatable = false } = options;
   const [ofRequest, ofAnswer] = [`the request of ${name}`, `the answer of ${name}`];
-  return {
+  const callerOf = (
+    codec: BodyCodec<unknown> | undefined,
+  ): TypedMethod<SentBody<RequestFormat>, ReceivedBody<ResponseFormat>> => ({
     name,
     isRepeatable,
-    encodeRequest: (value) => encode(request, value, ofRequest),
+    encodeRequest: (value) => encode(request, codec, value, ofRequest),
     decodeAnswer: (bytes) =>
-      decode<ReceivedBody<ResponseFormat>>(response, bytes).catch((cause: unknown) => {
+      decode<ReceivedBody<ResponseFormat>>(response, codec, bytes).catch((cause: unknown) => {
         const problem = `${ofAnswer} is invalid: ${reasonOf(cause)}`;
         throw new RpcError('INVALID_BODY', problem, { mayHaveRun: true, cause });
       }),
+  });
+  const caller = callerOf(undefined);
+  return {
+    ...caller,
+    withCodec(codec) {
+      // A program may have copied the method, and replaced some of its fields.
+      const isOriginal =
+        this.encodeRequest === caller.encodeRequest && this.decodeAnswer === caller.decodeAnswer;
+      const { encodeRequest, decodeAnswer } = callerOf(codec);
+      return isOriginal ? { ...this, encodeRequest, decodeAnswer } : this;
+    },
     handle(handler) {
       const problem = option.callback(handler, `the handler of ${name}`);
       if (problem !== undefined) refuseOption(problem);
@@ -122,8 +134,10 @@ export function defineMethod<
         throw methodError('INVALID_BODY', message, { isNotRun: true });
       };
       const serve: RpcHandler = async (call, body) => {
-        const value = await decode<ReceivedBody<RequestFormat>>(request, body).catch(refuse);
-        return encode(response, await handler(value, call), ofAnswer);
+        // A program's test may call the handler without a context.
+        const codec = call?.codec;
+        const value = await decode<ReceivedBody<RequestFormat>>(request, codec, body).catch(refuse);
+        return encode(response, codec, await handler(value, call), ofAnswer);
       };
       return [name, serve];
     },
@@ -153,10 +167,15 @@ function isSchema(format: unknown): format is StandardSchema<unknown> {
   return '~standard' in Object(format);
 }
 
-function encode(format: BodyFormat | undefined, value: unknown, subject: string): Uint8Array {
+function encode(
+  format: BodyFormat | undefined,
+  inPlaceOfJson: BodyCodec<unknown> | undefined,
+  value: unknown,
+  subject: string,
+): Uint8Array {
   try {
-    const isJson = format === undefined || isSchema(format);
-    return bytesOf(isJson ? JSON.stringify(value) : format.encode(value), 'the result of encode');
+    const codec = format === undefined || isSchema(format) ? inPlaceOfJson : format;
+    return bytesOf(codec ? codec.encode(value) : JSON.stringify(value), 'the result of encode');
   } catch (cause) {
     throw new RpcError('INVALID_BODY', `${subject} cannot be encoded: ${reasonOf(cause)}`, {
       cause,
@@ -164,10 +183,15 @@ function encode(format: BodyFormat | undefined, value: unknown, subject: string)
   }
 }
 
-async function decode<Value>(format: BodyFormat | undefined, bytes: Uint8Array): Promise<Value> {
-  if (format === undefined) return parseJson(bytes) as Value;
-  if (!isSchema(format)) return format.decode(bytes) as Value;
-  const result = await format['~standard'].validate(parseJson(bytes));
+async function decode<Value>(
+  format: BodyFormat | undefined,
+  inPlaceOfJson: BodyCodec<unknown> | undefined,
+  bytes: Uint8Array,
+): Promise<Value> {
+  if (format !== undefined && !isSchema(format)) return format.decode(bytes) as Value;
+  const value = inPlaceOfJson ? inPlaceOfJson.decode(bytes) : parseJson(bytes);
+  if (format === undefined) return value as Value;
+  const result = await format['~standard'].validate(value);
   if (result.issues === undefined) return result.value as Value;
   // A long list can have an issue for each item, and the message must fit into a frame.
   throw new Error(describeIssues(result.issues.slice(0, ISSUE_COUNT_MAX)));

@@ -4,7 +4,8 @@ import { digestOf } from '../../core/digest.js';
 import type { OutcomeHash, SavedHash } from '../../core/outcome-hash.js';
 import { reasonOf, refuseOption } from '../../errors.js';
 import type { AuditPart, CommandContext, MemoryMachine } from '../../group.js';
-import { decodeState, encodeState } from '../../wire/state-json.js';
+import { decodeState, type EncodedState, encodeState } from '../../wire/state-json.js';
+import type { Codec } from '../codec.js';
 import { type Host, randomId } from '../host.js';
 import { type Storage, WHOLE_STATE } from './storage.js';
 
@@ -28,17 +29,23 @@ export class MemoryStorage implements Storage {
   readonly #machine: MemoryMachine<unknown, unknown, unknown>;
   readonly #hash: OutcomeHash;
   readonly #host: Host;
+  readonly #codec: Codec;
 
   /** @throws ClusterError INVALID_CONFIG */
-  constructor(machine: MemoryMachine<unknown, unknown, unknown>, hash: OutcomeHash, host: Host) {
+  constructor(
+    machine: MemoryMachine<unknown, unknown, unknown>,
+    hash: OutcomeHash,
+    { host, codec }: { readonly host: Host; readonly codec: Codec },
+  ) {
     this.#machine = machine;
     this.#hash = hash;
     this.#host = host;
+    this.#codec = codec;
     // A mistake in these two should show at the start, so the empty state goes through a snapshot.
     const initial = machine.snapshot();
     if (initial === undefined) refuseOption('machine.snapshot must return the state');
     try {
-      machine.restore(decodeState(encodeState(initial, `$${randomId(host.rng)}`)));
+      machine.restore(decodeState(this.#encode(initial)));
     } catch (error) {
       refuseOption(`machine.restore must take the result of machine.snapshot: ${reasonOf(error)}`);
     }
@@ -77,9 +84,9 @@ export class MemoryStorage implements Storage {
   }
 
   snapshot(): StateMachineSnapshot {
-    const { clock, rng, logger } = this.#host;
+    const { clock, logger } = this.#host;
     const startMs = clock.nowMs();
-    const { text, mark } = encodeState(this.#machine.snapshot(), `$${randomId(rng)}`);
+    const { text, mark } = this.#encode(this.#machine.snapshot());
     const records = [...this.table.records()];
     const head: Head = { format: SNAPSHOT_FORMAT, mark, records, hash: this.#hash.saved };
     const data = chunksOf([`${JSON.stringify(head)}\n`, text]);
@@ -106,6 +113,10 @@ export class MemoryStorage implements Storage {
 
   close(): void {
     // The program owns the state.
+  }
+
+  #encode(state: unknown): EncodedState {
+    return encodeState(state, `$${randomId(this.#host.rng)}`, this.#codec.onSnapshotLoss);
   }
 }
 

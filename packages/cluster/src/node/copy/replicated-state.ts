@@ -10,10 +10,13 @@ import type { LogPosition } from '../../core/member.js';
 import { type Checkpoint, OutcomeHash } from '../../core/outcome-hash.js';
 import type { DiskMachine, MemoryMachine } from '../../group.js';
 import { isOnDisk } from '../../options.js';
+import type { Schema } from '../../schema.js';
 import { type Audit, decodeEntry, encodeFailure, SEND_AGAIN } from '../../wire/command-codec.js';
-import { type Schema, textOfBytes } from '../../wire/json.js';
+import { textOfBytes } from '../../wire/json.js';
+import type { Codec } from '../codec.js';
 import type { Host } from '../host.js';
 import { DiskStorage } from './disk-storage.js';
+import { LeaderClock } from './leader-clock.js';
 import { MemoryStorage } from './memory-storage.js';
 import { type CommandRules, runCommand, SKIPPED } from './run-command.js';
 import type { Storage } from './storage.js';
@@ -43,6 +46,7 @@ export interface StateHooks {
 
 export interface StateParts {
   readonly commands: Schema;
+  readonly codec: Codec;
   readonly directory: string;
   readonly host: Host;
   readonly hooks: StateHooks;
@@ -59,7 +63,7 @@ export interface AppliedAudit {
 export async function openState(machine: Machine, parts: StateParts): Promise<ReplicatedState> {
   const hash = new OutcomeHash();
   if (!isOnDisk(machine))
-    return new ReplicatedState(new MemoryStorage(machine, hash, parts.host), hash, parts);
+    return new ReplicatedState(new MemoryStorage(machine, hash, parts), hash, parts);
   await machine.open(parts.directory);
   try {
     return new ReplicatedState(new DiskStorage(machine, hash), hash, parts);
@@ -81,6 +85,7 @@ export class ReplicatedState {
   readonly #hash: OutcomeHash;
   readonly #parts: StateParts;
   readonly #rules: CommandRules;
+  readonly #leaderClock: LeaderClock;
   /** Never rejects. */
   #held: Promise<void> | undefined;
   #isRestoring = false;
@@ -98,8 +103,10 @@ export class ReplicatedState {
     this.#rules = {
       storage,
       commands: parts.commands,
+      codec: parts.codec,
       occasionalLog: createOccasionalLog(parts.host),
     };
+    this.#leaderClock = new LeaderClock(parts.host);
     this.stateMachine = {
       // Also in memory, since a recovery starts a second Raft node on this state.
       lastApplied: () => storage.appliedIndex,
@@ -231,6 +238,7 @@ export class ReplicatedState {
   #applyOne(logEntry: CommandEntry): string {
     const { index, data } = logEntry;
     const entry = decodeEntry(textOfBytes(data));
+    this.#leaderClock.note(entry.nowMs, index);
     let digest = 0;
     const text = this.#storage.table.once(entry, index, () => {
       const result = this.#parts.hooks.isSkipped(logEntry)

@@ -2,8 +2,9 @@ import type { OccasionalLog } from '@konsul/runtime';
 import { droppedKeyCount, mix } from '../../core/digest.js';
 import { failureOf, reasonOf } from '../../errors.js';
 import { refusePromise } from '../../options.js';
-import { type DecodedEntry, encodeFailure } from '../../wire/command-codec.js';
-import { encodeValue, type Schema, validated } from '../../wire/json.js';
+import { type Schema, validated } from '../../schema.js';
+import { type DecodedEntry, encodeAnswer, encodeFailure } from '../../wire/command-codec.js';
+import type { Codec } from '../codec.js';
 import type { Storage } from './storage.js';
 
 /** The text of an error differs between versions of Node, so all errors have one hash. */
@@ -20,6 +21,7 @@ export interface CommandResult {
 export interface CommandRules {
   readonly storage: Storage;
   readonly commands: Schema;
+  readonly codec: Codec;
   readonly occasionalLog: OccasionalLog;
 }
 
@@ -34,7 +36,7 @@ export const SKIPPED: CommandResult = {
 
 /** Throws if this copy cannot do what the others may do. */
 export function runCommand(entry: DecodedEntry, index: number, rules: CommandRules): CommandResult {
-  const { storage, commands, occasionalLog } = rules;
+  const { storage, commands, codec, occasionalLog } = rules;
   const subject = `the command at index ${index}, perhaps of a newer program,`;
   const command = validated(commands, entry.command, subject);
   const droppedCount = droppedKeyCount(entry.command, command);
@@ -55,11 +57,12 @@ export function runCommand(entry: DecodedEntry, index: number, rules: CommandRul
     });
     return { text, digest: THREW };
   }
+  // Members may have different codecs, so the hash does not depend on the answer's encoding.
+  const digest = mix(mix(0, droppedCount), storage.outcomeOf(answer));
   try {
-    const { text } = encodeValue(answer, 'its answer');
-    return { text, digest: mix(mix(0, droppedCount), storage.outcomeOf(answer)) };
+    return { text: encodeAnswer(codec.encodeAnswer(answer, entry.takesTypedAnswer)), digest };
   } catch (error) {
     const message = `the command has run, but ${reasonOf(error)}`;
-    return { text: encodeFailure({ code: 'ANSWER_LOST', message }), digest: droppedCount };
+    return { text: encodeFailure({ code: 'ANSWER_LOST', message }), digest };
   }
 }

@@ -2,6 +2,7 @@ import { droppedKeyCount } from '../../core/digest.js';
 import type { Member } from '../../core/member.js';
 import { reasonOf } from '../../errors.js';
 import { OWN_PREFIX } from '../../options.js';
+import { type Schema, validated } from '../../schema.js';
 import {
   type CommandBatch,
   decodeCommands,
@@ -11,7 +12,8 @@ import {
   encodeFailure,
   SEND_AGAIN,
 } from '../../wire/command-codec.js';
-import { type Schema, textOfBytes, validated } from '../../wire/json.js';
+import { textOfBytes } from '../../wire/json.js';
+import type { Codec } from '../codec.js';
 import type { Succession } from '../copy/succession.js';
 import type { Host } from '../host.js';
 import { type Attempt, type Links, notHere, passOn } from '../links.js';
@@ -26,6 +28,7 @@ export interface CommandServiceParts {
   readonly server: GroupServer;
   readonly succession: Succession;
   readonly commands: Schema;
+  readonly codec: Codec;
   readonly links: Links;
   readonly host: Host;
 }
@@ -87,10 +90,13 @@ export class CommandService {
   }
 
   #proposeOne(entry: string): string | Promise<string> {
-    const { server, commands } = this.#parts;
+    const { server, commands, codec } = this.#parts;
     try {
       // A command that does not fit stops a server, so the leader keeps it out of the log.
-      const { command, droppedCount } = decodeEntry(entry);
+      const { command, droppedCount, isTyped } = decodeEntry(entry);
+      // A sender that has just started may not know all members.
+      const obstacle = isTyped ? codec.obstacle : undefined;
+      if (obstacle !== undefined) throw new Error(`the command holds a typed value; ${obstacle}`);
       const taken = validated(commands, command, 'the command');
       if (droppedCount !== undefined && droppedKeyCount(command, taken) > droppedCount)
         throw new Error('the command has a field that its schema would drop');

@@ -13,9 +13,10 @@ import {
   SUBMIT_RULES,
   WAIT_RULES,
 } from '../../options.js';
+import type { Schema } from '../../schema.js';
 import type { WaitOptions } from '../../wait-options.js';
 import { encodeCommand } from '../../wire/command-codec.js';
-import type { Schema } from '../../wire/json.js';
+import type { Codec } from '../codec.js';
 import { Auditor } from '../copy/auditor.js';
 import { Comparison } from '../copy/comparison.js';
 import { takeFreshSnapshot } from '../copy/fresh-snapshot.js';
@@ -39,7 +40,9 @@ const LOG_BYTES_MAX = 128 * 1024 * 1024;
 const COMMANDS_MS = 3_000;
 const DISK_MS = 10_000;
 
-export type ReplicaParts = Omit<GroupServerParts, 'directory' | 'state' | 'recover'>;
+export interface ReplicaParts extends Omit<GroupServerParts, 'directory' | 'state' | 'recover'> {
+  readonly codec: Codec;
+}
 
 /**
  * Opens this member's copy of a replicated state.
@@ -51,7 +54,7 @@ export async function openReplica(
   parts: ReplicaParts,
 ): Promise<Replica> {
   const { directory: path, commands, machine } = options;
-  const { host, port, closing } = parts;
+  const { host, port, closing, codec } = parts;
   const clusterName = port.pool.identity.datacenter;
   const logBytesMax = Number(options.logBytesMax ?? LOG_BYTES_MAX);
   const directory = await lockDirectory({ path, clusterName, host, logBytesMax }, closing);
@@ -61,7 +64,7 @@ export async function openReplica(
     const own = await directory.load(Number(options.expect));
     const recover = recoverOf(options.recover, own, host);
     const hooks = stateHooks(() => server as GroupServer, { recover, ...parts });
-    state = await openState(machine, { commands, directory: path, host, hooks });
+    state = await openState(machine, { commands, codec, directory: path, host, hooks });
     if (own.group === undefined && state.hasCommands()) throw directory.foreignState();
     const all = { ...parts, directory, state, recover };
     server = new GroupServer(own, all);
@@ -91,7 +94,7 @@ export class Replica {
   readonly group: Group<unknown, unknown>;
   readonly #server: GroupServer;
   readonly #commands: Schema;
-  readonly #parts: GroupServerParts;
+  readonly #parts: GroupServerParts & ReplicaParts;
   readonly #submitter: Submitter;
   readonly #tasks: LeaderTasks;
   readonly #readiness: Readiness;
@@ -99,10 +102,10 @@ export class Replica {
   readonly #succession: Succession;
   #isClosed = false;
 
-  constructor(server: GroupServer, commands: Schema, parts: GroupServerParts) {
-    const { links, membership, host } = parts;
+  constructor(server: GroupServer, commands: Schema, parts: GroupServerParts & ReplicaParts) {
+    const { links, membership, host, codec } = parts;
     const succession = new Succession(server, new Auditor(server, parts), parts);
-    const service = new CommandService({ server, succession, commands, links, host });
+    const service = new CommandService({ server, succession, commands, codec, links, host });
     const signals = new Signals(host);
     const voterChanges = new VoterChanges(succession, parts);
     server.onChange((status) => signals.show(status));
@@ -206,9 +209,11 @@ export class Replica {
 
   async #submit(command: unknown, options: SubmitOptions | undefined): Promise<unknown> {
     const given = checked(options, SUBMIT_RULES);
-    const json = encodeCommand(this.#commands, command);
+    const { codec } = this.#parts;
+    const json = codec.encode(command, 'the command');
+    const encoded = encodeCommand(this.#commands, json, codec.isTyped);
     this.#requireRunning();
-    return this.#submitter.submit(json, given);
+    return this.#submitter.submit(encoded, given);
   }
 
   async #read<Result>(

@@ -5,8 +5,13 @@ import { STATES } from '../../core/server-state.js';
 import { ClusterError, type ClusterErrorCode, reasonOf } from '../../errors.js';
 import type { SubmitOptions } from '../../group.js';
 import { DEFAULT_TIMEOUT_MS } from '../../options.js';
-import { encodeLine, errorOf, type Outcome } from '../../wire/command-codec.js';
-import type { Json } from '../../wire/json.js';
+import {
+  decodeOutcome,
+  type EncodedCommand,
+  encodeLine,
+  errorOf,
+  type Outcome,
+} from '../../wire/command-codec.js';
 import type { Host } from '../host.js';
 import { isNotHere } from '../links.js';
 import type { Membership } from '../membership.js';
@@ -73,7 +78,8 @@ export class Submitter {
     return this.#open.size;
   }
 
-  submit({ text, bytes }: Json, options: SubmitOptions): Promise<unknown> {
+  submit(encoded: EncodedCommand, options: SubmitOptions): Promise<unknown> {
+    const { bytes } = encoded;
     const { id, signal, timeoutMs = DEFAULT_TIMEOUT_MS } = options;
     if (signal?.aborted === true) throw abortedError(signal);
     if (this.#open.size >= OPEN_COUNT_MAX || this.#openBytes + bytes > OPEN_BYTES_MAX) {
@@ -84,7 +90,7 @@ export class Submitter {
       const number = this.#nextNumber++;
       const command: OpenCommand = {
         number,
-        line: encodeLine(number, id, text),
+        line: encodeLine(number, id, encoded),
         bytes,
         timeoutMs,
         endMs: this.#parts.host.clock.nowMs() + timeoutMs,
@@ -202,8 +208,9 @@ export class Submitter {
     return pick(host.rng, [...(view?.servers.values() ?? [])].filter(isAlive).filter(isOther));
   }
 
-  #settle(command: OpenCommand | undefined, outcome: Outcome): void {
-    if (command === undefined || outcome === null || !this.#open.has(command.number)) return;
+  #settle(command: OpenCommand | undefined, received: Outcome): void {
+    if (command === undefined || received === null || !this.#open.has(command.number)) return;
+    const outcome = decodeOutcome(received);
     if ('code' in outcome)
       this.#end(command).reject(
         errorOf(outcome, command.mayHaveRun || outcome.code !== 'INVALID_VALUE'),

@@ -1,0 +1,156 @@
+import type { BodyCodec } from '@konsul/rpc';
+import type { Logger } from '@konsul/runtime';
+import type { ClusterOptions } from '../cluster.js';
+import { type Member, someOf } from '../core/member.js';
+import { ClusterError, isClusterError, reasonOf } from '../errors.js';
+import {
+  decodeValue,
+  encodePlain,
+  encodeTyped,
+  findDamage,
+  type Json,
+  refuseEmptied,
+  TYPED_PREFIX,
+  textOfBytes,
+} from '../wire/json.js';
+import { describeKind, kindOf } from '../wire/typed-json.js';
+
+const WARNING_COUNT_MAX = 32;
+
+export interface CodecParts {
+  readonly name: ClusterOptions['codec'];
+  readonly living: () => readonly Member[];
+  readonly logger: Logger;
+}
+
+/**
+ * Chooses between plain and typed JSON for each value that this member sends, and tells the program
+ * of a value that would not arrive as it is. Every member reads both, whatever its option says.
+ */
+export class Codec {
+  readonly isTyped: boolean;
+  readonly #parts: CodecParts;
+  readonly #warned = new Set<string>();
+
+  constructor(parts: CodecParts) {
+    this.#parts = parts;
+    this.isTyped = parts.name === 'typed';
+  }
+
+  /** The reason why typed values cannot be sent yet; undefined if they can. */
+  get obstacle(): string | undefined {
+    const others = this.#parts.living().filter(({ isTyped }) => isTyped !== true);
+    if (others.length === 0) return undefined;
+    return `that needs codec: 'typed' on every member, and is missing at ${someOf(others.map(({ name }) => name))}`;
+  }
+
+  /**
+   * Encodes a message or a command.
+   *
+   * @throws ClusterError INVALID_VALUE
+   */
+  encode(value: unknown, subject: string): Json {
+    try {
+      return this.#encodeForAll(value, subject, ({ text }) => {
+        if (text.includes('{}')) refuseEmptied(value, subject);
+      });
+    } catch (cause) {
+      throw this.#invalid(cause, subject, this.isTyped);
+    }
+  }
+
+  /**
+   * Encodes the answer of a command. A caller without the option expects plain JSON.
+   *
+   * @throws ClusterError INVALID_VALUE
+   */
+  encodeAnswer(value: unknown, isCallerTyped: boolean): Json {
+    try {
+      return this.#encodeFor(isCallerTyped, value, 'the answer of apply');
+    } catch (cause) {
+      throw this.#invalid(cause, 'its answer', this.isTyped && isCallerTyped);
+    }
+  }
+
+  /** The codec for the caller of a method. */
+  ofCaller(method: string): BodyCodec<unknown> {
+    const subject = `the request of ${method}`;
+    return { encode: (value) => bodyOf(this.#encodeForAll(value, subject)), decode: decodeBody };
+  }
+
+  /** The codec for the handler of a method. */
+  ofHandler(method: string, isCallerTyped: boolean): BodyCodec<unknown> {
+    const subject = `the answer of ${method}`;
+    return {
+      encode: (value) => bodyOf(this.#encodeFor(isCallerTyped, value, subject)),
+      decode: decodeBody,
+    };
+  }
+
+  /** Warns of a kind of value that a snapshot cannot keep. */
+  readonly onSnapshotLoss = (kind: string): void => {
+    const message = `a snapshot loses the content of ${kind}; let machine.snapshot return plain data for it`;
+    if (this.#isFirst(`snapshot ${kind}`)) this.#parts.logger.warn(message);
+  };
+
+  #encodeForAll(value: unknown, subject: string, checkPlain?: (json: Json) => void): Json {
+    if (!this.isTyped) return this.#encodePlain(value, subject, checkPlain);
+    const json = encodeTyped(value);
+    const obstacle = json.isTyped ? this.obstacle : undefined;
+    if (obstacle === undefined) return json;
+    if (json.damage === undefined) return encodePlain(value);
+    throw new Error(`it holds ${json.damage}; ${obstacle}`);
+  }
+
+  #encodeFor(isCallerTyped: boolean, value: unknown, subject: string): Json {
+    return this.isTyped && isCallerTyped ? encodeTyped(value) : this.#encodePlain(value, subject);
+  }
+
+  #encodePlain(value: unknown, subject: string, check?: (json: Json) => void): Json {
+    const json = encodePlain(value);
+    check?.(json);
+    if (this.#parts.name !== 'json' && value !== undefined)
+      findDamage(value, (part) => this.#warn(part, subject));
+    return json;
+  }
+
+  #warn(part: unknown, subject: string): void {
+    const kind = describeKind(part);
+    if (!this.#isFirst(kind)) return;
+    const advice =
+      kindOf(part) === 'other'
+        ? 'convert it to plain data'
+        : "give startCluster codec: 'typed' on every member to keep it";
+    const silence = this.isTyped ? '' : ", or give codec: 'json' if that is intended";
+    this.#parts.logger.warn(`${subject} holds ${kind}, which JSON changes; ${advice}${silence}`);
+  }
+
+  #isFirst(kind: string): boolean {
+    if (this.#warned.has(kind) || this.#warned.size >= WARNING_COUNT_MAX) return false;
+    this.#warned.add(kind);
+    return true;
+  }
+
+  #invalid(cause: unknown, subject: string, isTyped: boolean): ClusterError {
+    if (isClusterError(cause)) return cause;
+    const verdict = isTyped ? 'cannot be encoded' : 'is not JSON';
+    return new ClusterError('INVALID_VALUE', `${subject} ${verdict}: ${reasonOf(cause)}`, {
+      cause,
+    });
+  }
+}
+
+function bodyOf({ text, isTyped }: Json): Uint8Array {
+  return Buffer.from(isTyped ? TYPED_PREFIX + text : text);
+}
+
+function decodeBody(bytes: Uint8Array): unknown {
+  const text = textOfBytes(bytes);
+  const isTyped = text.startsWith(TYPED_PREFIX);
+  try {
+    return decodeValue({ text: isTyped ? text.slice(TYPED_PREFIX.length) : text, isTyped });
+  } catch (error) {
+    // The parser's error quotes the body, which may be secret.
+    throw (error as Error).name === 'SyntaxError' ? new Error('it is not JSON') : error;
+  }
+}

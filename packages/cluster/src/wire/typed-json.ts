@@ -1,0 +1,192 @@
+import { types } from 'node:util';
+
+// Typed JSON is JSON in which an object with one key, the mark, stands for a value that JSON lacks:
+// {"$": [kind, content]}. Logs and snapshots hold it, so a kind never changes.
+
+/** The mark of values. An object that has this key itself is written as the kind `Object`. */
+export const VALUE_MARK = '$';
+
+/**
+ * The kind of an object without a prototype. Release 0.4 drops the unknown kinds of a snapshot, but
+ * looks them up in a plain object. Under this name it finds `Object`, which returns the content.
+ */
+const NO_PROTOTYPE = 'constructor';
+
+type Marked = readonly [kind: string, content: never];
+
+const REVIVERS: ReadonlyMap<string, (content: never) => unknown> = new Map(
+  Object.entries({
+    Map: (entries: [unknown, unknown][]) => new Map(entries),
+    Set: (items: unknown[]) => new Set(items),
+    Date: (timeMs: number | string) => new Date(Number(timeMs)),
+    BigInt: (digits: string) => BigInt(digits),
+    Number: (text: string) => Number(text),
+    Buffer: (base64: string) => Buffer.from(base64, 'base64'),
+    Uint8Array: (base64: string) => new Uint8Array(Buffer.from(base64, 'base64')),
+    Object: (entries: [string, unknown][]) => Object.fromEntries(entries),
+    undefined: () => undefined,
+    [NO_PROTOTYPE]: (fields: object) => Object.setPrototypeOf(fields, null),
+  }),
+);
+
+/** The kinds of values; a subclass of a built-in class counts as that class. */
+export type Kind =
+  | 'json'
+  | 'Array'
+  | 'Object'
+  | 'Map'
+  | 'Set'
+  | 'Date'
+  | 'Buffer'
+  | 'Uint8Array'
+  | 'BigInt'
+  | 'Number'
+  | 'undefined'
+  | 'other';
+
+/** Also fits the values of another realm, such as Jest's. */
+export function kindOf(value: unknown): Kind {
+  switch (typeof value) {
+    case 'string':
+    case 'boolean':
+      return 'json';
+    case 'number':
+      return Number.isFinite(value) ? 'json' : 'Number';
+    case 'bigint':
+      return 'BigInt';
+    case 'undefined':
+      return 'undefined';
+    case 'object':
+      return value === null ? 'json' : kindOfObject(value);
+    default:
+      return 'other';
+  }
+}
+
+function kindOfObject(value: object): Kind {
+  if (Array.isArray(value)) return hasToJson(value) ? 'other' : 'Array';
+  const prototype: unknown = Object.getPrototypeOf(value);
+  if (prototype === Object.prototype || !prototype || Object.getPrototypeOf(prototype) === null)
+    return hasToJson(value) ? 'other' : 'Object';
+  if (types.isDate(value)) return 'Date';
+  if (types.isUint8Array(value)) return Buffer.isBuffer(value) ? 'Buffer' : 'Uint8Array';
+  if (types.isMap(value)) return 'Map';
+  return types.isSet(value) ? 'Set' : 'other';
+}
+
+export function hasToJson(value: unknown): value is { toJSON(): unknown } {
+  return typeof (value as { toJSON?: unknown }).toJSON === 'function';
+}
+
+/** Names a value for a message, without its content. */
+export function describeKind(value: unknown): string {
+  const kind = kindOf(value);
+  if (kind === 'undefined') return 'undefined in a list';
+  if (kind === 'Number') return 'a number that is not finite';
+  if (kind !== 'other') return `a ${kind}`;
+  if (typeof value !== 'object') return `a ${typeof value}`;
+  const name: unknown = Object.getPrototypeOf(value)?.constructor?.name;
+  return name && name !== 'Object' ? `an instance of ${name}` : 'an object with toJSON';
+}
+
+export interface MarkerOptions {
+  readonly mark: string;
+  /** In levels of the JSON; the items of a Map lie four levels deep. */
+  readonly depthMax: number;
+  /** Gives a stand-in for a value of the kind `other`, or throws. */
+  readonly convert: (value: unknown) => unknown;
+}
+
+/** Turns one value into data for `JSON.stringify`. The parts without a mark are not copied. */
+export class Marker {
+  /** False if the value is plain JSON. */
+  isMarked = false;
+  /** The first part that JSON would change beyond the sign of zero, an empty field, or a prototype. */
+  firstDamage: string | undefined;
+  readonly #options: MarkerOptions;
+
+  constructor(options: MarkerOptions) {
+    this.#options = options;
+  }
+
+  /** @throws RangeError for a value that is too deep, and the errors of `convert`. */
+  encode(value: unknown, depth = 0): unknown {
+    const kind = kindOf(value);
+    if (kind === 'json') return Object.is(value, -0) ? this.#marked('Number', '-0') : value;
+    const { depthMax, convert } = this.#options;
+    if (depth >= depthMax)
+      throw new RangeError(`it is nested more than ${depthMax} deep, or holds itself`);
+    if (kind === 'Array') return this.#list(value as unknown[], depth + 1);
+    if (kind === 'Object') return this.#object(value as Record<string, unknown>, depth + 1);
+    if (kind === 'other') return this.encode(convert(value), depth + 1);
+    this.firstDamage ??= describeKind(value);
+    return this.#marked(kind, this.#contentOf(kind, value, depth + 2));
+  }
+
+  #contentOf(kind: Kind, value: unknown, depth: number): unknown {
+    if (kind === 'Map' || kind === 'Set') return this.encode([...(value as Set<unknown>)], depth);
+    if (kind === 'BigInt' || kind === 'Number') return String(value);
+    if (kind === 'undefined') return 0;
+    if (kind === 'Date') return Number.isNaN(Number(value)) ? 'NaN' : Number(value);
+    const { buffer, byteOffset, length } = value as Uint8Array;
+    return Buffer.from(buffer, byteOffset, length).toString('base64');
+  }
+
+  #list(items: readonly unknown[], depth: number): unknown {
+    let copy: unknown[] | undefined;
+    for (let at = 0; at < items.length; at += 1) {
+      const item = items[at];
+      const encoded = this.encode(item, depth);
+      if (encoded === item) continue;
+      copy ??= Array.from(items);
+      copy[at] = encoded;
+    }
+    return copy ?? items;
+  }
+
+  #object(fields: Record<string, unknown>, depth: number): unknown {
+    const hasPrototype = Object.getPrototypeOf(fields) !== null;
+    const { mark } = this.#options;
+    const hasMark = Object.hasOwn(fields, mark);
+    const itemDepth = depth + (hasPrototype ? 0 : 2) + (hasMark ? 3 : 0);
+    let result = fields;
+    for (const key of Object.keys(fields)) {
+      const item = fields[key];
+      const encoded =
+        item === undefined ? this.#marked('undefined', 0) : this.encode(item, itemDepth);
+      if (encoded === item) continue;
+      // A spread makes `__proto__` an own key, so the assignment changes no prototype.
+      if (result === fields) result = { ...fields };
+      result[key] = encoded;
+    }
+    const escaped = hasMark ? { [mark]: ['Object', Object.entries(result)] } : result;
+    return hasPrototype ? escaped : this.#marked(NO_PROTOTYPE, escaped);
+  }
+
+  #marked(kind: string, content: unknown): unknown {
+    this.isMarked = true;
+    return { [this.#options.mark]: [kind, content] };
+  }
+}
+
+/**
+ * Replaces the marks in a result of `JSON.parse`, in place.
+ *
+ * @throws Error for a kind of a newer release.
+ */
+export function revive(parsed: unknown, mark: string): unknown {
+  if (typeof parsed !== 'object' || parsed === null) return parsed;
+  if (Array.isArray(parsed)) {
+    for (let at = 0; at < parsed.length; at += 1) parsed[at] = revive(parsed[at], mark);
+    return parsed;
+  }
+  const fields = parsed as Record<string, unknown>;
+  if (!Object.hasOwn(fields, mark)) {
+    for (const key of Object.keys(fields)) fields[key] = revive(fields[key], mark);
+    return fields;
+  }
+  const [kind, content] = fields[mark] as Marked;
+  const reviver = REVIVERS.get(kind);
+  if (reviver === undefined) throw new Error('a newer release of @konsul/cluster wrote the value');
+  return reviver(revive(content, mark) as never);
+}
