@@ -10,8 +10,9 @@ const greet = defineMethod({ name: 'greet' });
 
 /** Each process of a service runs this once. Without `peers`, members meet on this machine. */
 async function startMember(id: string) {
-  const methods = [greet.handle((name) => `${id} greets ${name}`)];
-  const cluster = await startCluster({ name: `shop ${process.pid}`, secret, methods });
+  const methods = [greet.handle((user) => `${id} greets ${user}`)];
+  const name = `shop ${process.pid}`;
+  const cluster = await startCluster({ name, secret, methods, codec: 'typed' });
   cluster.topic('news').subscribe((text) => console.log(`${id} hears: ${text}`));
 
   let count = 0;

@@ -1,3 +1,5 @@
+import { startCluster } from '@konsul/cluster';
+import { Server } from 'socket.io';
 import { io } from 'socket.io-client';
 import { expect, onTestFinished, test } from 'vitest';
 import {
@@ -38,4 +40,20 @@ test.runIf(hasSignals)('rooms, broadcasts, acks and fetchSockets span three serv
   expect(await c.end('SIGTERM')).toEqual([0, null]);
   await expect.poll(() => ann.ask('who')).toEqual(['bob']);
   expect(await ann.ask('poll')).toEqual(['bob agrees']);
+});
+
+test('a namespace may have a longer name than a topic', async () => {
+  const { clusterAdapter } = await import(new URL('socket-io/adapter.js', import.meta.url).href);
+  const secret = crypto.randomUUID();
+  const cluster = await startCluster({ name: 'long names', secret, port: 0 });
+  const [here, there] = [0, 1].map(() =>
+    new Server({ adapter: clusterAdapter(cluster) }).of(`/${'x'.repeat(260)}`),
+  );
+  onTestFinished(async () => {
+    for (const namespace of [here, there]) await namespace?.adapter.close();
+    await cluster.close();
+  });
+  const heard = new Promise((resolve) => there?.once('news', resolve));
+  here?.serverSideEmit('news', 'hello');
+  expect(await heard).toBe('hello');
 });

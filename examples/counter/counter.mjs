@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import { startCluster } from '@konsul/cluster';
 
 const { CLUSTER_SECRET: secret, PEERS: peers } = process.env; // no peers: on this machine
-const cluster = await startCluster({ name: 'counter', secret, peers });
+const cluster = await startCluster({ name: 'counter', secret, peers, codec: 'typed' });
 
 let count = 0; // every process has a copy, which only `apply` changes
 const machine = {

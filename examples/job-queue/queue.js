@@ -35,7 +35,7 @@ function apply(database, { type, id, body, leaseMs, result }, { nowMs }) {
   return database.prepare(TAKE).all(nowMs + leaseMs, nowMs)[0];
 }
 
-const cluster = await startCluster({ name, port, peers: PEERS, secret }); // cluster
+const cluster = await startCluster({ name, port, peers: PEERS, secret, codec: 'typed' }); // cluster
 cluster.on('fault', () => process.exit(1)); // cluster
 process.send?.('ready'); // PM2 then stops the worker that holds this one's directory
 const machine = sqliteMachine({ open: (path) => new Database(path), schema, apply }); // cluster

@@ -36,6 +36,19 @@ describe('a typed method', () => {
     expect(answer.at.getUTCFullYear()).toBe(2030);
   });
 
+  test('uses another codec in place of JSON, and keeps its schemas and replaced fields', async () => {
+    const codec = { encode: (value: unknown) => Buffer.from(`#${value}`), decode: () => 7 };
+    const method = defineMethod({ name: 'add', request: z.number(), response: z.number().max(6) });
+    const caller = { ...method, isRepeatable: true }.withCodec?.(codec);
+    expect(caller).toMatchObject({ name: 'add', isRepeatable: true });
+    expect(String(caller?.encodeRequest(1))).toBe('#1');
+    await expect(caller?.decodeAnswer(Uint8Array.of())).rejects.toThrow('is invalid');
+    const [, handler] = method.handle((number) => number + 1);
+    expect(String(await handler({ codec } as never, Uint8Array.of()))).toBe('#8');
+    const wrapped = { ...method, encodeRequest: () => Uint8Array.of() };
+    expect(wrapped.withCodec?.(codec)).toBe(wrapped);
+  });
+
   test('takes a codec, and without a format any JSON or nothing', async () => {
     const byte = { encode: (n: number) => Uint8Array.of(n), decode: ([n = 0]: Uint8Array) => n };
     const double = defineMethod({ name: 'double', request: byte, response: byte });

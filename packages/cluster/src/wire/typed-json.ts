@@ -170,23 +170,33 @@ export class Marker {
 }
 
 /**
- * Replaces the marks in a result of `JSON.parse`, in place.
+ * Replaces the marks in a result of `JSON.parse`, in place. It does not recurse, since a value that a
+ * member has written must open on every member, whatever the size of its stack.
  *
  * @throws Error for a kind of a newer release.
  */
 export function revive(parsed: unknown, mark: string): unknown {
-  if (typeof parsed !== 'object' || parsed === null) return parsed;
-  if (Array.isArray(parsed)) {
-    for (let at = 0; at < parsed.length; at += 1) parsed[at] = revive(parsed[at], mark);
-    return parsed;
+  const root = [parsed];
+  const open: object[] = [root];
+  /** Outer values come before those inside them. */
+  const places: [parent: Record<string, unknown>, key: string | number][] = [];
+  const visit = (parent: Record<string, unknown>, key: string | number): void => {
+    const item = parent[key];
+    if (typeof item !== 'object' || item === null) return;
+    open.push(item);
+    if (Object.hasOwn(item, mark)) places.push([parent, key]);
+  };
+  while (open.length > 0) {
+    const parent = open.pop() as Record<string, unknown>;
+    if (Array.isArray(parent)) for (let at = 0; at < parent.length; at += 1) visit(parent, at);
+    else for (const key of Object.keys(parent)) visit(parent, key);
   }
-  const fields = parsed as Record<string, unknown>;
-  if (!Object.hasOwn(fields, mark)) {
-    for (const key of Object.keys(fields)) fields[key] = revive(fields[key], mark);
-    return fields;
+  for (const [parent, key] of places.reverse()) {
+    const [kind, content] = Reflect.get(parent[key] as object, mark) as Marked;
+    const reviver = REVIVERS.get(kind);
+    if (reviver === undefined)
+      throw new Error('a newer release of @konsul/cluster wrote the value');
+    parent[key] = reviver(content);
   }
-  const [kind, content] = fields[mark] as Marked;
-  const reviver = REVIVERS.get(kind);
-  if (reviver === undefined) throw new Error('a newer release of @konsul/cluster wrote the value');
-  return reviver(revive(content, mark) as never);
+  return root[0];
 }
