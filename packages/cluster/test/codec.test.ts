@@ -111,8 +111,17 @@ test('the codec is turned on by a rolling deployment', async () => {
     }
     // The old program expects a text, whichever member answers.
     expect(await sim.run(() => old.cluster.call(cluster.name, now, 0))).toBe(text);
-    expect(await sim.run(() => old.group.submit('now'))).toBe(text);
+    // All copies must store the same answer.
+    for (const sender of [old.group, group])
+      expect(await sim.run(() => sender.submit('now'))).toBe(text);
   }
+  sim.world.crash('n3', { type: 'process' });
+  await sim.until(() => sim.isAgreed() && sim.isWorking());
+  expect(await outcomeOf(sim, () => sim.at('n1').group.submit(1n))).toMatchObject({
+    code: 'INVALID_VALUE',
+  });
+  sim.world.restart('n3');
+  await sim.settle();
   await deploy(sim, 'n3', 'typed');
   expect(await sim.run(() => sim.at('n3').group.submit('now'))).toEqual(new Date(9));
   await sim.run(() => sim.at('n1').group.submit(new Date(9)));
@@ -130,11 +139,13 @@ test('the leader refuses a typed command whose sender has not met the other memb
   const heal = sim.world.partition([['n4'], ['n1', 'n2', 'n3']]);
   await sim.until(() => sim.at('n4')?.group);
   const outcome = sim.at('n4').group.submit(1n, { timeoutMs: 60_000 });
+  const answer = sim.at('n4').group.submit('now', { timeoutMs: 60_000 });
   heal();
   expect(await outcomeOf(sim, () => outcome)).toMatchObject({
     code: 'INVALID_VALUE',
     message: expect.stringContaining("needs codec: 'typed'"),
   });
+  expect(await sim.run(() => answer)).toBe(new Date(9).toJSON());
 });
 
 test('without the option, the first value of each kind that JSON changes gets a warning', async () => {

@@ -46,7 +46,8 @@ describe('a typed method', () => {
     const [, handler] = method.handle((number) => number + 1);
     expect(String(await handler({ codec } as never, Uint8Array.of()))).toBe('#8');
     const wrapped = { ...method, encodeRequest: () => Uint8Array.of() };
-    expect(wrapped.withCodec?.(codec)).toBe(wrapped);
+    expect(wrapped.withCodec?.(codec).encodeRequest).toBe(wrapped.encodeRequest);
+    expect(wrapped.withCodec?.(codec).decodeAnswer).not.toBe(method.decodeAnswer);
   });
 
   test('takes a codec, and without a format any JSON or nothing', async () => {

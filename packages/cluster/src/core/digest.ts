@@ -42,7 +42,8 @@ function digestOfText(text: string): number {
   return hash;
 }
 
-function digestOfObject(value: object): number {
+/** @param isConverted - the value is a result of `toJSON`, whose own `toJSON` a snapshot does not call. */
+function digestOfObject(value: object, isConverted = false): number {
   // Unlike `instanceof`, the tag also fits objects of another realm, such as Jest's.
   const tag = Array.isArray(value) ? '' : Object.prototype.toString.call(value);
   let hash: number = KINDS.list;
@@ -53,7 +54,10 @@ function digestOfObject(value: object): number {
   if (tag === '[object Uint8Array]') return (value as Uint8Array).reduce(mix, hash);
   if (tag === '[object Date]') return mix(KINDS.date, digestOf(Number(value)));
   const record = value as Record<string, unknown> & { readonly toJSON?: unknown };
-  if (typeof record.toJSON === 'function') return digestOf(record.toJSON());
+  if (typeof record.toJSON === 'function' && !isConverted) {
+    const json: unknown = record.toJSON('');
+    return typeof json === 'object' && json !== null ? digestOfObject(json, true) : digestOf(json);
+  }
   hash = KINDS.object;
   for (const key of Object.keys(record)) {
     const item = record[key];

@@ -190,11 +190,11 @@ export class Calls {
       this.#methods.set(defined, defined.withCodec?.(codec.ofCaller(defined.name)) ?? defined);
     const method = this.#methods.get(defined) as TypedMethod<Request, Answer>;
     // A method that is written by hand reads its answers itself.
-    const isTyped = codec.isTyped && method !== defined;
+    const takesTypedAnswer = codec.isTyped && method.decodeAnswer !== defined.decodeAnswer;
     const attempt = {
       timeoutMs,
       signal,
-      metadata: isTyped ? { [TYPED]: '1', ...metadata } : metadata,
+      metadata: takesTypedAnswer ? { [TYPED]: '1', ...metadata } : metadata,
     };
     return { method, body: encode(method, request), attempt };
   }

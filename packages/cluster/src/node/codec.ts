@@ -1,7 +1,7 @@
 import type { BodyCodec } from '@konsul/rpc';
 import type { Logger } from '@konsul/runtime';
 import type { ClusterOptions } from '../cluster.js';
-import { type Member, someOf } from '../core/member.js';
+import { isAlive, type Member, someOf } from '../core/member.js';
 import { ClusterError, isClusterError, reasonOf } from '../errors.js';
 import {
   decodeValue,
@@ -19,7 +19,9 @@ const WARNING_COUNT_MAX = 32;
 
 export interface CodecParts {
   readonly name: ClusterOptions['codec'];
-  readonly living: () => readonly Member[];
+  /** Members of every status. */
+  readonly members: () => readonly Member[];
+  readonly voterNames: () => readonly string[];
   readonly logger: Logger;
 }
 
@@ -37,9 +39,16 @@ export class Codec {
     this.isTyped = parts.name === 'typed';
   }
 
-  /** The reason why typed values cannot be sent yet; undefined if they can. */
+  /**
+   * The reason why typed values cannot be sent yet; undefined if they can. A voter that is down counts,
+   * since it may return with its old program, and stop at a typed command.
+   */
   get obstacle(): string | undefined {
-    const others = this.#parts.living().filter(({ isTyped }) => isTyped !== true);
+    const { members, voterNames } = this.#parts;
+    const others = members().filter(
+      (member) =>
+        member.isTyped !== true && (isAlive(member) || voterNames().includes(member.name)),
+    );
     if (others.length === 0) return undefined;
     return `that needs codec: 'typed' on every member, and is missing at ${someOf(others.map(({ name }) => name))}`;
   }
@@ -60,15 +69,16 @@ export class Codec {
   }
 
   /**
-   * Encodes the answer of a command. A caller without the option expects plain JSON.
+   * Encodes the answer of a command. Its length decides which ids a copy forgets, so the log's entry
+   * alone chooses the codec.
    *
    * @throws ClusterError INVALID_VALUE
    */
-  encodeAnswer(value: unknown, isCallerTyped: boolean): Json {
+  encodeAnswer(value: unknown, isTyped: boolean): Json {
     try {
-      return this.#encodeFor(isCallerTyped, value, 'the answer of apply');
+      return isTyped ? encodeTyped(value) : this.#encodePlain(value, 'the answer of apply');
     } catch (cause) {
-      throw this.#invalid(cause, 'its answer', this.isTyped && isCallerTyped);
+      throw this.#invalid(cause, 'its answer', isTyped);
     }
   }
 
@@ -81,8 +91,10 @@ export class Codec {
   /** The codec for the handler of a method. */
   ofHandler(method: string, isCallerTyped: boolean): BodyCodec<unknown> {
     const subject = `the answer of ${method}`;
+    // A caller without the option expects plain JSON.
+    const isTyped = this.isTyped && isCallerTyped;
     return {
-      encode: (value) => bodyOf(this.#encodeFor(isCallerTyped, value, subject)),
+      encode: (value) => bodyOf(isTyped ? encodeTyped(value) : this.#encodePlain(value, subject)),
       decode: decodeBody,
     };
   }
@@ -96,14 +108,10 @@ export class Codec {
   #encodeForAll(value: unknown, subject: string, checkPlain?: (json: Json) => void): Json {
     if (!this.isTyped) return this.#encodePlain(value, subject, checkPlain);
     const json = encodeTyped(value);
-    const obstacle = json.isTyped ? this.obstacle : undefined;
+    const obstacle = json.hasMarks ? this.obstacle : undefined;
     if (obstacle === undefined) return json;
     if (json.damage === undefined) return encodePlain(value);
     throw new Error(`it holds ${json.damage}; ${obstacle}`);
-  }
-
-  #encodeFor(isCallerTyped: boolean, value: unknown, subject: string): Json {
-    return this.isTyped && isCallerTyped ? encodeTyped(value) : this.#encodePlain(value, subject);
   }
 
   #encodePlain(value: unknown, subject: string, check?: (json: Json) => void): Json {
@@ -140,15 +148,15 @@ export class Codec {
   }
 }
 
-function bodyOf({ text, isTyped }: Json): Uint8Array {
-  return Buffer.from(isTyped ? TYPED_PREFIX + text : text);
+function bodyOf({ text, hasMarks }: Json): Uint8Array {
+  return Buffer.from(hasMarks ? TYPED_PREFIX + text : text);
 }
 
 function decodeBody(bytes: Uint8Array): unknown {
   const text = textOfBytes(bytes);
-  const isTyped = text.startsWith(TYPED_PREFIX);
+  const hasMarks = text.startsWith(TYPED_PREFIX);
   try {
-    return decodeValue({ text: isTyped ? text.slice(TYPED_PREFIX.length) : text, isTyped });
+    return decodeValue({ text: hasMarks ? text.slice(TYPED_PREFIX.length) : text, hasMarks });
   } catch (error) {
     // The parser's error quotes the body, which may be secret.
     throw (error as Error).name === 'SyntaxError' ? new Error('it is not JSON') : error;

@@ -107,7 +107,12 @@ class RunningMember {
     { methods = [], codec: name }: ClusterOptions,
   ) {
     const { port, host } = parts;
-    const codec = new Codec({ name, living: () => membership.living(), logger: host.logger });
+    const codec = new Codec({
+      name,
+      members: () => membership.all(),
+      voterNames: () => this.#replica?.group.status().voters ?? [],
+      logger: host.logger,
+    });
     const membership: Membership = new Membership(port, host, codec.isTyped, this.#onFault);
     const links = new Links(port, membership, host);
     this.#port = port;

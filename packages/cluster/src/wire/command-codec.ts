@@ -40,7 +40,7 @@ export interface DecodedEntry extends CommandIdentity {
   /** Undefined if the sender has no schema, or is of release 0.4. */
   readonly droppedCount: number | undefined;
   readonly audit: Audit | undefined;
-  readonly isTyped: boolean;
+  readonly hasMarks: boolean;
   readonly takesTypedAnswer: boolean;
 }
 
@@ -87,13 +87,13 @@ export function encodeCommand(
 ): EncodedCommand {
   const bytes = checkedSize(json, 'the command');
   // Typed JSON is bounded while it is encoded.
-  const mayBeDeep = !json.isTyped && bytes > 2 * DEPTH_MAX;
+  const mayBeDeep = !json.hasMarks && bytes > 2 * DEPTH_MAX;
   const input = schema !== undefined || mayBeDeep ? decodeValue(json) : undefined;
   if (mayBeDeep && isDeeperThan(DEPTH_MAX, input))
     throw new ClusterError('INVALID_VALUE', `the command is nested more than ${DEPTH_MAX} deep`);
   const count = schema ? droppedKeyCount(input, validated(schema, input, 'the command')) : null;
   const more = takesTypedAnswer ? `,${count},1` : count === null ? '' : `,${count}`;
-  return { text: `[${json.text}]${more}`, isTyped: json.isTyped, bytes };
+  return { text: `[${json.text}]${more}`, hasMarks: json.hasMarks, bytes };
 }
 
 function isDeeperThan(depth: number, value: unknown): boolean {
@@ -103,7 +103,7 @@ function isDeeperThan(depth: number, value: unknown): boolean {
 
 /** @param command - as `encodeCommand` writes it. */
 export function encodeLine(number: number, id: string | undefined, command: Json): string {
-  const prefix = command.isTyped ? TYPED_PREFIX : '';
+  const prefix = command.hasMarks ? TYPED_PREFIX : '';
   return `${prefix}${number},${JSON.stringify(id ?? null)},${command.text}`;
 }
 
@@ -117,14 +117,19 @@ export function decodeCommands(bytes: Uint8Array): CommandBatch {
 }
 
 export function encodeEntry({ sender, floor }: BatchHead, line: string, nowMs: number): string {
-  const isTyped = line.startsWith(TYPED_PREFIX);
-  const [format, items] = isTyped ? [TYPED_FORMAT, line.slice(1)] : [FORMAT, line];
+  const hasMarks = line.startsWith(TYPED_PREFIX);
+  const [format, items] = hasMarks ? [TYPED_FORMAT, line.slice(1)] : [FORMAT, line];
   return `[${format},${Math.floor(nowMs)},${JSON.stringify(sender)},${floor},${items}]`;
+}
+
+/** Takes the request for a typed answer out of an entry that has one. */
+export function withPlainAnswer(entry: string): string {
+  return `${entry.slice(0, entry.lastIndexOf(','))}]`;
 }
 
 /** Its number is below its floor, so every release takes it for a repeat, and runs no command. */
 export function encodeAudit(audit: Audit, nowMs: number): string {
-  const line = encodeLine(0, undefined, { text: `[],${JSON.stringify(audit)}`, isTyped: false });
+  const line = encodeLine(0, undefined, { text: `[],${JSON.stringify(audit)}`, hasMarks: false });
   return encodeEntry({ group: '', sender: 'audit', floor: 1 }, line, nowMs);
 }
 
@@ -144,15 +149,15 @@ export function decodeEntry(text: string): DecodedEntry {
   const [format, nowMs, sender, floor, number, id, [parsed], more, flag] = JSON.parse(
     text,
   ) as Entry;
-  const isTyped = format === TYPED_FORMAT;
-  if (format !== FORMAT && !isTyped)
+  const hasMarks = format === TYPED_FORMAT;
+  if (format !== FORMAT && !hasMarks)
     throw new Error('a newer release of @konsul/cluster wrote the command');
   const isSound =
     Number.isSafeInteger(floor) && Number.isSafeInteger(number) && /^\w+$/.test(sender);
   if (!isSound) throw new Error('the command has no sender or no number');
   const droppedCount = typeof more === 'number' ? more : undefined;
   const audit = typeof more === 'object' && more !== null ? more : undefined;
-  const command = isTyped ? revive(parsed, VALUE_MARK) : parsed;
+  const command = hasMarks ? revive(parsed, VALUE_MARK) : parsed;
   const takesTypedAnswer = flag === 1;
   return {
     nowMs,
@@ -163,7 +168,7 @@ export function decodeEntry(text: string): DecodedEntry {
     command,
     droppedCount,
     audit,
-    isTyped,
+    hasMarks,
     takesTypedAnswer,
   };
 }
@@ -171,7 +176,7 @@ export function decodeEntry(text: string): DecodedEntry {
 /** @throws ClusterError TOO_LARGE */
 export function encodeAnswer(json: Json): string {
   checkedSize(json, 'its answer');
-  return json.isTyped ? `${TYPED_ANSWER_START}${json.text}}` : `[${json.text}]`;
+  return json.hasMarks ? `${TYPED_ANSWER_START}${json.text}}` : `[${json.text}]`;
 }
 
 /** @returns the answer as a list of at most one item, or the failure. */

@@ -12,8 +12,8 @@ export const TYPED_PREFIX = '!';
 export interface Json {
   /** Empty for undefined. */
   readonly text: string;
-  /** The text has marks, so it must be read as typed JSON. */
-  readonly isTyped: boolean;
+  /** If true, the text must be read as typed JSON. */
+  readonly hasMarks: boolean;
 }
 
 const MARKER_OPTIONS = {
@@ -29,7 +29,7 @@ export function textOfBytes(bytes: Uint8Array): string {
 }
 
 export function encodePlain(value: unknown): Json {
-  return { text: JSON.stringify(value) ?? '', isTyped: false };
+  return { text: JSON.stringify(value) ?? '', hasMarks: false };
 }
 
 /**
@@ -42,12 +42,12 @@ export function encodeTyped(value: unknown): Json & { readonly damage?: string |
   const marker = new Marker(MARKER_OPTIONS);
   const data = value === undefined ? value : marker.encode(value);
   if (!marker.isMarked) return encodePlain(value);
-  return { text: JSON.stringify(data), isTyped: true, damage: marker.firstDamage };
+  return { text: JSON.stringify(data), hasMarks: true, damage: marker.firstDamage };
 }
 
-export function decodeValue({ text, isTyped }: Json): unknown {
+export function decodeValue({ text, hasMarks }: Json): unknown {
   const parsed: unknown = text === '' ? undefined : JSON.parse(text);
-  return isTyped ? revive(parsed, VALUE_MARK) : parsed;
+  return hasMarks ? revive(parsed, VALUE_MARK) : parsed;
 }
 
 /** Calls `report` with each part of a value that plain JSON changes. */

@@ -1,5 +1,5 @@
 import { types } from 'node:util';
-import { describeKind, hasToJson, Marker, revive } from './typed-json.js';
+import { describeKind, hasToJson, kindOf, Marker, revive } from './typed-json.js';
 
 /** `JSON.stringify` of Node 20 ends near here. A cycle usually overflows the stack before. */
 const DEPTH_MAX = 4_500;
@@ -23,13 +23,17 @@ export function encodeState(
   mark: string,
   onLoss?: (kind: string) => void,
 ): EncodedState {
-  const convert = (value: unknown): unknown => {
+  const convert = (given: unknown, key: string): unknown => {
+    // As in JSON, the result's own `toJSON` is not called.
+    const value = hasToJson(given) ? given.toJSON(key) : given;
+    if (kindOf(value) !== 'other') return value;
     if (typeof value !== 'object') return undefined;
-    const json = hasToJson(value) ? value.toJSON() : value;
-    if (json !== value) return json;
+    if (Array.isArray(value)) return [...value];
     if (types.isBoxedPrimitive(value)) return (value as object).valueOf();
     if (Object.prototype.toString.call(value) !== '[object Object]') onLoss?.(describeKind(value));
-    return Object.fromEntries(Object.entries(value as object).filter(([key]) => key !== 'toJSON'));
+    return Object.fromEntries(
+      Object.entries(value as object).filter(([name]) => name !== 'toJSON'),
+    );
   };
   const marker = new Marker({ mark, depthMax: DEPTH_MAX, convert });
   const text = JSON.stringify(marker.encode([state]));

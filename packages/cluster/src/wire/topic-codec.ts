@@ -4,16 +4,16 @@ import { type Json, textOfBytes } from './json.js';
 import { revive, VALUE_MARK } from './typed-json.js';
 
 /** The list is empty for undefined. Only members with the typed codec are sent a typed value. */
-export type TopicMessage = readonly [topic: string, value: readonly unknown[], isTyped?: 1];
+export type TopicMessage = readonly [topic: string, value: readonly unknown[], hasMarks?: 1];
 
 /** @param topic - the JSON of the topic's name. */
-export function encodeMessage(topic: string, { text, isTyped }: Json): string {
-  return `[${topic},[${text}]${isTyped ? ',1' : ''}]`;
+export function encodeMessage(topic: string, { text, hasMarks }: Json): string {
+  return `[${topic},[${text}]${hasMarks ? ',1' : ''}]`;
 }
 
 /** Call it once for a message. Throws for a value of a newer release. */
-export function valueOfMessage([, [value], isTyped]: TopicMessage): unknown {
-  return isTyped === 1 ? revive(value, VALUE_MARK) : value;
+export function valueOfMessage([, [value], hasMarks]: TopicMessage): unknown {
+  return hasMarks === 1 ? revive(value, VALUE_MARK) : value;
 }
 
 /** A batch with its sender and its receiver, since another member may pass it on. */

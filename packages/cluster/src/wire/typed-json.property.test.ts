@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { digestOf } from '../core/digest.js';
 import { decodeValue, encodeTyped, findDamage } from './json.js';
 import { decodeState, encodeState } from './state-json.js';
 
@@ -35,7 +36,7 @@ test('plain JSON is sent as it is', () => {
   fc.assert(
     fc.property(fc.json(), (json) => {
       const text = JSON.stringify(JSON.parse(json));
-      expect(encodeTyped(JSON.parse(text))).toEqual({ text, isTyped: false });
+      expect(encodeTyped(JSON.parse(text))).toEqual({ text, hasMarks: false });
     }),
   );
 });
@@ -68,7 +69,7 @@ test('the text of each kind is fixed, since logs hold it', () => {
     ['Uint8Array', 'BQ=='],
     ['constructor', { $: ['Object', [['$', { $: ['undefined', 0] }]]] }],
   ]);
-  expect(() => decodeValue({ text: '{"$":["Later",0]}', isTyped: true })).toThrow('newer release');
+  expect(() => decodeValue({ text: '{"$":["Later",0]}', hasMarks: true })).toThrow('newer release');
 });
 
 test('a value that would arrive as another one is refused', () => {
@@ -95,6 +96,25 @@ test('a snapshot makes plain data of other classes, and names those that lose th
   const encoded = encodeState(state, '$mark', (kind) => lost.push(kind));
   expect(decodeState(encoded)).toEqual([{ seen: new Set([1]) }, 'http://localhost/', {}]);
   expect(lost).toEqual(['an instance of RegExp']);
+});
+
+test('a snapshot treats functions and toJSON as JSON does', () => {
+  const state = {
+    add() {},
+    list: [() => 1, Symbol('a')],
+    nothing: { toJSON: () => undefined },
+    named: { toJSON: (key) => key.toUpperCase() },
+    user: {
+      secret: 1,
+      name: 'ann',
+      toJSON() {
+        const { secret: _, ...rest } = this;
+        return rest;
+      },
+    },
+  };
+  expect(encodeState(state, '$mark')).toEqual({ text: JSON.stringify([state]), mark: undefined });
+  expect(digestOf(state.user)).toBe(digestOf({ name: 'ann' }));
 });
 
 test('release 0.4 reads the kinds of a snapshot that it does not know', () => {

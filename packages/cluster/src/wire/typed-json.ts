@@ -74,7 +74,7 @@ function kindOfObject(value: object): Kind {
   return types.isSet(value) ? 'Set' : 'other';
 }
 
-export function hasToJson(value: unknown): value is { toJSON(): unknown } {
+export function hasToJson(value: unknown): value is { toJSON(key: string): unknown } {
   return typeof (value as { toJSON?: unknown }).toJSON === 'function';
 }
 
@@ -91,10 +91,10 @@ export function describeKind(value: unknown): string {
 
 export interface MarkerOptions {
   readonly mark: string;
-  /** In levels of the JSON; the items of a Map lie four levels deep. */
+  /** In levels of the JSON; a Map takes four, and an object without a prototype three. */
   readonly depthMax: number;
-  /** Gives a stand-in for a value of the kind `other`, or throws. */
-  readonly convert: (value: unknown) => unknown;
+  /** Gives a stand-in of another kind for a value of the kind `other`, or throws. */
+  readonly convert: (value: unknown, key: string) => unknown;
 }
 
 /** Turns one value into data for `JSON.stringify`. The parts without a mark are not copied. */
@@ -110,15 +110,19 @@ export class Marker {
   }
 
   /** @throws RangeError for a value that is too deep, and the errors of `convert`. */
-  encode(value: unknown, depth = 0): unknown {
+  encode(value: unknown, depth = 0, key: string | number = ''): unknown {
     const kind = kindOf(value);
     if (kind === 'json') return Object.is(value, -0) ? this.#marked('Number', '-0') : value;
     const { depthMax, convert } = this.#options;
     if (depth >= depthMax)
-      throw new RangeError(`it is nested more than ${depthMax} deep, or holds itself`);
+      throw new RangeError(`it is nested more than ${depthMax} deep as JSON, or holds itself`);
     if (kind === 'Array') return this.#list(value as unknown[], depth + 1);
     if (kind === 'Object') return this.#object(value as Record<string, unknown>, depth + 1);
-    if (kind === 'other') return this.encode(convert(value), depth + 1);
+    if (kind === 'other') {
+      const standIn = convert(value, String(key));
+      // JSON leaves it out, so `restore` does not overwrite a function of the state.
+      return standIn === undefined ? undefined : this.encode(standIn, depth);
+    }
     this.firstDamage ??= describeKind(value);
     return this.#marked(kind, this.#contentOf(kind, value, depth + 2));
   }
@@ -136,7 +140,7 @@ export class Marker {
     let copy: unknown[] | undefined;
     for (let at = 0; at < items.length; at += 1) {
       const item = items[at];
-      const encoded = this.encode(item, depth);
+      const encoded = this.encode(item, depth, at);
       if (encoded === item) continue;
       copy ??= Array.from(items);
       copy[at] = encoded;
@@ -153,7 +157,7 @@ export class Marker {
     for (const key of Object.keys(fields)) {
       const item = fields[key];
       const encoded =
-        item === undefined ? this.#marked('undefined', 0) : this.encode(item, itemDepth);
+        item === undefined ? this.#marked('undefined', 0) : this.encode(item, itemDepth, key);
       if (encoded === item) continue;
       // A spread makes `__proto__` an own key, so the assignment changes no prototype.
       if (result === fields) result = { ...fields };

@@ -120,11 +120,11 @@ export function defineMethod<
   return {
     ...caller,
     withCodec(codec) {
-      // A program may have copied the method, and replaced some of its fields.
-      const isOriginal =
-        this.encodeRequest === caller.encodeRequest && this.decodeAnswer === caller.decodeAnswer;
-      const { encodeRequest, decodeAnswer } = callerOf(codec);
-      return isOriginal ? { ...this, encodeRequest, decodeAnswer } : this;
+      // A program may have copied the method, and replaced one of these functions.
+      const pick = <Key extends 'encodeRequest' | 'decodeAnswer'>(
+        key: Key,
+      ): (typeof caller)[Key] => (this[key] === caller[key] ? callerOf(codec)[key] : this[key]);
+      return { ...this, encodeRequest: pick('encodeRequest'), decodeAnswer: pick('decodeAnswer') };
     },
     handle(handler) {
       const problem = option.callback(handler, `the handler of ${name}`);

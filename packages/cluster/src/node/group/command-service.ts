@@ -11,6 +11,7 @@ import {
   encodeEntry,
   encodeFailure,
   SEND_AGAIN,
+  withPlainAnswer,
 } from '../../wire/command-codec.js';
 import { textOfBytes } from '../../wire/json.js';
 import type { Codec } from '../codec.js';
@@ -93,10 +94,12 @@ export class CommandService {
     const { server, commands, codec } = this.#parts;
     try {
       // A command that does not fit stops a server, so the leader keeps it out of the log.
-      const { command, droppedCount, isTyped } = decodeEntry(entry);
+      const { command, droppedCount, hasMarks, takesTypedAnswer } = decodeEntry(entry);
       // A sender that has just started may not know all members.
-      const obstacle = isTyped ? codec.obstacle : undefined;
-      if (obstacle !== undefined) throw new Error(`the command holds a typed value; ${obstacle}`);
+      const obstacle = takesTypedAnswer || hasMarks ? codec.obstacle : undefined;
+      if (obstacle !== undefined && hasMarks)
+        throw new Error(`the command holds a typed value; ${obstacle}`);
+      if (obstacle !== undefined) return this.#proposeOne(withPlainAnswer(entry));
       const taken = validated(commands, command, 'the command');
       if (droppedCount !== undefined && droppedKeyCount(command, taken) > droppedCount)
         throw new Error('the command has a field that its schema would drop');

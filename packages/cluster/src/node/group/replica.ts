@@ -211,7 +211,11 @@ export class Replica {
     const given = checked(options, SUBMIT_RULES);
     const { codec } = this.#parts;
     const json = codec.encode(command, 'the command');
-    const encoded = encodeCommand(this.#commands, json, codec.isTyped);
+    const encoded = encodeCommand(
+      this.#commands,
+      json,
+      codec.isTyped && codec.obstacle === undefined,
+    );
     this.#requireRunning();
     return this.#submitter.submit(encoded, given);
   }
