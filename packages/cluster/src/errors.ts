@@ -19,6 +19,7 @@ import { isError } from '@konsul/runtime';
  * - `TIMEOUT`: no answer came in time. The message gives the reason, if one is known.
  * - `ABORTED`: the caller's signal fired.
  * - `ANSWER_LOST`: the command has run at most once, and its answer is not known.
+ * - `BACKUP_FAILED`: a backup could not be taken or written. An older file at its path stays.
  * - `STOPPED`: this member's copy of the state has stopped for a fault.
  * - `CLOSED`: the cluster has been closed.
  */
@@ -37,6 +38,7 @@ export type ClusterErrorCode =
   | 'TIMEOUT'
   | 'ABORTED'
   | 'ANSWER_LOST'
+  | 'BACKUP_FAILED'
   | 'STOPPED'
   | 'CLOSED';
 

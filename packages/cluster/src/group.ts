@@ -137,6 +137,23 @@ export interface GroupStatus {
   readonly raft: RaftNodeStatus | undefined;
 }
 
+/** The facts about a file of {@link Group.backup}. */
+export interface BackupInfo {
+  /** The name of the cluster. */
+  readonly cluster: string;
+  /** By the clock of the member that took it, in milliseconds since 1970. */
+  readonly takenAtMs: number;
+  readonly machine: 'memory' | 'disk';
+  /** The file holds all commands up to this place in the log. */
+  readonly index: number;
+  /** No leader before the backup had a higher token. */
+  readonly fencingToken: number;
+  /** The size of the file. */
+  readonly bytes: number;
+  /** The SHA-256 with which the file ends, in hex. It tells backups apart. */
+  readonly checksum: string;
+}
+
 /** A task of {@link Group.whileLeader}. */
 export type LeaderTask = (signal: AbortSignal, fencingToken: number) => unknown;
 
@@ -166,5 +183,13 @@ export interface Group<Command, Answer> {
    * @returns a function that ends the task for good.
    */
   whileLeader(task: LeaderTask): () => void;
+  /**
+   * Writes a file with every command that was answered anywhere before, while commands go on. The file
+   * gets the mode 0600, and replaces an older one only when it is complete. Without `timeoutMs`, the
+   * call waits 15 s for a leader, and then as long as the writing takes.
+   *
+   * @throws ClusterError BACKUP_FAILED, TIMEOUT, ABORTED, STOPPED, CLOSED
+   */
+  backup(file: string, options?: WaitOptions): Promise<BackupInfo>;
   status(): GroupStatus;
 }

@@ -18,6 +18,7 @@ export type { ClusterErrorCode, ClusterErrorOptions } from './errors.js';
 export { ClusterError, isClusterError } from './errors.js';
 export type {
   AuditPart,
+  BackupInfo,
   CommandContext,
   DiskMachine,
   Group,

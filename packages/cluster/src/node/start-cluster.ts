@@ -231,6 +231,7 @@ class RunningMember {
         ...group,
         submit: (command, given) => group.submit(command, given).catch(this.#throwWhenClosed),
         read: (query, given) => group.read(query, given).catch(this.#throwWhenClosed),
+        backup: (file, given) => group.backup(file, given).catch(this.#throwWhenClosed),
       };
     } catch (error) {
       this.#opening = undefined;

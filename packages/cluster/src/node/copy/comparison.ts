@@ -49,6 +49,10 @@ export class Comparison {
     });
   }
 
+  get repairCount(): number {
+    return this.#repair.count;
+  }
+
   async run(): Promise<void> {
     while (this.#server.status.state !== 'stopped') {
       this.#isRoundDue = false;

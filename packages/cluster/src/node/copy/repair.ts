@@ -23,6 +23,7 @@ export class Repair {
   readonly #parts: GroupServerParts;
   readonly #log: OccasionalLog;
   #dueAtMs = 0;
+  #count = 0;
   #lastSource: string | undefined;
 
   constructor(server: GroupServer, parts: GroupServerParts) {
@@ -30,6 +31,11 @@ export class Repair {
     this.#parts = parts;
     this.#log = createOccasionalLog(parts.host);
     parts.links.handle(IMAGE_METHOD, (_, body) => this.#send(textOfBytes(body)));
+  }
+
+  /** The number of repairs that have begun. */
+  get count(): number {
+    return this.#count;
   }
 
   /** Ends the pause after the last repair. */
@@ -44,6 +50,7 @@ export class Repair {
     const startMs = clock.nowMs();
     if (startMs < this.#dueAtMs && leader.run === this.#lastSource) return;
     this.#lastSource = leader.run;
+    this.#count += 1;
     const message =
       "this member's copy differs from the leader's, and is being replaced. That is expected while a changed apply is deployed; otherwise apply is not deterministic, or something else changes the state";
     this.#log.warn('differs', message, { leader: leader.name, index: state.hash.index });

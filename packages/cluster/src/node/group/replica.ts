@@ -17,6 +17,7 @@ import type { Schema } from '../../schema.js';
 import type { WaitOptions } from '../../wait-options.js';
 import { encodeCommand } from '../../wire/command-codec.js';
 import type { Codec } from '../codec.js';
+import { Backups } from '../backup/backups.js';
 import { Auditor } from '../copy/auditor.js';
 import { Comparison } from '../copy/comparison.js';
 import { takeFreshSnapshot } from '../copy/fresh-snapshot.js';
@@ -122,12 +123,23 @@ export class Replica {
     server.onChange(({ state, problem = '' }) => {
       if (state === 'stopped') this.#submitter.failAll('STOPPED', problem);
     });
+    const source = {
+      read: (options: WaitOptions) => this.#read(() => undefined, options),
+      repairCount: () => this.#comparison.repairCount,
+    };
+    const backups = new Backups(server, source, parts);
     this.group = {
       submit: (command, options) => this.#submit(command, options),
       read: (query, options) => this.#read(query, options),
       whileLeader: (task) => {
         checkArgument('task', task, option.callback);
         return this.#tasks.add(task);
+      },
+      backup: async (file, options) => {
+        checkArgument('file', file, option.text);
+        const given = checked(options, WAIT_RULES);
+        this.#requireRunning();
+        return backups.save(file, given);
       },
       status: () => this.#status(),
     };
