@@ -108,6 +108,12 @@ export interface ReplicateOptions<Schema, Answer, Saved, Command = ReceivedBody<
    * skips a command at which all members stop.
    */
   readonly recover?: string | undefined;
+  /**
+   * The path of a file of {@link Group.backup}, from which a new group is founded. One member needs the
+   * file, and no empty group is founded while a member has this option. If there is a group already,
+   * the option has no effect. An empty text counts as left out.
+   */
+  readonly restoreFrom?: string | undefined;
 }
 
 /** The options of {@link Group.submit}. */

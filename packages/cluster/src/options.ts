@@ -68,6 +68,7 @@ const REPLICATE_RULES: OptionRules<ReplicateOptions<unknown, unknown, unknown>> 
     commands: schemaRule,
     logBytesMax: integerOrDigits(2 ** 20, 2 ** 40),
     recover: option.rule('a text', (value) => typeof value === 'string'),
+    restoreFrom: option.rule('a text', (value) => typeof value === 'string'),
   },
 };
 

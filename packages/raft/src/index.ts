@@ -18,6 +18,8 @@ export type { ServerReport } from './founding/founding-rules.js';
 export type { ServerIdOptions } from './founding/server-id.js';
 export { loadServerId } from './founding/server-id.js';
 export type { BackupMetadata, RaftBackup } from './node/backup.js';
+export type { BootstrapFromSnapshotOptions } from './node/bootstrap-from-snapshot.js';
+export { bootstrapFromSnapshot } from './node/bootstrap-from-snapshot.js';
 export { createRaft } from './node/create-raft.js';
 export type { FoundingConfiguration } from './node/membership-request.js';
 // Connections between servers.

@@ -53,6 +53,8 @@ export interface OpenOptions {
   readonly forDurableWrites?: boolean;
   /** Give a new file the mode 0600, so that only its owner may read it. Default false: 0640. */
   readonly isSecret?: boolean;
+  /** The caller only reads, so the file may be protected against writing. Default false. */
+  readonly isReadOnly?: boolean;
 }
 
 export interface DiskFile {

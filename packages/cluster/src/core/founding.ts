@@ -3,7 +3,9 @@ import {
   isServer,
   type Member,
   machineOf,
+  NO_BACKUP_FILE,
   type Server,
+  type ServerMember,
   STAGES,
   START_ANEW,
   serversOf,
@@ -13,6 +15,11 @@ import {
 /** A founder waits until the members have not changed for this long. */
 export const STILL_MS = 2_000;
 export const ABANDON_PREFIX = 'empty-';
+/**
+ * Stands before each id in the name of a restored group. Release 0.4 then finds no first voter in it,
+ * and writes no first entry. It sorts before the digits, so a restored group wins against an empty one.
+ */
+const RESTORED = '+';
 
 /** The facts by which a server chooses its group. */
 export interface FoundingView {
@@ -54,6 +61,8 @@ export function chooseGroup(view: FoundingView): GroupChoice {
     return { type: 'wait', reason: twoGroups(members, [best.group, second.group]) };
   }
   if (own.stage === 'working' || best.group === own.group) return { type: 'stay' };
+  // Its state may hold the backup, and cannot be emptied for another group.
+  if (own.stage === 'led' && isRestored(own.group)) return { type: 'stay' };
   const ownRank = rankOf(members, own.group);
   const isFree = own.stage === 'new' || (best.rank === ownRank && isUncounted(view, best.group));
   const mayLeave = best.rank >= WORKING ? best.rank > ownRank : isFree;
@@ -109,14 +118,27 @@ export function withoutAbandoned(
 }
 
 export function firstVotersOf(group: string): readonly string[] {
-  return group.split('.');
+  return group.replaceAll(RESTORED, '').split('.');
+}
+
+/** Whether the group's log begins with a backup. Only its founder, the first of its name, writes that. */
+export function isRestored(group: string): boolean {
+  return group.startsWith(RESTORED);
+}
+
+/** Whether gossip shows a group, so that a server without one will found none. */
+export function showsGroup(members: readonly Member[]): boolean {
+  return members.some(({ server }) => server?.group !== undefined);
 }
 
 function found({ own, members, silentPeers, stillForMs }: FoundingView): GroupChoice {
   const wait = (reason: string): GroupChoice => ({ type: 'wait', reason });
   const present = members.filter(isAlive);
-  const servers = present.filter(isServer).sort((a, b) => compare(a.server.id, b.server.id));
-  const expect = Math.max(...servers.map(({ server }) => server.expect));
+  const all = present.filter(isServer).sort((a, b) => compare(a.server.id, b.server.id));
+  const expect = Math.max(...all.map(({ server }) => server.expect));
+  // Also members that are gone, or the death of the one with the file would let an empty group begin.
+  const restoring = members.filter(isServer).filter(({ server }) => server.backup !== undefined);
+  const servers = restoring.length > 0 ? restorers(all) : all;
   const firstOnMachine = new Map<string, string>();
   for (const member of servers) {
     const machine = machineOf(member);
@@ -128,13 +150,45 @@ function found({ own, members, silentPeers, stillForMs }: FoundingView): GroupCh
   if (firstOnMachine.size < expect) {
     const notes = [`${firstOnMachine.size} of ${expect} expected machines are here`, silence];
     if (servers.length > firstOnMachine.size) notes.push('processes at one address count once');
+    const older = all.filter((member) => !servers.includes(member)).map(({ name }) => name);
+    if (older.length > 0) notes.push(`${someOf(older)} must be upgraded from 0.4 for a restore`);
     return wait(notes.filter((note) => note !== '').join('; '));
   }
   if (silence !== '')
     return wait(`${silence}, which may hold the data. Start it, or take it out of peers`);
+  const problem = restoring.length > 0 ? backupProblem(restoring) : undefined;
+  if (problem !== undefined) return wait(problem);
   if (servers[0]?.server.id !== own.id || stillForMs < STILL_MS)
     return wait('the group is being founded');
-  return { type: 'found', group: [...firstOnMachine.values()].slice(0, expect).join('.') };
+  const voters = [...firstOnMachine.values()].slice(0, expect);
+  const mark = restoring.length > 0 ? RESTORED : '';
+  return { type: 'found', group: voters.map((id) => mark + id).join('.') };
+}
+
+/** The servers that can be first voters of a restored group, those with the file first. */
+function restorers(servers: readonly ServerMember[]): ServerMember[] {
+  return servers
+    .filter(({ server }) => server.comparesCopies !== false)
+    .sort((a, b) => Number(hasFile(b)) - Number(hasFile(a)));
+}
+
+function backupProblem(restoring: readonly ServerMember[]): string | undefined {
+  const namesOf = (members: readonly Member[]): string =>
+    someOf(members.map(({ name }) => name).sort());
+  const holders = restoring.filter(hasFile);
+  const living = holders.filter(isAlive);
+  if (new Set(living.map(({ server }) => server.backup)).size > 1)
+    return `restoreFrom names different backups at ${namesOf(living)}. Remove the wrong files, and restart those members`;
+  if (living.length > 0) return undefined;
+  const head =
+    holders.length > 0
+      ? `the file of restoreFrom is at ${namesOf(holders)}, which is gone. Start it, or restart another member with the file`
+      : `the file of restoreFrom is missing at ${namesOf(restoring)}. Restart one member with the file`;
+  return `${head}. For an empty state, stop all members, and start them without the option`;
+}
+
+function hasFile({ server }: ServerMember): boolean {
+  return server.backup !== undefined && server.backup !== NO_BACKUP_FILE;
 }
 
 /** The groups that gossip shows, also on members that are gone, the furthest first. */

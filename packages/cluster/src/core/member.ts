@@ -23,7 +23,18 @@ export interface Server {
   readonly recovery: Recovery | undefined;
   /** False for a member of release 0.4. */
   readonly comparesCopies?: boolean;
+  /** With `restoreFrom`, until it has entered a group: the start of its file's checksum. */
+  readonly backup?: string | undefined;
 }
+
+/** The `backup` of a server that has the option, but not the file. */
+export const NO_BACKUP_FILE = 'none';
+
+/**
+ * The group that a server announces while it waits for a restore. Members of release 0.4 enter it, and
+ * so found no empty group. It has no voters and the highest name, so they leave it for any other.
+ */
+export const AWAITED_GROUP = 'restore';
 
 /** The facts that a server keeps in its directory. */
 export interface OwnServer extends Server {
@@ -34,6 +45,8 @@ export interface OwnServer extends Server {
   readonly hasBeenReady: boolean;
   /** The newest commands that the group has skipped, by their values of `recover`. */
   readonly skipped: readonly string[];
+  /** The group whose log it has begun to make from a backup, and has not entered. */
+  readonly preparedGroup?: string | undefined;
 }
 
 /** A server that has entered a group. */

@@ -82,7 +82,7 @@ function adviceFromLogs(view: GroupView): string | undefined {
   if (isEmpty) {
     return (
       `No running member holds the group's data. ${lost}, restart all members with the option ` +
-      `recover: '${abandonValue(own.group)}', which founds a new group with an empty state`
+      `recover: '${abandonValue(own.group)}', which founds a new group with an empty state, or from the backup of restoreFrom`
     );
   }
   const others = someOf(unknown.map((id) => nameOf(view, id)));

@@ -1,5 +1,5 @@
 import type { SerfMember, Tags } from '@konsul/serf';
-import { type Member, type Recovery, type Server, STAGES } from '../core/member.js';
+import { AWAITED_GROUP, type Member, NO_BACKUP_FILE, type Recovery, type Server, STAGES } from '../core/member.js';
 
 /** The gossip tags of a member. */
 export function encodeTags(own: Pick<Member, 'run' | 'server' | 'failedAt' | 'isTyped'>): Tags {
@@ -7,13 +7,15 @@ export function encodeTags(own: Pick<Member, 'run' | 'server' | 'failedAt' | 'is
   const codec = isTyped === true ? 'typed' : 'json';
   const common = failedAt === undefined ? { run, codec } : { run, codec, failedAt };
   if (server === undefined) return common;
-  const { id, startCount, expect, group = '', stage } = server;
+  const { id, startCount, expect, stage, backup } = server;
+  const isAwaiting = server.group === undefined && backup !== undefined;
   const recovery = server.recovery === undefined ? '' : JSON.stringify(server.recovery);
   return {
     id,
     starts: String(startCount),
     expect: String(expect),
-    group,
+    group: isAwaiting ? AWAITED_GROUP : (server.group ?? ''),
+    ...(isAwaiting && { backup }),
     stage,
     recovery,
     audits: '1',
@@ -23,11 +25,13 @@ export function encodeTags(own: Pick<Member, 'run' | 'server' | 'failedAt' | 'is
 
 export function decodeMember({ name, endpoint, status, tags }: SerfMember): Member {
   const { run = '', id, starts, expect, group, stage, recovery, audits, failedAt, codec } = tags;
+  const isAwaiting = group === AWAITED_GROUP;
   const server = (id: string): Server => ({
     id,
     startCount: Number(starts),
     expect: Number(expect),
-    group: group || undefined,
+    group: isAwaiting ? undefined : group || undefined,
+    backup: isAwaiting ? (tags.backup ?? NO_BACKUP_FILE) : undefined,
     stage: STAGES.find((known) => known === stage) ?? 'new',
     recovery: recovery ? (JSON.parse(recovery) as Recovery) : undefined,
     comparesCopies: audits !== undefined,

@@ -66,12 +66,13 @@ export const nodeDisk: Disk = createNodeDisk();
 
 async function openFile(
   path: string,
-  { create = false, forDurableWrites = false, isSecret = false }: OpenOptions,
+  { create = false, forDurableWrites = false, isSecret = false, isReadOnly = false }: OpenOptions,
   waitsForSmallWrites: boolean,
 ): Promise<DiskFile> {
   const isThrough = forDurableWrites && writesThrough;
   const flags = (create ? constants.O_CREAT : 0) | (isThrough ? constants.O_DSYNC : 0);
-  const handle = await open(path, constants.O_RDWR | flags, isSecret ? 0o600 : 0o640);
+  const access = isReadOnly ? constants.O_RDONLY : constants.O_RDWR;
+  const handle = await open(path, access | flags, isSecret ? 0o600 : 0o640);
   const file = nodeFile(handle);
   return disposable(isThrough ? throughFile(file, handle, { waitsForSmallWrites }) : file);
 }

@@ -4,6 +4,8 @@ import {
   ABANDON_PREFIX,
   abandonValue,
   chooseGroup,
+  type GroupChoice,
+  isRestored,
   withoutAbandoned,
 } from '../../core/founding.js';
 import { FIRST_LED_INDEX, type GroupView, reportOf } from '../../core/group-view.js';
@@ -13,16 +15,18 @@ import {
   type Member,
   type OwnServer,
   type ServerMember,
+  serversOf,
 } from '../../core/member.js';
 import { chooseRecovery, isOpenRecover, MEETING_MS, spendRecover } from '../../core/recovery.js';
 import { type Condition, conditionOf } from '../../core/server-state.js';
 import { skippedCommands } from '../../core/skip.js';
 import { recoveryOf, stageOf } from '../../core/stages.js';
 import { closedError, reasonOf } from '../../errors.js';
-import { textOfBytes } from '../../wire/json.js';
+import type { CheckedBackup } from '../backup/restore.js';
 import { type Links, notHere } from '../links.js';
 import { Changes, sleep, within } from '../waiting.js';
 import { laterCopyError, requireOnlyProcess } from './copied-directory.js';
+import { haveAllNoGroup, serverAnswer } from './founder-check.js';
 import { LocalServer, type LocalServerParts } from './local-server.js';
 import { Observer } from './observer.js';
 import { Reports, SERVER_METHOD } from './reports.js';
@@ -44,6 +48,8 @@ export interface GroupServerParts extends LocalServerParts {
   readonly links: Links;
   readonly closing: CancelSignal;
   readonly recover: string | undefined;
+  /** The file of `restoreFrom`, if it is here and may be needed. */
+  readonly backup: CheckedBackup | undefined;
   readonly silentPeers: () => readonly string[];
   readonly onFault: (error: unknown) => void;
 }
@@ -115,12 +121,14 @@ export class GroupServer {
 
   /** @throws ClusterError DIRECTORY_UNUSABLE, and the errors of Raft's start */
   async start(): Promise<void> {
-    const { membership, links, recover } = this.#parts;
+    const { membership, links, recover, host } = this.#parts;
     const local = this.#local;
     await requireOnlyProcess(local.own.id, this.#reports, this.#parts);
     await local.start(recover);
     if (this.#stopping.aborted) return;
-    links.handle(SERVER_METHOD, async () => Buffer.from(local.own.group ?? `id ${local.own.id}`));
+    links.handle(SERVER_METHOD, async () => Buffer.from(serverAnswer(local.own)));
+    if (local.own.backup !== undefined && local.own.group !== undefined)
+      host.logger.warn('restoreFrom has no effect, since the directory has a group; remove it');
     this.#reports.open(() => {
       if (this.#stopping.aborted) throw notHere('this server has stopped');
       return this.#observer.report();
@@ -198,7 +206,10 @@ export class GroupServer {
 
   /** @returns whether the server's stage or recovery has changed. */
   #advance(view: GroupView): boolean {
-    const stage = stageOf(view, this.#parts.state.hasCommands());
+    const { state } = this.#parts;
+    // A restored state holds commands before its group has taken any.
+    const hasCommands = isRestored(view.own.group) ? state.commandIndex > 0 : state.hasCommands();
+    const stage = stageOf(view, hasCommands);
     const recovery = recoveryOf(view);
     const skipped = skippedCommands(view);
     if (skipped !== view.own.skipped) this.#save({ skipped });
@@ -210,24 +221,32 @@ export class GroupServer {
 
   /** @returns undefined if the server stays in its group. */
   #chooseGroup(view: GroupView | undefined): Condition | undefined {
-    const { membership, host, recover, silentPeers } = this.#parts;
-    const { own } = this.#local;
-    // A server that has entered the group again has seen its data.
-    const isAbandoning = recover !== abandonValue(own.group ?? '');
-    const members = withoutAbandoned(membership.all(), isAbandoning ? recover : undefined);
+    const { membership, host, recover } = this.#parts;
     // The holders of an abandoned group's log get time to show up.
     const delayMs = recover?.startsWith(ABANDON_PREFIX) === true ? MEETING_MS : 0;
-    const choice = chooseGroup({
-      own,
-      members,
-      silentPeers: own.group === undefined ? silentPeers() : [],
-      stillForMs: host.clock.nowMs() - membership.changedAtMs - delayMs,
-      hasFirstConfiguration: (view?.log.configurationIndex ?? 0) < FIRST_LED_INDEX,
-    });
+    const choice = this.#choice(view, host.clock.nowMs() - membership.changedAtMs - delayMs);
     if (choice.type === 'stay') return undefined;
     if (choice.type === 'wait') return { state: 'no-group', problem: choice.reason };
     const { type, group } = choice;
-    return this.#take(() => (type === 'found' ? this.#found(group, members) : this.#enter(group)));
+    return this.#take(() => (type === 'found' ? this.#found(group) : this.#enter(group)));
+  }
+
+  #choice(view: GroupView | undefined, stillForMs: number): GroupChoice {
+    const { own } = this.#local;
+    return chooseGroup({
+      own,
+      members: this.#members(),
+      silentPeers: own.group === undefined ? this.#parts.silentPeers() : [],
+      stillForMs,
+      hasFirstConfiguration: (view?.log.configurationIndex ?? 0) < FIRST_LED_INDEX,
+    });
+  }
+
+  #members(): readonly Member[] {
+    const { membership, recover } = this.#parts;
+    // A server that has entered the group again has seen its data.
+    const isAbandoning = recover !== abandonValue(this.#local.own.group ?? '');
+    return withoutAbandoned(membership.all(), isAbandoning ? recover : undefined);
   }
 
   /** @returns undefined unless a recovery has begun. */
@@ -263,12 +282,20 @@ export class GroupServer {
   async #enter(group: string): Promise<void> {
     if (!(await this.#local.enter(group))) return;
     const fields = { id: this.#local.own.id, groupId: groupIdOf(group) };
-    this.#parts.host.logger.info('this server has entered the group', fields);
+    const { logger } = this.#parts.host;
+    logger.info('this server has entered the group', fields);
+    if (this.#local.own.backup === undefined) return;
+    const servers = [...serversOf(this.#members(), group).values()];
+    if (isRestored(group) && servers.every(({ server }) => server.stage !== 'working'))
+      logger.info('restoreFrom has no effect here, since another member restores the group');
+    else logger.warn('restoreFrom has no effect, since this member has found a group; remove it');
   }
 
-  async #found(group: string, members: readonly Member[]): Promise<void> {
+  async #found(group: string): Promise<void> {
     const { logger } = this.#parts.host;
-    if (!(await this.#haveAllNoGroup(members.filter(isAlive)))) return;
+    const members = this.#members();
+    if (!(await haveAllNoGroup(members, this.#parts))) return;
+    if (isRestored(group)) return this.#restore(group, this.#parts.backup as CheckedBackup);
     if (this.#stopping.aborted || !(await this.#local.enter(group))) return;
     const fields = { id: this.#local.own.id, groupId: groupIdOf(group) };
     logger.info('this server has founded the group', fields);
@@ -279,18 +306,18 @@ export class GroupServer {
     logger.warn(message, fields);
   }
 
-  /** Tags may be old, so a founder asks each member. */
-  async #haveAllNoGroup(members: readonly Member[]): Promise<boolean> {
-    const { links, membership } = this.#parts;
-    const { changedAtMs } = membership;
-    const answers = members.map((member) =>
-      links.call(member, SERVER_METHOD, new Uint8Array(0), { timeoutMs: 5_000 }).then(
-        (bytes) => textOfBytes(bytes) === `id ${member.server?.id}`,
-        () => false,
-      ),
-    );
-    const haveNone = (await Promise.all(answers)).every(Boolean);
-    return haveNone && membership.changedAtMs === changedAtMs;
+  async #restore(group: string, backup: CheckedBackup): Promise<void> {
+    const { logger } = this.#parts.host;
+    const { file, info } = backup;
+    const isStillDue = async (): Promise<boolean> => {
+      const choice = this.#choice(undefined, Number.POSITIVE_INFINITY);
+      if (choice.type !== 'found' || choice.group !== group) return false;
+      return (await haveAllNoGroup(this.#members(), this.#parts)) && !this.#stopping.aborted;
+    };
+    if (!(await this.#local.restore(group, backup, { signal: this.#stopping, isStillDue }))) return;
+    const { cluster, index, takenAtMs } = info;
+    const fields = { groupId: groupIdOf(group), file, cluster, index, takenAtMs };
+    logger.info('this server has founded the group from a backup', fields);
   }
 
   #save(changes: Partial<OwnServer>): void {

@@ -1,9 +1,11 @@
 import type { Raft } from '@konsul/raft';
+import type { CancelSignal } from '@konsul/runtime';
 import { abandonValue } from '../../core/founding.js';
 import { FIRST_LED_INDEX } from '../../core/group-view.js';
 import type { GroupedServer, LogPosition, OwnServer } from '../../core/member.js';
+import { type CheckedBackup, firstPositionOf, restoreError, snapshotOf } from '../backup/restore.js';
 import type { ReplicatedState } from '../copy/replicated-state.js';
-import { makeOnlyVoter, type ServerParts, startRaftNode } from './raft-node.js';
+import { makeOnlyVoter, type ServerParts, startRaftNode, writeFirstSnapshot } from './raft-node.js';
 
 export interface LocalServerParts extends ServerParts {
   readonly state: ReplicatedState;
@@ -36,6 +38,7 @@ export class LocalServer {
 
   /** Leaves a group that `recover` gives up, unless a leader has written to this disk. */
   async start(recover: string | undefined): Promise<void> {
+    await this.#dropPrepared();
     const { group } = this.#own;
     if (group === undefined) return this.save({});
     const raft = await this.#startRaft();
@@ -67,12 +70,52 @@ export class LocalServer {
     return isFree;
   }
 
+  /**
+   * Founds a group from a backup. The log is complete before `server.json` names the group, so a
+   * founder that is killed has either the whole backup or no group.
+   *
+   * @param isStillDue - is asked after the copying, which can take minutes.
+   * @returns false if no group was founded.
+   */
+  async restore(
+    group: string,
+    backup: CheckedBackup,
+    { signal, isStillDue }: { signal: CancelSignal; isStillDue: () => Promise<boolean> },
+  ): Promise<boolean> {
+    const { host, state } = this.#parts;
+    const data = snapshotOf(host.disk, backup, signal);
+    try {
+      await this.save({ preparedGroup: group });
+      const snapshot = { data, ...firstPositionOf(backup.info) };
+      await writeFirstSnapshot({ ...this.#own, group }, snapshot, this.#parts);
+      if (!(await isStillDue())) return false;
+      await this.save({ group, stage: 'new', recovery: undefined, preparedGroup: undefined });
+      await this.#startRaft().catch(async (error: unknown) => {
+        // The machine has refused the backup, and no other member has heard of the group.
+        if (!state.hasCommands()) await this.save({ group: undefined, preparedGroup: group });
+        throw error;
+      });
+      return true;
+    } catch (cause) {
+      throw restoreError(backup.file, cause);
+    } finally {
+      await this.#dropPrepared();
+    }
+  }
+
   /** Makes this server the only voter. After a crash, the next start finds out how far it came. */
   async recover(from: LogPosition, spentRecovers: readonly string[]): Promise<void> {
     await this.#raft?.stop();
     await this.save({ recoveringFrom: from, spentRecovers });
     await makeOnlyVoter(this.#own as GroupedServer, this.#parts);
     await this.#startRaft();
+  }
+
+  async #dropPrepared(): Promise<void> {
+    const { preparedGroup } = this.#own;
+    if (preparedGroup === undefined) return;
+    await this.#parts.directory.removeLog(preparedGroup);
+    await this.save({ preparedGroup: undefined });
   }
 
   async #startRaft(): Promise<Raft<string>> {

@@ -1,4 +1,5 @@
 import {
+  bootstrapFromSnapshot,
   createRaft,
   createStreamRaftTransport,
   isRaftError,
@@ -7,8 +8,8 @@ import {
   type StateMachine,
 } from '@konsul/raft';
 import { createProtocolStreamTransport } from '@konsul/rpc';
-import { firstVotersOf } from '../../core/founding.js';
-import { type GroupedServer, serversWith } from '../../core/member.js';
+import { firstVotersOf, isRestored } from '../../core/founding.js';
+import { type GroupedServer, type LogPosition, serversWith } from '../../core/member.js';
 import type { Host } from '../host.js';
 import type { Membership } from '../membership.js';
 import { DIAL_TIMEOUT_MS, type Port } from '../port.js';
@@ -76,7 +77,8 @@ export async function startRaftNode(
   });
   const firstVoters = firstVotersOf(group);
   try {
-    if (stage === 'new' && firstVoters.includes(id)) {
+    // In a restored group, a server without the backup must have no configuration, or it could lead.
+    if (stage === 'new' && firstVoters.includes(id) && !isRestored(group)) {
       await raft.bootstrap(configurationOf(firstVoters)).catch((error: unknown) => {
         if (!isRaftError(error, 'ALREADY_BOOTSTRAPPED')) throw error;
       });
@@ -87,6 +89,21 @@ export async function startRaftNode(
     await raft.stop().catch(() => undefined);
     throw error;
   }
+}
+
+/** Writes the log of a restored group's founder. */
+export function writeFirstSnapshot(
+  { id, group }: GroupedServer,
+  snapshot: LogPosition & { readonly data: AsyncIterable<Uint8Array> },
+  { directory }: ServerParts,
+): Promise<void> {
+  const configuration = configurationOf(firstVotersOf(group));
+  return bootstrapFromSnapshot({
+    id,
+    configuration,
+    ...snapshot,
+    ...directory.storesOf(id, group),
+  });
 }
 
 /** Makes a stopped server the only voter of its group, whatever its log says of it. */

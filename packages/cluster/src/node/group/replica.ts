@@ -1,5 +1,6 @@
 import { isRaftError } from '@konsul/raft';
 import { option } from '@konsul/runtime';
+import { abandonValue, showsGroup, withoutAbandoned } from '../../core/founding.js';
 import { nameOf } from '../../core/group-view.js';
 import { canStop } from '../../core/health.js';
 import { type OwnServer, serversWith } from '../../core/member.js';
@@ -18,6 +19,7 @@ import type { WaitOptions } from '../../wait-options.js';
 import { encodeCommand } from '../../wire/command-codec.js';
 import type { Codec } from '../codec.js';
 import { Backups } from '../backup/backups.js';
+import { announcedBackup, type CheckedBackup, checkBackup } from '../backup/restore.js';
 import { Auditor } from '../copy/auditor.js';
 import { Comparison } from '../copy/comparison.js';
 import { takeFreshSnapshot } from '../copy/fresh-snapshot.js';
@@ -41,7 +43,7 @@ const LOG_BYTES_MAX = 128 * 1024 * 1024;
 const COMMANDS_MS = 3_000;
 const DISK_MS = 10_000;
 
-export interface ReplicaParts extends Omit<GroupServerParts, 'directory' | 'state' | 'recover'> {
+export interface ReplicaParts extends Omit<GroupServerParts, 'directory' | 'state' | 'recover' | 'backup'> {
   readonly codec: Codec;
 }
 
@@ -67,8 +69,11 @@ export async function openReplica(
     const hooks = stateHooks(() => server as GroupServer, { recover, ...parts });
     state = await openState(machine, { commands, codec, directory: path, host, hooks });
     if (own.group === undefined && state.hasCommands()) throw directory.foreignState();
-    const all = { ...parts, directory, state, recover };
-    server = new GroupServer(own, all);
+    const file = options.restoreFrom?.trim() || undefined;
+    const { isOnDisk } = state.storage;
+    const backup = await neededBackup(file, { own, recover, isOnDisk, ...parts });
+    const all = { ...parts, directory, state, recover, backup };
+    server = new GroupServer({ ...own, backup: file && announcedBackup(backup) }, all);
     const replica = new Replica(server, commands, all);
     await server.start();
     return replica;
@@ -76,6 +81,24 @@ export async function openReplica(
     await server?.stop().catch(() => undefined);
     await Promise.allSettled([state?.close(), directory.close()]);
     throw isClusterError(cause) ? cause : directory.unusable(reasonOf(cause), cause);
+  }
+}
+
+/** Checks the file of `restoreFrom`. A member that finds a group joins it, whatever the file holds. */
+async function neededBackup(
+  file: string | undefined,
+  facts: ReplicaParts & { own: OwnServer; recover: string | undefined; isOnDisk: boolean },
+): Promise<CheckedBackup | undefined> {
+  const { own, recover, isOnDisk, membership, host, closing } = facts;
+  const mayLeave = own.stage === 'new' && recover === abandonValue(own.group ?? '');
+  const findsGroup = (): boolean => showsGroup(withoutAbandoned(membership.all(), recover));
+  if (file === undefined || (own.group !== undefined && !mayLeave) || findsGroup())
+    return undefined;
+  try {
+    return await checkBackup(host.disk, file, isOnDisk ? 'disk' : 'memory', closing);
+  } catch (error) {
+    if (closing.aborted || !findsGroup()) throw error;
+    return undefined;
   }
 }
 

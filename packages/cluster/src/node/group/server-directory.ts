@@ -7,7 +7,7 @@ import {
   type StateMachineSnapshot,
 } from '@konsul/raft';
 import { type CancelSignal, type DiskLock, secretDisk, writeFileAtomically } from '@konsul/runtime';
-import { type OwnServer, type Server, STAGES } from '../../core/member.js';
+import { AWAITED_GROUP, type OwnServer, type Server, STAGES } from '../../core/member.js';
 import { ClusterError, closedError, failureOf, isClusterError, reasonOf } from '../../errors.js';
 import { textOfBytes } from '../../wire/json.js';
 import { type Host, randomId } from '../host.js';
@@ -88,7 +88,7 @@ export class ServerDirectory {
   }
 
   /** Writes happen in the order of the calls. */
-  save({ expect: _, ...server }: OwnServer): Promise<void> {
+  save({ expect: _, backup: __, ...server }: OwnServer): Promise<void> {
     const { path, clusterName: cluster, host } = this.#options;
     const saved = { format: FORMAT, cluster, ...server };
     const bytes = Buffer.from(`${JSON.stringify(saved, undefined, 2)}\n`);
@@ -158,6 +158,17 @@ export class ServerDirectory {
       }),
       snapshotStore: createFileSnapshotStore({ ...common, directory: `${folder}/snapshots` }),
     };
+  }
+
+  /** Removes the log of a group in which this server has never run. */
+  async removeLog(group: string): Promise<void> {
+    const { disk } = this.#options.host;
+    for (const part of ['snapshots', 'log']) {
+      const folder = `${this.#folderOf(group)}/${part}`;
+      const names = await disk.list(folder);
+      for (const name of names) await disk.remove(`${folder}/${name}`);
+      if (names.length > 0) await disk.syncDirectory(folder);
+    }
   }
 
   /** The error for a state on disk that is further than this directory. */
@@ -231,7 +242,8 @@ function nextStart(saved: SavedServer, expect: number): OwnServer {
     id: saved.id,
     startCount: saved.startCount + 1,
     expect,
-    group: saved.group,
+    group: saved.group === AWAITED_GROUP ? undefined : saved.group,
+    preparedGroup: saved.preparedGroup,
     stage: saved.stage,
     recovery: saved.recovery,
     spentRecovers: saved.spentRecovers ?? [],

@@ -1,0 +1,30 @@
+import { AWAITED_GROUP, isAlive, type Member, type Server } from '../../core/member.js';
+import { textOfBytes } from '../../wire/json.js';
+import type { Links } from '../links.js';
+import type { Membership } from '../membership.js';
+import { SERVER_METHOD } from './reports.js';
+
+/**
+ * A server's answer to a founder. It names the backup, so that a founder that does not know of
+ * `restoreFrom`, by old tags or as release 0.4, founds nothing.
+ */
+export function serverAnswer({ id, group, backup, comparesCopies }: Server): string {
+  if (group !== undefined || backup === undefined) return group ?? `id ${id}`;
+  return comparesCopies === false ? AWAITED_GROUP : `id ${id} backup ${backup}`;
+}
+
+/** Tags may be old, so a founder asks each living member. */
+export async function haveAllNoGroup(
+  members: readonly Member[],
+  { links, membership }: { readonly links: Links; readonly membership: Membership },
+): Promise<boolean> {
+  const { changedAtMs } = membership;
+  const answers = members.filter(isAlive).map((member) =>
+    links.call(member, SERVER_METHOD, new Uint8Array(0), { timeoutMs: 5_000 }).then(
+      (bytes) => member.server !== undefined && textOfBytes(bytes) === serverAnswer(member.server),
+      () => false,
+    ),
+  );
+  const haveNone = (await Promise.all(answers)).every(Boolean);
+  return haveNone && membership.changedAtMs === changedAtMs;
+}

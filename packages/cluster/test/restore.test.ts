@@ -1,0 +1,100 @@
+import { randomBelow, seededRng } from '@konsul/runtime';
+import { beforeAll, expect, test } from 'vitest';
+import { listMachine, simulatedCluster } from './simulated-cluster.js';
+import { expectRestored, FILE, putFile, restoringCluster, takeBackup } from './simulated-restore.js';
+
+const SEEDS = Array.from({ length: Number(process.env.SEEDS ?? 24) }, (_, at) => at + 1);
+let backup: Awaited<ReturnType<typeof takeBackup>>;
+beforeAll(async () => {
+  backup = await takeBackup();
+});
+
+const problemAt = (sim, name) => sim.at(name).group.status().problem;
+const groupIds = (sim) => sim.running().flatMap(({ group }) => group?.status().groupId ?? []);
+
+test.each(SEEDS)('no empty group answers when the founder is killed, seed %i', async (seed) => {
+  const rng = seededRng(seed);
+  const lengths = [];
+  const sim = await restoringCluster({
+    seed,
+    count: 3 + (seed % 2),
+    files: seed % 3 === 0 ? { n1: backup.bytes, n2: backup.bytes } : { n2: backup.bytes },
+    optionAt: seed % 3 === 1 ? ['n2'] : undefined,
+    onGroup: ({ group, machine }) =>
+      group.read(() => lengths.push(machine.items.length), { timeoutMs: 60_000 }).catch(() => 0),
+  });
+  const hasBegun = (name) => sim.saveDisk(name).paths.some((path) => path.includes('/raft-'));
+  await sim.world.runUntilAsync(() => sim.names.some(hasBegun), 60_000);
+  const founder = sim.names.find(hasBegun);
+  let eventCount = randomBelow(rng, 2 ** (2 + randomBelow(rng, 9)));
+  await sim.world.runUntilAsync(() => eventCount-- === 0, 60_000);
+  sim.world.crash(founder, { type: randomBelow(rng, 2) === 0 ? 'power' : 'process' });
+  await sim.sleep(randomBelow(rng, 15_000));
+  sim.world.restart(founder);
+  await expectRestored(sim, backup);
+  expect(Math.min(...lengths)).toBe(2);
+});
+
+test('members wait while no member has the file, or two have different ones', async () => {
+  const other = await takeBackup(1_001);
+  const sim = await restoringCluster({ files: {} });
+  const restartWith = async (name, { bytes }) => {
+    sim.world.crash(name);
+    await putFile(sim, name, bytes);
+    sim.world.restart(name);
+  };
+  await sim.sleep(10_000);
+  expect(problemAt(sim, 'n3')).toContain('the file of restoreFrom is missing');
+  sim.world.crash('n2');
+  await restartWith('n1', backup);
+  await restartWith('n2', other);
+  await sim.sleep(10_000);
+  expect(problemAt(sim, 'n3')).toContain('different backups');
+  await restartWith('n2', backup);
+  await expectRestored(sim, backup);
+});
+
+test('a cut file is refused, and nothing is founded', async () => {
+  const sim = await restoringCluster({ count: 4, files: { n1: backup.bytes.subarray(0, -1) } });
+  await sim.sleep(10_000);
+  expect(sim.at('n1').refusal).toMatchObject({
+    code: 'INVALID_CONFIG',
+    message: expect.stringContaining(`cannot restore from ${FILE}: it is cut off`),
+  });
+  expect(groupIds(sim)).toEqual([]);
+});
+
+test('a machine that refuses the backup leaves the directory without a group', async () => {
+  let isPicky = true;
+  const machine = () => {
+    const list = listMachine();
+    const { restore } = list;
+    list.restore = (saved) => {
+      if (isPicky && saved.length > 0) throw new Error('not my state');
+      restore(saved);
+    };
+    return list;
+  };
+  const sim = await restoringCluster({ files: { n2: backup.bytes }, machine });
+  await sim.until(() => sim.at('n2').faults.length > 0);
+  expect(problemAt(sim, 'n2')).toContain('not my state');
+  expect(groupIds(sim)).toEqual([]);
+  isPicky = false;
+  sim.world.crash('n2');
+  sim.world.restart('n2');
+  await expectRestored(sim, backup);
+});
+
+test('the option has no effect where there is a group, whatever the file holds', async () => {
+  const sim = await simulatedCluster().settle();
+  await sim.run(() => sim.at('n1').group.submit({ add: 'x' }));
+  for (const name of ['n1', 'n4']) sim.options.replicate[name] = { restoreFrom: FILE };
+  await sim.close('n1');
+  await putFile(sim, 'n1', backup.bytes.subarray(1));
+  sim.world.restart('n1');
+  sim.add('n4');
+  await sim.settle();
+  for (const { machine } of sim.running()) expect(machine.items).toEqual(['x']);
+  const told = sim.log.filter(({ message }) => message.startsWith('restoreFrom has no effect'));
+  expect(told.map(({ node }) => node).sort()).toEqual(['n1', 'n4']);
+});
