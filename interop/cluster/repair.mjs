@@ -1,10 +1,11 @@
 // A follower's database, and then the leader's, is changed from outside while commands go on.
 // Each must be found and replaced, although its process is killed in the middle of the repair.
+// A backup under load then starts a new cluster with equal rows, and a cut one is refused.
 import assert from 'node:assert/strict';
 import { fork } from 'node:child_process';
 import { createHash, randomUUID } from 'node:crypto';
 import { EventEmitter, on, once } from 'node:events';
-import { mkdtempSync, openSync, readdirSync, rmSync, watch } from 'node:fs';
+import { mkdtempSync, openSync, readdirSync, rmSync, statSync, truncateSync, watch } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -33,16 +34,20 @@ class Member extends EventEmitter {
     this.on('repair', () => this.repairCount++);
   }
 
-  async start() {
+  spawn(restoreFrom = '') {
     const log = openSync(`${this.directory}.log`, 'a');
     const PEERS = PORTS.map((port) => `127.0.0.1:${port}`).join();
     const child = fork(new URL('sqlite-program.mjs', import.meta.url), {
-      env: { DATA: this.directory, PORT: this.port, PEERS, SECRET },
+      env: { DATA: this.directory, PORT: this.port, PEERS, SECRET, RESTORE_FROM: restoreFrom },
       stdio: ['ignore', log, log, 'ipc'],
     });
     child.on('message', (message) => this.emit(message.event, message));
     child.on('exit', () => assert(child.killed, `member ${this.port} has ended by itself`));
     this.#child = child;
+  }
+
+  async start(restoreFrom) {
+    this.spawn(restoreFrom);
     await once(this, 'started', inTime());
     await this.ask('ready');
   }
@@ -139,6 +144,43 @@ function bodyOf(id) {
   return ''.padEnd(10_000, `${id} `);
 }
 
+function rowsChecksum() {
+  const hash = createHash('sha256');
+  for (let id = 1; id <= ROW_COUNT; id += 1) hash.update(`${id}:${bodyOf(id)}`);
+  return hash.digest('hex');
+}
+
+/** `visits` are all commands of the old cluster, and `dueCount` of them came before the backup. */
+async function restore(members, file, { visits, dueCount }) {
+  const emptyDirectories = () => {
+    for (const { directory } of members) rmSync(directory, { recursive: true, force: true });
+  };
+  emptyDirectories();
+  await step('the backup, at one member, starts a new cluster', () =>
+    Promise.all(members.map((member, at) => member.start(at === 1 ? file : `${file}.absent`))),
+  );
+  await step('every new copy has the rows of the backup', async () => {
+    const checksum = rowsChecksum();
+    const sql = 'SELECT * FROM visits ORDER BY rowid';
+    const { length } = await members[0].ask('rows', sql);
+    assert(length >= dueCount, 'the backup lacks a command that was answered before it');
+    for (const member of members) {
+      assert.equal(await member.ask('checksum'), checksum);
+      assert.deepEqual(await member.ask('rows', sql), visits.slice(0, length));
+    }
+    await members[2].ask('submit', { visit: length });
+  });
+  await Promise.all(members.map((member) => member.kill()));
+  emptyDirectories();
+  await step('a cut backup is refused', async () => {
+    truncateSync(file, statSync(file).size - 1_000);
+    members[0].spawn(file);
+    const [{ message }] = await once(members[0], 'refused', inTime());
+    assert.match(message, /it is cut off/);
+    await members[0].kill();
+  });
+}
+
 async function test(folder) {
   const members = PORTS.map((port) => new Member(folder, port));
   const otherThan = (member) => members.find((other) => other !== member);
@@ -158,9 +200,7 @@ async function test(folder) {
   const leader = await leaderOf(members);
   await underLoad(otherThan(leader), visits, () => damageAndRepair('leader', leader));
   await step('every copy has the right rows, and each command once', async () => {
-    const hash = createHash('sha256');
-    for (let id = 1; id <= ROW_COUNT; id += 1) hash.update(`${id}:${bodyOf(id)}`);
-    const checksum = hash.digest('hex');
+    const checksum = rowsChecksum();
     for (const member of members) {
       assert.equal(await member.ask('checksum'), checksum);
       assert.deepEqual(await member.ask('rows', 'SELECT * FROM visits ORDER BY rowid'), visits);
@@ -174,7 +214,17 @@ async function test(folder) {
     const damageCount = [follower, leader].filter((one) => one === member).length;
     assert(member.repairCount <= damageCount, `a sound copy of ${member.port} was replaced`);
   }
+  const file = join(folder, 'backup');
+  const dueCount = visits.length;
+  await underLoad(leader, visits, () =>
+    step('a follower takes a backup', async () => {
+      const { bytes } = await otherThan(await leaderOf(members)).ask('backup', file);
+      assert.equal(statSync(file).mode & 0o777, 0o600);
+      return `${bytes} bytes`;
+    }),
+  );
   await Promise.all(members.map((member) => member.kill()));
+  await restore(members, file, { visits, dueCount });
 }
 
 if (!(ROW_COUNT >= 1_000)) throw new Error('ROWS must be a number from 1000 up');

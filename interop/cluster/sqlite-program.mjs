@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { sqliteMachine, startCluster } from '@konsul/cluster';
 import { openSqlite } from './open-sqlite.mjs';
 
-const { DATA, PORT, PEERS, SECRET } = process.env;
+const { DATA, PORT, PEERS, SECRET, RESTORE_FROM } = process.env;
 const ROWS_PER_READ = 200;
 
 const machine = sqliteMachine({
@@ -47,7 +47,12 @@ const cluster = await startCluster({
 cluster.on('fault', (error) => {
   throw error;
 });
-const group = await cluster.replicate({ directory: DATA, expect: 3, machine });
+const group = await cluster
+  .replicate({ directory: DATA, expect: 3, machine, restoreFrom: RESTORE_FROM })
+  .catch((error) => {
+    process.send({ event: 'refused', message: error.message });
+    return new Promise(() => undefined);
+  });
 const patience = { timeoutMs: 300_000 };
 const rows = (sql) => group.read(() => machine.database.prepare(sql).all(), patience);
 
@@ -55,6 +60,7 @@ const methods = {
   ready: () => cluster.ready(),
   isLeader: () => group.status().isLeader,
   submit: (command) => group.submit(command, patience),
+  backup: (file) => group.backup(file),
   rows,
   async checksum() {
     const hash = createHash('sha256');

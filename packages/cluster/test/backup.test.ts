@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { saveBackup } from '../src/node/backup/backup-file.js';
 import { simulatedCluster } from './simulated-cluster.js';
 import { expectRestored, FILE, restoringCluster, takeBackup } from './simulated-restore.js';
 
@@ -18,6 +19,12 @@ test('a backup that fails leaves the older file, and nothing else', async () => 
   expect(await failure(FILE, { timeoutMs: 3_000 })).toMatchObject({ code: 'TIMEOUT' });
   expect(await failure(FILE, { signal: AbortSignal.abort() })).toMatchObject({ code: 'ABORTED' });
   expect(await failure('/missing/backup')).toMatchObject({ code: 'BACKUP_FAILED' });
+  const bytes = await disk.readFile(FILE);
+  async function* cut() {
+    yield bytes.subarray(0, -1);
+  }
+  const saving = () => saveBackup(disk, FILE, cut()).catch((error) => error.message);
+  expect(await sim.run(saving)).toContain('it is cut off');
   expect((await disk.list('/data')).filter((name) => name.includes('backup'))).toEqual(['backup']);
   expect(await disk.readFile(FILE)).toHaveLength(info.bytes);
 });

@@ -131,3 +131,35 @@ test('recover gives a group up only while no living member holds its log', () =>
   const withHolder = [...members, ...inGroup('d', group, 'led')];
   expect(withoutAbandoned(withHolder, abandonValue(group))).toEqual(withHolder);
 });
+
+describe('with restoreFrom', () => {
+  const FILE = { backup: 'f1' };
+  const NO_FILE = { backup: 'none' };
+  const OLD = { comparesCopies: false };
+
+  test('the member with the file founds, whatever its id, and without release 0.4', () => {
+    const members = [empty('a', FILE), empty('1', NO_FILE), empty('2', OLD), empty('3')];
+    expect(choose(members)).toEqual({ type: 'found', group: '+a.+1.+3' });
+  });
+
+  test.each([
+    ['the group is being founded', [empty('ab'), empty('c', FILE)]],
+    ['is missing at c:1', [empty('ab'), empty('c', NO_FILE)]],
+    ['is at d:1, which is gone', [empty('abc'), empty('d', { ...FILE, ...FAILED })]],
+    ['different backups at a:1, c:1', [empty('a', FILE), empty('b'), empty('c', { backup: 'f2' })]],
+    ['c:1 must be upgraded from 0.4', [empty('ab', FILE), empty('c', OLD)]],
+  ])('no group is founded: %s', (reason, members) => {
+    expect(choose(members)).toEqual({ type: 'wait', reason: expect.stringContaining(reason) });
+  });
+
+  test('a group that exists is entered, and a restored one before an empty one', () => {
+    const [own, plain] = [empty('a', FILE), inGroup('b', '0.1', 'led')];
+    expect(choose([own, plain])).toEqual({ type: 'enter', group: '0.1' });
+    expect(choose([own, plain, inGroup('c', '+c', 'led')])).toEqual({ type: 'enter', group: '+c' });
+  });
+
+  test('a disk that holds the backup stays in its group', () => {
+    const members = [inGroup('a', '+a.+b.+c', 'led'), inGroup('xyz', 'x.y.z', 'working')];
+    expect(choose(members)).toEqual({ type: 'stay' });
+  });
+});
