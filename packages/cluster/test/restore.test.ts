@@ -1,7 +1,13 @@
 import { randomBelow, seededRng } from '@konsul/runtime';
 import { beforeAll, expect, test } from 'vitest';
 import { listMachine, simulatedCluster } from './simulated-cluster.js';
-import { expectRestored, FILE, putFile, restoringCluster, takeBackup } from './simulated-restore.js';
+import {
+  expectRestored,
+  FILE,
+  putFile,
+  restoringCluster,
+  takeBackup,
+} from './simulated-restore.js';
 
 const SEEDS = Array.from({ length: Number(process.env.SEEDS ?? 24) }, (_, at) => at + 1);
 let backup: Awaited<ReturnType<typeof takeBackup>>;

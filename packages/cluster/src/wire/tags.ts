@@ -1,5 +1,12 @@
 import type { SerfMember, Tags } from '@konsul/serf';
-import { AWAITED_GROUP, type Member, NO_BACKUP_FILE, type Recovery, type Server, STAGES } from '../core/member.js';
+import {
+  AWAITED_GROUP,
+  type Member,
+  NO_BACKUP_FILE,
+  type Recovery,
+  type Server,
+  STAGES,
+} from '../core/member.js';
 
 /** The gossip tags of a member. */
 export function encodeTags(own: Pick<Member, 'run' | 'server' | 'failedAt' | 'isTyped'>): Tags {
@@ -25,13 +32,14 @@ export function encodeTags(own: Pick<Member, 'run' | 'server' | 'failedAt' | 'is
 
 export function decodeMember({ name, endpoint, status, tags }: SerfMember): Member {
   const { run = '', id, starts, expect, group, stage, recovery, audits, failedAt, codec } = tags;
+  const { backup } = tags;
   const isAwaiting = group === AWAITED_GROUP;
   const server = (id: string): Server => ({
     id,
     startCount: Number(starts),
     expect: Number(expect),
     group: isAwaiting ? undefined : group || undefined,
-    backup: isAwaiting ? (tags.backup ?? NO_BACKUP_FILE) : undefined,
+    backup: isAwaiting ? (backup ?? NO_BACKUP_FILE) : undefined,
     stage: STAGES.find((known) => known === stage) ?? 'new',
     recovery: recovery ? (JSON.parse(recovery) as Recovery) : undefined,
     comparesCopies: audits !== undefined,

@@ -3,7 +3,12 @@ import type { CancelSignal } from '@konsul/runtime';
 import { abandonValue } from '../../core/founding.js';
 import { FIRST_LED_INDEX } from '../../core/group-view.js';
 import type { GroupedServer, LogPosition, OwnServer } from '../../core/member.js';
-import { type CheckedBackup, firstPositionOf, restoreError, snapshotOf } from '../backup/restore.js';
+import {
+  type CheckedBackup,
+  firstPositionOf,
+  restoreError,
+  snapshotOf,
+} from '../backup/restore.js';
 import type { ReplicatedState } from '../copy/replicated-state.js';
 import { makeOnlyVoter, type ServerParts, startRaftNode, writeFirstSnapshot } from './raft-node.js';
 

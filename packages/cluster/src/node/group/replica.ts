@@ -17,9 +17,9 @@ import {
 import type { Schema } from '../../schema.js';
 import type { WaitOptions } from '../../wait-options.js';
 import { encodeCommand } from '../../wire/command-codec.js';
-import type { Codec } from '../codec.js';
 import { Backups } from '../backup/backups.js';
 import { announcedBackup, type CheckedBackup, checkBackup } from '../backup/restore.js';
+import type { Codec } from '../codec.js';
 import { Auditor } from '../copy/auditor.js';
 import { Comparison } from '../copy/comparison.js';
 import { takeFreshSnapshot } from '../copy/fresh-snapshot.js';
@@ -43,7 +43,8 @@ const LOG_BYTES_MAX = 128 * 1024 * 1024;
 const COMMANDS_MS = 3_000;
 const DISK_MS = 10_000;
 
-export interface ReplicaParts extends Omit<GroupServerParts, 'directory' | 'state' | 'recover' | 'backup'> {
+export interface ReplicaParts
+  extends Omit<GroupServerParts, 'directory' | 'state' | 'recover' | 'backup'> {
   readonly codec: Codec;
 }
 
