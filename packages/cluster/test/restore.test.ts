@@ -1,5 +1,8 @@
 import { randomBelow, seededRng } from '@konsul/runtime';
-import { beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { saveBackup } from '../src/node/backup/backup-file.js';
+import { BACKUP_METHOD } from '../src/node/backup/backups.js';
+import { Links } from '../src/node/links.js';
 import { listMachine, simulatedCluster } from './simulated-cluster.js';
 import {
   expectRestored,
@@ -103,4 +106,20 @@ test('the option has no effect where there is a group, whatever the file holds',
   for (const { machine } of sim.running()) expect(machine.items).toEqual(['x']);
   const told = sim.log.filter(({ message }) => message.startsWith('restoreFrom has no effect'));
   expect(told.map(({ node }) => node).sort()).toEqual(['n1', 'n4']);
+});
+
+test('a member streams a backup, also after a caller has left half-way', async () => {
+  const handle = vi.spyOn(Links.prototype, 'handle');
+  onTestFinished(() => handle.mockRestore());
+  const sim = await simulatedCluster().settle();
+  const { cluster, group } = sim.at('n1');
+  await sim.run(() => group.submit({ add: 'a'.repeat(500_000) }));
+  const links = handle.mock.contexts[0] as Links;
+  const other = cluster.members().find(({ name }) => name === sim.at('n2').cluster.name);
+  const stream = () => links.stream(other, BACKUP_METHOD, new Uint8Array(0), { timeoutMs: 60_000 });
+  const left = stream();
+  await sim.run(() => left.next().then(() => left.return(undefined)));
+  const info = await sim.run(() => saveBackup(sim.world.disk('n1'), FILE, stream()));
+  expect(info).toMatchObject({ cluster: 'app', machine: 'memory' });
+  expect(info.bytes).toBeGreaterThan(500_000);
 });
