@@ -59,7 +59,8 @@ export function placeBehind({ host, port }: Endpoint, firstPort: number): Endpoi
   return isAsked ? { host, port: next } : undefined;
 }
 
-function portsOf(address: Endpoint, firstPort: number): readonly Endpoint[] {
+/** An address with the first port stands for the first few ports of its machine. */
+export function portsOf(address: Endpoint, firstPort: number): readonly Endpoint[] {
   if (address.port !== firstPort) return [address];
   const count = Math.min(ASKED_PORT_COUNT, 65_536 - firstPort);
   return Array.from({ length: count }, (_, at) => ({ host: address.host, port: firstPort + at }));

@@ -53,7 +53,7 @@ export class CertificateWatch {
   }
 }
 
-function chainIn(tls: TlsCredentials): Chain {
+export function chainIn(tls: TlsCredentials): Chain {
   const { cert = '', ca = '' } = tls.acceptOptions();
   return chainOf(String(cert), String(ca));
 }

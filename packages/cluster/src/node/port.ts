@@ -17,7 +17,7 @@ import type { OwnAddress } from './own-address.js';
 
 export const DIAL_TIMEOUT_MS = 3_000;
 /** Gives only the hello, which names the cluster and the member. It alone works without TLS. */
-const NAME_PROTOCOL = 'cluster-name';
+export const NAME_PROTOCOL = 'cluster-name';
 
 export interface PortOptions extends OwnAddress {
   readonly clusterName: string;

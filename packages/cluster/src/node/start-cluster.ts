@@ -38,6 +38,7 @@ import { Membership } from './membership.js';
 import { chooseOwnAddress } from './own-address.js';
 import { PeerResolver } from './peer-resolver.js';
 import { openPort, type Port } from './port.js';
+import { serveStatus } from './status-service.js';
 import { credentialsOf } from './tls.js';
 import { Topics } from './topics.js';
 import { abortedError, Changes } from './waiting.js';
@@ -137,6 +138,12 @@ class RunningMember {
     this.#calls = new Calls({ methods, links, membership, codec, host });
     this.#topics = new Topics({ links, membership, codec, host, onFault: this.#onFault });
     this.#changes = new Changes(host.clock, READY_POLL_MS);
+    serveStatus({
+      links,
+      membership,
+      clusterStatus: () => this.#status(),
+      groupStatus: () => this.#replica?.group.status(),
+    });
     membership.onChange((changes) => {
       for (const { type, member } of changes) {
         if (member.name === membership.name) continue;

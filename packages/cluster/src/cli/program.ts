@@ -1,0 +1,34 @@
+import { escapeControls } from '@konsul/runtime';
+import { runProgram } from '@konsul/runtime/command-line';
+import { reasonOf } from '../errors.js';
+import { CommandError, type Context, type Surroundings } from './context.js';
+import { statusCommand } from './status-command.js';
+
+/** Runs a command line. @returns the exit code. */
+export function runCli(argv: readonly string[], surroundings: Surroundings): Promise<number> {
+  return runProgram<Context>(argv, {
+    name: 'konsul-cluster',
+    commands: {
+      status: {
+        synopsis: 'Shows the members, voters, progress and problems of a cluster',
+        load: async () => statusCommand,
+      },
+    },
+    examples: [
+      'konsul-cluster status -name jobs -peers jobs.internal',
+      'konsul-cluster status -name jobs -json',
+    ],
+    areFlagsMixed: true,
+    stdout: surroundings.stdout,
+    stderr: surroundings.stderr,
+    contextOf: (call) => ({ ...surroundings, ...call }),
+    fail(problem) {
+      throw new CommandError(problem);
+    },
+    // An uncaught error would end the process with 1, which is an answer of `status`.
+    explain(error, command) {
+      const lines = error instanceof CommandError ? error.lines : [reasonOf(error)];
+      return `${command}: ${lines.map((line) => escapeControls(line)).join('\n  ')}\n`;
+    },
+  });
+}

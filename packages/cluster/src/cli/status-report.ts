@@ -1,0 +1,138 @@
+import { someOf } from '../core/member.js';
+import type { ListedMember, MemberStatus, ServerSummary } from '../node/status-service.js';
+
+/** The output of `status -json`. Null stands for "not known", or "none without `replicate`". */
+export interface StatusReport {
+  readonly cluster: string;
+  /** There are no problems. */
+  readonly isHealthy: boolean;
+  readonly group: GroupReport | null;
+  readonly members: readonly MemberReport[];
+  readonly problems: readonly string[];
+}
+
+export interface GroupReport {
+  readonly id: string | null;
+  readonly leader: string | null;
+  readonly term: number | null;
+  readonly voters: readonly string[];
+  readonly missingVoters: readonly string[];
+}
+
+export interface MemberReport {
+  readonly name: string;
+  readonly state: ListedMember['state'];
+  readonly role: 'leader' | 'voter' | 'spare' | null;
+  readonly isReady: boolean | null;
+  readonly canStop: boolean | null;
+  readonly appliedIndex: number | null;
+  readonly commitIndex: number | null;
+  /** The entries that the group has committed, and this member has not applied. */
+  readonly lag: number | null;
+  readonly problem: string | null;
+}
+
+/** The facts that a report is made of. */
+export interface Findings {
+  readonly clusterName: string;
+  readonly members: readonly ListedMember[];
+  /** The number of members that should run. If it is given, failed members are no problem as such. */
+  readonly wantedCount: number | undefined;
+}
+
+const FAILED = 'it has failed. If it was replaced, give the number of members with -members';
+const OLD_RELEASE = 'it runs release 0.4, which does not report its status';
+
+/** Puts the members' answers together, and judges them. An unknown status is a problem. */
+export function reportOf({ clusterName, members, wantedCount }: Findings): StatusReport {
+  const statuses = members.flatMap((member) => statusOf(member) ?? []);
+  const servers = statuses.flatMap(({ server }) => server ?? []);
+  const [newest] = [...servers].sort(byAuthority);
+  const livingCount = members.filter(({ state }) => state !== 'failed').length;
+  const rows = members.map((member) => rowOf(member, { newest, livingCount }));
+  const problems = [
+    ...(newest === undefined ? [] : groupProblems(newest, servers)),
+    ...(livingCount < (wantedCount ?? 0)
+      ? [`only ${livingCount} of ${wantedCount} members run`]
+      : []),
+    ...memberProblems(rows.filter(({ state }) => state !== 'failed' || wantedCount === undefined)),
+  ];
+  const group = newest && {
+    id: newest.groupId ?? null,
+    leader: newest.leader ?? null,
+    term: newest.term ?? null,
+    voters: [...newest.voters].sort(),
+    missingVoters: [...newest.missingVoters].sort(),
+  };
+  const isHealthy = problems.length === 0;
+  return { cluster: clusterName, isHealthy, group: group ?? null, members: rows, problems };
+}
+
+function statusOf(member: ListedMember): MemberStatus | undefined {
+  return member.state === 'answered' ? member.status : undefined;
+}
+
+/** The leader of the latest term knows the group best, and otherwise the server that is furthest. */
+function byAuthority(one: ServerSummary, other: ServerSummary): number {
+  return (
+    Number(other.isLeader) - Number(one.isLeader) ||
+    (other.term ?? 0) - (one.term ?? 0) ||
+    (other.commitIndex ?? 0) - (one.commitIndex ?? 0)
+  );
+}
+
+function rowOf(
+  member: ListedMember,
+  cluster: { readonly newest: ServerSummary | undefined; readonly livingCount: number },
+): MemberReport {
+  const { name, state } = member;
+  const { newest, livingCount } = cluster;
+  const status = statusOf(member);
+  const { appliedIndex = null, commitIndex = null, groupId } = status?.server ?? {};
+  const isInGroup = groupId !== undefined && groupId === newest?.groupId;
+  const otherRole = isInGroup ? 'spare' : null;
+  const voterRole = newest?.leader === name ? 'leader' : 'voter';
+  const groupIndex = Math.max(newest?.commitIndex ?? 0, commitIndex ?? 0);
+  return {
+    name,
+    state,
+    role: newest?.voters.includes(name) ? voterRole : otherRole,
+    isReady: status?.isReady ?? null,
+    canStop: status?.canStop ?? null,
+    appliedIndex,
+    commitIndex,
+    lag: isInGroup && appliedIndex !== null ? Math.max(0, groupIndex - appliedIndex) : null,
+    problem: problemOf(member, livingCount) ?? null,
+  };
+}
+
+function problemOf(member: ListedMember, livingCount: number): string | undefined {
+  if (member.state === 'silent') return `it does not answer: ${member.reason}`;
+  if (member.state !== 'answered') return member.state === 'failed' ? FAILED : OLD_RELEASE;
+  const { problem, isReady, memberCount } = member.status;
+  if (problem !== undefined) return problem;
+  if (!isReady) return 'it is not ready';
+  if (memberCount === livingCount) return undefined;
+  return `it counts ${memberCount} living members, while this list has ${livingCount}`;
+}
+
+function groupProblems(newest: ServerSummary, servers: readonly ServerSummary[]): string[] {
+  const { leader, voters, missingVoters, expect = 0 } = newest;
+  const groupIds = [...new Set(servers.flatMap(({ groupId }) => groupId ?? []))];
+  const isFounded = groupIds.length > 0;
+  return [
+    groupIds.length > 1 && `the members belong to different groups: ${someOf(groupIds)}`,
+    leader === undefined && 'the group has no leader',
+    missingVoters.length > 0 && `the group lacks the voter ${someOf([...missingVoters].sort())}`,
+    isFounded && voters.length < expect && `the group has ${voters.length} of ${expect} voters`,
+  ].filter((problem) => problem !== false);
+}
+
+/** A problem of the group is reported by every member, so equal texts share a line. */
+function memberProblems(rows: readonly MemberReport[]): string[] {
+  const texts = new Set(rows.flatMap(({ problem }) => problem ?? []));
+  return [...texts].map((text) => {
+    const names = rows.filter(({ problem }) => problem === text).map(({ name }) => name);
+    return `${names.join(', ')}: ${text}`;
+  });
+}

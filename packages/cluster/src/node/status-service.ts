@@ -1,0 +1,100 @@
+import { isRpcError } from '@konsul/rpc';
+import type { ClusterStatus } from '../cluster.js';
+import { isAlive, type Member } from '../core/member.js';
+import { reasonOf } from '../errors.js';
+import type { GroupStatus } from '../group.js';
+import { DEFAULT_TIMEOUT_MS, OWN_PREFIX } from '../options.js';
+import { textOfBytes } from '../wire/json.js';
+import type { Links } from './links.js';
+import type { Membership } from './membership.js';
+
+/** The request is empty. The answer is a {@link MemberStatus} as JSON. */
+const STATUS_METHOD = `${OWN_PREFIX}status`;
+/**
+ * The member asks all members for their status, since an operator may reach only one of them. The
+ * request is the time limit in milliseconds, and the answer a list of {@link ListedMember}, as JSON.
+ */
+export const STATUS_OF_ALL_METHOD: string = `${OWN_PREFIX}statusOfAll`;
+
+/** The status of one member, by its own account. Later releases may add fields, but change none. */
+export interface MemberStatus extends ClusterStatus {
+  /** Undefined without `replicate`. */
+  readonly server: ServerSummary | undefined;
+}
+
+/** A member's part in its group. */
+export interface ServerSummary extends Omit<GroupStatus, 'problem' | 'raft'> {
+  readonly expect: number | undefined;
+  readonly term: number | undefined;
+  readonly commitIndex: number | undefined;
+  readonly appliedIndex: number | undefined;
+}
+
+/** A member with its status, or with the reason why that is not known. */
+export type ListedMember = { readonly name: string } & (
+  | { readonly state: 'answered'; readonly status: MemberStatus }
+  | { readonly state: 'silent'; readonly reason: string }
+  | { readonly state: 'failed' | 'old-release' }
+);
+
+export interface StatusParts {
+  readonly links: Links;
+  readonly membership: Membership;
+  readonly clusterStatus: () => ClusterStatus;
+  readonly groupStatus: () => GroupStatus | undefined;
+}
+
+/** Answers `konsul-cluster status`. */
+export function serveStatus(parts: StatusParts): void {
+  const { links, membership } = parts;
+  links.handle(STATUS_METHOD, async () => Buffer.from(JSON.stringify(ownStatus(parts))));
+  links.handle(STATUS_OF_ALL_METHOD, async (_, body) => {
+    const timeoutMs = Number(textOfBytes(body)) || DEFAULT_TIMEOUT_MS;
+    const asking = shownMembers(membership).map((one) => ask(links, one, timeoutMs));
+    return Buffer.from(JSON.stringify(await Promise.all(asking)));
+  });
+}
+
+function ownStatus({ membership, clusterStatus, groupStatus }: StatusParts): MemberStatus {
+  const group = groupStatus();
+  const server = group && {
+    id: group.id,
+    groupId: group.groupId,
+    leader: group.leader,
+    isLeader: group.isLeader,
+    voters: group.voters,
+    missingVoters: group.missingVoters,
+    expect: membership.member(membership.name)?.server?.expect,
+    term: group.raft?.term,
+    commitIndex: group.raft?.commitIndex,
+    appliedIndex: group.raft?.appliedIndex,
+  };
+  return { server, ...clusterStatus() };
+}
+
+/** Leaves out other members that have left, and failed ones whose directory runs at another address. */
+function shownMembers(membership: Membership): readonly Member[] {
+  const members = membership.all();
+  const runningIds = new Set(members.filter(isAlive).flatMap(({ server }) => server?.id ?? []));
+  return members.filter(
+    ({ name, status, server }) =>
+      name === membership.name ||
+      status === 'alive' ||
+      (status === 'failed' && !runningIds.has(server?.id ?? '')),
+  );
+}
+
+async function ask(links: Links, member: Member, timeoutMs: number): Promise<ListedMember> {
+  const { name } = member;
+  if (member.status === 'failed') return { name, state: 'failed' };
+  try {
+    const answer = await links.call(member, STATUS_METHOD, new Uint8Array(0), { timeoutMs });
+    return { name, state: 'answered', status: JSON.parse(textOfBytes(answer)) };
+  } catch (error) {
+    if (isRpcError(error, 'UNKNOWN_METHOD')) return { name, state: 'old-release' };
+    if (isRpcError(error, 'CANCELLED')) return { name, state: 'failed' };
+    const isLate = isRpcError(error, 'DEADLINE_EXCEEDED');
+    const reason = isLate ? `no answer within ${timeoutMs / 1000} s` : reasonOf(error);
+    return { name, state: 'silent', reason };
+  }
+}
