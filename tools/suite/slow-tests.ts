@@ -85,6 +85,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/cluster/src/sqlite/row-digests.test.ts',
   'packages/cluster/src/sqlite/sqlite-machine.test.ts',
   'packages/cluster/test/addresses.test.ts',
+  'packages/cluster/test/cli/backup.test.ts',
   'packages/cluster/test/cli/loopback.test.ts',
   'packages/cluster/test/cli/status.test.ts',
   'packages/cluster/test/copies.test.ts',

@@ -1,4 +1,4 @@
-import type { Clock, Disk, Network } from '@konsul/runtime';
+import { type Clock, type Disk, escapeControls, type Network } from '@konsul/runtime';
 import type { CommandCall, CommandProcess } from '@konsul/runtime/command-line';
 import type { HostLookup } from '@konsul/swim';
 
@@ -26,4 +26,9 @@ export class CommandError extends Error {
     super(lines.join('\n'));
     this.lines = lines;
   }
+}
+
+/** JSON for a terminal. `JSON.stringify` alone leaves the controls from U+007F on as they are. */
+export function jsonText(value: unknown): string {
+  return escapeControls(JSON.stringify(value, undefined, 2), '\n');
 }

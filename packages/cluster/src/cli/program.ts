@@ -1,6 +1,7 @@
 import { escapeControls } from '@konsul/runtime';
 import { runProgram } from '@konsul/runtime/command-line';
 import { reasonOf } from '../errors.js';
+import { backupCommand } from './backup-command.js';
 import { CommandError, type Context, type Surroundings } from './context.js';
 import { statusCommand } from './status-command.js';
 
@@ -13,10 +14,15 @@ export function runCli(argv: readonly string[], surroundings: Surroundings): Pro
         synopsis: 'Shows the members, voters, progress and problems of a cluster',
         load: async () => statusCommand,
       },
+      backup: {
+        synopsis: 'Saves the replicated state to a file',
+        load: async () => backupCommand,
+      },
     },
     examples: [
       'konsul-cluster status -name jobs -peers jobs.internal',
       'konsul-cluster status -name jobs -json',
+      'konsul-cluster backup -name jobs -peers jobs.internal jobs.backup',
     ],
     areFlagsMixed: true,
     stdout: surroundings.stdout,

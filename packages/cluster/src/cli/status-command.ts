@@ -1,11 +1,11 @@
 import { booleanFlags, type Command, valueFlags } from '@konsul/runtime/command-line';
 import { Client } from './client.js';
-import { CommandError, type Context, EXIT_FAILED } from './context.js';
+import { CommandError, type Context, EXIT_FAILED, jsonText } from './context.js';
 import { findMembers } from './find-members.js';
 import { listMembers } from './list-members.js';
 import { CONNECTION_FLAGS, CREDENTIALS_HELP, readSettings } from './settings.js';
 import { reportOf } from './status-report.js';
-import { statusJson, statusText } from './status-text.js';
+import { statusText } from './status-text.js';
 
 export const statusCommand: Command<Context> = {
   usage: '[options]',
@@ -29,7 +29,7 @@ export const statusCommand: Command<Context> = {
     try {
       const members = await listMembers(client, await findMembers(client));
       const report = reportOf({ clusterName: client.settings.clusterName, members, wantedCount });
-      say(flags.isOn('json') ? statusJson(report) : statusText(report));
+      say(flags.isOn('json') ? jsonText(report) : statusText(report));
       return report.isHealthy ? 0 : 1;
     } finally {
       await client.close();

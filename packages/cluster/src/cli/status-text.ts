@@ -21,11 +21,6 @@ export function statusText({ cluster, group, members, problems }: StatusReport):
   return [formatTable(head), formatTable([titles, ...rows]), end].join('\n\n');
 }
 
-/** The report as JSON. `JSON.stringify` alone leaves the controls from U+007F on as they are. */
-export function statusJson(report: StatusReport): string {
-  return escapeControls(JSON.stringify(report, undefined, 2), '\n');
-}
-
 function cellsOf(member: MemberReport): readonly string[] {
   const { name, state, isReady, canStop, role, appliedIndex, commitIndex, lag } = member;
   return [name, state, isReady, canStop, role, appliedIndex, commitIndex, lag].map((value) => {

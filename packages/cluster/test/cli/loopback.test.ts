@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,6 +7,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { createAuthority } from '../../../../test-support/certificate-authority.js';
 import { freePort } from '../../../../test-support/free-port.js';
 import { silentLogger, startCluster } from '../../src/index.js';
+import { BackupDecoder } from '../../src/node/backup/backup-format.js';
 import { listMachine } from '../simulated-cluster.js';
 import { runCommand } from './run-command.js';
 
@@ -61,6 +62,35 @@ test('status shows a group of three, and its members notice nothing', async () =
   });
   expect(events).toEqual([]);
   expect(members.flatMap(({ warnings }) => warnings)).toEqual([]);
+});
+
+test('backup replaces a file by a whole backup, and names a path that it cannot write', async () => {
+  const { members, groups, env } = await startGroup(1);
+  await groups[0].submit({ add: 'the last command' });
+  members[0].warnings.length = 0;
+  const file = await fileWith('an older backup');
+  const { code, stdout } = await runCommand(['backup', file, '-json'], env);
+  const bytes = await readFile(file);
+  const decoder = new BackupDecoder();
+  expect(Buffer.concat(decoder.push(bytes)).toString()).toContain('the last command');
+  expect(code).toBe(0);
+  expect(JSON.parse(stdout)).toEqual({ file, member: env.PEERS, ...decoder.end() });
+
+  const directory = await makeDirectory();
+  await symlink(directory, join(directory, 'link'), 'junction');
+  for (const [paths, text] of [
+    [[], 'it takes one argument'],
+    [[''], 'it takes one argument'],
+    [['-'], 'standard output'],
+    [[directory], 'give the path of a file'],
+    [[join(directory, 'link')], 'give the path of a file'],
+    [[join(directory, 'missing', 'file')], 'the backup was not saved as'],
+  ]) {
+    const result = await runCommand(['backup', ...paths], env);
+    expect(result).toEqual({ code: 2, stdout: '', stderr: expect.stringContaining(text) });
+  }
+  expect(await readdir(directory)).toEqual(['link']);
+  expect(members[0].warnings).toEqual([]);
 });
 
 describe('settings', () => {

@@ -34,13 +34,14 @@ export function runCommand(argv, env, machine = {}) {
   );
 }
 
-/** Adds the node `operator` to a simulated cluster, and gives a function that runs the command there. */
+/** Adds the node `operator` to a simulated cluster, on which `run` runs the command. */
 export async function operatorOf(sim) {
   const machine = {};
   sim.world.addNode('operator', ({ clock, disk, network, lookup }) => {
     Object.assign(machine, { clock, disk, network, lookup });
   });
   await sim.until(() => 'clock' in machine);
-  return (argv, env = {}) =>
-    runCommand(argv, { CLUSTER_NAME: 'app', PEERS: 'app', ...env }, machine);
+  const run = (argv, env = {}, changes = {}) =>
+    runCommand(argv, { CLUSTER_NAME: 'app', PEERS: 'app', ...env }, { ...machine, ...changes });
+  return { run, disk: machine.disk };
 }

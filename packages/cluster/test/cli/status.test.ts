@@ -1,6 +1,7 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { jsonText } from '../../src/cli/context.js';
 import { reportOf } from '../../src/cli/status-report.js';
-import { statusJson, statusText } from '../../src/cli/status-text.js';
+import { statusText } from '../../src/cli/status-text.js';
 import { Links } from '../../src/node/links.js';
 import { simulatedCluster } from '../simulated-cluster.js';
 import { operatorOf } from './run-command.js';
@@ -10,7 +11,7 @@ const containing = (text) => expect.stringContaining(text);
 async function settled(settings) {
   const sim = await simulatedCluster(settings).settle();
   await sim.sleep(2_000);
-  const run = await operatorOf(sim);
+  const { run } = await operatorOf(sim);
   const text = (flags = [], env = {}) => sim.run(() => run(['status', ...flags], env));
   const status = async (flags = [], env = {}) => {
     const { code, stdout, stderr } = await text(['-json', ...flags], env);
@@ -90,7 +91,7 @@ test('a member whose disk hangs lags, and says why', async () => {
 test('a group that waits for its first voters is not healthy', async () => {
   const sim = simulatedCluster({ count: 2 });
   await sim.sleep(5_000);
-  const run = await operatorOf(sim);
+  const { run } = await operatorOf(sim);
   const { code, stdout } = await sim.run(() => run(['status']));
   expect(code).toBe(1);
   expect(stdout).toContain(sim.at('n1').cluster.status().problem);
@@ -129,7 +130,7 @@ describe('without replicate', () => {
     sim.options.cluster.n1 = { port };
     sim.add('n1');
     await sim.settle();
-    const run = await operatorOf(sim);
+    const { run } = await operatorOf(sim);
     const { code, stdout } = await sim.run(() => run(['status']));
     expect({ code, stdout }).toEqual({ code: 0, stdout: containing(`:${port}`) });
   });
@@ -161,9 +162,9 @@ test('texts of members reach the terminal without control characters', () => {
   const status = { isReady: false, canStop: false, problem: text, memberCount: 1, server };
   const members = [{ name: text, state: 'answered', status }];
   const report = reportOf({ clusterName: 'app', members, wantedCount: undefined });
-  for (const output of [statusText(report), statusJson(report)]) {
+  for (const output of [statusText(report), jsonText(report)]) {
     expect(output.replaceAll('\n', '')).not.toMatch(/\p{Cc}/u);
     expect(output).not.toMatch(/^b/m);
   }
-  expect(JSON.parse(statusJson(report))).toEqual(report);
+  expect(JSON.parse(jsonText(report))).toEqual(report);
 });
