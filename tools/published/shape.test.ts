@@ -66,6 +66,10 @@ test('every entry point of every tarball loads by import and by require', () => 
   run(process.execPath, ['load.cjs'], scratch);
 });
 
+test('the tarball of the cluster installs its command', () => {
+  expect(run('npx', ['--no-install', 'konsul-cluster', 'help'], scratch)).toContain('backup');
+});
+
 test('every tarball carries its licence, its README and no sources of tests', () => {
   for (const name of names) {
     const listing = run('tar', ['-tzf', tarballs.get(name) ?? ''], scratch);

@@ -50,6 +50,7 @@ test('can be installed by npm', () => {
   run('npm', ['install', ...quiet, tarball], folder);
   expect(run(process.execPath, ['program.js'], folder)).toBe('function function true\n');
   expect(run('npx', ['--no-install', 'konsul', 'version'], folder)).toMatch(/^Konsul v\d/);
+  expect(run('npx', ['--no-install', 'konsul-cluster', 'help'], folder)).toContain('backup');
 });
 
 test.each(['pnp', 'node-modules'])('can be installed by Yarn 4 with %s', (linker) => {
