@@ -42,6 +42,7 @@ export interface Findings {
 
 const FAILED = 'it has failed. If it was replaced, give the number of members with -members';
 const OLD_RELEASE = 'it runs release 0.4, which does not report its status';
+const INCOMPLETE = 'this list may lack members; give a peer of a later release than 0.4';
 
 /** Puts the members' answers together, and judges them. An unknown status is a problem. */
 export function reportOf({ clusterName, members, wantedCount }: Findings): StatusReport {
@@ -56,6 +57,7 @@ export function reportOf({ clusterName, members, wantedCount }: Findings): Statu
       ? [`only ${livingCount} of ${wantedCount} members run`]
       : []),
     ...memberProblems(rows.filter(({ state }) => state !== 'failed' || wantedCount === undefined)),
+    ...(statuses.length === 0 ? [INCOMPLETE] : []),
   ];
   const group = newest && {
     id: newest.groupId ?? null,

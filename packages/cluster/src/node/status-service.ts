@@ -94,7 +94,7 @@ async function ask(links: Links, member: Member, timeoutMs: number): Promise<Lis
     if (isRpcError(error, 'UNKNOWN_METHOD')) return { name, state: 'old-release' };
     if (isRpcError(error, 'CANCELLED')) return { name, state: 'failed' };
     const isLate = isRpcError(error, 'DEADLINE_EXCEEDED');
-    const reason = isLate ? `no answer within ${timeoutMs / 1000} s` : reasonOf(error);
+    const reason = isLate ? `timed out after ${timeoutMs / 1000} s` : reasonOf(error);
     return { name, state: 'silent', reason };
   }
 }

@@ -147,7 +147,8 @@ describe('without replicate', () => {
     const { sim, status, nameOf } = await settled({ count: 1, expect: 0 });
     endOldRelease();
     const problems = [containing(`${nameOf('n1')}: it runs release 0.4`)];
-    expect(await status()).toMatchObject({ code: 1, problems });
+    const incomplete = containing('this list may lack members');
+    expect(await status()).toMatchObject({ code: 1, problems: [...problems, incomplete] });
     sim.add('n2');
     await sim.settle();
     const members = [{ state: 'old-release', isReady: null }, { state: 'answered' }];
