@@ -92,6 +92,25 @@ test.each(SEEDS)('a member whose public address changes turns unready (seed %d)'
   expect(sim.problemOf('n3')).toContain('Set advertise');
 });
 
+test('a member that nobody can dial is told that it misses messages', async () => {
+  let isMapped = true;
+  const route = (_, host) => (host === NOWHERE && isMapped ? sim.world.addressOf('n3') : host);
+  const sim = routedCluster({ advertise: { n3: NOWHERE }, route });
+  await sim.settle();
+  isMapped = false;
+  const heal = sim.world.partition([['n1', 'n2'], ['n3']]);
+  await sim.sleep(20_000);
+  heal();
+  await sim.until(() => sim.problemOf('n3') !== undefined);
+  await sim.sleep(10_000);
+  const events = [];
+  const topicAt = (name) => sim.at(name).cluster.topic('news');
+  topicAt('n3').subscribe((text) => events.push(text), { onGap: () => events.push('gap') });
+  topicAt('n1').publish('hello');
+  await sim.sleep(20_000);
+  expect(new Set(events)).toEqual(new Set(['gap']));
+});
+
 test.each(SEEDS)("a process with a member's address does it no harm (seed %d)", async (seed) => {
   const advertise = {};
   const sim = routedCluster({ seed, expect: 3, advertise });

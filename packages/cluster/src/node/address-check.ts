@@ -37,6 +37,8 @@ export interface AddressCheckParts {
   readonly links: Links;
   readonly host: Host;
   readonly viewMachine: () => MachineView;
+  /** Called after each check that finds a problem. */
+  readonly onProblem: () => void;
   readonly onFault: (error: unknown) => void;
 }
 
@@ -186,6 +188,7 @@ export class AddressCheck {
 
   #report(): void {
     const { problem } = this.#proof;
+    if (problem !== undefined) this.#parts.onProblem();
     if (problem === undefined) {
       this.#faults.clear('address', "no peer reports a problem with this member's address");
     } else if (problem.isFault) {

@@ -127,7 +127,13 @@ class RunningMember {
     this.#membership = membership;
     this.#links = links;
     this.#codec = codec;
-    this.#addressCheck = new AddressCheck({ ...parts, membership, links, onFault: this.#onFault });
+    this.#addressCheck = new AddressCheck({
+      ...parts,
+      membership,
+      links,
+      onProblem: () => this.#topics.reportUnreached(),
+      onFault: this.#onFault,
+    });
     this.#closing.addEventListener('abort', () => this.#addressCheck.stop());
     this.#discovery = new Discovery({
       ...parts,

@@ -98,6 +98,14 @@ export class Topics {
     };
   }
 
+  /** A member that nobody can dial gets no messages, but its own probes still find the senders alive. */
+  reportUnreached(): void {
+    const { membership, host } = this.#parts;
+    for (const { name } of this.#receivers.values())
+      if (name !== membership.name)
+        this.#executeReceiving({ type: 'gap', sender: name, untilMs: host.clock.nowMs() });
+  }
+
   /** Sends the waiting messages and a last batch, by which the others know that nothing is lost. */
   async close(): Promise<void> {
     this.#state = 'closing';
