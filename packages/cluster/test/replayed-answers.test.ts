@@ -1,12 +1,18 @@
 import { silentLogger } from '@konsul/runtime';
 import { expect, test } from 'vitest';
+import { Codec } from '../src/node/codec.js';
 import { openState } from '../src/node/copy/replicated-state.js';
 import { hostOf } from '../src/node/host.js';
 import { encodeCommand, encodeEntry, encodeLine, SEND_AGAIN } from '../src/wire/command-codec.js';
+import { encodePlain } from '../src/wire/json.js';
 import { listMachine } from './simulated-cluster.js';
 
 function entryOf(index, term) {
-  const line = encodeLine(index, undefined, encodeCommand(undefined, { add: 'a' }).text);
+  const line = encodeLine(
+    index,
+    undefined,
+    encodeCommand(undefined, encodePlain({ add: 'a' }), false),
+  );
   const head = { group: '', sender: 'run', floor: index };
   return { index, term, data: Buffer.from(encodeEntry(head, line, 0)) };
 }
@@ -19,7 +25,7 @@ test.each([
   const machine = listMachine();
   const host = hostOf({ logger: silentLogger }, () => 0);
   const hooks = { leadingTerm: () => term, isSkipped: () => false };
-  const { stateMachine } = await openState(machine, { directory: '/data', host, hooks });
+  const { stateMachine } = await openState(machine, { codec: new Codec(host), host, hooks });
   expect(await stateMachine.apply([entryOf(1, 1), entryOf(2, 2)])).toEqual(kept);
   expect(machine.items).toEqual(['a', 'a']);
 });

@@ -191,6 +191,9 @@ export class Submitter {
     } catch (error) {
       hasReachedLog = !isRpcError(error) || error.mayHaveRun;
       failure = attempt.signal.aborted ? 'the leader has changed' : reasonOf(error);
+      // A relay's reason is about the relay, although it says "this server".
+      if (relay !== undefined && !attempt.signal.aborted)
+        failure = `through ${relay.name}: ${failure}`;
       if (!attempt.signal.aborted) this.#isRelayed = relay === undefined && !isNotHere(error);
     }
     for (const command of commands) {
