@@ -59,6 +59,7 @@ type ReloadableKey =
   | 'applyBytesMax'
   | 'cacheBytesMax'
   | 'pendingReadsMax'
+  | 'commitNoticeDelayMs'
   | 'catchUpLagEntriesMax'
   | 'promotionRoundsMax';
 
@@ -79,6 +80,7 @@ const reloadableKeys: Readonly<Record<ReloadableKey, true>> = {
   applyBytesMax: true,
   cacheBytesMax: true,
   pendingReadsMax: true,
+  commitNoticeDelayMs: true,
   catchUpLagEntriesMax: true,
   promotionRoundsMax: true,
 };
@@ -148,6 +150,7 @@ const bounds: { readonly [Key in keyof RaftConfig]-?: readonly [min: number, max
   laggingBytesMax: [0, 1_048_576 * mebibyte],
   logBytesMax: [0, 1_048_576 * mebibyte],
   firstReplayEntriesMax: [0, Number.MAX_SAFE_INTEGER],
+  loneVoterDelayMs: [0, hourMs],
   catchUpLagEntriesMax: [0, 1_000_000_000],
   promotionRoundsMax: [1, 1_000],
   timeMultiplier: [0.01, 1_000],
@@ -219,7 +222,11 @@ function checkBounds(config: RaftConfigOptions): void {
 
 type RequiredKey = Exclude<
   keyof RaftConfig,
-  'firstReplayEntriesMax' | 'laggingBytesMax' | 'logBytesMax' | 'snapshotReplayMs'
+  | 'firstReplayEntriesMax'
+  | 'laggingBytesMax'
+  | 'logBytesMax'
+  | 'loneVoterDelayMs'
+  | 'snapshotReplayMs'
 >;
 
 function checkOrder(config: RaftConfig, low: RequiredKey, high: RequiredKey): void {

@@ -53,7 +53,7 @@ const rules: readonly string[] = [
   'R42 4.1: a server with a new address keeps its progress',
   'R43 6.2: contact counts from the time at which the answered message was sent',
   'R44: a leader whose own disk stalls steps down',
-  "R45 6.4: a read waits for a commit of the leader's term and for a round that began after the read",
+  "R45 6.4: a read waits for a commit of the leader's term and for a quorum's messages from after the read",
   'R46 6.4: the leader numbers the rounds, and its open reads fail when its leadership ends',
   'R47 6.4: a follower asks its leader for an index, and waits until it has applied that entry',
   'R48 6.4: freshness is confirmed for each read, not once for the leader',

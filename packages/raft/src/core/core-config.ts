@@ -136,6 +136,11 @@ export interface RaftCoreConfig {
    * even if the log still has them. With 0, a new server applies no old command. Default: no limit.
    */
   readonly firstReplayEntriesMax?: number;
+  /**
+   * The only voter of a group elects itself at most this long after its start. Default: it waits for
+   * an election timeout, like any other.
+   */
+  readonly loneVoterDelayMs?: number;
 }
 
 /** Defaults for a LAN of healthy machines: a new leader in well under a second. */

@@ -5,6 +5,7 @@ import { ConfigurationStack } from './configuration-stack.js';
 import type { RaftCoreConfig } from './core-config.js';
 import { drawElectionTimeoutMs } from './election-timeout.js';
 import type { HardState, SnapshotMetadata } from './entry.js';
+import { quorumValue } from './quorum.js';
 import { RaftLog } from './log.js';
 import { type Configuration, emptyConfiguration, isVoter } from './membership.js';
 import { Outbox } from './outbox.js';
@@ -178,7 +179,9 @@ export class RaftState {
       config.leaseClockRatioMax === 0 ? nowMs : nowMs + config.electionTimeoutMinMs;
     this.electionRetryMs = options.electionRetryMs;
     this.electionTimeoutMs = drawElectionTimeoutMs(config, rng);
-    this.electionDeadlineMs = nowMs + this.electionTimeoutMs;
+    const isAlone = quorumValue(this.configuration, (id) => Number(id === this.id)) === 1;
+    const delayMsMax = (isAlone ? config.loneVoterDelayMs : undefined) ?? Number.POSITIVE_INFINITY;
+    this.electionDeadlineMs = nowMs + Math.min(this.electionTimeoutMs, delayMsMax);
   }
 
   /** The membership in force: the latest in the log, committed or not. */

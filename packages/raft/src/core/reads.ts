@@ -12,7 +12,12 @@ export function failReads(state: RaftState, tokens: readonly number[], reason: R
   state.outbox.emit({ type: 'read-failed', tokens, reason });
 }
 
-function answerRemote(state: RaftState, batch: Pick<ReadBatch, 'remote'>, index?: number): void {
+/** Answers the requests of followers; without an index, it refuses them. */
+export function answerRemote(
+  state: RaftState,
+  batch: Pick<ReadBatch, 'remote'>,
+  index?: number,
+): void {
   for (const { from, readId } of batch.remote) {
     state.outbox.sendAfter(state.outbox.hardStatePosition, {
       type: 'read-index-response',

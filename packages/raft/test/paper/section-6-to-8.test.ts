@@ -432,6 +432,20 @@ describe('8 Client interaction', () => {
     expect(group.output.some((line) => line.startsWith('a: read 1'))).toBe(false);
   });
 
+  it("a follower's request confirms its read if it and the leader are a quorum (R45)", () => {
+    const answersAtOnce = (group: InteractionGroup, id: string): boolean => {
+      group.input(id, { type: 'read-index', token: 1 });
+      group.deliver(id, 'a');
+      return group.inflight.some((message) => message.type === 'read-index-response');
+    };
+    expect(answersAtOnce(settled('a', 'b', 'c'), 'b')).toBe(true);
+    expect(answersAtOnce(settled('a', 'b', 'c', 'd'), 'b')).toBe(false);
+    const group = new InteractionGroup({ voters: ['a', 'b', 'c'], learners: ['d'] });
+    group.elect('a');
+    group.stabilize();
+    expect(answersAtOnce(group, 'd')).toBe(false);
+  });
+
   it("an answer from before a follower's restart does not confirm its reads (R46)", () => {
     const group = settled('a', 'b', 'c');
     group.input('b', { type: 'read-index', token: 1 });
@@ -485,6 +499,14 @@ describe('8 Client interaction', () => {
     group.input('a', { type: 'read-index', token: 1 });
     for (let at = 0; at < 14; at += 1) group.tick('a');
     expect(group.output).toContain('a: read 1 failed: leadership-lost');
+  });
+
+  it('only the one voter of a group campaigns after loneVoterDelayMs', () => {
+    const firstDeadlineMs = (voters: string[], config = {}): number | undefined =>
+      new InteractionGroup({ voters, config }).member('a').core.nextDeadlineMs();
+    expect(firstDeadlineMs(['a'], { loneVoterDelayMs: 0 })).toBe(0);
+    expect(firstDeadlineMs(['a'])).toBeGreaterThan(0);
+    expect(firstDeadlineMs(['a', 'b'], { loneVoterDelayMs: 0 })).toBeGreaterThan(0);
   });
 
   it('a group of one reads without messages', () => {

@@ -24,6 +24,8 @@ export type PlantedBug =
   | 'suffix-kept-on-snapshot-mismatch'
   | 'read-round-reused'
   | 'read-without-round'
+  | 'read-by-any-pair'
+  | 'read-by-pair-of-new-leader'
   | 'lease-kept-over-transfer'
   | 'pre-vote-resets-timer';
 
@@ -200,6 +202,22 @@ export const plantedBugs: Readonly<Record<PlantedBug, readonly Patch[]>> = {
   /** A leader answers reads without asking its followers. */
   'read-without-round': [
     { file: 'reads.ts', from: 'round: leader.rounds.begin(state.nowMs),', to: 'round: 0,' },
+  ],
+  /** A leader takes itself and the follower that asks for a quorum, whatever the voters are. */
+  'read-by-any-pair': [
+    {
+      file: 'handlers/on-read-index.ts',
+      from: 'quorumValue(state.configuration, isInPair) === 1',
+      to: 'true',
+    },
+  ],
+  /** A leader answers a follower's read before it knows what earlier leaders have committed. */
+  'read-by-pair-of-new-leader': [
+    {
+      file: 'handlers/on-read-index.ts',
+      from: 'isQuorum && state.commitIndex >= leader.termStartIndex',
+      to: 'isQuorum',
+    },
   ],
   /** A leader keeps its lease after it has told a successor to campaign. */
   'lease-kept-over-transfer': [

@@ -141,6 +141,22 @@ const reading: Partial<FaultMix> = {
   inflightMessagesMax: 32,
 };
 
+/** Constant reads in a group of five, whose leader is often cut off together with a follower. */
+const readingApart: Partial<FaultMix> = {
+  ...reading,
+  serverCount: 5,
+  safetyMs: 20_000,
+  pauseRate: 0,
+  transferRate: 0,
+  partitionRate: 1.5,
+  partitionMaxMs: 1_500,
+  proposalRate: 50,
+  readRate: 100,
+  // A leader with a slow clock notices late that it has lost its quorum.
+  clockRatio: 3,
+  leaseClockRatioMax: 0,
+};
+
 /** Frequent transfers of leadership, with leases on. */
 const handing: Partial<FaultMix> = {
   ...turmoil,
@@ -205,6 +221,8 @@ export const bugHunts: readonly BugHunt[] = [
   },
   { bug: 'read-round-reused', rule: 'R46', seedsMax: 20, focus: reading, isFast: false },
   { bug: 'read-without-round', rule: 'R45', seedsMax: 30, focus: reading, isFast: false },
+  { bug: 'read-by-any-pair', rule: 'R45', seedsMax: 20, focus: readingApart, isFast: false },
+  { bug: 'read-by-pair-of-new-leader', rule: 'R45', seedsMax: 20, focus: reading, isFast: false },
   { bug: 'lease-kept-over-transfer', rule: 'R49', seedsMax: 40, focus: handing, isFast: true },
   { bug: 'pre-vote-resets-timer', rule: 'R14', seedsMax: 3, isFast: true },
 ];
@@ -221,6 +239,7 @@ export const focuses: Readonly<Record<string, Partial<FaultMix>>> = {
   coups,
   quietCoups,
   reading,
+  readingApart,
   handing,
   shedding,
 };

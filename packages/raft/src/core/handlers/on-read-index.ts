@@ -3,8 +3,9 @@ import { contradictsCommit, noteDivergence } from '../divergence.js';
 import type { ReadIndexInput } from '../input.js';
 import { leaseEndMs } from '../lease.js';
 import type { ReadIndexRequest, ReadIndexResponse } from '../message.js';
+import { quorumValue } from '../quorum.js';
 import type { RaftState } from '../raft-state.js';
-import { confirmReads, failReads } from '../reads.js';
+import { answerRemote, confirmReads, failReads } from '../reads.js';
 import type { LeaderRole } from '../roles.js';
 import { becomeFollower } from '../transitions.js';
 
@@ -43,23 +44,19 @@ export function onReadIndexRequest(state: RaftState, request: ReadIndexRequest):
   const isFull =
     leader.type === 'leader' && leader.waitingRemote.length >= state.config.pendingReadsMax;
   if (leader.type !== 'leader' || isFull) {
-    refuse(state, request);
+    answerRemote(state, { remote: [request] });
+    return;
+  }
+  // Neither server knew a later term when the read began. If the two are a quorum, no later leader had
+  // been elected by then, so the request proves as much as a round of heartbeats.
+  const isInPair = (id: string): number => Number(id === state.id || id === request.from);
+  const isQuorum = quorumValue(state.configuration, isInPair) === 1;
+  if (isQuorum && state.commitIndex >= leader.termStartIndex) {
+    answerRemote(state, { remote: [request] }, state.commitIndex);
     return;
   }
   noteWaiting(state, leader);
   leader.waitingRemote.push({ from: request.from, readId: request.readId });
-}
-
-function refuse(state: RaftState, request: ReadIndexRequest): void {
-  state.outbox.sendAfter(state.outbox.hardStatePosition, {
-    type: 'read-index-response',
-    from: state.id,
-    to: request.from,
-    term: state.term,
-    readId: request.readId,
-    isConfirmed: false,
-    index: 0,
-  });
 }
 
 /**
