@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { simulatedCluster } from './simulated-cluster.js';
 
 /** Each process subscribes at its start, and notes messages and gaps in `heard`. */
-function withTopic(count = 3) {
+function withTopic(count = 3, seed = 1) {
   const onStart = (process) => {
     process.heard = [];
     process.topic = process.cluster.topic('news', z.union([z.number(), z.string()]));
@@ -11,7 +11,7 @@ function withTopic(count = 3) {
       onGap: () => process.heard.push('gap'),
     });
   };
-  return simulatedCluster({ count, expect: 0, onStart }).settle();
+  return simulatedCluster({ seed, count, expect: 0, onStart }).settle();
 }
 
 const numbers = (from, to) => Array.from({ length: to - from }, (_, at) => from + at);
@@ -151,3 +151,21 @@ test('a subscription that a listener makes begins with the next message', async 
   await publishFor(sim, 'n1', [1, 2], 100);
   expect(heard).toEqual([1, 2]);
 });
+
+test.each([1, 2, 3, 4, 5])(
+  'a stream that breaks loses and repeats nothing, seed %i',
+  async (seed) => {
+    const sim = await withTopic(3, seed);
+    await publishFor(sim, 'n1', numbers(0, 40 + seed), 20);
+    const heal = sim.world.partition([['n1', 'n2'], ['n3']]);
+    await publishFor(sim, 'n1', numbers(40 + seed, 100), 10 * seed);
+    heal();
+    await publishFor(sim, 'n1', numbers(100, 300), 100);
+    // The streams have ended after this pause, and the next ones carry messages while the sender closes.
+    await sim.sleep(30_000);
+    await publishFor(sim, 'n1', numbers(300, 400), 5);
+    await sim.close('n1');
+    await sim.sleep(20_000);
+    for (const { heard } of sim.running()) expect(heard).toEqual(numbers(0, 400));
+  },
+);

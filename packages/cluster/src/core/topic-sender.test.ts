@@ -135,3 +135,59 @@ describe('closing', () => {
     expect(tell('not-sent', 'a', 300)).toEqual([CLOSED]);
   });
 });
+
+describe('a stream', () => {
+  const write = (first, messages) => ({ type: 'write', run: 'a', first, messages });
+  function streaming() {
+    const sender = senderTo('a');
+    expect(sender.tell('stream-up', 'a')).toEqual([]);
+    const confirm = (end) => [
+      ...sender.core.step({ type: 'receipt', run: 'a', end }, 0),
+      ...sender.core.flush(0),
+    ];
+    return { ...sender, confirm };
+  }
+
+  test('needs no answers, and a batch repeats what no receipt has confirmed', () => {
+    const { tell, publish, confirm } = streaming();
+    expect(publish(['p'])).toEqual([write(0, ['p'])]);
+    expect(publish(['q', 'r'])).toEqual([write(1, ['q', 'r'])]);
+    expect(confirm(1)).toEqual([]);
+    expect(confirm(0)).toEqual([]);
+    expect(tell('stream-down', 'a')).toEqual([send('a', 1, ['q', 'r'])]);
+    expect(tell('stream-up', 'a')).toEqual([]);
+    expect(publish(['s'])).toEqual([]);
+    expect(tell('sent', 'a')).toEqual([write(3, ['s'])]);
+  });
+
+  test('carries 1 MiB without a receipt, in batches of 256 KiB', () => {
+    const { publish, confirm } = streaming();
+    const texts = ['0', '1', '2', '3', '4', '5'];
+    expect(publish(texts, { bytes: 256 * KIB })).toEqual(
+      [0, 1, 2, 3].map((at) => write(at, [`${at}`])),
+    );
+    expect(confirm(1)).toEqual([write(4, ['4'])]);
+    expect(confirm(5)).toEqual([write(5, ['5'])]);
+  });
+
+  test('leaves gaps and the last batch to calls', () => {
+    const { tell, publish, confirm } = streaming();
+    expect(publish(['0', '1', '2', '3'], { bytes: QUARTER_BYTES })).toEqual([write(0, ['0'])]);
+    expect(publish(['4', '5'], { bytes: QUARTER_BYTES })).toEqual([
+      { type: 'overrun', run: 'a' },
+      send('a', 2, ['2']),
+    ]);
+    expect(confirm(1)).toEqual([]);
+    expect(tell('sent', 'a')).toEqual([write(3, ['3'])]);
+    expect(tell('close')).toEqual([send('a', 3, ['3'])]);
+    expect(confirm(4)).toEqual([]);
+    expect(tell('sent', 'a')).toEqual([send('a', 4, ['4'])]);
+    expect(tell('sent', 'a')).toEqual([send('a', 5, ['5'], { isLast: true })]);
+  });
+
+  test('of a receiver that is gone changes nothing', () => {
+    const { tell, publish, confirm } = streaming();
+    tell('receiver-down', 'a');
+    expect([confirm(1), tell('stream-up', 'a'), publish(['p'])]).toEqual([[], [], []]);
+  });
+});

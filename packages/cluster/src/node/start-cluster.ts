@@ -142,7 +142,7 @@ class RunningMember {
       onMet: (place, memberName) => this.#addressCheck.onMet(place, memberName),
     });
     this.#calls = new Calls({ methods, links, membership, codec, host });
-    this.#topics = new Topics({ links, membership, codec, host, onFault: this.#onFault });
+    this.#topics = new Topics({ port, links, membership, codec, host, onFault: this.#onFault });
     this.#changes = new Changes(host.clock, READY_POLL_MS);
     serveStatus({
       links,

@@ -1,7 +1,13 @@
 import { createOccasionalLog, Driver, type OccasionalLog, option, pick } from '@konsul/runtime';
 import type { MessageSource, SubscribeOptions, Topic } from '../cluster.js';
 import type { Member } from '../core/member.js';
-import { type ReceiverEffect, type ReceiverInput, TopicReceiver } from '../core/topic-receiver.js';
+import type { TopicBatch } from '../core/topic-batch.js';
+import {
+  type Publisher,
+  type ReceiverEffect,
+  type ReceiverInput,
+  TopicReceiver,
+} from '../core/topic-receiver.js';
 import { type SenderEffect, type SenderInput, TopicSender } from '../core/topic-sender.js';
 import { closedError, reasonOf } from '../errors.js';
 import { checkArgument, checked, OWN_PREFIX, schemaRule, shortText } from '../options.js';
@@ -9,6 +15,7 @@ import { type Schema, validated } from '../schema.js';
 import { checkedSize, decodeValue } from '../wire/json.js';
 import {
   decodeBatch,
+  decodeStreamBatch,
   encodeBatch,
   encodeMessage,
   type TopicMessage,
@@ -18,16 +25,20 @@ import type { Codec } from './codec.js';
 import type { Host } from './host.js';
 import { type Links, notHere, passOn } from './links.js';
 import type { MemberChange, Membership } from './membership.js';
+import type { Port } from './port.js';
+import { TopicStreams } from './topic-streams.js';
 import { Changes } from './waiting.js';
 
 const METHOD = `${OWN_PREFIX}topic`;
 const SEND_TIMEOUT_MS = 5_000;
 const FLUSH_MS = 3_000;
-const NO_BYTES = new Uint8Array(0);
+/** The answer to a batch. Release 0.4 answers with nothing, since it takes no streams. */
+const TAKES_STREAMS = Uint8Array.of(1);
 const NAME_RULE = shortText(256);
 const SUBSCRIBE_RULES = { required: {}, optional: { onGap: option.callback } };
 
 export interface TopicsParts {
+  readonly port: Port;
   readonly links: Links;
   readonly membership: Membership;
   readonly codec: Codec;
@@ -52,6 +63,7 @@ export class Topics {
   readonly #subscriptions = new Map<string, Set<Subscription>>();
   readonly #occasionalLog: OccasionalLog;
   readonly #changes: Changes;
+  readonly #streams: TopicStreams;
   #state: 'running' | 'closing' | 'closed' = 'running';
 
   constructor(parts: TopicsParts) {
@@ -69,6 +81,13 @@ export class Topics {
       ...common,
       core: new TopicReceiver<TopicMessage>(),
       execute: (effect) => this.#executeReceiving(effect),
+    });
+    this.#streams = new TopicStreams({
+      port: parts.port,
+      clock,
+      own: { name: parts.membership.name, run: parts.membership.run },
+      toSender: (input) => this.#sender.input(input),
+      onBatch: (from, batch) => this.#take(from, batch),
     });
     parts.links.handle(METHOD, (_, body) => this.#onBatch(body));
     parts.membership.onChange((changes) => {
@@ -118,6 +137,7 @@ export class Topics {
     this.#state = 'closed';
     this.#sender.stop();
     this.#receiver.stop();
+    void this.#streams.close();
   }
 
   #subscribe(subscription: Subscription): () => void {
@@ -136,6 +156,9 @@ export class Topics {
     if (type === 'joined') this.#receivers.set(run, member);
     else this.#receivers.delete(run);
     this.#sender.input({ type: type === 'joined' ? 'receiver-up' : 'receiver-down', run });
+    // This member takes its own messages directly, as over a stream that never breaks.
+    if (name === this.#parts.membership.name) this.#sender.input({ type: 'stream-up', run });
+    else this.#streams.drop(run);
     this.#receiver.input({
       type: type === 'joined' ? 'sender-up' : `sender-${type}`,
       from: { name, run },
@@ -150,12 +173,24 @@ export class Topics {
     }
     const to = this.#receivers.get(effect.run);
     if (to === undefined) return;
-    if (effect.type === 'send') {
-      void this.#send(to, effect);
+    if (effect.type === 'send') void this.#send(to, effect);
+    else if (effect.type === 'write') this.#write(to, effect);
+    else {
+      const message =
+        'a member takes messages too slowly, and loses some; its subscribers get onGap';
+      this.#occasionalLog.warn(to.name, message, { member: to.name });
+    }
+  }
+
+  #write(to: Member, { run, first, messages }: Extract<SenderEffect, { type: 'write' }>): void {
+    if (run !== this.#parts.membership.run) {
+      this.#streams.write(run, first, messages);
       return;
     }
-    const message = 'a member takes messages too slowly, and loses some; its subscribers get onGap';
-    this.#occasionalLog.warn(to.name, message, { member: to.name });
+    // In a later turn, so that the other members' bytes leave before the own subscribers run.
+    const batch = decodeStreamBatch([first, JSON.parse(`[${messages.join(',')}]`)]);
+    this.#receiver.input({ type: 'batch', from: to, batch });
+    this.#sender.input({ type: 'receipt', run, end: first + messages.length });
   }
 
   async #send(to: Member, effect: Extract<SenderEffect, { type: 'send' }>): Promise<void> {
@@ -166,12 +201,14 @@ export class Topics {
     const relay = effect.isRelayed
       ? pick(host.rng, membership.living().filter(isThird))
       : undefined;
-    const isSent = await links.call(relay ?? to, METHOD, body, { timeoutMs: SEND_TIMEOUT_MS }).then(
-      () => true,
-      () => false,
-    );
+    const answer = await links
+      .call(relay ?? to, METHOD, body, { timeoutMs: SEND_TIMEOUT_MS })
+      .catch(() => undefined);
     if (this.#receivers.get(to.run) !== to) return;
-    this.#sender.input({ type: isSent ? 'sent' : 'not-sent', run: to.run });
+    this.#sender.input({ type: answer === undefined ? 'not-sent' : 'sent', run: to.run });
+    const isDirect = relay === undefined && to.name !== from.name;
+    if (isDirect && this.#state === 'running' && answer?.[0] === TAKES_STREAMS[0])
+      this.#streams.noteCall(to);
   }
 
   async #onBatch(body: Uint8Array): Promise<Uint8Array> {
@@ -182,10 +219,14 @@ export class Topics {
       if (receiver === undefined) throw notHere(`${to} is no member`);
       return links.call(receiver, METHOD, body, { timeoutMs: SEND_TIMEOUT_MS }).catch(passOn);
     }
+    this.#take(from, batch);
+    return TAKES_STREAMS;
+  }
+
+  /** Delivers before the answer or the receipt, so that a slow subscriber makes its senders wait. */
+  #take(from: Publisher, batch: TopicBatch<TopicMessage>): void {
     this.#receiver.input({ type: 'batch', from, batch });
-    // Deliver before the answer, so that a slow subscriber makes its senders wait.
     this.#receiver.settle();
-    return NO_BYTES;
   }
 
   #executeReceiving(effect: ReceiverEffect<TopicMessage>): void {

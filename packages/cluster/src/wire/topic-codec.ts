@@ -1,7 +1,10 @@
+import { FRAME_HEADER_BYTES, writeFrameLength } from '@konsul/rpc';
 import type { TopicBatch } from '../core/topic-batch.js';
 import type { Publisher } from '../core/topic-receiver.js';
 import { type Json, textOfBytes } from './json.js';
 import { revive, VALUE_MARK } from './typed-json.js';
+
+const NO_BATCH = 'the body is no batch of messages';
 
 /** The list is empty for undefined. Only members with the typed codec are sent a typed value. */
 export type TopicMessage = readonly [topic: string, value: readonly unknown[], hasMarks?: 1];
@@ -30,11 +33,35 @@ export function encodeBatch({ messages, ...head }: AddressedBatch<string>): Uint
 export function decodeBatch(bytes: Uint8Array): AddressedBatch<TopicMessage> {
   const [head, messages] = JSON.parse(textOfBytes(bytes)) as [AddressedBatch<never>, unknown];
   const { from, first, skippedAgeMs } = head;
-  const isBatch =
-    typeof from.run === 'string' &&
-    Number.isFinite(first + skippedAgeMs) &&
-    Array.isArray(messages) &&
-    messages.every((message) => Array.isArray(message) && Array.isArray(message[1]));
-  if (!isBatch) throw new Error('the body is no batch of messages');
+  const isSound = typeof from.run === 'string' && Number.isFinite(first + skippedAgeMs);
+  if (!isSound || !isMessageList(messages)) throw new Error(NO_BATCH);
   return { ...head, messages };
+}
+
+// A stream carries frames of JSON: first the sender and the receiver's run, and then the number of a
+// message with a list of messages. The other direction carries receipts, each the number of a message.
+
+export function encodeStreamFrame(json: string): Uint8Array {
+  const bytes = Buffer.byteLength(json);
+  const frame = Buffer.allocUnsafe(FRAME_HEADER_BYTES + bytes);
+  writeFrameLength(frame, bytes);
+  frame.write(json, FRAME_HEADER_BYTES);
+  return frame;
+}
+
+export function encodeStreamBatch(first: number, messages: readonly string[]): Uint8Array {
+  return encodeStreamFrame(`[${first},[${messages.join(',')}]]`);
+}
+
+export function decodeStreamBatch(parsed: unknown): TopicBatch<TopicMessage> {
+  const [first, messages] = parsed as [number, unknown];
+  if (!Number.isSafeInteger(first) || !isMessageList(messages)) throw new Error(NO_BATCH);
+  return { first, skippedAgeMs: 0, isLast: false, messages };
+}
+
+function isMessageList(value: unknown): value is TopicMessage[] {
+  return (
+    Array.isArray(value) &&
+    value.every((message) => Array.isArray(message) && Array.isArray(message[1]))
+  );
 }
