@@ -39,6 +39,7 @@ test('a leader that cannot confirm its majority answers no read', async () => {
 test('a command that has reached the log may have run, although later attempts reach nobody', async () => {
   const sim = await simulatedCluster().settle();
   const [leader, [sender, other]] = [sim.leader(), sim.followers()];
+  const unblock = sim.world.block([leader.name], [sender.name]);
   // A command also counts as `mayHaveRun` during an attempt, so they end at different instants.
   const outcomes = [1_500, 1_730, 1_960, 2_190].map((timeoutMs) =>
     sender.group.submit({ add: 'a' }, { timeoutMs }).catch((error) => error),
@@ -46,6 +47,7 @@ test('a command that has reached the log may have run, although later attempts r
   const { lastIndex } = leader.group.status().raft;
   await sim.world.runUntilAsync(() => other.group.status().raft.lastIndex > lastIndex, 1_000);
   for (const { name } of [leader, other]) sim.world.crash(name, { type: 'process' });
+  unblock();
   for (const outcome of await sim.run(() => Promise.all(outcomes)))
     expect(outcome).toMatchObject({ code: 'TIMEOUT', mayHaveRun: true });
 });

@@ -23,6 +23,9 @@ import type { GroupServer } from './group-server.js';
 const SUBMIT_METHOD = `${OWN_PREFIX}submit`;
 /** Passes commands on to the leader, for a member whose own link to it is broken. */
 const RELAY_METHOD = `${OWN_PREFIX}relay`;
+/** Has one answer, where a stream needs a second packet for its end. The outcomes fit into a frame. */
+const FEW_METHOD = `${OWN_PREFIX}submit-few`;
+const FEW_COUNT_MAX = 8;
 const PART_LENGTH = 64 * 1024;
 
 export interface CommandServiceParts {
@@ -40,7 +43,12 @@ export class CommandService {
 
   constructor(parts: CommandServiceParts) {
     this.#parts = parts;
-    parts.links.handle(SUBMIT_METHOD, (_, body) => bytesOf(this.#propose(decodeCommands(body))));
+    parts.links.handle(SUBMIT_METHOD, (_, body) =>
+      bytesOf(this.#proposeInParts(decodeCommands(body))),
+    );
+    parts.links.handle(FEW_METHOD, async (_, body) =>
+      Buffer.from(`[${(await this.#propose(decodeCommands(body))).join(',')}]`),
+    );
     parts.links.handle(RELAY_METHOD, ({ deadlineMs, cancellation }, body) =>
       bytesOf(this.#relay(decodeCommands(body), { timeoutMs: deadlineMs, signal: cancellation })),
     );
@@ -50,9 +58,12 @@ export class CommandService {
   send(batch: CommandBatch, attempt: Attempt, relay?: Member): AsyncIterable<string> {
     const { server, links } = this.#parts;
     const { isLeading, leader, problem } = server.status;
-    if (isLeading) return this.#propose(batch);
+    if (isLeading) return this.#proposeInParts(batch);
     const to = relay ?? leader;
     if (to === undefined) throw notHere(problem ?? 'no leader is known');
+    // Release 0.4 lacks the method.
+    if (to === leader && leader.server.comparesCopies && batch.lines.length <= FEW_COUNT_MAX)
+      return textOf(links.call(to, FEW_METHOD, encodeCommands(batch), attempt));
     const method = relay === undefined ? SUBMIT_METHOD : RELAY_METHOD;
     return textsOf(links.stream(to, method, encodeCommands(batch), attempt));
   }
@@ -65,7 +76,7 @@ export class CommandService {
     }
   }
 
-  async *#propose(batch: CommandBatch): AsyncGenerator<string> {
+  async #propose(batch: CommandBatch): Promise<string[]> {
     const { server, succession, host } = this.#parts;
     // The entries of earlier leaders may show that this copy differs.
     if (server.status.isLeading && !server.isCurrentLeader())
@@ -76,10 +87,15 @@ export class CommandService {
     if (!server.isCurrentLeader()) throw notHere('the leader has changed');
     if (!succession.takesCommands) throw notHere('the leader is handing over');
     const nowMs = host.clock.wallMs();
-    const proposals = batch.lines.map((line) => this.#proposeOne(encodeEntry(batch, line, nowMs)));
+    return Promise.all(
+      batch.lines.map((line) => this.#proposeOne(encodeEntry(batch, line, nowMs))),
+    );
+  }
+
+  async *#proposeInParts(batch: CommandBatch): AsyncGenerator<string> {
     let part: string[] = [];
     let length = 0;
-    for (const outcome of await Promise.all(proposals)) {
+    for (const outcome of await this.#propose(batch)) {
       if (length >= PART_LENGTH) {
         yield `[${part.join(',')}]`;
         [part, length] = [[], 0];
@@ -113,6 +129,10 @@ export class CommandService {
 
 async function* bytesOf(texts: AsyncIterable<string>): AsyncGenerator<Uint8Array> {
   for await (const text of texts) yield Buffer.from(text);
+}
+
+async function* textOf(answer: Promise<Uint8Array>): AsyncGenerator<string> {
+  yield textOfBytes(await answer);
 }
 
 async function* textsOf(parts: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
