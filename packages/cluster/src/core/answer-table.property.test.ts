@@ -13,7 +13,7 @@ test('no command and no id runs twice, and a table that is rebuilt from records 
   fc.assert(
     fc.property(fc.array(identities, { maxLength: 60 }), (commands) => {
       const stored = new Map();
-      const sink = (key, value) =>
+      const change = (key, value) =>
         value === undefined ? stored.delete(key) : stored.set(key, value);
       const table = new AnswerTable();
       const runs = [];
@@ -25,9 +25,10 @@ test('no command and no id runs twice, and a table that is rebuilt from records 
           );
           return `answer ${index}`;
         });
-        expect(new AnswerTable(stored, sink).once(command, index, () => `answer ${index}`)).toBe(
-          answer,
-        );
+        const loading = AnswerTable.load(stored, { change });
+        let step = loading.next();
+        while (!step.done) step = loading.next();
+        expect(step.value.once(command, index, () => `answer ${index}`)).toBe(answer);
       });
       expect(new Set(runs).size).toBe(runs.length);
       expect(new Map(table.records())).toEqual(stored);

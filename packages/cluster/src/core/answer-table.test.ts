@@ -6,8 +6,12 @@ const MIB = 1024 * 1024;
 /** A table, and the records that its sink has stored. */
 function tableOf(records = []) {
   const stored = new Map(records);
-  const sink = (key, value) => (value === undefined ? stored.delete(key) : stored.set(key, value));
-  const table = new AnswerTable(records, sink);
+  const change = (key, value) =>
+    value === undefined ? stored.delete(key) : stored.set(key, value);
+  const loading = AnswerTable.load(records, { change, dropId: (key) => stored.delete(key) });
+  let step = loading.next();
+  while (!step.done) step = loading.next();
+  const table = step.value;
   let index = 100;
   const once = (answer, { sender = 'a', number = 0, floor = 0, id = null } = {}) =>
     table.once({ sender, number, floor, id }, ++index, () => answer);
@@ -47,8 +51,18 @@ test('the records have the form that released snapshots hold', () => {
   once('two words', { number: 4, floor: 3, id: 'x y' });
   expect([...table.records()]).toEqual(records);
   expect(stored).toEqual(new Map(records));
-  expect([...new AnswerTable(records).records()]).toEqual(records);
+  expect([...tableOf(records).table.records()]).toEqual(records);
   expect([...new AnswerTable().records()]).toEqual([]);
+});
+
+test('records are an image of the instant of the call, and load oldest first from any order', () => {
+  const { table, once } = tableOf();
+  for (let number = 0; number < 3_000; number += 1)
+    once('a', { number, floor: number, id: `${number}` });
+  const [image, expected] = [table.records(), [...table.records()]];
+  once('later', { number: 3_000, floor: 3_000, id: 'later' });
+  expect([...image]).toEqual(expected);
+  expect([...tableOf(expected.toSorted()).table.records()]).toEqual(expected);
 });
 
 // Every member must forget the same rows at the same command, so the exact limits matter.

@@ -5,6 +5,8 @@ const SENDER_COUNT_MAX = 1_000;
 /** A table is cut back only once it is this much too large, so that each pass removes many rows. */
 const SLACK = 1.1;
 const ROW_SIZE = 32;
+/** Records are sorted in groups of this many indexes, so that no step of loading is long. */
+const GROUP_SPAN = 1_024;
 
 /** Identifies a command, however often it is sent. */
 export interface CommandIdentity {
@@ -18,8 +20,13 @@ export interface CommandIdentity {
   readonly id: string | null;
 }
 
-/** A changed record; undefined for a deleted one. */
-export type RecordSink = (key: string, value: string | undefined) => void;
+/** Follows the changes of a table's records. */
+export interface RecordSink {
+  /** @param value - undefined for a deleted record. */
+  change(key: string, value: string | undefined): void;
+  /** Ids go by the thousand, the oldest first. No id at or below `index` is left. */
+  dropId(key: string, index: number): void;
+}
 
 interface Row {
   readonly index: number;
@@ -43,23 +50,39 @@ export class AnswerTable {
   readonly #senders = new Map<string, Sender>();
   /** By the JSON of the id, oldest first. */
   readonly #ids = new Map<string, Row>();
-  readonly #sink: RecordSink | undefined;
+  #sink: RecordSink | undefined;
   #senderSize = 0;
   #idSize = 0;
 
-  /** @param sink - gets every later change of the records. */
-  constructor(records: Iterable<readonly [string, string]> = [], sink?: RecordSink) {
-    const rows = [...records].map(([key, value]) => {
+  /**
+   * Builds a table from records in any order. It yields the size of each record that it has handled,
+   * so that the caller can pause.
+   *
+   * @param sink - gets every later change of the records.
+   */
+  static *load(
+    records: Iterable<readonly [string, string]>,
+    sink?: RecordSink,
+  ): Generator<number, AnswerTable> {
+    const table = new AnswerTable();
+    const groups = new Map<number, (Row & { readonly key: string })[]>();
+    for (const [key, value] of records) {
       const blank = value.indexOf(' ');
-      return { key, index: Number(value.slice(0, blank)), answer: value.slice(blank + 1) };
-    });
-    for (const { key, index, answer } of rows.sort((a, b) => a.index - b.index)) {
-      const [kind, name = '', number] = key.split(' ');
-      if (kind === 'id') this.#addId(key.slice('id '.length), { index, answer });
-      if (kind === 'answer') this.#addAnswer(name, Number(number), { index, answer });
-      if (kind === 'sender') Object.assign(this.#sender(name), { index, floor: Number(answer) });
+      const index = indexOfRecord(value);
+      const group = Math.floor(index / GROUP_SPAN);
+      const rows = groups.get(group) ?? [];
+      groups.set(group, rows);
+      rows.push({ key, index, answer: value.slice(blank + 1) });
+      yield value.length;
     }
-    this.#sink = sink;
+    for (const group of Float64Array.from(groups.keys()).sort()) {
+      for (const { key, index, answer } of groups.get(group)?.sort(byIndex) ?? []) {
+        table.#add(key, { index, answer });
+        yield 0;
+      }
+    }
+    table.#sink = sink;
+    return table;
   }
 
   /**
@@ -83,14 +106,32 @@ export class AnswerTable {
     return row.answer;
   }
 
-  /** The whole table, in the form that the constructor takes. */
-  *records(): Generator<[string, string]> {
-    for (const [id, { index, answer }] of this.#ids) yield [`id ${id}`, `${index} ${answer}`];
-    for (const [name, sender] of this.#senders) {
-      yield [`sender ${name}`, `${sender.index} ${sender.floor}`];
-      for (const [number, { index, answer }] of sender.rows)
-        yield [`answer ${name} ${number}`, `${index} ${answer}`];
+  /** The whole table as it is at the call, in the form that `load` takes. It may be read later. */
+  records(): Iterable<[string, string]> {
+    // Rows never change, and copying the lists is far cheaper than making their texts.
+    const [ids, idRows] = [Array.from(this.#ids.keys()), Array.from(this.#ids.values())];
+    const senders = [...this.#senders].map(([name, { index, floor, rows }]) => {
+      return { name, index, floor, numbers: [...rows.keys()], rows: [...rows.values()] };
+    });
+    return (function* (): Generator<[string, string]> {
+      for (const [at, row] of idRows.entries()) yield [`id ${ids[at]}`, textOf(row)];
+      for (const { name, index, floor, numbers, rows } of senders) {
+        yield [`sender ${name}`, `${index} ${floor}`];
+        for (const [at, row] of rows.entries())
+          yield [`answer ${name} ${numbers[at]}`, textOf(row)];
+      }
+    })();
+  }
+
+  #add(key: string, row: Row): void {
+    if (isIdKey(key)) {
+      this.#addId(key.slice('id '.length), row);
+      return;
     }
+    const [kind, name = '', number] = key.split(' ');
+    if (kind === 'answer') this.#addAnswer(name, Number(number), row);
+    if (kind === 'sender')
+      Object.assign(this.#sender(name), { index: row.index, floor: Number(row.answer) });
   }
 
   #sender(name: string): Sender {
@@ -102,13 +143,13 @@ export class AnswerTable {
   #addAnswer(name: string, number: number, row: Row): void {
     this.#sender(name).rows.set(number, row);
     this.#senderSize += ROW_SIZE + row.answer.length;
-    this.#sink?.(`answer ${name} ${number}`, `${row.index} ${row.answer}`);
+    this.#sink?.change(`answer ${name} ${number}`, textOf(row));
   }
 
   #addId(id: string, row: Row): void {
     this.#ids.set(id, row);
     this.#idSize += id.length + row.answer.length;
-    this.#sink?.(`id ${id}`, `${row.index} ${row.answer}`);
+    this.#sink?.change(`id ${id}`, textOf(row));
   }
 
   #raiseFloor(name: string, floor: number): void {
@@ -119,7 +160,7 @@ export class AnswerTable {
       for (let number = sender.floor; number < floor; number += 1) this.#dropAnswer(name, number);
     }
     sender.floor = Math.max(sender.floor, floor);
-    this.#sink?.(`sender ${name}`, `${sender.index} ${sender.floor}`);
+    this.#sink?.change(`sender ${name}`, `${sender.index} ${sender.floor}`);
   }
 
   #dropAnswer(name: string, number: number): void {
@@ -128,7 +169,7 @@ export class AnswerTable {
     if (row === undefined) return;
     rows?.delete(number);
     this.#senderSize -= ROW_SIZE + row.answer.length;
-    this.#sink?.(`answer ${name} ${number}`, undefined);
+    this.#sink?.change(`answer ${name} ${number}`, undefined);
   }
 
   #trim(): void {
@@ -138,11 +179,11 @@ export class AnswerTable {
   }
 
   #trimIds(): void {
-    for (const [id, { answer }] of this.#ids) {
+    for (const [id, { index, answer }] of this.#ids) {
       if (this.#ids.size <= ID_COUNT_MAX && this.#idSize <= SIZE_MAX) return;
       this.#ids.delete(id);
       this.#idSize -= id.length + answer.length;
-      this.#sink?.(`id ${id}`, undefined);
+      this.#sink?.dropId(`id ${id}`, index);
     }
   }
 
@@ -152,7 +193,7 @@ export class AnswerTable {
     for (const [name, { rows }] of newestFirst.slice(SENDER_COUNT_MAX)) {
       for (const number of rows.keys()) this.#dropAnswer(name, number);
       this.#senders.delete(name);
-      this.#sink?.(`sender ${name}`, undefined);
+      this.#sink?.change(`sender ${name}`, undefined);
     }
   }
 
@@ -166,4 +207,21 @@ export class AnswerTable {
       this.#raiseFloor(name, number + 1);
     }
   }
+}
+
+export function isIdKey(key: string): boolean {
+  return key.startsWith('id ');
+}
+
+/** The index of the entry that has written a record. */
+export function indexOfRecord(value: string): number {
+  return Number.parseInt(value, 10);
+}
+
+function textOf({ index, answer }: Row): string {
+  return `${index} ${answer}`;
+}
+
+function byIndex(one: Row, other: Row): number {
+  return one.index - other.index;
 }

@@ -9,6 +9,8 @@ import { isSqliteFault, numbersOf, RECORDS, rollBack, type SqliteDatabase } from
 import { RowDigests } from './row-digests.js';
 
 const CHUNK_BYTES = 1024 * 1024;
+/** Records are read in pages, so that their reader can pause. */
+const PAGE_RECORD_COUNT = 200;
 /** Another program, such as SQLite's shell, may hold the lock for a moment. */
 const BUSY_MS = 1_000;
 const CHECKPOINTS = 'PRAGMA wal_autocheckpoint = 1000';
@@ -158,12 +160,19 @@ function imageOf(descriptor: number, release: () => void): StateMachineSnapshot 
 }
 
 function recordsOf(database: SqliteDatabase): MachineRecords {
-  const all = database.prepare(`SELECT key, value FROM ${RECORDS}`);
+  const page = database.prepare(
+    `SELECT key, value FROM ${RECORDS} WHERE key > ? ORDER BY key LIMIT ${PAGE_RECORD_COUNT}`,
+  );
   const set = database.prepare(`INSERT OR REPLACE INTO ${RECORDS} VALUES (?, ?)`);
   const remove = database.prepare(`DELETE FROM ${RECORDS} WHERE key = ?`);
   return {
-    entries: () =>
-      (all.all() as { key: string; value: string }[]).map(({ key, value }) => [key, value]),
+    *entries() {
+      for (let after: string | undefined = ''; after !== undefined; ) {
+        const rows = page.all(after) as { key: string; value: string }[];
+        for (const { key, value } of rows) yield [key, value];
+        after = rows.at(-1)?.key;
+      }
+    },
     set: (key, value) => void set.run(key, value),
     delete: (key) => void remove.run(key),
   };

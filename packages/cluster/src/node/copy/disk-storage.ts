@@ -1,14 +1,20 @@
 import type { StateMachineSnapshot } from '@konsul/raft';
-import { AnswerTable } from '../../core/answer-table.js';
+import type { Clock } from '@konsul/runtime';
+import { AnswerTable, indexOfRecord, isIdKey, type RecordSink } from '../../core/answer-table.js';
 import { UNREADABLE } from '../../core/audit.js';
 import type { OutcomeHash, SavedHash } from '../../core/outcome-hash.js';
 import type { AuditPart, CommandContext, DiskMachine } from '../../group.js';
+import { inTurns } from '../turns.js';
 import { type Storage, WHOLE_STATE } from './storage.js';
 
 /** The record with the index of the last entry that the state holds. */
 const APPLIED = 'applied';
 /** The record with the outcome hash. Release 0.4 lets it go stale, so it begins with its `applied`. */
 const HASH = 'hash';
+/** The record with the index of the newest dropped id. Rows of older ids only wait for their deletion. */
+const DROPPED = 'dropped';
+/** A transaction deletes this many rows of dropped ids, and as many more as it writes. */
+const DELETION_COUNT = 16;
 
 export class DiskStorage implements Storage {
   readonly isOnDisk = true;
@@ -16,19 +22,39 @@ export class DiskStorage implements Storage {
   table: AnswerTable = new AnswerTable();
   readonly #machine: DiskMachine<unknown, unknown>;
   readonly #hash: OutcomeHash;
+  readonly #clock: Clock;
   readonly #changes = new Map<string, string | undefined>();
+  #droppedKeys: string[] = [];
+  /** The dropped keys that have not been written again. */
+  #deletable = new Set<string>();
+  readonly #sink: RecordSink = {
+    change: (key, value) => {
+      this.#changes.set(key, value);
+      this.#deletable.delete(key);
+    },
+    dropId: (key, index) => {
+      this.#changes.set(DROPPED, String(index));
+      this.#droppedKeys.push(key);
+      this.#deletable.add(key);
+    },
+  };
 
-  /** @param machine - is open. */
-  constructor(machine: DiskMachine<unknown, unknown>, hash: OutcomeHash) {
+  /** @param machine - is open. Call `reload` first. */
+  constructor(machine: DiskMachine<unknown, unknown>, hash: OutcomeHash, clock: Clock) {
     this.#machine = machine;
     this.#hash = hash;
-    this.reload();
+    this.#clock = clock;
   }
 
   transaction(work: () => void): void {
     const machine = this.#machine;
     machine.transaction(() => {
       work();
+      for (let left = DELETION_COUNT + this.#changes.size; left > 0; left -= 1) {
+        const key = this.#droppedKeys.pop();
+        if (key === undefined) break;
+        if (this.#deletable.delete(key)) this.#changes.set(key, undefined);
+      }
       this.#changes.set(APPLIED, String(this.appliedIndex));
       this.#changes.set(HASH, `${this.appliedIndex} ${JSON.stringify(this.#hash.saved)}`);
       for (const [key, value] of this.#changes) {
@@ -43,16 +69,8 @@ export class DiskStorage implements Storage {
     this.appliedIndex = index;
   }
 
-  reload(): void {
-    const records = new Map(this.#machine.records.entries());
-    const [hashedIndex, json = ''] = records.get(HASH)?.split(' ') ?? [];
-    this.appliedIndex = Number(records.get(APPLIED) ?? 0);
-    const isCurrent = Number(hashedIndex) === this.appliedIndex;
-    this.#hash.load(this.appliedIndex, isCurrent ? (JSON.parse(json) as SavedHash) : undefined);
-    records.delete(APPLIED);
-    records.delete(HASH);
-    this.#changes.clear();
-    this.table = new AnswerTable(records, (key, value) => this.#changes.set(key, value));
+  reload(): Promise<void> {
+    return inTurns(this.#clock, this.#load());
   }
 
   apply(command: unknown, context: CommandContext): unknown {
@@ -86,11 +104,39 @@ export class DiskStorage implements Storage {
 
   async restore(index: number, data: AsyncIterable<Uint8Array>): Promise<void> {
     await this.#machine.restore(data);
-    this.reload();
+    await this.reload();
     this.transaction(() => this.advance(index));
   }
 
   close(): void | Promise<void> {
     return this.#machine.close();
+  }
+
+  *#load(): Generator<number, void> {
+    const own = new Map([APPLIED, HASH, DROPPED].map((key) => [key, '']));
+    const all: (readonly [string, string])[] = [];
+    for (const record of this.#machine.records.entries()) {
+      const [key, value] = record;
+      if (own.has(key)) own.set(key, value);
+      else all.push(record);
+      yield value.length;
+    }
+    const droppedIndex = Number(own.get(DROPPED));
+    const kept: typeof all = [];
+    const droppedKeys: string[] = [];
+    for (const record of all) {
+      const [key, value] = record;
+      if (isIdKey(key) && indexOfRecord(value) <= droppedIndex) droppedKeys.push(key);
+      else kept.push(record);
+      yield 0;
+    }
+    this.table = yield* AnswerTable.load(kept, this.#sink);
+    const [hashedIndex, json = ''] = own.get(HASH)?.split(' ') ?? [];
+    this.appliedIndex = Number(own.get(APPLIED));
+    const isCurrent = json !== '' && Number(hashedIndex) === this.appliedIndex;
+    this.#hash.load(this.appliedIndex, isCurrent ? (JSON.parse(json) as SavedHash) : undefined);
+    this.#changes.clear();
+    this.#droppedKeys = droppedKeys;
+    this.#deletable = new Set(droppedKeys);
   }
 }

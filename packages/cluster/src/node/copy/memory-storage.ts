@@ -1,26 +1,20 @@
 import type { StateMachineSnapshot } from '@konsul/raft';
+import type { Pace } from '@konsul/runtime';
 import { AnswerTable } from '../../core/answer-table.js';
 import { digestOf } from '../../core/digest.js';
-import type { OutcomeHash, SavedHash } from '../../core/outcome-hash.js';
+import type { OutcomeHash } from '../../core/outcome-hash.js';
 import { reasonOf, refuseOption } from '../../errors.js';
 import type { AuditPart, CommandContext, MemoryMachine } from '../../group.js';
 import { decodeState, type EncodedState, encodeState } from '../../wire/state-json.js';
+import { decodeHead, encodeHead } from '../../wire/snapshot-head.js';
+import { hostPace, inTurns } from '../turns.js';
 import type { Codec } from '../codec.js';
 import { type Host, randomId } from '../host.js';
 import { type Storage, WHOLE_STATE } from './storage.js';
 
-const SNAPSHOT_FORMAT = 1;
 const CHUNK_BYTES = 1024 * 1024;
 /** A snapshot that blocks the process for longer may cost a leader its leadership. */
 const SLOW_SNAPSHOT_MS = 400;
-
-/** The first line of a snapshot. Release 0.4 writes no `hash`, and ignores it. */
-interface Head {
-  readonly format: number;
-  readonly mark?: string | undefined;
-  readonly records: readonly (readonly [string, string])[];
-  readonly hash?: SavedHash;
-}
 
 export class MemoryStorage implements Storage {
   readonly isOnDisk = false;
@@ -59,7 +53,7 @@ export class MemoryStorage implements Storage {
     this.appliedIndex = index;
   }
 
-  reload(): void {
+  async reload(): Promise<void> {
     // Nothing is rolled back in memory.
   }
 
@@ -87,9 +81,8 @@ export class MemoryStorage implements Storage {
     const { clock, logger } = this.#host;
     const startMs = clock.nowMs();
     const { text, mark } = this.#encode(this.#machine.snapshot());
-    const records = [...this.table.records()];
-    const head: Head = { format: SNAPSHOT_FORMAT, mark, records, hash: this.#hash.saved };
-    const data = chunksOf([`${JSON.stringify(head)}\n`, text]);
+    const head = encodeHead({ mark, hash: this.#hash.saved, records: this.table.records() });
+    const data = chunksOf(head, text, hostPace(clock));
     const durationMs = Math.round(clock.nowMs() - startMs);
     if (durationMs > SLOW_SNAPSHOT_MS)
       logger.warn('a snapshot has blocked the process; keep so large a state on disk', {
@@ -103,10 +96,10 @@ export class MemoryStorage implements Storage {
     for await (const chunk of data) chunks.push(chunk);
     const bytes = Buffer.concat(chunks);
     const lineEnd = bytes.indexOf('\n');
-    const { format, mark, records, hash } = JSON.parse(bytes.toString('utf8', 0, lineEnd)) as Head;
-    if (format !== SNAPSHOT_FORMAT) throw new Error('a newer release wrote the snapshot');
+    const { mark, hash, records } = decodeHead(bytes.subarray(0, lineEnd));
+    const table = await inTurns(this.#host.clock, AnswerTable.load(records));
     this.#machine.restore(decodeState({ text: bytes.toString('utf8', lineEnd + 1), mark }));
-    this.table = new AnswerTable(records);
+    this.table = table;
     this.appliedIndex = index;
     this.#hash.load(index, hash);
   }
@@ -129,10 +122,21 @@ function tryDigest(value: () => unknown): number | undefined {
   }
 }
 
-function* chunksOf(texts: readonly string[]): Generator<Uint8Array> {
-  for (const text of texts) {
-    const bytes = Buffer.from(text);
-    for (let at = 0; at < bytes.length; at += CHUNK_BYTES)
-      yield bytes.subarray(at, at + CHUNK_BYTES);
+async function* chunksOf(
+  head: Iterable<string>,
+  state: string,
+  pace: Pace,
+): AsyncGenerator<Uint8Array> {
+  let pieces = '';
+  for (const piece of head) {
+    pieces += piece;
+    // Each chunk costs a write.
+    if (!pace.isDue(piece.length)) continue;
+    yield Buffer.from(pieces);
+    pieces = '';
+    await pace.next();
   }
+  if (pieces !== '') yield Buffer.from(pieces);
+  const bytes = Buffer.from(state);
+  for (let at = 0; at < bytes.length; at += CHUNK_BYTES) yield bytes.subarray(at, at + CHUNK_BYTES);
 }

@@ -4,7 +4,7 @@ import {
   type StateMachine,
   type StateMachineSnapshot,
 } from '@konsul/raft';
-import { createOccasionalLog, invariant } from '@konsul/runtime';
+import { createOccasionalLog, invariant, turnsOf } from '@konsul/runtime';
 import type { Finding } from '../../core/audit.js';
 import type { LogPosition } from '../../core/member.js';
 import { type Checkpoint, OutcomeHash } from '../../core/outcome-hash.js';
@@ -15,6 +15,7 @@ import { type Audit, decodeEntry, encodeFailure, SEND_AGAIN } from '../../wire/c
 import { textOfBytes } from '../../wire/json.js';
 import type { Codec } from '../codec.js';
 import type { Host } from '../host.js';
+import { TURN_MS } from '../turns.js';
 import { DiskStorage } from './disk-storage.js';
 import { LeaderClock } from './leader-clock.js';
 import { MemoryStorage } from './memory-storage.js';
@@ -66,7 +67,9 @@ export async function openState(machine: Machine, parts: StateParts): Promise<Re
     return new ReplicatedState(new MemoryStorage(machine, hash, parts), hash, parts);
   await machine.open(parts.directory);
   try {
-    return new ReplicatedState(new DiskStorage(machine, hash), hash, parts);
+    const storage = new DiskStorage(machine, hash, parts.host.clock);
+    await storage.reload();
+    return new ReplicatedState(storage, hash, parts);
   } catch (error) {
     await machine.close();
     throw error;
@@ -110,7 +113,14 @@ export class ReplicatedState {
     this.stateMachine = {
       // Also in memory, since a recovery starts a second Raft node on this state.
       lastApplied: () => storage.appliedIndex,
-      apply: (entries) => this.#whenFree(() => this.#apply(entries)),
+      apply: (entries) =>
+        this.#whenFree(() =>
+          this.#apply(
+            entries,
+            entries.map(() => SEND_AGAIN),
+            0,
+          ),
+        ),
       snapshot: () => this.#whenFree(() => this.#snapshot()),
       restore: ({ index }, data) => this.hold(() => this.#restore(index, data)),
     };
@@ -198,39 +208,53 @@ export class ReplicatedState {
     return this.#held === undefined ? work() : this.#held.then(() => this.#whenFree(work));
   }
 
-  #apply(entries: readonly CommandEntry[]): string[] | Promise<string[]> {
+  /** Applies the entries from the place `from` on, in one transaction for each turn of the event loop. */
+  #apply(
+    entries: readonly CommandEntry[],
+    results: string[],
+    from: number,
+  ): string[] | Promise<string[]> {
     const storage = this.#storage;
-    const leadingTerm = this.#parts.hooks.leadingTerm();
-    // Only the leader's answers count. A replay that kept its answers could also fill the heap.
-    const results = entries.map(() => SEND_AGAIN);
+    const { hooks, host } = this.#parts;
+    const leadingTerm = hooks.leadingTerm();
+    const endMs = host.clock.nowMs() + TURN_MS;
+    let next = from;
     let open: CommandEntry | undefined;
+    const applySome = (): void => {
+      for (; next < entries.length && (next === from || host.clock.nowMs() < endMs); next += 1) {
+        const entry = entries[next] as CommandEntry;
+        if (entry.index >= this.#aheadIndex) this.#aheadIndex = 0;
+        if (entry.index <= storage.appliedIndex) continue;
+        open = entry;
+        const text = this.#applyOne(entry);
+        // Only the leader's answers count. A replay that kept its answers could also fill the heap.
+        if (entry.term === leadingTerm && !this.#hash.differs) results[next] = text;
+        storage.advance(entry.index);
+        open = undefined;
+      }
+    };
+    const goOn = (at: number): string[] | Promise<string[]> =>
+      this.#whenFree(() => this.#apply(entries, results, at));
     try {
-      storage.transaction(() => {
-        for (const [at, entry] of entries.entries()) {
-          if (entry.index >= this.#aheadIndex) this.#aheadIndex = 0;
-          if (entry.index <= storage.appliedIndex) continue;
-          open = entry;
-          const text = this.#applyOne(entry);
-          if (entry.term === leadingTerm && !this.#hash.differs) results[at] = text;
-          storage.advance(entry.index);
-          open = undefined;
-        }
-      });
-      return results;
+      storage.transaction(applySome);
     } catch (error) {
       // A command that this program cannot read may have been applied by an earlier one, so only a
       // fault of the machine can lead to a skip.
-      if (open === undefined || !storage.isFault(error) || this.#parts.hooks.isSkipped(open))
-        throw error;
-      return this.#awaitSkip(open, error).then(() => this.#whenFree(() => this.#apply(entries)));
+      if (open === undefined || !storage.isFault(error) || hooks.isSkipped(open)) throw error;
+      results.fill(SEND_AGAIN, from);
+      return this.#awaitSkip(open, error).then(() => goOn(from));
     }
+    if (next === entries.length) return results;
+    return turnsOf(host.clock)
+      .next()
+      .then(() => goOn(next));
   }
 
   #awaitSkip({ term, index }: LogPosition, error: unknown): Promise<void> {
     this.#failedAt = { term, index };
     return this.hold(async () => {
       await this.#parts.hooks.onFailure({ term, index }, error);
-      this.#storage.reload();
+      await this.#storage.reload();
       this.#failedAt = undefined;
     });
   }

@@ -13,7 +13,7 @@ export interface Storage {
   transaction(work: () => void): void;
   advance(index: number): void;
   /** Makes the records fit the state again after `transaction` has thrown. */
-  reload(): void;
+  reload(): Promise<void>;
   apply(command: unknown, context: CommandContext): unknown;
   /** Whether an error of `apply` is no answer, since other members may not get it. */
   isFault(error: unknown): boolean;

@@ -1,0 +1,21 @@
+import { type Clock, type Pace, paceOf } from '@konsul/runtime';
+
+/** The package shares the event loop with a service, so its own work pauses after this time. */
+export const TURN_MS = 4;
+
+export function hostPace(clock: Clock): Pace {
+  return paceOf(clock, { durationMsMax: TURN_MS, itemsMax: Number.POSITIVE_INFINITY });
+}
+
+/** Runs work to its end, over as many turns of the event loop as it needs. It yields sizes in bytes. */
+export async function inTurns<Result>(
+  clock: Clock,
+  work: Generator<number, Result>,
+): Promise<Result> {
+  const pace = hostPace(clock);
+  for (;;) {
+    const step = work.next();
+    if (step.done === true) return step.value;
+    if (pace.isDue(step.value)) await pace.next();
+  }
+}
