@@ -182,6 +182,14 @@ export interface Group<Command, Answer> {
    */
   read<Result>(query: () => Result, options?: WaitOptions): Promise<Awaited<Result>>;
   /**
+   * Calls `listener` after commands or a restore have changed this member's copy, once for all changes
+   * of a turn of the event loop. With a listener, a follower applies a command within milliseconds of its
+   * commit. Without one it may take 100 ms, unless `read` needs the command. Errors of the listener are logged.
+   *
+   * @returns a function that ends the watch.
+   */
+  watch(listener: () => unknown): () => void;
+  /**
    * Runs a task each time this member becomes the leader, and aborts its signal when that ends. A
    * task that throws is run again after a second. A frozen leader learns of its end late, so pass the
    * token, which is higher for each leader, to whatever must refuse a former one.

@@ -29,6 +29,7 @@ export type {
   ReplicateOptions,
   SubmitOptions,
 } from './group.js';
+export { startPrivateCluster } from './node/private-cluster.js';
 export { startCluster } from './node/start-cluster.js';
 export type { SqliteDatabase, SqliteStatement } from './sqlite/driver.js';
 export type { SqliteMachine, SqliteMachineOptions } from './sqlite/sqlite-machine.js';

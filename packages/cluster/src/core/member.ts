@@ -89,6 +89,8 @@ export interface Member {
   readonly failedAt?: string | undefined;
   /** Its program has turned the typed codec on. */
   readonly isTyped?: boolean;
+  /** It needs to learn of commits at once. A member of release 0.4 does not say, and counts as true. */
+  readonly hasWatchers?: boolean;
 }
 
 /** A member that has called `replicate`. */

@@ -37,6 +37,7 @@ export class Membership {
   #list: readonly Member[] | undefined;
   #server: Server | undefined;
   #failedAt: string | undefined;
+  #hasWatchers = false;
 
   constructor(port: Port, host: Host, isTyped: boolean, onFault: (error: unknown) => void) {
     const { clock, rng, logger, metrics } = host;
@@ -146,6 +147,12 @@ export class Membership {
     this.announce(this.#server);
   }
 
+  announceWatchers(hasWatchers: boolean): void {
+    if (hasWatchers === this.#hasWatchers) return;
+    this.#hasWatchers = hasWatchers;
+    this.announce(this.#server);
+  }
+
   async leave(): Promise<void> {
     await this.#serf.leave();
   }
@@ -162,6 +169,7 @@ export class Membership {
       server: this.#server,
       failedAt: this.#failedAt,
       isTyped: this.#isTyped,
+      hasWatchers: this.#hasWatchers,
     });
   }
 

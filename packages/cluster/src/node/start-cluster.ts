@@ -91,6 +91,7 @@ class RunningMember {
   readonly #addressCheck: AddressCheck;
   readonly #links: Links;
   readonly #codec: Codec;
+  readonly #isUnlisted: boolean;
   readonly #calls: Calls;
   readonly #topics: Topics;
   readonly #changes: Changes;
@@ -127,6 +128,7 @@ class RunningMember {
     this.#membership = membership;
     this.#links = links;
     this.#codec = codec;
+    this.#isUnlisted = parts.firstPort === 0 && parts.resolver.peers.length === 0;
     this.#addressCheck = new AddressCheck({
       ...parts,
       membership,
@@ -235,6 +237,7 @@ class RunningMember {
       host: this.#host,
       closing: this.#closing,
       silentPeers: () => this.#discovery.silentPeers(),
+      isUnlisted: this.#isUnlisted,
       onFault: this.#onFault,
     });
     try {

@@ -9,8 +9,10 @@ import {
 } from '../core/member.js';
 
 /** The gossip tags of a member. */
-export function encodeTags(own: Pick<Member, 'run' | 'server' | 'failedAt' | 'isTyped'>): Tags {
-  const { run, server, failedAt, isTyped } = own;
+export function encodeTags(
+  own: Pick<Member, 'run' | 'server' | 'failedAt' | 'isTyped' | 'hasWatchers'>,
+): Tags {
+  const { run, server, failedAt, isTyped, hasWatchers } = own;
   const codec = isTyped === true ? 'typed' : 'json';
   const common = failedAt === undefined ? { run, codec } : { run, codec, failedAt };
   if (server === undefined) return common;
@@ -26,13 +28,14 @@ export function encodeTags(own: Pick<Member, 'run' | 'server' | 'failedAt' | 'is
     stage,
     recovery,
     audits: '1',
+    watchers: hasWatchers === true ? '1' : '0',
     ...common,
   };
 }
 
 export function decodeMember({ name, endpoint, status, tags }: SerfMember): Member {
-  const { run = '', id, starts, expect, group, stage, recovery, audits, failedAt, codec } = tags;
-  const { backup } = tags;
+  const { run = '', failedAt, codec, watchers } = tags;
+  const { id, starts, expect, group, stage, recovery, audits, backup } = tags;
   const isAwaiting = group === AWAITED_GROUP;
   const server = (id: string): Server => ({
     id,
@@ -54,5 +57,6 @@ export function decodeMember({ name, endpoint, status, tags }: SerfMember): Memb
     server: id === undefined ? undefined : server(id),
     failedAt,
     isTyped: codec === 'typed',
+    hasWatchers: watchers !== '0',
   };
 }

@@ -98,6 +98,7 @@ export class ReplicatedState {
   #lastAudit: AppliedAudit | undefined;
   #lastDigest = { startMs: 0, endMs: 0 };
   #failedAt: LogPosition | undefined;
+  #onChange: (() => void) | undefined;
 
   constructor(storage: Storage, hash: OutcomeHash, parts: StateParts) {
     this.storage = this.#storage = storage;
@@ -138,6 +139,11 @@ export class ReplicatedState {
   /** The entry that this copy cannot apply. */
   get failedAt(): LogPosition | undefined {
     return this.#failedAt;
+  }
+
+  /** Sets the listener for commands and restores. It is called inside the change. */
+  onChange(listener: () => void): void {
+    this.#onChange = listener;
   }
 
   /** Whether the state holds a command, or a snapshot. */
@@ -272,8 +278,10 @@ export class ReplicatedState {
       return result.text;
     });
     this.#hash.add(index, digest);
-    if (entry.audit === undefined) this.#commandIndex = index;
-    else this.#audit(entry.audit, index);
+    if (entry.audit === undefined) {
+      this.#commandIndex = index;
+      this.#onChange?.();
+    } else this.#audit(entry.audit, index);
     return text ?? FORGOTTEN;
   }
 
@@ -309,6 +317,7 @@ export class ReplicatedState {
       await this.#storage.restore(index, data);
       this.#lastAudit = undefined;
       this.#aheadIndex = 0;
+      this.#onChange?.();
     } finally {
       this.#isRestoring = false;
     }

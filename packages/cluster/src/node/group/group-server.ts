@@ -6,6 +6,7 @@ import {
   chooseGroup,
   type GroupChoice,
   isRestored,
+  STILL_MS,
   withoutAbandoned,
 } from '../../core/founding.js';
 import { FIRST_LED_INDEX, type GroupView, reportOf } from '../../core/group-view.js';
@@ -51,6 +52,8 @@ export interface GroupServerParts extends LocalServerParts {
   /** The file of `restoreFrom`, if it is here and may be needed. */
   readonly backup: CheckedBackup | undefined;
   readonly silentPeers: () => readonly string[];
+  /** This member has no peers and a random port, so it can find no other member. */
+  readonly isUnlisted: boolean;
   readonly onFault: (error: unknown) => void;
 }
 
@@ -224,7 +227,9 @@ export class GroupServer {
     const { membership, host, recover } = this.#parts;
     // The holders of an abandoned group's log get time to show up.
     const delayMs = recover?.startsWith(ABANDON_PREFIX) === true ? MEETING_MS : 0;
-    const choice = this.#choice(view, host.clock.nowMs() - membership.changedAtMs - delayMs);
+    const isAlone = this.#parts.isUnlisted && membership.all().length === 1;
+    const stillForMs = host.clock.nowMs() - membership.changedAtMs - delayMs;
+    const choice = this.#choice(view, isAlone ? STILL_MS : stillForMs);
     if (choice.type === 'stay') return undefined;
     if (choice.type === 'wait') return { state: 'no-group', problem: choice.reason };
     const { type, group } = choice;

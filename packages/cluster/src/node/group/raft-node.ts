@@ -67,6 +67,7 @@ export async function startRaftNode(
       timeMultiplier: TIME_MULTIPLIER,
       applyBytesMax: APPLY_BYTES,
       firstReplayEntriesMax: 0,
+      loneVoterDelayMs: 0,
       logBytesMax: directory.logBytesMax,
     },
     areOutagesLogged: false,

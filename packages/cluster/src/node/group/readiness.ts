@@ -53,10 +53,12 @@ export class Readiness {
     const server = this.#server;
     this.#obstacle = CATCHING_UP;
     while (!this.#closing.aborted && server.status.state !== 'stopped') {
+      const couldServe = mayServe(server.status.state);
       const obstacle = await this.#check().catch(reasonOf);
       this.#obstacle = mayServe(server.status.state) ? obstacle : CATCHING_UP;
       if (this.#obstacle === undefined) return server.noteReady();
-      await sleep(this.#host.clock, RETRY_MS, this.#closing);
+      // A check of a server that may serve asks the leader.
+      await (couldServe ? sleep(this.#host.clock, RETRY_MS, this.#closing) : server.changes.next());
     }
   }
 

@@ -37,6 +37,7 @@ import { groupIdOf, lockDirectory } from './server-directory.js';
 import { Signals } from './signals.js';
 import { Submitter } from './submitter.js';
 import { VoterChanges } from './voter-changes.js';
+import { Watchers } from './watchers.js';
 
 const LOG_BYTES_MAX = 128 * 1024 * 1024;
 /** `close` waits this long for open commands, and for a disk that may hang. */
@@ -152,9 +153,14 @@ export class Replica {
       repairCount: () => this.#comparison.repairCount,
     };
     const backups = new Backups(server, source, parts);
+    const watchers = new Watchers(server, parts);
     this.group = {
       submit: (command, options) => this.#submit(command, options),
       read: (query, options) => this.#read(query, options),
+      watch: (listener) => {
+        checkArgument('listener', listener, option.callback);
+        return watchers.add(listener);
+      },
       whileLeader: (task) => {
         checkArgument('task', task, option.callback);
         return this.#tasks.add(task);

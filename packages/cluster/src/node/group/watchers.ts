@@ -1,0 +1,67 @@
+import { defaultConfig, type Raft } from '@konsul/raft';
+import { createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
+import { isAlive } from '../../core/member.js';
+import type { GroupServer, GroupServerParts, ServerStatus } from './group-server.js';
+
+/** Longer than the interval of heartbeats, which then carry the commit index. */
+const LATE_NOTICE_MS = 1_000;
+
+/**
+ * Calls the listeners of `watch`. A notice of each commit costs two packets for each follower, so a
+ * leader sends those only while another server has a listener.
+ */
+export class Watchers {
+  readonly #parts: GroupServerParts;
+  readonly #log: OccasionalLog;
+  readonly #entries = new Set<{ readonly listener: () => unknown }>();
+  #isDue = false;
+  #notices: { readonly raft: Raft<string>; readonly isWatched: boolean } | undefined;
+
+  constructor(server: GroupServer, parts: GroupServerParts) {
+    this.#parts = parts;
+    this.#log = createOccasionalLog(parts.host);
+    server.onChange((status) => this.#chooseNotices(status));
+    parts.state.onChange(() => this.#callSoon());
+  }
+
+  add(listener: () => unknown): () => void {
+    const { membership } = this.#parts;
+    const entry = { listener };
+    this.#entries.add(entry);
+    membership.announceWatchers(true);
+    return () => {
+      this.#entries.delete(entry);
+      membership.announceWatchers(this.#entries.size > 0);
+    };
+  }
+
+  #chooseNotices({ isLeading, raft, view, own }: ServerStatus): void {
+    if (!isLeading || raft === undefined || view === undefined) return;
+    const isWatched = [...view.servers].some(
+      ([id, member]) => id !== own.id && isAlive(member) && member.hasWatchers === true,
+    );
+    if (this.#notices?.raft === raft && this.#notices.isWatched === isWatched) return;
+    this.#notices = { raft, isWatched };
+    raft.reload({
+      commitNoticeDelayMs: isWatched ? defaultConfig.commitNoticeDelayMs : LATE_NOTICE_MS,
+    });
+  }
+
+  #callSoon(): void {
+    if (this.#isDue || this.#entries.size === 0) return;
+    this.#isDue = true;
+    this.#parts.host.clock.defer(() => {
+      this.#isDue = false;
+      for (const entry of [...this.#entries])
+        if (this.#entries.has(entry)) void this.#call(entry.listener);
+    });
+  }
+
+  async #call(listener: () => unknown): Promise<void> {
+    try {
+      await listener();
+    } catch (error) {
+      this.#log.warn('watch', 'a listener of watch threw', { error });
+    }
+  }
+}

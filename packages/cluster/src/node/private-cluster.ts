@@ -1,0 +1,56 @@
+import { randomBytes } from 'node:crypto';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { disposable, option } from '@konsul/runtime';
+import type { Cluster, ClusterOptions } from '../cluster.js';
+import { closedError, refuseOption } from '../errors.js';
+import type { ReplicateOptions } from '../group.js';
+import { checkArgument } from '../options.js';
+import { startCluster } from './start-cluster.js';
+
+/**
+ * Starts a cluster of this process alone, for the tests of a service. It answers at once, and meets no
+ * other member, whatever its name.
+ *
+ * It takes the options of `startCluster`, and ignores `peers`, `secret`, `tls`, `host`, `port` and
+ * `advertise`. Its `replicate` ignores `directory` and `expect`: the state begins empty, in a temporary
+ * directory that `close` deletes.
+ *
+ * @example
+ * ```ts
+ * await using cluster = await startPrivateCluster({ codec: 'typed' });
+ * ```
+ * @throws ClusterError INVALID_CONFIG, PORT_UNAVAILABLE
+ */
+export async function startPrivateCluster(options: Partial<ClusterOptions> = {}): Promise<Cluster> {
+  checkArgument('options', options, option.dictionary);
+  if (options.network !== undefined || options.disk !== undefined)
+    refuseOption('a private cluster runs on the real machine; in a simulation, use startCluster');
+  const cluster = await startCluster({
+    ...options,
+    name: options.name ?? 'private',
+    secret: randomBytes(32).toString('hex'),
+    host: '127.0.0.1',
+    port: 0,
+    peers: undefined,
+    tls: undefined,
+    advertise: undefined,
+  });
+  let directory: Promise<string> | undefined;
+  let closed: Promise<void> | undefined;
+  const replicate = async (given: ReplicateOptions<undefined, unknown, unknown>) => {
+    if (closed !== undefined) throw closedError();
+    directory ??= mkdtemp(join(tmpdir(), 'konsul-private-'));
+    return cluster.replicate({ ...given, directory: await directory, expect: 1 });
+  };
+  const close = async (): Promise<void> => {
+    await cluster.close();
+    await directory?.then((path) => rm(path, { recursive: true })).catch(() => undefined);
+  };
+  return disposable({
+    ...cluster,
+    replicate: replicate as Cluster['replicate'],
+    close: () => (closed ??= close()),
+  });
+}
