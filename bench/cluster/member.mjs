@@ -1,20 +1,17 @@
 // One member of a cluster with TLS, which the bench controls over stdin and stdout.
-import { defineMethod, silentLogger, startCluster } from '@konsul/cluster';
+import { defineMethod, startCluster } from '@konsul/cluster';
 import { z } from 'zod';
 import { emit, serveCommands, startArgument } from '../../test-support/load/commands.mjs';
-import { runLoad } from '../harness/load.mjs';
-import { keyOf, messageCounter, publishInBursts, VALUE } from './workload.mjs';
+import { clusterOptions } from './cluster-options.mjs';
+import { loadCommands, messageCommands, messageCounter, VALUE } from './workload.mjs';
 
 const { port, directory } = startArgument();
 const counts = new Map();
 const increment = defineMethod({ name: 'increment', request: z.string(), response: z.number() });
 const incrementHere = (key) => counts.set(key, (counts.get(key) ?? 0) + 1).get(key);
 const cluster = await startCluster({
-  name: `bench ${port}`,
-  secret: 'only for this bench, on loopback',
-  port,
+  ...clusterOptions(port),
   methods: [increment.handle(incrementHere)],
-  logger: silentLogger,
 });
 
 const topic = cluster.topic('news', z.string());
@@ -36,22 +33,14 @@ const group = await cluster.replicate({
 });
 await cluster.ready();
 
-const OPERATIONS = {
-  increment() {
-    const key = keyOf();
-    return cluster.callOwner(key, increment, key);
-  },
-  put: () => group.submit({ key: keyOf(), value: VALUE }),
-};
-
 serveCommands({
+  ...loadCommands({
+    increment: (key) => cluster.callOwner(key, increment, key),
+    put: (key) => group.submit({ key, value: VALUE }),
+    get: (key) => group.read(() => values.get(key)),
+  }),
+  ...messageCommands((text) => topic.publish(text), counter),
   role: () => emit({ ev: 'role', isLeader: group.status().isLeader }),
-  async load({ op, conc, secs }) {
-    const load = { operation: OPERATIONS[op], callerCount: conc, durationMs: secs * 1000 };
-    emit({ ev: 'load', ...(await runLoad(load)) });
-  },
-  publish: (command) => publishInBursts(command, (text) => topic.publish(text), counter),
-  heard: counter.report,
   close: () => cluster.close().then(() => emit({ ev: 'close' })),
 });
 emit({ ev: 'up' });

@@ -1,87 +1,137 @@
-// Starts the three sides of the bench. Each has `processes` that take load, and `cpuS` of all its parts.
+// Starts the sides of the bench. Each has Node `processes` that take load, and may have servers.
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { useOf } from '../../test-support/load/machine.mjs';
 import { nodeCommand } from '../../test-support/load/paths.mjs';
-import { goModulePeer } from '../harness/go-module.mjs';
 import { JsonLinesProcess } from '../harness/json-lines-process.mjs';
-import { report } from '../harness/pairs.mjs';
+import { serverCpuS } from './usage.mjs';
 
 const IDS = [0, 1, 2];
 const isUp = ({ ev }) => ev === 'up';
-const stopAll = (processes) => Promise.all(processes.map((one) => one.stop()));
 
-async function cpuOf(processes) {
-  const uses = await Promise.all(processes.map((one) => one.ask({ cmd: 'cpu' })));
-  return uses.reduce((sum, { cpu }) => sum + cpu, 0);
-}
-
-export async function startOurs({ port, profile }, directory) {
+export function startScript(script, argument, profile = '') {
   const flags = profile === '' ? [] : ['--cpu-prof', `--cpu-prof-dir=${profile}`];
-  const command = nodeCommand('./member.mjs', import.meta.url, flags);
-  const start = (id) =>
-    new JsonLinesProcess(command, { port, directory: `${directory}/member-${id}` });
-  const processes = IDS.map(start);
-  const side = {
-    processes,
-    cpuS: () => cpuOf(processes),
-    stop: () => stopAll(processes),
-    async roles() {
-      const roles = await Promise.all(processes.map((one) => one.ask({ cmd: 'role' })));
-      const leaderId = roles.findIndex(({ isLeader }) => isLeader);
-      return { leaderId, follower: processes[(leaderId + 1) % IDS.length] };
-    },
-    async restart(id) {
-      await processes[id]?.kill();
-      processes[id] = start(id);
-      await processes[id]?.find(isUp);
-    },
-  };
-  await Promise.all(processes.map((one) => one.find(isUp)));
-  return side;
+  return new JsonLinesProcess(nodeCommand(script, import.meta.url, flags), argument);
 }
 
-/** Three Node processes and one Redis server without TLS or a disk; undefined without Redis. */
-export async function startRedis({ port }) {
-  if (spawnSync('redis-server', ['--version']).status !== 0) {
-    report('without Redis: redis-server is not on the PATH');
-    return undefined;
-  }
-  const redisPort = port + 70;
-  const flags = ['--bind', '127.0.0.1', '--port', `${redisPort}`, '--save', ''];
-  const server = spawn('redis-server', flags, { stdio: 'ignore' });
-  const ended = once(server, 'close');
-  const command = nodeCommand('./redis-client.mjs', import.meta.url);
-  const processes = IDS.map(() => new JsonLinesProcess(command, { port: redisPort }));
-  await Promise.all(processes.map((one) => one.find(isUp)));
+function isInstalled(program) {
+  if (spawnSync(program, ['--version']).status === 0) return true;
+  console.log(`${program} is not on the PATH, so its columns stay empty`);
+  return false;
+}
+
+function startServer(program, flags) {
+  const words = Object.entries(flags).flatMap(([name, value]) => [`--${name}`, `${value}`]);
+  const child = spawn(program, words, { stdio: 'ignore' });
+  const ended = once(child, 'close');
   return {
-    processes,
-    cpuS: async () => (await cpuOf(processes)) + useOf(server.pid).cpuS,
+    pid: child.pid,
     async stop() {
-      await stopAll(processes);
-      server.kill();
+      child.kill('SIGKILL');
       await ended;
     },
   };
 }
 
-/** Three members of etcd without TLS, and a Go client of a follower; undefined without Go. */
-export async function startEtcd({ port }, directory) {
-  const command = goModulePeer('etcd');
-  if (command === undefined) return undefined;
-  const addressAt = (offset) => `127.0.0.1:${port + offset}`;
-  const addrs = IDS.map((id) => addressAt(80 + id));
-  const members = IDS.map((id) => {
-    const start = { id, addrs, dir: `${directory}/etcd-${id}`, listen: addressAt(90 + id) };
-    return new JsonLinesProcess(command, start);
-  });
-  const leads = ({ ev, is }) => ev === 'leader' && is;
-  const leader = await Promise.any(members.map((member) => member.find(leads, 20_000)));
-  const client = new JsonLinesProcess(command, { target: addressAt(90 + ((leader.id + 1) % 3)) });
-  return {
-    // The client's own CPU time is not counted.
-    cpuS: () => cpuOf(members),
-    roles: async () => ({ follower: client }),
-    stop: () => stopAll([client, ...members]),
+/** Waits until the processes are up, and stops the whole side if one fails. */
+async function sideOf(processes, servers = /** @type {any[]} */ ([])) {
+  const side = {
+    processes,
+    pids: () => [...processes, ...servers].map(({ pid }) => pid),
+    async cpuS() {
+      const uses = await Promise.all(processes.map((one) => one.ask({ cmd: 'cpu' })));
+      const all = [...uses.map(({ cpu }) => cpu), ...servers.map(({ pid }) => serverCpuS(pid))];
+      return all.reduce((sum, cpuS) => sum + cpuS, 0);
+    },
+    async roles() {
+      const roles = await Promise.all(processes.map((one) => one.ask({ cmd: 'role' })));
+      const leaderId = roles.findIndex(({ isLeader }) => isLeader);
+      const followerId = (leaderId + 1) % processes.length;
+      return { leaderId, followerId, follower: processes[followerId] };
+    },
+    stop: () => Promise.all([...processes, ...servers].map((one) => one.stop())),
   };
+  try {
+    await Promise.all(processes.map((one) => one.find(isUp)));
+  } catch (error) {
+    await side.stop();
+    throw error;
+  }
+  return side;
+}
+
+/** Three members that run `script`. A restart with another `name` gives a new member. */
+export async function startOurs({ port, profile, directory }, script = './member.mjs', more = {}) {
+  const start = (name) =>
+    startScript(script, { port, directory: `${directory}/member-${name}`, ...more }, profile);
+  const side = await sideOf(IDS.map(start));
+  return {
+    ...side,
+    async restart(id, name = id) {
+      await side.processes[id].stop();
+      side.processes[id] = start(name);
+      await side.processes[id].find(isUp, 180_000);
+    },
+  };
+}
+
+export async function startFloor({ port, directory, tls }) {
+  const ports = IDS.map((id) => port + 100 + id);
+  const start = (id) =>
+    startScript('./floor-member.mjs', { id, ports, tls, path: `${directory}/floor-${id}` });
+  const side = await sideOf(IDS.map(start));
+  await Promise.all(side.processes.map((one) => one.ask({ cmd: 'connect' })));
+  return side;
+}
+
+/** Three Node processes and one Redis server without a disk; undefined without Redis. */
+export async function startRedis({ port, directory, tls }) {
+  if (!isInstalled('redis-server')) return undefined;
+  const server = startServer('redis-server', {
+    bind: '127.0.0.1',
+    port: 0,
+    'tls-port': port + 70,
+    'tls-cert-file': tls.cert,
+    'tls-key-file': tls.key,
+    'tls-ca-cert-file': tls.ca,
+    dir: directory,
+    save: '',
+  });
+  const clients = IDS.map(() => startScript('./redis-client.mjs', { port: port + 70, tls }));
+  return sideOf(clients, [server]);
+}
+
+/** Three members of etcd, each with a Node client; undefined without etcd. */
+export async function startEtcd({ port, directory, tls }) {
+  if (!isInstalled('etcd')) return undefined;
+  const peerUrl = (id) => `https://127.0.0.1:${port + 80 + id}`;
+  const address = (id) => `127.0.0.1:${port + 90 + id}`;
+  const servers = IDS.map((id) =>
+    startServer('etcd', {
+      name: `etcd-${id}`,
+      'data-dir': `${directory}/etcd-${id}`,
+      'initial-cluster': IDS.map((one) => `etcd-${one}=${peerUrl(one)}`).join(','),
+      'listen-peer-urls': peerUrl(id),
+      'initial-advertise-peer-urls': peerUrl(id),
+      'listen-client-urls': `https://${address(id)}`,
+      'advertise-client-urls': `https://${address(id)}`,
+      'cert-file': tls.cert,
+      'key-file': tls.key,
+      'trusted-ca-file': tls.ca,
+      'peer-cert-file': tls.cert,
+      'peer-key-file': tls.key,
+      'peer-trusted-ca-file': tls.ca,
+    }),
+  );
+  const clients = IDS.map((id) => startScript('./etcd-client.mjs', { address: address(id), tls }));
+  return sideOf(clients, servers);
+}
+
+/** Runs `use` with a side, which is stopped afterwards even after an error. */
+export async function withSide(starting, use) {
+  const side = await starting;
+  try {
+    return await use(side);
+  } finally {
+    await side?.stop();
+  }
 }

@@ -34,6 +34,10 @@ export class JsonLinesProcess {
    */
   onEvent = undefined;
 
+  get pid() {
+    return this.#child.pid;
+  }
+
   send(message) {
     this.#child.stdin.write(`${JSON.stringify(message)}\n`);
   }

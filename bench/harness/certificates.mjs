@@ -26,7 +26,7 @@ export function createCertificates(datacenters) {
       const files = ['-keyout', path(`${name}.key`), '-out', path(`${name}.pem`)];
       const issuer = ['-CA', path('ca.pem'), '-CAkey', path('ca.key')];
       const usage = ['-addext', 'extendedKeyUsage=serverAuth,clientAuth'];
-      const names = ['-addext', `subjectAltName=DNS:${name}`, '-subj', `/CN=${name}`];
+      const names = ['-addext', `subjectAltName=DNS:${name},IP:127.0.0.1`, '-subj', `/CN=${name}`];
       request(...files, ...issuer, ...usage, ...names);
       const material = {
         certificatePem: readFileSync(path(`${name}.pem`), 'utf8'),
