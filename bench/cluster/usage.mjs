@@ -1,6 +1,6 @@
 // The CPU time and the packets of a side's processes, as Linux reports them.
 import { execFileSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { useOf } from '../../test-support/load/machine.mjs';
 
 const HAS_SCHEDSTAT = existsSync('/proc/self/schedstat');
@@ -18,16 +18,30 @@ export function serverCpuS(pid) {
   return threadIds.reduce((sum, threadId) => sum + threadCpuMs(pid, threadId), 0) / 1000;
 }
 
+/** The open files of a process, where a socket is `socket:[INODE]`. */
+function openFilesOf(pid) {
+  return readdirSync(`/proc/${pid}/fd`).flatMap((descriptor) => {
+    try {
+      return [readlinkSync(`/proc/${pid}/fd/${descriptor}`)];
+    } catch {
+      // The file was closed meanwhile.
+      return [];
+    }
+  });
+}
+
 /** The segments with data that each open TCP socket of the processes has sent. */
 export function segmentsBySocket(pids) {
-  const flags = ['--tcp', '--info', '--numeric', '--processes', '--no-header', '--oneline'];
+  const flags = ['--tcp', '--info', '--numeric', '--extended', '--no-header', '--oneline'];
+  // `ss --processes` would search all processes, and heartbeats would add up meanwhile.
+  const files = new Set(pids.flatMap(openFilesOf));
   const segments = new Map();
   for (const line of execFileSync('ss', flags, { encoding: 'utf8', maxBuffer: 1e8 }).split('\n')) {
-    if (!pids.includes(Number(/\bpid=(\d+)/.exec(line)?.[1]))) continue;
-    const addresses = line.split(/\s+/).slice(3, 5).join(' ');
+    const socket = `socket:[${/\bino:(\d+)/.exec(line)?.[1]}]`;
+    if (!files.has(socket)) continue;
     const countOf = (pattern) => Number(pattern.exec(line)?.[1] ?? 0);
     // A busy machine acknowledges late, and the kernel then sends segments again.
-    segments.set(addresses, countOf(/\bdata_segs_out:(\d+)/) - countOf(/\bretrans:\d+\/(\d+)/));
+    segments.set(socket, countOf(/\bdata_segs_out:(\d+)/) - countOf(/\bretrans:\d+\/(\d+)/));
   }
   return segments;
 }
