@@ -63,7 +63,7 @@ async function compare(row, { ours, peer, floor }, options) {
   const sides = [ours, peer, floor].filter(Boolean);
   const results = [];
   for (let run = 0; run <= options.runs; run += 1)
-    for (const side of run % 2 === 0 ? sides : sides.toReversed())
+    for (const side of run % 2 === 0 ? sides : [...sides].reverse())
       results.push({ side, run, ...(await measureOnce(side, row, options)) });
   const of = (side, figure) =>
     side === undefined

@@ -51,7 +51,7 @@ async function sideOf(processes, servers = /** @type {any[]} */ ([])) {
     stop: () => Promise.all([...processes, ...servers].map((one) => one.stop())),
   };
   try {
-    await Promise.all(processes.map((one) => one.find(isUp)));
+    await Promise.all(processes.map((one) => one.find(isUp, 180_000)));
   } catch (error) {
     await side.stop();
     throw error;

@@ -7,6 +7,7 @@ async function endPhase(ours, phase, expectedCount) {
   const tallies = await Promise.all(ours.processes.map((one) => one.ask({ cmd: 'turns' })));
   for (const { count } of tallies)
     if (count !== expectedCount) throw new Error(`a copy counts ${count}, not ${expectedCount}`);
+  report(`measured: ${phase}`);
   const longest = (clock) => tallies.map((one) => one[clock]).sort((a, b) => b.ms - a.ms)[0];
   const total = (method) => tallies.reduce((sum, one) => sum + one[method], 0);
   const [wall, cpu] = [longest('wall'), longest('cpu')];
