@@ -82,8 +82,11 @@ test.each([0, 2])(
   async (lostCount) => {
     const { sim, diskOf, submit, itemsAt } = await simulate();
     const items = ['a', 'b', 'c', 'd'];
-    for (const item of items) await sim.run(() => submit('n1', item, item));
-    for (const name of sim.names) await itemsAt(name);
+    for (const item of items) {
+      await sim.run(() => submit('n1', item, item));
+      // Each command gets a transaction of its own on every member.
+      for (const name of sim.names) await itemsAt(name);
+    }
     for (const name of sim.names) {
       sim.world.crash(name);
       diskOf(name).forget(lostCount);
