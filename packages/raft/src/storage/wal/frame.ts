@@ -76,20 +76,22 @@ export function readFrame(bytes: Uint8Array, position: number, tag: number): Fra
 export function findFrame(bytes: Uint8Array, from: number, tag: number): number | undefined {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   const first = Math.ceil(from / frameAlignment) * frameAlignment;
-  for (
-    let position = first;
-    position + frameHeaderBytes <= bytes.length;
-    position += frameAlignment
-  ) {
+  const last = Math.min(endOfData(bytes, from), bytes.length - frameHeaderBytes);
+  for (let position = first; position <= last; position += frameAlignment) {
     if (view.getUint32(position, true) !== MAGIC) continue;
     if (readFrame(bytes, position, tag) !== undefined) return position;
   }
   return undefined;
 }
 
+const ZEROS = Buffer.alloc(16 * 1024);
+
 /** The position after the last byte that is not zero; `from` when only zeros follow it. */
 export function endOfData(bytes: Uint8Array, from: number): number {
   let end = bytes.length;
+  // A new segment is megabytes of zeros, and a loop over single bytes would stall the process.
+  while (end - from >= ZEROS.length && ZEROS.equals(bytes.subarray(end - ZEROS.length, end)))
+    end -= ZEROS.length;
   while (end > from && bytes[end - 1] === 0) end -= 1;
   return end;
 }
