@@ -155,7 +155,7 @@ export class Calls {
     const { method, body, attempt } = this.#prepare(defined, request, options);
     const { timeoutMs, signal, metadata: given } = attempt;
     checkArgument('key', key, KEY_RULE);
-    const metadata = { ...given, [KEY]: key };
+    const metadata = { [KEY]: key, ...given };
     const startMs = clock.nowMs();
     let mayHaveRun = false;
     for (let leftMs = timeoutMs; ; ) {

@@ -9,6 +9,9 @@ import type { ReplicateOptions } from '../group.js';
 import { checkArgument } from '../options.js';
 import { startCluster } from './start-cluster.js';
 
+/** A log begins with a file of an eighth of this size. */
+const LOG_BYTES_MAX = 8 * 1024 * 1024;
+
 /**
  * Starts a cluster of this process alone, for the tests of a service. It answers at once, and meets no
  * other member, whatever its name.
@@ -42,7 +45,8 @@ export async function startPrivateCluster(options: Partial<ClusterOptions> = {})
   const replicate = async (given: ReplicateOptions<undefined, unknown, unknown>) => {
     if (closed !== undefined) throw closedError();
     directory ??= mkdtemp(join(tmpdir(), 'konsul-private-'));
-    return cluster.replicate({ ...given, directory: await directory, expect: 1 });
+    const logBytesMax = given?.logBytesMax ?? LOG_BYTES_MAX;
+    return cluster.replicate({ ...given, logBytesMax, directory: await directory, expect: 1 });
   };
   const close = async (): Promise<void> => {
     await cluster.close();
