@@ -60,7 +60,8 @@ export class OwnDatacenterCalls {
     const attempt = new Cancellation();
     this.#waiting.add(attempt);
     try {
-      return await this.#answer(call.withSignal(signal ? eitherOf(signal, attempt) : attempt));
+      const either = signal ? new EitherSignal(signal, attempt) : attempt;
+      return await this.#answer(call.withSignal(either));
     } catch (error) {
       if (!attempt.aborted || signal?.aborted === true) throw error;
     } finally {
@@ -116,24 +117,37 @@ export class OwnDatacenterCalls {
   }
 }
 
-/** Follows two signals without a listener of its own, so it stays valid while a long answer is read. */
-function eitherOf(first: CancelSignal, second: CancelSignal): CancelSignal {
-  return {
-    get aborted() {
-      return first.aborted || second.aborted;
-    },
-    get reason() {
-      return first.aborted ? first.reason : second.reason;
-    },
-    addEventListener(type, listener, options) {
-      first.addEventListener(type, listener, options);
-      second.addEventListener(type, listener, options);
-    },
-    removeEventListener(type, listener) {
-      first.removeEventListener(type, listener);
-      second.removeEventListener(type, listener);
-    },
-  };
+/**
+ * Follows two signals without a listener of its own, so it stays valid while a long answer is read.
+ * It is a class because V8 puts the getters of an object literal into the old generation, from where
+ * they would keep each finished request in memory until the next full collection.
+ */
+class EitherSignal implements CancelSignal {
+  readonly #first: CancelSignal;
+  readonly #second: CancelSignal;
+
+  constructor(first: CancelSignal, second: CancelSignal) {
+    this.#first = first;
+    this.#second = second;
+  }
+
+  get aborted(): boolean {
+    return this.#first.aborted || this.#second.aborted;
+  }
+
+  get reason(): unknown {
+    return this.#first.aborted ? this.#first.reason : this.#second.reason;
+  }
+
+  addEventListener(type: 'abort', listener: () => void, options?: { once?: boolean }): void {
+    this.#first.addEventListener(type, listener, options);
+    this.#second.addEventListener(type, listener, options);
+  }
+
+  removeEventListener(type: 'abort', listener: () => void): void {
+    this.#first.removeEventListener(type, listener);
+    this.#second.removeEventListener(type, listener);
+  }
 }
 
 /** Whether a call asks for the view of this very server, as an operator does who looks for a fault. */
