@@ -91,18 +91,22 @@ function shownFields(table: PlainTable, prefix: string): readonly ShownField[] {
   return fields;
 }
 
+const EMPTY_VIEW = Object.freeze({});
+
 /** Converts the plain fields that are not empty to JSON. */
 export function filledView<Table extends PlainTable>(
   table: Table,
   object: PlainPart<Table>,
 ): FilledView<Table> {
   const values = object as Readonly<Record<string, unknown>>;
-  const view: Record<string, unknown> = {};
+  let view: Record<string, unknown> | undefined;
   for (const { name, json, type } of fieldsOf(table)) {
-    if (!isEmptyValue(values[name])) view[json] = shown(type, values[name]);
+    if (isEmptyValue(values[name])) continue;
+    view ??= {};
+    view[json] = shown(type, values[name]);
   }
   // Freeze the view, because V8 spreads a frozen object into a literal much faster.
-  return Object.freeze(view) as FilledView<Table>;
+  return (view === undefined ? EMPTY_VIEW : Object.freeze(view)) as FilledView<Table>;
 }
 
 /**

@@ -134,12 +134,11 @@ async function answerWith<Request, Response, Body>(
     throw new HttpError(400, `dc=* stands for all datacenters in ${routes} only`);
   }
   const maxStaleMs = isDiscovery ? context.config.discoveryMaxStaleMs : 0;
-  const options = {
-    inParts: true,
-    ...readOptionsOf(request, context.config, maxStaleMs),
-    ...request.caching,
-  };
-  if (route.waitedMs) options.waitMs = Math.max(1, askedWaitMs(options.waitMs) - route.waitedMs);
+  const asked = readOptionsOf(request, context.config, maxStaleMs);
+  const options = Object.assign(asked, { inParts: true }, request.caching);
+  if (route.waitedMs) {
+    Object.assign(options, { waitMs: Math.max(1, askedWaitMs(options.waitMs) - route.waitedMs) });
+  }
   const cache = isDiscovery && request.isOn('cached') ? context.agentCache : undefined;
   const isWaiting = (options.minIndex ?? 0) > 0;
   const reading =

@@ -194,7 +194,8 @@ export class ApiRequest {
 
   /** The options for requests that the agent sends to the servers on behalf of this caller. */
   get options(): RequestOptions {
-    const { datacenter, token, signal } = this;
+    const { datacenter, ownToken, signal } = this;
+    const token = ownToken || this.#parts.defaultToken;
     const onPending = (): void => {
       this.#isPending = true;
     };
@@ -217,7 +218,7 @@ export class ApiRequest {
       datacenter,
       token,
       // The agent's default token was not given for the named datacenter.
-      namedDatacenter: token === '' || this.ownToken !== '' ? datacenter : '',
+      namedDatacenter: token === '' || ownToken !== '' ? datacenter : '',
       isOverview: this.isOn('overview'),
       signal,
       isDurable,

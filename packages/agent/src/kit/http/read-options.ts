@@ -20,13 +20,10 @@ export function readOptionsOf(
   defaultMaxStaleMs = 0,
 ): ReadOptions {
   const { consistency, maxStaleMs } = consistencyOf(request, defaultMaxStaleMs);
-  return {
-    consistency,
-    maxStaleMs,
-    minIndex: parseIndex(request.text('index')),
-    waitMs: parseWait(request.text('wait'), settings),
-    ...request.options,
-  };
+  const minIndex = parseIndex(request.text('index'));
+  const waitMs = parseWait(request.text('wait'), settings);
+  // Each use of `options` makes a new object, and extending it is cheaper than copying it.
+  return Object.assign(request.options, { consistency, maxStaleMs, minIndex, waitMs });
 }
 
 /**
