@@ -5,10 +5,10 @@ import { ConfigurationStack } from './configuration-stack.js';
 import type { RaftCoreConfig } from './core-config.js';
 import { drawElectionTimeoutMs } from './election-timeout.js';
 import type { HardState, SnapshotMetadata } from './entry.js';
-import { quorumValue } from './quorum.js';
 import { RaftLog } from './log.js';
 import { type Configuration, emptyConfiguration, isVoter } from './membership.js';
 import { Outbox } from './outbox.js';
+import { quorumValue } from './quorum.js';
 import type { RecoveredState } from './recovered-state.js';
 import type {
   ConfirmedRead,

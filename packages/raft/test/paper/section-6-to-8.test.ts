@@ -468,6 +468,24 @@ describe('8 Client interaction', () => {
     expect(group.output.some((line) => line.startsWith('b: read 2'))).toBe(false);
   });
 
+  it('a read whose answer has overtaken its entries ends when they arrive (R47)', () => {
+    const group = settled('a', 'b', 'c');
+    group.propose('a', 'x');
+    const late = group.inflight.filter(({ to }) => to === 'b');
+    group.drop('a', 'b');
+    group.cut('a', 'b');
+    group.stabilize();
+    const { commitIndex: index, term } = group.status('a');
+    group.input('b', { type: 'read-index', token: 1 });
+    const request = group.inflight.find((message) => message.type === 'read-index-request');
+    const readId = request?.type === 'read-index-request' ? request.readId : 0;
+    const answer = { from: 'a', to: 'b', term, readId, isConfirmed: true, index } as const;
+    group.receive({ type: 'read-index-response', ...answer });
+    expect(group.status('b').commitIndex).toBe(index - 1);
+    for (const message of late) group.receive(message);
+    expect(group.status('b').commitIndex).toBe(index);
+  });
+
   it("a confirmed read fails in time on a follower that never reaches the read's index", () => {
     const group = settled('a', 'b', 'c');
     group.cut('a', 'b');

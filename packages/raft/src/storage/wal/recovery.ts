@@ -6,6 +6,9 @@ import { readRecord } from './record.js';
 import type { Segment, SegmentFiles } from './segment-files.js';
 import { segmentHeaderBytes } from './segment-header.js';
 
+/** Replaying this many bytes of small entries takes some milliseconds. */
+const TURN_BYTES = 256 * 1024;
+
 /** The position of the next frame, and the checksum of the frame before it. */
 export interface WritePosition {
   readonly segment: Segment;
@@ -85,7 +88,12 @@ async function scanSegment(
   let end = start;
   let frameCount = 0;
   let checksum = replay.checksum;
-  for (;;) {
+  for (let pauseAt = TURN_BYTES; ; ) {
+    if (end >= pauseAt) {
+      // A call of the disk ends this turn of the event loop, also on a simulated machine.
+      await segment.file.size();
+      pauseAt = end + TURN_BYTES;
+    }
     const frame = readFrame(bytes, end, tag);
     if (frame === undefined) break;
     if (checksum !== undefined && frame.previousChecksum !== checksum) {
