@@ -3,9 +3,9 @@
 
 import { readOptions } from '../../test-support/load/options.mjs';
 import { nodeCommand } from '../../test-support/load/paths.mjs';
+import { createCertificates } from '../harness/certificates.mjs';
 import { JsonLinesProcess } from '../harness/json-lines-process.mjs';
 import { compare } from '../harness/series.mjs';
-import { createCertificates } from '../harness/certificates.mjs';
 
 const options = readOptions({ runs: 3, secs: 1, inflight: 32, bytes: 256 });
 const certificates = await createCertificates(['dc1', 'dc2']);

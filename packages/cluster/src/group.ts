@@ -29,6 +29,7 @@ export interface MemoryMachine<Command, Answer, Saved> {
 
 /** The cluster's own records: the answers of recent commands, and the place in the log. */
 export interface MachineRecords {
+  /** Is read over several turns of the event loop, during which no transaction runs. */
   entries(): Iterable<readonly [key: string, value: string]>;
   set(key: string, value: string): void;
   delete(key: string): void;
@@ -183,7 +184,7 @@ export interface Group<Command, Answer> {
   read<Result>(query: () => Result, options?: WaitOptions): Promise<Awaited<Result>>;
   /**
    * Calls `listener` after commands or a restore have changed this member's copy, once for all changes
-   * of a turn of the event loop. With a listener, a follower applies a command within milliseconds of its
+   * of a turn of the event loop. A second after the first listener, a follower applies a command within milliseconds of its
    * commit. Without one it may take 100 ms, unless `read` needs the command. Errors of the listener are logged.
    *
    * @returns a function that ends the watch.

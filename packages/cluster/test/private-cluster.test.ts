@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
-import { startPrivateCluster } from '../src/index.js';
+import { silentLogger, startPrivateCluster } from '../src/index.js';
+import { startMember } from '../src/node/start-cluster.js';
 import { listMachine, simulatedCluster, whoAreYou } from './simulated-cluster.js';
 
 /** A service as it is written for production. */
@@ -39,25 +40,31 @@ test('private clusters of one name share nothing, and leave nothing', async () =
   }
 });
 
-test('a lone member answers at once after a restart, and at first if it can meet nobody', async () => {
-  for (const [options, firstStartMs] of [
-    [{ port: 0, peers: undefined }, [0, 100]],
-    [{}, [2_000, 2_500]],
-  ]) {
-    const sim = simulatedCluster({ count: 1, expect: 1, isStarted: false });
-    sim.options.cluster.n1 = options;
-    for (const [start, [minMs, maxMs]] of [
-      [() => sim.add('n1'), firstStartMs],
-      [() => sim.world.restart('n1'), [0, 100]],
-    ]) {
-      const [former, startMs] = [sim.at('n1'), sim.world.clock.nowMs()];
-      start();
-      await sim.world.runUntilAsync(() => sim.at('n1') !== former && sim.at('n1').group, 1_000);
-      await sim.run(() => sim.at('n1').cluster.ready());
-      await sim.run(() => sim.at('n1').group.submit({ add: 'a' }));
-      expect(sim.world.clock.nowMs() - startMs).toBeGreaterThanOrEqual(minMs);
-      expect(sim.world.clock.nowMs() - startMs).toBeLessThan(maxMs);
-      await sim.close('n1');
-    }
-  }
+test('a private cluster answers at once, and so does a lone member after a restart', async () => {
+  const sim = simulatedCluster({ count: 1, expect: 1 });
+  const { world } = await sim.settle();
+  await sim.close('n1');
+  const restartMs = world.clock.nowMs();
+  const former = sim.at('n1');
+  world.restart('n1');
+  await world.runUntilAsync(() => sim.at('n1') !== former && sim.at('n1').group, 1_000);
+  await sim.run(() => sim.at('n1').cluster.ready());
+  await sim.run(() => sim.at('n1').group.submit({ add: 'a' }));
+  expect(world.clock.nowMs() - restartMs).toBeLessThan(100);
+
+  let answer = -1;
+  world.addNode('private', async ({ address: host, network, clock, rng, disk }) => {
+    const cluster = await startMember(
+      { name: 'private', host, network, clock, rng, disk, logger: silentLogger },
+      true,
+    );
+    const group = await cluster.replicate({
+      directory: '/data',
+      expect: 1,
+      machine: listMachine(),
+    });
+    answer = await group.submit({ add: 'a' });
+  });
+  await sim.sleep(100);
+  expect(answer).toBe(0);
 });

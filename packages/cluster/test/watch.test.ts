@@ -29,7 +29,7 @@ test('a follower learns of commits at once only while it has a listener', async 
   expect(sim.log.filter(({ message }) => message === 'a listener of watch threw')).toHaveLength(1);
 
   for (const end of ends) end();
-  await sim.sleep(2_000);
+  await sim.sleep(12_000);
   const lateMs = Math.max(...(await lagsOf(sim, follower)));
   expect(lateMs).toBeGreaterThan(30);
   expect(lateMs).toBeLessThan(110);

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { disposable, option } from '@konsul/runtime';
 import type { Cluster, ClusterOptions } from '../cluster.js';
-import { closedError, refuseOption } from '../errors.js';
+import { ClusterError, closedError, reasonOf, refuseOption } from '../errors.js';
 import type { ReplicateOptions } from '../group.js';
 import { checkArgument } from '../options.js';
-import { startCluster } from './start-cluster.js';
+import { startMember } from './start-cluster.js';
 
 /** A log begins with a file of an eighth of this size. */
 const LOG_BYTES_MAX = 8 * 1024 * 1024;
@@ -30,7 +30,7 @@ export async function startPrivateCluster(options: Partial<ClusterOptions> = {})
   checkArgument('options', options, option.dictionary);
   if (options.network !== undefined || options.disk !== undefined)
     refuseOption('a private cluster runs on the real machine; in a simulation, use startCluster');
-  const cluster = await startCluster({
+  const own = {
     ...options,
     name: options.name ?? 'private',
     secret: randomBytes(32).toString('hex'),
@@ -39,12 +39,17 @@ export async function startPrivateCluster(options: Partial<ClusterOptions> = {})
     peers: undefined,
     tls: undefined,
     advertise: undefined,
-  });
+  };
+  const cluster = await startMember(own, true);
   let directory: Promise<string> | undefined;
   let closed: Promise<void> | undefined;
   const replicate = async (given: ReplicateOptions<undefined, unknown, unknown>) => {
     if (closed !== undefined) throw closedError();
-    directory ??= mkdtemp(join(tmpdir(), 'konsul-private-'));
+    directory ??= mkdtemp(join(tmpdir(), 'konsul-private-')).catch((cause: unknown) => {
+      directory = undefined;
+      const detail = `cannot make a temporary directory: ${reasonOf(cause)}`;
+      throw new ClusterError('DIRECTORY_UNUSABLE', detail, { cause });
+    });
     const logBytesMax = given?.logBytesMax ?? LOG_BYTES_MAX;
     return cluster.replicate({ ...given, logBytesMax, directory: await directory, expect: 1 });
   };

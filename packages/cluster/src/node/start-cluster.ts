@@ -59,7 +59,12 @@ const READY_POLL_MS = 50;
  * ```
  * @throws ClusterError INVALID_CONFIG, PORT_UNAVAILABLE, WRONG_SECRET, INVALID_CERTIFICATE
  */
-export async function startCluster(given: ClusterOptions): Promise<Cluster> {
+export function startCluster(options: ClusterOptions): Promise<Cluster> {
+  return startMember(options, false);
+}
+
+/** @param isPrivate - nobody else has the secret, so no other member can come. */
+export async function startMember(given: ClusterOptions, isPrivate: boolean): Promise<Cluster> {
   const options = checkedClusterOptions(given);
   const { name: clusterName, network, lookup = systemLookup } = options;
   let member: RunningMember | undefined;
@@ -74,7 +79,7 @@ export async function startCluster(given: ClusterOptions): Promise<Cluster> {
   const choosing = chooseOwnAddress(options, resolver, host.clock);
   const { viewMachine, ...address } = await choosing.finally(() => hold && clearInterval(hold));
   const port = await openPort({ ...address, clusterName, firstPort, tls, network, host });
-  member = new RunningMember({ resolver, firstPort, viewMachine, port, host }, options);
+  member = new RunningMember({ resolver, firstPort, viewMachine, port, host, isPrivate }, options);
   await member.start();
   host.logger.info('this member has started', { cluster: clusterName, member: member.api.name });
   return member.api;
@@ -91,7 +96,7 @@ class RunningMember {
   readonly #addressCheck: AddressCheck;
   readonly #links: Links;
   readonly #codec: Codec;
-  readonly #isUnlisted: boolean;
+  readonly #isPrivate: boolean;
   readonly #calls: Calls;
   readonly #topics: Topics;
   readonly #changes: Changes;
@@ -105,7 +110,7 @@ class RunningMember {
 
   constructor(
     parts: Pick<DiscoveryParts, 'resolver' | 'firstPort' | 'port' | 'host'> &
-      Pick<AddressCheckParts, 'viewMachine'>,
+      Pick<AddressCheckParts, 'viewMachine'> & { readonly isPrivate: boolean },
     { methods = [], codec: name }: ClusterOptions,
   ) {
     const { port, host } = parts;
@@ -128,7 +133,7 @@ class RunningMember {
     this.#membership = membership;
     this.#links = links;
     this.#codec = codec;
-    this.#isUnlisted = parts.firstPort === 0 && parts.resolver.peers.length === 0;
+    this.#isPrivate = parts.isPrivate;
     this.#addressCheck = new AddressCheck({
       ...parts,
       membership,
@@ -237,7 +242,7 @@ class RunningMember {
       host: this.#host,
       closing: this.#closing,
       silentPeers: () => this.#discovery.silentPeers(),
-      isUnlisted: this.#isUnlisted,
+      isPrivate: this.#isPrivate,
       onFault: this.#onFault,
     });
     try {

@@ -187,8 +187,8 @@ export class Topics {
       this.#streams.write(run, first, messages);
       return;
     }
-    // In a later turn, so that the other members' bytes leave before the own subscribers run.
     const batch = decodeStreamBatch([first, JSON.parse(`[${messages.join(',')}]`)]);
+    // It delivers in a later turn, so the other members' bytes leave before the own subscribers run.
     this.#receiver.input({ type: 'batch', from: to, batch });
     this.#sender.input({ type: 'receipt', run, end: first + messages.length });
   }

@@ -1,5 +1,5 @@
 import type { StateMachineSnapshot } from '@konsul/raft';
-import type { Clock } from '@konsul/runtime';
+import { type Clock, turnsOf } from '@konsul/runtime';
 import { AnswerTable, indexOfRecord, isIdKey, type RecordSink } from '../../core/answer-table.js';
 import { UNREADABLE } from '../../core/audit.js';
 import type { OutcomeHash, SavedHash } from '../../core/outcome-hash.js';
@@ -15,6 +15,8 @@ const HASH = 'hash';
 const DROPPED = 'dropped';
 /** A transaction deletes this many rows of dropped ids, and as many more as it writes. */
 const DELETION_COUNT = 16;
+/** The deletions that fit into one turn of the event loop. */
+const TURN_DELETION_COUNT = 100;
 
 export class DiskStorage implements Storage {
   readonly isOnDisk = true;
@@ -24,6 +26,8 @@ export class DiskStorage implements Storage {
   readonly #hash: OutcomeHash;
   readonly #clock: Clock;
   readonly #changes = new Map<string, string | undefined>();
+  /** False while the records in memory may differ from the stored ones, as after a rollback. */
+  #isSound = false;
   #droppedKeys: string[] = [];
   /** The dropped keys that have not been written again. */
   #deletable = new Set<string>();
@@ -48,13 +52,11 @@ export class DiskStorage implements Storage {
 
   transaction(work: () => void): void {
     const machine = this.#machine;
+    const wasSound = this.#isSound;
+    this.#isSound = false;
     machine.transaction(() => {
       work();
-      for (let left = DELETION_COUNT + this.#changes.size; left > 0; left -= 1) {
-        const key = this.#droppedKeys.pop();
-        if (key === undefined) break;
-        if (this.#deletable.delete(key)) this.#changes.set(key, undefined);
-      }
+      this.#deleteDropped(DELETION_COUNT + Math.min(this.#changes.size, TURN_DELETION_COUNT));
       this.#changes.set(APPLIED, String(this.appliedIndex));
       this.#changes.set(HASH, `${this.appliedIndex} ${JSON.stringify(this.#hash.saved)}`);
       for (const [key, value] of this.#changes) {
@@ -63,6 +65,7 @@ export class DiskStorage implements Storage {
       }
       this.#changes.clear();
     });
+    this.#isSound = wasSound;
   }
 
   advance(index: number): void {
@@ -98,7 +101,8 @@ export class DiskStorage implements Storage {
     }
   }
 
-  snapshot(): StateMachineSnapshot | Promise<StateMachineSnapshot> {
+  async snapshot(): Promise<StateMachineSnapshot> {
+    await this.#deleteAllDropped();
     return this.#machine.snapshot();
   }
 
@@ -108,11 +112,25 @@ export class DiskStorage implements Storage {
     this.transaction(() => this.advance(index));
   }
 
-  close(): void | Promise<void> {
-    return this.#machine.close();
+  async close(): Promise<void> {
+    await this.#deleteAllDropped().finally(() => this.#machine.close());
+  }
+
+  /** Release 0.4 would take the rows of dropped ids for live ones, so none must reach it. */
+  async #deleteAllDropped(): Promise<void> {
+    while (this.#isSound && this.#droppedKeys.length > 0) {
+      this.transaction(() => this.#deleteDropped(TURN_DELETION_COUNT));
+      await turnsOf(this.#clock).next();
+    }
+  }
+
+  #deleteDropped(count: number): void {
+    for (const key of this.#droppedKeys.splice(-count))
+      if (this.#deletable.delete(key)) this.#changes.set(key, undefined);
   }
 
   *#load(): Generator<number, void> {
+    this.#isSound = false;
     const own = new Map([APPLIED, HASH, DROPPED].map((key) => [key, '']));
     const all: (readonly [string, string])[] = [];
     for (const record of this.#machine.records.entries()) {
@@ -138,5 +156,6 @@ export class DiskStorage implements Storage {
     this.#changes.clear();
     this.#droppedKeys = droppedKeys;
     this.#deletable = new Set(droppedKeys);
+    this.#isSound = true;
   }
 }

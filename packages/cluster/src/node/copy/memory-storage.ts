@@ -5,11 +5,11 @@ import { digestOf } from '../../core/digest.js';
 import type { OutcomeHash } from '../../core/outcome-hash.js';
 import { reasonOf, refuseOption } from '../../errors.js';
 import type { AuditPart, CommandContext, MemoryMachine } from '../../group.js';
-import { decodeState, type EncodedState, encodeState } from '../../wire/state-json.js';
 import { decodeHead, encodeHead } from '../../wire/snapshot-head.js';
-import { hostPace, inTurns } from '../turns.js';
+import { decodeState, type EncodedState, encodeState } from '../../wire/state-json.js';
 import type { Codec } from '../codec.js';
 import { type Host, randomId } from '../host.js';
+import { hostPace, inTurns } from '../turns.js';
 import { type Storage, WHOLE_STATE } from './storage.js';
 
 const CHUNK_BYTES = 1024 * 1024;

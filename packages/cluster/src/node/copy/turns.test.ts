@@ -38,6 +38,7 @@ function diskMachine(stored = new Map()) {
       machine.deletionCountMax = Math.max(machine.deletionCountMax, size - stored.size);
     },
     records: stored,
+    snapshot: () => ({ data: [...stored.keys()] }),
   };
   return machine;
 }
@@ -99,4 +100,15 @@ test('dropped ids leave a disk bit by bit, and do not return at a restart', asyn
   expect(machine.deletionCountMax).toBeLessThan(30);
   const last = await open(diskMachine(machine.stored));
   expect(await last.apply(3_750, ['new', ids[0]])).toEqual(['[1]', '[1]']);
+});
+
+test('a snapshot holds no dropped id, which release 0.4 would take for a live one', async () => {
+  const ids = idsOf(3_700, 10_000);
+  const machine = diskMachine();
+  const { apply, stateMachine } = await open(machine);
+  await apply(1, ids.slice(0, 3_680));
+  for (let at = 3_680; at < 3_700; at += 1) await apply(at + 1, [ids[at]]);
+  const idCountOf = (keys) => keys.filter((key) => key.startsWith('id ')).length;
+  expect(idCountOf([...machine.stored.keys()])).toBeGreaterThan(3_400);
+  expect(idCountOf((await stateMachine.snapshot()).data)).toBeLessThan(3_400);
 });

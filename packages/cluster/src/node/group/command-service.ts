@@ -61,7 +61,7 @@ export class CommandService {
     if (isLeading) return this.#proposeInParts(batch);
     const to = relay ?? leader;
     if (to === undefined) throw notHere(problem ?? 'no leader is known');
-    // Release 0.4 lacks the method.
+    // Release 0.4, the only one that compares no copies, lacks the method.
     if (to === leader && leader.server.comparesCopies && batch.lines.length <= FEW_COUNT_MAX)
       return textOf(links.call(to, FEW_METHOD, encodeCommands(batch), attempt));
     const method = relay === undefined ? SUBMIT_METHOD : RELAY_METHOD;

@@ -52,8 +52,8 @@ export interface GroupServerParts extends LocalServerParts {
   /** The file of `restoreFrom`, if it is here and may be needed. */
   readonly backup: CheckedBackup | undefined;
   readonly silentPeers: () => readonly string[];
-  /** This member has no peers and a random port, so it can find no other member. */
-  readonly isUnlisted: boolean;
+  /** No other member can come, so a founder waits for none. */
+  readonly isPrivate: boolean;
   readonly onFault: (error: unknown) => void;
 }
 
@@ -227,9 +227,8 @@ export class GroupServer {
     const { membership, host, recover } = this.#parts;
     // The holders of an abandoned group's log get time to show up.
     const delayMs = recover?.startsWith(ABANDON_PREFIX) === true ? MEETING_MS : 0;
-    const isAlone = this.#parts.isUnlisted && membership.all().length === 1;
     const stillForMs = host.clock.nowMs() - membership.changedAtMs - delayMs;
-    const choice = this.#choice(view, isAlone ? STILL_MS : stillForMs);
+    const choice = this.#choice(view, this.#parts.isPrivate ? STILL_MS : stillForMs);
     if (choice.type === 'stay') return undefined;
     if (choice.type === 'wait') return { state: 'no-group', problem: choice.reason };
     const { type, group } = choice;
