@@ -14,8 +14,7 @@ export async function measureStarts({ port, directory, profile, starts }) {
       const member = startScript('./start-member.mjs', argument, profile);
       timesMs.push((await withSide(member, () => member.ask({ cmd: 'start' }))).ms);
     }
-    const medianMs = timesMs.includes(undefined) ? 'not available' : rounded(median(timesMs));
-    table.push({ start: kind, medianMs });
+    table.push({ start: kind, medianMs: rounded(median(timesMs)) });
   }
   return table;
 }

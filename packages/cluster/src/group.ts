@@ -79,6 +79,9 @@ export interface AuditPart {
   readonly isLast: boolean;
 }
 
+/** Tells the compiler which kind of machine it sees, so that it infers the parameter of `restore`. */
+type InMemory = { readonly transaction?: undefined };
+
 /** The options of {@link Cluster.replicate}. */
 export interface ReplicateOptions<Schema, Answer, Saved, Command = ReceivedBody<Schema>> {
   /** Holds the log and the server's id. It belongs to this process alone: a copy is refused. */
@@ -92,10 +95,7 @@ export interface ReplicateOptions<Schema, Answer, Saved, Command = ReceivedBody<
   readonly commands?: Schema;
   /** The state, in memory or on disk. */
   readonly machine:
-    | (MemoryMachine<Command, Answer, Saved> & {
-        /** Only a state on disk has it. */
-        readonly transaction?: undefined;
-      })
+    | (MemoryMachine<Command, Answer, Saved> & InMemory)
     | DiskMachine<Command, Answer>;
   /**
    * The room for the log of commands in `directory`, besides the snapshots. A state of over twice this
