@@ -73,26 +73,36 @@ test('a cut file is refused, and nothing is founded', async () => {
   expect(groupIds(sim)).toEqual([]);
 });
 
-test('a machine that refuses the backup leaves the directory without a group', async () => {
-  let isPicky = true;
-  const machine = () => {
-    const list = listMachine();
-    const { restore } = list;
-    list.restore = (saved) => {
-      if (isPicky && saved.length > 0) throw new Error('not my state');
-      restore(saved);
+test.each([{}, { count: 4, optionAt: ['n2'] }])(
+  'a machine that refuses the backup leaves all without a group: %j',
+  async (layout) => {
+    let isPicky = true;
+    const machine = () => {
+      const list = listMachine();
+      const { restore } = list;
+      list.restore = (saved) => {
+        if (isPicky && saved.length > 0) throw new Error('not my state');
+        restore(saved);
+      };
+      return list;
     };
-    return list;
-  };
-  const sim = await restoringCluster({ files: { n2: backup.bytes }, machine });
-  await sim.until(() => sim.at('n2').faults.length > 0);
-  expect(problemAt(sim, 'n2')).toContain('not my state');
-  expect(groupIds(sim)).toEqual([]);
-  isPicky = false;
-  sim.world.crash('n2');
-  sim.world.restart('n2');
-  await expectRestored(sim, backup);
-});
+    const sim = await restoringCluster({ files: { n2: backup.bytes }, machine, ...layout });
+    await sim.until(() => sim.at('n2').faults.length > 0);
+    expect(problemAt(sim, 'n2')).toContain('not my state');
+    expect(groupIds(sim)).toEqual([]);
+    isPicky = false;
+    await sim.sleep(3_000);
+    sim.world.crash('n2');
+    sim.world.dns.set(
+      'app',
+      sim.names.filter((name) => name !== 'n2'),
+    );
+    await sim.sleep(30_000);
+    expect(groupIds(sim)).toEqual([]);
+    sim.world.restart('n2');
+    await expectRestored(sim, backup);
+  },
+);
 
 test('the option has no effect where there is a group, whatever the file holds', async () => {
   const sim = await simulatedCluster().settle();

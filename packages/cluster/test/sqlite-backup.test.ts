@@ -10,10 +10,10 @@ test('a backup of SQLite founds a group with its rows, and higher indexes', asyn
   const folder = mkdtempSync(join(tmpdir(), 'sqlite-backup-'));
   const file = join(folder, 'backup');
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  const database = () =>
+  const database = (columns = 'name TEXT', more = '') =>
     sqliteMachine({
       open: DRIVERS[0].open,
-      schema: 'CREATE TABLE IF NOT EXISTS users (name TEXT)',
+      schema: `CREATE TABLE IF NOT EXISTS users (${columns}); ${more}`,
       apply(writer, name, { index }) {
         writer.prepare('INSERT INTO users VALUES (?)').run(name);
         return index;
@@ -23,7 +23,11 @@ test('a backup of SQLite founds a group with its rows, and higher indexes', asyn
     const options = { name, port: 0, secret: 's'.repeat(32), logger: silentLogger };
     const cluster = await startCluster({ host: '127.0.0.1', ...options });
     onTestFinished(() => cluster.close());
-    return cluster.replicate({ directory: join(folder, name), expect: 1, machine, restoreFrom });
+    const directory = join(folder, name);
+    return {
+      cluster,
+      ...(await cluster.replicate({ directory, expect: 1, machine, restoreFrom })),
+    };
   }
   const lost = await replicate('production', database());
   const annIndex = await lost.submit('ann', { id: 'ann' });
@@ -32,6 +36,14 @@ test('a backup of SQLite founds a group with its rows, and higher indexes', asyn
   expect(statSync(file)).toMatchObject({ size: info.bytes, mode: 0o100600 });
   chmodSync(file, 0o400);
   await expect(replicate('other', listMachine(), file)).rejects.toThrow('holds a state on disk');
+
+  const unfit = database(
+    'name TEXT, plan TEXT',
+    'CREATE INDEX IF NOT EXISTS plans ON users (plan)',
+  );
+  const { cluster } = await replicate('staging', unfit, file);
+  await expect(cluster.ready()).rejects.toThrow('no such column');
+  await cluster.close();
 
   const machine = database();
   const group = await replicate('staging', machine, file);

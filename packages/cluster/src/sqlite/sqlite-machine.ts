@@ -167,7 +167,12 @@ class Machine<Database extends SqliteDatabase, Command, Answer>
     await this.#opened().files.receive(data);
     const parts = this.#opened();
     const old = parts.state;
-    parts.state = this.#connect(parts.files.path);
+    try {
+      parts.state = this.#connect(parts.files.path);
+    } catch (error) {
+      await parts.files.discard();
+      throw error;
+    }
     this.#hasClosedConnection = true;
     old.close();
     await parts.files.removeOthers();

@@ -46,6 +46,12 @@ export class StateFiles {
     await directory.sync().finally(() => directory.close());
   }
 
+  /** Takes back the last `receive`, whose image the program cannot open. */
+  async discard(): Promise<void> {
+    this.#number -= 1;
+    await this.removeOthers();
+  }
+
   /** Removes earlier states and the remains of a crash. Windows keeps an open file until next time. */
   async removeOthers(): Promise<void> {
     const own = new RegExp(`^state-${this.#number}\\.sqlite(-wal|-shm|-journal)?$`);

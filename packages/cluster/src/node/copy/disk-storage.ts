@@ -26,8 +26,8 @@ export class DiskStorage implements Storage {
   readonly #hash: OutcomeHash;
   readonly #clock: Clock;
   readonly #changes = new Map<string, string | undefined>();
-  /** False while the records in memory may differ from the stored ones, as after a rollback. */
-  #isSound = false;
+  /** The ids that the open transaction drops. Their rows must stay if it is rolled back. */
+  #droppingKeys: string[] = [];
   #droppedKeys: string[] = [];
   /** The dropped keys that have not been written again. */
   #deletable = new Set<string>();
@@ -38,7 +38,7 @@ export class DiskStorage implements Storage {
     },
     dropId: (key, index) => {
       this.#changes.set(DROPPED, String(index));
-      this.#droppedKeys.push(key);
+      this.#droppingKeys.push(key);
       this.#deletable.add(key);
     },
   };
@@ -52,11 +52,11 @@ export class DiskStorage implements Storage {
 
   transaction(work: () => void): void {
     const machine = this.#machine;
-    const wasSound = this.#isSound;
-    this.#isSound = false;
+    let deletionCount = 0;
     machine.transaction(() => {
       work();
-      this.#deleteDropped(DELETION_COUNT + Math.min(this.#changes.size, TURN_DELETION_COUNT));
+      deletionCount = DELETION_COUNT + Math.min(this.#changes.size, TURN_DELETION_COUNT);
+      this.#deleteRows(deletionCount);
       this.#changes.set(APPLIED, String(this.appliedIndex));
       this.#changes.set(HASH, `${this.appliedIndex} ${JSON.stringify(this.#hash.saved)}`);
       for (const [key, value] of this.#changes) {
@@ -65,7 +65,8 @@ export class DiskStorage implements Storage {
       }
       this.#changes.clear();
     });
-    this.#isSound = wasSound;
+    this.#forget(deletionCount);
+    for (const key of this.#droppingKeys.splice(0)) this.#droppedKeys.push(key);
   }
 
   advance(index: number): void {
@@ -107,6 +108,8 @@ export class DiskStorage implements Storage {
   }
 
   async restore(index: number, data: AsyncIterable<Uint8Array>): Promise<void> {
+    // These ids may be live in the image, which the machine may hold even if its restore fails.
+    this.#droppedKeys = [];
     await this.#machine.restore(data);
     await this.reload();
     this.transaction(() => this.advance(index));
@@ -118,19 +121,24 @@ export class DiskStorage implements Storage {
 
   /** Release 0.4 would take the rows of dropped ids for live ones, so none must reach it. */
   async #deleteAllDropped(): Promise<void> {
-    while (this.#isSound && this.#droppedKeys.length > 0) {
-      this.transaction(() => this.#deleteDropped(TURN_DELETION_COUNT));
+    while (this.#droppedKeys.length > 0) {
+      this.#machine.transaction(() => this.#deleteRows(TURN_DELETION_COUNT));
+      this.#forget(TURN_DELETION_COUNT);
       await turnsOf(this.#clock).next();
     }
   }
 
-  #deleteDropped(count: number): void {
-    for (const key of this.#droppedKeys.splice(-count))
-      if (this.#deletable.delete(key)) this.#changes.set(key, undefined);
+  #deleteRows(count: number): void {
+    for (const key of this.#droppedKeys.slice(-count))
+      if (this.#deletable.has(key)) this.#machine.records.delete(key);
+  }
+
+  /** Call it when the transaction of `deleteRows` is committed. */
+  #forget(count: number): void {
+    for (const key of this.#droppedKeys.splice(-count)) this.#deletable.delete(key);
   }
 
   *#load(): Generator<number, void> {
-    this.#isSound = false;
     const own = new Map([APPLIED, HASH, DROPPED].map((key) => [key, '']));
     const all: (readonly [string, string])[] = [];
     for (const record of this.#machine.records.entries()) {
@@ -156,6 +164,6 @@ export class DiskStorage implements Storage {
     this.#changes.clear();
     this.#droppedKeys = droppedKeys;
     this.#deletable = new Set(droppedKeys);
-    this.#isSound = true;
+    this.#droppingKeys = [];
   }
 }

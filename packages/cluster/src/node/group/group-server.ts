@@ -14,6 +14,7 @@ import {
   isAlive,
   isOnLoopback,
   type Member,
+  NO_BACKUP_FILE,
   type OwnServer,
   type ServerMember,
   serversOf,
@@ -355,7 +356,10 @@ export class GroupServer {
       `this member's copy of the state has stopped: ${reasonOf(error)}. Mend the cause, and restart it`,
     );
     this.stop().catch(() => undefined);
-    this.#parts.membership.announce(undefined);
+    const { own } = this.#local;
+    // Without this tag, the members that have waited for a restore would found an empty group.
+    const awaitsRestore = own.group === undefined && own.backup !== undefined;
+    this.#parts.membership.announce(awaitsRestore ? { ...own, backup: NO_BACKUP_FILE } : undefined);
     this.#parts.onFault(error);
   }
 }
