@@ -183,8 +183,8 @@ export interface Group<Command, Answer> {
    */
   read<Result>(query: () => Result, options?: WaitOptions): Promise<Awaited<Result>>;
   /**
-   * Calls `listener` after commands or a restore have changed this member's copy, once for all changes
-   * of a turn of the event loop. A second after the first listener, a follower applies a command within milliseconds of its
+   * Calls `listener` after this member has applied commands or restored its copy, once for all of those
+   * in a turn of the event loop. A second after the first listener, a follower applies a command within milliseconds of its
    * commit. Without one it may take 100 ms, unless `read` needs the command. Errors of the listener are logged.
    *
    * @returns a function that ends the watch.

@@ -14,9 +14,15 @@ interface YupSchema extends StandardSchema<unknown> {
 /**
  * The value that a schema makes of its input.
  *
+ * @param isTyped - the value has kept its types, so JSON is not the cause of an issue.
  * @throws ClusterError INVALID_VALUE, INVALID_CONFIG
  */
-export function validated(schema: Schema, value: unknown, subject: string): unknown {
+export function validated(
+  schema: Schema,
+  value: unknown,
+  subject: string,
+  isTyped = false,
+): unknown {
   if (schema === undefined) return value;
   const result = isYup(schema) ? validateByYup(schema, value) : schema['~standard'].validate(value);
   if (result instanceof Promise) result.catch(() => undefined);
@@ -24,7 +30,8 @@ export function validated(schema: Schema, value: unknown, subject: string): unkn
     refuseOption(`the schema of ${subject} must not be async`);
   if (result.issues === undefined) return result.value;
   const issues = describeIssues(result.issues.slice(0, ISSUE_COUNT_MAX));
-  throw new ClusterError('INVALID_VALUE', `${subject} does not fit its schema, as JSON: ${issues}`);
+  const form = isTyped ? '' : ', as JSON';
+  throw new ClusterError('INVALID_VALUE', `${subject} does not fit its schema${form}: ${issues}`);
 }
 
 function isYup(schema: StandardSchema<unknown>): schema is YupSchema {

@@ -105,7 +105,8 @@ export class Topics {
         if (this.#state !== 'running') throw closedError();
         const json = this.#parts.codec.encode(value, subject);
         const bytes = checkedSize(json, subject) + quoted.length;
-        if (schema !== undefined) validated(schema, decodeValue(json), subject);
+        if (schema !== undefined)
+          validated(schema, decodeValue(json), subject, this.#parts.codec.isTyped);
         this.#sender.input({ type: 'publish', text: encodeMessage(quoted, json), bytes });
       },
       subscribe: (listener, options) => {

@@ -91,7 +91,9 @@ export function encodeCommand(
   const input = schema !== undefined || mayBeDeep ? decodeValue(json) : undefined;
   if (mayBeDeep && isDeeperThan(DEPTH_MAX, input))
     throw new ClusterError('INVALID_VALUE', `the command is nested more than ${DEPTH_MAX} deep`);
-  const count = schema ? droppedKeyCount(input, validated(schema, input, 'the command')) : null;
+  const count = schema
+    ? droppedKeyCount(input, validated(schema, input, 'the command', takesTypedAnswer))
+    : null;
   const more = takesTypedAnswer ? `,${count},1` : count === null ? '' : `,${count}`;
   return { text: `[${json.text}]${more}`, hasMarks: json.hasMarks, bytes };
 }
