@@ -25,6 +25,8 @@ export const PROCESS_TESTS = [
   'packages/agent/test/cluster/**/*.test.ts',
   'packages/agent/test/campaign/campaign.test.ts',
   'packages/agent/test/federation/one-sided-areas.test.ts',
+  // It needs all links up for a minute, and in CI the federations get only the CPU time that is left.
+  'packages/agent/test/federation/tenant-secrets.test.ts',
   'examples/*.test.ts',
 ];
 

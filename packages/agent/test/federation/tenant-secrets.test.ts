@@ -58,7 +58,11 @@ test('a tenant gets no secret of the hub, and no word of the others', async () =
     openCatalogue(acme),
     register(acme, 'vault', '10.6.6.6'),
   ]);
-  await eventually(() => hub.caller.ok('PUT operator/federation/found'));
+  // The hub may have founded it by itself, or by an attempt whose answer was an error.
+  await eventually(async () => {
+    await hub.caller.ask('PUT operator/federation/found');
+    expect(await hub.caller.ok('GET operator/federation')).toMatchObject({ Primary: 'hub' });
+  });
   const byDefault = await hub.caller.tokenWith('default', READ_ALL);
   const ofQuery = await hub.caller.tokenWith('query', READ_ALL);
   const client = await startClient(hub, `default = "${byDefault.SecretID}"`);
