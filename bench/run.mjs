@@ -9,6 +9,7 @@ const benches = {
   swim: 'swim/run.mjs',
   anomalies: 'swim/anomalies.mjs',
   cluster: 'cluster/run.mjs',
+  store: 'cluster/store/run.mjs',
   ring: 'ring/run.mjs',
   area: 'area/run.mjs',
   replicator: 'replicator/run.mjs',

@@ -24,6 +24,7 @@ const OPTIONS: readonly (readonly [owner: string, path: string, name: string])[]
   ['replicator', 'node/replicator.ts', 'ReplicatorOptions'],
   ['cluster', 'cluster.ts', 'ClusterOptions'],
   ['cluster', 'group.ts', 'ReplicateOptions'],
+  ['cluster', 'store/store.ts', 'StoreOptions'],
   ['discovery', 'node/agent-client.ts', 'AgentOptions'],
   ['discovery', 'node/discover.ts', 'DiscoveryOptions'],
   ['discovery', 'node/called-services.ts', 'ServiceCallOptions'],

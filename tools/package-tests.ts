@@ -10,7 +10,7 @@ const packagesDirectory = fileURLToPath(new URL('../packages', import.meta.url))
  */
 export const sourceAliases: { find: RegExp; replacement: string }[] = [
   {
-    find: /^@konsul\/([^/]+)\/(api|core|command-line|fetch|grpc|http|testing|protobuf|report|simulated|wire)$/,
+    find: /^@konsul\/([^/]+)\/(api|core|command-line|fetch|grpc|http|testing|protobuf|report|simulated|wire|tree|session|keyv|rate-limit|socket\.io)$/,
     replacement: `${packagesDirectory}/$1/src/$2/index.ts`,
   },
   { find: /^@konsul\/([^/]+)$/, replacement: `${packagesDirectory}/$1/src/index.ts` },

@@ -9,7 +9,7 @@ const MAIN_JOBS = {
   agent: ['test/main-jobs', 'test/http/catalog-health'],
   'area-transport': ['test/swim-over-area'],
   client: ['../agent/test/main-jobs', '../agent/test/client/test-agent'],
-  cluster: ['test/main-promises', 'test/calls', 'test/backup'],
+  cluster: ['test/main-promises', 'test/calls', 'test/backup', 'test/store/maps'],
   discovery: ['test/service-fetch'],
   'federation-router': ['src/node/federated-server'],
   mesh: ['test/service-sockets', 'test/http-permissions'],

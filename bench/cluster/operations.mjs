@@ -18,7 +18,7 @@ const publishing = (burst, sizeOption) => async (caller, options, side) => {
   return count;
 };
 
-const looping =
+export const looping =
   (op, conc) =>
   async (caller, { secs }) => {
     const { count, errs } = await caller.ask(
@@ -47,8 +47,8 @@ export const OPERATION_ROWS = [
   { name: 'reads-serial', peer: 'etcd', work: looping('get', 1) },
 ];
 
-async function measureOnce(side, { peer, work }, options) {
-  const caller = peer === 'etcd' ? (await side.roles()).follower : side.processes[0];
+async function measureOnce(side, { peer, isAtFollower = peer === 'etcd', work }, options) {
+  const caller = isAtFollower ? (await side.roles()).follower : side.processes[0];
   const segments = segmentsBySocket(side.pids());
   const [cpuS, startMs] = [await side.cpuS(), performance.now()];
   const count = await work(caller, options, side);
@@ -58,7 +58,7 @@ async function measureOnce(side, { peer, work }, options) {
 }
 
 /** The sides take turns. The first run of each only warms it up. */
-async function compare(row, { ours, peer, floor }, options) {
+export async function compare(row, { ours, peer, floor }, options) {
   report(row.name);
   const sides = [ours, peer, floor].filter(Boolean);
   const results = [];

@@ -13,15 +13,15 @@ export function startScript(script, argument, profile = '') {
   return new JsonLinesProcess(nodeCommand(script, import.meta.url, flags), argument);
 }
 
-function isInstalled(program) {
+export function isInstalled(program) {
   if (spawnSync(program, ['--version']).status === 0) return true;
   console.log(`${program} is not on the PATH, so its columns stay empty`);
   return false;
 }
 
-function startServer(program, flags) {
+export function startServer(program, flags, first = /** @type {string[]} */ ([])) {
   const words = Object.entries(flags).flatMap(([name, value]) => [`--${name}`, `${value}`]);
-  const child = spawn(program, words, { stdio: 'ignore' });
+  const child = spawn(program, [...first, ...words], { stdio: 'ignore' });
   const ended = once(child, 'close');
   return {
     pid: child.pid,
@@ -33,7 +33,7 @@ function startServer(program, flags) {
 }
 
 /** Waits until the processes are up, and stops the whole side if one fails. */
-async function sideOf(processes, servers = /** @type {any[]} */ ([])) {
+export async function sideOf(processes, servers = /** @type {any[]} */ ([])) {
   const side = {
     processes,
     pids: () => [...processes, ...servers].map(({ pid }) => pid),
@@ -83,8 +83,12 @@ export async function startFloor({ port, directory, tls }) {
   return side;
 }
 
-/** Three Node processes and one Redis server without a disk; undefined without Redis. */
-export async function startRedis({ port, directory, tls }) {
+/** Three Node processes and one Redis server, by default without a disk; undefined without Redis. */
+export async function startRedis(
+  { port, directory, tls },
+  script = './redis-client.mjs',
+  flags = {},
+) {
   if (!isInstalled('redis-server')) return undefined;
   const server = startServer('redis-server', {
     bind: '127.0.0.1',
@@ -95,8 +99,9 @@ export async function startRedis({ port, directory, tls }) {
     'tls-ca-cert-file': tls.ca,
     dir: directory,
     save: '',
+    ...flags,
   });
-  const clients = IDS.map(() => startScript('./redis-client.mjs', { port: port + 70, tls }));
+  const clients = IDS.map(() => startScript(script, { port: port + 70, tls }));
   return sideOf(clients, [server]);
 }
 

@@ -19,6 +19,7 @@ import type {
 import type { HostLookup } from '@konsul/swim';
 import type { ClusterError } from './errors.js';
 import type { Group, ReplicateOptions } from './group.js';
+import type { Store, StoreOptions } from './store/store.js';
 import type { WaitOptions } from './wait-options.js';
 
 /** A text, or its bytes as `readFileSync` gives them. */
@@ -71,7 +72,7 @@ export interface ClusterOptions {
   readonly metrics?: Metrics | undefined;
   readonly clock?: Clock | undefined;
   readonly rng?: Rng | undefined;
-  /** Holds the directory of `replicate`. Default: the machine's file system. */
+  /** Holds the directories of `replicate` and `openStore`. Default: the machine's file system. */
   readonly disk?: Disk | undefined;
   /** A simulated network, for tests. It needs `host`, and carries no TLS. */
   readonly network?: Network | undefined;
@@ -148,15 +149,15 @@ export interface Topic<Input, Output = Input> {
 export interface ClusterStatus {
   /**
    * Turns true when `ready` resolves. After that only a fault of this member, a first `replicate` or
-   * `close` turns it false, so that the failure of one member does not take all others out of a load balancer.
+   * `openStore`, or `close` turns it false, so that the failure of one member does not take all others out of a load balancer.
    */
   readonly isReady: boolean;
   /**
-   * By the last second's progress, the group keeps its majority without this member. It is false when
-   * that is not known, and true without `replicate`. It is no lock: two members can both say true.
+   * By the last second's progress, each group keeps its majority without this member. It is false when
+   * that is not known, and true without a group. It is no lock: two members can both say true.
    */
   readonly canStop: boolean;
-  /** Says why this member is not ready, or why its group takes no commands. */
+  /** Says why this member is not ready, or why its group or its store takes no commands. */
   readonly problem: string | undefined;
   readonly memberCount: number;
 }
@@ -213,6 +214,14 @@ export interface Cluster extends EventSource<ClusterEvents>, AsyncDisposable {
   /** A topic whose messages have a type, which nothing checks while the program runs. */
   topic<Value>(name: string): Topic<Value>;
   /**
+   * Opens the maps, locks, schedules and queues that all members share. Every member calls it, once. It
+   * resolves when the directory is open. Calls wait, up to their timeout, until the store is founded;
+   * that needs `expect` machines, and every member must have opened it. Until then it does not delay `ready`.
+   *
+   * @throws ClusterError INVALID_CONFIG, DIRECTORY_UNUSABLE, CLOSED
+   */
+  openStore(options: StoreOptions): Promise<Store>;
+  /**
    * Keeps a state equal on all members. Every member calls it, once. It resolves when the directory
    * is open, and does not wait for other members.
    *
@@ -226,15 +235,15 @@ export interface Cluster extends EventSource<ClusterEvents>, AsyncDisposable {
     options: ReplicateOptions<Schema, Answer, Saved>,
   ): Promise<UnlessAsync<Answer, Group<SentBody<Schema>, Answer>>>;
   /**
-   * Resolves when this member can serve. After `replicate` it must have caught up, and either vote or
-   * find all voters present, so a rolling deployment may then go on. Without `timeoutMs` it waits for ever.
+   * Resolves when this member can serve. In the group of `replicate` and in a founded store it must have
+   * caught up, and either vote or find all voters present, so a rolling deployment may then go on. Without `timeoutMs` it waits for ever.
    *
    * @throws ClusterError TIMEOUT, ABORTED, STOPPED, CLOSED
    */
   ready(options?: WaitOptions): Promise<void>;
   status(): ClusterStatus;
   /**
-   * Hands over leadership, vote and keys, lets running handlers and open commands end, sends the waiting
+   * Hands over leadership, vote and keys, lets running handlers, jobs, locks and commands end, sends the waiting
    * messages, and stops. Any number of members may close at once. A voter waits up to 15 s for a spare
    * that stays to get its vote. The other steps have limits of seconds, but a restore of the state is
    * waited for. `replicate`, `ready`, `submit` and `read` fail with `CLOSED` only when closing has

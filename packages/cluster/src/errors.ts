@@ -20,6 +20,9 @@ import { isError } from '@konsul/runtime';
  * - `ABORTED`: the caller's signal fired.
  * - `ANSWER_LOST`: the command has run at most once, and its answer is not known.
  * - `BACKUP_FAILED`: a backup could not be taken or written. An older file at its path stays.
+ * - `STORE_FULL`: the store or a queue has reached its bound, and has refused new data.
+ * - `LOCKED`: another caller holds the lock that was asked for with `ifFree`.
+ * - `LEASE_LOST`: this process has lost its locks and jobs, and another one may have them.
  * - `STOPPED`: this member's copy of the state has stopped for a fault.
  * - `CLOSED`: the cluster has been closed.
  */
@@ -39,6 +42,9 @@ export type ClusterErrorCode =
   | 'ABORTED'
   | 'ANSWER_LOST'
   | 'BACKUP_FAILED'
+  | 'STORE_FULL'
+  | 'LOCKED'
+  | 'LEASE_LOST'
   | 'STOPPED'
   | 'CLOSED';
 

@@ -106,7 +106,7 @@ export interface ReplicateOptions<Schema, Answer, Saved, Command = ReceivedBody<
    * Makes this server the only voter of a group that has lost its majority, and gives up the commands
    * that it lacks. `status().problem` names the value. Other members ignore it. It counts once, and
    * has no effect if this server finds a leader, a majority or a newer log. Another printed value
-   * skips a command at which all members stop.
+   * skips a command at which all members stop. A value for the store may stand beside it, after a comma.
    */
   readonly recover?: string | undefined;
   /**
@@ -150,6 +150,8 @@ export interface BackupInfo {
   readonly cluster: string;
   /** By the clock of the member that took it, in milliseconds since 1970. */
   readonly takenAtMs: number;
+  /** The data in the file: `'state'` is that of `replicate`. The next three fields describe the first. */
+  readonly sections: readonly ('state' | 'store')[];
   readonly machine: 'memory' | 'disk';
   /** The file holds all commands up to this place in the log. */
   readonly index: number;
@@ -200,7 +202,7 @@ export interface Group<Command, Answer> {
   whileLeader(task: LeaderTask): () => void;
   /**
    * Writes a file with every command that was answered anywhere before, while commands go on. The file
-   * gets the mode 0600, and replaces an older one only when it is complete. Without `timeoutMs`, the
+   * also holds the store, if one is founded. It gets the mode 0600, and replaces an older one only when it is complete. Without `timeoutMs`, the
    * call waits 15 s for a leader, and then as long as the writing takes.
    *
    * @throws ClusterError BACKUP_FAILED, TIMEOUT, ABORTED, STOPPED, CLOSED

@@ -29,9 +29,30 @@ export type {
   ReplicateOptions,
   SubmitOptions,
 } from './group.js';
-export { startPrivateCluster } from './node/private-cluster.js';
-export { startCluster } from './node/start-cluster.js';
+export { startPrivateCluster } from './member/private-cluster.js';
+export { startCluster } from './member/start-cluster.js';
 export type { SqliteDatabase, SqliteStatement } from './sqlite/driver.js';
 export type { SqliteMachine, SqliteMachineOptions } from './sqlite/sqlite-machine.js';
 export { sqliteMachine } from './sqlite/sqlite-machine.js';
+export type {
+  AddOptions,
+  ExpiryOptions,
+  FailedJob,
+  IncrementOptions,
+  Job,
+  JobCounts,
+  ListOptions,
+  LockOptions,
+  MapWatchOptions,
+  Queue,
+  ScheduleOptions,
+  SetOptions,
+  Store,
+  StoreKey,
+  StoreMap,
+  StoreOptions,
+  StoreStatus,
+  Transaction,
+  WorkOptions,
+} from './store/store.js';
 export type { WaitOptions } from './wait-options.js';

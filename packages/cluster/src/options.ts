@@ -34,7 +34,7 @@ export function shortText(lengthMax: number): OptionRule {
 }
 
 /** Numbers often come from the environment, as texts. */
-function integerOrDigits(min: number, max: number): OptionRule {
+export function integerOrDigits(min: number, max: number): OptionRule {
   const rule = option.integer(min, max);
   const isDigits = (value: unknown): boolean =>
     typeof value === 'string' && /^\s*\d+\s*$/.test(value);
@@ -62,14 +62,21 @@ const CLUSTER_RULES: OptionRules<ClusterOptions> = {
   },
 };
 
-const REPLICATE_RULES: OptionRules<ReplicateOptions<unknown, unknown, unknown>> = {
-  required: { directory: option.text, expect: integerOrDigits(1, 9), machine: machineProblem },
+/** The options that `replicate` and `openStore` have in common. */
+export type GroupPlace = Omit<ReplicateOptions<unknown, unknown, unknown>, 'machine' | 'commands'>;
+
+export const PLACE_RULES: OptionRules<GroupPlace> = {
+  required: { directory: option.text, expect: integerOrDigits(1, 9) },
   optional: {
-    commands: schemaRule,
     logBytesMax: integerOrDigits(2 ** 20, 2 ** 40),
     recover: option.rule('a text', (value) => typeof value === 'string'),
     restoreFrom: option.rule('a text', (value) => typeof value === 'string'),
   },
+};
+
+const REPLICATE_RULES: OptionRules<ReplicateOptions<unknown, unknown, unknown>> = {
+  required: { ...PLACE_RULES.required, machine: machineProblem },
+  optional: { commands: schemaRule, ...PLACE_RULES.optional },
 };
 
 export const WAIT_RULES: OptionRules<WaitOptions> = {

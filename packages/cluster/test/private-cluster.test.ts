@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { silentLogger, startPrivateCluster } from '../src/index.js';
-import { startMember } from '../src/node/start-cluster.js';
+import { startMember } from '../src/member/start-cluster.js';
 import { listMachine, simulatedCluster, whoAreYou } from './simulated-cluster.js';
 
 /** A service as it is written for production. */

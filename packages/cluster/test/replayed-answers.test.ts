@@ -1,7 +1,9 @@
 import { silentLogger } from '@konsul/runtime';
 import { expect, test } from 'vitest';
+import { OutcomeHash } from '../src/core/outcome-hash.js';
 import { Codec } from '../src/node/codec.js';
-import { openState } from '../src/node/copy/replicated-state.js';
+import { openMachine } from '../src/node/copy/machine-storage.js';
+import { ReplicatedState } from '../src/node/copy/replicated-state.js';
 import { hostOf } from '../src/node/host.js';
 import { encodeCommand, encodeEntry, encodeLine, SEND_AGAIN } from '../src/wire/command-codec.js';
 import { encodePlain } from '../src/wire/json.js';
@@ -25,7 +27,12 @@ test.each([
   const machine = listMachine();
   const host = hostOf({ logger: silentLogger }, () => 0);
   const hooks = { leadingTerm: () => term, isSkipped: () => false };
-  const { stateMachine } = await openState(machine, { codec: new Codec(host), host, hooks });
+  const [parts, hash] = [{ host, hooks, codec: new Codec(host) }, new OutcomeHash()];
+  const { stateMachine } = new ReplicatedState(
+    await openMachine(machine, hash, parts),
+    hash,
+    parts,
+  );
   expect(await stateMachine.apply([entryOf(1, 1), entryOf(2, 2)])).toEqual(kept);
   expect(machine.items).toEqual(['a', 'a']);
 });

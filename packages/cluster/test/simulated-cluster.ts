@@ -25,6 +25,9 @@ export function listMachine() {
  * A process has the last value of each of its `gauges`, and the errors of its `fault` events as
  * `faults`. If `replicate` rejects, the world fails; with `keepsRefusals`, the error is the process's
  * `refusal` instead.
+ *
+ * With `storeOf`, a process also opens its `store` with the options that this function gives, unless
+ * that is undefined. `expect: 0` leaves `replicate` out.
  */
 export function simulatedCluster({ seed = 1, count = 3, expect = 3, ...settings } = {}) {
   const world = new World({
@@ -68,6 +71,13 @@ export function simulatedCluster({ seed = 1, count = 3, expect = 3, ...settings 
     });
     process.cluster.on('fault', (error) => process.faults.push(error));
     settings.onStart?.(process);
+    const storeOptions = settings.storeOf?.(process);
+    process.hasStore = storeOptions !== undefined;
+    if (process.hasStore) {
+      const place = { directory: '/data', expect: expect || 3 };
+      process.store = await process.cluster.openStore({ ...place, ...storeOptions });
+      settings.onStore?.(process);
+    }
     if (expect === 0) return;
     const replicate = {
       directory: '/data',
@@ -115,6 +125,7 @@ export function simulatedCluster({ seed = 1, count = 3, expect = 3, ...settings 
     followers: () => sim.running().filter(({ group }) => !group?.status().isLeader),
     isReady: (name) =>
       (expect === 0 || sim.at(name).group !== undefined) &&
+      (!sim.at(name).hasStore || sim.at(name).store !== undefined) &&
       sim.at(name).cluster?.status().isReady === true,
     isAgreed: () =>
       sim.running().every(({ cluster }) => cluster?.members().length === sim.running().length),

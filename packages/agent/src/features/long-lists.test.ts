@@ -1,11 +1,10 @@
+import type { Page, Tree } from '@konsul/runtime/tree';
 import { expect, test } from 'vitest';
 import { encodeCommand } from '../../test/support/commands.js';
 import { checkWith, serviceWith } from '../../test/support/definitions.js';
 import { ListParts } from '../request/long-answer.js';
 import type { Filtered } from '../store/filtered.js';
 import { emptyState, type State } from '../store/state.js';
-import type { Page } from '../store/tree/page.js';
-import type { Tree } from '../store/tree/tree.js';
 import { ignoredWatches } from '../store/watch-set.js';
 import { stateEndpoints } from './registry.js';
 import { applyCommand, stateSchema } from './state-machine.js';

@@ -1,11 +1,10 @@
+import { StoredKeys, type Tree, TreeLoader } from '@konsul/runtime/tree';
 import type { ByteString } from './byte-string.js';
+import { FieldKeys } from './field-keys.js';
+import { reorder } from './reorder.js';
 import type { State } from './state.js';
 import { byName } from './state-transaction.js';
 import type { AnyTable, RowFinder, Table } from './table.js';
-import { FieldKeys, StoredKeys } from './tree/leaf-format.js';
-import { reorder } from './tree/reorder.js';
-import type { Tree } from './tree/tree.js';
-import { TreeLoader } from './tree/tree-loader.js';
 
 /**
  * Builds the trees of a state from rows. The result is that of putting each row in a transaction,

@@ -1,9 +1,9 @@
+import type { Tree, TreeTransaction } from '@konsul/runtime/tree';
 import type { ByteString } from './byte-string.js';
 import type { Hooks } from './hooks.js';
 import type { State } from './state.js';
 import type { Table } from './table.js';
 import { type OpenTrees, TableChange } from './table-change.js';
-import type { Tree, TreeTransaction } from './tree/tree.js';
 import type { TouchedKeys } from './watch-set.js';
 
 /** The result of a committed transaction. */

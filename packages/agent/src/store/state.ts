@@ -1,6 +1,6 @@
+import type { Tree } from '@konsul/runtime/tree';
 import type { HasHooks, Hooks } from './hooks.js';
 import type { Table } from './table.js';
-import type { Tree } from './tree/tree.js';
 
 /**
  * Everything that is replicated through Raft, at one log index. A state is immutable: to keep a

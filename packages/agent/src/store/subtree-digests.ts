@@ -1,7 +1,5 @@
+import { Cursor, type Page, type Tree } from '@konsul/runtime/tree';
 import { filteredOut } from './filtered.js';
-import { Cursor } from './tree/cursor.js';
-import type { Page } from './tree/page.js';
-import type { Tree } from './tree/tree.js';
 
 /** The most entries in one digest, and so the most that a change to one key makes obsolete. */
 export const DIGEST_COUNT_MAX = 128;

@@ -1,7 +1,7 @@
 import { fc, test } from '@fast-check/vitest';
+import { emptyTree } from '@konsul/runtime/tree';
 import { describe, expect, it } from 'vitest';
 import { kvKey } from '../../test/command-arbitraries.js';
-import { emptyTree } from './tree/tree.js';
 import { WatchRegistry } from './watch-registry.js';
 
 const tables = fc.constantFrom('kv', 'nodes');

@@ -1,9 +1,9 @@
+import type { DroppedKeys } from '@konsul/runtime/tree';
 import type { ByteString } from './byte-string.js';
 import { type ChangeCursor, ChangeLog } from './change-log.js';
 import {
   type CancelWatch,
   CollectedWatches,
-  type DroppedKeys,
   type TouchedKeys,
   type WaitableWatchSet,
   type WatchCallback,

@@ -1,3 +1,4 @@
+import type { DroppedKeys } from '@konsul/runtime/tree';
 import type { ByteString } from './byte-string.js';
 import type { ChangeCursor } from './change-log.js';
 
@@ -41,15 +42,6 @@ export interface TouchedKeys {
   readonly keys: readonly ByteString[];
   /** Keys that were deleted by prefix. */
   readonly dropped?: readonly DroppedKeys[];
-}
-
-/** Describes the keys that were deleted together by prefix, without listing them. */
-export interface DroppedKeys {
-  readonly size: number;
-  keys(): Iterable<ByteString>;
-  has(key: ByteString): boolean;
-  /** Whether any of the deleted keys had that prefix. */
-  hasPrefix(prefix: ByteString): boolean;
 }
 
 /** The parts of the registry that {@link CollectedWatches} uses. */

@@ -1,6 +1,5 @@
+import { Tree, type TreeEntry, TreeTransaction } from '@konsul/runtime/tree';
 import { vi } from 'vitest';
-import type { TreeEntry } from '../../src/store/tree/leaf-format.js';
-import { Tree, TreeTransaction } from '../../src/store/tree/tree.js';
 
 type Scan = (this: unknown, prefix?: string) => Iterable<TreeEntry<unknown>>;
 

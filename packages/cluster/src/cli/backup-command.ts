@@ -5,7 +5,7 @@ import { isClusterError } from '../errors.js';
 import type { BackupInfo } from '../group.js';
 import { saveBackup } from '../node/backup/backup-file.js';
 import { BACKUP_METHOD } from '../node/backup/backups.js';
-import type { ListedMember } from '../node/status-service.js';
+import type { ListedMember, ServerSummary } from '../node/status-service.js';
 import { Client } from './client.js';
 import { CommandError, type Context, EXIT_FAILED, jsonText } from './context.js';
 import { type FoundMember, findMembers } from './find-members.js';
@@ -20,7 +20,7 @@ const ATTEMPT_COUNT_MAX = 3;
 export const backupCommand: Command<Context> = {
   usage: '[options] FILE',
   help:
-    'Saves the replicated state to FILE. An existing file is replaced only by a complete backup ' +
+    'Saves the store and the replicated state to FILE. An existing file is replaced only by a complete backup ' +
     `with the right checksum. The exit code is 0 if it was saved, and 2 if not. ${CREDENTIALS_HELP}`,
   flags: [
     ...CONNECTION_FLAGS,
@@ -37,8 +37,9 @@ export const backupCommand: Command<Context> = {
     const stopListening = context.onSignal(() => void client.close());
     try {
       const saved = { file, ...(await save(client, file, idleMs)) };
-      const { cluster, index, member, bytes } = saved;
-      const text = `Saved "${cluster}" at index ${index} from ${member} to ${file}: ${bytes} bytes. The checksum of the received bytes is right.`;
+      const { cluster, sections, index, member, bytes } = saved;
+      const extra = sections.length > 1 ? ' with its store' : '';
+      const text = `Saved "${cluster}" at index ${index}${extra} from ${member} to ${file}: ${bytes} bytes. The checksum of the received bytes is right.`;
       context.say(context.flags.isOn('json') ? jsonText(saved) : escapeControls(text));
       return 0;
     } catch (error) {
@@ -72,7 +73,10 @@ async function save(
   const sources = sourcesOf(members, found).slice(0, ATTEMPT_COUNT_MAX);
   if (sources.length === 0) {
     const { problems } = reportOf({ ...settings, members, wantedCount: undefined });
-    throw new CommandError('found no member that has called replicate and can answer', ...problems);
+    throw new CommandError(
+      'found no member that has called replicate or openStore, and can answer',
+      ...problems,
+    );
   }
   const failures: string[] = [];
   for (const { name, at } of sources) {
@@ -88,23 +92,31 @@ async function save(
 }
 
 /**
- * The members with a copy, the best first: without a problem, then known to be reachable from here,
+ * The members with a copy of every group, the best first: without a problem, then known to be reachable from here,
  * then not the leader, since a snapshot takes time from the commands.
  */
 function sourcesOf(
   members: readonly ListedMember[],
   found: readonly FoundMember[],
 ): readonly FoundMember[] {
+  const groupCount = Math.max(...members.map((member) => serversOf(member).length));
   const ranked = members.flatMap((member) => {
     if (member.state !== 'answered') return [];
     const { name, status } = member;
     const reached = found.find((one) => one.name === name)?.at;
     const at = reached ?? parseEndpoint(name, 0);
-    if (status.server === undefined || at === undefined) return [];
-    const drawbacks = [status.problem !== undefined, reached === undefined, status.server.isLeader];
+    const servers = serversOf(member);
+    if (servers.length === 0 || servers.length < groupCount || at === undefined) return [];
+    const isLeader = servers.some((server) => server.isLeader);
+    const drawbacks = [status.problem !== undefined, reached === undefined, isLeader];
     return [{ name, at, rank: drawbacks.reduce((rank, has) => 2 * rank + Number(has), 0) }];
   });
   return ranked.sort((a, b) => a.rank - b.rank);
+}
+
+function serversOf(member: ListedMember): readonly ServerSummary[] {
+  if (member.state !== 'answered') return [];
+  return [member.status.server ?? [], member.status.store ?? []].flat();
 }
 
 /** A large state takes any time, so only the wait for each piece has a limit. */

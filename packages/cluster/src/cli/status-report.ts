@@ -1,12 +1,14 @@
 import { someOf } from '../core/member.js';
 import type { ListedMember, MemberStatus, ServerSummary } from '../node/status-service.js';
 
-/** The output of `status -json`. Null stands for "not known", or "none without `replicate`". */
+/** The output of `status -json`. Null stands for "not known", or for a group that no member has opened. */
 export interface StatusReport {
   readonly cluster: string;
   /** There are no problems. */
   readonly isHealthy: boolean;
+  /** The group of `replicate`. */
   readonly group: GroupReport | null;
+  readonly store: GroupReport | null;
   readonly members: readonly MemberReport[];
   readonly problems: readonly string[];
 }
@@ -19,16 +21,22 @@ export interface GroupReport {
   readonly missingVoters: readonly string[];
 }
 
-export interface MemberReport {
-  readonly name: string;
-  readonly state: ListedMember['state'];
+/** A member's part in one group. */
+export interface ServerReport {
   readonly role: 'leader' | 'voter' | 'spare' | null;
-  readonly isReady: boolean | null;
-  readonly canStop: boolean | null;
   readonly appliedIndex: number | null;
   readonly commitIndex: number | null;
   /** The entries that the group has committed, and this member has not applied. */
   readonly lag: number | null;
+}
+
+/** A member, with its part in the group of `replicate`. */
+export interface MemberReport extends ServerReport {
+  readonly name: string;
+  readonly state: ListedMember['state'];
+  readonly isReady: boolean | null;
+  readonly canStop: boolean | null;
+  readonly store: ServerReport | null;
   readonly problem: string | null;
 }
 
@@ -48,26 +56,39 @@ const INCOMPLETE = 'this list may lack members; give a peer of a later release t
 export function reportOf({ clusterName, members, wantedCount }: Findings): StatusReport {
   const statuses = members.flatMap((member) => statusOf(member) ?? []);
   const servers = statuses.flatMap(({ server }) => server ?? []);
+  const stores = statuses.flatMap(({ store }) => store ?? []);
   const [newest] = [...servers].sort(byAuthority);
+  const [newestStore] = [...stores].sort(byAuthority);
   const livingCount = members.filter(({ state }) => state !== 'failed').length;
-  const rows = members.map((member) => rowOf(member, { newest, livingCount }));
+  const rows = members.map((member) => rowOf(member, { newest, newestStore, livingCount }));
   const problems = [
-    ...(newest === undefined ? [] : groupProblems(newest, servers)),
+    ...(newest === undefined ? [] : groupProblems('group', newest, servers)),
+    ...(newestStore === undefined ? [] : groupProblems('store', newestStore, stores)),
     ...(livingCount < (wantedCount ?? 0)
       ? [`only ${livingCount} of ${wantedCount} members run`]
       : []),
     ...memberProblems(rows.filter(({ state }) => state !== 'failed' || wantedCount === undefined)),
     ...(statuses.length === 0 ? [INCOMPLETE] : []),
   ];
-  const group = newest && {
+  return {
+    cluster: clusterName,
+    isHealthy: problems.length === 0,
+    group: groupReport(newest),
+    store: groupReport(newestStore),
+    members: rows,
+    problems,
+  };
+}
+
+function groupReport(newest: ServerSummary | undefined): GroupReport | null {
+  if (newest === undefined) return null;
+  return {
     id: newest.groupId ?? null,
     leader: newest.leader ?? null,
     term: newest.term ?? null,
     voters: [...newest.voters].sort(),
     missingVoters: [...newest.missingVoters].sort(),
   };
-  const isHealthy = problems.length === 0;
-  return { cluster: clusterName, isHealthy, group: group ?? null, members: rows, problems };
 }
 
 function statusOf(member: ListedMember): MemberStatus | undefined {
@@ -85,26 +106,41 @@ function byAuthority(one: ServerSummary, other: ServerSummary): number {
 
 function rowOf(
   member: ListedMember,
-  cluster: { readonly newest: ServerSummary | undefined; readonly livingCount: number },
+  cluster: {
+    readonly newest: ServerSummary | undefined;
+    readonly newestStore: ServerSummary | undefined;
+    readonly livingCount: number;
+  },
 ): MemberReport {
   const { name, state } = member;
-  const { newest, livingCount } = cluster;
+  const { newest, newestStore, livingCount } = cluster;
   const status = statusOf(member);
-  const { appliedIndex = null, commitIndex = null, groupId } = status?.server ?? {};
+  return {
+    name,
+    state,
+    isReady: status?.isReady ?? null,
+    canStop: status?.canStop ?? null,
+    ...serverReport(name, status?.server, newest),
+    store: newestStore === undefined ? null : serverReport(name, status?.store, newestStore),
+    problem: problemOf(member, livingCount) ?? null,
+  };
+}
+
+function serverReport(
+  name: string,
+  server: ServerSummary | undefined,
+  newest: ServerSummary | undefined,
+): ServerReport {
+  const { appliedIndex = null, commitIndex = null, groupId } = server ?? {};
   const isInGroup = groupId !== undefined && groupId === newest?.groupId;
   const otherRole = isInGroup ? 'spare' : null;
   const voterRole = newest?.leader === name ? 'leader' : 'voter';
   const groupIndex = Math.max(newest?.commitIndex ?? 0, commitIndex ?? 0);
   return {
-    name,
-    state,
     role: newest?.voters.includes(name) ? voterRole : otherRole,
-    isReady: status?.isReady ?? null,
-    canStop: status?.canStop ?? null,
     appliedIndex,
     commitIndex,
     lag: isInGroup && appliedIndex !== null ? Math.max(0, groupIndex - appliedIndex) : null,
-    problem: problemOf(member, livingCount) ?? null,
   };
 }
 
@@ -118,15 +154,19 @@ function problemOf(member: ListedMember, livingCount: number): string | undefine
   return `it counts ${memberCount} living members, while this list has ${livingCount}`;
 }
 
-function groupProblems(newest: ServerSummary, servers: readonly ServerSummary[]): string[] {
+function groupProblems(
+  title: 'group' | 'store',
+  newest: ServerSummary,
+  servers: readonly ServerSummary[],
+): string[] {
   const { leader, voters, missingVoters, expect = 0 } = newest;
   const groupIds = [...new Set(servers.flatMap(({ groupId }) => groupId ?? []))];
   const isFounded = groupIds.length > 0;
   return [
-    groupIds.length > 1 && `the members belong to different groups: ${someOf(groupIds)}`,
-    leader === undefined && 'the group has no leader',
-    missingVoters.length > 0 && `the group lacks the voter ${someOf([...missingVoters].sort())}`,
-    isFounded && voters.length < expect && `the group has ${voters.length} of ${expect} voters`,
+    groupIds.length > 1 && `the members belong to different ${title}s: ${someOf(groupIds)}`,
+    leader === undefined && `the ${title} has no leader`,
+    missingVoters.length > 0 && `the ${title} lacks the voter ${someOf([...missingVoters].sort())}`,
+    isFounded && voters.length < expect && `the ${title} has ${voters.length} of ${expect} voters`,
   ].filter((problem) => problem !== false);
 }
 

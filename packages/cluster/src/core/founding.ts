@@ -1,3 +1,4 @@
+import { kindOf, OPENERS } from './group-kind.js';
 import {
   isAlive,
   isServer,
@@ -145,7 +146,7 @@ function found({ own, members, silentPeers, stillForMs }: FoundingView): GroupCh
     if (!firstOnMachine.has(machine)) firstOnMachine.set(machine, member.server.id);
   }
   const others = present.filter((member) => !isServer(member)).map(({ name }) => name);
-  if (others.length > 0) return wait(`${someOf(others)} must call replicate, too`);
+  if (others.length > 0) return wait(`${someOf(others)} must call ${OPENERS[kindOf(own.id)]}, too`);
   const silence = silentPeers.length > 0 ? `no member answers at ${someOf(silentPeers)}` : '';
   if (firstOnMachine.size < expect) {
     const notes = [`${firstOnMachine.size} of ${expect} expected machines are here`, silence];

@@ -9,7 +9,7 @@ export type Stage = 'new' | 'led' | 'working';
 
 export const STAGES: readonly Stage[] = ['new', 'led', 'working'];
 
-/** The facts that a member announces once it has called `replicate`. */
+/** The facts that a member announces of its server in one group. */
 export interface Server {
   /** Lives and dies with the server's directory. */
   readonly id: string;
@@ -75,7 +75,7 @@ export interface Recovery {
   readonly isComplete?: boolean | undefined;
 }
 
-/** One process, as gossip shows it. */
+/** One process, as gossip shows it. `server`, `failedAt` and `hasWatchers` are those of one group. */
 export interface Member {
   /** The address, as `host:port`. */
   readonly name: string;
@@ -93,7 +93,7 @@ export interface Member {
   readonly hasWatchers?: boolean;
 }
 
-/** A member that has called `replicate`. */
+/** A member that has opened the group. */
 export type ServerMember = Member & { readonly server: Server };
 
 export function isServer(member: Member): member is ServerMember {

@@ -26,7 +26,7 @@ export interface Host {
 }
 
 /** A group that waits for a person must be able to say so, also in a program without a logger. */
-const standardErrorLogger: Logger = {
+export const standardErrorLogger: Logger = {
   debug: () => undefined,
   info: () => undefined,
   warn: (message, fields) => writeLine('warn', message, fields),

@@ -8,6 +8,7 @@ import {
   type RpcServer,
 } from '@konsul/rpc';
 import { Cancellation, type CancelSignal } from '@konsul/runtime';
+import type { GroupKind } from '../core/group-kind.js';
 import type { Member } from '../core/member.js';
 import { reasonOf } from '../errors.js';
 import { OWN_PREFIX } from '../options.js';
@@ -15,6 +16,7 @@ import type { Host } from './host.js';
 import type { Membership } from './membership.js';
 import { type Attempt, OwnCalls } from './own-calls.js';
 import type { Port } from './port.js';
+import { abortOn } from './waiting.js';
 
 const NOT_HERE = `${OWN_PREFIX}NOT_HERE`;
 
@@ -34,6 +36,9 @@ export function passOn(error: unknown): never {
 }
 
 export type { Attempt };
+
+/** The calls of one group. */
+export type GroupLinks = Pick<Links, 'handle' | 'call' | 'stream'>;
 
 /** Calls between members, as bytes. A call to this member itself skips the network. */
 export class Links {
@@ -90,6 +95,17 @@ export class Links {
     }
   }
 
+  /** The methods of the store's group have a suffix. */
+  ofGroup(kind: GroupKind): GroupLinks {
+    if (kind === 'state') return this;
+    const own = (method: string): string => `${method}.${kind}`;
+    return {
+      handle: (method, handler) => this.handle(own(method), handler),
+      call: (member, method, body, attempt) => this.call(member, own(method), body, attempt),
+      stream: (member, method, body, attempt) => this.stream(member, own(method), body, attempt),
+    };
+  }
+
   /** Lets the calls that this member answers end, for a short time. */
   close(): Promise<void> {
     return this.#server.close({ drainTimeoutMs: 1_000 });
@@ -105,13 +121,6 @@ function eitherSignal(...signals: readonly (CancelSignal | undefined)[]): {
   readonly release: () => void;
 } {
   const signal = new Cancellation();
-  const abort = (): void => signal.abort();
-  for (const one of signals) {
-    if (one?.aborted === true) abort();
-    one?.addEventListener('abort', abort);
-  }
-  const release = (): void => {
-    for (const one of signals) one?.removeEventListener('abort', abort);
-  };
+  const release = abortOn(signal, signals);
   return { signal, release };
 }

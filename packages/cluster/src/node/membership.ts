@@ -7,8 +7,10 @@ import {
   formatEndpoint,
 } from '@konsul/runtime';
 import { createHashRing, createSerf, type HashRing, type Serf, type Tags } from '@konsul/serf';
+import { type GroupKind, STORE_VERSION } from '../core/group-kind.js';
 import { isAlive, type Member, type Server } from '../core/member.js';
-import { decodeMember, encodeTags } from '../wire/tags.js';
+import { decodeStoreTag, encodeStoreTag } from '../wire/store-tag.js';
+import { decodeMember, encodeTags, type GroupPart } from '../wire/tags.js';
 import type { Host } from './host.js';
 import { DIAL_TIMEOUT_MS, type Port } from './port.js';
 
@@ -18,12 +20,28 @@ export interface MemberChange {
   readonly member: Member;
 }
 
-/** The members, as gossip over the port shows them. */
+/** The members, each with its server in one group. */
+export interface GroupMembers {
+  readonly name: string;
+  readonly run: string;
+  /** The time of the last change of any member or its server. */
+  changedAtMs(): number;
+  /** Members of every status, ordered by name. */
+  all(): readonly Member[];
+  onChange(listener: () => void): void;
+  /** Tells the others of this member's server. This member's own list shows it at once. */
+  announce(server: Server | undefined): void;
+  /** Tells the others of a command at which this member has failed. Gossip keeps it after its end. */
+  announceFailure(failedAt: string | undefined): void;
+  announceWatchers(hasWatchers: boolean): void;
+}
+
+const NO_PART: GroupPart = { server: undefined, failedAt: undefined, hasWatchers: false };
+
+/** The members, as gossip over the port shows them. Their servers are those of `replicate`. */
 export class Membership {
   readonly name: string;
   readonly run: string;
-  /** The time of the last change of any member or its tags. */
-  changedAtMs: number;
   readonly #port: Port;
   readonly #host: Host;
   readonly #isTyped: boolean;
@@ -35,9 +53,11 @@ export class Membership {
   readonly #listeners: ((changes: readonly MemberChange[]) => void)[] = [];
   #onPacket: ((from: Endpoint) => void) | undefined;
   #list: readonly Member[] | undefined;
-  #server: Server | undefined;
-  #failedAt: string | undefined;
-  #hasWatchers = false;
+  #storeList: readonly Member[] | undefined;
+  readonly #changedAtMs: Record<GroupKind, number>;
+  /** By name: the members, with their servers in the store. */
+  readonly #storeMembers = new Map<string, Member>();
+  readonly #own: Record<GroupKind, GroupPart> = { state: NO_PART, store: NO_PART };
 
   constructor(port: Port, host: Host, isTyped: boolean, onFault: (error: unknown) => void) {
     const { clock, rng, logger, metrics } = host;
@@ -47,7 +67,7 @@ export class Membership {
     this.#isTyped = isTyped;
     this.name = formatEndpoint(endpoint);
     this.run = port.run;
-    this.changedAtMs = clock.nowMs();
+    this.#changedAtMs = { state: clock.nowMs(), store: clock.nowMs() };
     const transport = createAreaTransport({
       pool,
       listener,
@@ -133,24 +153,25 @@ export class Membership {
     await this.#serf.join([formatEndpoint(peer)]);
   }
 
-  /** Tells the others of this member's server. This member's own list shows it at once. */
-  announce(server: Server | undefined): void {
-    this.#server = server;
-    this.#follow([this.name]);
-    // Gossip goes on spreading the tags after a timeout, and a member that has left needs none.
-    this.#serf.setTags(this.#tags()).catch(() => undefined);
-  }
-
-  /** Tells the others of a command at which this member has failed. Gossip keeps it after its end. */
-  announceFailure(failedAt: string | undefined): void {
-    this.#failedAt = failedAt;
-    this.announce(this.#server);
-  }
-
-  announceWatchers(hasWatchers: boolean): void {
-    if (hasWatchers === this.#hasWatchers) return;
-    this.#hasWatchers = hasWatchers;
-    this.announce(this.#server);
+  ofGroup(kind: GroupKind): GroupMembers {
+    const announce = (changes: Partial<GroupPart>): void => {
+      this.#own[kind] = { ...this.#own[kind], ...changes };
+      this.#follow([this.name]);
+      // Gossip goes on spreading the tags after a timeout, and a member that has left needs none.
+      this.#serf.setTags(this.#tags()).catch(() => undefined);
+    };
+    return {
+      name: this.name,
+      run: this.run,
+      changedAtMs: () => this.#changedAtMs[kind],
+      all: () => (kind === 'store' ? this.#allOfStore() : this.all()),
+      onChange: (listener) => this.onChange(listener),
+      announce: (server) => announce({ server }),
+      announceFailure: (failedAt) => announce({ failedAt }),
+      announceWatchers: (hasWatchers) => {
+        if (hasWatchers !== this.#own[kind].hasWatchers) announce({ hasWatchers });
+      },
+    };
   }
 
   async leave(): Promise<void> {
@@ -162,15 +183,17 @@ export class Membership {
     await this.#serf.stop();
   }
 
+  #allOfStore(): readonly Member[] {
+    this.#storeList ??= this.all().flatMap(({ name }) => this.#storeMembers.get(name) ?? []);
+    return this.#storeList;
+  }
+
   #tags(): Tags {
-    const { run } = this;
-    return encodeTags({
-      run,
-      server: this.#server,
-      failedAt: this.#failedAt,
-      isTyped: this.#isTyped,
-      hasWatchers: this.#hasWatchers,
-    });
+    const { state, store } = this.#own;
+    return {
+      ...encodeTags({ run: this.run, isTyped: this.#isTyped, ...state }),
+      ...encodeStoreTag(store, STORE_VERSION),
+    };
   }
 
   #watched(datagrams: DatagramTransport): DatagramTransport {
@@ -188,7 +211,7 @@ export class Membership {
   #follow(names: readonly string[]): void {
     const changes = [...new Set(names)].flatMap((name) => this.#update(name));
     this.#list = undefined;
-    this.changedAtMs = this.#host.clock.nowMs();
+    this.#storeList = undefined;
     this.#host.metrics.gauge('cluster.members', this.living().length);
     for (const listener of this.#listeners) listener(changes);
   }
@@ -197,9 +220,11 @@ export class Membership {
     const before = this.#members.get(name);
     const shown = this.#serf.member(name);
     const decoded = shown === undefined ? undefined : decodeMember(shown);
-    const now = decoded && name === this.name ? { ...decoded, server: this.#server } : decoded;
-    if (now === undefined) this.#members.delete(name);
-    else this.#members.set(name, now);
+    const { server } = this.#own.state;
+    const now = decoded && name === this.name ? { ...decoded, server } : decoded;
+    const storePart = name === this.name ? this.#own.store : decodeStoreTag(shown?.tags ?? {});
+    this.#keep('state', name, now);
+    this.#keep('store', name, now && { ...now, ...storePart });
 
     const isSameRun = now !== undefined && now.run === before?.run;
     const changes: MemberChange[] = [];
@@ -218,6 +243,17 @@ export class Membership {
       if (before?.status === 'failed') void this.renew(now);
     }
     return changes;
+  }
+
+  /** A founder waits until its group's members are still, so a change of the other group does not count. */
+  #keep(kind: GroupKind, name: string, now: Member | undefined): void {
+    const members = kind === 'store' ? this.#storeMembers : this.#members;
+    const factsOf = (member: Member | undefined): string =>
+      JSON.stringify([member?.run, member?.status, member?.server]);
+    if (factsOf(now) !== factsOf(members.get(name)))
+      this.#changedAtMs[kind] = this.#host.clock.nowMs();
+    if (now === undefined) members.delete(name);
+    else members.set(name, now);
   }
 
   /** Replaces the connections to a member if they are silent while a new one works. */

@@ -1,5 +1,6 @@
 import { isRpcError } from '@konsul/rpc';
 import type { ClusterStatus } from '../cluster.js';
+import type { GroupKind } from '../core/group-kind.js';
 import { isAlive, type Member } from '../core/member.js';
 import { reasonOf } from '../errors.js';
 import type { GroupStatus } from '../group.js';
@@ -20,6 +21,8 @@ export const STATUS_OF_ALL_METHOD: string = `${OWN_PREFIX}statusOfAll`;
 export interface MemberStatus extends ClusterStatus {
   /** Undefined without `replicate`. */
   readonly server: ServerSummary | undefined;
+  /** Undefined without `openStore`. */
+  readonly store?: ServerSummary | undefined;
 }
 
 /** A member's part in its group. */
@@ -41,7 +44,7 @@ export interface StatusParts {
   readonly links: Links;
   readonly membership: Membership;
   readonly clusterStatus: () => ClusterStatus;
-  readonly groupStatus: () => GroupStatus | undefined;
+  readonly groupStatus: (kind: GroupKind) => GroupStatus | undefined;
 }
 
 /** Answers `konsul-cluster status`. */
@@ -55,32 +58,54 @@ export function serveStatus(parts: StatusParts): void {
   });
 }
 
-function ownStatus({ membership, clusterStatus, groupStatus }: StatusParts): MemberStatus {
-  const group = groupStatus();
-  const server = group && {
+function ownStatus(parts: StatusParts): MemberStatus {
+  return {
+    server: summaryOf('state', parts),
+    store: summaryOf('store', parts),
+    ...parts.clusterStatus(),
+  };
+}
+
+function summaryOf(
+  kind: GroupKind,
+  { membership, groupStatus }: StatusParts,
+): ServerSummary | undefined {
+  const group = groupStatus(kind);
+  if (group === undefined) return undefined;
+  const own = membership
+    .ofGroup(kind)
+    .all()
+    .find(({ name }) => name === membership.name);
+  return {
     id: group.id,
     groupId: group.groupId,
     leader: group.leader,
     isLeader: group.isLeader,
     voters: group.voters,
     missingVoters: group.missingVoters,
-    expect: membership.member(membership.name)?.server?.expect,
+    expect: own?.server?.expect,
     term: group.raft?.term,
     commitIndex: group.raft?.commitIndex,
     appliedIndex: group.raft?.appliedIndex,
   };
-  return { server, ...clusterStatus() };
 }
 
 /** Leaves out other members that have left, and failed ones whose directory runs at another address. */
 function shownMembers(membership: Membership): readonly Member[] {
   const members = membership.all();
-  const runningIds = new Set(members.filter(isAlive).flatMap(({ server }) => server?.id ?? []));
+  const storeIds = new Map(
+    membership
+      .ofGroup('store')
+      .all()
+      .map(({ name, server }) => [name, server?.id]),
+  );
+  const idOf = ({ name, server }: Member): string | undefined => server?.id ?? storeIds.get(name);
+  const runningIds = new Set(members.filter(isAlive).flatMap((member) => idOf(member) ?? []));
   return members.filter(
-    ({ name, status, server }) =>
-      name === membership.name ||
-      status === 'alive' ||
-      (status === 'failed' && !runningIds.has(server?.id ?? '')),
+    (member) =>
+      member.name === membership.name ||
+      member.status === 'alive' ||
+      (member.status === 'failed' && !runningIds.has(idOf(member) ?? '')),
   );
 }
 

@@ -19,3 +19,20 @@ export async function inTurns<Result>(
     if (pace.isDue(step.value)) await pace.next();
   }
 }
+
+/** Joins the texts of each turn of the event loop into one chunk, since each chunk costs a write. */
+export async function* pacedChunks(
+  clock: Clock,
+  texts: Iterable<string>,
+): AsyncGenerator<Uint8Array> {
+  const pace = hostPace(clock);
+  let joined = '';
+  for (const text of texts) {
+    joined += text;
+    if (!pace.isDue(text.length)) continue;
+    yield Buffer.from(joined);
+    joined = '';
+    await pace.next();
+  }
+  if (joined !== '') yield Buffer.from(joined);
+}

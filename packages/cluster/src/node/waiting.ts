@@ -1,4 +1,4 @@
-import type { Cancel, CancelSignal, Clock } from '@konsul/runtime';
+import type { Cancel, Cancellation, CancelSignal, Clock } from '@konsul/runtime';
 import { ClusterError } from '../errors.js';
 
 /** Resolves after a time, or as soon as the signal fires. */
@@ -66,4 +66,33 @@ export class Changes {
     const endMs = this.#clock.nowMs() + durationMs;
     while (!isDone() && this.#clock.nowMs() < endMs) await this.next();
   }
+}
+
+/** The result of `work`, unless `end` fires and `grace` passes first. */
+export function unlessEnded<Value>(
+  work: Promise<Value>,
+  end: Cancellation,
+  grace: () => Promise<void> = () => Promise.resolve(),
+): Promise<Value> {
+  return new Promise((resolve, reject) => {
+    const giveUp = (): void => void grace().then(() => reject(end.reason));
+    if (end.aborted) giveUp();
+    end.addEventListener('abort', giveUp);
+    work.then(resolve, reject).finally(() => end.removeEventListener('abort', giveUp));
+  });
+}
+
+/** Passes the first of some signals on, until the result is called. */
+export function abortOn(
+  target: Cancellation,
+  signals: readonly (CancelSignal | undefined)[],
+): () => void {
+  const abort = (): void => target.abort(signals.find((one) => one?.aborted)?.reason);
+  for (const signal of signals) {
+    if (signal?.aborted === true) abort();
+    signal?.addEventListener('abort', abort);
+  }
+  return () => {
+    for (const signal of signals) signal?.removeEventListener('abort', abort);
+  };
 }

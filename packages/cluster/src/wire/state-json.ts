@@ -23,18 +23,7 @@ export function encodeState(
   mark: string,
   onLoss?: (kind: string) => void,
 ): EncodedState {
-  const convert = (given: unknown, key: string): unknown => {
-    // As in JSON, the result's own `toJSON` is not called.
-    const value = hasToJson(given) ? given.toJSON(key) : given;
-    if (kindOf(value) !== 'other') return value;
-    if (typeof value !== 'object') return undefined;
-    if (Array.isArray(value)) return [...value];
-    if (types.isBoxedPrimitive(value)) return (value as object).valueOf();
-    if (Object.prototype.toString.call(value) !== '[object Object]') onLoss?.(describeKind(value));
-    return Object.fromEntries(
-      Object.entries(value as object).filter(([name]) => name !== 'toJSON'),
-    );
-  };
+  const convert = (given: unknown, key: string): unknown => plainDataOf(given, key, onLoss);
   const marker = new Marker({ mark, depthMax: DEPTH_MAX, convert });
   const text = JSON.stringify(marker.encode([state]));
   return { text, mark: marker.isMarked ? mark : undefined };
@@ -43,4 +32,16 @@ export function encodeState(
 export function decodeState({ text, mark }: EncodedState): unknown {
   const [state] = JSON.parse(text) as unknown[];
   return mark === undefined ? state : revive(state, mark);
+}
+
+/** The stand-in that JSON would write for a value that typed JSON lacks. */
+export function plainDataOf(given: unknown, key: string, onLoss?: (kind: string) => void): unknown {
+  // As in JSON, the result's own `toJSON` is not called.
+  const value = hasToJson(given) ? given.toJSON(key) : given;
+  if (kindOf(value) !== 'other') return value;
+  if (typeof value !== 'object') return undefined;
+  if (Array.isArray(value)) return [...value];
+  if (types.isBoxedPrimitive(value)) return (value as object).valueOf();
+  if (Object.prototype.toString.call(value) !== '[object Object]') onLoss?.(describeKind(value));
+  return Object.fromEntries(Object.entries(value as object).filter(([name]) => name !== 'toJSON'));
 }

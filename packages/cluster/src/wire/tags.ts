@@ -8,10 +8,11 @@ import {
   STAGES,
 } from '../core/member.js';
 
-/** The gossip tags of a member. */
-export function encodeTags(
-  own: Pick<Member, 'run' | 'server' | 'failedAt' | 'isTyped' | 'hasWatchers'>,
-): Tags {
+/** The part that a member has in one group. */
+export type GroupPart = Pick<Member, 'server' | 'failedAt' | 'hasWatchers'>;
+
+/** The gossip tags of a member, without those of its store. */
+export function encodeTags(own: Pick<Member, 'run' | 'isTyped'> & GroupPart): Tags {
   const { run, server, failedAt, isTyped, hasWatchers } = own;
   const codec = isTyped === true ? 'typed' : 'json';
   const common = failedAt === undefined ? { run, codec } : { run, codec, failedAt };

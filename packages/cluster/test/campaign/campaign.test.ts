@@ -10,6 +10,10 @@ test.each([17, 18, 19, 20, 487])(
   },
 );
 
+test.each([2, 3, 4, 5, 6, 7, 8])('the store keeps its promises: seed %i', async (seed) => {
+  await runSeed(seed, { scene: 'store' });
+});
+
 test.each(SCENE_NAMES)('the promises hold, and the signals are true: %s', async (scene) => {
   await runSeed(1, { scene });
 });

@@ -16,6 +16,7 @@ import { drawPlan, FAULTS_MS, Faults, STRANGER } from './faults.js';
 import { Operator } from './operator.js';
 import { SCENES } from './scenes/all.js';
 import { watchSignals } from './signals.js';
+import { runStoreSeed } from './store/run-store-seed.js';
 import { Truth } from './truth.js';
 import { TOPICS, Workload } from './workload.js';
 
@@ -30,11 +31,11 @@ const LAST_MESSAGES_MS = 16_000;
 const LASTING_MS = 5_000;
 const COMMIT_MS = 15;
 
-export const SCENE_NAMES = ['random', ...Object.keys(SCENES)];
+export const SCENE_NAMES = ['random', 'store', ...Object.keys(SCENES)];
 
 /** Every fourth seed has random faults. The scenes take turns in the others. */
 function sceneOf(seed) {
-  const names = Object.keys(SCENES);
+  const names = [...Object.keys(SCENES), 'store'];
   return seed % 4 === 0 ? 'random' : names[(seed - Math.ceil(seed / 4)) % names.length];
 }
 
@@ -56,6 +57,7 @@ function drawShape(rng, scene) {
 
 /** Runs one seed, and throws if promises are broken. The message lists the first breach of each. */
 export async function runSeed(seed, { scene = sceneOf(seed), onEnd = undefined } = {}) {
+  if (scene === 'store') return runStoreSeed(seed, { onEnd });
   const rng = seededRng(seed);
   const shape = drawShape(rng, scene);
   const { count, expect } = shape;

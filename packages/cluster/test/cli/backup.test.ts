@@ -98,5 +98,8 @@ test('it says why a group without a majority gives no backup', async () => {
 
 test('it says that a cluster without replicate has nothing to save', async () => {
   const { backUp } = await settled({ count: 1, expect: 0 });
-  expect(await backUp()).toMatchObject({ code: 2, stderr: containing('has called replicate') });
+  expect(await backUp()).toMatchObject({
+    code: 2,
+    stderr: containing('has called replicate or openStore'),
+  });
 });

@@ -1,5 +1,6 @@
+import type { DroppedKeys } from '@konsul/runtime/tree';
 import type { ByteString } from '../../../src/store/byte-string.js';
-import type { DroppedKeys } from '../../../src/store/watch-set.js';
+import type {} from '../../../src/store/watch-set.js';
 import { entriesOf, findEntry, findPrefix, RadixNode } from './radix-node.js';
 
 /**

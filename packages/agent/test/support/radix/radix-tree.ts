@@ -1,6 +1,7 @@
 // The tree of release 0.3. Properties compare the present tree with it.
+import type { DroppedKeys } from '@konsul/runtime/tree';
 import type { ByteString } from '../../../src/store/byte-string.js';
-import type { DroppedKeys, WatchSet } from '../../../src/store/watch-set.js';
+import type { WatchSet } from '../../../src/store/watch-set.js';
 import { droppedKeys } from './dropped-keys.js';
 import {
   changeIndexOf,

@@ -9,8 +9,11 @@ async function* snapshot() {
   yield Buffer.from('two');
 }
 
+const sectionOf = (name, data = snapshot()) => ({ name, machine: 'disk', index: 7, term: 3, data });
+
 const chunks = [];
-for await (const chunk of encodeBackup(HEAD, snapshot())) chunks.push(chunk);
+for await (const chunk of encodeBackup({ cluster: 'a', takenAtMs: 1 }, [sectionOf('state')]))
+  chunks.push(chunk);
 const whole = Buffer.concat(chunks);
 
 function decode(...parts) {

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { type GroupKind, OPENERS } from '../../core/group-kind.js';
 import type { BackupInfo } from '../../group.js';
 
 // A backup is the line "konsul-cluster backup 1", and then records. A record is a letter, the length of
@@ -14,34 +15,40 @@ const FORMAT = 1;
 const LINE_BYTES = MAGIC.length + 2;
 const PREFIX_BYTES = 9;
 const CONTENT_BYTES_MAX = 1024 * 1024;
-const STATE_SECTION = 'state';
 const FIRST_LINE = Buffer.from(`${MAGIC}${FORMAT}\n`);
 const GZIP = Buffer.from([0x1f, 0x8b]);
 
-/** The facts that are known before the first byte of a backup is written. */
-export type BackupHead = Omit<BackupInfo, 'bytes' | 'checksum'>;
+interface SectionHead {
+  readonly name: GroupKind;
+  readonly machine: BackupInfo['machine'];
+  readonly index: number;
+  readonly term: number;
+}
+
+/** The state of one Raft group. */
+export interface Section extends SectionHead {
+  readonly data: AsyncIterable<Uint8Array>;
+}
 
 /** The bytes are no whole backup that this release can read. The message is a clause about them. */
 export class UnreadableBackup extends Error {}
 
 export async function* encodeBackup(
-  { cluster, takenAtMs, machine, index, fencingToken }: BackupHead,
-  snapshot: AsyncIterable<Uint8Array>,
+  head: Pick<BackupInfo, 'cluster' | 'takenAtMs'>,
+  sections: readonly Section[],
 ): AsyncGenerator<Uint8Array> {
   const hash = createHash('sha256');
   const hashed = (bytes: Uint8Array): Uint8Array => {
     hash.update(bytes);
     return bytes;
   };
-  const section = { name: STATE_SECTION, machine, index, term: fencingToken };
-  const heads = [
-    recordOf('H', Buffer.from(JSON.stringify({ cluster, takenAtMs }))),
-    recordOf('S', Buffer.from(JSON.stringify(section))),
-  ];
-  yield hashed(Buffer.concat([FIRST_LINE, ...heads]));
-  for await (const chunk of snapshot) {
-    for (let at = 0; at < chunk.length; at += CONTENT_BYTES_MAX)
-      yield hashed(recordOf('D', chunk.subarray(at, at + CONTENT_BYTES_MAX)));
+  yield hashed(Buffer.concat([FIRST_LINE, recordOf('H', Buffer.from(JSON.stringify(head)))]));
+  for (const { data, ...section } of sections) {
+    yield hashed(recordOf('S', Buffer.from(JSON.stringify(section))));
+    for await (const chunk of data) {
+      for (let at = 0; at < chunk.length; at += CONTENT_BYTES_MAX)
+        yield hashed(recordOf('D', chunk.subarray(at, at + CONTENT_BYTES_MAX)));
+    }
   }
   yield recordOf('E', hash.digest());
 }
@@ -56,11 +63,17 @@ function recordOf(type: string, content: Uint8Array): Buffer {
 /** Reads a backup in pieces of any size. Nothing that it gives is sound before `end` has returned. */
 export class BackupDecoder {
   readonly #hash = createHash('sha256');
-  readonly #sections: string[] = [];
+  readonly #wanted: GroupKind | undefined;
+  readonly #sections: SectionHead[] = [];
   #head = '';
   #rest: Buffer = Buffer.alloc(0);
   #position = 0;
   #checksum: string | undefined;
+
+  /** @param wanted - the section that `push` gives and `end` describes. Default: the first. */
+  constructor(wanted?: GroupKind) {
+    this.#wanted = wanted;
+  }
 
   /**
    * @returns the pieces of the snapshot that these bytes complete.
@@ -80,8 +93,8 @@ export class BackupDecoder {
       if (rest.length < PREFIX_BYTES + length) break;
       const type = rest.toString('latin1', 0, 1);
       const content = rest.subarray(PREFIX_BYTES, PREFIX_BYTES + length);
-      if (type === 'D') pieces.push(content);
-      else this.#note(type, content);
+      if (type !== 'D') this.#note(type, content);
+      else if (this.#sections.at(-1) === this.#wantedSection()) pieces.push(content);
       this.#consume(PREFIX_BYTES + length);
     }
     return pieces;
@@ -94,11 +107,19 @@ export class BackupDecoder {
     if (bytes === 0) throw new UnreadableBackup('it is empty');
     if (checksum === undefined) throw new UnreadableBackup(`it is cut off after ${bytes} bytes`);
     const { cluster, takenAtMs } = JSON.parse(this.#head);
-    const [{ name, machine, index, term }, other] = this.#sections.map((text) => JSON.parse(text));
+    const sections = this.#sections.map(({ name }) => name);
     // A restore that left out a section would lose data without a word.
-    if (name !== STATE_SECTION || other !== undefined)
-      throw newer(`it has the section "${other?.name ?? name}"`);
-    return { cluster, takenAtMs, machine, index, fencingToken: term, bytes, checksum };
+    const unknown = sections.find((name) => !Object.hasOwn(OPENERS, name));
+    if (unknown !== undefined) throw newer(`it has the section "${unknown}"`);
+    const section = this.#wantedSection();
+    if (section === undefined)
+      throw new UnreadableBackup(`it holds no data of ${OPENERS[this.#wanted ?? 'state']}`);
+    const { machine, index, term } = section;
+    return { cluster, takenAtMs, sections, machine, index, fencingToken: term, bytes, checksum };
+  }
+
+  #wantedSection(): SectionHead | undefined {
+    return this.#sections.find(({ name }) => name === (this.#wanted ?? name));
   }
 
   #takeFirstLine(): boolean {
@@ -118,7 +139,7 @@ export class BackupDecoder {
 
   #note(type: string, content: Buffer): void {
     if (type === 'H') this.#head = content.toString();
-    else if (type === 'S') this.#sections.push(content.toString());
+    else if (type === 'S') this.#sections.push(parseSection(content));
     else if (type !== 'E') throw damaged(`the record at byte ${this.#position} has no valid type`);
     else if (!this.#hash.copy().digest().equals(content)) throw damaged('its checksum is wrong');
     else this.#checksum = content.toString('hex');
@@ -128,6 +149,14 @@ export class BackupDecoder {
     this.#hash.update(this.#rest.subarray(0, length));
     this.#rest = this.#rest.subarray(length);
     this.#position += length;
+  }
+}
+
+function parseSection(content: Buffer): SectionHead {
+  try {
+    return { ...JSON.parse(content.toString()) };
+  } catch {
+    throw damaged('the head of a section is no JSON');
   }
 }
 

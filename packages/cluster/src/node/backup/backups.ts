@@ -1,49 +1,55 @@
-import { isRaftError, type SnapshotReader } from '@konsul/raft';
 import { methodError } from '@konsul/rpc';
-import { Cancellation, type CancelSignal } from '@konsul/runtime';
+import { Cancellation, type CancelSignal, option } from '@konsul/runtime';
+import type { GroupKind } from '../../core/group-kind.js';
 import { ClusterError, closedError, isClusterError, reasonOf } from '../../errors.js';
 import type { BackupInfo } from '../../group.js';
-import { DEFAULT_TIMEOUT_MS, OWN_PREFIX } from '../../options.js';
+import {
+  checkArgument,
+  checked,
+  DEFAULT_TIMEOUT_MS,
+  OWN_PREFIX,
+  WAIT_RULES,
+} from '../../options.js';
 import type { WaitOptions } from '../../wait-options.js';
-import { takeFreshSnapshot } from '../copy/fresh-snapshot.js';
-import type { GroupServer, GroupServerParts } from '../group/group-server.js';
-import { abortedError, sleep } from '../waiting.js';
+import type { Host } from '../host.js';
+import type { Links } from '../links.js';
+import { abortedError, sleep, unlessEnded } from '../waiting.js';
 import { saveBackup } from './backup-file.js';
-import { type BackupHead, encodeBackup } from './backup-format.js';
+import { encodeBackup, type Section } from './backup-format.js';
+import type { SnapshotSource } from './snapshot-source.js';
 
 /** The request is empty. The answers, joined, are the bytes of a backup. Errors have the cluster's codes. */
 export const BACKUP_METHOD: string = `${OWN_PREFIX}backup`;
 /** A backup that is given up waits this long for its disk, to remove the unfinished file. */
 const CLEAN_UP_MS = 1_000;
 
-/** The facts about this member's copy that decide whether a snapshot of it is sound. */
-export interface BackupSource {
-  /** Resolves when the copy holds every command that was answered before, and agrees with the leader's. */
-  read(options: WaitOptions): Promise<void>;
-  repairCount(): number;
+export interface BackupParts {
+  readonly clusterName: string;
+  readonly links: Links;
+  readonly host: Host;
+  readonly closing: CancelSignal;
+  /** The groups that a backup holds, beginning with the one that is asked. */
+  readonly sources: (asked?: GroupKind) => readonly SnapshotSource[];
+  readonly problem: () => string | undefined;
 }
 
-/**
- * Makes backups from Raft's snapshots. An image of its own would be held open for as long as the
- * slowest reader takes, and SQLite can give a second image only by blocking the process.
- */
+/** Writes the groups of this member into one file, or sends them to `konsul-cluster`. */
 export class Backups {
-  readonly #server: GroupServer;
-  readonly #source: BackupSource;
-  readonly #parts: GroupServerParts;
+  readonly #parts: BackupParts;
 
-  constructor(server: GroupServer, source: BackupSource, parts: GroupServerParts) {
-    this.#server = server;
-    this.#source = source;
+  constructor(parts: BackupParts) {
     this.#parts = parts;
     parts.links.handle(BACKUP_METHOD, ({ cancellation }) => this.#send(cancellation));
   }
 
-  async save(file: string, { timeoutMs, signal }: WaitOptions): Promise<BackupInfo> {
+  async save(asked: GroupKind, file: string, options?: WaitOptions): Promise<BackupInfo> {
+    checkArgument('file', file, option.text);
+    const { timeoutMs, signal } = checked(options, WAIT_RULES);
+    if (this.#parts.closing.aborted) throw closedError();
     const { clock, disk, rng } = this.#parts.host;
     const { end, release } = this.#endOf(signal);
     const expire = (): void => {
-      const reason = this.#server.status.problem ?? 'a large state needs a larger timeoutMs';
+      const reason = this.#parts.problem() ?? 'a large state needs a larger timeoutMs';
       end.abort(
         new ClusterError('TIMEOUT', `the backup is not done after ${timeoutMs} ms: ${reason}`),
       );
@@ -51,7 +57,7 @@ export class Backups {
     const cancelTimer = timeoutMs && clock.schedule(clock.nowMs() + timeoutMs, expire);
     const done = new Cancellation();
     try {
-      const saving = saveBackup(disk, file, this.#chunks(end, timeoutMs), rng);
+      const saving = saveBackup(disk, file, this.#chunks(end, timeoutMs, asked), rng);
       return await unlessEnded(saving, end, () => sleep(clock, CLEAN_UP_MS, done));
     } finally {
       done.abort();
@@ -87,11 +93,18 @@ export class Backups {
     return { end, release };
   }
 
-  async *#chunks(end: Cancellation, waitMs = DEFAULT_TIMEOUT_MS): AsyncGenerator<Uint8Array> {
-    let snapshot: SnapshotReader | undefined;
+  async *#chunks(
+    end: Cancellation,
+    waitMs = DEFAULT_TIMEOUT_MS,
+    asked?: GroupKind,
+  ): AsyncGenerator<Uint8Array> {
+    const { clusterName: cluster, sources, host } = this.#parts;
+    const sections: Section[] = [];
     try {
-      snapshot = await this.#openSnapshot(end, waitMs);
-      for await (const chunk of encodeBackup(this.#headOf(snapshot), snapshot.data)) {
+      for (const source of sources(asked)) sections.push(await source.open(end, waitMs));
+      if (sections.length === 0) throw new Error('this member holds no replicated data');
+      const head = { cluster, takenAtMs: Math.floor(host.clock.wallMs()) };
+      for await (const chunk of encodeBackup(head, sections)) {
         if (end.aborted) throw end.reason;
         yield chunk;
       }
@@ -101,69 +114,7 @@ export class Backups {
       const detail = `the snapshot for the backup has failed: ${reasonOf(cause)}`;
       throw new ClusterError('BACKUP_FAILED', detail, { cause });
     } finally {
-      await snapshot?.data[Symbol.asyncIterator]().return?.();
+      for (const { data } of sections) await data[Symbol.asyncIterator]().return?.();
     }
   }
-
-  /** The second read compares the outcomes of all commands that the snapshot holds. */
-  async #openSnapshot(end: Cancellation, waitMs: number): Promise<SnapshotReader> {
-    const { directory, state, host } = this.#parts;
-    const server = this.#server;
-    const read = (): Promise<void> =>
-      this.#source.read({ timeoutMs: waitMs, signal: end.abortSignal });
-    for (const endMs = host.clock.nowMs() + waitMs; host.clock.nowMs() < endMs; ) {
-      await read();
-      const repairCount = this.#source.repairCount();
-      const isSound = (): boolean =>
-        !state.hash.differs && this.#source.repairCount() === repairCount;
-      const index = isSound() ? await unlessEnded(this.#takeSnapshot(), end) : undefined;
-      if (index !== undefined && isSound()) {
-        await read();
-        const store = directory.storesOf(server.own.id, server.own.group ?? '').snapshotStore;
-        const stored = (await store.list()).find((one) => one.index === index);
-        if (stored !== undefined && isSound()) return store.open(stored.id);
-      }
-      await server.changes.next();
-    }
-    const reason =
-      server.status.problem ??
-      "this member's copy has differed from the leader's; take the backup at the leader";
-    throw new ClusterError('TIMEOUT', `the backup has not begun after ${waitMs} ms: ${reason}`);
-  }
-
-  /** @returns undefined if Raft cannot take one at this moment. */
-  async #takeSnapshot(): Promise<number | undefined> {
-    const { raft } = this.#server.status;
-    try {
-      return raft && (await takeFreshSnapshot(raft));
-    } catch (error) {
-      if (isRaftError(error, 'REFUSED') || isRaftError(error, 'STOPPED')) return undefined;
-      throw error;
-    }
-  }
-
-  #headOf({ metadata }: SnapshotReader): BackupHead {
-    const { state, port, host } = this.#parts;
-    return {
-      cluster: port.pool.identity.datacenter,
-      takenAtMs: Math.floor(host.clock.wallMs()),
-      machine: state.storage.isOnDisk ? 'disk' : 'memory',
-      index: metadata.index,
-      fencingToken: this.#server.status.raft?.status().term ?? metadata.term,
-    };
-  }
-}
-
-/** The result of `work`, unless `end` fires and `grace` passes first. */
-function unlessEnded<Value>(
-  work: Promise<Value>,
-  end: Cancellation,
-  grace: () => Promise<void> = () => Promise.resolve(),
-): Promise<Value> {
-  return new Promise((resolve, reject) => {
-    const giveUp = (): void => void grace().then(() => reject(end.reason));
-    if (end.aborted) giveUp();
-    end.addEventListener('abort', giveUp);
-    work.then(resolve, reject).finally(() => end.removeEventListener('abort', giveUp));
-  });
 }

@@ -1,4 +1,5 @@
 import type { CancelSignal, Disk } from '@konsul/runtime';
+import type { GroupKind } from '../../core/group-kind.js';
 import { FIRST_LED_INDEX } from '../../core/group-view.js';
 import { type LogPosition, NO_BACKUP_FILE } from '../../core/member.js';
 import { ClusterError, closedError, failureOf, isClusterError, reasonOf } from '../../errors.js';
@@ -13,6 +14,7 @@ const PLACES = { memory: 'in memory', disk: 'on disk' } as const;
 /** A file of `restoreFrom` that has been read once, and found sound. */
 export interface CheckedBackup {
   readonly file: string;
+  readonly kind: GroupKind;
   readonly info: BackupInfo;
 }
 
@@ -23,15 +25,15 @@ export interface CheckedBackup {
 export async function checkBackup(
   disk: Disk,
   file: string,
-  machine: BackupInfo['machine'],
+  { kind, machine }: { readonly kind: GroupKind; readonly machine: BackupInfo['machine'] },
   signal: CancelSignal,
 ): Promise<CheckedBackup | undefined> {
   try {
-    const pieces = read(disk, file, signal);
+    const pieces = read(disk, file, kind, signal);
     let next = await pieces.next();
     while (next.done !== true) next = await pieces.next();
     const info = next.value;
-    if (info.machine === machine) return { file, info };
+    if (info.machine === machine) return { file, kind, info };
     throw new Error(
       `it holds a state ${PLACES[info.machine]}, and machine keeps its state ${PLACES[machine]}`,
     );
@@ -44,10 +46,10 @@ export async function checkBackup(
 /** The snapshot in a backup. It throws at its end if the file has changed since its check. */
 export async function* snapshotOf(
   disk: Disk,
-  { file, info }: CheckedBackup,
+  { file, kind, info }: CheckedBackup,
   signal: CancelSignal,
 ): AsyncGenerator<Uint8Array> {
-  const { checksum } = yield* read(disk, file, signal);
+  const { checksum } = yield* read(disk, file, kind, signal);
   if (checksum !== info.checksum) throw new Error('it has been replaced since this member started');
 }
 
@@ -69,9 +71,10 @@ export function restoreError(file: string, cause: unknown): ClusterError {
 async function* read(
   disk: Disk,
   file: string,
+  kind: GroupKind,
   signal: CancelSignal,
 ): AsyncGenerator<Uint8Array, BackupInfo> {
-  const decoder = new BackupDecoder();
+  const decoder = new BackupDecoder(kind);
   const input = await disk.open(file, { isReadOnly: true });
   try {
     for (let position = 0; ; position += READ_BYTES) {

@@ -149,7 +149,8 @@ export class Auditor {
     if (state.hash.differs) return [];
     const part = this.#undecided?.part ?? this.#nextPart(view.log.term);
     const { checkpoint } = state.hash;
-    await raft.propose(Buffer.from(encodeAudit({ checkpoint, ...part }, host.clock.wallMs())));
+    const timeMs = state.storage.entryClock.stamp(view.log.term);
+    await raft.propose(Buffer.from(encodeAudit({ checkpoint, ...part }, timeMs)));
     const { index = 0, finding } = state.lastAudit ?? {};
     if (finding === undefined) return [];
     const findings = new Map<string, Finding | null>([[own.id, finding]]);

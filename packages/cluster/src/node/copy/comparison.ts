@@ -74,7 +74,7 @@ export class Comparison {
     timeoutMs: number,
     signal?: CancelSignal,
   ): [Result] | Promise<[Result] | undefined> {
-    if (this.#agrees()) return [query()];
+    if (this.#agrees() || this.#isTrusted()) return [query()];
     const { clock } = this.#parts.host;
     return new Promise((resolve, reject) => {
       const reader = (agrees: boolean): void => {
@@ -102,6 +102,15 @@ export class Comparison {
     // Nothing could repair a copy under a leader of release 0.4.
     if (!isLeading && leader?.server.comparesCopies === false) return true;
     return !hash.differs && (isLeading || hash.index === this.#agreedIndex);
+  }
+
+  /**
+   * No program can make the store's outcomes differ, so its reads do not wait for a comparison of the
+   * newest ones, which would cost a second round trip.
+   */
+  #isTrusted(): boolean {
+    const { kind, state } = this.#parts;
+    return kind === 'store' && !state.hash.differs && this.#auditTries === 0;
   }
 
   #beginRound(): void {
@@ -132,6 +141,7 @@ export class Comparison {
     // A query must see the very state that was compared.
     const isHeld = this.#readers.size > 0 && !state.hash.differs;
     const isCompared = await (isHeld ? state.hold(compare) : compare());
+    if (this.#isTrusted()) this.#callReaders(true);
     if (!isCompared || !state.hash.differs) return;
     // With another program the next command differs again, so queries run on the fresh image.
     await this.#repair.run(leader, signal, () => this.#noteAgreement(state.hash.index, signal));

@@ -4,7 +4,7 @@ import type { Member } from '../../core/member.js';
 import type { Checkpoint } from '../../core/outcome-hash.js';
 import { OWN_PREFIX } from '../../options.js';
 import { textOfBytes } from '../../wire/json.js';
-import type { Attempt, Links } from '../links.js';
+import type { Attempt, GroupLinks } from '../links.js';
 
 /** The calls by which members compare their copies, each with its request and its answer. */
 interface CopyCalls {
@@ -24,7 +24,7 @@ interface CopyCalls {
 }
 
 export function handleCopyCall<Name extends keyof CopyCalls>(
-  links: Links,
+  links: GroupLinks,
   name: Name,
   handler: (request: CopyCalls[Name][0]) => Promise<CopyCalls[Name][1]>,
 ): void {
@@ -39,7 +39,7 @@ export function handleCopyCall<Name extends keyof CopyCalls>(
  * @returns undefined from a member of release 0.4, which compares nothing.
  */
 export async function copyCall<Name extends keyof CopyCalls>(
-  links: Links,
+  links: GroupLinks,
   member: Member,
   [name, request]: readonly [Name, CopyCalls[Name][0]],
   attempt: Attempt,

@@ -4,7 +4,9 @@ import { AnswerTable, indexOfRecord, isIdKey, type RecordSink } from '../../core
 import { UNREADABLE } from '../../core/audit.js';
 import type { OutcomeHash, SavedHash } from '../../core/outcome-hash.js';
 import type { AuditPart, CommandContext, DiskMachine } from '../../group.js';
+import type { Host } from '../host.js';
 import { inTurns } from '../turns.js';
+import { LeaderClock } from './leader-clock.js';
 import { type Storage, WHOLE_STATE } from './storage.js';
 
 /** The record with the index of the last entry that the state holds. */
@@ -22,6 +24,7 @@ export class DiskStorage implements Storage {
   readonly isOnDisk = true;
   appliedIndex = 0;
   table: AnswerTable = new AnswerTable();
+  readonly entryClock: LeaderClock;
   readonly #machine: DiskMachine<unknown, unknown>;
   readonly #hash: OutcomeHash;
   readonly #clock: Clock;
@@ -44,10 +47,11 @@ export class DiskStorage implements Storage {
   };
 
   /** @param machine - is open. Call `reload` first. */
-  constructor(machine: DiskMachine<unknown, unknown>, hash: OutcomeHash, clock: Clock) {
+  constructor(machine: DiskMachine<unknown, unknown>, hash: OutcomeHash, host: Host) {
+    this.entryClock = new LeaderClock(host);
     this.#machine = machine;
     this.#hash = hash;
-    this.#clock = clock;
+    this.#clock = host.clock;
   }
 
   transaction(work: () => void): void {

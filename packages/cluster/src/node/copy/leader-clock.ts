@@ -1,11 +1,12 @@
 import { createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
 import type { Host } from '../host.js';
+import type { EntryClock } from './storage.js';
 
 /** Clocks that a time service keeps differ by far less. */
 const TOLERANCE_MS = 30_000;
 
-/** Warns of a leader's clock that is wrong, since `apply` gets its time. */
-export class LeaderClock {
+/** The leader's wall clock. It warns of one that is wrong, since `apply` gets its time. */
+export class LeaderClock implements EntryClock {
   readonly #host: Host;
   readonly #log: OccasionalLog;
   #lastMs = Number.NEGATIVE_INFINITY;
@@ -13,6 +14,10 @@ export class LeaderClock {
   constructor(host: Host) {
     this.#host = host;
     this.#log = createOccasionalLog(host);
+  }
+
+  stamp(): number {
+    return this.#host.clock.wallMs();
   }
 
   /** An entry may be old, so a time behind this member's own proves nothing. */

@@ -1,5 +1,5 @@
 import type { StateMachineSnapshot } from '@konsul/raft';
-import type { Pace } from '@konsul/runtime';
+import type { Clock } from '@konsul/runtime';
 import { AnswerTable } from '../../core/answer-table.js';
 import { digestOf } from '../../core/digest.js';
 import type { OutcomeHash } from '../../core/outcome-hash.js';
@@ -9,7 +9,8 @@ import { decodeHead, encodeHead } from '../../wire/snapshot-head.js';
 import { decodeState, type EncodedState, encodeState } from '../../wire/state-json.js';
 import type { Codec } from '../codec.js';
 import { type Host, randomId } from '../host.js';
-import { hostPace, inTurns } from '../turns.js';
+import { inTurns, pacedChunks } from '../turns.js';
+import { LeaderClock } from './leader-clock.js';
 import { type Storage, WHOLE_STATE } from './storage.js';
 
 const CHUNK_BYTES = 1024 * 1024;
@@ -20,6 +21,7 @@ export class MemoryStorage implements Storage {
   readonly isOnDisk = false;
   appliedIndex = 0;
   table: AnswerTable = new AnswerTable();
+  readonly entryClock: LeaderClock;
   readonly #machine: MemoryMachine<unknown, unknown, unknown>;
   readonly #hash: OutcomeHash;
   readonly #host: Host;
@@ -31,6 +33,7 @@ export class MemoryStorage implements Storage {
     hash: OutcomeHash,
     { host, codec }: { readonly host: Host; readonly codec: Codec },
   ) {
+    this.entryClock = new LeaderClock(host);
     this.#machine = machine;
     this.#hash = hash;
     this.#host = host;
@@ -82,7 +85,7 @@ export class MemoryStorage implements Storage {
     const startMs = clock.nowMs();
     const { text, mark } = this.#encode(this.#machine.snapshot());
     const head = encodeHead({ mark, hash: this.#hash.saved, records: this.table.records() });
-    const data = chunksOf(head, text, hostPace(clock));
+    const data = chunksOf(head, text, clock);
     const durationMs = Math.round(clock.nowMs() - startMs);
     if (durationMs > SLOW_SNAPSHOT_MS)
       logger.warn('a snapshot has blocked the process; keep so large a state on disk', {
@@ -125,18 +128,9 @@ function tryDigest(value: () => unknown): number | undefined {
 async function* chunksOf(
   head: Iterable<string>,
   state: string,
-  pace: Pace,
+  clock: Clock,
 ): AsyncGenerator<Uint8Array> {
-  let pieces = '';
-  for (const piece of head) {
-    pieces += piece;
-    // Each chunk costs a write.
-    if (!pace.isDue(piece.length)) continue;
-    yield Buffer.from(pieces);
-    pieces = '';
-    await pace.next();
-  }
-  if (pieces !== '') yield Buffer.from(pieces);
+  yield* pacedChunks(clock, head);
   const bytes = Buffer.from(state);
   for (let at = 0; at < bytes.length; at += CHUNK_BYTES) yield bytes.subarray(at, at + CHUNK_BYTES);
 }

@@ -7,18 +7,13 @@ import {
 import { createOccasionalLog, invariant, turnsOf } from '@konsul/runtime';
 import type { Finding } from '../../core/audit.js';
 import type { LogPosition } from '../../core/member.js';
-import { type Checkpoint, OutcomeHash } from '../../core/outcome-hash.js';
-import type { DiskMachine, MemoryMachine } from '../../group.js';
-import { isOnDisk } from '../../options.js';
+import type { Checkpoint, OutcomeHash } from '../../core/outcome-hash.js';
 import type { Schema } from '../../schema.js';
 import { type Audit, decodeEntry, encodeFailure, SEND_AGAIN } from '../../wire/command-codec.js';
 import { textOfBytes } from '../../wire/json.js';
 import type { Codec } from '../codec.js';
 import type { Host } from '../host.js';
 import { TURN_MS } from '../turns.js';
-import { DiskStorage } from './disk-storage.js';
-import { LeaderClock } from './leader-clock.js';
-import { MemoryStorage } from './memory-storage.js';
 import { type CommandRules, runCommand, SKIPPED } from './run-command.js';
 import type { Storage } from './storage.js';
 
@@ -31,8 +26,6 @@ const FORGOTTEN = encodeFailure({
   code: 'ANSWER_LOST',
   message: 'the command was sent again after its answer had been dropped for lack of room',
 });
-
-export type Machine = MemoryMachine<unknown, unknown, unknown> | DiskMachine<unknown, unknown>;
 
 /** The questions that a state has for its server. */
 export interface StateHooks {
@@ -48,7 +41,6 @@ export interface StateHooks {
 export interface StateParts {
   readonly commands: Schema;
   readonly codec: Codec;
-  readonly directory: string;
   readonly host: Host;
   readonly hooks: StateHooks;
 }
@@ -61,34 +53,21 @@ export interface AppliedAudit {
   readonly finding: Finding | undefined;
 }
 
-export async function openState(machine: Machine, parts: StateParts): Promise<ReplicatedState> {
-  const hash = new OutcomeHash();
-  if (!isOnDisk(machine))
-    return new ReplicatedState(new MemoryStorage(machine, hash, parts), hash, parts);
-  await machine.open(parts.directory);
-  try {
-    const storage = new DiskStorage(machine, hash, parts.host.clock);
-    await storage.reload();
-    return new ReplicatedState(storage, hash, parts);
-  } catch (error) {
-    await machine.close();
-    throw error;
-  }
-}
-
 /**
  * This member's copy. It stands between Raft and the storage, so that it can be held still, and be
  * replaced by an image that is ahead of Raft. Results are outcomes in JSON.
  */
 export class ReplicatedState {
   readonly stateMachine: StateMachine<string>;
-  readonly storage: Pick<Storage, 'isOnDisk' | 'appliedIndex' | 'nextPart' | 'snapshot'>;
+  readonly storage: Pick<
+    Storage,
+    'isOnDisk' | 'appliedIndex' | 'entryClock' | 'nextPart' | 'snapshot'
+  >;
   readonly hash: Pick<OutcomeHash, 'index' | 'differs' | 'checkpoint' | 'at'>;
   readonly #storage: Storage;
   readonly #hash: OutcomeHash;
   readonly #parts: StateParts;
   readonly #rules: CommandRules;
-  readonly #leaderClock: LeaderClock;
   /** Never rejects. */
   #held: Promise<void> | undefined;
   #isRestoring = false;
@@ -110,7 +89,6 @@ export class ReplicatedState {
       codec: parts.codec,
       occasionalLog: createOccasionalLog(parts.host),
     };
-    this.#leaderClock = new LeaderClock(parts.host);
     this.stateMachine = {
       // Also in memory, since a recovery starts a second Raft node on this state.
       lastApplied: () => storage.appliedIndex,
@@ -268,12 +246,12 @@ export class ReplicatedState {
   #applyOne(logEntry: CommandEntry): string {
     const { index, data } = logEntry;
     const entry = decodeEntry(textOfBytes(data));
-    this.#leaderClock.note(entry.nowMs, index);
+    this.#storage.entryClock.note(entry.nowMs, index);
     let digest = 0;
     const text = this.#storage.table.once(entry, index, () => {
       const result = this.#parts.hooks.isSkipped(logEntry)
         ? SKIPPED
-        : runCommand(entry, index, this.#rules);
+        : runCommand(entry, logEntry, this.#rules);
       digest = result.digest;
       return result.text;
     });

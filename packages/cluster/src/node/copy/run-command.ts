@@ -1,5 +1,6 @@
 import type { OccasionalLog } from '@konsul/runtime';
 import { droppedKeyCount, mix } from '../../core/digest.js';
+import type { LogPosition } from '../../core/member.js';
 import { failureOf, reasonOf } from '../../errors.js';
 import { refusePromise } from '../../options.js';
 import { type Schema, validated } from '../../schema.js';
@@ -35,14 +36,18 @@ export const SKIPPED: CommandResult = {
 };
 
 /** Throws if this copy cannot do what the others may do. */
-export function runCommand(entry: DecodedEntry, index: number, rules: CommandRules): CommandResult {
+export function runCommand(
+  entry: DecodedEntry,
+  { index, term }: LogPosition,
+  rules: CommandRules,
+): CommandResult {
   const { storage, commands, codec, occasionalLog } = rules;
   const subject = `the command at index ${index}, perhaps of a newer program,`;
   const command = validated(commands, entry.command, subject);
   const droppedCount = droppedKeyCount(entry.command, command);
   let answer: unknown;
   try {
-    answer = refusePromise(storage.apply(command, { index, nowMs: entry.nowMs }));
+    answer = refusePromise(storage.apply(command, { index, nowMs: entry.nowMs }, term));
   } catch (error) {
     if (storage.isFault(error)) throw error;
     // The caller gets no stack, and these two errors are mistakes of the program, not refusals.

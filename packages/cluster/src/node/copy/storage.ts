@@ -2,6 +2,14 @@ import type { StateMachineSnapshot } from '@konsul/raft';
 import type { AnswerTable } from '../../core/answer-table.js';
 import type { AuditPart, CommandContext } from '../../group.js';
 
+/** The time in the entries of a log. */
+export interface EntryClock {
+  /** The time for a new entry of a leader that has applied all entries of earlier terms. */
+  stamp(term: number): number;
+  /** Gets the time of each entry that is applied. */
+  note(timeMs: number, index: number): void;
+}
+
 /** A program's machine together with the cluster's own records, in memory or on disk. */
 export interface Storage {
   /** The state outlives the process, so a start replays no command. */
@@ -9,12 +17,13 @@ export interface Storage {
   /** The state holds all entries up to here. */
   readonly appliedIndex: number;
   readonly table: AnswerTable;
+  readonly entryClock: EntryClock;
   /** Runs `work`, which calls `advance` after each entry, and then stores the records. */
   transaction(work: () => void): void;
   advance(index: number): void;
   /** Makes the records fit the state again after `transaction` has thrown. */
   reload(): Promise<void>;
-  apply(command: unknown, context: CommandContext): unknown;
+  apply(command: unknown, context: CommandContext, term: number): unknown;
   /** Whether an error of `apply` is no answer, since other members may not get it. */
   isFault(error: unknown): boolean;
   /** A hash of what the last `apply` did, which is the same wherever it did the same. */

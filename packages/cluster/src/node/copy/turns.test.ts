@@ -1,7 +1,9 @@
 import { createSystemRng, silentLogger } from '@konsul/runtime';
 import { expect, test } from 'vitest';
+import { OutcomeHash } from '../../core/outcome-hash.js';
 import { Codec } from '../codec.js';
-import { openState } from './replicated-state.js';
+import { openMachine } from './machine-storage.js';
+import { ReplicatedState } from './replicated-state.js';
 
 /** On this clock each reading takes 0.01 ms. `longest` is the most work between two turns. */
 function testClock() {
@@ -57,7 +59,12 @@ async function open(machine) {
   const clock = testClock();
   const host = { clock, rng: createSystemRng(), logger: silentLogger };
   const hooks = { leadingTerm: () => 1, isSkipped: () => false };
-  const { stateMachine } = await openState(machine, { host, hooks, codec: new Codec(host) });
+  const [parts, hash] = [{ host, hooks, codec: new Codec(host) }, new OutcomeHash()];
+  const { stateMachine } = new ReplicatedState(
+    await openMachine(machine, hash, parts),
+    hash,
+    parts,
+  );
   /** Applies one command for each id, from an index on. */
   const apply = (first, ids) =>
     stateMachine.apply(

@@ -15,9 +15,9 @@ import {
 } from '../../wire/command-codec.js';
 import { textOfBytes } from '../../wire/json.js';
 import type { Codec } from '../codec.js';
+import type { EntryClock } from '../copy/storage.js';
 import type { Succession } from '../copy/succession.js';
-import type { Host } from '../host.js';
-import { type Attempt, type Links, notHere, passOn } from '../links.js';
+import { type Attempt, type GroupLinks, notHere, passOn } from '../links.js';
 import type { GroupServer } from './group-server.js';
 
 const SUBMIT_METHOD = `${OWN_PREFIX}submit`;
@@ -33,8 +33,8 @@ export interface CommandServiceParts {
   readonly succession: Succession;
   readonly commands: Schema;
   readonly codec: Codec;
-  readonly links: Links;
-  readonly host: Host;
+  readonly links: GroupLinks;
+  readonly entryClock: EntryClock;
 }
 
 /** Brings batches of commands into the leader's log. Outcomes return as lists in JSON, in order. */
@@ -77,16 +77,16 @@ export class CommandService {
   }
 
   async #propose(batch: CommandBatch): Promise<string[]> {
-    const { server, succession, host } = this.#parts;
+    const { server, succession, entryClock } = this.#parts;
     // The entries of earlier leaders may show that this copy differs.
     if (server.status.isLeading && !server.isCurrentLeader())
       await server.status.raft?.readIndex().catch(() => undefined);
-    const { own, problem } = server.status;
+    const { own, problem, view } = server.status;
     if (batch.group !== own.group) throw notHere('the leader is of another group');
     if (problem !== undefined) throw notHere(problem);
     if (!server.isCurrentLeader()) throw notHere('the leader has changed');
     if (!succession.takesCommands) throw notHere('the leader is handing over');
-    const nowMs = host.clock.wallMs();
+    const nowMs = entryClock.stamp(view?.log.term ?? 0);
     return Promise.all(
       batch.lines.map((line) => this.#proposeOne(encodeEntry(batch, line, nowMs))),
     );

@@ -1,7 +1,7 @@
 import { AWAITED_GROUP, isAlive, type Member, type Server } from '../../core/member.js';
 import { textOfBytes } from '../../wire/json.js';
-import type { Links } from '../links.js';
-import type { Membership } from '../membership.js';
+import type { GroupLinks } from '../links.js';
+import type { GroupMembers } from '../membership.js';
 import { SERVER_METHOD } from './reports.js';
 
 /**
@@ -16,9 +16,9 @@ export function serverAnswer({ id, group, backup, comparesCopies }: Server): str
 /** Tags may be old, so a founder asks each living member. */
 export async function haveAllNoGroup(
   members: readonly Member[],
-  { links, membership }: { readonly links: Links; readonly membership: Membership },
+  { links, membership }: { readonly links: GroupLinks; readonly membership: GroupMembers },
 ): Promise<boolean> {
-  const { changedAtMs } = membership;
+  const changedAtMs = membership.changedAtMs();
   const answers = members.filter(isAlive).map((member) =>
     links.call(member, SERVER_METHOD, new Uint8Array(0), { timeoutMs: 5_000 }).then(
       (bytes) => member.server !== undefined && textOfBytes(bytes) === serverAnswer(member.server),
@@ -26,5 +26,5 @@ export async function haveAllNoGroup(
     ),
   );
   const haveNone = (await Promise.all(answers)).every(Boolean);
-  return haveNone && membership.changedAtMs === changedAtMs;
+  return haveNone && membership.changedAtMs() === changedAtMs;
 }

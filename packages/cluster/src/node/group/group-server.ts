@@ -9,6 +9,7 @@ import {
   STILL_MS,
   withoutAbandoned,
 } from '../../core/founding.js';
+import { type GroupKind, OPENERS } from '../../core/group-kind.js';
 import { FIRST_LED_INDEX, type GroupView, reportOf } from '../../core/group-view.js';
 import {
   isAlive,
@@ -25,7 +26,7 @@ import { skippedCommands } from '../../core/skip.js';
 import { recoveryOf, stageOf } from '../../core/stages.js';
 import { closedError, reasonOf } from '../../errors.js';
 import type { CheckedBackup } from '../backup/restore.js';
-import { type Links, notHere } from '../links.js';
+import { type GroupLinks, notHere } from '../links.js';
 import { Changes, sleep, within } from '../waiting.js';
 import { laterCopyError, requireOnlyProcess } from './copied-directory.js';
 import { haveAllNoGroup, serverAnswer } from './founder-check.js';
@@ -47,11 +48,13 @@ const RAFT_NEWS = [
 const ENTERING: Condition = { state: 'no-group', problem: 'this server is entering its group' };
 
 export interface GroupServerParts extends LocalServerParts {
-  readonly links: Links;
+  readonly links: GroupLinks;
   readonly closing: CancelSignal;
   readonly recover: string | undefined;
   /** The file of `restoreFrom`, if it is here and may be needed. */
   readonly backup: CheckedBackup | undefined;
+  /** Whether a group of this member has the option `restoreFrom`. */
+  readonly isRestoring: (kind: GroupKind) => boolean;
   readonly silentPeers: () => readonly string[];
   /** No other member can come, so a founder waits for none. */
   readonly isPrivate: boolean;
@@ -228,7 +231,7 @@ export class GroupServer {
     const { membership, host, recover } = this.#parts;
     // The holders of an abandoned group's log get time to show up.
     const delayMs = recover?.startsWith(ABANDON_PREFIX) === true ? MEETING_MS : 0;
-    const stillForMs = host.clock.nowMs() - membership.changedAtMs - delayMs;
+    const stillForMs = host.clock.nowMs() - membership.changedAtMs() - delayMs;
     const choice = this.#choice(view, this.#parts.isPrivate ? STILL_MS : stillForMs);
     if (choice.type === 'stay') return undefined;
     if (choice.type === 'wait') return { state: 'no-group', problem: choice.reason };
@@ -323,6 +326,8 @@ export class GroupServer {
     const { cluster, index, takenAtMs } = info;
     const fields = { groupId: groupIdOf(group), file, cluster, index, takenAtMs };
     logger.info('this server has founded the group from a backup', fields);
+    for (const other of info.sections.filter((kind) => !this.#parts.isRestoring(kind)))
+      logger.warn(`the backup also holds data of ${OPENERS[other]}, which lacks restoreFrom`);
   }
 
   #save(changes: Partial<OwnServer>): void {

@@ -9,9 +9,10 @@ import {
 } from '@konsul/raft';
 import { createProtocolStreamTransport } from '@konsul/rpc';
 import { firstVotersOf, isRestored } from '../../core/founding.js';
+import type { GroupKind } from '../../core/group-kind.js';
 import { type GroupedServer, type LogPosition, serversWith } from '../../core/member.js';
 import type { Host } from '../host.js';
-import type { Membership } from '../membership.js';
+import type { GroupMembers } from '../membership.js';
 import { DIAL_TIMEOUT_MS, type Port } from '../port.js';
 import { groupIdOf, type ServerDirectory } from './server-directory.js';
 
@@ -22,9 +23,10 @@ const APPLY_BYTES = 64 * 1024;
 
 /** The parts that every piece of a replicated state works with. */
 export interface ServerParts {
+  readonly kind: GroupKind;
   readonly directory: ServerDirectory;
   readonly port: Port;
-  readonly membership: Membership;
+  readonly membership: GroupMembers;
   readonly host: Host;
 }
 
@@ -32,14 +34,14 @@ export interface ServerParts {
 export async function startRaftNode(
   ownServer: () => GroupedServer,
   stateMachine: StateMachine<string>,
-  { directory, port, membership, host }: ServerParts,
+  { kind, directory, port, membership, host }: ServerParts,
 ): Promise<Raft<string>> {
   const { id, group, stage } = ownServer();
   const { clock, rng, logger, metrics } = host;
   const { listener, pool, endpoint: localEndpoint, admission } = port;
   const transport = createStreamRaftTransport({
     streams: createProtocolStreamTransport({
-      protocol: 'raft',
+      protocol: kind === 'state' ? 'raft' : `raft-${kind}`,
       listener,
       pool,
       localEndpoint,

@@ -5,7 +5,7 @@ import { reasonOf } from '../../errors.js';
 import { textOfBytes } from '../../wire/json.js';
 import type { Comparison } from '../copy/comparison.js';
 import type { Host } from '../host.js';
-import type { Links } from '../links.js';
+import type { GroupLinks } from '../links.js';
 import { sleep } from '../waiting.js';
 import type { GroupServer } from './group-server.js';
 import { VOTERS_METHOD } from './reports.js';
@@ -22,7 +22,7 @@ const CATCHING_UP = 'this server is catching up';
 export class Readiness {
   readonly #server: GroupServer;
   readonly #comparison: Comparison;
-  readonly #links: Links;
+  readonly #links: GroupLinks;
   readonly #host: Host;
   readonly #closing: CancelSignal;
   #obstacle: string | undefined;
@@ -30,7 +30,7 @@ export class Readiness {
   constructor(
     server: GroupServer,
     comparison: Comparison,
-    parts: { readonly links: Links; readonly host: Host; readonly closing: CancelSignal },
+    parts: { readonly links: GroupLinks; readonly host: Host; readonly closing: CancelSignal },
   ) {
     this.#server = server;
     this.#comparison = comparison;

@@ -1,9 +1,11 @@
 import { isRaftError } from '@konsul/raft';
 import { option } from '@konsul/runtime';
 import { abandonValue, showsGroup, withoutAbandoned } from '../../core/founding.js';
+import { kindOf, recoverValues } from '../../core/group-kind.js';
 import { nameOf } from '../../core/group-view.js';
 import { canStop } from '../../core/health.js';
 import { type OwnServer, serversWith } from '../../core/member.js';
+import { OutcomeHash } from '../../core/outcome-hash.js';
 import { missingVoters, STATES } from '../../core/server-state.js';
 import { ClusterError, closedError, isClusterError, reasonOf } from '../../errors.js';
 import type { Group, GroupStatus, ReplicateOptions, SubmitOptions } from '../../group.js';
@@ -16,15 +18,16 @@ import {
 } from '../../options.js';
 import type { Schema } from '../../schema.js';
 import type { WaitOptions } from '../../wait-options.js';
-import { encodeCommand } from '../../wire/command-codec.js';
-import { Backups } from '../backup/backups.js';
+import { type EncodedCommand, encodeCommand } from '../../wire/command-codec.js';
 import { announcedBackup, type CheckedBackup, checkBackup } from '../backup/restore.js';
+import { SnapshotSource } from '../backup/snapshot-source.js';
 import type { Codec } from '../codec.js';
 import { Auditor } from '../copy/auditor.js';
 import { Comparison } from '../copy/comparison.js';
 import { takeFreshSnapshot } from '../copy/fresh-snapshot.js';
-import { openState, type ReplicatedState } from '../copy/replicated-state.js';
+import { ReplicatedState } from '../copy/replicated-state.js';
 import { stateHooks } from '../copy/state-hooks.js';
+import type { Storage } from '../copy/storage.js';
 import { Succession } from '../copy/succession.js';
 import type { Host } from '../host.js';
 import { abortedError, within } from '../waiting.js';
@@ -49,27 +52,36 @@ export interface ReplicaParts
   readonly codec: Codec;
 }
 
+export interface ReplicaOptions
+  extends Omit<ReplicateOptions<Schema, unknown, unknown>, 'machine'> {
+  /** Is called once the directory is locked. */
+  readonly openStorage: (hash: OutcomeHash) => Storage | Promise<Storage>;
+}
+
 /**
  * Opens this member's copy of a replicated state.
  *
  * @throws ClusterError DIRECTORY_UNUSABLE, INVALID_CONFIG, CLOSED
  */
-export async function openReplica(
-  options: ReplicateOptions<Schema, unknown, unknown>,
-  parts: ReplicaParts,
-): Promise<Replica> {
-  const { directory: path, commands, machine } = options;
-  const { host, port, closing, codec } = parts;
+export async function openReplica(options: ReplicaOptions, parts: ReplicaParts): Promise<Replica> {
+  const { directory: path, commands } = options;
+  const { kind, host, port, closing, codec } = parts;
   const clusterName = port.pool.identity.datacenter;
   const logBytesMax = Number(options.logBytesMax ?? LOG_BYTES_MAX);
-  const directory = await lockDirectory({ path, clusterName, host, logBytesMax }, closing);
+  const directory = await lockDirectory({ kind, path, clusterName, host, logBytesMax }, closing);
   let state: ReplicatedState | undefined;
   let server: GroupServer | undefined;
   try {
     const own = await directory.load(Number(options.expect));
     const recover = recoverOf(options.recover, own, host);
     const hooks = stateHooks(() => server as GroupServer, { recover, ...parts });
-    state = await openState(machine, { commands, codec, directory: path, host, hooks });
+    const hash = new OutcomeHash();
+    state = new ReplicatedState(await options.openStorage(hash), hash, {
+      commands,
+      codec,
+      host,
+      hooks,
+    });
     if (own.group === undefined && state.hasCommands()) throw directory.foreignState();
     const file = options.restoreFrom?.trim() || undefined;
     const { isOnDisk } = state.storage;
@@ -91,33 +103,42 @@ async function neededBackup(
   file: string | undefined,
   facts: ReplicaParts & { own: OwnServer; recover: string | undefined; isOnDisk: boolean },
 ): Promise<CheckedBackup | undefined> {
-  const { own, recover, isOnDisk, membership, host, closing } = facts;
+  const { kind, own, recover, isOnDisk, membership, host, closing } = facts;
   const mayLeave = own.stage === 'new' && recover === abandonValue(own.group ?? '');
   const findsGroup = (): boolean => showsGroup(withoutAbandoned(membership.all(), recover));
   if (file === undefined || (own.group !== undefined && !mayLeave) || findsGroup())
     return undefined;
   try {
-    return await checkBackup(host.disk, file, isOnDisk ? 'disk' : 'memory', closing);
+    return await checkBackup(
+      host.disk,
+      file,
+      { kind, machine: isOnDisk ? 'disk' : 'memory' },
+      closing,
+    );
   } catch (error) {
     if (closing.aborted || !findsGroup()) throw error;
     return undefined;
   }
 }
 
-/** Takes the value also with the quotes that it is printed in, and warns if it can have no effect. */
+/** The value for this server's group. It warns if that can have no effect. */
 function recoverOf(given: string | undefined, own: OwnServer, host: Host): string | undefined {
-  const value = given?.replace(/^[\s'"]+|[\s'"]+$/g, '').toLowerCase();
-  if (value === undefined || value === '') return undefined;
+  const [value, second] = recoverValues(kindOf(own.id), given);
+  if (value === undefined) return undefined;
+  if (second !== undefined)
+    host.logger.warn('recover takes one value for each group, so only the first one counts');
   if (own.spentRecovers.includes(value) || own.skipped.includes(value))
     host.logger.warn('recover has no effect, since each value counts once; remove it');
-  else if (!/^(empty-|skip-|[\da-f]{12}(-|$))/.test(value))
+  else if (!/^(empty-|skip-|([\da-f]{12}|s[\da-f]{8})(-|$))/.test(value))
     host.logger.warn('recover has no effect, since it is no value that status().problem prints');
   return value;
 }
 
 /** This member's copy of a replicated state, and the steps that close it. */
 export class Replica {
-  readonly group: Group<unknown, unknown>;
+  /** A backup holds all groups of a member, so `Backups` makes it. */
+  readonly group: Omit<Group<unknown, unknown>, 'backup'>;
+  readonly snapshots: SnapshotSource;
   readonly #server: GroupServer;
   readonly #commands: Schema;
   readonly #parts: GroupServerParts & ReplicaParts;
@@ -130,8 +151,9 @@ export class Replica {
 
   constructor(server: GroupServer, commands: Schema, parts: GroupServerParts & ReplicaParts) {
     const { links, membership, host, codec } = parts;
+    const { entryClock } = parts.state.storage;
     const succession = new Succession(server, new Auditor(server, parts), parts);
-    const service = new CommandService({ server, succession, commands, codec, links, host });
+    const service = new CommandService({ server, succession, commands, codec, links, entryClock });
     const signals = new Signals(host);
     const voterChanges = new VoterChanges(succession, parts);
     server.onChange((status) => signals.show(status));
@@ -152,7 +174,7 @@ export class Replica {
       read: (options: WaitOptions) => this.#read(() => undefined, options),
       repairCount: () => this.#comparison.repairCount,
     };
-    const backups = new Backups(server, source, parts);
+    this.snapshots = new SnapshotSource(server, source, parts);
     const watchers = new Watchers(server, parts);
     this.group = {
       submit: (command, options) => this.#submit(command, options),
@@ -165,12 +187,6 @@ export class Replica {
         checkArgument('task', task, option.callback);
         return this.#tasks.add(task);
       },
-      backup: async (file, options) => {
-        checkArgument('file', file, option.text);
-        const given = checked(options, WAIT_RULES);
-        this.#requireRunning();
-        return backups.save(file, given);
-      },
       status: () => this.#status(),
     };
   }
@@ -180,6 +196,12 @@ export class Replica {
     return this.#readiness.obstacle;
   }
 
+  /** Whether this member cannot serve for a fault of its own copy or disk. */
+  get hasOwnFault(): boolean {
+    const { state } = this.#server.status;
+    return state !== 'no-group' && !STATES[state].staysReady;
+  }
+
   get problem(): string | undefined {
     return this.#server.status.problem;
   }
@@ -187,6 +209,12 @@ export class Replica {
   get canStop(): boolean {
     const view = this.#server.look();
     return view !== undefined && canStop(view);
+  }
+
+  /** Submits a command that the caller has encoded and bounded. */
+  async submitEncoded(command: EncodedCommand, options: SubmitOptions): Promise<unknown> {
+    this.#requireRunning();
+    return this.#submitter.submit(command, options);
   }
 
   /** Tells the other servers, ends the leader's tasks, and makes a voter that stays the leader. */

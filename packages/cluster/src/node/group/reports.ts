@@ -4,7 +4,7 @@ import { isAlive, type Member } from '../../core/member.js';
 import { OWN_PREFIX } from '../../options.js';
 import { textOfBytes } from '../../wire/json.js';
 import type { Host } from '../host.js';
-import type { Links } from '../links.js';
+import type { GroupLinks } from '../links.js';
 
 /** The request is the caller's report, or empty. The answer is the callee's. */
 const REPORT_METHOD = `${OWN_PREFIX}report`;
@@ -33,14 +33,14 @@ interface Heard {
  * has no leader, or cannot apply a command.
  */
 export class Reports {
-  readonly #links: Links;
+  readonly #links: GroupLinks;
   readonly #host: Host;
   /** By the member's run, as are the others. */
   readonly #heard = new Map<string, Heard>();
   readonly #askedAtMs = new Map<string, number>();
   #ownReport: (() => Report) | undefined;
 
-  constructor({ links, host }: { readonly links: Links; readonly host: Host }) {
+  constructor({ links, host }: { readonly links: GroupLinks; readonly host: Host }) {
     this.#links = links;
     this.#host = host;
   }

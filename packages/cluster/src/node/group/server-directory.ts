@@ -7,6 +7,7 @@ import {
   type StateMachineSnapshot,
 } from '@konsul/raft';
 import { type CancelSignal, type DiskLock, secretDisk, writeFileAtomically } from '@konsul/runtime';
+import { type GroupKind, kindOf, OPENERS, serverId } from '../../core/group-kind.js';
 import { AWAITED_GROUP, type OwnServer, type Server, STAGES } from '../../core/member.js';
 import { ClusterError, closedError, failureOf, isClusterError, reasonOf } from '../../errors.js';
 import { textOfBytes } from '../../wire/json.js';
@@ -25,6 +26,7 @@ const LOCK_RETRY_MS = 100;
 const START_EMPTY = 'Move the directory aside to start this member as a new server';
 
 export interface DirectoryOptions {
+  readonly kind: GroupKind;
   readonly path: string;
   readonly clusterName: string;
   readonly logBytesMax: number;
@@ -60,12 +62,12 @@ export class ServerDirectory {
 
   /** Reads the server for a further start, or makes a new one. */
   async load(expect: number): Promise<OwnServer> {
-    const { path, clusterName, host } = this.#options;
+    const { kind, path, clusterName, host } = this.#options;
     const names = await host.disk.list(path);
     if (!names.includes(FILE)) {
       if (names.some((name) => name.startsWith(LOG_PREFIX)))
         throw this.unusable(`it has a log but no ${FILE}. ${START_EMPTY}`);
-      const id = randomId(host.rng);
+      const id = serverId(kind, randomId(host.rng));
       return nextStart(
         { id, startCount: 0, group: undefined, stage: 'new', recovery: undefined },
         expect,
@@ -76,6 +78,8 @@ export class ServerDirectory {
     if (saved.format !== FORMAT) throw this.unusable('a newer release of @konsul/cluster wrote it');
     if (saved.cluster !== clusterName)
       throw this.unusable(`it belongs to the cluster "${saved.cluster}", not to "${clusterName}"`);
+    if (kindOf(saved.id) !== kind)
+      throw this.unusable(`it belongs to ${OPENERS[kindOf(saved.id)]}, not to ${OPENERS[kind]}`);
     const { group, stage } = saved;
     // Release 0.4 let the owner's group read the logs and the snapshots.
     for (const name of names.filter((one) => one.startsWith(LOG_PREFIX)))

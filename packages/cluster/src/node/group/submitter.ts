@@ -14,7 +14,7 @@ import {
 } from '../../wire/command-codec.js';
 import type { Host } from '../host.js';
 import { isNotHere } from '../links.js';
-import type { Membership } from '../membership.js';
+import type { GroupMembers } from '../membership.js';
 import { abortedError } from '../waiting.js';
 import type { CommandService } from './command-service.js';
 import type { GroupServer } from './group-server.js';
@@ -32,7 +32,7 @@ const NO_ANSWER = 'the leader has not answered';
 export interface SubmitterParts {
   readonly server: GroupServer;
   readonly service: CommandService;
-  readonly membership: Membership;
+  readonly membership: GroupMembers;
   readonly host: Host;
 }
 

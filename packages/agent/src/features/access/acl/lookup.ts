@@ -1,7 +1,7 @@
+import type { TreeEntry } from '@konsul/runtime/tree';
 import { type ByteString, tableKey } from '../../../store/byte-string.js';
 import { type State, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
-import type { TreeEntry } from '../../../store/tree/leaf-format.js';
 import { ignoredWatches, type WatchSet } from '../../../store/watch-set.js';
 import type { AclPolicy, AclRole, AclToken } from './model.js';
 import {

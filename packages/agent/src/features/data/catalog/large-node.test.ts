@@ -1,9 +1,9 @@
+import { TreeTransaction } from '@konsul/runtime/tree';
 import { expect, test, vi } from 'vitest';
 import { type Command, encodeCommand } from '../../../../test/support/commands.js';
 import { checkWith, serviceWith } from '../../../../test/support/definitions.js';
 import { StateLog } from '../../../../test/support/state-log.js';
 import { type State, treeOf } from '../../../store/state.js';
-import { TreeTransaction } from '../../../store/tree/tree.js';
 import { applyCommandInSteps } from '../../state-machine.js';
 import { noRecord } from '../transactions/messages.js';
 import type { NodeDefinition } from './model.js';

@@ -1,7 +1,7 @@
+import type { Tree } from '@konsul/runtime/tree';
 import { type ByteString, tableKey } from '../../../store/byte-string.js';
 import type { Filtered } from '../../../store/filtered.js';
 import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
-import type { Tree } from '../../../store/tree/tree.js';
 import type { WatchSet } from '../../../store/watch-set.js';
 import type { NodeService } from './model.js';
 import { instancesAmong, type ServiceInstance, type ServiceQuery } from './services.js';

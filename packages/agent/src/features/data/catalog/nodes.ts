@@ -1,3 +1,4 @@
+import type { TreeEntry } from '@konsul/runtime/tree';
 import { type ByteString, tableKey } from '../../../store/byte-string.js';
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
 import { type Filtered, filteredOut, keep } from '../../../store/filtered.js';
@@ -6,7 +7,6 @@ import { listValues } from '../../../store/read-table.js';
 import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { isSame } from '../../../store/structural-equality.js';
-import type { TreeEntry } from '../../../store/tree/leaf-format.js';
 import type { WatchSet } from '../../../store/watch-set.js';
 import { awaitedNodeTable } from './awaited-nodes.js';
 import { deleteCoordinates } from './coordinates.js';

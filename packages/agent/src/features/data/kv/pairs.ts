@@ -1,9 +1,9 @@
+import type { TreeEntry } from '@konsul/runtime/tree';
 import type { ByteString } from '../../../store/byte-string.js';
 import { type Filtered, filteredOut, filterMap } from '../../../store/filtered.js';
 import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { isSameBytes } from '../../../store/structural-equality.js';
-import type { TreeEntry } from '../../../store/tree/leaf-format.js';
 import type { WatchSet } from '../../../store/watch-set.js';
 import { type KvPair, kvTable, lockTable, tombstoneTable } from './table.js';
 

@@ -1,4 +1,5 @@
-import type { DroppedKeys, TouchedKeys } from '../../../store/watch-set.js';
+import type { DroppedKeys } from '@konsul/runtime/tree';
+import type { TouchedKeys } from '../../../store/watch-set.js';
 import type { GlobalKind } from '../../global-kind.js';
 import { versionTable } from './table.js';
 

@@ -7,11 +7,11 @@ import {
   type ItemReader,
   type Version,
 } from '@konsul/replicator/core';
+import type { TreeEntry } from '@konsul/runtime/tree';
 import type { ByteString } from '../../../store/byte-string.js';
 import { type State, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import type { Table } from '../../../store/table.js';
-import type { TreeEntry } from '../../../store/tree/leaf-format.js';
 import type { GlobalKind } from '../../global-kind.js';
 import { cachedDigest, type DigestedRecord, digestRecord } from './item-digests.js';
 import { globalKindsOf } from './kinds.js';

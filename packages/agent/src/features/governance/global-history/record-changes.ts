@@ -1,8 +1,8 @@
 import { type Item, isSameValue, itemKinds } from '@konsul/replicator/core';
+import type { TreeEntry } from '@konsul/runtime/tree';
 import type { ByteString } from '../../../store/byte-string.js';
 import { type Codec, isMalformed } from '../../../store/codec.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
-import type { TreeEntry } from '../../../store/tree/leaf-format.js';
 import { policyDefinitionCodec, roleDefinitionCodec } from '../../access/acl/table.js';
 import type { AcceptedWrite, Companion } from '../../global-kind.js';
 import {

@@ -1,8 +1,8 @@
+import { emptyTree } from '@konsul/runtime/tree';
 import type { PlainPart } from '../../../config/plain-fields.js';
 import { filledView, storedPart } from '../../../kit/plain-views.js';
 import { foldCase } from '../../../store/byte-string.js';
 import { type Filtered, filteredOut } from '../../../store/filtered.js';
-import { emptyTree } from '../../../store/tree/tree.js';
 import { isForeignSource } from '../config-entries/foreign-source.js';
 import { intentionFields } from '../config-entries/intention-fields.js';
 import { demandsJwt } from '../config-entries/jwt-requirement.js';

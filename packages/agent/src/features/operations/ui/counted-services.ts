@@ -1,7 +1,7 @@
+import type { Tree } from '@konsul/runtime/tree';
 import { type ByteString, tableKey } from '../../../store/byte-string.js';
 import { type Filtered, filteredOut } from '../../../store/filtered.js';
 import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
-import type { Tree } from '../../../store/tree/tree.js';
 import type { WatchSet } from '../../../store/watch-set.js';
 import { connectNameOf } from '../../data/catalog/mesh.js';
 import type { NodeService } from '../../data/catalog/model.js';

@@ -1,0 +1,55 @@
+// The driver's commands that a member of the store and a client of Redis have in common.
+import { emit } from '../../../test-support/load/commands.mjs';
+import { runLoad } from '../../harness/load.mjs';
+import { messageCounter } from '../workload.mjs';
+
+const FILL_CALLER_COUNT = 256;
+
+/** @param side - its `put` and `get` of a key, and `addJob` and `work` of a queue. */
+export function commonCommands({ put, get, addJob, work }) {
+  const finished = messageCounter();
+  let addedCount = 0;
+  let isWorking = false;
+  return {
+    /** Counts a job when it has been added and has run. The worker is in this process. */
+    async jobs({ conc, secs }) {
+      if (!isWorking) work(async () => finished.add(), conc);
+      isWorking = true;
+      const load = await runLoad({ operation: addJob, callerCount: conc, durationMs: secs * 1000 });
+      addedCount += load.count;
+      await finished.until(addedCount);
+      emit({ ev: 'jobs', ...load });
+    },
+    async addKeys({ from, to }) {
+      let next = from;
+      const caller = async () => {
+        while (next < to) await put(`user:${next++}`);
+      };
+      await Promise.all(Array.from({ length: FILL_CALLER_COUNT }, caller));
+      emit({ ev: 'addKeys' });
+    },
+    /** Gets or puts keys all over a table of this size. */
+    async spread({ op, size, secs }) {
+      let count = 0;
+      const operation = () => ({ put, get })[op](`user:${(++count * 7_919) % size}`);
+      const load = await runLoad({ operation, callerCount: 64, durationMs: secs * 1000 });
+      emit({ ev: 'spread', ...load });
+    },
+  };
+}
+
+/** Writes new keys one by one, and then counts the answered ones that `has` does not find. */
+export async function writeAndCheck({ put, has, prefix, secs }) {
+  const answered = [];
+  let count = 0;
+  const operation = async () => {
+    const key = `${prefix}:${count++}`;
+    await put(key);
+    answered.push({ key, atMs: performance.now() });
+  };
+  const { errs } = await runLoad({ operation, callerCount: 1, durationMs: secs * 1000 });
+  const found = await Promise.all(answered.map(({ key }) => has(key)));
+  const pauses = answered.slice(1).map(({ atMs }, at) => atMs - answered[at].atMs);
+  const pauseMs = pauses.reduce((longest, one) => Math.max(longest, one), 0);
+  emit({ ev: 'writeAndCheck', pauseMs, errs, lost: found.filter((one) => !one).length });
+}

@@ -1,0 +1,64 @@
+// One member with a store, which the bench controls over stdin and stdout.
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { startCluster } from '@konsul/cluster';
+import { emit, serveCommands, startArgument } from '../../../test-support/load/commands.mjs';
+import { clusterOptions } from '../cluster-options.mjs';
+import { threadCpuMs } from '../usage.mjs';
+import { loadCommands, VALUE } from '../workload.mjs';
+import { commonCommands, writeAndCheck } from './commands.mjs';
+
+const { port, directory, measuresTurns } = startArgument();
+const cluster = await startCluster(clusterOptions(port));
+
+let longest = { wallMs: 0, cpuMs: 0 };
+let last = { wallMs: performance.now(), cpuMs: threadCpuMs(process.pid, process.pid) };
+function noteTurn() {
+  const now = { wallMs: performance.now(), cpuMs: threadCpuMs(process.pid, process.pid) };
+  longest.wallMs = Math.max(longest.wallMs, now.wallMs - last.wallMs);
+  longest.cpuMs = Math.max(longest.cpuMs, now.cpuMs - last.cpuMs);
+  last = now;
+}
+if (measuresTurns) setInterval(noteTurn, 2);
+
+const store = await cluster.openStore({ directory, expect: 3, bytesMax: 2 ** 30 });
+const users = store.map('users');
+const queue = store.queue('jobs');
+await users.get('any', { timeoutMs: 120_000 });
+await cluster.ready();
+
+const put = (key) => users.set(key, VALUE);
+const get = (key) => users.get(key);
+serveCommands({
+  ...loadCommands({
+    put,
+    get,
+    lock: (key) => store.lock(key, () => undefined),
+    update: () => users.update('hot', (count) => Number(count ?? 0) + 1),
+  }),
+  ...commonCommands({
+    put,
+    get,
+    addJob: () => queue.add(VALUE),
+    work: (handler, concurrency) => queue.work(handler, { concurrency }),
+  }),
+  writeAndCheck: (command) => writeAndCheck({ put, has: get, ...command }),
+  async memory() {
+    await get('any');
+    setFlagsFromString('--expose-gc');
+    runInNewContext('gc')();
+    emit({ ev: 'memory', bytes: process.memoryUsage().heapUsed, rss: process.memoryUsage.rss() });
+  },
+  async backup() {
+    await store.backup(`${directory}/backup`);
+    emit({ ev: 'backup' });
+  },
+  /** Reports the longest turn since the last report. */
+  turns() {
+    noteTurn();
+    emit({ ev: 'turns', ...longest });
+    longest = { wallMs: 0, cpuMs: 0 };
+  },
+  role: () => emit({ ev: 'role', isLeader: store.status().isLeader }),
+});
+emit({ ev: 'up' });

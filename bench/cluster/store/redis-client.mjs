@@ -1,0 +1,49 @@
+// One process of a service that uses Redis and BullMQ, with the commands of member.mjs.
+import { Queue, Worker } from 'bullmq';
+import { Redis } from 'ioredis';
+import { emit, serveCommands, startArgument } from '../../../test-support/load/commands.mjs';
+import { readTlsFiles } from '../tls-files.mjs';
+import { loadCommands, VALUE } from '../workload.mjs';
+import { commonCommands, writeAndCheck } from './commands.mjs';
+
+const UNLOCK = "if redis.call('get', KEYS[1]) == ARGV[1] then redis.call('del', KEYS[1]) end";
+
+const { port, tls, sentinels } = startArgument();
+const place = sentinels
+  ? { sentinels, name: 'bench' }
+  : { host: '127.0.0.1', port, tls: readTlsFiles(tls) };
+const connect = (options) =>
+  new Redis({ ...place, maxRetriesPerRequest: null, ...options }).on('error', () => undefined);
+const redis = connect({ enableAutoPipelining: true });
+await redis.ping();
+let queue;
+
+const put = (key) => redis.set(key, VALUE);
+const get = (key) => redis.get(key);
+serveCommands({
+  ...loadCommands({
+    put,
+    get,
+    async lock(key) {
+      await redis.set(`lock:${key}`, 'holder', 'PX', 10_000, 'NX');
+      await redis.eval(UNLOCK, 1, `lock:${key}`, 'holder');
+    },
+  }),
+  ...commonCommands({
+    put,
+    get,
+    addJob() {
+      queue ??= new Queue('jobs', { connection: connect() });
+      return queue.add('job', VALUE, { removeOnComplete: true });
+    },
+    work: (handler, concurrency) =>
+      new Worker('jobs', handler, { connection: connect(), concurrency }),
+  }),
+  writeAndCheck: (command) => writeAndCheck({ put, has: get, ...command }),
+  role: () => emit({ ev: 'role', isLeader: false }),
+  async memory() {
+    const bytes = Number(/used_memory:(\d+)/.exec(await redis.info('memory'))?.[1]);
+    emit({ ev: 'memory', bytes });
+  },
+});
+emit({ ev: 'up' });

@@ -1,0 +1,22 @@
+// The store of @konsul/cluster on three members, beside Redis; see ../../README.md.
+import { readOptions } from '../../../test-support/load/options.mjs';
+import { runRows } from '../rows.mjs';
+import { measureFailover } from './failover.mjs';
+import { measureKeys } from './keys.mjs';
+import { measureOperations, measureUpdates, OPERATION_ROWS } from './operations.mjs';
+
+const options = readOptions({
+  rows: ['get', 'set', 'lock', 'jobs', 'updates', 'keys', 'failover'],
+  runs: 3,
+  secs: 1,
+  keys: 1_000_000,
+  kills: 5,
+  port: 24_900,
+  profile: '',
+});
+
+await runRows(options, {
+  operationRows: OPERATION_ROWS,
+  measureOperations,
+  others: { updates: measureUpdates, keys: measureKeys, failover: measureFailover },
+});

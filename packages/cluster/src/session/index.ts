@@ -1,0 +1,163 @@
+// Sessions of express-session and @fastify/session in the store.
+
+import { EventEmitter } from 'node:events';
+import { type OptionRules, option, systemClock } from '@konsul/runtime';
+import { refuseOption } from '../errors.js';
+import { checkArgument, checked } from '../options.js';
+import type { Store, StoreMap } from '../store/store.js';
+
+const DAY_MS = 86_400_000;
+/** A request that changes nothing renews its session only after this share of its life, or a minute. */
+const FRESH_SHARE = 0.05;
+const FRESH_MS_MAX = 60_000;
+
+/** The options of {@link sessionStore}. */
+export interface SessionStoreOptions<Base = object> {
+  /** For express-session: its class `Store`. @fastify/session needs none. */
+  readonly Store?: (abstract new () => Base) | undefined;
+  /** The name of the map. Default `sessions`. */
+  readonly name?: string | undefined;
+  /** The life of a session whose cookie has no expiry, from its last request on. Default a day. */
+  readonly ttlMs?: number | undefined;
+}
+
+/** Gets an error, or the result. */
+// biome-ignore lint/suspicious/noExplicitAny: each framework has a type of its own for sessions.
+export type SessionCallback = (error: any, result?: any) => void;
+
+/** The methods that express-session and @fastify/session call. */
+export interface SessionStore {
+  get(id: string, done: SessionCallback): void;
+  set(id: string, session: object, done?: SessionCallback): void;
+  destroy(id: string, done?: SessionCallback): void;
+  /** Renews the expiry. It brings no destroyed session back. */
+  touch(id: string, session: object, done?: SessionCallback): void;
+  /** Replaces a session only if it still has this generation; otherwise fails with the code `ENOENT`. */
+  compareAndSet(id: string, generation: string, session: object, done: SessionCallback): void;
+  /** Destroys all sessions. */
+  clear(done?: SessionCallback): void;
+}
+
+interface Session {
+  readonly cookie?: { readonly expires?: Date | string | null | false };
+  readonly __fastifySessionMetadata?: { readonly generation?: string };
+}
+
+interface Stored {
+  /** A session is an instance of a class, and its framework expects it back as JSON gives it. */
+  readonly json: string;
+  readonly savedAtMs: number;
+}
+
+const RULES: OptionRules<SessionStoreOptions> = {
+  required: {},
+  optional: { Store: option.callback, name: option.text, ttlMs: option.number(1, 3_650 * DAY_MS) },
+};
+
+/** express-session sets `generate` at its start, so the missing option shows there, not at a request. */
+class WithoutBase extends EventEmitter {
+  set generate(_: unknown) {
+    refuseOption('express-session needs its class: sessionStore(store, { Store: session.Store })');
+  }
+}
+
+/**
+ * Makes the `store` option of express-session or @fastify/session.
+ *
+ * @example
+ * ```ts
+ * app.use(session({ secret, store: sessionStore(store, { Store: session.Store }) }));
+ * ```
+ */
+export function sessionStore<Base extends object = object>(
+  store: Store,
+  options?: SessionStoreOptions<Base>,
+): Base & SessionStore {
+  checkArgument('store', store, option.methods<Store>('map', 'transaction'));
+  const given = checked<SessionStoreOptions>(options, RULES);
+  const { Store: Base = WithoutBase, name = 'sessions', ttlMs = DAY_MS } = given;
+  const sessions = new Sessions(store, name, ttlMs);
+  const methods: SessionStore = {
+    get: (id, done) => reply(sessions.get(id), done),
+    set: (id, session, done) => reply(sessions.set(id, session), done),
+    destroy: (id, done) => reply(sessions.map.delete(id), done),
+    touch: (id, session, done) => reply(sessions.touch(id, session), done),
+    compareAndSet: (id, generation, session, done) =>
+      reply(sessions.compareAndSet(id, generation, session), done),
+    clear: (done) => reply(sessions.map.clear(), done),
+  };
+  return Object.assign(new (Base as new () => Base)(), methods);
+}
+
+class Sessions {
+  readonly map: StoreMap<Stored>;
+  readonly #store: Store;
+  readonly #ttlMs: number;
+
+  constructor(store: Store, name: string, ttlMs: number) {
+    this.map = store.map<Stored>(name);
+    this.#store = store;
+    this.#ttlMs = ttlMs;
+  }
+
+  async get(id: string): Promise<unknown> {
+    const stored = await this.map.get(id);
+    return stored === undefined ? null : JSON.parse(stored.json);
+  }
+
+  async set(id: string, session: Session): Promise<void> {
+    await this.map.set(id, storedOf(session), { ttlMs: this.#ttlOf(session) });
+  }
+
+  async touch(id: string, session: Session): Promise<void> {
+    const ttlMs = this.#ttlOf(session);
+    if (isFresh(this.map.peek(id), ttlMs)) return;
+    // Another request may have changed the data since this one read it.
+    const renewed = (stored: Stored | undefined): Stored | undefined =>
+      stored && storedOf({ ...JSON.parse(stored.json), cookie: session.cookie });
+    await this.map.update(id, renewed, { ttlMs });
+  }
+
+  async compareAndSet(id: string, generation: string, session: Session): Promise<void> {
+    const ttlMs = this.#ttlOf(session);
+    const next = storedOf(session);
+    await this.#store.transaction((tx) => {
+      const stored = tx.get(this.map, id);
+      const present: Session | undefined = stored && JSON.parse(stored.json);
+      if (!stored || (present?.__fastifySessionMetadata?.generation ?? id) !== generation)
+        throw Object.assign(new Error('the session has ended or changed'), { code: 'ENOENT' });
+      const isSame = withoutExpiry(stored) === withoutExpiry(next);
+      if (!isSame || !isFresh(stored, ttlMs)) tx.set(this.map, id, next, { ttlMs });
+    });
+  }
+
+  #ttlOf({ cookie }: Session): number {
+    if (!cookie?.expires) return this.#ttlMs;
+    return Math.max(1, new Date(cookie.expires).getTime() - systemClock.wallMs());
+  }
+}
+
+function storedOf(session: Session): Stored {
+  return { json: JSON.stringify(session), savedAtMs: systemClock.wallMs() };
+}
+
+function isFresh(stored: Stored | undefined, ttlMs: number): boolean {
+  const ageMs = systemClock.wallMs() - (stored?.savedAtMs ?? 0);
+  return ageMs >= 0 && ageMs < Math.min(FRESH_MS_MAX, FRESH_SHARE * ttlMs);
+}
+
+function withoutExpiry({ json }: Stored): string {
+  const session = JSON.parse(json) as Session;
+  // Without `originalMaxAge`, the program has chosen the date itself.
+  if (!Reflect.get(session.cookie ?? {}, 'originalMaxAge')) return json;
+  const cookie = { ...session.cookie, expires: null, originalExpires: null };
+  return JSON.stringify({ ...session, cookie });
+}
+
+/** The callback runs outside of the promise, so that its own errors are not swallowed. */
+function reply(work: Promise<unknown>, done: SessionCallback | undefined): void {
+  work.then(
+    (result) => queueMicrotask(() => done?.(null, result)),
+    (error: unknown) => queueMicrotask(() => done?.(error)),
+  );
+}

@@ -1,0 +1,119 @@
+import { ClusterError, refuseOption } from '../errors.js';
+import { checked } from '../options.js';
+import { rowsOf, type StoreClient } from './client.js';
+import { KEEP_EXPIRY, NO_EXPIRY, type Reads, type Write } from './core/map-operations.js';
+import { living, type Row, type StoreState } from './core/rows.js';
+import { checkedKey, DEFAULT_PAGE_LENGTH, EXPIRY_RULES, PAGE_RULES } from './limits.js';
+import type { ListOptions, Transaction } from './store.js';
+import { storedValue, type Values } from './values.js';
+
+/** The keys and values of one map. */
+export interface MapSpace {
+  /** The start of its keys in the tree. */
+  readonly space: string;
+  readonly values: Values;
+}
+
+/** The `ttlMs` of an operation for that of an option. */
+export function ttlOf(ttlMs: number | undefined, fallback: number): number {
+  if (ttlMs === undefined) return fallback;
+  return ttlMs === Number.POSITIVE_INFINITY ? NO_EXPIRY : Math.ceil(ttlMs);
+}
+
+/** @throws ClusterError INVALID_VALUE, TOO_LARGE */
+export function encodeForMap({ values }: MapSpace, value: unknown): string {
+  if (value !== undefined) return values.encode(value);
+  throw new ClusterError(
+    'INVALID_VALUE',
+    'a map cannot hold undefined; delete the key, or use null',
+  );
+}
+
+/** One run of a transaction's function, on one version of the store. It notes what the function reads. */
+export class Attempt {
+  readonly writes: Map<string, Write> = new Map();
+  /** It has read a row whose time seems to have passed. */
+  hasDueRow = false;
+  isOpen = true;
+  readonly #client: StoreClient;
+  readonly #state: StoreState;
+  readonly #keys = new Map<string, number>();
+  readonly #prefixes = new Set<string>();
+  #untilMs: number | null = null;
+
+  constructor(client: StoreClient) {
+    this.#client = client;
+    this.#state = client.copy.state;
+  }
+
+  get reads(): Reads {
+    const { rows } = this.#state;
+    const ranges = [...this.#prefixes].map(
+      (prefix) => [prefix, rows.newestIndex(prefix), rows.count(prefix)] as const,
+    );
+    return { keys: [...this.#keys], ranges, untilMs: this.#untilMs };
+  }
+
+  hasRead(key: string): boolean {
+    return this.#keys.has(key) || [...this.#prefixes].some((prefix) => key.startsWith(prefix));
+  }
+
+  get(key: string): string | undefined {
+    const own = this.writes.get(key);
+    if (own !== undefined) return own[1] ?? undefined;
+    const row = this.#see(this.#state.rows.get(key));
+    this.#keys.set(key, row?.index ?? 0);
+    return row?.value;
+  }
+
+  /** @param value - null deletes the key. */
+  put(key: string, value: string | null, ttlMs: number): void {
+    const own = this.writes.get(key);
+    const keptMs = own?.[1] === null ? NO_EXPIRY : (own?.[2] ?? KEEP_EXPIRY);
+    this.writes.set(key, [key, value, ttlMs === KEEP_EXPIRY ? keptMs : ttlMs]);
+  }
+
+  /** The view for the program's function. */
+  transaction(spaceOf: (map: unknown) => MapSpace): Transaction {
+    const open = (map: unknown): MapSpace => {
+      if (this.isOpen) return spaceOf(map);
+      return refuseOption('the transaction has ended; its function must await all that uses tx');
+    };
+    return {
+      get: (map, key) => storedValue(this.get(open(map).space + checkedKey(key))) as never,
+      list: (map, options) => this.#list(open(map).space, checked(options, PAGE_RULES)) as never,
+      set: (map, key, value, options) => {
+        const own = open(map);
+        const ttlMs = ttlOf(checked(options, EXPIRY_RULES).ttlMs, KEEP_EXPIRY);
+        this.put(own.space + checkedKey(key), encodeForMap(own, value), ttlMs);
+      },
+      delete: (map, key) => this.put(open(map).space + checkedKey(key), null, NO_EXPIRY),
+    };
+  }
+
+  #list(space: string, options: ListOptions): [string, unknown][] {
+    const { prefix = '', after, limit = DEFAULT_PAGE_LENGTH } = options;
+    const found = new Map<string, string>();
+    this.#prefixes.add(space + prefix);
+    for (const row of rowsOf(this.#state, space, options)) {
+      if (found.size === limit) break;
+      if (this.writes.has(row.key) || this.#see(row) === undefined) continue;
+      found.set(row.key, row.value);
+      if (row.endsAt !== undefined) this.#untilMs = Math.min(this.#untilMs ?? Infinity, row.endsAt);
+    }
+    for (const [key, value] of this.writes.values()) {
+      const isInPage =
+        key.startsWith(space + prefix) && (after === undefined || key > space + after);
+      if (value !== null && isInPage) found.set(key, value);
+    }
+    return [...found.keys()]
+      .sort()
+      .slice(0, limit)
+      .map((key) => [key.slice(space.length), storedValue(found.get(key))]);
+  }
+
+  #see(row: Row | undefined): Row | undefined {
+    this.hasDueRow ||= this.#client.isDue(row, this.#state);
+    return living(row, this.#state.timeMs);
+  }
+}

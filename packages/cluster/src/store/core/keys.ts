@@ -1,0 +1,42 @@
+// All rows of the store lie in one tree. The first letter of a key names its table. The log and the
+// snapshots hold these keys, so a table never changes its letter or its form.
+
+export const TABLES = {
+  /** Map and key: the value. */
+  values: 'm',
+  /** A key, or a prefix, that a transaction has reserved: its ticket. */
+  reservations: 't',
+  /** Lease: whether its process runs or has closed. */
+  leases: 's',
+  /** Lease, and one of its places in the line of a lock or one of its running jobs. */
+  held: 'h',
+  /** Lock and token: the lease. The first row of a lock holds it. */
+  locks: 'l',
+  /** Queue and id: the job's data. */
+  jobs: 'j',
+  /** Queue and id: the key of the job's row in `waiting` or `failed`. A running job has none. */
+  places: 'p',
+  /** Queue, time at which it is due, revision and id: the job's record. */
+  waiting: 'r',
+  /** Queue and id: the job's record. */
+  failed: 'f',
+  /** Schedule: the ticks that have run. */
+  schedules: 'c',
+} as const;
+
+export const SORTABLE_LENGTH = 16;
+
+/** A name as the start of keys. Its length comes first, so no name is a prefix of another. */
+export function spaceOf(name: string): string {
+  return `${name.length}:${name}`;
+}
+
+/** A safe integer that is not negative, as a text of the same order. */
+export function sortable(number: number): string {
+  return String(number).padStart(SORTABLE_LENGTH, '0');
+}
+
+/** The start of the keys of all that a lease holds. */
+export function heldBy(lease: string): string {
+  return TABLES.held + spaceOf(lease);
+}

@@ -1,0 +1,47 @@
+import type { Clock } from '@konsul/runtime';
+import { ClusterError } from '../errors.js';
+import { abortedError } from '../node/waiting.js';
+import { DEFAULT_TIMEOUT_MS } from '../options.js';
+import type { WaitOptions } from '../wait-options.js';
+
+/** Steps within this time get the call's own options, so that they share batches with other calls. */
+const SLACK_MS = 100;
+
+/** The limits of one call, over all its steps. */
+export class Deadline {
+  readonly signal: AbortSignal | undefined;
+  readonly #clock: Clock;
+  readonly #options: WaitOptions;
+  readonly #startMs: number;
+  readonly #timeoutMs: number;
+
+  constructor(clock: Clock, options: WaitOptions) {
+    this.signal = options.signal;
+    this.#clock = clock;
+    this.#options = options;
+    this.#startMs = clock.nowMs();
+    this.#timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS;
+  }
+
+  get leftMs(): number {
+    return this.#startMs + this.#timeoutMs - this.#clock.nowMs();
+  }
+
+  /** The limits for the next step. */
+  get rest(): WaitOptions {
+    const { leftMs, signal } = this;
+    if (this.#timeoutMs - leftMs < Math.min(SLACK_MS, this.#timeoutMs / 10)) return this.#options;
+    return { timeoutMs: Math.max(1, Math.ceil(leftMs)), signal };
+  }
+
+  /**
+   * Ends a call that has had no effect, if its limits are reached.
+   *
+   * @throws ClusterError TIMEOUT, ABORTED
+   */
+  check(subject: string, reason: string): void {
+    if (this.signal?.aborted === true) throw abortedError(this.signal);
+    if (this.leftMs > 0) return;
+    throw new ClusterError('TIMEOUT', `${subject} after ${this.#timeoutMs} ms: ${reason}`);
+  }
+}

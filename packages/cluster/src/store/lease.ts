@@ -1,0 +1,112 @@
+import { type Cancel, Cancellation } from '@konsul/runtime';
+import { ClusterError, closedError, reasonOf } from '../errors.js';
+import { sleep } from '../node/waiting.js';
+import type { StoreClient } from './client.js';
+import type { Operation } from './core/commands.js';
+import type { Result } from './sender.js';
+
+const LEASE_MS = 10_000;
+/** The holder gives up this long after it sent its last renewal, and so before the store does. */
+const TRUSTED_MS = 8_000;
+const RENEW_MS = 2_000;
+/** A lease that carries nothing for this long is left to expire, so an idle store writes nothing. */
+const IDLE_MS = 30_000;
+const CLOSE_MS = 2_000;
+
+/** A promise of the store to keep the locks and jobs of this process, for as long as it is renewed. */
+export class Lease {
+  readonly id: string;
+  /** Fires when the lease is lost, with the error as its reason. */
+  readonly lost: Cancellation = new Cancellation();
+  /** Never rejects: a lease that cannot be opened is lost. */
+  readonly opened: Promise<void>;
+  readonly #client: StoreClient;
+  #trustedUntilMs = Number.POSITIVE_INFINITY;
+  #cancelTimer: Cancel | undefined;
+  #userCount = 0;
+  #usedAtMs: number;
+
+  constructor(client: StoreClient, id: string) {
+    this.#client = client;
+    this.id = id;
+    this.#usedAtMs = client.host.clock.nowMs();
+    this.opened = this.#renew('open');
+    void this.opened.then(() => this.#keep());
+  }
+
+  /** Also looks at the clock, since a process that was blocked has run no timer. */
+  isLost(): boolean {
+    if (this.#client.host.clock.nowMs() >= this.#trustedUntilMs)
+      this.#lose(this.#client.problem() ?? `it was not renewed for ${TRUSTED_MS} ms`);
+    return this.lost.aborted;
+  }
+
+  /** Keeps the lease renewed until the result is called. */
+  use(): () => void {
+    this.#userCount += 1;
+    return () => {
+      this.#userCount -= 1;
+      this.#usedAtMs = this.#client.host.clock.nowMs();
+    };
+  }
+
+  /**
+   * Sends an operation that takes or frees something. After an unknown outcome the lease could hold
+   * something that nobody knows of, so it is given up.
+   *
+   * @returns undefined if the lease is lost.
+   */
+  async send(operation: Operation): Promise<Result | undefined> {
+    try {
+      const result = await this.#client.sender.send(operation, { timeoutMs: TRUSTED_MS });
+      const { outcome } = result;
+      if (typeof outcome === 'number' || outcome.refusal !== 'no-lease') return result;
+      this.#lose('it has expired');
+    } catch (error) {
+      this.#lose(reasonOf(error), error);
+    }
+    return undefined;
+  }
+
+  /** Tells the holders to stop, without freeing what they hold. */
+  abandon(): void {
+    this.#cancelTimer?.();
+    this.lost.abort(closedError(true));
+  }
+
+  /** Frees all that the lease holds. If that fails, it expires. */
+  async close(): Promise<void> {
+    this.abandon();
+    const closing = this.#client.sender.send(['close', this.id], { timeoutMs: CLOSE_MS });
+    await closing.catch(() => undefined);
+  }
+
+  async #keep(): Promise<void> {
+    const { clock } = this.#client.host;
+    for (;;) {
+      await sleep(clock, RENEW_MS, this.lost);
+      if (this.#userCount === 0 && clock.nowMs() - this.#usedAtMs >= IDLE_MS) this.abandon();
+      if (this.isLost()) return;
+      await this.#renew('renew');
+    }
+  }
+
+  async #renew(type: 'open' | 'renew'): Promise<void> {
+    const { clock } = this.#client.host;
+    const sentMs = clock.nowMs();
+    if ((await this.send([type, this.id, LEASE_MS])) === undefined || this.isLost()) return;
+    this.#trustedUntilMs = sentMs + TRUSTED_MS;
+    this.#cancelTimer?.();
+    this.#cancelTimer = clock.schedule(this.#trustedUntilMs, () => this.isLost());
+  }
+
+  #lose(reason: string, cause?: unknown): void {
+    if (this.lost.aborted) return;
+    const detail = `this process has lost the lease of its locks and jobs: ${reason}`;
+    this.#cancelTimer?.();
+    this.lost.abort(new ClusterError('LEASE_LOST', detail, { cause, mayHaveRun: true }));
+    if (this.#trustedUntilMs === Number.POSITIVE_INFINITY || this.#userCount === 0) return;
+    this.#client.host.metrics.increment('cluster.group.lostLeases');
+    this.#client.log.warn('lease', 'this process has lost its locks and jobs', { reason });
+  }
+}

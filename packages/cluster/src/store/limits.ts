@@ -1,0 +1,126 @@
+import { type OptionRule, type OptionRules, option } from '@konsul/runtime';
+import { ClusterError, refuseOption } from '../errors.js';
+import { checkArgument, integerOrDigits, PLACE_RULES, shortText, WAIT_RULES } from '../options.js';
+import type { WaitOptions } from '../wait-options.js';
+import { spaceOf } from './core/keys.js';
+import type {
+  AddOptions,
+  ExpiryOptions,
+  IncrementOptions,
+  ListOptions,
+  LockOptions,
+  MapWatchOptions,
+  ScheduleOptions,
+  SetOptions,
+  StoreOptions,
+  WorkOptions,
+} from './store.js';
+
+export const DEFAULT_BYTES_MAX: number = 256 * 1024 * 1024;
+export const DEFAULT_JOB_COUNT_MAX = 100_000;
+export const DEFAULT_DRAIN_MS = 5_000;
+export const DEFAULT_PAGE_LENGTH = 1_000;
+/** The largest operation, in bytes of JSON. Any one value fits, although its text is escaped again. */
+export const OPERATION_BYTES_MAX: number = 4 * 1024 * 1024;
+export const TRANSACTION_KEY_COUNT_MAX = 1_000;
+export const JOB_ID_LENGTH_MAX = 256;
+const KEY_LENGTH_MAX = 4_096;
+/** A hundred years, so that every time of the store is a safe integer. */
+export const DURATION_MS_MAX: number = 100 * 366 * 86_400_000;
+
+const NAME_RULE = shortText(128);
+const WAIT = WAIT_RULES.optional;
+const anyText = option.rule('a text', (value) => typeof value === 'string');
+const ttlMs: OptionRule = option.rule(
+  'a number of milliseconds above 0 and below a hundred years, or Infinity',
+  (value) =>
+    typeof value === 'number' && value > 0 && (value <= DURATION_MS_MAX || value === Infinity),
+);
+const LIST = { prefix: anyText, after: option.anything, limit: option.integer(1, 100_000) };
+
+export const STORE_RULES: OptionRules<StoreOptions> = {
+  required: PLACE_RULES.required,
+  optional: {
+    ...PLACE_RULES.optional,
+    bytesMax: integerOrDigits(1024, 2 ** 40),
+    jobCountMax: integerOrDigits(1, 1_000_000_000),
+    drainMs: integerOrDigits(0, 2 ** 31 - 1),
+  },
+};
+export const EXPIRY_RULES: OptionRules<ExpiryOptions> = { required: {}, optional: { ttlMs } };
+export const UPDATE_RULES: OptionRules<ExpiryOptions & WaitOptions> = {
+  required: {},
+  optional: { ttlMs, ...WAIT },
+};
+export const SET_RULES: OptionRules<SetOptions> = {
+  required: {},
+  optional: { ttlMs, ifAbsent: option.flag, ifPresent: option.flag, ...WAIT },
+};
+export const INCREMENT_RULES: OptionRules<IncrementOptions> = {
+  required: {},
+  optional: { ttlMs, by: option.number(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER), ...WAIT },
+};
+export const PAGE_RULES: OptionRules<ListOptions> = { required: {}, optional: LIST };
+export const LIST_RULES: OptionRules<ListOptions & WaitOptions> = {
+  required: {},
+  optional: { ...LIST, ...WAIT },
+};
+export const CLEAR_RULES: OptionRules<Pick<ListOptions, 'prefix'> & WaitOptions> = {
+  required: {},
+  optional: { prefix: anyText, ...WAIT },
+};
+export const WATCH_RULES: OptionRules<MapWatchOptions> = {
+  required: {},
+  optional: { prefix: anyText, onGap: option.callback },
+};
+export const LOCK_RULES: OptionRules<LockOptions> = {
+  required: {},
+  optional: { ifFree: option.flag, ...WAIT },
+};
+export const SCHEDULE_RULES: OptionRules<ScheduleOptions> = {
+  required: {},
+  optional: { timeZone: option.text },
+};
+export const ADD_RULES: OptionRules<AddOptions> = {
+  required: {},
+  // A delay is often a date less the present time, which may have passed.
+  optional: {
+    delayMs: option.number(-DURATION_MS_MAX, DURATION_MS_MAX),
+    id: option.anything,
+    ...WAIT,
+  },
+};
+export const WORK_RULES: OptionRules<WorkOptions> = {
+  required: {},
+  optional: {
+    concurrency: option.integer(1, 10_000),
+    attempts: option.integer(1, 1_000_000),
+    backoffMs: option.number(0, DURATION_MS_MAX),
+  },
+};
+
+/** The start of the keys of a map, a queue or a schedule. */
+export function checkedSpace(name: string): string {
+  checkArgument('name', name, NAME_RULE);
+  return spaceOf(name);
+}
+
+/**
+ * A key as text. No message shows it, since it may be the id of a session.
+ *
+ * @throws ClusterError INVALID_CONFIG, TOO_LARGE
+ */
+export function checkedKey(
+  key: unknown,
+  subject = 'key',
+  lengthMax: number = KEY_LENGTH_MAX,
+): string {
+  if (typeof key === 'number' && Number.isFinite(key)) return String(key);
+  if (typeof key !== 'string') {
+    const kind = key === null || typeof key === 'number' ? key : `of type ${typeof key}`;
+    return refuseOption(`the ${subject} must be a text or a finite number; it is ${kind}`);
+  }
+  if (key.length <= lengthMax) return key;
+  const limit = `the limit is ${lengthMax}. Use a hash of it`;
+  throw new ClusterError('TOO_LARGE', `the ${subject} has ${key.length} characters; ${limit}`);
+}

@@ -1,0 +1,101 @@
+import type { CancelSignal, Clock } from '@konsul/runtime';
+import type { Replica } from '../node/group/replica.js';
+import { within } from '../node/waiting.js';
+import type { WaitOptions } from '../wait-options.js';
+import type { StoreState } from './core/rows.js';
+import type { StoreStorage } from './store-storage.js';
+
+/** A write waits this long for this member's copy, which may be cut off or far behind. */
+const OWN_WRITE_MS = 250;
+
+/** This member's copy of the store, and the ways to wait for it. */
+export class LocalCopy {
+  readonly #storage: StoreStorage;
+  readonly #group: Replica['group'];
+  readonly #clock: Clock;
+  /** Each is called after every change. */
+  readonly #waiters = new Set<() => void>();
+  #nextRead: Promise<void> | undefined;
+  #noticeCount = 0;
+  #endNotices: (() => void) | undefined;
+
+  constructor(storage: StoreStorage, replica: Replica, clock: Clock) {
+    this.#storage = storage;
+    this.#group = replica.group;
+    this.#clock = clock;
+    storage.onChange(() => {
+      for (const waiter of this.#waiters) waiter();
+    });
+  }
+
+  get state(): StoreState {
+    return this.#storage.state;
+  }
+
+  /** The store's time as this member estimates it. Only the time in `state` decides an expiry. */
+  nowMs(): number {
+    return Math.max(this.state.timeMs, this.#storage.entryClock.nowMs());
+  }
+
+  /**
+   * Resolves when the copy holds every write that was answered anywhere before. The calls of one turn of
+   * the event loop share a round trip, unless they have limits of their own.
+   */
+  refresh({ timeoutMs, signal }: WaitOptions = {}): Promise<void> {
+    if (timeoutMs !== undefined || signal !== undefined)
+      return this.#group.read(() => undefined, { timeoutMs, signal });
+    this.#nextRead ??= new Promise((resolve) => {
+      this.#clock.defer(() => {
+        this.#nextRead = undefined;
+        resolve(this.#group.read(() => undefined));
+      });
+    });
+    return this.#nextRead;
+  }
+
+  /** Lets `peek` see a write. A follower hears of the commit late, unless it asks. Never rejects. */
+  async awaitOwnWrite(revision: number): Promise<void> {
+    if (this.state.revision >= revision) return;
+    await within(this.#clock, OWN_WRITE_MS, this.refresh()).catch(() => undefined);
+  }
+
+  /**
+   * Waits until the copy fulfils a condition, the time has passed, or the signal fires.
+   *
+   * @param isDone - runs inside each change, so it must be cheap, and must not throw.
+   */
+  until(isDone: () => boolean, durationMs: number, signal?: CancelSignal): Promise<void> {
+    if (signal?.aborted === true || isDone()) return Promise.resolve();
+    const release = this.holdNotices();
+    return new Promise((resolve) => {
+      const end = (): void => {
+        this.#waiters.delete(waiter);
+        signal?.removeEventListener('abort', end);
+        cancelTimer();
+        release();
+        resolve();
+      };
+      const waiter = (): void => {
+        if (isDone()) end();
+      };
+      const cancelTimer = this.#clock.schedule(this.#clock.nowMs() + durationMs, end);
+      signal?.addEventListener('abort', end);
+      this.#waiters.add(waiter);
+    });
+  }
+
+  /** Has the leader tell this member of each commit at once, until the result is called. */
+  holdNotices(): () => void {
+    let isHeld = true;
+    this.#noticeCount += 1;
+    this.#endNotices ??= this.#group.watch(() => undefined);
+    return () => {
+      if (!isHeld) return;
+      isHeld = false;
+      this.#noticeCount -= 1;
+      if (this.#noticeCount > 0) return;
+      this.#endNotices?.();
+      this.#endNotices = undefined;
+    };
+  }
+}

@@ -1,0 +1,149 @@
+import { Cancellation, option } from '@konsul/runtime';
+import { ClusterError, closedError, isClusterError, reasonOf } from '../errors.js';
+import { abortOn, sleep } from '../node/waiting.js';
+import { checkArgument, checked } from '../options.js';
+import type { StoreClient } from './client.js';
+import { spaceOf, TABLES } from './core/keys.js';
+import { lockKey } from './core/lease-operations.js';
+import { firstRow } from './core/rows.js';
+import type { Deadline } from './deadline.js';
+import type { Lease } from './lease.js';
+import { checkedKey, LOCK_RULES } from './limits.js';
+import type { RunningWork } from './running-work.js';
+import type { LockOptions } from './store.js';
+import type { StoreStorage } from './store-storage.js';
+
+/** The pause before a waiter whose lease was lost joins the line again. */
+const RETRY_MS = 100;
+
+interface Request {
+  readonly lock: string;
+  readonly ifFree: boolean;
+  readonly deadline: Deadline;
+}
+
+/** The locks that this process holds or waits for. */
+export class Locks {
+  readonly #client: StoreClient;
+  readonly #work: RunningWork;
+  /** By the lock and then by the key of the waiter's row, so a change looks at each lock once. */
+  readonly #waiters = new Map<string, Map<string, Cancellation>>();
+
+  constructor(client: StoreClient, work: RunningWork, storage: StoreStorage) {
+    this.#client = client;
+    this.#work = work;
+    storage.onChange((keys) => {
+      if (this.#waiters.size === 0 || keys?.some((key) => key[0] === TABLES.locks) === false)
+        return;
+      for (const [lock, waiters] of this.#waiters) waiters.get(this.#holderOf(lock))?.abort();
+    });
+  }
+
+  async run<Result>(
+    name: string,
+    work: (signal: AbortSignal, fencingToken: number) => Result,
+    options: LockOptions | undefined,
+  ): Promise<Awaited<Result>> {
+    const lock = spaceOf(checkedKey(name, 'name of the lock'));
+    checkArgument('work', work, option.callback);
+    const given = checked(options, LOCK_RULES);
+    const request = { lock, ifFree: given.ifFree === true, deadline: this.#client.deadline(given) };
+    return this.#work.track(async (): Promise<Awaited<Result>> => {
+      for (;;) {
+        const lease = this.#work.lease();
+        const release = lease.use();
+        try {
+          const token = await this.#acquire(lease, request);
+          if (token !== undefined) return await this.#hold(lease, lock, token, work);
+        } finally {
+          release();
+        }
+        await this.#pause(lease, request.deadline);
+      }
+    });
+  }
+
+  /** @returns undefined if the lease is lost, or the wait is over. */
+  async #acquire(lease: Lease, request: Request): Promise<number | undefined> {
+    const { lock, ifFree, deadline } = request;
+    if (deadline.signal?.aborted === true) return undefined;
+    const wake = new Cancellation();
+    const stopListening = abortOn(wake, [lease.lost, deadline.signal]);
+    const woken = sleep(this.#client.host.clock, deadline.leftMs, wake).then(() => undefined);
+    // The caller's limits do not end the command, since its token is needed to leave the line.
+    const joining = lease.opened.then(() =>
+      lease.isLost() ? undefined : lease.send(['lock', lease.id, lock, ifFree]),
+    );
+    try {
+      const token = (await Promise.race([joining, woken]))?.outcome;
+      if (typeof token === 'object')
+        throw new ClusterError('LOCKED', 'another caller holds the lock');
+      if (token !== undefined) {
+        await this.#awaitTurn(lock, token, wake, woken);
+        if (this.#holderOf(lock) === lockKey(lock, token) && !lease.isLost()) return token;
+      }
+    } finally {
+      stopListening();
+      wake.abort();
+    }
+    void this.#work.track(async () => {
+      const token = (await joining)?.outcome;
+      if (typeof token === 'number') await lease.send(['unlock', lease.id, lock, token]);
+    });
+    return undefined;
+  }
+
+  async #awaitTurn(
+    lock: string,
+    token: number,
+    wake: Cancellation,
+    woken: Promise<void>,
+  ): Promise<void> {
+    const key = lockKey(lock, token);
+    if (this.#holderOf(lock) === key) return;
+    const waiters = this.#waiters.get(lock) ?? new Map<string, Cancellation>();
+    const release = this.#client.copy.holdNotices();
+    this.#waiters.set(lock, waiters.set(key, wake));
+    await woken;
+    release();
+    waiters.delete(key);
+    if (waiters.size === 0) this.#waiters.delete(lock);
+  }
+
+  async #hold<Result>(
+    lease: Lease,
+    lock: string,
+    token: number,
+    work: (signal: AbortSignal, fencingToken: number) => Result,
+  ): Promise<Awaited<Result>> {
+    // The program's listeners must not pile up on the lease.
+    const lost = new Cancellation();
+    const stopListening = abortOn(lost, [lease.lost]);
+    try {
+      const result = await work(lost.abortSignal, token);
+      if (lease.isLost()) throw lease.lost.reason;
+      return result;
+    } finally {
+      stopListening();
+      const unlocking = lease.send(['unlock', lease.id, lock, token]);
+      if (!lease.isLost()) await unlocking;
+    }
+  }
+
+  /** @throws ClusterError unless the call may try again. */
+  async #pause(lease: Lease, deadline: Deadline): Promise<void> {
+    const client = this.#client;
+    if (this.#work.ended.aborted) throw closedError();
+    const { cause } = (lease.lost.reason ?? {}) as ErrorOptions;
+    if (isClusterError(cause, 'STOPPED')) throw new ClusterError('STOPPED', cause.detail);
+    const reason = lease.isLost() ? reasonOf(lease.lost.reason) : 'another caller holds it';
+    const check = (): void => deadline.check('the lock is not free', client.problem() ?? reason);
+    check();
+    await sleep(client.host.clock, Math.min(RETRY_MS, deadline.leftMs), deadline.signal);
+    check();
+  }
+
+  #holderOf(lock: string): string {
+    return firstRow(this.#client.copy.state.rows, TABLES.locks + lock)?.key ?? '';
+  }
+}

@@ -1,0 +1,166 @@
+import { option } from '@konsul/runtime';
+import { refuseOption } from '../errors.js';
+import { checkArgument, checked, schemaRule, WAIT_RULES } from '../options.js';
+import type { Schema } from '../schema.js';
+import type { WaitOptions } from '../wait-options.js';
+import { encodeForMap, type MapSpace, ttlOf } from './attempt.js';
+import type { StoreClient } from './client.js';
+import { TABLES } from './core/keys.js';
+import { KEEP_EXPIRY, type MapOperation, NO_EXPIRY } from './core/map-operations.js';
+import { living } from './core/rows.js';
+import {
+  CLEAR_RULES,
+  checkedKey,
+  checkedSpace,
+  INCREMENT_RULES,
+  LIST_RULES,
+  SET_RULES,
+  UPDATE_RULES,
+  WATCH_RULES,
+} from './limits.js';
+import { checkWrite, Nesting } from './nesting.js';
+import type { IncrementOptions, StoreKey, StoreMap, Transaction } from './store.js';
+import { runTransaction } from './transactions.js';
+import { Updates } from './updates.js';
+import { Values } from './values.js';
+import type { Watches } from './watches.js';
+
+/** Makes the maps of a store, and runs transactions over them. */
+export class Maps {
+  readonly #client: StoreClient;
+  readonly #watches: Watches;
+  readonly #nesting = new Nesting();
+  readonly #updates: Updates;
+  readonly #spaces = new WeakMap<object, MapSpace>();
+
+  constructor(client: StoreClient, watches: Watches) {
+    this.#client = client;
+    this.#watches = watches;
+    this.#updates = new Updates(client, this.#nesting);
+  }
+
+  open(name: string, schema: Schema): StoreMap {
+    const space = TABLES.values + checkedSpace(name);
+    if (schema !== undefined) checkArgument('schema', schema, schemaRule);
+    const values = new Values(schema, `a value of the map ${JSON.stringify(name)}`);
+    const own = { space, values };
+    const { peek, watch, ...reads } = this.#readers(own);
+    const map = { peek, watch, ...this.#client.forProgram({ ...reads, ...this.#writers(own) }) };
+    this.#spaces.set(map, own);
+    return map;
+  }
+
+  async transaction<Result>(
+    work: (tx: Transaction) => Result,
+    options: WaitOptions | undefined,
+  ): Promise<Awaited<Result>> {
+    checkArgument('work', work, option.callback);
+    const spaceOf = (map: unknown): MapSpace =>
+      this.#spaces.get(map as object) ?? refuseOption('tx takes a result of store.map first');
+    const around = this.#nesting.attempts();
+    return runTransaction(
+      this.#client,
+      async (attempt) => {
+        const result = await this.#nesting.call(attempt, work, attempt.transaction(spaceOf));
+        for (const key of attempt.writes.keys()) checkWrite(key, around);
+        return result;
+      },
+      this.#client.deadline(checked(options, WAIT_RULES)),
+    ) as Promise<Awaited<Result>>;
+  }
+
+  #readers(map: MapSpace): Pick<StoreMap, 'get' | 'peek' | 'ttl' | 'list' | 'watch'> {
+    const client = this.#client;
+    const { copy } = client;
+    const { space, values } = map;
+    return {
+      get: async (key, options) => {
+        const row = await client.readRow(space + checkedKey(key), checked(options, WAIT_RULES));
+        return values.output(row?.value);
+      },
+      peek: (key) =>
+        values.output(living(copy.state.rows.get(space + checkedKey(key)), copy.nowMs())?.value),
+      ttl: async (key, options) => {
+        const row = await client.readRow(space + checkedKey(key), checked(options, WAIT_RULES));
+        return row && Math.max(0, (row.endsAt ?? Infinity) - copy.nowMs());
+      },
+      list: async (options) =>
+        client.readPage(space, checked(options, LIST_RULES), ({ key, value }) => [
+          key.slice(space.length),
+          values.output(value),
+        ]),
+      watch: (listener, options) => {
+        checkArgument('listener', listener, option.callback);
+        const { prefix = '', onGap } = checked(options, WATCH_RULES);
+        return this.#watches.add({ map, prefix: space + prefix, listener, onGap });
+      },
+    };
+  }
+
+  #writers(map: MapSpace): Pick<StoreMap, 'set' | 'delete' | 'increment' | 'update' | 'clear'> {
+    return {
+      set: async (key, value, options) => {
+        const given = checked(options, SET_RULES);
+        const { ifAbsent = false, ifPresent = false } = given;
+        if (ifAbsent && ifPresent) refuseOption('ifAbsent and ifPresent exclude each other');
+        const ttlMs = ttlOf(given.ttlMs, NO_EXPIRY);
+        const set = ['set', 0, this.#target(map, key), encodeForMap(map, value), ttlMs] as const;
+        return (await this.#write(ifAbsent || ifPresent ? [...set, ifPresent] : set, given)) === 1;
+      },
+      delete: async (key, options) =>
+        (await this.#write(['delete', 0, this.#target(map, key)], checked(options, WAIT_RULES))) ===
+        1,
+      increment: async (key, options) =>
+        this.#increment(map, this.#target(map, key), checked(options, INCREMENT_RULES)),
+      update: async (key, change, options) => {
+        checkArgument('change', change, option.callback);
+        const given = checked(options, UPDATE_RULES);
+        const update = { map, change, ttlMs: ttlOf(given.ttlMs, KEEP_EXPIRY) };
+        return this.#updates.run(this.#target(map, key), update, given) as never;
+      },
+      clear: async (options) => {
+        const { prefix, ...limits } = checked(options, CLEAR_RULES);
+        for (let after: string | undefined; ; ) {
+          const page = { prefix, after, ...limits };
+          const keys = await this.#client.readPage(map.space, page, ({ key }) => key);
+          if (keys.length === 0) return;
+          after = keys.at(-1)?.slice(map.space.length);
+          await Promise.all(keys.map((key) => this.#write(['delete', 0, key], limits)));
+        }
+      },
+    };
+  }
+
+  #target({ space }: MapSpace, key: StoreKey): string {
+    const target = space + checkedKey(key);
+    checkWrite(target, this.#nesting.attempts());
+    return target;
+  }
+
+  #increment(map: MapSpace, key: string, options: IncrementOptions): Promise<number> {
+    const { by = 1 } = options;
+    const ttlMs = ttlOf(options.ttlMs, NO_EXPIRY);
+    if (!map.values.hasSchema) return this.#write(['increment', 0, key, by, ttlMs], options);
+    // Only the caller has the schema, which must check the sum.
+    const change = (value: unknown = 0): number => {
+      const sum = typeof value === 'number' ? value + by : Number.NaN;
+      const isSafe = Math.abs(sum) <= Number.MAX_SAFE_INTEGER;
+      return this.#client.numberOf(isSafe ? sum : { refusal: 'no-number' });
+    };
+    const update = { map, change, ttlMs: KEEP_EXPIRY, firstTtlMs: ttlMs };
+    return this.#updates.run(key, update, options) as Promise<number>;
+  }
+
+  /** Sends a write again while an older transaction has reserved its key. */
+  async #write(first: MapOperation, options: WaitOptions): Promise<number> {
+    const client = this.#client;
+    const deadline = client.deadline(options);
+    for (let operation = first; ; ) {
+      const { outcome, revision } = await client.sender.send(operation, deadline.rest);
+      if (typeof outcome === 'number' || outcome.refusal !== 'conflict')
+        return client.numberOf(outcome);
+      operation = [first[0], outcome.ticket, ...first.slice(2)] as unknown as MapOperation;
+      await client.giveWay(outcome, revision, deadline);
+    }
+  }
+}

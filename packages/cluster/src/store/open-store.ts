@@ -1,0 +1,136 @@
+import { getHeapStatistics } from 'node:v8';
+import type { LogFields, Logger, Metrics, StandardSchema } from '@konsul/runtime';
+import { STORE_VERSION } from '../core/group-kind.js';
+import { Codec } from '../node/codec.js';
+import { openReplica, type Replica, type ReplicaParts } from '../node/group/replica.js';
+import type { Host } from '../node/host.js';
+import type { Schema } from '../schema.js';
+import { StoreClient } from './client.js';
+import { keepTime } from './leader-duty.js';
+import { DEFAULT_BYTES_MAX, DEFAULT_DRAIN_MS, DEFAULT_JOB_COUNT_MAX } from './limits.js';
+import { LocalCopy } from './local-copy.js';
+import { Locks } from './locks.js';
+import { Maps } from './maps.js';
+import { openQueue } from './queues.js';
+import { RunningWork } from './running-work.js';
+import { Schedules } from './schedules.js';
+import { Sender } from './sender.js';
+import type { Store, StoreOptions } from './store.js';
+import { StoreReadiness } from './store-readiness.js';
+import { StoreStorage } from './store-storage.js';
+import { Watches } from './watches.js';
+
+const GROUP_METRICS = 'cluster.group.';
+
+/** A leader refuses the command of a newer release, and a follower stops instead of misreading it. */
+const KNOWN_COMMANDS: StandardSchema<unknown> = {
+  '~standard': {
+    version: 1,
+    validate(command) {
+      const [version] = command as readonly [number];
+      if (version <= STORE_VERSION) return { value: command };
+      const message = `it has version ${version} of the store's commands, and this release of @konsul/cluster knows ${STORE_VERSION}`;
+      return { issues: [{ message }] };
+    },
+  },
+};
+
+export interface StoreParts extends Omit<ReplicaParts, 'codec'> {
+  /** Throws an error of a call, at the moment when the program may get it. */
+  readonly rethrow: (error: unknown) => Promise<never>;
+}
+
+/** The store of one member. */
+export interface OpenStore {
+  readonly api: Omit<Store, 'backup'>;
+  readonly replica: Replica;
+  readonly readiness: StoreReadiness;
+  /** Ends the taking of jobs and ticks. */
+  beginClosing(): void;
+  /** Lets running work end, or returns its locks and jobs. */
+  drain(): Promise<void>;
+}
+
+/** @throws ClusterError DIRECTORY_UNUSABLE, INVALID_CONFIG, CLOSED */
+export async function openStore(options: StoreOptions, given: StoreParts): Promise<OpenStore> {
+  const { membership, rethrow } = given;
+  const host = storeHost(given.host);
+  const { clock, logger, metrics } = host;
+  const bytesMax = Number(options.bytesMax ?? DEFAULT_BYTES_MAX);
+  const jobCountMax = Number(options.jobCountMax ?? DEFAULT_JOB_COUNT_MAX);
+  const heapBytes = getHeapStatistics().heap_size_limit;
+  if (options.bytesMax !== undefined && 2 * bytesMax > heapBytes)
+    logger.warn('bytesMax is over half of the heap, so a repair of a full store ends the process', {
+      bytesMax,
+      heapBytes,
+    });
+  // Commands and answers are plain JSON, since the values in them are encoded already.
+  const codec = new Codec({ name: 'json', members: () => [], voterNames: () => [], logger });
+  let opened: StoreStorage | undefined;
+  const replica = await openReplica(
+    {
+      ...options,
+      directory: `${options.directory}/store`,
+      commands: KNOWN_COMMANDS,
+      openStorage(hash) {
+        opened = new StoreStorage(hash, clock);
+        opened.onChange(() => metrics.gauge(`${GROUP_METRICS}bytes`, opened?.state.bytes ?? 0));
+        return opened;
+      },
+    },
+    { ...given, host, codec },
+  );
+  const storage = opened as StoreStorage;
+  const copy = new LocalCopy(storage, replica, clock);
+  const sender = new Sender({ replica, copy, clock, bytesMax });
+  const problem = (): string | undefined => replica.problem;
+  const client = new StoreClient({ copy, sender, host, bytesMax, problem, rethrow });
+  const work = new RunningWork(client, membership.run);
+  const maps = new Maps(client, new Watches(client, storage, work.ended));
+  const locks = new Locks(client, work, storage);
+  const schedules = new Schedules(client, work);
+  replica.group.whileLeader((signal, term) =>
+    keepTime(client, storage.entryClock, { signal, term }),
+  );
+  return {
+    api: {
+      // The parts below take any value, and check it against the schema that gives these types.
+      map: ((name: string, schema: Schema) => maps.open(name, schema)) as Store['map'],
+      queue: ((name: string, schema: Schema) =>
+        openQueue(name, schema, { client, work, jobCountMax })) as Store['queue'],
+      transaction: (run, limits) => maps.transaction(run, limits).catch(rethrow),
+      lock: (name, run, limits) => locks.run(name, run, limits).catch(rethrow),
+      schedule: (name, when, task, more) => schedules.add(name, when, task, more),
+      status: () => ({ bytes: storage.state.bytes, ...replica.group.status() }),
+    },
+    replica,
+    readiness: new StoreReadiness(replica, membership, clock),
+    beginClosing: () => work.beginClosing(Number(options.drainMs ?? DEFAULT_DRAIN_MS)),
+    drain: () => work.close(),
+  };
+}
+
+/** Marks the store's log lines, and gives its metrics names of their own, beside those of `replicate`. */
+function storeHost(host: Host): Host {
+  const names = new Map<string, string>();
+  const named = (name: string): string => {
+    if (!names.has(name)) names.set(name, `cluster.store.${name.replace(GROUP_METRICS, '')}`);
+    return names.get(name) as string;
+  };
+  const metrics: Metrics = {
+    increment: (name, by, labels) => host.metrics.increment(named(name), by, labels),
+    gauge: (name, value, labels) => host.metrics.gauge(named(name), value, labels),
+    sample: (name, value, labels) => host.metrics.sample(named(name), value, labels),
+  };
+  const write =
+    (level: keyof Logger) =>
+    (message: string, fields?: LogFields): void =>
+      host.logger[level](message, { group: 'store', ...fields });
+  const logger = {
+    debug: write('debug'),
+    info: write('info'),
+    warn: write('warn'),
+    error: write('error'),
+  };
+  return { ...host, logger, metrics };
+}

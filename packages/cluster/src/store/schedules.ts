@@ -1,0 +1,126 @@
+import { Cancellation, option } from '@konsul/runtime';
+import { closedError, refuseOption } from '../errors.js';
+import { randomId } from '../node/host.js';
+import { abortOn, sleep } from '../node/waiting.js';
+import { checkArgument, checked } from '../options.js';
+import type { StoreClient } from './client.js';
+import { hasRun, historyOf, type Tick } from './core/ticks.js';
+import { checkedSpace, SCHEDULE_RULES } from './limits.js';
+import type { RunningWork } from './running-work.js';
+import type { ScheduleOptions } from './store.js';
+import { lastTick, type Timetable, timetableOf } from './timetable.js';
+
+/** The leader's clock may jump, so no wait is longer. */
+const LOOK_MS = 1_000;
+const RETRY_MS = 100;
+/** A tick that is this late is no missed one, so a short interval loses no tick to an election. */
+const LATE_MS = 2_000;
+
+type Task = (at: Date, signal: AbortSignal) => unknown;
+
+interface Schedule {
+  readonly name: string;
+  readonly space: string;
+  readonly timetable: Timetable;
+  readonly task: Task;
+  readonly stopping: Cancellation;
+  /** The claim that has had no answer, and may have succeeded. */
+  unanswered?: Tick | undefined;
+}
+
+/** Runs ticks by the leader's wall clock, which the store holds, so a member's own clock has no effect. */
+export class Schedules {
+  readonly #client: StoreClient;
+  readonly #work: RunningWork;
+  readonly #names = new Set<string>();
+
+  constructor(client: StoreClient, work: RunningWork) {
+    this.#client = client;
+    this.#work = work;
+  }
+
+  add(name: string, when: unknown, task: Task, options: ScheduleOptions | undefined): () => void {
+    const space = checkedSpace(name);
+    checkArgument('task', task, option.callback);
+    const { timeZone } = checked(options, SCHEDULE_RULES);
+    const timetable = timetableOf(when, timeZone, this.#client.host.clock.wallMs());
+    if (this.#work.ended.aborted) throw closedError();
+    if (this.#names.has(name))
+      refuseOption(`this process has a schedule ${JSON.stringify(name)} already`);
+    const stopping = new Cancellation();
+    this.#names.add(name);
+    stopping.addEventListener('abort', () => this.#names.delete(name));
+    const stopListening = abortOn(stopping, [this.#work.closing]);
+    void this.#follow({ name, space, timetable, task, stopping }).finally(stopListening);
+    return () => stopping.abort();
+  }
+
+  async #follow(schedule: Schedule): Promise<void> {
+    const { timetable, stopping } = schedule;
+    const { clock, rng } = this.#client.host;
+    // Every tick up to here is done with.
+    let doneMs = await this.#begin(schedule);
+    let nextMs = timetable.after(doneMs);
+    while (!stopping.aborted) {
+      const nowMs = this.#wallMs();
+      if (nowMs < doneMs - LATE_MS) [doneMs, nextMs] = [nowMs, timetable.after(nowMs)];
+      if (nowMs < nextMs) {
+        await sleep(clock, Math.min(nextMs - nowMs, LOOK_MS), stopping);
+        continue;
+      }
+      const atMs = nowMs - nextMs <= LATE_MS ? nextMs : lastTick(timetable, nextMs, nowMs);
+      const previousMs = atMs === nextMs ? doneMs : null;
+      const tick = { rule: timetable.rule, atMs, previousMs, claim: randomId(rng) };
+      if (await this.#work.track(() => this.#claim(schedule, tick)))
+        [doneMs, nextMs] = [atMs, timetable.after(atMs)];
+      else await sleep(clock, RETRY_MS, stopping);
+    }
+  }
+
+  /** Waits for a current copy. A schedule goes on from its last tick, and a new or changed one from its call. */
+  async #begin({ space, timetable, stopping }: Schedule): Promise<number> {
+    const { copy, host } = this.#client;
+    const calledAtMs = host.clock.nowMs();
+    while (!stopping.aborted) {
+      const isCurrent = await copy.refresh().then(
+        () => true,
+        () => false,
+      );
+      if (isCurrent && copy.state.wallOffsetMs !== null) break;
+      await sleep(host.clock, isCurrent ? RETRY_MS : LOOK_MS, stopping);
+    }
+    const last = historyOf(copy.state.rows, space)?.last;
+    if (last?.rule === timetable.rule) return last.atMs;
+    return Math.floor(this.#wallMs() - (host.clock.nowMs() - calledAtMs));
+  }
+
+  /** @returns false if the store has not decided who runs the tick. */
+  async #claim(schedule: Schedule, given: Tick): Promise<boolean> {
+    const { copy, sender } = this.#client;
+    const tick = schedule.unanswered?.atMs === given.atMs ? schedule.unanswered : given;
+    if (tick === given && hasRun(historyOf(copy.state.rows, schedule.space), tick.atMs))
+      return true;
+    schedule.unanswered = tick;
+    const result = await sender.send(['tick', schedule.space, tick]).catch(() => undefined);
+    if (typeof result?.outcome !== 'number') return false;
+    schedule.unanswered = undefined;
+    if (result.outcome === 1) void this.#work.track(() => this.#runTask(schedule, tick.atMs));
+    return true;
+  }
+
+  async #runTask({ name, task }: Schedule, atMs: number): Promise<void> {
+    const ended = new Cancellation();
+    const stopListening = abortOn(ended, [this.#work.ended]);
+    try {
+      await task(new Date(atMs), ended.abortSignal);
+    } catch (error) {
+      this.#client.log.warn(`tick ${name}`, 'the task of a schedule threw', { name, error });
+    }
+    stopListening();
+  }
+
+  #wallMs(): number {
+    const { copy } = this.#client;
+    return copy.nowMs() + (copy.state.wallOffsetMs ?? 0);
+  }
+}

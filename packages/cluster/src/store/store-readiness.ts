@@ -1,0 +1,71 @@
+import type { Clock } from '@konsul/runtime';
+import { isAlive, type Member } from '../core/member.js';
+import type { Replica } from '../node/group/replica.js';
+import type { GroupMembers } from '../node/membership.js';
+
+/** A member that has run this long without the store has a program that opens none. */
+const OPENING_MS = 15_000;
+
+/**
+ * Decides whether the store holds up this member's readiness. It does so like a user's group, unless a
+ * rolling deployment is what the store waits for: it is not founded, or the other members have a program
+ * without it. A member that has seen the founding stays ready through it.
+ */
+export class StoreReadiness {
+  readonly #replica: Replica;
+  readonly #membership: GroupMembers;
+  readonly #clock: Clock;
+  /** The processes that were seen with a server of a store that did not work yet. */
+  readonly #founders = new Set<string>();
+  /** For each living process without a server, the time since which it is known. */
+  #withoutStore = new Map<string, number>();
+  #isFounded = false;
+  #isWaived = true;
+
+  constructor(replica: Replica, membership: GroupMembers, clock: Clock) {
+    this.#replica = replica;
+    this.#membership = membership;
+    this.#clock = clock;
+    membership.onChange(() => this.#follow());
+    this.#follow();
+  }
+
+  /** Some member has told of a store that takes commands, so it may hold data. */
+  get isFounded(): boolean {
+    return this.#isFounded;
+  }
+
+  get obstacle(): string | undefined {
+    const { obstacle, hasOwnFault, group } = this.#replica;
+    if (obstacle === undefined) this.#isWaived = false;
+    else if (!this.#isWaived && this.#hasOlderProgram() && group.status().leader === undefined)
+      this.#isWaived = true;
+    return this.#isWaived && !hasOwnFault ? undefined : obstacle;
+  }
+
+  get canStop(): boolean {
+    return !this.#isFounded || this.#replica.canStop;
+  }
+
+  #hasOlderProgram(): boolean {
+    const limitMs = this.#clock.nowMs() - OPENING_MS;
+    return [...this.#withoutStore.values()].some((sinceMs) => sinceMs <= limitMs);
+  }
+
+  #follow(): void {
+    const members = this.#membership.all();
+    const nowMs = this.#clock.nowMs();
+    this.#withoutStore = new Map(
+      members
+        .filter((member) => isAlive(member) && member.server === undefined)
+        .map(({ run }) => [run, this.#withoutStore.get(run) ?? nowMs]),
+    );
+    if (this.#isFounded) return;
+    const works = ({ server }: Member): boolean => server?.stage === 'working';
+    this.#isFounded = members.some(works);
+    if (this.#isFounded) {
+      this.#isWaived = members.filter(works).some(({ run }) => this.#founders.has(run));
+      this.#founders.clear();
+    } else for (const { run, server } of members) if (server !== undefined) this.#founders.add(run);
+  }
+}

@@ -1,0 +1,124 @@
+import type { StateMachineSnapshot } from '@konsul/raft';
+import type { Clock } from '@konsul/runtime';
+import { AnswerTable } from '../core/answer-table.js';
+import { digestOf, mix } from '../core/digest.js';
+import type { OutcomeHash } from '../core/outcome-hash.js';
+import type { AuditPart, CommandContext } from '../group.js';
+import type { Storage } from '../node/copy/storage.js';
+import { hostPace, inTurns, pacedChunks } from '../node/turns.js';
+import { applyCommand, type Command } from './core/commands.js';
+import { Draft, EMPTY_STATE, type StoreState } from './core/rows.js';
+import { decodeImage, encodeImage } from './snapshot-format.js';
+import { StoreClock } from './store-clock.js';
+
+/** An audit hashes about this much in one turn. Each row counts with a fixed part, too. */
+const PART_LENGTH = 400_000;
+const ROW_LENGTH = 100;
+
+/** The keys from the first on, up to but without the second. */
+type Part = readonly [from: string, to: string | null];
+
+/** Gets the keys that have changed; undefined if the whole copy was replaced. */
+export type ChangeListener = (keys: readonly string[] | undefined) => void;
+
+/** This member's copy of the store. Its versions are immutable, so snapshots and reads copy nothing. */
+export class StoreStorage implements Storage {
+  readonly isOnDisk = false;
+  readonly entryClock: StoreClock;
+  appliedIndex = 0;
+  table: AnswerTable = new AnswerTable();
+  state: StoreState = EMPTY_STATE;
+  readonly #hash: OutcomeHash;
+  readonly #clock: Clock;
+  readonly #listeners: ChangeListener[] = [];
+  #draft: Draft | undefined;
+
+  constructor(hash: OutcomeHash, clock: Clock) {
+    this.#hash = hash;
+    this.#clock = clock;
+    this.entryClock = new StoreClock(clock, EMPTY_STATE.timeMs);
+  }
+
+  /** The listener runs inside the change, so it must call no code of the program. */
+  onChange(listener: ChangeListener): void {
+    this.#listeners.push(listener);
+  }
+
+  transaction(work: () => void): void {
+    try {
+      work();
+    } finally {
+      this.#commit();
+    }
+  }
+
+  advance(index: number): void {
+    this.appliedIndex = index;
+  }
+
+  async reload(): Promise<void> {
+    // Nothing is rolled back in memory.
+  }
+
+  apply(command: unknown, { nowMs }: CommandContext, term: number): unknown {
+    this.#draft ??= new Draft(this.state);
+    return applyCommand(this.#draft, command as Command, { timeMs: nowMs, term });
+  }
+
+  isFault(): boolean {
+    return false;
+  }
+
+  outcomeOf(answer: unknown): number {
+    return digestOf(answer);
+  }
+
+  nextPart(previous: unknown): AuditPart {
+    const from = (previous as Part | undefined)?.[1] ?? '';
+    let length = 0;
+    for (const { key, value: row } of this.state.rows.entriesFrom(from)) {
+      if (length >= PART_LENGTH) return { part: [from, key], isLast: false };
+      length += ROW_LENGTH + key.length + row.value.length;
+    }
+    return { part: [from, null], isLast: true };
+  }
+
+  digest(part: unknown): number {
+    this.#commit();
+    const [from, to] = part as Part;
+    const { rows, ends, ...counters } = this.state;
+    let hash = digestOf([counters, rows.size, ends.size]);
+    for (const { key, value: row } of rows.entriesFrom(from)) {
+      if (to !== null && key >= to) break;
+      hash = mix(hash, digestOf([key, row.value, row.index, row.endsAt]));
+    }
+    return hash;
+  }
+
+  snapshot(): StateMachineSnapshot {
+    const image = { state: this.state, hash: this.#hash.saved, records: this.table.records() };
+    return { data: pacedChunks(this.#clock, encodeImage(image)) };
+  }
+
+  async restore(index: number, data: AsyncIterable<Uint8Array>): Promise<void> {
+    const { state, hash, records } = await decodeImage(data, hostPace(this.#clock));
+    this.table = await inTurns(this.#clock, AnswerTable.load(records));
+    this.state = state;
+    this.appliedIndex = index;
+    this.#hash.load(index, hash);
+    this.entryClock.note(state.timeMs);
+    for (const listener of this.#listeners) listener(undefined);
+  }
+
+  close(): void {
+    // `peek` goes on reading the last version.
+  }
+
+  #commit(): void {
+    if (this.#draft === undefined) return;
+    const { state, keys } = this.#draft.commit();
+    this.#draft = undefined;
+    this.state = state;
+    for (const listener of this.#listeners) listener(keys);
+  }
+}

@@ -1,0 +1,271 @@
+import type { ReceivedBody, SentBody } from '@konsul/rpc';
+import type { StandardSchema } from '@konsul/runtime';
+import type { BackupInfo, GroupStatus } from '../group.js';
+import type { WaitOptions } from '../wait-options.js';
+
+/** The options of {@link Cluster.openStore}. */
+export interface StoreOptions {
+  /**
+   * Belongs to this process alone. The store lies in its folder `store`, so `replicate` may have the
+   * same directory.
+   */
+  readonly directory: string;
+  /** The number of machines that vote, 1 to 9. Three survive the loss of one. Others keep a copy. */
+  readonly expect: number | string;
+  /**
+   * This member's writes are refused if they would make the store's keys, values and jobs take more
+   * memory than this. Deletes and locks go on, and nothing is evicted. Default 256 MiB.
+   */
+  readonly bytesMax?: number | string | undefined;
+  /** This member adds no job to a queue with this many, failed ones included. Default 100,000. */
+  readonly jobCountMax?: number | string | undefined;
+  /** The time that `close` gives running jobs, ticks and holders of locks. Default 5 s. */
+  readonly drainMs?: number | string | undefined;
+  /** The room for the log in `directory`, besides the snapshots. Default 128 MiB; 1 MiB to 1 TiB. */
+  readonly logBytesMax?: number | string | undefined;
+  /** As the option of `replicate`. Both may get one text with the values of both groups. */
+  readonly recover?: string | undefined;
+  /** The path of a backup from which a new store is founded, as with the option of `replicate`. */
+  readonly restoreFrom?: string | undefined;
+}
+
+/** A text of at most 4,096 characters. A number stands for its text. */
+export type StoreKey = string | number;
+
+/** The expiry of a write. */
+export interface ExpiryOptions {
+  /** The key expires this long after the write, and never earlier. */
+  readonly ttlMs?: number | undefined;
+}
+
+/** The options of {@link StoreMap.set}. */
+export interface SetOptions extends ExpiryOptions, WaitOptions {
+  /** Writes only a new key. */
+  readonly ifAbsent?: boolean | undefined;
+  /** Writes only a key that exists. */
+  readonly ifPresent?: boolean | undefined;
+}
+
+/** The options of {@link StoreMap.increment}. */
+export interface IncrementOptions extends WaitOptions {
+  /** Default 1. */
+  readonly by?: number | undefined;
+  /** Counts only if the key is new, so a counter's window does not move. */
+  readonly ttlMs?: number | undefined;
+}
+
+/** A page of keys, which are ordered as JavaScript compares texts. */
+export interface ListOptions {
+  readonly prefix?: string | undefined;
+  /** The last key of the previous page. */
+  readonly after?: StoreKey | undefined;
+  /** Default 1,000; at most 100,000. */
+  readonly limit?: number | undefined;
+}
+
+/** The options of {@link StoreMap.watch}. */
+export interface MapWatchOptions {
+  readonly prefix?: string | undefined;
+  /** Is called when changes were missed, because this member's copy was replaced as a whole. */
+  readonly onGap?: (() => unknown) | undefined;
+}
+
+/**
+ * Keys with values of at most 1 MiB of JSON, which keep their types. The store keeps the input of the
+ * map's schema, so no program drops the fields of a newer one. Reads give the schema's output.
+ *
+ * Calls fail with the errors of `group.submit`, and writes also with `STORE_FULL`.
+ */
+export interface StoreMap<Input = unknown, Output = Input> {
+  /** Sees every write that was answered anywhere before. */
+  get(key: StoreKey, options?: WaitOptions): Promise<Output | undefined>;
+  /** Reads this member's copy, also without a majority. It may lack the newest writes. */
+  peek(key: StoreKey): Output | undefined;
+  /** The milliseconds until a key expires: `Infinity` if it never does, and undefined if it is absent. */
+  ttl(key: StoreKey, options?: WaitOptions): Promise<number | undefined>;
+  /** Without `ttlMs` the key does not expire. Gives false if a condition has kept it from writing. */
+  set(key: StoreKey, value: Input, options?: SetOptions): Promise<boolean>;
+  /** Gives whether the key existed. */
+  delete(key: StoreKey, options?: WaitOptions): Promise<boolean>;
+  /** Adds to a number, which begins at 0, and gives the sum. */
+  increment(key: StoreKey, options?: IncrementOptions): Promise<number>;
+  /**
+   * Replaces a value by the result of `change`; undefined deletes it. `change` gets the value as it is
+   * stored, and runs again after a conflict. Without `ttlMs` the key keeps its expiry.
+   */
+  update<Result extends Input | undefined>(
+    key: StoreKey,
+    change: (value: Input | undefined) => Result | Promise<Result>,
+    options?: ExpiryOptions & WaitOptions,
+  ): Promise<Result>;
+  /** One page of entries, all from one moment. A page that is shorter than `limit` is the last. */
+  list(options?: ListOptions & WaitOptions): Promise<[key: string, value: Output][]>;
+  /** Deletes all keys, or those with a prefix, page by page. */
+  clear(options?: Pick<ListOptions, 'prefix'> & WaitOptions): Promise<void>;
+  /**
+   * Calls `listener` with the newest value of each key that has changed in this member's copy, and
+   * with undefined if it was deleted or has expired. Errors of the listener are logged.
+   *
+   * @returns a function that ends the watch.
+   */
+  watch(
+    listener: (key: string, value: Output | undefined) => unknown,
+    options?: MapWatchOptions,
+  ): () => void;
+}
+
+/** One version of the store, and the transaction's own writes. Values are given as they are stored. */
+export interface Transaction {
+  get<Input>(map: StoreMap<Input, unknown>, key: StoreKey): Input | undefined;
+  /** Any change of a key with the prefix makes the transaction run again. */
+  list<Input>(map: StoreMap<Input, unknown>, options?: ListOptions): [key: string, value: Input][];
+  /** Without `ttlMs` a key keeps its expiry, and `Infinity` removes that. */
+  set<Input>(
+    map: StoreMap<Input, unknown>,
+    key: StoreKey,
+    value: NoInfer<Input>,
+    options?: ExpiryOptions,
+  ): void;
+  delete<Input>(map: StoreMap<Input, unknown>, key: StoreKey): void;
+}
+
+/** The options of {@link Store.lock}. `timeoutMs` and `signal` end only the wait for the lock. */
+export interface LockOptions extends WaitOptions {
+  /** Fails with `LOCKED` instead of waiting. */
+  readonly ifFree?: boolean | undefined;
+}
+
+/** The options of {@link Store.schedule}. */
+export interface ScheduleOptions {
+  /** For a cron expression: a name such as `Europe/Berlin`. Default UTC. */
+  readonly timeZone?: string | undefined;
+}
+
+/** The options of {@link Queue.add}. */
+export interface AddOptions extends WaitOptions {
+  readonly delayMs?: number | undefined;
+  /** At most 256 characters. While a job with this id waits, runs or has failed, no other is added. */
+  readonly id?: StoreKey | undefined;
+}
+
+/** The options of {@link Queue.work}. */
+export interface WorkOptions {
+  /** The jobs that run at once in this worker. Default 1. */
+  readonly concurrency?: number | undefined;
+  /** A job fails when its handler has thrown this often. Default 3. */
+  readonly attempts?: number | undefined;
+  /** The pause after the first error. It doubles with each further one, up to an hour. Default 1 s. */
+  readonly backoffMs?: number | undefined;
+}
+
+/** One run of a job. */
+export interface Job {
+  readonly id: string;
+  /** 1 for the first run. Runs that were lost with their worker count, too. */
+  readonly attempt: number;
+  /** Fires when another worker may get the job: this process has lost its lease, or closes. */
+  readonly signal: AbortSignal;
+}
+
+/** A job that has used up its attempts. */
+export interface FailedJob<Data> {
+  readonly id: string;
+  /** As it was added. */
+  readonly data: Data;
+  readonly attempt: number;
+  /** The message of the last error. */
+  readonly error: string;
+}
+
+/** The numbers of a queue's jobs. `waiting` includes the delayed ones. */
+export interface JobCounts {
+  readonly waiting: number;
+  readonly running: number;
+  readonly failed: number;
+}
+
+/** Jobs that each run at least once, on any member, in the order in which they are due. */
+export interface Queue<Input = unknown, Output = Input> {
+  /** Gives the job's id. */
+  add(data: Input, options?: AddOptions): Promise<string>;
+  /**
+   * Runs jobs in this process. A job whose handler returns is removed.
+   *
+   * @returns a function that stops taking jobs, and resolves when the running ones have ended.
+   */
+  work(handler: (data: Output, job: Job) => unknown, options?: WorkOptions): () => Promise<void>;
+  /** Lists failed jobs by their ids. They stay until they are tried again or removed. */
+  failed(options?: ListOptions & WaitOptions): Promise<FailedJob<Input>[]>;
+  /** Gives a failed job all its attempts again. Gives false if no job with this id has failed. */
+  retry(id: StoreKey, options?: WaitOptions): Promise<boolean>;
+  /** Removes a waiting or failed job. Gives false if there is none, or if it runs. */
+  remove(id: StoreKey, options?: WaitOptions): Promise<boolean>;
+  counts(options?: WaitOptions): Promise<JobCounts>;
+}
+
+/** The state of this member's part of the store. */
+export interface StoreStatus extends GroupStatus {
+  /** The estimated memory of this member's copy, which `bytesMax` bounds. */
+  readonly bytes: number;
+}
+
+/**
+ * Maps, locks, schedules and queues that all members share. A program's functions run at the caller,
+ * and only their writes are replicated, so members may run different programs.
+ */
+export interface Store {
+  /** A map. Its name has at most 128 characters. The schema checks writes and reads. */
+  map<Schema extends StandardSchema<unknown> | undefined = undefined>(
+    name: string,
+    schema?: Schema,
+  ): StoreMap<SentBody<Schema>, ReceivedBody<Schema>>;
+  /** A map whose values have a type, which nothing checks while the program runs. */
+  map<Value>(name: string): StoreMap<Value>;
+  /**
+   * Runs `work` as if nothing else ran meanwhile, and writes all its changes or none. After a conflict
+   * `work` runs again, so it should have no other effect. A transaction that writes may read 1,000 keys
+   * or lists, and write 1,000 keys, with 4 MiB of JSON in all.
+   *
+   * @throws the error of `work`; ClusterError TIMEOUT, STORE_FULL, TOO_LARGE and others
+   */
+  transaction<Result>(
+    work: (tx: Transaction) => Result,
+    options?: WaitOptions,
+  ): Promise<Awaited<Result>>;
+  /**
+   * Runs `work` while no other caller holds the lock. Callers get it in their order. The signal fires
+   * before the lock can pass on, but a frozen process learns of that late. So pass the token, which is
+   * higher for each holder, to whatever must refuse a former one.
+   *
+   * @throws the error of `work`; ClusterError TIMEOUT, LOCKED, LEASE_LOST and others
+   */
+  lock<Result>(
+    name: string,
+    work: (signal: AbortSignal, fencingToken: number) => Result,
+    options?: LockOptions,
+  ): Promise<Awaited<Result>>;
+  /**
+   * Runs `task` at most once for each tick, on one of the members that have called this. Of ticks that
+   * were missed, the last one runs late. Errors of the task are logged.
+   *
+   * @param when - a cron expression, or an interval of at least 100 milliseconds.
+   * @param task - gets the time for which the tick was planned, and a signal that fires at `close`.
+   * @returns a function that ends the schedule in this process.
+   */
+  schedule(
+    name: string,
+    when: string | number,
+    task: (at: Date, signal: AbortSignal) => unknown,
+    options?: ScheduleOptions,
+  ): () => void;
+  /** A queue. The schema checks a job when it is added, and before it runs. */
+  queue<Schema extends StandardSchema<unknown> | undefined = undefined>(
+    name: string,
+    schema?: Schema,
+  ): Queue<SentBody<Schema>, ReceivedBody<Schema>>;
+  /** A queue whose jobs have a type, which nothing checks while the program runs. */
+  queue<Data>(name: string): Queue<Data>;
+  /** As `group.backup`. The file also holds the state of `replicate`, if there is one. */
+  backup(file: string, options?: WaitOptions): Promise<BackupInfo>;
+  status(): StoreStatus;
+}

@@ -1,0 +1,77 @@
+import { ClusterError } from '../errors.js';
+import { Attempt } from './attempt.js';
+import type { StoreClient } from './client.js';
+import { isUnchanged, type Reads, reservationsOf } from './core/map-operations.js';
+import type { Deadline } from './deadline.js';
+import { TRANSACTION_KEY_COUNT_MAX } from './limits.js';
+
+/** A loser reserves its keys for a few times its own duration, so a process that dies delays others briefly. */
+const RESERVE_MS_MIN = 250;
+const RESERVE_MS_MAX = 5_000;
+
+/**
+ * Runs `work` on this member's copy until the log confirms what it has read. An error or a result
+ * without writes may rest on stale data, too, and is confirmed by a read.
+ */
+export async function runTransaction<Result>(
+  client: StoreClient,
+  work: (attempt: Attempt) => Result,
+  deadline: Deadline,
+): Promise<Awaited<Result>> {
+  const { copy, sender, host } = client;
+  let ticket = 0;
+  let reserved: readonly string[] = [];
+  // The version is at least as new as the call, so a reader needs no further confirmation.
+  let isFresh = false;
+  let waitedMs = 0;
+  for (;;) {
+    const startMs = host.clock.nowMs();
+    const attempt = new Attempt(client);
+    const result = (async () => work(attempt))() as Promise<Awaited<Result>>;
+    await result.catch(() => attempt.writes.clear());
+    attempt.isOpen = false;
+    const { reads } = attempt;
+    if (attempt.writes.size === 0 && ticket === 0) {
+      if (isFresh) return result;
+      await copy.refresh(deadline.rest);
+      if (hasDueRow(client, attempt, reads)) await client.advanceTime(deadline);
+      if (isUnchanged(reads, copy.state.rows, copy.state.timeMs)) return result;
+      isFresh = true;
+      continue;
+    }
+    checkCounts(attempt, reads);
+    const sentMs = host.clock.nowMs();
+    const wanted = new Set(reserved.length === 0 ? [] : reservationsOf(reads));
+    const commit = {
+      writes: [...attempt.writes.values()],
+      dropped: reserved.filter((one) => !wanted.has(one)),
+      reserveMs: Math.ceil(
+        Math.min(RESERVE_MS_MAX, RESERVE_MS_MIN + 2 * (sentMs - startMs + waitedMs)),
+      ),
+      ...reads,
+    };
+    const { outcome, revision } = await sender.send(['commit', ticket, commit], deadline.rest);
+    if (typeof outcome === 'number' || outcome.refusal !== 'conflict') {
+      client.numberOf(outcome);
+      return result;
+    }
+    waitedMs = host.clock.nowMs() - sentMs;
+    ticket = outcome.ticket;
+    reserved = reservationsOf(reads);
+    await client.giveWay(outcome, revision, deadline);
+  }
+}
+
+/** The copy may have been stale, so the newest rows of the keys count, too. */
+function hasDueRow(client: StoreClient, attempt: Attempt, { keys }: Reads): boolean {
+  const { state } = client.copy;
+  return attempt.hasDueRow || keys.some(([key]) => client.isDue(state.rows.get(key), state));
+}
+
+function checkCounts({ writes }: Attempt, { keys, ranges }: Reads): void {
+  const readCount = keys.length + ranges.length;
+  if (Math.max(readCount, writes.size) <= TRANSACTION_KEY_COUNT_MAX) return;
+  const counts = `reads ${readCount} keys or lists, and writes ${writes.size} keys`;
+  const detail = `the transaction ${counts}; the limit is ${TRANSACTION_KEY_COUNT_MAX} of each`;
+  throw new ClusterError('TOO_LARGE', detail);
+}

@@ -1,0 +1,62 @@
+import { ClusterError, reasonOf } from '../errors.js';
+import { type Schema, validated } from '../schema.js';
+import { checkedSize, decodeValue, encodeTyped, type Json, TYPED_PREFIX } from '../wire/json.js';
+
+/** The values of one map or queue. They always keep their types, whatever the cluster's `codec` is. */
+export class Values {
+  readonly hasSchema: boolean;
+  readonly #schema: Schema;
+  readonly #subject: string;
+
+  /** @param subject - names a value in messages. */
+  constructor(schema: Schema, subject: string) {
+    this.hasSchema = schema !== undefined;
+    this.#schema = schema;
+    this.#subject = subject;
+  }
+
+  /** @throws ClusterError INVALID_VALUE, TOO_LARGE */
+  encode(value: unknown): string {
+    const json = this.#toJson(value);
+    checkedSize(json, this.#subject);
+    validated(this.#schema, value, this.#subject, true);
+    return textOf(json);
+  }
+
+  /**
+   * The schema's output for a stored text.
+   *
+   * @throws ClusterError INVALID_VALUE
+   */
+  output(text: string | undefined): unknown {
+    if (text === undefined) return undefined;
+    if (!this.hasSchema) return storedValue(text);
+    const subject = `${this.#subject}, perhaps from another program,`;
+    return validated(this.#schema, storedValue(text), subject, true);
+  }
+
+  /** Whether a value that was decoded from `text` has been changed in place. */
+  isChanged(value: unknown, text: string): boolean {
+    return textOf(this.#toJson(value)) !== text;
+  }
+
+  #toJson(value: unknown): Json {
+    try {
+      return encodeTyped(value);
+    } catch (cause) {
+      const detail = `${this.#subject} cannot be encoded: ${reasonOf(cause)}`;
+      throw new ClusterError('INVALID_VALUE', detail, { cause });
+    }
+  }
+}
+
+/** A new copy of the value that was written. */
+export function storedValue(text: string | undefined): unknown {
+  if (text === undefined) return undefined;
+  const hasMarks = text.startsWith(TYPED_PREFIX);
+  return decodeValue({ text: hasMarks ? text.slice(TYPED_PREFIX.length) : text, hasMarks });
+}
+
+function textOf({ text, hasMarks }: Json): string {
+  return hasMarks ? TYPED_PREFIX + text : text;
+}

@@ -1,0 +1,116 @@
+import type { CancelSignal } from '@konsul/runtime';
+import { hostPace } from '../node/turns.js';
+import type { MapSpace } from './attempt.js';
+import type { StoreClient } from './client.js';
+import { TABLES } from './core/keys.js';
+import { living } from './core/rows.js';
+import type { StoreStorage } from './store-storage.js';
+
+/** Listeners that fall further behind get a gap. */
+const PENDING_COUNT_MAX = 100_000;
+
+export interface Watch {
+  readonly map: MapSpace;
+  /** The start of the watched keys in the tree. */
+  readonly prefix: string;
+  readonly listener: (key: string, value: unknown) => unknown;
+  readonly onGap: (() => unknown) | undefined;
+}
+
+/** Calls the listeners of changed keys, outside of the change and in turns of the event loop. */
+export class Watches {
+  readonly #client: StoreClient;
+  readonly #closed: CancelSignal;
+  /** By the length of the prefix and then by the prefix, so a change costs little with many watches. */
+  readonly #watches = new Map<number, Map<string, Set<Watch>>>();
+  readonly #pending = new Set<string>();
+  #hasGap = false;
+  #isRunning = false;
+
+  constructor(client: StoreClient, storage: StoreStorage, closed: CancelSignal) {
+    this.#client = client;
+    this.#closed = closed;
+    storage.onChange((keys) => this.#note(keys));
+  }
+
+  add(watch: Watch): () => void {
+    const { prefix } = watch;
+    const byPrefix = this.#watches.get(prefix.length) ?? new Map<string, Set<Watch>>();
+    const watches = byPrefix.get(prefix) ?? new Set();
+    const release = this.#client.copy.holdNotices();
+    this.#watches.set(prefix.length, byPrefix.set(prefix, watches.add(watch)));
+    return () => {
+      if (!watches.delete(watch)) return;
+      release();
+      if (watches.size === 0) byPrefix.delete(prefix);
+      if (byPrefix.size === 0) this.#watches.delete(prefix.length);
+    };
+  }
+
+  #note(keys: readonly string[] | undefined): void {
+    if (this.#watches.size === 0) return;
+    for (const key of keys ?? []) if (key.startsWith(TABLES.values)) this.#pending.add(key);
+    if (keys === undefined || this.#pending.size > PENDING_COUNT_MAX) {
+      this.#hasGap = true;
+      this.#pending.clear();
+    }
+    if (this.#isRunning || (this.#pending.size === 0 && !this.#hasGap)) return;
+    this.#isRunning = true;
+    this.#client.host.clock.defer(() => void this.#run());
+  }
+
+  async #run(): Promise<void> {
+    const pace = hostPace(this.#client.host.clock);
+    while ((this.#hasGap || this.#pending.size > 0) && !this.#closed.aborted) {
+      if (this.#hasGap) this.#reportGap();
+      for (const key of this.#pending) {
+        this.#pending.delete(key);
+        this.#report(key);
+        if (pace.isDue()) await pace.next();
+        if (this.#hasGap || this.#closed.aborted) break;
+      }
+    }
+    this.#isRunning = false;
+  }
+
+  #report(key: string): void {
+    const { rows, timeMs } = this.#client.copy.state;
+    // A listener may add or end watches.
+    for (const [length, byPrefix] of [...this.#watches]) {
+      const watches = byPrefix.get(key.slice(0, length));
+      for (const watch of [...(watches ?? [])]) {
+        if (watches?.has(watch) !== true) continue;
+        const { map, listener } = watch;
+        const text = living(rows.get(key), timeMs)?.value;
+        void this.#call(() => listener(key.slice(map.space.length), this.#output(watch, text)));
+      }
+    }
+  }
+
+  /** A value that does not fit the schema is a change that the listener misses. */
+  #output({ map, onGap }: Watch, text: string | undefined): unknown {
+    try {
+      return map.values.output(text);
+    } catch (error) {
+      if (onGap !== undefined) void this.#call(onGap);
+      throw error;
+    }
+  }
+
+  #reportGap(): void {
+    this.#hasGap = false;
+    const all = [...this.#watches.values()].flatMap((byPrefix) => [...byPrefix.values()]);
+    for (const { onGap } of all.flatMap((watches) => [...watches])) {
+      if (onGap !== undefined) void this.#call(onGap);
+      else this.#client.log.warn('gap', 'a watch without onGap has missed changes');
+    }
+  }
+
+  async #call(listener: () => unknown): Promise<void> {
+    try {
+      await listener();
+    } catch (error) {
+      this.#client.log.warn('watch', 'a listener of watch has failed', { error });
+    }
+  }
+}

@@ -1,0 +1,50 @@
+import { expect, test } from 'vitest';
+import { serverId, VOTER_COUNT_MAX } from '../core/group-kind.js';
+import { decodeStoreTag, encodeStoreTag } from './store-tag.js';
+import { encodeTags } from './tags.js';
+
+/** A server of a group that was restored and recovered after years of work. */
+function oldServer(kind, expect) {
+  const id = serverId(kind, 'abcdef012345');
+  const from = { term: 3_000_000, index: 90_000_000_000 };
+  return {
+    id,
+    startCount: 9_999,
+    expect,
+    group: Array(expect).fill(`+${id}`).join('.'),
+    backup: undefined,
+    stage: 'working',
+    recovery: { id, count: 12, term: 3_000_001, from, isComplete: true },
+    comparesCopies: true,
+  };
+}
+
+test('a tag gives its server back, also with the fields of a later release', () => {
+  const waiting = {
+    ...oldServer('store', 3),
+    group: undefined,
+    backup: 'none',
+    recovery: undefined,
+  };
+  for (const server of [oldServer('store', 3), waiting]) {
+    const { store } = encodeStoreTag({ server, hasWatchers: true }, 2);
+    expect(decodeStoreTag({ store: `${store},later` })).toEqual({ server, hasWatchers: true });
+  }
+});
+
+test.each([3, 5, 7, 9])('the tags of both groups fit into gossip: %i voters', (count) => {
+  const failedAt = 'skip-+abcde-t3000001-i90000000001';
+  const tags = {
+    ...encodeTags({
+      run: 'abcdef012345',
+      isTyped: true,
+      failedAt,
+      server: oldServer('state', count),
+    }),
+    ...encodeStoreTag({ server: oldServer('store', VOTER_COUNT_MAX - count) }, 10),
+  };
+  // MessagePack in its old form, after one byte that marks it.
+  const bytesOf = ({ length }) => length + (length < 32 ? 1 : 3);
+  const bytes = Object.entries(tags).flat().map(bytesOf);
+  expect(bytes.reduce((sum, one) => sum + one, 2)).toBeLessThanOrEqual(512);
+});

@@ -1,0 +1,54 @@
+import type { Tags } from '@konsul/serf';
+import { type Recovery, STAGES } from '../core/member.js';
+import type { GroupPart } from './tags.js';
+
+// The store's server has one tag, since tags have little room. Its fields are separated by commas,
+// and later releases may append some. The first is the newest version of commands that the server
+// can apply, so that a later leader can hold newer commands back until all servers know them.
+
+export function encodeStoreTag({ server, hasWatchers }: GroupPart, version: number): Tags {
+  if (server === undefined) return {};
+  const { id, startCount, expect, stage, group, backup, recovery } = server;
+  const fields = [
+    version,
+    id,
+    startCount,
+    expect,
+    STAGES.indexOf(stage),
+    Number(hasWatchers === true),
+    group,
+    group === undefined ? backup : undefined,
+    recovery && encodeRecovery(recovery),
+  ];
+  return { store: fields.join(',') };
+}
+
+export function decodeStoreTag({ store }: Tags): GroupPart {
+  if (store === undefined) return { server: undefined, failedAt: undefined, hasWatchers: false };
+  const [, id = '', starts, expect, stage, watchers, group, backup, recovery] = store.split(',');
+  const server = {
+    id,
+    startCount: Number(starts),
+    expect: Number(expect),
+    group: group || undefined,
+    backup: backup || undefined,
+    stage: STAGES[Number(stage)] ?? 'new',
+    recovery: recovery ? decodeRecovery(recovery) : undefined,
+    comparesCopies: true,
+  };
+  return { server, failedAt: undefined, hasWatchers: watchers === '1' };
+}
+
+function encodeRecovery({ id, count, term, from, isComplete }: Recovery): string {
+  const numbers = [count, term, from?.term ?? 0, from?.index ?? 0, Number(isComplete === true)];
+  return [id, ...numbers.map((number) => number.toString(36))].join(' ');
+}
+
+function decodeRecovery(text: string): Recovery {
+  const [id = '', ...rest] = text.split(' ');
+  const [count = 0, term = 0, fromTerm = 0, index = 0, isComplete] = rest.map((digits) =>
+    Number.parseInt(digits, 36),
+  );
+  const recovery = { id, count, term, from: { term: fromTerm, index } };
+  return isComplete === 1 ? { ...recovery, isComplete: true } : recovery;
+}

@@ -1,0 +1,112 @@
+import assert from 'node:assert/strict';
+import { pick, randomBelow, seededRng } from '@konsul/runtime';
+import { simulatedStore } from '../../store/simulated-store.js';
+import { Faults } from '../faults.js';
+import { Callers, PROGRAMS, TICK_MS } from './callers.js';
+import { PLOTS } from './plots.js';
+import { checkStore } from './store-checks.js';
+
+const JUMPS_MS = [5_000, 3_600_000, 365 * 86_400_000].flatMap((byMs) => [byMs, -byMs]);
+/** A lease of a dead process ends, and its job runs again, within this time. */
+const DRAIN_MS = 30_000;
+
+/** Runs one seed of the scene `store`, and throws if a promise is broken. */
+export async function runStoreSeed(seed, { onEnd = undefined } = {}) {
+  const rng = seededRng(seed);
+  const { play, mayReplicate } = PLOTS[seed % PLOTS.length];
+  const upTo = (maxMs) => ({ type: 'uniform', minMs: maxMs / 10, maxMs });
+  // The parser of cron reads the machine's clock, although it does not use the result.
+  const usesCron = seed % 2 === 0;
+  const callers = new Callers(() => sim.nowMs());
+  const parts = { rng, callers, programOf: () => 'old' };
+  const sim = await simulatedStore({
+    seed,
+    count: pick(rng, [3, 3, 4]),
+    expect: mayReplicate ? pick(rng, [0, 0, 3]) : 0,
+    isStarted: false,
+    isFounded: false,
+    options: { drainMs: pick(rng, [0, 5_000]) },
+    world: {
+      trapsAmbient: !usesCron,
+      link: { latency: upTo(pick(rng, [0.2, 2, 10])) },
+      disk: { syncLatency: upTo(pick(rng, [1, 5, 40])) },
+    },
+    lookupOf: (node) => faults.lookupOf(node),
+    onStore(process) {
+      process.cluster.on('fault', (error) => process.node.fail(error));
+      // The faults look at the group of a process, for its disk and for its start.
+      if (!mayReplicate) faults.onGroup(Object.assign(process, { group: process.store }));
+      callers.start(process, PROGRAMS[parts.programOf()], usesCron);
+    },
+  });
+  const faults = new Faults(sim, 3);
+  try {
+    for (const name of [...sim.names]) sim.add(name);
+    await sim.untilStoreWorks();
+    await sim.sleep(randomBelow(rng, 2_000));
+    const endJumps = jumpClocks(sim, faults, rng);
+    await play(Object.assign(parts, { sim, faults }));
+    endJumps();
+    await finish(sim, callers, faults);
+  } catch (cause) {
+    const head = `seed ${seed}, store, ${play.name}: ${cause.message.split('\n\n')[0]}`;
+    throw new Error([head, '', ...faults.script].join('\n'), { cause });
+  } finally {
+    onEnd?.(sim);
+  }
+}
+
+/** Sets the wall clock of the leader, another member or all members wrong, until the result is called. */
+function jumpClocks(sim, faults, rng) {
+  const { world } = sim;
+  const undos = [];
+  const jump = () => {
+    const names = pick(rng, [[sim.storeLeader()?.name ?? 'n1'], [pick(rng, sim.names)], sim.names]);
+    const byMs = pick(rng, JUMPS_MS);
+    faults.script.push(`at ${Math.round(sim.nowMs())}: the clock of ${names} jumps by ${byMs}`);
+    for (const name of names) {
+      world.jumpWall(name, byMs);
+      // A new process begins with the right time.
+      const process = sim.at(name);
+      undos.push(() => sim.at(name) === process && world.jumpWall(name, -byMs));
+    }
+  };
+  const timers = [0, 1, 2].map((at) =>
+    world.clock.schedule(sim.nowMs() + randomBelow(rng, 1_500 * 4 ** at), jump),
+  );
+  return () => {
+    for (const end of [...timers, ...undos]) end();
+  };
+}
+
+async function finish(sim, callers, faults) {
+  await sim.until(() => sim.isAgreed() && sim.names.every(sim.isReady), 90_000);
+  await sim.untilStoreWorks();
+  await sim.sleep(1_000);
+  callers.isStopped = true;
+  const { store } = sim.running()[0];
+  const isOpen = (call) =>
+    sim.running().includes(call.process) && (call.returnedAtMs ?? call.failedAtMs) === undefined;
+  await sim.until(() => !callers.calls.some(isOpen), DRAIN_MS);
+  const tickCount = callers.ticks.length;
+  const read = () =>
+    sim.run(async () => ({
+      accounts: new Map(await store.map('accounts').list()),
+      count: await store.map('counts').get('all'),
+      expiring: await store.map('expiring').list(),
+      jobs: await store.queue('jobs').counts(),
+    }));
+  const endMs = sim.nowMs() + DRAIN_MS;
+  let last = await read();
+  const isDrained = () => last.jobs.waiting + last.jobs.running + last.expiring.length === 0;
+  while (!isDrained() && sim.nowMs() < endMs) {
+    await sim.sleep(1_000);
+    last = await read();
+  }
+  checkStore(callers, last, faults.wasPaused);
+  await sim.run(() => store.lock('order', () => undefined));
+  // Ticks that a clock ahead has run early are not repeated.
+  await sim.until(() => callers.ticks.length > tickCount, 20 * TICK_MS);
+  const repair = sim.log.find(({ message }) => message.includes('copy differs'));
+  assert.equal(repair, undefined, `the copy of ${repair?.node} has differed`);
+}

@@ -1,0 +1,84 @@
+import assert from 'node:assert/strict';
+import { checkLinearizability } from '@konsul/simulation';
+
+const isAnswered = ({ returnedAtMs }) => returnedAtMs !== undefined;
+const mayHaveRun = ({ error }) => error?.mayHaveRun !== false;
+
+const REGISTER = {
+  initial: null,
+  step(state, { type, value }, output) {
+    const [next, due] = {
+      get: [state, state],
+      set: [value, true],
+      setIfAbsent: [state ?? value, state === null],
+      delete: [null, state !== null],
+      swap: [value, state],
+    }[type];
+    return output === undefined || output === due ? next : undefined;
+  },
+};
+
+/** @param last - the maps and the queue as a member reads them at the end. */
+export function checkStore({ calls, holds, ticks, finishedJobs }, last, wasPaused) {
+  const of = (kind) => calls.filter((call) => call.kind === kind);
+  for (const { kind, error } of calls) {
+    const codes = kind === 'lock' ? /^(TIMEOUT|CLOSED|LEASE_LOST)$/ : /^(TIMEOUT|CLOSED)$/;
+    if (error !== undefined) assert.match(String(error.code), codes, `${kind}: ${error.message}`);
+  }
+  checkRegisters(of('register'));
+  checkAccounts(of('transfer'), of('sum'), last.accounts);
+  checkCount(of('count'), last.count);
+  checkLocks(holds, wasPaused);
+  assert.equal(new Set(ticks.map(({ at }) => at)).size, ticks.length, 'a tick has run twice');
+  for (const call of of('job')) {
+    if (isAnswered(call)) assert.ok(finishedJobs.has(call.number), `job ${call.number} never ran`);
+    if (!mayHaveRun(call)) assert.ok(!finishedJobs.has(call.number), 'a refused job has run');
+  }
+  assert.deepEqual(last.jobs, { waiting: 0, running: 0, failed: 0 });
+  assert.ok(!of('expiry').some(({ output }) => output), 'a key has expired early');
+  assert.deepEqual(last.expiring, [], 'a key has not expired');
+}
+
+function checkRegisters(calls) {
+  const operations = calls
+    .filter((call) => isAnswered(call) || (mayHaveRun(call) && call.input.type !== 'get'))
+    .map(({ key, input, output, calledAtMs, returnedAtMs }) => ({
+      client: 'any',
+      key,
+      input,
+      output,
+      calledAtMs,
+      returnedAtMs,
+    }));
+  const { type, stuckOn } = checkLinearizability(operations, REGISTER);
+  assert.equal(type, 'linearizable', `not linearizable: ${JSON.stringify(stuckOn?.slice(0, 3))}`);
+}
+
+function checkAccounts(transfers, sums, accounts) {
+  for (const { output } of sums.filter(isAnswered)) assert.equal(output, 0, 'a sum is torn');
+  const total = [...accounts.values()].reduce((sum, { balance }) => sum + balance, 0);
+  assert.equal(total, 0, 'the transfers have changed the sum');
+  for (const key of transfers.filter(isAnswered).flatMap(({ marks }) => marks))
+    assert.equal(accounts.get(key)?.plan, 'gold', 'an older program has dropped a field');
+}
+
+function checkCount(calls, count = 0) {
+  const answers = calls.filter(isAnswered).map(({ output }) => output);
+  assert.equal(new Set(answers).size, answers.length, 'two callers got the same count');
+  assert.ok(count >= Math.max(0, ...answers), 'an answered count is lost');
+  assert.ok(count <= calls.filter(mayHaveRun).length, 'a refused or repeated count has run');
+}
+
+/** A holder that was frozen or killed has not seen its end; the token is what makes that harmless. */
+function checkLocks(holds, wasPaused) {
+  for (const [at, { token, startMs }] of holds.entries()) {
+    const before = holds[at - 1];
+    if (before === undefined) continue;
+    assert.ok(token > before.token, `the token ${token} comes after ${before.token}`);
+    const isOver = (before.endMs ?? 0) <= startMs;
+    assert.ok(
+      isOver || wasPaused(before.process, before.startMs, startMs),
+      'a lock has two holders',
+    );
+  }
+}
