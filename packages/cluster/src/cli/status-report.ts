@@ -11,6 +11,8 @@ export interface StatusReport {
   readonly store: GroupReport | null;
   readonly members: readonly MemberReport[];
   readonly problems: readonly string[];
+  /** Facts that are no problems. */
+  readonly notes: readonly string[];
 }
 
 export interface GroupReport {
@@ -50,6 +52,7 @@ export interface Findings {
 
 const FAILED = 'it has failed. If it was replaced, give the number of members with -members';
 const OLD_RELEASE = 'it runs release 0.4, which does not report its status';
+const STORE_AWAITED = 'The store is founded once every member has opened it.';
 const INCOMPLETE = 'this list may lack members; give a peer of a later release than 0.4';
 
 /** Puts the members' answers together, and judges them. An unknown status is a problem. */
@@ -60,10 +63,21 @@ export function reportOf({ clusterName, members, wantedCount }: Findings): Statu
   const [newest] = [...servers].sort(byAuthority);
   const [newestStore] = [...stores].sort(byAuthority);
   const livingCount = members.filter(({ state }) => state !== 'failed').length;
-  const rows = members.map((member) => rowOf(member, { newest, newestStore, livingCount }));
+  // A deployment that adds the store must not wait for it.
+  const isStoreAwaited =
+    stores.length > 0 && stores.length < livingCount && stores.every(({ groupId }) => !groupId);
+  const rows = members.map((member) =>
+    rowOf(isStoreAwaited ? withoutStoreProblem(member) : member, {
+      newest,
+      newestStore,
+      livingCount,
+    }),
+  );
   const problems = [
     ...(newest === undefined ? [] : groupProblems('group', newest, servers)),
-    ...(newestStore === undefined ? [] : groupProblems('store', newestStore, stores)),
+    ...(newestStore === undefined || isStoreAwaited
+      ? []
+      : groupProblems('store', newestStore, stores)),
     ...(livingCount < (wantedCount ?? 0)
       ? [`only ${livingCount} of ${wantedCount} members run`]
       : []),
@@ -77,7 +91,13 @@ export function reportOf({ clusterName, members, wantedCount }: Findings): Statu
     store: groupReport(newestStore),
     members: rows,
     problems,
+    notes: isStoreAwaited ? [STORE_AWAITED] : [],
   };
+}
+
+function withoutStoreProblem(member: ListedMember): ListedMember {
+  if (member.state !== 'answered' || !member.status.isReady) return member;
+  return { ...member, status: { ...member.status, problem: member.status.server?.problem } };
 }
 
 function groupReport(newest: ServerSummary | undefined): GroupReport | null {

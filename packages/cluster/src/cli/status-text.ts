@@ -5,7 +5,14 @@ import type { GroupReport, MemberReport, ServerReport, StatusReport } from './st
 const SERVER_TITLES = ['Role', 'Applied', 'Committed', 'Lag'];
 
 /** The report for a terminal. */
-export function statusText({ cluster, group, store, members, problems }: StatusReport): string {
+export function statusText({
+  cluster,
+  group,
+  store,
+  members,
+  problems,
+  notes,
+}: StatusReport): string {
   const head = [
     ['Cluster', cluster],
     ...linesOf(group, ['Leader', 'Voters', 'Missing voters']),
@@ -22,7 +29,7 @@ export function statusText({ cluster, group, store, members, problems }: StatusR
   const rows = members.map((member) => cellsOf(member, group !== null));
   const lines = problems.map((problem) => `- ${escapeControls(problem)}`);
   const end = problems.length === 0 ? 'No problems.' : ['Problems:', ...lines].join('\n');
-  return [formatTable(head), formatTable([titles, ...rows]), end].join('\n\n');
+  return [formatTable(head), formatTable([titles, ...rows]), ...notes, end].join('\n\n');
 }
 
 function linesOf(group: GroupReport | null, titles: readonly [string, string, string]): string[][] {

@@ -87,6 +87,8 @@ export interface Member {
   readonly server: Server | undefined;
   /** The value of `recover` for a command at which it has failed. It outlives `server`. */
   readonly failedAt?: string | undefined;
+  /** It has opened the store, and its copy has stopped for a fault. */
+  readonly hasStopped?: boolean;
   /** Its program has turned the typed codec on. */
   readonly isTyped?: boolean;
   /** It needs to learn of commits at once. A member of release 0.4 does not say, and counts as true. */

@@ -65,7 +65,7 @@ export class KeyvStore extends EventEmitter {
     return this.#map.delete(this.#prefix + key);
   }
 
-  /** Keyv 5 wants one flag, and Keyv 6 one for each key. Keyv 6 also takes one flag for all. */
+  /** Keyv 5 wants one flag, and Keyv 6 one for each key. So this gives one flag if all results are equal, and else their list. */
   async deleteMany(keys: readonly string[]): Promise<boolean> {
     const results = await Promise.all(keys.map((key) => this.delete(key)));
     return new Set(results).size > 1 ? (results as never) : results[0] === true;

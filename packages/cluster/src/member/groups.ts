@@ -1,6 +1,6 @@
 import { type CancelSignal, checkOptions } from '@konsul/runtime';
 import { type GroupKind, OPENERS, VOTER_COUNT_MAX } from '../core/group-kind.js';
-import { closedError, reasonOf, refuseOption } from '../errors.js';
+import { ClusterError, closedError, reasonOf, refuseOption } from '../errors.js';
 import type { Group, GroupStatus, ReplicateOptions } from '../group.js';
 import { Backups } from '../node/backup/backups.js';
 import type { SnapshotSource } from '../node/backup/snapshot-source.js';
@@ -186,6 +186,11 @@ export class Groups {
 
   /** A store that is not founded has no data, and must not fail the backup of the other group. */
   #sources(asked: GroupKind | undefined): readonly SnapshotSource[] {
+    for (const [kind, reason] of this.#notOpen)
+      throw new ClusterError(
+        'BACKUP_FAILED',
+        `it would lack the data of ${OPENERS[kind]}: ${reason}`,
+      );
     const state = this.#state?.snapshots ?? [];
     const isWanted = asked === 'store' || this.#store?.readiness.isFounded === true;
     const store = (isWanted ? this.#store?.replica.snapshots : undefined) ?? [];

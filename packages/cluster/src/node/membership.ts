@@ -166,7 +166,7 @@ export class Membership {
       changedAtMs: () => this.#changedAtMs[kind],
       all: () => (kind === 'store' ? this.#allOfStore() : this.all()),
       onChange: (listener) => this.onChange(listener),
-      announce: (server) => announce({ server }),
+      announce: (server) => announce({ server, hasStopped: server === undefined }),
       announceFailure: (failedAt) => announce({ failedAt }),
       announceWatchers: (hasWatchers) => {
         if (hasWatchers !== this.#own[kind].hasWatchers) announce({ hasWatchers });

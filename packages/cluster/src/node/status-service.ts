@@ -26,7 +26,7 @@ export interface MemberStatus extends ClusterStatus {
 }
 
 /** A member's part in its group. */
-export interface ServerSummary extends Omit<GroupStatus, 'problem' | 'raft'> {
+export interface ServerSummary extends Omit<GroupStatus, 'raft'> {
   readonly expect: number | undefined;
   readonly term: number | undefined;
   readonly commitIndex: number | undefined;
@@ -79,6 +79,7 @@ function summaryOf(
   return {
     id: group.id,
     groupId: group.groupId,
+    problem: group.problem,
     leader: group.leader,
     isLeader: group.isLeader,
     voters: group.voters,

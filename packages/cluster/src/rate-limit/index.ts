@@ -46,10 +46,14 @@ export function rateLimitStore(store: Store, options?: RateLimitStoreOptions): R
   const counts = store.map<number>(name);
   let windowMs = 60_000;
   const keyOf = (key: string): string => `${windowMs} ${key}`;
-  /** The expiry is read beside the count, so a key that is absent there has just begun its window. */
-  const hitsOf = async (key: string, count: Promise<number | undefined>): Promise<Hits> => {
+  /** The expiry is read beside the count, so it may be older than a window that has just begun. */
+  const hitsOf = async (
+    key: string,
+    count: Promise<number | undefined>,
+    firstHits?: number,
+  ): Promise<Hits> => {
     const [totalHits = 0, leftMs] = await Promise.all([count, counts.ttl(keyOf(key))]);
-    const resetMs = totalHits === 1 && !leftMs ? windowMs : (leftMs ?? windowMs);
+    const resetMs = totalHits === firstHits ? windowMs : (leftMs ?? windowMs);
     return { totalHits, resetTime: new Date(systemClock.wallMs() + resetMs) };
   };
   const limits: RateLimitStore = {
@@ -62,10 +66,10 @@ export function rateLimitStore(store: Store, options?: RateLimitStoreOptions): R
       const hits = await hitsOf(key, counts.get(keyOf(key)));
       return hits.totalHits > 0 ? hits : undefined;
     },
-    increment: (key) => hitsOf(key, counts.increment(keyOf(key), { ttlMs: windowMs })),
+    increment: (key) => hitsOf(key, counts.increment(keyOf(key), { ttlMs: windowMs }), 1),
     async decrement(key) {
-      // After the end of the window, a count of -1 would give a free request.
-      await counts.update(keyOf(key), (count) => count && count - 1);
+      // A count of -1 would give a free request, and with 0 a count of 1 would begin no window.
+      await counts.update(keyOf(key), (count = 0) => (count > 1 ? count - 1 : undefined));
     },
     async resetKey(key) {
       await counts.delete(keyOf(key));

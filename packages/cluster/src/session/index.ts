@@ -46,7 +46,7 @@ interface Session {
 interface Stored {
   /** A session is an instance of a class, and its framework expects it back as JSON gives it. */
   readonly json: string;
-  readonly savedAtMs: number;
+  readonly endsAtMs: number;
 }
 
 const RULES: OptionRules<SessionStoreOptions> = {
@@ -106,7 +106,8 @@ class Sessions {
   }
 
   async set(id: string, session: Session): Promise<void> {
-    await this.map.set(id, storedOf(session), { ttlMs: this.#ttlOf(session) });
+    const ttlMs = this.#ttlOf(session);
+    await this.map.set(id, storedOf(session, ttlMs), { ttlMs });
   }
 
   async touch(id: string, session: Session): Promise<void> {
@@ -114,13 +115,13 @@ class Sessions {
     if (isFresh(this.map.peek(id), ttlMs)) return;
     // Another request may have changed the data since this one read it.
     const renewed = (stored: Stored | undefined): Stored | undefined =>
-      stored && storedOf({ ...JSON.parse(stored.json), cookie: session.cookie });
+      stored && storedOf({ ...JSON.parse(stored.json), cookie: session.cookie }, ttlMs);
     await this.map.update(id, renewed, { ttlMs });
   }
 
   async compareAndSet(id: string, generation: string, session: Session): Promise<void> {
     const ttlMs = this.#ttlOf(session);
-    const next = storedOf(session);
+    const next = storedOf(session, ttlMs);
     await this.#store.transaction((tx) => {
       const stored = tx.get(this.map, id);
       const present: Session | undefined = stored && JSON.parse(stored.json);
@@ -137,13 +138,13 @@ class Sessions {
   }
 }
 
-function storedOf(session: Session): Stored {
-  return { json: JSON.stringify(session), savedAtMs: systemClock.wallMs() };
+function storedOf(session: Session, ttlMs: number): Stored {
+  return { json: JSON.stringify(session), endsAtMs: systemClock.wallMs() + ttlMs };
 }
 
 function isFresh(stored: Stored | undefined, ttlMs: number): boolean {
-  const ageMs = systemClock.wallMs() - (stored?.savedAtMs ?? 0);
-  return ageMs >= 0 && ageMs < Math.min(FRESH_MS_MAX, FRESH_SHARE * ttlMs);
+  const changeMs = systemClock.wallMs() + ttlMs - (stored?.endsAtMs ?? 0);
+  return Math.abs(changeMs) < Math.min(FRESH_MS_MAX, FRESH_SHARE * ttlMs);
 }
 
 function withoutExpiry({ json }: Stored): string {

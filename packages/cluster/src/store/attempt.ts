@@ -3,7 +3,13 @@ import { checked } from '../options.js';
 import { rowsOf, type StoreClient } from './client.js';
 import { KEEP_EXPIRY, NO_EXPIRY, type Reads, type Write } from './core/map-operations.js';
 import { living, type Row, type StoreState } from './core/rows.js';
-import { checkedKey, DEFAULT_PAGE_LENGTH, EXPIRY_RULES, PAGE_RULES } from './limits.js';
+import {
+  checkedKey,
+  DEFAULT_PAGE_LENGTH,
+  DURATION_MS_MAX,
+  EXPIRY_RULES,
+  PAGE_RULES,
+} from './limits.js';
 import type { ListOptions, Transaction } from './store.js';
 import { storedValue, type Values } from './values.js';
 
@@ -17,7 +23,7 @@ export interface MapSpace {
 /** The `ttlMs` of an operation for that of an option. */
 export function ttlOf(ttlMs: number | undefined, fallback: number): number {
   if (ttlMs === undefined) return fallback;
-  return ttlMs === Number.POSITIVE_INFINITY ? NO_EXPIRY : Math.ceil(ttlMs);
+  return ttlMs > DURATION_MS_MAX ? NO_EXPIRY : Math.ceil(ttlMs);
 }
 
 /** @throws ClusterError INVALID_VALUE, TOO_LARGE */

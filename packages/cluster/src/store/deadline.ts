@@ -1,6 +1,6 @@
-import type { Clock } from '@konsul/runtime';
+import { Cancellation, type Clock } from '@konsul/runtime';
 import { ClusterError } from '../errors.js';
-import { abortedError } from '../node/waiting.js';
+import { abortedError, abortOn, sleep } from '../node/waiting.js';
 import { DEFAULT_TIMEOUT_MS } from '../options.js';
 import type { WaitOptions } from '../wait-options.js';
 
@@ -23,8 +23,22 @@ export class Deadline {
     this.#timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS;
   }
 
+  get endMs(): number {
+    return this.#startMs + this.#timeoutMs;
+  }
+
   get leftMs(): number {
-    return this.#startMs + this.#timeoutMs - this.#clock.nowMs();
+    return this.endMs - this.#clock.nowMs();
+  }
+
+  /** Resolves when `work` has settled, or the limits are reached. */
+  async awaitEnd(work: Promise<unknown>): Promise<void> {
+    const wake = new Cancellation();
+    const stopListening = abortOn(wake, [this.signal]);
+    const end = (): void => wake.abort();
+    work.then(end, end);
+    await sleep(this.#clock, this.leftMs, wake);
+    stopListening();
   }
 
   /** The limits for the next step. */

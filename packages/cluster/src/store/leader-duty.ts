@@ -21,13 +21,13 @@ export async function keepTime(
 ): Promise<void> {
   const { clock } = host;
   while (!signal.aborted) {
-    const { rows, ends, timeMs, wallOffsetMs } = copy.state;
+    const { rows, ends, timeMs, wallOffsetMs, wallTerm } = copy.state;
     const nowMs = Math.floor(storeClock.stamp(term));
     const offsetMs = Math.floor(clock.wallMs()) - nowMs;
     const endsAt = firstRow(ends, '')?.endsAt ?? Infinity;
     const needsTime = ends.size > 0 || firstRow(rows, TABLES.waiting) !== undefined;
     const isDue = endsAt < nowMs || (needsTime && nowMs - timeMs >= RECORD_MS);
-    const hasDrifted = wallOffsetMs === null || Math.abs(offsetMs - wallOffsetMs) > DRIFT_MS;
+    const hasDrifted = wallTerm !== term || Math.abs(offsetMs - wallOffsetMs) > DRIFT_MS;
     if (!isDue && !hasDrifted) {
       await sleep(clock, Math.min(LOOK_MS, endsAt + 1 - nowMs), signal);
       continue;

@@ -1,5 +1,5 @@
 import { type Cancel, Cancellation } from '@konsul/runtime';
-import { ClusterError, closedError, reasonOf } from '../errors.js';
+import { ClusterError, closedError, isClusterError, reasonOf } from '../errors.js';
 import { sleep } from '../node/waiting.js';
 import type { StoreClient } from './client.js';
 import type { Operation } from './core/commands.js';
@@ -12,6 +12,7 @@ const RENEW_MS = 2_000;
 /** A lease that carries nothing for this long is left to expire, so an idle store writes nothing. */
 const IDLE_MS = 30_000;
 const CLOSE_MS = 2_000;
+const OVERLOAD_PAUSE_MS = 20;
 
 /** A promise of the store to keep the locks and jobs of this process, for as long as it is renewed. */
 export class Lease {
@@ -58,7 +59,7 @@ export class Lease {
    */
   async send(operation: Operation): Promise<Result | undefined> {
     try {
-      const result = await this.#client.sender.send(operation, { timeoutMs: TRUSTED_MS });
+      const result = await this.#submit(operation);
       const { outcome } = result;
       if (typeof outcome === 'number' || outcome.refusal !== 'no-lease') return result;
       this.#lose('it has expired');
@@ -81,6 +82,20 @@ export class Lease {
     await closing.catch(() => undefined);
   }
 
+  /** A burst of the program's own writes must not cost it the lease. */
+  async #submit(operation: Operation): Promise<Result> {
+    const { sender, host } = this.#client;
+    const endMs = host.clock.nowMs() + TRUSTED_MS;
+    for (;;) {
+      try {
+        return await sender.send(operation, { timeoutMs: TRUSTED_MS });
+      } catch (error) {
+        if (!isClusterError(error, 'OVERLOADED') || host.clock.nowMs() > endMs) throw error;
+      }
+      await sleep(host.clock, OVERLOAD_PAUSE_MS);
+    }
+  }
+
   async #keep(): Promise<void> {
     const { clock } = this.#client.host;
     for (;;) {
@@ -92,9 +107,16 @@ export class Lease {
   }
 
   async #renew(type: 'open' | 'renew'): Promise<void> {
-    const { clock } = this.#client.host;
+    const { copy, host } = this.#client;
+    const { clock } = host;
     const sentMs = clock.nowMs();
-    if ((await this.send([type, this.id, LEASE_MS])) === undefined || this.isLost()) return;
+    const result = await this.send([type, this.id, LEASE_MS]);
+    if (result === undefined) return;
+    // Commands go on at a member whose disk hangs, but it would never see the jobs and locks that it gets.
+    const isSeen = (): boolean => copy.state.revision >= result.revision;
+    await copy.until(isSeen, sentMs + TRUSTED_MS - clock.nowMs(), this.lost);
+    if (!isSeen()) this.#lose(this.#client.problem() ?? "this member's copy has fallen behind");
+    if (this.isLost()) return;
     this.#trustedUntilMs = sentMs + TRUSTED_MS;
     this.#cancelTimer?.();
     this.#cancelTimer = clock.schedule(this.#trustedUntilMs, () => this.isLost());

@@ -25,16 +25,15 @@ export const OPERATION_BYTES_MAX: number = 4 * 1024 * 1024;
 export const TRANSACTION_KEY_COUNT_MAX = 1_000;
 export const JOB_ID_LENGTH_MAX = 256;
 const KEY_LENGTH_MAX = 4_096;
-/** A hundred years, so that every time of the store is a safe integer. */
+/** A hundred years, so that every time of the store is a safe integer. A longer life has no end. */
 export const DURATION_MS_MAX: number = 100 * 366 * 86_400_000;
 
 const NAME_RULE = shortText(128);
 const WAIT = WAIT_RULES.optional;
 const anyText = option.rule('a text', (value) => typeof value === 'string');
 const ttlMs: OptionRule = option.rule(
-  'a number of milliseconds above 0 and below a hundred years, or Infinity',
-  (value) =>
-    typeof value === 'number' && value > 0 && (value <= DURATION_MS_MAX || value === Infinity),
+  'a number of milliseconds above 0',
+  (value) => typeof value === 'number' && value > 0,
 );
 const LIST = { prefix: anyText, after: option.anything, limit: option.integer(1, 100_000) };
 

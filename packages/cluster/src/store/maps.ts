@@ -1,9 +1,9 @@
 import { option } from '@konsul/runtime';
-import { refuseOption } from '../errors.js';
+import { ClusterError, isClusterError, refuseOption } from '../errors.js';
 import { checkArgument, checked, schemaRule, WAIT_RULES } from '../options.js';
 import type { Schema } from '../schema.js';
 import type { WaitOptions } from '../wait-options.js';
-import { encodeForMap, type MapSpace, ttlOf } from './attempt.js';
+import { type Attempt, encodeForMap, type MapSpace, ttlOf } from './attempt.js';
 import type { StoreClient } from './client.js';
 import { TABLES } from './core/keys.js';
 import { KEEP_EXPIRY, type MapOperation, NO_EXPIRY } from './core/map-operations.js';
@@ -19,11 +19,14 @@ import {
   WATCH_RULES,
 } from './limits.js';
 import { checkWrite, Nesting } from './nesting.js';
-import type { IncrementOptions, StoreKey, StoreMap, Transaction } from './store.js';
+import type { IncrementOptions, ListOptions, StoreKey, StoreMap, Transaction } from './store.js';
 import { runTransaction } from './transactions.js';
 import { Updates } from './updates.js';
 import { Values } from './values.js';
 import type { Watches } from './watches.js';
+
+/** The keys that one command of `clear` deletes. The longest ones fit into it. */
+const CLEARED_COUNT = 150;
 
 /** Makes the maps of a store, and runs transactions over them. */
 export class Maps {
@@ -118,16 +121,7 @@ export class Maps {
         const update = { map, change, ttlMs: ttlOf(given.ttlMs, KEEP_EXPIRY) };
         return this.#updates.run(this.#target(map, key), update, given) as never;
       },
-      clear: async (options) => {
-        const { prefix, ...limits } = checked(options, CLEAR_RULES);
-        for (let after: string | undefined; ; ) {
-          const page = { prefix, after, ...limits };
-          const keys = await this.#client.readPage(map.space, page, ({ key }) => key);
-          if (keys.length === 0) return;
-          after = keys.at(-1)?.slice(map.space.length);
-          await Promise.all(keys.map((key) => this.#write(['delete', 0, key], limits)));
-        }
-      },
+      clear: async (options) => this.#clear(map, checked(options, CLEAR_RULES)),
     };
   }
 
@@ -135,6 +129,29 @@ export class Maps {
     const target = space + checkedKey(key);
     checkWrite(target, this.#nesting.attempts());
     return target;
+  }
+
+  async #clear(
+    { space }: MapSpace,
+    { prefix, ...limits }: Pick<ListOptions, 'prefix'> & WaitOptions,
+  ): Promise<void> {
+    const client = this.#client;
+    let after: string | undefined;
+    try {
+      for (;;) {
+        const page = { prefix, after, limit: CLEARED_COUNT, ...limits };
+        const keys = await client.readPage(space, page, ({ key }) => key);
+        if (keys.length === 0) return;
+        const work = (attempt: Attempt): void => {
+          for (const key of keys) attempt.put(key, null, NO_EXPIRY);
+        };
+        await runTransaction(client, work, client.deadline(limits));
+        after = keys.at(-1)?.slice(space.length);
+      }
+    } catch (cause) {
+      if (after === undefined || !isClusterError(cause)) throw cause;
+      throw new ClusterError(cause.code, cause.detail, { mayHaveRun: true, cause });
+    }
   }
 
   #increment(map: MapSpace, key: string, options: IncrementOptions): Promise<number> {

@@ -13,6 +13,8 @@ export class Nesting {
   readonly #context = new AsyncLocalStorage<readonly Attempt[]>();
   /** The attempts around the code that runs at this moment, without the help of `#context`. */
   #inside: readonly Attempt[] | undefined;
+  /** Functions without the keyword `async` that have returned a promise. */
+  readonly #promising = new WeakSet<object>();
   #asyncCount = 0;
 
   /** Calls a program's function for an attempt. */
@@ -21,9 +23,13 @@ export class Nesting {
     const inside = [...this.attempts(), attempt];
     this.#inside = inside;
     try {
-      if (!isAsync(work)) return work(input);
+      if (!isAsync(work) && !this.#promising.has(work)) {
+        const result = work(input);
+        if (isThenable(result)) this.#promising.add(work);
+        return result;
+      }
       this.#asyncCount += 1;
-      const result = this.#context.run(inside, work, input) as Promise<unknown>;
+      const result = this.#context.run(inside, async () => work(input));
       return result.finally(() => {
         this.#asyncCount -= 1;
         // Before Node 24, a storage that is enabled slows every promise of the process.
@@ -47,4 +53,8 @@ export function checkWrite(key: string, around: readonly Attempt[]): void {
     refuseOption(
       'the function of an update or a transaction writes a key that it has read; return the new value, or use tx.set',
     );
+}
+
+export function isThenable(value: unknown): value is PromiseLike<unknown> {
+  return typeof (value as Partial<PromiseLike<unknown>> | null | undefined)?.then === 'function';
 }

@@ -53,7 +53,7 @@ export interface OpenStore {
 
 /** @throws ClusterError DIRECTORY_UNUSABLE, INVALID_CONFIG, CLOSED */
 export async function openStore(options: StoreOptions, given: StoreParts): Promise<OpenStore> {
-  const { membership, rethrow } = given;
+  const { membership, silentPeers, rethrow } = given;
   const host = storeHost(given.host);
   const { clock, logger, metrics } = host;
   const bytesMax = Number(options.bytesMax ?? DEFAULT_BYTES_MAX);
@@ -104,7 +104,7 @@ export async function openStore(options: StoreOptions, given: StoreParts): Promi
       status: () => ({ bytes: storage.state.bytes, ...replica.group.status() }),
     },
     replica,
-    readiness: new StoreReadiness(replica, membership, clock),
+    readiness: new StoreReadiness(replica, { membership, silentPeers, clock }),
     beginClosing: () => work.beginClosing(Number(options.drainMs ?? DEFAULT_DRAIN_MS)),
     drain: () => work.close(),
   };

@@ -77,17 +77,14 @@ export class Schedules {
     }
   }
 
-  /** Waits for a current copy. A schedule goes on from its last tick, and a new or changed one from its call. */
+  /** Waits for the present time. A schedule goes on from its last tick, and a new or changed one from its call. */
   async #begin({ space, timetable, stopping }: Schedule): Promise<number> {
-    const { copy, host } = this.#client;
+    const { copy, sender, host } = this.#client;
     const calledAtMs = host.clock.nowMs();
     while (!stopping.aborted) {
-      const isCurrent = await copy.refresh().then(
-        () => true,
-        () => false,
-      );
-      if (isCurrent && copy.state.wallOffsetMs !== null) break;
-      await sleep(host.clock, isCurrent ? RETRY_MS : LOOK_MS, stopping);
+      const result = await sender.send(['sweep']).catch(() => undefined);
+      if (result?.outcome === 1 && copy.state.revision >= result.revision) break;
+      await sleep(host.clock, result?.outcome === 0 ? RETRY_MS : LOOK_MS, stopping);
     }
     const last = historyOf(copy.state.rows, space)?.last;
     if (last?.rule === timetable.rule) return last.atMs;
@@ -121,6 +118,6 @@ export class Schedules {
 
   #wallMs(): number {
     const { copy } = this.#client;
-    return copy.nowMs() + (copy.state.wallOffsetMs ?? 0);
+    return copy.nowMs() + copy.state.wallOffsetMs;
   }
 }

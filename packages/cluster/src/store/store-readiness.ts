@@ -1,10 +1,19 @@
 import type { Clock } from '@konsul/runtime';
 import { isAlive, type Member } from '../core/member.js';
+import { MEETING_MS } from '../core/recovery.js';
 import type { Replica } from '../node/group/replica.js';
 import type { GroupMembers } from '../node/membership.js';
 
 /** A member that has run this long without the store has a program that opens none. */
 const OPENING_MS = 15_000;
+/** An election ends sooner. */
+const LEADERLESS_MS = 5_000;
+
+export interface ReadinessParts {
+  readonly membership: GroupMembers;
+  readonly silentPeers: () => readonly string[];
+  readonly clock: Clock;
+}
 
 /**
  * Decides whether the store holds up this member's readiness. It does so like a user's group, unless a
@@ -14,15 +23,20 @@ const OPENING_MS = 15_000;
 export class StoreReadiness {
   readonly #replica: Replica;
   readonly #membership: GroupMembers;
+  readonly #silentPeers: () => readonly string[];
   readonly #clock: Clock;
+  readonly #openedAtMs: number;
   /** The processes that were seen with a server of a store that did not work yet. */
   readonly #founders = new Set<string>();
   /** For each living process without a server, the time since which it is known. */
   #withoutStore = new Map<string, number>();
   #isFounded = false;
   #isWaived = true;
+  #hasHeard = false;
 
-  constructor(replica: Replica, membership: GroupMembers, clock: Clock) {
+  constructor(replica: Replica, { membership, silentPeers, clock }: ReadinessParts) {
+    this.#silentPeers = silentPeers;
+    this.#openedAtMs = clock.nowMs();
     this.#replica = replica;
     this.#membership = membership;
     this.#clock = clock;
@@ -36,15 +50,21 @@ export class StoreReadiness {
   }
 
   get obstacle(): string | undefined {
-    const { obstacle, hasOwnFault, group } = this.#replica;
+    const { obstacle, hasOwnFault, leaderlessMs } = this.#replica;
     if (obstacle === undefined) this.#isWaived = false;
-    else if (!this.#isWaived && this.#hasOlderProgram() && group.status().leader === undefined)
-      this.#isWaived = true;
-    return this.#isWaived && !hasOwnFault ? undefined : obstacle;
+    else if (leaderlessMs >= LEADERLESS_MS && this.#hasOlderProgram()) this.#isWaived = true;
+    return this.#isWaived && !hasOwnFault && !this.#isUninformed() ? undefined : obstacle;
   }
 
   get canStop(): boolean {
     return !this.#isFounded || this.#replica.canStop;
+  }
+
+  /** A replacement whose peers are not found yet cannot know that the store needs its vote. */
+  #isUninformed(): boolean {
+    if (this.#hasHeard || this.#clock.nowMs() - this.#openedAtMs >= MEETING_MS) return false;
+    this.#hasHeard = this.#membership.all().length > 1 || this.#silentPeers().length === 0;
+    return !this.#hasHeard;
   }
 
   #hasOlderProgram(): boolean {
@@ -57,7 +77,9 @@ export class StoreReadiness {
     const nowMs = this.#clock.nowMs();
     this.#withoutStore = new Map(
       members
-        .filter((member) => isAlive(member) && member.server === undefined)
+        .filter(
+          (member) => isAlive(member) && member.server === undefined && member.hasStopped !== true,
+        )
         .map(({ run }) => [run, this.#withoutStore.get(run) ?? nowMs]),
     );
     if (this.#isFounded) return;

@@ -66,7 +66,10 @@ export interface ListOptions {
 /** The options of {@link StoreMap.watch}. */
 export interface MapWatchOptions {
   readonly prefix?: string | undefined;
-  /** Is called when changes were missed, because this member's copy was replaced as a whole. */
+  /**
+   * Is called when changes were missed: this member's copy was replaced as a whole, the listeners have
+   * fallen 100,000 keys behind, or a value does not fit the schema.
+   */
   readonly onGap?: (() => unknown) | undefined;
 }
 
@@ -100,7 +103,7 @@ export interface StoreMap<Input = unknown, Output = Input> {
   ): Promise<Result>;
   /** One page of entries, all from one moment. A page that is shorter than `limit` is the last. */
   list(options?: ListOptions & WaitOptions): Promise<[key: string, value: Output][]>;
-  /** Deletes all keys, or those with a prefix, page by page. */
+  /** Deletes all keys, or those with a prefix, page by page. `timeoutMs` counts for each step. */
   clear(options?: Pick<ListOptions, 'prefix'> & WaitOptions): Promise<void>;
   /**
    * Calls `listener` with the newest value of each key that has changed in this member's copy, and
@@ -163,7 +166,7 @@ export interface Job {
   readonly id: string;
   /** 1 for the first run. Runs that were lost with their worker count, too. */
   readonly attempt: number;
-  /** Fires when another worker may get the job: this process has lost its lease, or closes. */
+  /** Fires when another worker may get the job: this process has lost its lease, or `drainMs` is over. */
   readonly signal: AbortSignal;
 }
 
@@ -246,10 +249,11 @@ export interface Store {
   ): Promise<Awaited<Result>>;
   /**
    * Runs `task` at most once for each tick, on one of the members that have called this. Of ticks that
-   * were missed, the last one runs late. Errors of the task are logged.
+   * were missed after the first one, the last one runs late. A tick does not wait for the task of the
+   * one before. Errors of the task are logged.
    *
    * @param when - a cron expression, or an interval of at least 100 milliseconds.
-   * @param task - gets the time for which the tick was planned, and a signal that fires at `close`.
+   * @param task - gets the time for which the tick was planned, and a signal that fires when `drainMs` is over.
    * @returns a function that ends the schedule in this process.
    */
   schedule(

@@ -8,6 +8,8 @@ import { TRANSACTION_KEY_COUNT_MAX } from './limits.js';
 /** A loser reserves its keys for a few times its own duration, so a process that dies delays others briefly. */
 const RESERVE_MS_MIN = 250;
 const RESERVE_MS_MAX = 5_000;
+/** No reservation helps against keys that expire, so a transaction that keeps losing stops blocking others. */
+const FUTILE_COUNT_MAX = 20;
 
 /**
  * Runs `work` on this member's copy until the log confirms what it has read. An error or a result
@@ -24,12 +26,17 @@ export async function runTransaction<Result>(
   // The version is at least as new as the call, so a reader needs no further confirmation.
   let isFresh = false;
   let waitedMs = 0;
+  let futileCount = 0;
   for (;;) {
     const startMs = host.clock.nowMs();
     const attempt = new Attempt(client);
     const result = (async () => work(attempt))() as Promise<Awaited<Result>>;
-    await result.catch(() => attempt.writes.clear());
+    await deadline.awaitEnd(result.catch(() => attempt.writes.clear()));
     attempt.isOpen = false;
+    deadline.check(
+      'the transaction is not done',
+      client.problem() ?? 'its function has taken the time',
+    );
     const { reads } = attempt;
     if (attempt.writes.size === 0 && ticket === 0) {
       if (isFresh) return result;
@@ -45,9 +52,7 @@ export async function runTransaction<Result>(
     const commit = {
       writes: [...attempt.writes.values()],
       dropped: reserved.filter((one) => !wanted.has(one)),
-      reserveMs: Math.ceil(
-        Math.min(RESERVE_MS_MAX, RESERVE_MS_MIN + 2 * (sentMs - startMs + waitedMs)),
-      ),
+      reserveMs: futileCount < FUTILE_COUNT_MAX ? reserveMsOf(sentMs - startMs + waitedMs) : 0,
       ...reads,
     };
     const { outcome, revision } = await sender.send(['commit', ticket, commit], deadline.rest);
@@ -56,10 +61,15 @@ export async function runTransaction<Result>(
       return result;
     }
     waitedMs = host.clock.nowMs() - sentMs;
+    futileCount = ticket > 0 && outcome.rival === undefined ? futileCount + 1 : 0;
     ticket = outcome.ticket;
     reserved = reservationsOf(reads);
     await client.giveWay(outcome, revision, deadline);
   }
+}
+
+function reserveMsOf(attemptMs: number): number {
+  return Math.ceil(Math.min(RESERVE_MS_MAX, RESERVE_MS_MIN + 2 * attemptMs));
 }
 
 /** The copy may have been stale, so the newest rows of the keys count, too. */

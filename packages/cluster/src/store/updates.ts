@@ -5,13 +5,16 @@ import type { Attempt, MapSpace } from './attempt.js';
 import type { StoreClient } from './client.js';
 import { KEEP_EXPIRY } from './core/map-operations.js';
 import type { Deadline } from './deadline.js';
-import type { Nesting } from './nesting.js';
+import { isThenable, type Nesting } from './nesting.js';
 import { runTransaction } from './transactions.js';
 import { storedValue } from './values.js';
 
 /** The updates that share one commit. Each decodes and encodes the value, so large ones get fewer. */
 const SHARED_COUNT_MAX = 256;
 const SHARED_LENGTH_MAX = 256 * 1024;
+
+/** A commit has one deadline, so it is shared only by calls whose own ones are this near. */
+const SHARED_MS_MAX = 500;
 
 export interface Update {
   readonly map: MapSpace;
@@ -65,50 +68,71 @@ export class Updates {
       if (first === undefined) break;
       const length = client.copy.state.rows.get(key)?.value.length ?? 1;
       const count = Math.min(SHARED_COUNT_MAX, Math.ceil(SHARED_LENGTH_MAX / length));
-      const calls = line.splice(0, count);
-      const work = (attempt: Attempt): Promise<(() => void)[]> =>
-        this.#applyAll(attempt, key, calls);
-      try {
-        for (const answer of await runTransaction(client, work, first.deadline)) answer();
-      } catch (error) {
-        for (const { reject } of calls) reject(error);
-      }
+      const isLater = ({ deadline }: Waiting, at: number): boolean =>
+        at >= count || deadline.endMs > first.deadline.endMs + SHARED_MS_MAX;
+      const end = line.findIndex(isLater);
+      const calls = line.splice(0, end < 0 ? line.length : end);
+      await new Promise<void>((goOn) => {
+        // A function that gives a promise may wait for this very line, so the line does not wait for it.
+        const onPromise = (at: number): void => {
+          line.unshift(...calls.splice(at + 1));
+          goOn();
+        };
+        void this.#commit(key, calls, first.deadline, onPromise).then(goOn);
+      });
     }
     this.#lines.delete(key);
   }
 
-  /** @returns the answers to give once the attempt is committed. */
-  async #applyAll(
-    attempt: Attempt,
+  async #commit(
     key: string,
-    calls: readonly Waiting[],
-  ): Promise<(() => void)[]> {
-    const answers: (() => void)[] = [];
-    for (const call of calls) {
-      try {
-        const value = await this.#apply(attempt, key, call);
-        answers.push(() => call.resolve(value));
-      } catch (error) {
-        answers.push(() => call.reject(error));
+    calls: Waiting[],
+    deadline: Deadline,
+    onPromise: (at: number) => void,
+  ): Promise<void> {
+    let isInLine = true;
+    const work = async (attempt: Attempt): Promise<(() => void)[]> => {
+      const answers: (() => void)[] = [];
+      for (const [at, call] of calls.entries()) {
+        try {
+          let value = this.#apply(attempt, key, call);
+          if (isThenable(value)) {
+            if (isInLine) onPromise(at);
+            isInLine = false;
+            value = await value;
+          }
+          answers.push(() => call.resolve(value));
+        } catch (error) {
+          answers.push(() => call.reject(error));
+        }
       }
+      return answers;
+    };
+    try {
+      for (const answer of await runTransaction(this.#client, work, deadline)) answer();
+    } catch (error) {
+      for (const { reject } of calls) reject(error);
     }
-    return answers;
   }
 
-  async #apply(attempt: Attempt, key: string, update: Update): Promise<unknown> {
+  /** Gives a promise only if `change` does. */
+  #apply(attempt: Attempt, key: string, update: Update): unknown {
     const { map, change, firstTtlMs } = update;
     const before = attempt.get(key);
     const ttlMs = (before === undefined ? firstTtlMs : undefined) ?? update.ttlMs;
     const given = storedValue(before);
-    const value = await this.#nesting.call(attempt, change, given);
-    if (value === undefined && before !== undefined && map.values.isChanged(given, before)) {
-      const detail =
-        'the function of update has changed its argument and returned nothing, which would delete the key; return the new value';
-      throw new ClusterError('INVALID_VALUE', detail);
-    }
-    const text = value === undefined ? undefined : map.values.encode(value);
-    const isSame = text === before && (ttlMs === KEEP_EXPIRY || text === undefined);
-    if (!isSame) attempt.put(key, text ?? null, ttlMs);
-    return value;
+    const write = (value: unknown): unknown => {
+      if (value === undefined && before !== undefined && map.values.isChanged(given, before)) {
+        const detail =
+          'the function of update has changed its argument and returned nothing, which would delete the key; return the new value';
+        throw new ClusterError('INVALID_VALUE', detail);
+      }
+      const text = value === undefined ? undefined : map.values.encode(value);
+      const isSame = text === before && (ttlMs === KEEP_EXPIRY || text === undefined);
+      if (!isSame) attempt.put(key, text ?? null, ttlMs);
+      return value;
+    };
+    const result = this.#nesting.call(attempt, change, given);
+    return isThenable(result) ? Promise.resolve(result).then(write) : write(result);
   }
 }

@@ -2,7 +2,6 @@ import type { CancelSignal } from '@konsul/runtime';
 import { hostPace } from '../node/turns.js';
 import type { MapSpace } from './attempt.js';
 import type { StoreClient } from './client.js';
-import { TABLES } from './core/keys.js';
 import { living } from './core/rows.js';
 import type { StoreStorage } from './store-storage.js';
 
@@ -49,7 +48,7 @@ export class Watches {
 
   #note(keys: readonly string[] | undefined): void {
     if (this.#watches.size === 0) return;
-    for (const key of keys ?? []) if (key.startsWith(TABLES.values)) this.#pending.add(key);
+    for (const key of keys ?? []) if (this.#isWatched(key)) this.#pending.add(key);
     if (keys === undefined || this.#pending.size > PENDING_COUNT_MAX) {
       this.#hasGap = true;
       this.#pending.clear();
@@ -57,6 +56,12 @@ export class Watches {
     if (this.#isRunning || (this.#pending.size === 0 && !this.#hasGap)) return;
     this.#isRunning = true;
     this.#client.host.clock.defer(() => void this.#run());
+  }
+
+  #isWatched(key: string): boolean {
+    for (const [length, byPrefix] of this.#watches)
+      if (byPrefix.has(key.slice(0, length))) return true;
+    return false;
   }
 
   async #run(): Promise<void> {

@@ -5,9 +5,13 @@ import type { GroupPart } from './tags.js';
 // The store's server has one tag, since tags have little room. Its fields are separated by commas,
 // and later releases may append some. The first is the newest version of commands that the server
 // can apply, so that a later leader can hold newer commands back until all servers know them.
+// The tag is empty once the server has stopped.
 
-export function encodeStoreTag({ server, hasWatchers }: GroupPart, version: number): Tags {
-  if (server === undefined) return {};
+export function encodeStoreTag(
+  { server, hasWatchers, hasStopped }: GroupPart,
+  version: number,
+): Tags {
+  if (server === undefined) return hasStopped === true ? { store: '' } : {};
   const { id, startCount, expect, stage, group, backup, recovery } = server;
   const fields = [
     version,
@@ -24,7 +28,8 @@ export function encodeStoreTag({ server, hasWatchers }: GroupPart, version: numb
 }
 
 export function decodeStoreTag({ store }: Tags): GroupPart {
-  if (store === undefined) return { server: undefined, failedAt: undefined, hasWatchers: false };
+  if (!store)
+    return { server: undefined, failedAt: undefined, hasWatchers: false, hasStopped: store === '' };
   const [, id = '', starts, expect, stage, watchers, group, backup, recovery] = store.split(',');
   const server = {
     id,

@@ -9,7 +9,7 @@ import {
 } from '../core/member.js';
 
 /** The part that a member has in one group. */
-export type GroupPart = Pick<Member, 'server' | 'failedAt' | 'hasWatchers'>;
+export type GroupPart = Pick<Member, 'server' | 'failedAt' | 'hasWatchers' | 'hasStopped'>;
 
 /** The gossip tags of a member, without those of its store. */
 export function encodeTags(own: Pick<Member, 'run' | 'isTyped'> & GroupPart): Tags {

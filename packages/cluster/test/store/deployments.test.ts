@@ -33,6 +33,12 @@ test('a rolling deployment adds the store, takes it away, and brings it back', a
   expect(sim.at('n1').cluster.status().problem).toContain('in the store, ');
   expect((await sim.run(() => sim.at('n1').group.backup(FILE))).sections).toEqual(['state']);
 
+  const { run } = await operatorOf(sim);
+  expect(await sim.run(() => run(['status']))).toMatchObject({
+    code: 0,
+    stdout: containing('is founded once'),
+  });
+
   await roll(sim, (name) => withStore.add(name));
   let wasUnready = false;
   sim.world.check('ready', () => {
@@ -165,4 +171,20 @@ test('a second store, and more voters than gossip can name, are refused', async 
   expect((await sim.failure(() => cluster.openStore(place))).message).toContain('one store');
   const error = await sim.failure(() => cluster.replicate({ ...place, machine }));
   expect(error.message).toContain('may add up to 12');
+});
+
+test('a replacement that finds no peer yet is not ready, but a first member becomes so', async () => {
+  const sim = await simulatedStore();
+  sim.world.loseDisk('n1');
+  sim.world.move('n1');
+  const heal = sim.world.partition([['n1'], ['n2', 'n3']]);
+  sim.world.restart('n1');
+  await sim.until(() => sim.at('n1').store !== undefined);
+  await sim.sleep(5_000);
+  expect(sim.isReady('n1')).toBe(false);
+  heal();
+  await sim.until(() => sim.isReady('n1'));
+
+  const first = await simulatedStore({ count: 1, isFounded: false });
+  await first.until(() => first.isReady('n1'), 1_000);
 });

@@ -256,3 +256,18 @@ test('a watch gets the newest values of its prefix, and a gap from a snapshot', 
   await sim.settle();
   expect(heard.n4).toEqual(['gap']);
 });
+
+test('a function that never ends, or waits for its own key, holds up no other update', async () => {
+  const { sim, a, store } = await withMaps();
+  const never = () => new Promise(() => undefined);
+  const hanging = a.update('k', never).catch((error) => error);
+  const nested = (n = 0) =>
+    sim.pause(1).then(() => a.update('n', (m = 0) => m + 1).then(() => n + 5));
+  expect(await sim.run(() => a.update('k', () => 1), 1_000)).toBe(1);
+  expect((await sim.failure(() => a.update('n', nested))).message).toContain('that it has read');
+  expect(await sim.run(() => hanging)).toMatchObject({ code: 'TIMEOUT', mayHaveRun: false });
+  const slow = (tx) => sim.pause(200).then(() => tx.set(a, 'late', 1));
+  const error = await sim.failure(() => store.transaction(slow, { timeoutMs: 100 }));
+  await sim.sleep(500);
+  expect([error.code, error.mayHaveRun, a.peek('late')]).toEqual(['TIMEOUT', false, undefined]);
+});

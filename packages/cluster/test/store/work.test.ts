@@ -220,3 +220,52 @@ test('an idle store writes no command', async () => {
   await sim.sleep(30_000);
   expect([store.status().raft.lastIndex, store.status().bytes]).toEqual([lastIndex, 0]);
 });
+
+test('a member whose disk hangs gives its jobs back', async () => {
+  const sim = await simulatedStore();
+  const [hanging, other] = sim.storeFollowers();
+  const queue = other.store.queue('q');
+  hanging.store.queue('q').work(() => sim.pause(1_000));
+  await sim.run(() => Promise.all([1, 2, 3].map((data) => queue.add(data))));
+  await sim.sleep(500);
+  sim.hangDisk(hanging.name);
+  await sim.sleep(2_000);
+  queue.work(() => undefined);
+  await sim.sleep(15_000);
+  expect(await sim.run(() => queue.counts())).toEqual({ waiting: 0, running: 0, failed: 0 });
+});
+
+test('a burst of writes that overloads a member costs it no lock', async () => {
+  const sim = await simulatedStore({ count: 1, options: { expect: 1 } });
+  const [store] = sim.stores();
+  const map = store.map('m');
+  const burst = async (signal) => {
+    const resume = sim.hangDisk('n1');
+    // Ever smaller values fill the last bytes of the room for open commands.
+    const lengths = [1e6, 1e4, 100, 1].flatMap((length) => Array(110).fill(length));
+    const writes = lengths.map((length, at) =>
+      map.set('k', 'v'.repeat(length), { timeoutMs: 9_000 + at }),
+    );
+    const ends = Promise.allSettled(writes);
+    await sim.pause(2_200);
+    resume();
+    return [(await ends).some(({ reason }) => reason?.code === 'OVERLOADED'), signal.aborted];
+  };
+  expect(await sim.run(() => store.lock('l', burst))).toEqual([true, false]);
+});
+
+test('a schedule that is new after a long stop of all members runs no earlier tick', async () => {
+  const ticks = [];
+  const onStore = ({ store, node }) => {
+    if (sim === undefined) return;
+    sim.world.jumpWall(node.name, 10 * 3_600_000);
+    store.schedule('s', 3_600_000, (at) => ticks.push(at));
+  };
+  let sim: Awaited<ReturnType<typeof simulatedStore>> | undefined;
+  sim = await simulatedStore({ onStore });
+  await sim.sleep(1_000);
+  await sim.closeTogether(sim.names);
+  for (const name of sim.names) sim.world.restart(name);
+  await sim.sleep(10_000);
+  expect(ticks).toEqual([]);
+});

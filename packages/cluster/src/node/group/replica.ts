@@ -202,6 +202,10 @@ export class Replica {
     return state !== 'no-group' && !STATES[state].staysReady;
   }
 
+  get leaderlessMs(): number {
+    return this.#server.status.view?.leaderlessMs ?? 0;
+  }
+
   get problem(): string | undefined {
     return this.#server.status.problem;
   }

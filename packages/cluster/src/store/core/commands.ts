@@ -13,7 +13,7 @@ export type Operation =
   | LeaseOperation
   | QueueOperation
   | readonly [type: 'tick', schedule: string, tick: Tick]
-  /** Every command moves the store's time. This one also removes expired rows. */
+  /** Moves the time, as every command does, and removes expired rows. Gives 1 if the wall clock is known. */
   | readonly [type: 'sweep']
   | readonly [type: 'clock', wallOffsetMs: number];
 
@@ -58,12 +58,13 @@ function applyOperation(draft: Draft, operation: Operation, context: Context): O
     case 'unlock':
       return applyToLeases(draft, operation, context);
     case 'tick':
-      return claimTick(draft, operation[1], operation[2]);
+      return claimTick(draft, operation[1], operation[2], context);
     case 'sweep':
       sweep(draft);
-      return 1;
+      return Number(draft.wallTerm === context.term);
     case 'clock':
       draft.wallOffsetMs = operation[1];
+      draft.wallTerm = context.term;
       return 1;
   }
 }

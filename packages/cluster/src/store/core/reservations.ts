@@ -3,7 +3,8 @@ import { type Draft, firstRow, living } from './rows.js';
 
 // A write that loses gets a ticket, the revision of its first attempt. A transaction that loses also
 // reserves what it has read against all writes with a later ticket or none. The oldest one therefore
-// wins its next attempt, and nobody starves. Source: the wait-die rule of Rosenkrantz et al., 1978.
+// wins its next attempt, unless a key that it reads or its reservation expires meanwhile.
+// Source: the wait-die rule of Rosenkrantz et al., 1978.
 
 const KEYS = `${TABLES.reservations}k`;
 const RANGES = `${TABLES.reservations}r`;

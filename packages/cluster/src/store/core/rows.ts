@@ -23,8 +23,10 @@ export interface Counters {
   readonly revision: number;
   /** The store's time. It follows the leaders' monotonic clocks, and only commands move it. */
   readonly timeMs: number;
-  /** The leader's wall clock less `timeMs`; null until a leader has told it. */
-  readonly wallOffsetMs: number | null;
+  /** A leader's wall clock less `timeMs`. */
+  readonly wallOffsetMs: number;
+  /** The term of the leader that has told `wallOffsetMs`. It is stale in any later one. */
+  readonly wallTerm: number;
   /** The estimated memory of all rows. */
   readonly bytes: number;
   /** The last fencing token. */
@@ -95,7 +97,8 @@ export const EMPTY_STATE: StoreState = {
   ends: emptyTree<Row>('ends', BY_END),
   revision: 0,
   timeMs: 1,
-  wallOffsetMs: null,
+  wallOffsetMs: 0,
+  wallTerm: 0,
   bytes: 0,
   token: 0,
 };
@@ -132,7 +135,8 @@ function rowBytes({ key, value, endsAt }: Row): number {
 export class Draft {
   revision: number;
   timeMs: number;
-  wallOffsetMs: number | null;
+  wallOffsetMs: number;
+  wallTerm: number;
   bytes: number;
   token: number;
   readonly #rows: TreeTransaction<Row>;
@@ -142,6 +146,7 @@ export class Draft {
     this.revision = state.revision;
     this.timeMs = state.timeMs;
     this.wallOffsetMs = state.wallOffsetMs;
+    this.wallTerm = state.wallTerm;
     this.bytes = state.bytes;
     this.token = state.token;
     this.#rows = state.rows.begin();
@@ -178,10 +183,10 @@ export class Draft {
 
   /** @returns also the changed keys, some of them twice. */
   commit(): { readonly state: StoreState; readonly keys: readonly string[] } {
-    const { revision, timeMs, wallOffsetMs, bytes, token } = this;
+    const { revision, timeMs, wallOffsetMs, wallTerm, bytes, token } = this;
     const { tree: rows, keys } = this.#rows.commit();
     const ends = this.#ends.commit().tree;
-    return { state: { rows, ends, revision, timeMs, wallOffsetMs, bytes, token }, keys };
+    return { state: { rows, ends, revision, timeMs, wallOffsetMs, wallTerm, bytes, token }, keys };
   }
 
   #release(key: string): Row | undefined {

@@ -1,5 +1,5 @@
 import { TABLES } from './keys.js';
-import type { Outcome } from './outcome.js';
+import type { Context, Outcome } from './outcome.js';
 import type { Draft, Rows } from './rows.js';
 
 const SPAN_COUNT_MAX = 16;
@@ -37,9 +37,9 @@ export function hasRun(history: TickHistory | undefined, atMs: number): boolean 
 }
 
 /** Gives each tick to the first claim, which may be repeated if its answer was lost. */
-export function claimTick(draft: Draft, schedule: string, tick: Tick): Outcome {
+export function claimTick(draft: Draft, schedule: string, tick: Tick, { term }: Context): Outcome {
   const { atMs, previousMs, claim } = tick;
-  if (draft.wallOffsetMs === null || atMs > draft.timeMs + draft.wallOffsetMs)
+  if (draft.wallTerm !== term || atMs > draft.timeMs + draft.wallOffsetMs)
     return { refusal: 'early' };
   const history = historyOf(draft.rows, schedule);
   if (hasRun(history, atMs))
