@@ -14,7 +14,7 @@ export const MAIN_NAMES = {
   ],
   '@konsul/area-transport': ['createAreaTransport', 'areaKey'],
   '@konsul/client': ['createClient', 'Client', 'KeyValue', 'Registration', 'Lock', 'ApiError'],
-  '@konsul/cluster': ['startCluster', 'Cluster', 'Topic', 'Group', 'ClusterError'],
+  '@konsul/cluster': ['startCluster', 'Cluster', 'Store', 'Topic', 'Group', 'ClusterError'],
   '@konsul/discovery': ['discover', 'DiscoveredService'],
   '@konsul/discovery/fetch': ['useServiceNames', 'createServiceFetch'],
   '@konsul/discovery/grpc': ['registerServiceResolver'],
