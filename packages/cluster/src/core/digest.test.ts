@@ -67,3 +67,14 @@ test('dropped keys count at every depth, and changed or added values do not', ()
   expect(droppedKeyCount(input, { b: [{ c: 2 }], e: 'text', g: {}, h: {}, more: 1 })).toBe(2);
   expect(droppedKeyCount(Uint8Array.of(1, 2), Uint8Array.of(1))).toBe(0);
 });
+
+test('keys that a schema drops inside a Map or a Set count, and empty ones do not', () => {
+  const given = { a: 1, b: 2, c: undefined };
+  expect(droppedKeyCount(new Map([['k', given]]), new Map([['k', { a: 1 }]]))).toBe(1);
+  expect(droppedKeyCount(new Set([given]), new Set([{}]))).toBe(2);
+});
+
+test('a value with toJSON has the digest of its result', () => {
+  for (const result of ['text', null, { a: 1 }])
+    expect(digestOf({ toJSON: () => result })).toBe(digestOf(result));
+});

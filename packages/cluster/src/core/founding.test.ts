@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { FAILED, member, plainMember } from '../../test/views.js';
-import { abandonValue, chooseGroup, rivalProblem, withoutAbandoned } from './founding.js';
+import { abandonValue, chooseGroup, rivalProblem, showsGroup, withoutAbandoned } from './founding.js';
 
 const inGroup = (ids, group, stage, more?) =>
   [...ids].map((id) => member(id, { group, stage, ...more }));
@@ -162,4 +162,16 @@ describe('with restoreFrom', () => {
     const members = [inGroup('a', '+a.+b.+c', 'led'), inGroup('xyz', 'x.y.z', 'working')];
     expect(choose(members)).toEqual({ type: 'stay' });
   });
+});
+
+test('gossip shows a group if any member has one, also a failed one', () => {
+  const without = [...empty('ab'), plainMember('x')];
+  expect(showsGroup(without)).toBe(false);
+  expect(showsGroup([...without, ...inGroup('c', 'c', 'new', FAILED)])).toBe(true);
+});
+
+test('a server that may hold a backup stays in its group, although another one works', () => {
+  const others = inGroup('xyz', 'x.y.z', 'working');
+  expect(choose([inGroup('a', '+a.+b.+c', 'led'), others])).toEqual({ type: 'stay' });
+  expect(choose([inGroup('a', 'a.b.c', 'led'), others])).toEqual({ type: 'enter', group: 'x.y.z' });
 });
