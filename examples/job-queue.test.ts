@@ -1,4 +1,5 @@
 import { execFile } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -6,13 +7,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { type StoreStatus, startCluster } from '@konsul/cluster';
 import { expect, onTestFinished, test } from 'vitest';
 import { clusterPrograms, hasSignals } from '../test-support/cluster-programs.js';
 import { freePort } from '../test-support/free-port.js';
 
 type Job = { id: string; attempts: number; result: string | null };
 
-const STAND_IN = new URL('../test-support/better-sqlite3-stand-in.mjs', import.meta.url);
+const program = new URL('job-queue/queue.js', import.meta.url);
 
 function askToStop(port: number | undefined, seconds: number) {
   const script = fileURLToPath(new URL('job-queue/can-stop.js', import.meta.url));
@@ -40,13 +42,11 @@ test.runIf(hasSignals)(
     await once(webhook.listen(port, '127.0.0.1'), 'listening');
     onTestFinished(() => void webhook.close());
 
-    const startProgram = await clusterPrograms(new URL('job-queue/queue.js', import.meta.url));
+    const startProgram = await clusterPrograms(program);
     const start = (at: number) =>
       startProgram(at, {
         DATA: join(folder, `${at}`),
         WEBHOOK: `http://127.0.0.1:${port}/${at}`,
-        LEASE_MS: '3000',
-        NODE_OPTIONS: process.getBuiltinModule?.('node:sqlite') ? '' : `--import=${STAND_IN}`,
       });
     const workers = [await start(0)];
     const readiness = async () => (await fetch(`${workers[0]?.url}/ready`)).status;
@@ -107,3 +107,51 @@ test.runIf(hasSignals)(
     for (const worker of workers) expect(await worker.end('SIGTERM')).toEqual([0, null]);
   },
 );
+
+test('a job that is sent again runs if it was half stored or has failed, and otherwise not', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'job-queue-'));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const bodies: string[] = [];
+  let status = 503;
+  const webhook = createServer(async (request, response) => {
+    bodies.push((await request.toArray()).join(''));
+    response.writeHead(status).end('sent');
+  });
+  const port = await freePort();
+  await once(webhook.listen(port, '127.0.0.1'), 'listening');
+  onTestFinished(() => void webhook.close());
+  const [name, secret] = [randomUUID(), randomUUID()];
+  const common = { CLUSTER_NAME: name, CLUSTER_SECRET: secret, ATTEMPTS: '1' };
+  const startProgram = await clusterPrograms(program);
+  const start = (at: number) =>
+    startProgram(at, {
+      DATA: join(folder, `${at}`),
+      WEBHOOK: `http://127.0.0.1:${port}`,
+      ...common,
+    });
+  const [{ url }] = await Promise.all([start(0), start(1), start(2)]);
+  const get = async (path: string) => (await fetch(url + path)).json();
+  const put = async (id: string, body: string) =>
+    (await fetch(`${url}/jobs/${id}`, { method: 'PUT', body })).status;
+  await expect.poll(() => get('/jobs')).toEqual([]);
+
+  expect(await put('a', 'first')).toBe(201);
+  const failed = [{ id: 'a', error: 'the webhook answered 503' }];
+  await expect.poll(() => get('/failed')).toMatchObject(failed);
+  status = 200;
+  expect(await put('a', 'second')).toBe(200);
+  const done = (id: string) => ({ id, attempts: 1, result: 'sent' });
+  await expect.poll(() => get('/jobs')).toEqual([done('a')]);
+
+  // A fourth member leaves the map as a process does that dies between its two writes.
+  const { voters: peers } = (await get('/status')) as StoreStatus;
+  const cluster = await startCluster({ name, secret, peers, port: 0 });
+  onTestFinished(() => cluster.close());
+  const store = await cluster.openStore({ directory: join(folder, 'test'), expect: 3 });
+  await store.map('jobs').set('b', { body: 'half', result: null }, { timeoutMs: 60_000 });
+  expect([await put('b', 'half'), await put('a', 'third')]).toEqual([200, 200]);
+  const none = { waiting: 0, running: 0, failed: 0 };
+  await expect.poll(() => store.queue('posts').counts()).toEqual(none);
+  expect(await get('/jobs?after=a')).toEqual([done('b')]);
+  expect(bodies).toEqual(['"first"', '"first"', '"half"']);
+});

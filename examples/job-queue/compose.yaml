@@ -3,7 +3,7 @@
 x-worker: &worker
   build: .
   restart: unless-stopped
-  # A running job may take 30 s, and `close` 45 s.
+  # `close` gives a running job 30 s, and may take 45 s more.
   stop_grace_period: 90s
   environment:
     CLUSTER_NAME: ${CLUSTER_NAME:-jobs}

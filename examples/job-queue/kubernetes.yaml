@@ -50,7 +50,7 @@ spec:
     metadata:
       labels: { app: jobs }
     spec:
-      # `preStop` and a running job may take 30 s each, and `close` follows them.
+      # `preStop` and a running job may take 30 s each, and the rest of `close` follows them.
       terminationGracePeriodSeconds: 120
       automountServiceAccountToken: false
       affinity:
