@@ -1,7 +1,7 @@
 import { createServer } from 'node:http';
 import { startCluster } from '@konsul/cluster'; // cluster
+import { clusterAdapter } from '@konsul/cluster/socket.io'; // cluster
 import { Server } from 'socket.io';
-import { clusterAdapter } from './adapter.js';
 
 const { CLUSTER_NAME: name = 'chat', CLUSTER_PORT: port, CLUSTER_SECRET, PEERS } = process.env; // cluster
 const { HOST = '127.0.0.1', PORT } = process.env;
