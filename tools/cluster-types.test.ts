@@ -1,13 +1,26 @@
 // The type checker runs these tests of the types of @konsul/cluster; their functions are never called.
+import type { FastifySessionOptions } from '@fastify/session';
 import {
   type Cluster,
   type Group,
   type MemoryMachine,
+  type Queue,
+  type Store,
+  type StoreMap,
   sqliteMachine,
   type Topic,
 } from '@konsul/cluster';
+import { keyvStore } from '@konsul/cluster/keyv';
+import { rateLimitStore } from '@konsul/cluster/rate-limit';
+import { sessionStore } from '@konsul/cluster/session';
+import { clusterAdapter } from '@konsul/cluster/socket.io';
 import type { ReceivedBody, SentBody } from '@konsul/rpc';
 import type { StandardSchema } from '@konsul/runtime';
+import type { Options as RateLimitOptions } from 'express-rate-limit';
+import type session from 'express-session';
+import type { KeyvOptions as Keyv5Options } from 'keyv';
+import type { KeyvOptions as Keyv6Options } from 'keyv-6';
+import type { ServerOptions } from 'socket.io';
 import { expectTypeOf, test } from 'vitest';
 import { z } from 'zod';
 
@@ -85,4 +98,70 @@ test('programs of release 0.4 compile, also generic and untyped ones', () => {
       machine: { ...state, apply: () => 1 },
     });
   expectTypeOf(explicit).returns.resolves.toEqualTypeOf<Group<unknown, number>>();
+});
+
+const user = z.object({ name: z.string(), plan: z.string().default('free') });
+type Written = z.input<typeof user>;
+type Read = z.output<typeof user>;
+
+test('a schema or a type gives a map its values', () => {
+  const maps = (store: Store) =>
+    [store.map('a', user), store.map<Date>('b'), store.map('c')] as const;
+  expectTypeOf(maps).returns.toEqualTypeOf<
+    readonly [StoreMap<Written, Read>, StoreMap<Date>, StoreMap<unknown>]
+  >();
+
+  const use = async (store: Store) => {
+    const users = store.map('users', user);
+    await users.set('ann', { name: 'Ann' });
+    // @ts-expect-error: the name is missing
+    await users.set('ann', { plan: 'paid' });
+    // @ts-expect-error: the name is no number
+    await users.update('ann', () => ({ name: 1 }));
+    users.watch((_, value) => expectTypeOf(value).toEqualTypeOf<Read | undefined>());
+    return [await users.get('ann'), users.peek('ann'), await users.list()] as const;
+  };
+  expectTypeOf(use).returns.resolves.toEqualTypeOf<
+    readonly [Read | undefined, Read | undefined, [key: string, value: Read][]]
+  >();
+});
+
+test('a schema or a type gives a queue its jobs', () => {
+  const use = async (store: Store) => {
+    const queue = store.queue('mails', user);
+    await queue.add({ name: 'Ann' });
+    // @ts-expect-error: the name is missing
+    await queue.add({});
+    queue.work((data) => expectTypeOf(data).toEqualTypeOf<Read>());
+    return [queue, store.queue<Date>('dates')] as const;
+  };
+  expectTypeOf(use).returns.resolves.toEqualTypeOf<readonly [Queue<Written, Read>, Queue<Date>]>();
+});
+
+test('a transaction has the types of its maps, and gives its result as a lock does', () => {
+  const transfer = (store: Store) => {
+    const [users, balances] = [store.map('users', user), store.map<number>('balances')];
+    return store.transaction(async (tx) => {
+      expectTypeOf(tx.get(users, 'ann')).toEqualTypeOf<Written | undefined>();
+      tx.set(users, 'ann', { name: 'Ann' });
+      // @ts-expect-error: a balance is no text
+      tx.set(balances, 'ann', 'ten');
+      return tx.get(balances, 'ann') ?? 0;
+    });
+  };
+  expectTypeOf(transfer).returns.toEqualTypeOf<Promise<number>>();
+  const locked = (store: Store) => store.lock('a', async (_, fencingToken) => fencingToken);
+  expectTypeOf(locked).returns.toEqualTypeOf<Promise<number>>();
+});
+
+test("each adapter fits its framework's option without a cast", () => {
+  const options = (cluster: Cluster, store: Store, Base: typeof session.Store) => [
+    { secret: '', store: sessionStore(store, { Store: Base }) } satisfies session.SessionOptions,
+    { secret: '', store: sessionStore(store) } satisfies FastifySessionOptions,
+    { store: keyvStore(store) } satisfies Keyv5Options,
+    { store: keyvStore(store) } satisfies Keyv6Options,
+    { store: rateLimitStore(store) } satisfies Partial<RateLimitOptions>,
+    { adapter: clusterAdapter(cluster) } satisfies Partial<ServerOptions>,
+  ];
+  expectTypeOf(options).toBeFunction();
 });
