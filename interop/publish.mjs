@@ -24,8 +24,8 @@ const WORKFLOW = {
   // Else npm would ask GitHub for an identity token when the nightly job runs this test.
   GITHUB_ACTIONS: '',
 };
-/** The other packages that the guides install. */
-const OTHERS = ['zod', 'fast-check', 'typescript', '@types/node'];
+/** The other packages that the guides install, and the peer without which one entry point cannot load. */
+const OTHERS = ['zod', 'fast-check', 'typescript', '@types/node', 'socket.io-adapter'];
 
 /**
  * For each package manager, its settings and its command. The scope `@konsul` comes from `local`,
@@ -115,7 +115,8 @@ async function install(manager, project) {
   for (const [name, text] of Object.entries(files)) writeFileSync(join(project, name), text);
   const own = JSON.parse(readFileSync(`${root}package.json`, 'utf8'));
   const others = OTHERS.map(
-    (name) => `${name}@${own.dependencies[name] ?? own.devDependencies[name]}`,
+    (name) =>
+      `${name}@${own.dependencies[name] ?? own.devDependencies[name] ?? own.peerDependencies[name]}`,
   );
   await run([...command, ...manifests.map(({ name }) => name), ...others], project);
 }

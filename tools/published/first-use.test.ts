@@ -1,10 +1,13 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { transformSync } from 'esbuild';
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import { publishedPackageNames, readText, rootDirectory } from '../checkout.js';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { freePort } from '../../test-support/free-port.js';
+import { publishedPackageNames, readManifest, readText, rootDirectory } from '../checkout.js';
 
 /** One example for each package. */
 const EXAMPLES = [
@@ -32,7 +35,10 @@ function run(command: string, args: readonly string[], cwd = folder): string {
 beforeAll(() => {
   const installing = ['run', 'install-into', '--', folder, ...publishedPackageNames()];
   run('npm', installing, rootDirectory);
-  run('npm', ['install', '--no-audit', '--no-fund', '--ignore-scripts', `${NEWER_NODE}@24.21.0`]);
+  const peer = `socket.io-adapter@${readManifest('examples').dependencies?.['socket.io-adapter']}`;
+  const others = [`${NEWER_NODE}@24.21.0`, peer];
+  run('npm', ['install', '--no-audit', '--no-fund', '--ignore-scripts', ...others]);
+  writeFileSync(join(folder, 'store-member.mjs'), readText('tools/published/store-member.mjs'));
   for (const name of EXAMPLES) {
     const { code } = transformSync(readText(`examples/${name}.ts`), { loader: 'ts' });
     writeFileSync(join(folder, `${name}.mjs`), code);
@@ -41,11 +47,39 @@ beforeAll(() => {
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-test.each([
+const NODES = [
   ['this Node', process.execPath],
   ['Node 24', join(folder, 'node_modules', NEWER_NODE, 'bin', 'node')],
-])('from an empty folder, every package does what its example shows on %s', (_, node) => {
-  for (const name of EXAMPLES) run(node, [`${name}.mjs`]);
-  const program = join(folder, 'node_modules', '@konsul', 'agent', 'bin', 'konsul.mjs');
-  expect(run(node, [program, 'version'])).toMatch(/^Konsul v\d/);
+] as const;
+
+test.each(NODES)(
+  'from an empty folder, every package does what its example shows on %s',
+  (_, node) => {
+    for (const name of EXAMPLES) run(node, [`${name}.mjs`]);
+    const program = join(folder, 'node_modules', '@konsul', 'agent', 'bin', 'konsul.mjs');
+    expect(run(node, [program, 'version'])).toMatch(/^Konsul v\d/);
+  },
+);
+
+test.each(NODES)('three processes share the store and its adapters on %s', async (_, node) => {
+  const ports = [await freePort(), await freePort(), await freePort()];
+  const peers = ports.map((port) => `127.0.0.1:${port}`);
+  const common = { name: randomUUID(), secret: randomUUID(), peers };
+  const members = ['a', 'b', 'c'].map((own, at) => {
+    const member = { own, port: ports[at], directory: join(folder, common.name, own), ...common };
+    const child = spawn(node, ['store-member.mjs'], {
+      cwd: folder,
+      env: { MEMBER: JSON.stringify(member) },
+      stdio: ['ignore', 'pipe', 'inherit'],
+    });
+    onTestFinished(() => void child.kill('SIGKILL'));
+    return { child, exit: once(child, 'exit') };
+  });
+  await Promise.all(
+    members.map(async ({ child, exit }) => {
+      expect(String(await Promise.race([once(child.stdout, 'data'), exit]))).toBe('checked\n');
+    }),
+  );
+  for (const { child } of members) child.kill('SIGTERM');
+  for (const { exit } of members) expect(await exit).toEqual([0, null]);
 });

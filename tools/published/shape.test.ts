@@ -15,6 +15,11 @@ function run(command: string, args: readonly string[], cwd: string): string {
   return execFileSync(command, args, { cwd, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] });
 }
 
+function install(...packages: string[]): void {
+  const flags = ['--prefer-offline', '--no-audit', '--no-fund', '--ignore-scripts'];
+  run('npm', ['install', ...flags, ...packages], scratch);
+}
+
 /** Every import specifier that a package offers, except package.json. */
 function specifiers(name: string): string[] {
   return Object.keys(readManifest(`packages/${name}`).exports ?? {})
@@ -31,11 +36,7 @@ beforeAll(() => {
     names.map((name) => [`@konsul/${name}`, `file:${tarballs.get(name)}`]),
   );
   writeFileSync(join(scratch, 'package.json'), JSON.stringify({ private: true, dependencies }));
-  run(
-    'npm',
-    ['install', '--prefer-offline', '--no-audit', '--no-fund', '--ignore-scripts'],
-    scratch,
-  );
+  install();
 });
 
 afterAll(() => {
@@ -52,18 +53,19 @@ test.each(names)('the types of %s resolve in every module mode', (name) => {
   run(attw, [tarballs.get(name) ?? '', '--profile', 'node16'], scratch);
 });
 
-test('every entry point of every tarball loads by import and by require', () => {
-  const all = names.flatMap(specifiers);
-  writeFileSync(
-    join(scratch, 'load.mjs'),
-    `for (const name of ${JSON.stringify(all)}) await import(name);`,
-  );
-  writeFileSync(
-    join(scratch, 'load.cjs'),
-    `for (const name of ${JSON.stringify(all)}) require(name);`,
-  );
-  run(process.execPath, ['load.mjs'], scratch);
-  run(process.execPath, ['load.cjs'], scratch);
+test('every entry point loads by import and by require, and only one needs its optional peer', () => {
+  const loaders = { 'load.mjs': 'await import', 'load.cjs': 'require' };
+  const load = (file: string, entries: readonly string[]) =>
+    run(process.execPath, [file, ...entries], scratch);
+  const adapter = '@konsul/cluster/socket.io';
+  const others = names.flatMap(specifiers).filter((entry) => entry !== adapter);
+  for (const [file, call] of Object.entries(loaders)) {
+    writeFileSync(join(scratch, file), `for (const name of process.argv.slice(2)) ${call}(name);`);
+    load(file, others);
+    expect(() => load(file, [adapter])).toThrow(/Cannot find \w+ 'socket.io-adapter'/);
+  }
+  install(`socket.io-adapter@${readManifest('examples').dependencies?.['socket.io-adapter']}`);
+  for (const file of Object.keys(loaders)) load(file, [adapter]);
 });
 
 test('the tarball of the cluster installs its command', () => {

@@ -14,7 +14,14 @@ const PROGRAM = `import { createSerf } from 'konsul/serf';
 import { createRequire } from 'node:module';
 const testing = createRequire(import.meta.url)('konsul/raft/testing');
 const { startAgent } = await import('konsul/agent');
-console.log(typeof createSerf, typeof startAgent, Object.keys(testing).length > 0);
+const { startPrivateCluster } = await import('konsul/cluster');
+const { keyvStore } = await import('konsul/cluster/keyv');
+const cluster = await startPrivateCluster();
+const store = await cluster.openStore({ directory: 'data', expect: 1 });
+store.schedule('daily', '0 0 * * *', () => undefined);
+const isStored = await keyvStore(store).set('key', 'value');
+await cluster.close();
+console.log(typeof createSerf, typeof startAgent, Object.keys(testing).length > 0, isStored);
 `;
 
 function run(command: string, args: readonly string[], cwd: string): string {
@@ -48,7 +55,7 @@ test('has the dependencies of all packages, and no others', () => {
 test('can be installed by npm', () => {
   const folder = project('npm');
   run('npm', ['install', ...quiet, tarball], folder);
-  expect(run(process.execPath, ['program.js'], folder)).toBe('function function true\n');
+  expect(run(process.execPath, ['program.js'], folder)).toBe('function function true true\n');
   expect(run('npx', ['--no-install', 'konsul', 'version'], folder)).toMatch(/^Konsul v\d/);
   expect(run('npx', ['--no-install', 'konsul-cluster', 'help'], folder)).toContain('backup');
 });
@@ -63,7 +70,7 @@ test.each(['pnp', 'node-modules'])('can be installed by Yarn 4 with %s', (linker
   const yarn = join(scratch, 'yarn/node_modules', YARN, 'bin/yarn.js');
   run(process.execPath, [yarn, 'add', tarball], folder);
   const said = run(process.execPath, [yarn, 'node', 'program.js'], folder);
-  expect(said).toBe('function function true\n');
+  expect(said).toBe('function function true true\n');
   expect(run(process.execPath, [yarn, 'konsul', 'version'], folder)).toMatch(/^Konsul v\d/);
 });
 
