@@ -1,6 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { FAILED, member, plainMember } from '../../test/views.js';
-import { abandonValue, chooseGroup, rivalProblem, showsGroup, withoutAbandoned } from './founding.js';
+import {
+  abandonValue,
+  chooseGroup,
+  rivalProblem,
+  showsGroup,
+  withoutAbandoned,
+} from './founding.js';
 
 const inGroup = (ids, group, stage, more?) =>
   [...ids].map((id) => member(id, { group, stage, ...more }));

@@ -2,8 +2,9 @@
 
 import { EventEmitter } from 'node:events';
 import { type OptionRules, option } from '@konsul/runtime';
-import { checkArgument, checked } from '../options.js';
+import { checked } from '../options.js';
 import { spaceOf } from '../store/core/keys.js';
+import { checkStore } from '../store/limits.js';
 import type { Store, StoreMap } from '../store/store.js';
 
 const PAGE_LENGTH = 200;
@@ -99,6 +100,6 @@ export class KeyvStore extends EventEmitter {
  * ```
  */
 export function keyvStore(store: Store, options?: KeyvStoreOptions): KeyvStore {
-  checkArgument('store', store, option.methods<Store>('map'));
+  checkStore(store);
   return new KeyvStore(store.map(checked(options, RULES).name ?? 'keyv'));
 }

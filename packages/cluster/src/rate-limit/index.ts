@@ -1,7 +1,8 @@
 // The counters of express-rate-limit in the store.
 
 import { type OptionRules, option, systemClock } from '@konsul/runtime';
-import { checkArgument, checked } from '../options.js';
+import { checked } from '../options.js';
+import { checkStore } from '../store/limits.js';
 import type { Store } from '../store/store.js';
 
 /** The options of {@link rateLimitStore}. */
@@ -41,21 +42,15 @@ const RULES: OptionRules<RateLimitStoreOptions> = { required: {}, optional: { na
  * ```
  */
 export function rateLimitStore(store: Store, options?: RateLimitStoreOptions): RateLimitStore {
-  checkArgument('store', store, option.methods<Store>('map'));
+  checkStore(store);
   const { name = 'limits' } = checked(options, RULES);
   const counts = store.map<number>(name);
   let windowMs = 60_000;
   const keyOf = (key: string): string => `${windowMs} ${key}`;
-  /** The expiry is read beside the count, so it may be older than a window that has just begun. */
-  const hitsOf = async (
-    key: string,
-    count: Promise<number | undefined>,
-    firstHits?: number,
-  ): Promise<Hits> => {
-    const [totalHits = 0, leftMs] = await Promise.all([count, counts.ttl(keyOf(key))]);
-    const resetMs = totalHits === firstHits ? windowMs : (leftMs ?? windowMs);
-    return { totalHits, resetTime: new Date(systemClock.wallMs() + resetMs) };
-  };
+  const hitsOf = (totalHits: number, leftMs = 0): Hits => ({
+    totalHits,
+    resetTime: new Date(systemClock.wallMs() + leftMs),
+  });
   const limits: RateLimitStore = {
     prefix: name,
     init(settings) {
@@ -63,10 +58,13 @@ export function rateLimitStore(store: Store, options?: RateLimitStoreOptions): R
       limits.prefix = `${name} ${windowMs} `;
     },
     async get(key) {
-      const hits = await hitsOf(key, counts.get(keyOf(key)));
-      return hits.totalHits > 0 ? hits : undefined;
+      const [count, leftMs] = await Promise.all([counts.get(keyOf(key)), counts.ttl(keyOf(key))]);
+      return count === undefined ? undefined : hitsOf(count, leftMs);
     },
-    increment: (key) => hitsOf(key, counts.increment(keyOf(key), { ttlMs: windowMs }), 1),
+    async increment(key) {
+      const count = await counts.increment(keyOf(key), { ttlMs: windowMs });
+      return hitsOf(count, count === 1 ? windowMs : await counts.ttl(keyOf(key)));
+    },
     async decrement(key) {
       // A count of -1 would give a free request, and with 0 a count of 1 would begin no window.
       await counts.update(keyOf(key), (count = 0) => (count > 1 ? count - 1 : undefined));

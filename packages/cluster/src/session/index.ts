@@ -3,7 +3,8 @@
 import { EventEmitter } from 'node:events';
 import { type OptionRules, option, systemClock } from '@konsul/runtime';
 import { refuseOption } from '../errors.js';
-import { checkArgument, checked } from '../options.js';
+import { checked } from '../options.js';
+import { checkStore } from '../store/limits.js';
 import type { Store, StoreMap } from '../store/store.js';
 
 const DAY_MS = 86_400_000;
@@ -51,7 +52,14 @@ interface Stored {
 
 const RULES: OptionRules<SessionStoreOptions> = {
   required: {},
-  optional: { Store: option.callback, name: option.text, ttlMs: option.number(1, 3_650 * DAY_MS) },
+  optional: {
+    Store: option.rule(
+      'the class session.Store',
+      (value) => typeof Object(value).prototype?.on === 'function',
+    ),
+    name: option.text,
+    ttlMs: option.number(1, 3_650 * DAY_MS),
+  },
 };
 
 /** express-session sets `generate` at its start, so the missing option shows there, not at a request. */
@@ -73,7 +81,7 @@ export function sessionStore<Base extends object = object>(
   store: Store,
   options?: SessionStoreOptions<Base>,
 ): Base & SessionStore {
-  checkArgument('store', store, option.methods<Store>('map', 'transaction'));
+  checkStore(store);
   const given = checked<SessionStoreOptions>(options, RULES);
   const { Store: Base = WithoutBase, name = 'sessions', ttlMs = DAY_MS } = given;
   const sessions = new Sessions(store, name, ttlMs);

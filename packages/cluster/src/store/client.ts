@@ -142,7 +142,8 @@ export class StoreClient {
   numberOf(outcome: Outcome): number {
     if (typeof outcome === 'number') return outcome;
     if (outcome.refusal !== 'full') {
-      const detail = 'increment needs a key that holds a number, and a sum below 2 ** 53';
+      const detail =
+        "increment needs a key that holds a number, not a text such as '5', and a sum below 2 ** 53";
       throw new ClusterError('INVALID_VALUE', detail);
     }
     this.host.metrics.increment('cluster.group.refusedWrites');

@@ -12,6 +12,7 @@ import type {
   MapWatchOptions,
   ScheduleOptions,
   SetOptions,
+  Store,
   StoreOptions,
   WorkOptions,
 } from './store.js';
@@ -84,7 +85,10 @@ export const ADD_RULES: OptionRules<AddOptions> = {
   required: {},
   // A delay is often a date less the present time, which may have passed.
   optional: {
-    delayMs: option.number(-DURATION_MS_MAX, DURATION_MS_MAX),
+    delayMs: option.rule(
+      'a number of milliseconds, below a hundred years',
+      (value) => typeof value === 'number' && value <= DURATION_MS_MAX,
+    ),
     id: option.anything,
     ...WAIT,
   },
@@ -122,4 +126,10 @@ export function checkedKey(
   if (key.length <= lengthMax) return key;
   const limit = `the limit is ${lengthMax}. Use a hash of it`;
   throw new ClusterError('TOO_LARGE', `the ${subject} has ${key.length} characters; ${limit}`);
+}
+
+/** Checks the first argument of an adapter. */
+export function checkStore(store: unknown): void {
+  if (store instanceof Promise) refuseOption('store is a promise; await cluster.openStore');
+  checkArgument('store', store, option.methods<Store>('map', 'transaction'));
 }

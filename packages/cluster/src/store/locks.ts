@@ -1,4 +1,4 @@
-import { Cancellation, option } from '@konsul/runtime';
+import { Cancellation, describeValue, option } from '@konsul/runtime';
 import { ClusterError, closedError, isClusterError, reasonOf } from '../errors.js';
 import { abortOn, sleep } from '../node/waiting.js';
 import { checkArgument, checked } from '../options.js';
@@ -17,6 +17,8 @@ import type { StoreStorage } from './store-storage.js';
 const RETRY_MS = 100;
 
 interface Request {
+  /** Names the lock in messages. */
+  readonly title: string;
   readonly lock: string;
   readonly ifFree: boolean;
   readonly deadline: Deadline;
@@ -47,7 +49,13 @@ export class Locks {
     const lock = spaceOf(checkedKey(name, 'name of the lock'));
     checkArgument('work', work, option.callback);
     const given = checked(options, LOCK_RULES);
-    const request = { lock, ifFree: given.ifFree === true, deadline: this.#client.deadline(given) };
+    const title = `the lock ${describeValue(name)}`;
+    const request = {
+      title,
+      lock,
+      ifFree: given.ifFree === true,
+      deadline: this.#client.deadline(given),
+    };
     return this.#work.track(async (): Promise<Awaited<Result>> => {
       for (;;) {
         const lease = this.#work.lease();
@@ -58,14 +66,14 @@ export class Locks {
         } finally {
           release();
         }
-        await this.#pause(lease, request.deadline);
+        await this.#pause(lease, request);
       }
     });
   }
 
   /** @returns undefined if the lease is lost, or the wait is over. */
   async #acquire(lease: Lease, request: Request): Promise<number | undefined> {
-    const { lock, ifFree, deadline } = request;
+    const { title, lock, ifFree, deadline } = request;
     if (deadline.signal?.aborted === true) return undefined;
     const wake = new Cancellation();
     const stopListening = abortOn(wake, [lease.lost, deadline.signal]);
@@ -77,7 +85,7 @@ export class Locks {
     try {
       const token = (await Promise.race([joining, woken]))?.outcome;
       if (typeof token === 'object')
-        throw new ClusterError('LOCKED', 'another caller holds the lock');
+        throw new ClusterError('LOCKED', `another caller holds ${title}`);
       if (token !== undefined) {
         await this.#awaitTurn(lock, token, wake, woken);
         if (this.#holderOf(lock) === lockKey(lock, token) && !lease.isLost()) return token;
@@ -131,13 +139,15 @@ export class Locks {
   }
 
   /** @throws ClusterError unless the call may try again. */
-  async #pause(lease: Lease, deadline: Deadline): Promise<void> {
+  async #pause(lease: Lease, { title, deadline }: Request): Promise<void> {
     const client = this.#client;
     if (this.#work.ended.aborted) throw closedError();
     const { cause } = (lease.lost.reason ?? {}) as ErrorOptions;
     if (isClusterError(cause, 'STOPPED')) throw new ClusterError('STOPPED', cause.detail);
-    const reason = lease.isLost() ? reasonOf(lease.lost.reason) : 'another caller holds it';
-    const check = (): void => deadline.check('the lock is not free', client.problem() ?? reason);
+    const reason = lease.isLost()
+      ? reasonOf(lease.lost.reason)
+      : 'another caller holds it, or this one, which cannot take it twice';
+    const check = (): void => deadline.check(`${title} is not free`, client.problem() ?? reason);
     check();
     await sleep(client.host.clock, Math.min(RETRY_MS, deadline.leftMs), deadline.signal);
     check();

@@ -7,7 +7,7 @@ import { type Attempt, encodeForMap, type MapSpace, ttlOf } from './attempt.js';
 import type { StoreClient } from './client.js';
 import { TABLES } from './core/keys.js';
 import { KEEP_EXPIRY, type MapOperation, NO_EXPIRY } from './core/map-operations.js';
-import { living } from './core/rows.js';
+import { living, type Row } from './core/rows.js';
 import {
   CLEAR_RULES,
   checkedKey,
@@ -28,12 +28,16 @@ import type { Watches } from './watches.js';
 /** The keys that one command of `clear` deletes. The longest ones fit into it. */
 const CLEARED_COUNT = 150;
 
+type KeyOperation = Exclude<MapOperation, { readonly 0: 'commit' }>;
+
 /** Makes the maps of a store, and runs transactions over them. */
 export class Maps {
   readonly #client: StoreClient;
   readonly #watches: Watches;
   readonly #nesting = new Nesting();
   readonly #updates: Updates;
+  /** The last `set`, `delete` or `increment` of each key that has no answer yet. */
+  readonly #openWrites = new Map<string, Promise<unknown>>();
   readonly #spaces = new WeakMap<object, MapSpace>();
 
   constructor(client: StoreClient, watches: Watches) {
@@ -78,13 +82,13 @@ export class Maps {
     const { space, values } = map;
     return {
       get: async (key, options) => {
-        const row = await client.readRow(space + checkedKey(key), checked(options, WAIT_RULES));
+        const row = await this.#read(space + checkedKey(key), checked(options, WAIT_RULES));
         return values.output(row?.value);
       },
       peek: (key) =>
         values.output(living(copy.state.rows.get(space + checkedKey(key)), copy.nowMs())?.value),
       ttl: async (key, options) => {
-        const row = await client.readRow(space + checkedKey(key), checked(options, WAIT_RULES));
+        const row = await this.#read(space + checkedKey(key), checked(options, WAIT_RULES));
         return row && Math.max(0, (row.endsAt ?? Infinity) - copy.nowMs());
       },
       list: async (options) =>
@@ -119,7 +123,10 @@ export class Maps {
         checkArgument('change', change, option.callback);
         const given = checked(options, UPDATE_RULES);
         const update = { map, change, ttlMs: ttlOf(given.ttlMs, KEEP_EXPIRY) };
-        return this.#updates.run(this.#target(map, key), update, given) as never;
+        const target = this.#target(map, key);
+        const run = (limits: WaitOptions): Promise<unknown> =>
+          this.#updates.run(target, update, limits);
+        return this.#afterOwnWrite(target, given, run) as never;
       },
       clear: async (options) => this.#clear(map, checked(options, CLEAR_RULES)),
     };
@@ -129,6 +136,22 @@ export class Maps {
     const target = space + checkedKey(key);
     checkWrite(target, this.#nesting.attempts());
     return target;
+  }
+
+  #read(key: string, options: WaitOptions): Promise<Row | undefined> {
+    return this.#afterOwnWrite(key, options, (limits) => this.#client.readRow(key, limits));
+  }
+
+  /** Programs that come from Redis do not await every write, since its connection keeps their order. */
+  #afterOwnWrite<Result>(
+    key: string,
+    options: WaitOptions,
+    call: (options: WaitOptions) => Promise<Result>,
+  ): Promise<Result> {
+    const write = this.#openWrites.get(key);
+    if (write === undefined) return call(options);
+    const deadline = this.#client.deadline(options);
+    return deadline.awaitEnd(write).then(() => call(deadline.rest));
   }
 
   async #clear(
@@ -168,15 +191,26 @@ export class Maps {
     return this.#updates.run(key, update, options) as Promise<number>;
   }
 
+  async #write(operation: KeyOperation, options: WaitOptions): Promise<number> {
+    const key = operation[2];
+    const writing = this.#send(operation, options);
+    this.#openWrites.set(key, writing);
+    try {
+      return await writing;
+    } finally {
+      if (this.#openWrites.get(key) === writing) this.#openWrites.delete(key);
+    }
+  }
+
   /** Sends a write again while an older transaction has reserved its key. */
-  async #write(first: MapOperation, options: WaitOptions): Promise<number> {
+  async #send(first: KeyOperation, options: WaitOptions): Promise<number> {
     const client = this.#client;
     const deadline = client.deadline(options);
     for (let operation = first; ; ) {
       const { outcome, revision } = await client.sender.send(operation, deadline.rest);
       if (typeof outcome === 'number' || outcome.refusal !== 'conflict')
         return client.numberOf(outcome);
-      operation = [first[0], outcome.ticket, ...first.slice(2)] as unknown as MapOperation;
+      operation = [first[0], outcome.ticket, ...first.slice(2)] as unknown as KeyOperation;
       await client.giveWay(outcome, revision, deadline);
     }
   }

@@ -1,5 +1,5 @@
 import { option } from '@konsul/runtime';
-import { ClusterError, closedError } from '../errors.js';
+import { ClusterError, closedError, refuseOption } from '../errors.js';
 import { randomId } from '../node/host.js';
 import { checkArgument, checked, schemaRule, WAIT_RULES } from '../options.js';
 import type { Schema } from '../schema.js';
@@ -26,6 +26,10 @@ export interface QueueParts {
   readonly jobCountMax: number;
 }
 
+function isUnknownOption(name: string): boolean {
+  return !Object.hasOwn(ADD_RULES.optional, name);
+}
+
 export function openQueue(name: string, schema: Schema, parts: QueueParts): Queue {
   const { client, work, jobCountMax } = parts;
   const { copy, sender, host } = client;
@@ -41,9 +45,11 @@ export function openQueue(name: string, schema: Schema, parts: QueueParts): Queu
     (await sender.send([type, queue, idOf(id)], checked(options, WAIT_RULES))).outcome === 1;
   const methods: Queue = {
     async add(data, options) {
+      if (typeof data === 'string' && Object.keys(options ?? {}).some(isUnknownOption))
+        refuseOption('add takes the data of a job, and then delayMs or id; a job has no name');
       const given = checked(options, ADD_RULES);
       // An empty id is mostly an unset value, and would make all such jobs one.
-      if (given.id === '') throw new ClusterError('INVALID_CONFIG', 'the id of the job is empty');
+      if (given.id === '') refuseOption('the id of the job is empty');
       const id = given.id === undefined ? randomId(host.rng) + randomId(host.rng) : idOf(given.id);
       const delayMs = Math.max(0, Math.ceil(given.delayMs ?? 0));
       const add = ['add', queue, id, values.encode(data), delayMs, jobCountMax] as const;

@@ -32,7 +32,7 @@ test('the last tick of many years is found in few steps', () => {
 test.each([
   ['0 3 * *', undefined, 'is unusable'],
   ['0 3 30 2 *', undefined, 'no tick in the future'],
-  ['0 3 * * *', 'Mars/Olympus', 'in Mars/Olympus is unusable'],
+  ['0 3 * * *', 'Mars/Olympus', 'timeZone must be a name such as'],
   ['5m', undefined, 'is unusable'],
   [5, undefined, 'milliseconds from 100 on'],
   [1_000, 'UTC', 'no effect on an interval'],

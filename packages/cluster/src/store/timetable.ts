@@ -28,6 +28,13 @@ export function timetableOf(when: unknown, timeZone: string | undefined, nowMs: 
 
 function cronTimetable(expression: string, timezone: string, nowMs: number): Timetable {
   const rule = `${expression} ${timezone}`;
+  try {
+    new Intl.DateTimeFormat('en', { timeZone: timezone });
+  } catch {
+    refuseOption(
+      `timeZone must be a name such as Europe/Berlin; it is ${JSON.stringify(timezone)}`,
+    );
+  }
   let reason = 'it has no tick in the future';
   try {
     const cron = new Cron(expression, { timezone });

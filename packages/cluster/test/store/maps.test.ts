@@ -186,6 +186,7 @@ test('mistakes and broken limits are refused with their cause, and change nothin
     [() => a.set(undefined, 1), 'INVALID_CONFIG', 'it is of type undefined'],
     [() => a.set('k', 1, { ttlMs: 0 }), 'INVALID_CONFIG', 'ttlMs'],
     [() => a.set('k', 1, { ttl: 5 }), 'INVALID_CONFIG', 'ttlMs'],
+    [() => store.queue('q').add('welcome', { to: 'ann' }), 'INVALID_CONFIG', 'has no name'],
     [() => a.increment('k'), 'INVALID_VALUE', 'holds a number'],
     [() => a.update('k', (value) => void value.n++), 'INVALID_VALUE', 'return the new value'],
     [() => a.update('k', () => a.update('k', () => 0)), 'INVALID_CONFIG', 'that it has read'],
@@ -270,4 +271,15 @@ test('a function that never ends, or waits for its own key, holds up no other up
   const error = await sim.failure(() => store.transaction(slow, { timeoutMs: 100 }));
   await sim.sleep(500);
   expect([error.code, error.mayHaveRun, a.peek('late')]).toEqual(['TIMEOUT', false, undefined]);
+});
+
+test('a read or an update sees the writes of its process that nobody has awaited', async () => {
+  const { sim, a } = await withMaps();
+  await sim.run(async () => {
+    void a.set('k', 1);
+    void a.increment('k');
+    expect(await a.get('k')).toBe(2);
+    void a.delete('k');
+    expect(await a.update('k', (value) => value)).toBeUndefined();
+  });
 });

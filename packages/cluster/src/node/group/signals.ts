@@ -16,6 +16,8 @@ export class Signals {
   readonly #faults: FaultLog;
   #state: ServerState = 'no-group';
   #problemSinceMs: number;
+  /** The last reason that was logged for having no group. */
+  #waitReason: string | undefined;
   #stalledSinceMs: number | undefined;
 
   constructor(host: Host) {
@@ -29,12 +31,16 @@ export class Signals {
     const nowMs = clock.nowMs();
     const hasEntered = this.#state === 'no-group' && state !== 'no-group';
     if (this.#state === 'serving' || hasEntered) this.#problemSinceMs = nowMs;
+    // The steps of a founding that has been waited for are short, and need no lines of their own.
+    if (state === 'no-group' && this.#waitReason !== undefined && this.#waitReason !== problem)
+      [this.#problemSinceMs, this.#waitReason] = [nowMs, undefined];
     this.#state = state;
     metrics.gauge('cluster.group.works', Number(problem === undefined));
     if (problem === undefined) this.#faults.clear('group', 'the group takes commands');
     else if (state !== 'stopped' && nowMs - this.#problemSinceMs >= LASTING_MS) {
       const isOwn = ['disk-hangs', 'other-history', 'not-added', 'differs'].includes(state);
       const message = isOwn ? 'this member cannot serve' : 'the group takes no commands';
+      if (state === 'no-group') this.#waitReason = problem;
       // The other texts hold advice, which must reach the log when it changes.
       this.#faults.raise('group', state === 'no-leader' ? state : problem, message, { problem });
     }
