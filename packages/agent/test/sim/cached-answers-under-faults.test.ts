@@ -91,3 +91,31 @@ test('a high max-age gets the cached answer in the outage after a long one', asy
     }
   });
 });
+
+test('?cached answers for a datacenter that is down, and follows it when it is back', async () => {
+  await inFederation({ clientCount: 1 }, async ({ federation, until }) => {
+    const { world, sleep } = federation;
+    const agents = ['dc2-client1', 'dc2-server1'];
+    const read = (agent: string, control = '') =>
+      federation
+        .agent(agent)
+        .request('GET', `${PATH}&dc=dc1`, { headers: { 'cache-control': control } });
+    for (const agent of agents) await read(agent);
+    world.crash('dc1-server1');
+    await sleep(60_000);
+    for (const agent of agents) {
+      const { status, headers } = await read(agent);
+      expect([status, headers['x-cache']], agent).toEqual([200, 'HIT']);
+      expect(Number(headers['age'])).toBeGreaterThanOrEqual(45);
+      expect((await read(agent, 'max-age=5')).status).toBe(500);
+    }
+    world.restart('dc1-server1');
+    for (const agent of agents) await until(async () => (await read(agent)).headers['age'] === '0');
+
+    world.crash('dc1-server1');
+    await sleep(200_000);
+    for (const agent of agents) expect((await read(agent)).status).toBe(200);
+    await sleep(130_000);
+    for (const agent of agents) expect((await read(agent)).status).toBe(500);
+  });
+});

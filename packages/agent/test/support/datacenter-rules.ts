@@ -12,6 +12,7 @@ export const noRelays: Relays = {
   isExpected: () => false,
   isStopped: () => false,
   wasRelayed: () => false,
+  mayExist: () => false,
   failuresOf: () => [],
   onChanged: () => () => undefined,
   noteCall: () => undefined,

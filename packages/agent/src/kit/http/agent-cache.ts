@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { Cancellation, type Clock } from '@konsul/runtime';
 import type { ReadEndpoint } from '../../request/endpoint.js';
-import { RequestError } from '../../request/request-error.js';
+import { RequestError, type RequestErrorCode } from '../../request/request-error.js';
 import type { ReadAnswer, ReadOptions, Requester } from '../../request/requester.js';
 
 /**
@@ -20,6 +20,16 @@ const DETECTION_MS = 2000;
 const WAIT_MS_MIN = 1000;
 /** The longest time for which a cached answer waits for a server to check its token again. */
 const RECHECK_WAIT_MS = 500;
+/** The pause after a query that has failed by an outage, as those for a lost datacenter do at once. */
+const RETRY_MS = 4000;
+const OUTAGE_CODES: ReadonlySet<RequestErrorCode> = new Set<RequestErrorCode>([
+  'DATACENTER_UNREACHABLE',
+  'NO_LEADER',
+  'NO_SERVERS',
+  'NOT_READY',
+  'RATE_LIMITED',
+  'UNKNOWN_OUTCOME',
+]);
 
 export interface AgentCacheOptions {
   /** The factor for the bounds of the cache. Default 1. */
@@ -244,7 +254,7 @@ export class AgentCache {
         // answered at once. That shows that the answer is current again.
         const answer = await (entry.currentAtMs === undefined
           ? this.#waitForChange(entry)
-          : entry.refresh({ minIndex: 1, waitMs: INTERRUPTED_MS_MAX, signal }));
+          : entry.refresh({ minIndex: 1, waitMs: this.#patienceMs(entry), signal }));
         if (signal.aborted) return;
         if (answer === undefined) continue;
         if (!isInMemory(answer)) return this.#drop(key);
@@ -259,10 +269,28 @@ export class AgentCache {
         if (isDenied(error)) return this.#drop(key);
         // Keep the answer for callers that prefer an old one to none.
         entry.currentAtMs ??= this.#clock.nowMs();
-        entry.isFollowed = false;
-        return;
+        entry.isFollowed = isOutage(error) && this.#patienceMs(entry) > RETRY_MS;
+        if (!entry.isFollowed) return;
+        await this.#pause(signal);
       }
     }
+  }
+
+  /** The time for which the cache still asks for an answer whose servers are away. */
+  #patienceMs(entry: Entry): number {
+    return Math.max(WAIT_MS_MIN, INTERRUPTED_MS_MAX - this.#ageOf(entry));
+  }
+
+  #pause(signal: AbortSignal): Promise<void> {
+    return new Promise((resolve) => {
+      const end = (): void => {
+        cancel();
+        signal.removeEventListener('abort', end);
+        resolve();
+      };
+      const cancel = this.#clock.schedule(this.#clock.nowMs() + RETRY_MS, end);
+      signal.addEventListener('abort', end);
+    });
   }
 
   /** @returns undefined if the query has lost its server. The entry's age counts from then. */
@@ -308,4 +336,8 @@ function isInMemory({ rest, sharedWeight }: ReadAnswer<unknown>): boolean {
 
 function isDenied(error: unknown): boolean {
   return error instanceof RequestError && error.code === 'DENIED';
+}
+
+function isOutage(error: unknown): boolean {
+  return error instanceof RequestError && OUTAGE_CODES.has(error.code);
 }

@@ -34,7 +34,7 @@ export class FarCallMetrics {
   /** Records a finished request. Requests to datacenters that do not exist are not counted. */
   note(call: Call, datacenter: string, startedAtMs: number, error?: unknown): void {
     const { metrics, clock, datacenter: own } = this.#parts;
-    if (error instanceof RequestError && error.code === 'NO_PATH_TO_DATACENTER') return;
+    if (error instanceof RequestError && error.reason === 'NO_PATH_TO_DATACENTER') return;
     const ends = { source_dc: own, target_dc: datacenter };
     metrics.increment('cross_dc.queries_total', 1, { ...ends, service: this.#serviceOf(call) });
     // Do not record the duration of a blocking query: it says nothing about the latency of the

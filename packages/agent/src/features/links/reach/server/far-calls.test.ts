@@ -56,6 +56,7 @@ const known: Relays = {
   isExpected: () => isExpected,
   isStopped: () => isStopped,
   wasRelayed: () => false,
+  mayExist: () => false,
   failuresOf: (datacenter) =>
     datacenter === 'hub2' ? [{ server: 's1.hub2', reason: 'connection refused' }] : [],
   onChanged(listener) {

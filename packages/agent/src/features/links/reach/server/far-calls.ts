@@ -122,7 +122,13 @@ export class FarCalls {
     // Only the datacenter where the call began may use `NO_PATH_TO_DATACENTER`. If a relay returned
     // that code, the sender would take it for a refusal to relay.
     const hasNoLink = isFirst && found[0]?.failure.type === 'no-link';
-    return noRoute(found, hasNoLink && !relays.wasRelayed(datacenter), advice);
+    const reason =
+      hasNoLink && !relays.wasRelayed(datacenter)
+        ? 'NO_PATH_TO_DATACENTER'
+        : 'DATACENTER_UNREACHABLE';
+    // By the code, DNS says that a name does not exist, and resolvers cache that.
+    const code = relays.mayExist(datacenter) ? 'DATACENTER_UNREACHABLE' : reason;
+    return noRoute(found, { code, reason }, advice);
   }
 
   /** @returns the answer, or all routes that failed. Rejects if the call must not be retried. */
@@ -192,12 +198,12 @@ function mayGoOn(error: unknown, isRead: boolean): boolean {
 /** The error for a call that no route can deliver. */
 function noRoute(
   failed: readonly FailedRoute[],
-  isUnknown: boolean,
+  { code, reason }: Pick<RequestError, 'code' | 'reason'>,
   advice: string | undefined,
 ): RequestError {
   const routeFailures = failed.map(({ failure }) => failure);
   const reasons = [
-    ...new Set(routeFailures.map(({ reason }) => reason)),
+    ...new Set(routeFailures.map((failure) => failure.reason)),
     ...(advice ? [advice] : []),
   ];
   const detail = reasons.join('; ');
@@ -205,8 +211,7 @@ function noRoute(
   if (lost !== undefined) {
     return new RequestError('UNKNOWN_OUTCOME', detail, { cause: lost.error, routeFailures });
   }
-  const code = isUnknown ? 'NO_PATH_TO_DATACENTER' : 'DATACENTER_UNREACHABLE';
-  return new RequestError(code, detail, { cause: failed.at(-1)?.error, routeFailures });
+  return new RequestError(code, detail, { cause: failed.at(-1)?.error, reason, routeFailures });
 }
 
 /** Classifies an error of the router or of a call as a type of route failure. */

@@ -1,4 +1,5 @@
 import { REACH_METHOD } from '@konsul/federation-router';
+import { WAN_AREA_ID } from '../../../../cluster/gossip/pools.js';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { dialsWithTls } from '../../../../config/tls-material.js';
@@ -52,6 +53,7 @@ export function reachServer({
     mayRelay,
     isTenant,
     isJoining,
+    mayExist: (datacenter) => mayExist({ context, router, holder }, datacenter),
   });
   const mayLearn = (neighbour: string | undefined, datacenter: string): boolean => {
     if (neighbour === undefined || datacenter === own || datacenter === neighbour) return true;
@@ -106,6 +108,23 @@ export function reachServer({
       reach.stop();
     },
   };
+}
+
+/**
+ * After a restart the router knows only the datacenters that answer. The state and the configuration
+ * name more, and a server that has found no other datacenter in its WAN pool cannot rule out any.
+ */
+function mayExist(
+  { context: { config }, router, holder }: Pick<ServerParts, 'context' | 'router' | 'holder'>,
+  datacenter: string,
+): boolean {
+  const isNamed =
+    datacenter === config.primaryDatacenter ||
+    areaWith(holder.state, datacenter) !== undefined ||
+    membersOf(holder.state).includes(datacenter);
+  if (isNamed) return true;
+  const joinsWan = config.retryJoinWan.length + config.startJoinWan.length > 0;
+  return joinsWan && !router.datacenters().some(({ areaId }) => areaId === WAN_AREA_ID);
 }
 
 /**

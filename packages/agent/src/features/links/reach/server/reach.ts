@@ -25,6 +25,8 @@ export interface ReachParts {
   readonly isTenant?: (datacenter: string) => boolean;
   /** Whether this server is about to join an area with a datacenter. Default: never. */
   readonly isJoining?: (datacenter: string) => boolean;
+  /** See {@link Relays.mayExist}. Default: none may. */
+  readonly mayExist?: (datacenter: string) => boolean;
 }
 
 /** The router's routes through hubs, in the form that the request path and the API need. */
@@ -100,6 +102,10 @@ export class AgentReach implements Relays {
 
   wasRelayed(datacenter: string): boolean {
     return this.#reach.wasRelayed(datacenter);
+  }
+
+  mayExist(datacenter: string): boolean {
+    return this.#parts.mayExist?.(datacenter) === true;
   }
 
   onChanged(listener: () => void): () => void {

@@ -39,6 +39,8 @@ export interface Relays {
    * counts as unreachable instead of unknown: no gossip pool lists its servers as failed.
    */
   wasRelayed(datacenter: string): boolean;
+  /** Whether a datacenter may exist although this server has not heard of it since its start. */
+  mayExist(datacenter: string): boolean;
   /** Whether this server is stopping, and so gets no new routes. */
   isStopped(): boolean;
   /** Why servers of a linked datacenter cannot be called. */
