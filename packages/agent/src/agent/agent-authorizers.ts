@@ -6,6 +6,7 @@ import { awaitingSetup, awaitSetup } from '../control/await-access-setup.js';
 import { RemoteAuthorizer } from '../control/remote-authorizer.js';
 import { aclAuthorizer, isAwaitingTokens } from '../features/access/acl/authorizer.js';
 import { rightsTtlMs } from '../features/access/acl/known-tokens.js';
+import { tokenArrivals } from '../features/access/acl/server/token-arrivals.js';
 import { federationServer } from '../features/global/federation/server/federation-server.js';
 import { withMachineRights } from '../features/operations/machines/rights.js';
 import { isSameSecret } from '../kit/same-secret.js';
@@ -77,9 +78,11 @@ export function serverAuthorizer(
     wallMs: () => clock.wallMs(),
     blocker,
   });
+  const arrivals = server.use(tokenArrivals);
   return {
     ...authorizer,
     awaitSetup: (error) => awaitSetup(error, setup),
+    awaitToken: (secretId) => arrivals.awaitToken(secretId),
     permissionsOf(secretId) {
       const startedAtMs = clock.nowMs();
       const may = authorizer.permissionsOf(secretId);

@@ -24,15 +24,16 @@ export async function awaitSetup(
   }
 }
 
-/** Lets the routes that a server answers without the request path wait for the first tokens. */
+/** Lets the routes that a server answers without the request path wait for the first tokens, and for new ones. */
 export function awaitingSetup(authorizer: Authorizer): AgentAuthorizer {
   return {
     permissionsOf(secret) {
       try {
         return authorizer.permissionsOf(secret);
       } catch (error) {
-        if (authorizer.awaitSetup === undefined) throw error;
-        return authorizer.awaitSetup(error).then(() => authorizer.permissionsOf(secret));
+        const arrival = authorizer.awaitToken?.(secret) ?? authorizer.awaitSetup?.(error);
+        if (arrival === undefined) throw error;
+        return arrival.then(() => authorizer.permissionsOf(secret));
       }
     },
   };

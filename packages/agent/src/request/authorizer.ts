@@ -10,12 +10,19 @@ export interface Authorizer {
    * the datacenter's first tokens. Rejects with the error otherwise.
    */
   awaitSetup?(error: unknown): Promise<void>;
+  /**
+   * Resolves once a token that may be on its way here has arrived, or is not expected any more.
+   * Undefined if there is nothing to wait for.
+   */
+  awaitToken?(token: string): Promise<void> | undefined;
   /** The rights that a token has in another datacenter, by this one's copy of the global data. */
   permissionsIn?(token: string, datacenter: string): AclPermissions;
   /** The token to send to another datacenter; empty for a local token, which is only valid here. */
   tokenAbroad?(token: string): string;
   /** Whether this datacenter knows a token, also an expired one, or still waits for its tokens. */
   mayBeOwn?(token: string): boolean;
+  /** An index since which the rights of a token have not changed. */
+  rightsIndexOf?(token: string): number;
   /**
    * Adds to `watch` everything that the rights of a token depend on. If this method is absent,
    * answers are never cached.

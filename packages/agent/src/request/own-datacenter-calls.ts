@@ -41,6 +41,14 @@ export class OwnDatacenterCalls {
   }
 
   answer(call: Call): Promise<Answer> {
+    const { token, tenant } = call.options;
+    // The wait asks another datacenter, which no call of a tenant may cause.
+    const mayWait = call.endpoint.rule.isOpen !== true && tenant === undefined;
+    const arrival = mayWait ? this.#options.authorizer.awaitToken?.(token) : undefined;
+    return arrival === undefined ? this.#route(call) : arrival.then(() => this.#route(call));
+  }
+
+  #route(call: Call): Promise<Answer> {
     const { role, forwarder } = this.#options;
     if (call.origin !== 'here' || isAboutThisServer(call)) return this.#answer(call);
     if (role.isPeerServing === true) return forwarder.toAnyServer(call);

@@ -1,0 +1,130 @@
+import { timeoutSignal } from '@konsul/runtime';
+import type { ServerModule, ServerParts } from '../../../../cluster/server-module.js';
+import type { TouchedKeys } from '../../../../store/watch-set.js';
+import { aclReplication } from '../../../global/federation/acl-replication.js';
+import { heldIndexOf, otherPrimary } from '../../../global/federation/table.js';
+import { isAwaitingTokens } from '../authorizer.js';
+import { tokensOf } from '../lookup.js';
+import { tokenTable } from '../table.js';
+
+/** The time for the primary's answer, and for the arrival of the writes that it names. */
+const ROUND_MS_MAX = 2000;
+/** The pause between two rounds, which bounds the calls to the primary. */
+const PAUSE_MS = 20;
+/** After a round has failed, unknown tokens are refused at once for this long. */
+const BACKOFF_MS = 5000;
+/** Calls with further unknown tokens are refused at once. */
+const WAITER_COUNT_MAX = 1024;
+
+interface Waiter {
+  readonly secretId: string;
+  readonly resume: () => void;
+}
+
+type Parts = Pick<ServerParts, 'context' | 'holder' | 'requester'>;
+
+/**
+ * Holds a call whose token a secondary does not know, until this server has all global writes that
+ * the primary had made when the call arrived. The calls of one round share one question for the
+ * primary's index, so made-up tokens cost little, and no secret leaves the datacenter.
+ */
+export class TokenArrivals implements ServerModule {
+  readonly #parts: Parts;
+  readonly #waiters = new Set<Waiter>();
+  #isRunning = false;
+  #backoffUntilMs = -Infinity;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  /** Implements `Authorizer.awaitToken`. Never rejects. */
+  awaitToken(secretId: string): Promise<void> | undefined {
+    const { context, holder } = this.#parts;
+    const { datacenter } = context.config;
+    if (secretId === '' || otherPrimary(holder.state, datacenter) === undefined) return undefined;
+    if (this.#isKnown(secretId) || isAwaitingTokens(holder.state, datacenter)) return undefined;
+    const isFull = this.#waiters.size >= WAITER_COUNT_MAX;
+    if (isFull || context.clock.nowMs() < this.#backoffUntilMs) return undefined;
+    return new Promise((resume) => {
+      this.#waiters.add({ secretId, resume });
+      if (!this.#isRunning) void this.#run();
+    });
+  }
+
+  stop(): void {
+    this.#backoffUntilMs = Infinity;
+    this.#resume([...this.#waiters]);
+  }
+
+  async #run(): Promise<void> {
+    const { context, holder } = this.#parts;
+    const { clock } = context;
+    this.#isRunning = true;
+    const stopListening = holder.onChanged((touched) => this.#resumeArrived(touched));
+    while (this.#waiters.size > 0) {
+      // A later call's token may be newer than the primary's answer.
+      const round = [...this.#waiters];
+      if (await this.#catchUp()) {
+        this.#resume(round);
+      } else {
+        this.#backoffUntilMs = Math.max(this.#backoffUntilMs, clock.nowMs() + BACKOFF_MS);
+        this.#resume([...this.#waiters]);
+      }
+      await new Promise<void>((resolve) => clock.schedule(clock.nowMs() + PAUSE_MS, resolve));
+    }
+    stopListening();
+    this.#isRunning = false;
+  }
+
+  /** @returns false if the primary has not answered in time, or its writes have not arrived. */
+  async #catchUp(): Promise<boolean> {
+    const { context, holder, requester } = this.#parts;
+    const { clock, config } = context;
+    const datacenter = otherPrimary(holder.state, config.datacenter);
+    if (datacenter === undefined) return true;
+    const untilMs = clock.nowMs() + ROUND_MS_MAX;
+    try {
+      const signal = timeoutSignal(clock, ROUND_MS_MAX);
+      const { heldIndex } = await requester().serve(aclReplication, {}, { datacenter, signal });
+      return await this.#awaitIndex(heldIndex, untilMs);
+    } catch {
+      // The failure of the link is reported by replication.
+      return false;
+    }
+  }
+
+  #awaitIndex(index: number, untilMs: number): Promise<boolean> {
+    const { context, holder } = this.#parts;
+    const isHeld = (): boolean => heldIndexOf(holder.state) >= index;
+    if (isHeld()) return Promise.resolve(true);
+    return new Promise((resolve) => {
+      const end = (): void => {
+        cancelTimer();
+        stopListening();
+        resolve(isHeld());
+      };
+      const cancelTimer = context.clock.schedule(untilMs, end);
+      const stopListening = holder.onChanged(() => {
+        if (isHeld()) end();
+      });
+    });
+  }
+
+  #resumeArrived(touched: readonly TouchedKeys[] | undefined): void {
+    if (touched?.some(({ table }) => table === tokenTable.name) === false) return;
+    this.#resume([...this.#waiters].filter(({ secretId }) => this.#isKnown(secretId)));
+  }
+
+  #isKnown(secretId: string): boolean {
+    return tokensOf(this.#parts.holder.state).bySecret(secretId) !== undefined;
+  }
+
+  #resume(waiters: readonly Waiter[]): void {
+    for (const waiter of waiters) if (this.#waiters.delete(waiter)) waiter.resume();
+  }
+}
+
+export function tokenArrivals(server: ServerParts): TokenArrivals {
+  return new TokenArrivals(server);
+}
