@@ -29,6 +29,7 @@ import {
   createBuckets,
   createRequestLimits,
 } from '../features/operations/load/server/request-limits.js';
+import { tenantShares } from '../features/operations/load/server/tenant-shares.js';
 import { machineServer } from '../features/operations/machines/server/machine-server.js';
 import { reportFederationHealth } from '../features/operations/operator/server/federation-health.js';
 import { askAheadMs, countPeers } from '../features/operations/operator/server/ping.js';
@@ -144,6 +145,7 @@ export function createRequestPath(
           datacenterRules: datacenterRulesOf(context, member, router),
           advise: adviserOf(member),
           limit: limitOf(context, member),
+          groups: member.use(tenantShares).time,
           authorizer: serverAuthorizer(context, member),
         }
       : {
@@ -158,7 +160,7 @@ function datacenterRulesOf(
   server: Server,
   router: FederationRouter,
 ): DatacenterRules {
-  const { config, clock, metrics, turns } = context;
+  const { config, clock, conditions, metrics, turns } = context;
   const { role } = server;
   const authorizer = serverAuthorizer(context, server);
   return createDatacenterRules({
@@ -170,6 +172,7 @@ function datacenterRulesOf(
     endpoints: allEndpoints,
     byLink: linkedCalls({ links: server.use(consulLinkServer).links, role, authorizer, turns }),
     advise: adviserOf(server),
+    conditions,
     metrics,
     clock,
   });

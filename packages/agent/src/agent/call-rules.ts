@@ -2,6 +2,7 @@ import type { ServerParts } from '../cluster/server-module.js';
 import { dataLossServer } from '../features/global/federation/server/data-loss-server.js';
 import { boundsServer } from '../features/governance/global-bounds/server/bounds-server.js';
 import { tenantServer } from '../features/links/tenants/server/tenant-server.js';
+import { tenantShares } from '../features/operations/load/server/tenant-shares.js';
 import { regionServer } from '../features/operations/regions/server/region-server.js';
 import { importWait } from '../features/operations/snapshots/server/import-wait.js';
 import type { CallRule } from '../request/call-rule.js';
@@ -14,6 +15,7 @@ export function callRulesOf(use: ServerParts['use']): readonly CallRule[] {
   return [
     // First, so that a tenant without a grant learns nothing from the refusals of the others.
     use(tenantServer).callRule,
+    use(tenantShares).callRule,
     use(dataLossServer).callRule,
     use(importWait).callRule,
     use(regionServer).callRule,

@@ -12,6 +12,7 @@ import type { Answer, Call } from '../request/call.js';
 import type { DatacenterRules, OutboundParts, Send } from '../request/datacenter-rules.js';
 import type { Endpoint } from '../request/endpoint.js';
 import type { ServerRole } from '../request/server-role.js';
+import type { Conditions } from '../telemetry/conditions.js';
 
 export interface DatacenterRuleParts {
   readonly datacenter: string;
@@ -25,6 +26,7 @@ export interface DatacenterRuleParts {
   readonly advise?: FarCallsOptions['advise'];
   /** The size of the request path's waiting room, if it is not the default. */
   readonly waitingCountMax?: number | undefined;
+  readonly conditions?: Conditions | undefined;
   /** If absent, the requests to other datacenters are not counted. */
   readonly metrics?: Metrics | undefined;
   readonly clock: Clock;
@@ -35,9 +37,12 @@ export interface DatacenterRuleParts {
  * the first, so that no later refusal tells a tenant of other datacenters.
  */
 export function createDatacenterRules(parts: DatacenterRuleParts): DatacenterRules {
-  const { datacenter, role, relays, waitingCountMax } = parts;
+  const { datacenter, role, relays, waitingCountMax, conditions } = parts;
   return {
-    inbound: [new TenantFilter(datacenter, role, waitingCountMax), relayFilter(datacenter, relays)],
+    inbound: [
+      new TenantFilter(datacenter, role, waitingCountMax, conditions),
+      relayFilter(datacenter, relays),
+    ],
     outbound: (pathParts) => createOutbound(parts, pathParts),
     isUntrusted: (other) => residencyOf(role.state, datacenter)?.isOutside(other) === true,
   };

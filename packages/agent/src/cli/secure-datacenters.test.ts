@@ -88,6 +88,17 @@ describe('secure init -datacenter', () => {
     });
   });
 
+  it("new files give each tenant a quota, which the server's configuration may change", async () => {
+    const host = await secured('-datacenter=dc1');
+    const quotaWith = async (more = ''): Promise<number> =>
+      (await load(host, SERVER, `server = true ${more}`)).limits.tenantMaxBytes;
+    expect(await quotaWith()).toBe(16 * 2 ** 20);
+    expect(await quotaWith('limits { tenant_max_bytes = 0 }')).toBe(0);
+    const { tenant_max_bytes: _, ...older } = fileOf(host, SERVER);
+    host.files[SERVER] = JSON.stringify(older);
+    expect(await quotaWith()).toBe(0);
+  });
+
   it('-no-dns makes no token for DNS', async () => {
     const host = await secured('-datacenter=dc1', '-no-dns');
     expect((await load(host, SERVER)).acl.tokens.dns).toBeUndefined();

@@ -29,6 +29,8 @@ export interface SecurityFile {
   /** The token with which all agents register their nodes. Empty in format 2. */
   readonly join_token: string;
   readonly management_token?: string | undefined;
+  /** For servers: the default of `limits.tenant_max_bytes`. */
+  readonly tenant_max_bytes?: number | undefined;
   /** In lower case. */
   readonly datacenter?: string | undefined;
   /** The DNS domain for which the datacenter's authority may sign, without a final dot. */
@@ -46,6 +48,9 @@ export interface SecurityFile {
   /** For servers of a federation. */
   readonly primary_datacenter?: string | undefined;
 }
+
+/** The quota of each tenant in the files of a new datacenter. */
+export const NEW_TENANT_BYTES_MAX = 16_777_216;
 
 /** Allowed curves of the keys that sign certificates. RSA keys are allowed, too. */
 const CURVES: readonly unknown[] = ['prime256v1', 'secp384r1', 'secp521r1'];
@@ -69,6 +74,9 @@ const privateKey = checked(
 const secret = checked('must be a text that is not empty', (text) => text.trim() !== '');
 
 const certificates = z.array(certificate, 'must be a list of certificates in PEM');
+
+const BYTES = 'must be a whole number of bytes, or 0 for no quota';
+const quota = z.int(BYTES).min(0, BYTES);
 
 const gossip = z
   .string(GOSSIP_KEY)
@@ -98,12 +106,14 @@ const ofCluster = {
   ...signing,
   join_token: secret,
   management_token: secret.optional(),
+  tenant_max_bytes: quota.optional(),
 };
 const ofMachines = { ...common, datacenter, domain, enrolment_secret: secret };
 const ofServers = {
   ...ofMachines,
   ...signing,
   management_token: secret.optional(),
+  tenant_max_bytes: quota.optional(),
   server_token: secret,
   dns_token: secret.optional(),
   services: z.array(secret, 'must be a list of names of services').default([]),

@@ -64,6 +64,11 @@ describe('a damaged field is reported in one line, with the reason', () => {
       () => ({ management_token: 5 }),
       'management_token must be a text that is not empty',
     ],
+    [
+      'quota',
+      () => ({ tenant_max_bytes: -1 }),
+      'tenant_max_bytes must be a whole number of bytes, or 0 for no quota',
+    ],
     ['missing field', () => ({ join_token: undefined }), 'join_token is missing'],
   ])('%s', async (_field, damage, problem) => {
     const text = JSON.stringify({ ...whole, ...damage(whole) });

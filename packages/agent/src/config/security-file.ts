@@ -98,9 +98,11 @@ export function securedSettings(
     keyFile: `${directory}/${CERTIFICATE_FILE}`,
   };
   const { datacenter, primary_datacenter: primaryDatacenter } = file;
+  const { tenant_max_bytes: tenantMaxBytes } = file;
   const domain = file.domain && `${file.domain}.`;
   return {
     ...definedOf({ datacenter, domain, primaryDatacenter }),
+    ...(tenantMaxBytes !== undefined && { limits: { tenantMaxBytes } }),
     encryptKey: file.gossip_key,
     ports: { https: HTTPS_PORT },
     tls: {

@@ -228,6 +228,16 @@ export const limitFields = {
       isLenient: true,
     },
   ],
+  tenantMaxBytes: [
+    'count',
+    "Quota in bytes for the keys that each tenant may write, with their values; 0 is no quota. Default: that of the server's security file, if it has one.",
+    { isReloaded: true },
+  ],
+  tenantMaxTimePercent: [
+    'count',
+    "Percentage of a server's time that the requests of each tenant may take; 100 is no limit.",
+    { default: 50, min: 1, max: 100, isReloaded: true },
+  ],
 } as const;
 
 export interface LimitSettings extends SettingsOf<typeof limitFields> {

@@ -45,6 +45,7 @@ export interface RequestPathOptions extends Omit<ForwarderOptions, 'turns' | 'li
   readonly turns?: TurnQueue;
   /** Raised while the agent refuses work, or lets it wait long. */
   readonly overloaded?: SchedulerOptions['overloaded'];
+  readonly groups?: SchedulerOptions['groups'];
   /**
    * Maximum weight (approximate size in bytes) of one part when a long list is sent in parts.
    * Default 64 KiB.

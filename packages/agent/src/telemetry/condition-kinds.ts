@@ -223,6 +223,18 @@ export const conditionKinds = {
     text: 'cannot save its services and checks, so a restart would lose their latest changes',
     cure: 'Make the data directory writable, and give it space. The agent tries again every 30 s.',
   },
+  'tenant-quota-reached': {
+    text: 'is a tenant whose keys have reached its quota, so its writes that add data are refused',
+    cure: 'Delete keys that the tenant may write, or raise limits.tenant_max_bytes on all servers and run konsul reload there.',
+    lifetimeMs: 300_000,
+    namesDatacenters: true,
+  },
+  'tenant-throttled': {
+    text: 'is a tenant that has reached its share of this server, so some of its requests are refused',
+    cure: 'Let the tenant send fewer or cheaper requests. If the evidence names a setting, you can raise it on all servers and run konsul reload there.',
+    lifetimeMs: 60_000,
+    namesDatacenters: true,
+  },
   overloaded: {
     text: 'is overloaded, so expensive requests wait or are refused',
     cure: 'Run "konsul operator top" to see the callers that cost most. Let them use blocking queries or ?cached in place of repeated reads, or add read replicas. Other callers keep their share meanwhile.',

@@ -29,6 +29,14 @@ export interface Cost {
 
 export type CostRow = CostSource & Cost;
 
+/** The time that one unit of each counter stands for. */
+export const UNIT_MS: Readonly<Cost> = {
+  callCount: CALL_MS,
+  refusedCount: 0,
+  bytes: BYTE_MS,
+  timeMs: 1,
+};
+
 /** The source of the rows for which the ledger has no room. */
 export const OTHER_SOURCES: CostSource = { accessor: '', node: '', datacenter: '', endpoint: '' };
 

@@ -3,7 +3,7 @@ import type { AclPermissions } from '../access-rule.js';
 import { type Endpoint, isWrite } from '../endpoint.js';
 import type { RequestEnvelope } from '../envelope.js';
 import { RequestError } from '../request-error.js';
-import type { Cost, CostSource } from './cost-ledger.js';
+import { type Cost, type CostSource, UNIT_MS } from './cost-ledger.js';
 import type { LaneTicket } from './lane.js';
 import type { Scheduler, TimedWaiter } from './scheduler.js';
 
@@ -55,6 +55,11 @@ export class Job implements TimedWaiter, TurnSource {
     const node = may === undefined ? '' : this.#node;
     this.#source = { accessor, node, datacenter: this.#datacenter, endpoint };
     this.#count('callCount', 1);
+  }
+
+  /** Whether the call is one of a group, whose work never goes ahead of the queues. */
+  get isOfGroup(): boolean {
+    return this.#group !== undefined;
   }
 
   /** Whether this server answers the call, and does not only pass it on. */
@@ -127,6 +132,7 @@ export class Job implements TimedWaiter, TurnSource {
     const { name } = this.#endpoint;
     this.#count('refusedCount', 1);
     this.#scheduler.noteRefusal(name, waitMs);
+    if (this.#group !== undefined) this.#scheduler.groups?.noteRefusal(this.#group, waitMs);
     const wait = `${name} would wait ${Math.round(waitMs)} ms for other requests`;
     const text = `the agent is overloaded: ${wait}; try again later, or send fewer at a time`;
     return new RequestError('RATE_LIMITED', text, { reason: 'OVERLOADED' });
@@ -134,8 +140,9 @@ export class Job implements TimedWaiter, TurnSource {
 
   #count(counter: keyof Cost, amount: number): void {
     if (this.#source === undefined || amount === 0) return;
-    const { ledger, clock } = this.#scheduler;
+    const { ledger, clock, groups } = this.#scheduler;
     ledger.of(this.#source, clock.nowMs())[counter] += amount;
+    if (this.#group !== undefined) groups?.spend(this.#group, amount * UNIT_MS[counter]);
   }
 }
 

@@ -14,12 +14,20 @@ const WRITE_BYTES_MAX = 4_194_304;
 const LONG_WAIT_MS = 1000;
 const EVIDENCE_INTERVAL_MS = 1000;
 
+/** Hears of the work for groups of callers, whose shares a feature enforces. */
+export interface GroupObserver {
+  spend(group: string, ms: number): void;
+  /** A call of the group was refused, because it would have waited this long. */
+  noteRefusal(group: string, waitMs: number): void;
+}
+
 export interface SchedulerOptions {
   readonly clock: Clock;
   readonly turns: TurnQueue;
   readonly metrics?: Metrics | undefined;
   /** Raised while work is refused or waits long. */
   readonly overloaded?: { raise(evidence: string): void } | undefined;
+  readonly groups?: GroupObserver | undefined;
 }
 
 /** A waiter whose time is counted. */
@@ -36,6 +44,7 @@ export class Scheduler {
   readonly ledger: CostLedger;
   readonly clock: Clock;
   readonly turns: TurnQueue;
+  readonly groups: GroupObserver | undefined;
   readonly #options: SchedulerOptions;
   readonly #lanes: Readonly<Record<LaneName, Lane>>;
   /** The time of first steps since the event loop was last seen to turn. */
@@ -51,6 +60,7 @@ export class Scheduler {
     this.#options = options;
     this.clock = clock;
     this.turns = turns;
+    this.groups = options.groups;
     this.ledger = new CostLedger(clock.nowMs());
     const lane = (queue: LaneName): Lane =>
       new Lane(clock, (waitedMs) => {

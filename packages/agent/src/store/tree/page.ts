@@ -97,18 +97,18 @@ export function findValue<Value>(
 }
 
 /** Receives the rows of a range: as whole pages, and at both ends as parts of leaves. */
-interface RangeVisitor {
+export interface RangeVisitor {
   page(page: Page): void;
   part(leaf: Page, from: number, to: number): void;
 }
 
 /** @param isEndInside whether the key that follows this page is known to have the prefix. */
-function visitRange<Value>(
+export function visitRange<Value>(
   format: LeafFormat<Value>,
   page: Page,
   prefix: ByteString,
   visitor: RangeVisitor,
-  isEndInside = prefix === '',
+  isEndInside: boolean = prefix === '',
 ): void {
   if (isEndInside && page.firstKey.startsWith(prefix)) {
     visitor.page(page);

@@ -38,6 +38,8 @@ export interface DatacenterForm extends Days {
   readonly secrets: SharedSecrets;
   readonly services?: readonly string[] | undefined;
   readonly primary?: string | undefined;
+  /** Default: no quota. */
+  readonly tenantBytesMax?: number | undefined;
 }
 
 /** Makes a root for ten years, or for the given days if those are more. */
@@ -123,6 +125,7 @@ export async function createDatacenterFile(
     domain: root.domain,
     primary_datacenter: primary,
     services,
+    tenant_max_bytes: form.tenantBytesMax,
     gossip_key: randomKey(rng),
     enrolment_secret: randomUUID(),
     join_token: '',

@@ -1,4 +1,4 @@
-import type { SecurityFile } from '../../../config/security-file-fields.js';
+import { NEW_TENANT_BYTES_MAX, type SecurityFile } from '../../../config/security-file-fields.js';
 import type { CommandContext } from '../../command.js';
 import { readDomain } from '../tls/days.js';
 import { writeNewFiles } from '../tls/new-file.js';
@@ -29,10 +29,11 @@ export async function initDatacenters(context: CommandContext): Promise<number> 
     refuse(`${former.path} was written with another ${ROOT_FILE}; put that one into this folder`);
   }
   const shared = former ? secretsOf(former.file, { hasDns }) : createSecrets(host.rng, { hasDns });
+  const tenantBytesMax = NEW_TENANT_BYTES_MAX;
   const servers: SecurityFile[] = [];
   for (const datacenter of datacenters) {
     const secrets = primary === undefined ? createSecrets(host.rng, { hasDns }) : shared;
-    const form = { ...life, datacenter, services, primary, secrets };
+    const form = { ...life, datacenter, services, primary, secrets, tenantBytesMax };
     servers.push(await createDatacenterFile(chosen.root, form, host.rng));
   }
   await writeNewFiles(host, newFilesOf(chosen, servers));

@@ -66,7 +66,7 @@ async function beginMove(
   const self = await attempt('Error asking for the DNS domain', client.call('GET /v1/agent/self'));
   const domain = String(self.DebugConfig['DNSDomain']).replace(/\.$/, '');
   const chosen = await findOrCreateRoot(host, { ...life, domain });
-  const { management_token, gossip_key } = former;
+  const { management_token, gossip_key, tenant_max_bytes } = former;
   const made = createSecrets(host.rng, { hasDns: !flags.isOn('no-dns') });
   const secrets = { ...made, management_token, wan_gossip_key: gossip_key };
   const trust = await bridgedTrust(chosen.root, { file: former, signer: former }, life.nowMs);
@@ -74,7 +74,7 @@ async function beginMove(
   for (const datacenter of cluster.datacenters) {
     const form = { ...life, datacenter, services, secrets, primary: cluster.primary };
     const file = await createDatacenterFile(chosen.root, form, host.rng);
-    servers.push({ ...file, ...trust, gossip_key });
+    servers.push({ ...file, ...trust, gossip_key, tenant_max_bytes });
   }
   const files = newFilesOf(chosen, servers);
   await refuseExisting(host, files);

@@ -5,7 +5,7 @@ import {
   createAgentAuthority,
   createAgentCertificate,
 } from '../../../certificates/agent-certificates.js';
-import type { SecurityFile } from '../../../config/security-file-fields.js';
+import { NEW_TENANT_BYTES_MAX, type SecurityFile } from '../../../config/security-file-fields.js';
 
 /** The DNS domain and the lifetime of new certificates. */
 export interface CertificateTerms {
@@ -31,6 +31,7 @@ export async function createServerFile(
     certificate: authority.certificatePem,
     key: authority.privateKeyPem,
     management_token: randomUUID(),
+    tenant_max_bytes: NEW_TENANT_BYTES_MAX,
   };
 }
 

@@ -40,6 +40,14 @@ export class RuleSet {
     );
   }
 
+  /** The names and prefixes whose rules allow an access. No rule allows it on a name that begins otherwise. */
+  namesAllowing(resource: AclResource, access: AclDemand['access']): readonly string[] {
+    const { exact = [], prefixes = [] } = this.#ruled.get(resource) ?? {};
+    return [...exact, ...prefixes].flatMap(([name, level]) =>
+      allows(level, access) ? [name] : [],
+    );
+  }
+
   /**
    * Whether the rules grant a right. If a rule names exactly this name, it decides; otherwise the
    * rule with the longest matching prefix does. Undefined: no rule matches.

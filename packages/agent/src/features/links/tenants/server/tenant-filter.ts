@@ -6,6 +6,7 @@ import { NOT_SERVING } from '../../../../request/not-serving.js';
 import { RequestError, type RequestErrorCode } from '../../../../request/request-error.js';
 import { WAITING_COUNT_MAX } from '../../../../request/waiting-room.js';
 import type { State } from '../../../../store/state.js';
+import { type Conditions, silentConditions } from '../../../../telemetry/conditions.js';
 import { countTenants } from '../../areas/table.js';
 import { isTenant } from '../../areas/trust.js';
 import { closedToTenant, TENANT_ENDPOINTS } from './grants.js';
@@ -36,6 +37,7 @@ export class TenantFilter implements InboundFilter {
     datacenter: string,
     holder: { readonly state: State },
     waitingCountMax: number = WAITING_COUNT_MAX,
+    conditions: Conditions = silentConditions,
   ) {
     this.#own = datacenter;
     this.#holder = holder;
@@ -44,6 +46,7 @@ export class TenantFilter implements InboundFilter {
       countMax: waitingCountMax / 4,
       bytesMax: TENANT_BYTES_MAX,
       tenantCount: () => countTenants(holder.state),
+      conditions,
     });
   }
 

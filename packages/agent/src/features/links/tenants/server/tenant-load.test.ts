@@ -145,6 +145,14 @@ test('a tenant has one share of the time, whatever tokens, nodes and routes it c
   await flood;
 });
 
+test("all work for a tenant is reported as that tenant's, and no other work", async () => {
+  const spent = new Map<string, number>();
+  const spend = (group: string, ms: number) => spent.set(group, (spent.get(group) ?? 0) + ms);
+  const hub = new Hub({ groups: { spend, noteRefusal: () => undefined } });
+  await Promise.all([hub.ask('hub'), ...times(100, (at) => hub.ask('a', { token: `t${at}` }))]);
+  expect([...spent]).toEqual([['a', expect.closeTo(110, 0)]]);
+});
+
 test('its share also holds for the calls that followers pass on', async () => {
   const hub = new Hub();
   const flood = Promise.all(

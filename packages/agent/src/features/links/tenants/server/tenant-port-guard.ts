@@ -5,6 +5,7 @@ import type { ServerParts } from '../../../../cluster/server-module.js';
 import type { AgentConfig } from '../../../../config/agent-config.js';
 import { toMethodError } from '../../../../request/remote-failure.js';
 import { RequestError } from '../../../../request/request-error.js';
+import { type Conditions, silentConditions } from '../../../../telemetry/conditions.js';
 import { areaWith, countTenants } from '../../areas/table.js';
 import { isTenant, membersOf } from '../../areas/trust.js';
 import { closedToTenant } from './grants.js';
@@ -35,16 +36,20 @@ export class TenantPortGuard implements PortGuard {
   readonly #own: string;
   readonly #config: GuardConfig;
   readonly #parts: GuardParts;
-  readonly #longAnswers = new TenantRoom({
-    countMax: LONG_ANSWER_COUNT_MAX,
-    bytesMax: Infinity,
-    tenantCount: () => countTenants(this.#parts.holder.state),
-  });
+  readonly #conditions: Conditions;
+  readonly #longAnswers: TenantRoom;
 
-  constructor(config: GuardConfig, parts: GuardParts) {
+  constructor(config: GuardConfig, parts: GuardParts, conditions: Conditions = silentConditions) {
     this.#own = config.datacenter;
     this.#config = config;
     this.#parts = parts;
+    this.#conditions = conditions;
+    this.#longAnswers = new TenantRoom({
+      countMax: LONG_ANSWER_COUNT_MAX,
+      bytesMax: Infinity,
+      tenantCount: () => countTenants(parts.holder.state),
+      conditions,
+    });
   }
 
   connectionCountMaxOf(datacenter: string): number | undefined {
@@ -128,7 +133,7 @@ export class TenantPortGuard implements PortGuard {
     const { listener, holder } = this.#parts;
     const bytes = listener.unsentBytesOf?.(tenant) ?? 0;
     if (bytes > UNSENT_BYTES_MAX * tenantShare(countTenants(holder.state)))
-      throw toMethodError(overShare(tenant, `${bytes} bytes of unread answers`));
+      throw toMethodError(overShare(tenant, `${bytes} bytes of unread answers`, this.#conditions));
   }
 
   /** @throws RpcError if the caller's datacenter has no link. */

@@ -1,4 +1,5 @@
 import { RequestError } from '../../../../request/request-error.js';
+import type { Conditions } from '../../../../telemetry/conditions.js';
 
 /** With fewer tenants, each gets no more than with this many. */
 const SHARE_COUNT_MIN = 2;
@@ -13,6 +14,7 @@ export interface TenantRoomOptions {
   readonly countMax: number;
   readonly bytesMax: number;
   readonly tenantCount: () => number;
+  readonly conditions: Conditions;
 }
 
 /** Limits the open calls of each tenant, however many servers, tokens and connections it uses. */
@@ -31,12 +33,12 @@ export class TenantRoom {
    * @throws RequestError RATE_LIMITED
    */
   enter(tenant: string, bytes: number): () => void {
-    const { countMax, bytesMax, tenantCount } = this.#options;
+    const { countMax, bytesMax, tenantCount, conditions } = this.#options;
     const share = tenantShare(tenantCount());
     const open = this.#open.get(tenant) ?? { count: 0, bytes: 0 };
     const isFull = open.count + 1 > countMax * share || open.bytes + bytes > bytesMax * share;
     if (isFull && open.count > 0)
-      throw overShare(tenant, `${open.count} open calls with ${open.bytes} bytes`);
+      throw overShare(tenant, `${open.count} open calls with ${open.bytes} bytes`, conditions);
     open.count += 1;
     open.bytes += bytes;
     this.#open.set(tenant, open);
@@ -48,8 +50,14 @@ export class TenantRoom {
   }
 }
 
-/** The error for a tenant that has reached its share of a server. */
-export function overShare(tenant: string, load: string): RequestError {
+/** Tells the operator of a tenant that has reached its share of a server. */
+export function reportOverShare(tenant: string, load: string, conditions: Conditions): void {
+  conditions.raise('tenant-throttled', { subject: tenant, evidence: `it has ${load}` });
+}
+
+/** Like {@link reportOverShare}. @returns the error for the tenant. */
+export function overShare(tenant: string, load: string, conditions: Conditions): RequestError {
+  reportOverShare(tenant, load, conditions);
   const text = `the tenant "${tenant}" has ${load} at this server, which is its share; try again later, or send fewer at a time`;
   return new RequestError('RATE_LIMITED', text, { reason: 'OVERLOADED' });
 }

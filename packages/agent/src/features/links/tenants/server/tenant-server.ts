@@ -11,9 +11,9 @@ export interface TenantModule extends ServerModule {
 
 /** The rules only read the state, so they hold from the server's first accepted call on. */
 export function tenantServer(server: ServerParts): TenantModule {
-  const { config } = server.context;
+  const { config, conditions } = server.context;
   return {
-    portGuard: new TenantPortGuard(config, server),
+    portGuard: new TenantPortGuard(config, server, conditions),
     callRule: grantRule(config.datacenter, server.holder),
   };
 }

@@ -2,7 +2,8 @@ import type { Clock, Logger, Metrics } from '@konsul/runtime';
 import { createLiveBucket, type Rate } from '../../../../kit/live-bucket.js';
 import { type Endpoint, isWrite } from '../../../../request/endpoint.js';
 import { leaderOverloaded, RequestError } from '../../../../request/request-error.js';
-import { tenantShare } from '../../../links/tenants/server/tenant-room.js';
+import { type Conditions, silentConditions } from '../../../../telemetry/conditions.js';
+import { reportOverShare, tenantShare } from '../../../links/tenants/server/tenant-room.js';
 
 /** The request rates that a server accepts, per second; -1 means no limit. */
 export interface RequestRates {
@@ -21,6 +22,7 @@ export interface RequestLimitOptions {
   readonly isLeader: () => boolean;
   /** Default: none. */
   readonly tenantCount?: () => number;
+  readonly conditions?: Conditions;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: Metrics;
@@ -53,6 +55,7 @@ export function createRequestLimits(
   options: RequestLimitOptions,
 ): (endpoint: Endpoint, tenant?: string) => void {
   const { limits, isLeader, tenantCount = () => 0, clock, logger, metrics } = options;
+  const { conditions = silentConditions } = options;
   const bucketsOf = (rateOf: () => number): ((endpoint: Endpoint, tenant?: string) => boolean) => {
     const takeAny = createBuckets(
       () => ({ perSecond: rateOf(), burst: rateOf() * BURST_FACTOR }),
@@ -62,7 +65,12 @@ export function createRequestLimits(
       () => rateOf() * TENANTS_PART * tenantShare(tenantCount()),
       clock,
     );
-    return (endpoint, tenant) => (tenant === undefined || takeOwn(tenant)) && takeAny(endpoint);
+    return (endpoint, tenant) => {
+      if (tenant === undefined || takeOwn(tenant)) return takeAny(endpoint);
+      if (limits().mode === 'enforcing')
+        reportOverShare(tenant, 'used its part of limits.request_limits', conditions);
+      return false;
+    };
   };
   const take = {
     read: bucketsOf(() => limits().readRate),

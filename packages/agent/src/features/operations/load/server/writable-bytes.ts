@@ -1,0 +1,72 @@
+import type { Pace } from '@konsul/runtime';
+import type { AclPermissions } from '../../../../request/access-rule.js';
+import type { ByteString } from '../../../../store/byte-string.js';
+import { type State, treeOf } from '../../../../store/state.js';
+import { PrefixSums } from '../../../../store/tree/prefix-sums.js';
+import type { Tree } from '../../../../store/tree/tree.js';
+import { RuleSet } from '../../../access/acl/rules/rule-set.js';
+import { kvTable, tombstoneTable } from '../../../data/kv/table.js';
+
+/** The memory of a row besides its key and value, so that empty values are not free. */
+const ROW_BYTES = 256;
+
+/** A pair, or the tombstone of a deleted key. */
+interface Row {
+  readonly key: ByteString;
+  readonly value?: Uint8Array;
+}
+
+export function bytesOfRow({ key, value }: Row): number {
+  return ROW_BYTES + key.length + (value?.length ?? 0);
+}
+
+/** The sums so far for one set of rights. */
+interface Meter {
+  /** With the rules, it tells the rights apart. */
+  readonly id: string;
+  /** Every writable key begins with exactly one of these. */
+  readonly prefixes: readonly ByteString[];
+  readonly sums: PrefixSums<Row>;
+}
+
+/** Counts the bytes of the keys that a caller may write, and of their tombstones. */
+export class WritableBytes {
+  /** By rules, so that a meter ends with them. */
+  readonly #meters = new WeakMap<object, Meter>();
+
+  async count(state: State, may: AclPermissions, pace: Pace): Promise<number> {
+    const { prefixes, sums } = this.#meterOf(may);
+    const amountOf = (row: Row): number =>
+      may({ resource: 'key', name: row.key, access: 'write' }) ? bytesOfRow(row) : 0;
+    const trees = [treeOf(state, kvTable), treeOf(state, tombstoneTable)] as Tree<Row>[];
+    let bytes = 0;
+    for (const tree of trees) {
+      for (const prefix of prefixes) {
+        const steps = sums.of(tree, prefix, amountOf);
+        let step = steps.next();
+        for (; step.done !== true; step = steps.next()) if (pace.isDue(0)) await pace.next();
+        bytes += step.value;
+      }
+    }
+    return bytes;
+  }
+
+  #meterOf(may: AclPermissions): Meter {
+    const id = `${may.defaultPolicy} ${may.withheld?.id}`;
+    const known = may.rules && this.#meters.get(may.rules);
+    if (known?.id === id) return known;
+    const meter = { id, prefixes: writablePrefixes(may), sums: new PrefixSums<Row>() };
+    if (may.rules !== undefined) this.#meters.set(may.rules, meter);
+    return meter;
+  }
+}
+
+function writablePrefixes({ rules, defaultPolicy }: AclPermissions): readonly ByteString[] {
+  if (!(rules instanceof RuleSet) || defaultPolicy !== 'deny') return [''];
+  const prefixes: ByteString[] = [];
+  for (const name of [...rules.namesAllowing('key', 'write')].sort()) {
+    const last = prefixes.at(-1);
+    if (last === undefined || !name.startsWith(last)) prefixes.push(name);
+  }
+  return prefixes;
+}
