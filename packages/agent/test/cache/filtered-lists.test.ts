@@ -296,6 +296,23 @@ describe('a short list', () => {
     expect(answers.map(({ body }) => JSON.parse(body).length)).toEqual([1]);
   });
 
+  const NO_N2 = `${make.RULES[0]} node "n2" { policy = "deny" }`;
+  test.each([
+    ['policy', make.setPolicy(NO_N2), make.setPolicy(make.RULES[0]!), SECRETS.direct],
+    ['role', make.setRole(false), make.setRole(true), SECRETS.byRole],
+    ['token', make.setToken('direct', false), make.setToken('direct', true), SECRETS.direct],
+  ])('is not compared after a %s has changed and changed back', async (_, change, back, token) => {
+    const scene = new Scene();
+    const url = `${filtered('health/service/db', 'Node.Node != n3')}&consistent&token=${token}`;
+    await scene.client.get(`${url}&index=1`);
+    await letListsExpire(scene);
+    scene.commit(change);
+    const answers = await scene.watch(url, () => scene.commit(back));
+    scene.commit(make.register(3, 'db'));
+    await scene.idle();
+    expect(answers.map(({ body }) => JSON.parse(body).length)).toEqual([2]);
+  });
+
   test('keeps a watch waiting after it was dropped, until its answer changes', async () => {
     const scene = new Scene();
     // Only the answer to a blocking query is remembered for the next one.

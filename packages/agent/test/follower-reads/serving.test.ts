@@ -139,7 +139,7 @@ test('a global write at a former leader outlasts a long election', async () => {
   await inDatacenter(play, { datacenters: ['dc1', 'dc2'], clientCount: 0 });
 });
 
-test('an ordinary election moves no waiting query', async () => {
+test('an election of one round moves no waiting query', async () => {
   await inDatacenter(async (datacenter) => {
     const { world, sleep, clients, leader } = datacenter;
     requireOk(await leader.request('PUT', '/v1/kv/a', { body: 'old' }));

@@ -3,6 +3,7 @@ import { filteredOut, filterMap } from '../../store/filtered.js';
 import type { State } from '../../store/state.js';
 import { ignoredWatches } from '../../store/watch-set.js';
 import type { AclPermissions } from '../access-rule.js';
+import type { Authorizer } from '../authorizer.js';
 import type { Answer, Call } from '../call.js';
 import type { SharedEndpoint } from '../endpoint.js';
 import type { AnswerMetadata } from '../envelope.js';
@@ -11,7 +12,7 @@ import { type StateRead, type WaitingWorld, waitForFire } from '../local-read.js
 import { ListParts } from '../long-answer.js';
 import type { ServerRole } from '../server-role.js';
 import { type Found, type PartOptions, showAnswer } from '../show-answer.js';
-import type { ContentId } from './chunked-list.js';
+import type { ChunkedList, ContentId } from './chunked-list.js';
 import { GivenAnswers } from './given-answers.js';
 import { SharedLists } from './shared-lists.js';
 import { Hidden, type ListSumming } from './sharing.js';
@@ -30,6 +31,7 @@ export interface SharedReadsOptions {
   readonly bytesMax: number;
   /** The present rights of a caller. Throws if it may not make its request. */
   readonly judge: (call: Call) => AclPermissions;
+  readonly authorizer: Authorizer;
   readonly metrics?: Metrics | undefined;
 }
 
@@ -155,8 +157,7 @@ export class SharedReads {
     const { minIndex } = call.options;
     const nowMs = this.#world.clock.nowMs();
     if (waiting !== undefined && nowMs < waiting.untilMs && index > (waiting.index ?? minIndex)) {
-      const isKnown =
-        contentId === waiting.contentId || this.#given.has(call, may, { list, index: minIndex });
+      const isKnown = contentId === waiting.contentId || this.#isHeld(call, may, list);
       const delayMs = endpoint.sharing.indexDelayMsMax?.(call.request) ?? Infinity;
       if (isKnown)
         return new Unchanged({ contentId, index }, Math.min(waiting.untilMs, nowMs + delayMs));
@@ -166,6 +167,16 @@ export class SharedReads {
     }
     const onWhole = (reason: WholeReason): void => this.#countWhole(call, reason);
     return await timed(call, () => showList(call, { list, metadata, may, onWhole }, parts));
+  }
+
+  /**
+   * Whether the caller is known to have got this list with the index that it waits on. If its rights
+   * have changed since, it may hold another one from a read that was not remembered.
+   */
+  #isHeld(call: Call, may: AclPermissions, list: ChunkedList): boolean {
+    const { token, minIndex: index } = call.options;
+    if (!this.#given.has(call, may, { list, index })) return false;
+    return (this.#options.authorizer.rightsIndexOf?.(token) ?? 0) <= index;
   }
 
   async #stream(

@@ -7,7 +7,7 @@ import { isHomeDenying, otherHome } from '../../global/federation/home.js';
 import { otherPrimary, roleOf } from '../../global/federation/table.js';
 import { bearerOf, permissionsFrom } from './bearer-permissions.js';
 import { anonymousToken } from './built-in.js';
-import { hasAllLinks, rulesOfToken, watchRulesOf } from './caller-rules.js';
+import { hasAllLinks, rulesIndexOf, rulesOfToken, watchRulesOf } from './caller-rules.js';
 import { tokensOf } from './lookup.js';
 import { type AclToken, isExpired } from './model.js';
 import { bootstrapTable, policyTable } from './table.js';
@@ -62,6 +62,11 @@ export function aclAuthorizer(options: AclAuthorizerOptions): Authorizer {
       return Object.assign(permissionsFrom({ rules, defaultPolicy, bearer: bearerOf(token) }), {
         isListingGuarded,
       });
+    },
+    rightsIndexOf(secretId) {
+      const state = options.state();
+      const token = tokensOf(state).bySecret(secretId || anonymousToken.secretId);
+      return token === undefined ? 0 : rulesIndexOf(state, token);
     },
     watchRights(secretId, watch) {
       const state = options.state();

@@ -1,5 +1,5 @@
 import { foldCase } from '../../../store/byte-string.js';
-import type { State } from '../../../store/state.js';
+import { type State, tablesIndex } from '../../../store/state.js';
 import type { WatchSet } from '../../../store/watch-set.js';
 import { type NamedLookup, policiesOf, rolesOf } from './lookup.js';
 import type { AclGrants, AclLink, AclPolicy, AclToken } from './model.js';
@@ -73,6 +73,16 @@ export function hasAllLinks(state: State, token: AclToken): boolean {
   return (
     roles.length === token.roles.length && linked(links, policiesOf(state)).length === links.length
   );
+}
+
+/** An index since which the rules of a token have not changed. */
+export function rulesIndexOf(state: State, token: AclToken): number {
+  const roles = linked(token.roles, rolesOf(state));
+  const links = [token, ...roles].flatMap(({ policies }) => policies);
+  const sources = [token, ...roles, ...linked(links, policiesOf(state))];
+  // A deleted role or policy leaves only the index of its table.
+  const least = hasAllLinks(state, token) ? 0 : tablesIndex(state, roleTable, policyTable);
+  return sources.reduce((newest, { modifyIndex }) => Math.max(newest, modifyIndex), least);
 }
 
 /** The rules of a token as texts, for agents that hold no replicated state. */
