@@ -39,6 +39,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/agent/test/cache/filtered-lists.test.ts',
   'packages/agent/test/cache/shared-lists.property.test.ts',
   'packages/agent/test/cache/shared-lists.test.ts',
+  'packages/agent/test/cache/tenant-answers.property.test.ts',
   'packages/agent/test/client/overloaded-release.test.ts',
   'packages/agent/test/client/recipes.test.ts',
   'packages/agent/test/clouds/providers.test.ts',

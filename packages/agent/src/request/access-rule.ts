@@ -54,6 +54,8 @@ export interface AclPermissions {
   readonly defaultPolicy?: string;
   /** Present if a call rule has taken rights from the caller, for example outside of a region. */
   readonly withheld?: WithheldData;
+  /** Set for a caller that must not learn whether hidden data exists, such as a tenant. */
+  readonly isUntrusted?: boolean;
 }
 
 /** The data that call rules withhold from a caller, whatever its token allows. */

@@ -20,8 +20,15 @@ export interface CallRule {
   restrict?(call: Call, may: AclPermissions): AclPermissions;
   /** Returns the rights by which the access rule judges the request. `may` still filters the answer. */
   rightsForRequest?(call: Call, may: AclPermissions): AclPermissions;
-  /** Returns the endpoint that reads for this call, so that its answer can depend on more data. */
-  wrapRead?(endpoint: ReadEndpoint<unknown, unknown>, call: Call): ReadEndpoint<unknown, unknown>;
+  /**
+   * Returns the endpoint that reads for this call, so that its answer can depend on more data or on
+   * less. `judge` gives the caller's present rights.
+   */
+  wrapRead?(
+    endpoint: ReadEndpoint<unknown, unknown>,
+    call: Call,
+    judge: (call: Call) => AclPermissions,
+  ): ReadEndpoint<unknown, unknown>;
   /** Delays a consistent read, before the leadership is verified. Undefined: it need not wait. */
   beforeConsistentRead?(call: Call): Promise<void> | undefined;
   /** Carries out a write itself, or passes it to `next`: the later rules, and then the log. */

@@ -98,17 +98,11 @@ export async function showAnswer<Shared = never>(
   );
 }
 
-/** A tenant's report, which may be empty. Undefined if the items of the answer decide. */
-function markByRights({ endpoint, request, options }: Call, may: AclPermissions): Mark | undefined {
-  if (options.tenant === undefined || endpoint.kind !== 'read') return undefined;
-  const report = endpoint.tenantReport?.(request, may) ?? 'never';
-  if (report === 'if-found') return undefined;
-  if (report === 'never') return {};
-  const hidden = Hidden.from(
-    may,
-    (granted) => endpoint.tenantReport?.(request, granted) !== 'always',
-  );
-  return markFor(hidden, may) ?? {};
+/** The report for an untrusted caller, which may be empty. Undefined if the items of the answer decide. */
+export function markByRights({ endpoint, request }: Call, may: AclPermissions): Mark | undefined {
+  if (may.isUntrusted !== true || endpoint.kind !== 'read') return undefined;
+  const seesAll = (rights: AclPermissions): boolean => endpoint.mayHide?.(request, rights) !== true;
+  return (seesAll(may) ? undefined : markFor(Hidden.from(may, seesAll), may)) ?? {};
 }
 
 /**

@@ -1,6 +1,5 @@
 import { ignoredWatches } from '../store/watch-set.js';
 import type { AclPermissions } from './access-rule.js';
-import type { Authorizer } from './authorizer.js';
 import type { AnswerTracker } from './cache/answer-tracker.js';
 import type { CacheValidator } from './cache/cache-validator.js';
 import { type ReadWatch, readWatched } from './cache/watched-read.js';
@@ -26,8 +25,10 @@ import type { ServerRole } from './server-role.js';
 import { showAnswer } from './show-answer.js';
 import { jitteredWaitMs } from './wait-time.js';
 
+/** The bound of the tenants' lists, as a share of that of all other lists. */
+const TENANT_LISTS_SHARE = 1 / 4;
+
 export interface StateReadsOptions extends SharedReadsOptions {
-  readonly authorizer: Authorizer;
   readonly tracker: AnswerTracker;
   readonly validatorOf: (call: Call, watch: ReadWatch) => CacheValidator;
   /** How a call waits for a change, if not by `waitForFire`. */
@@ -41,22 +42,24 @@ export class StateReads {
   readonly #world: WaitingWorld;
   readonly #options: StateReadsOptions;
   readonly #lists: SharedReads;
+  /** Apart from the others, so that a tenant's filters push none of those out of the cache. */
+  readonly #tenantLists: SharedReads;
 
   constructor(role: ServerRole, world: WaitingWorld, options: StateReadsOptions) {
     this.#role = role;
     this.#world = world;
     this.#options = options;
     this.#lists = new SharedReads(role, world, options);
+    const bytesMax = options.bytesMax * TENANT_LISTS_SHARE;
+    this.#tenantLists = new SharedReads(role, world, { ...options, bytesMax });
   }
 
   /** A read that does not block is one synchronous step, so that the scheduler sees its time. */
   async answer(
-    asked: ReadEndpoint<unknown, unknown>,
+    endpoint: ReadEndpoint<unknown, unknown>,
     call: Call,
     judged: AclPermissions | undefined,
   ): Promise<Answer> {
-    const wide = this.#wideRequest(asked, call);
-    const endpoint = wide === undefined ? asked : withIndexOf(wide, asked);
     if (call.options.minIndex > 0) return await this.#readBlocking(endpoint, call);
     const cached = this.#readToCache(endpoint, call);
     const read = cached ?? readPresent(endpoint, call.request, this.#role.state);
@@ -66,10 +69,8 @@ export class StateReads {
     return (await this.#show(endpoint, call, first)) as Answer;
   }
 
-  /** The request whose index a tenant gets; undefined: that of its own request. */
-  #wideRequest(endpoint: ReadEndpoint<unknown, unknown>, call: Call): unknown {
-    if (call.options.tenant === undefined) return undefined;
-    return endpoint.widen?.(call.request, this.#options.judge(call));
+  #listsOf({ options }: Call): SharedReads {
+    return options.tenant === undefined ? this.#lists : this.#tenantLists;
   }
 
   async #readBlocking(endpoint: ReadEndpoint<unknown, unknown>, call: Call): Promise<Answer> {
@@ -78,7 +79,7 @@ export class StateReads {
     for (let waiting: Waiting = { untilMs }; ; ) {
       const result = await this.#awaitIndex(endpoint, call, waiting);
       if (!(result instanceof Unchanged)) return result;
-      await this.#lists.pause(call, result, this.#options.waitOf(call));
+      await this.#listsOf(call).pause(call, result, this.#options.waitOf(call));
       waiting = result;
     }
   }
@@ -111,7 +112,7 @@ export class StateReads {
     first: FirstRead,
     waiting?: Waiting,
   ): Promise<Answer | Unchanged> {
-    if (isShared(endpoint)) return this.#lists.answer(endpoint, call, first, waiting);
+    if (isShared(endpoint)) return this.#listsOf(call).answer(endpoint, call, first, waiting);
     const { state, value, metadata } = first;
     const again = (): unknown => endpoint.read(state, call.request, ignoredWatches).value;
     return timed(call, () => {
@@ -139,18 +140,4 @@ export class StateReads {
     onValidator(this.#options.validatorOf(call, read.watch));
     return read;
   }
-}
-
-/** The wide request is also the one that is watched, since the end of a wait tells as much. */
-function withIndexOf(
-  wide: unknown,
-  endpoint: ReadEndpoint<unknown, unknown>,
-): ReadEndpoint<unknown, unknown> {
-  return {
-    ...endpoint,
-    read: (state, request, watch) => ({
-      index: endpoint.read(state, wide, watch).index,
-      value: endpoint.read(state, request, ignoredWatches).value,
-    }),
-  };
 }

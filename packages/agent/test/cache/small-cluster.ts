@@ -23,6 +23,7 @@ export type AgentName = 'first' | 'second' | 'client';
 /** Overrides for the parts of a cluster. Tests use them to inject bugs or to add limits. */
 export interface ClusterChanges {
   readonly authorizer?: (right: Authorizer) => Authorizer;
+  readonly callRules?: (role: Pick<ServerRole, 'state'>) => ServerRole['callRules'];
   readonly watchSet?: (right: WaitableWatchSet) => WaitableWatchSet;
   readonly request?: (right: RequestEnvelope, to: AgentName) => RequestEnvelope;
   readonly answer?: (right: AnswerEnvelope, request: RequestEnvelope) => AnswerEnvelope;
@@ -31,7 +32,7 @@ export interface ClusterChanges {
 
 /** A server with its own copy of the state. */
 class Server implements ServerRole {
-  callRules: ServerRole['callRules'] = [];
+  readonly callRules: ServerRole['callRules'];
   readonly holder = new StateHolder(stateSchema);
   readonly isLeaderKnown = true;
   readonly listeners = new Set<() => void>();
@@ -41,6 +42,7 @@ class Server implements ServerRole {
   constructor(cluster: SmallCluster, name: AgentName) {
     this.#cluster = cluster;
     this.#name = name;
+    this.callRules = cluster.changes.callRules?.(this) ?? [];
   }
 
   get isReadyLeader(): boolean {

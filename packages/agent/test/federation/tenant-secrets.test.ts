@@ -382,7 +382,7 @@ test('a tenant gets the same answer for a right and a wrong guess at hidden data
   expect(own.index).toBeLessThan(all.index);
 });
 
-test('a tenant is told of hidden data wherever that confirms no guess', async () => {
+test('a tenant is told of hidden data wherever its rights could hide some', async () => {
   const { hub, read, run } = await startWithHiddenData();
   const expectAll = async (paths: string[], expected: object, token?: string) => {
     for (const path of paths) expect.soft(await read(path, token), path).toMatchObject(expected);
@@ -401,12 +401,14 @@ test('a tenant is told of hidden data wherever that confirms no guess', async ()
   });
 
   await hub.caller.ok('PUT kv/acme-old/a', 'value');
-  await expectAll(['kv/acme?keys'], trimmed);
+  await expectAll(['kv/acme?keys', 'kv/acme/?keys'], whole);
+  await expectAll(['kv/acm?keys', 'kv/acme-?keys'], trimmed);
   const denied = await hub.caller.tokenWith(
     'no-pay',
     `${READ_ALL}\nservice_prefix "pa" { policy = "deny" }`,
   );
   await expectAll(['health/service/PAY', 'health/service/PAX'], whole, denied.SecretID);
+  await expectAll(ofVault, whole, denied.SecretID);
 
   await hub.caller.ok('PUT catalog/deregister', { Node: 'hidden-4' });
   for (const key of ['4711', 'later', 'acme-old/a']) await hub.caller.ok(`DELETE kv/${key}`);
@@ -415,7 +417,13 @@ test('a tenant is told of hidden data wherever that confirms no guess', async ()
     'health/service/vault?tag=a',
     'catalog/services?filter=ServiceName == vault',
   );
-  await expectAll([...ofVault, 'kv/?recurse', 'kv/acme?keys'], whole);
+  await expectAll([...ofVault, 'kv/?recurse'], trimmed);
+  await expectAll(['kv/acme?keys'], whole);
+  const reader = await hub.caller.tokenWith(
+    'reader',
+    `${READ_ALL}\nkey_prefix "" { policy = "read" }`,
+  );
+  await expectAll([...ofVault, 'kv/?recurse'], whole, reader.SecretID);
   const rules = `service_prefix "" { policy = "read" }
     key_prefix "acme/" { policy = "read" }
     key_prefix "acme/secret/" { policy = "deny" }`;
@@ -429,10 +437,9 @@ test('a tenant is told of hidden data wherever that confirms no guess', async ()
   await hub.caller.ok('PUT kv/acme/eu/a', 'value');
   const region = { Kind: 'region', Name: 'eu', Datacenters: ['hub'], Services: ['vault'] };
   await eventually(() => hub.caller.ok('PUT config', { ...region, KeyPrefixes: ['acme/eu/'] }));
-  await expectAll(['kv/?keys', 'kv/acme?recurse', 'kv/acme/?keys'], { isByRegion: true });
-  const reader = await hub.caller.tokenWith('reader', READ_ALL);
+  await expectAll(['kv/acme?recurse', 'kv/acme/?keys'], { isByRegion: true });
   await expectAll(
-    ['catalog/services', 'catalog/node/vault-node'],
+    ['catalog/services', 'catalog/node/vault-node', 'kv/?keys'],
     { isByRegion: true },
     reader.SecretID,
   );

@@ -11,9 +11,10 @@ export function rightsKeyOf({
   rules,
   defaultPolicy,
   withheld,
+  isUntrusted = false,
 }: AclPermissions): string | undefined {
   if (rules === undefined || withheld !== undefined) return undefined;
   const hash = hashes.get(rules) ?? hashOf(rules.describe());
   hashes.set(rules, hash);
-  return `${defaultPolicy} ${hash}`;
+  return `${defaultPolicy} ${isUntrusted} ${hash}`;
 }

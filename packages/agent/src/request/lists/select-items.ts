@@ -42,7 +42,8 @@ export async function selectItems(list: ChunkedList, options: SelectOptions): Pr
       work += chunker.add(part.items[at], part.weights[at]);
     if (pace.isDue(work)) await pace.next();
   }
-  return finishList(chunker, former, hidden);
+  // A change of `hidden` ends a blocking query, which would tell that a hidden item has come.
+  return finishList(chunker, former, options.may.isUntrusted === true ? undefined : hidden);
 }
 
 async function selectionOf(part: Part, options: SelectOptions): Promise<Selection> {

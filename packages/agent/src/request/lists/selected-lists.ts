@@ -53,7 +53,8 @@ export class SelectedLists {
   /** The items of one version that a caller gets. */
   async of(whole: ListVersion, wanted: WantedList): Promise<ChunkedList | undefined> {
     const { endpoint, call, may } = wanted;
-    const seesAll = whole.demands.every((demand) => may(demand));
+    // An untrusted caller always gets a selection, so that the first hidden item changes nothing for it.
+    const seesAll = may.isUntrusted !== true && whole.demands.every((demand) => may(demand));
     const hasFilter = endpoint.sharing.filtering?.without(call.request) !== undefined;
     if (seesAll && !hasFilter) return whole.list;
     const rights = seesAll ? 'all' : rightsKeyOf(may);

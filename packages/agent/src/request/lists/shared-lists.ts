@@ -120,8 +120,9 @@ export class SharedLists {
     const former = known?.restoredIndex === restoredIndex ? known : undefined;
     const callers = new Callers(call.signal);
     // The next version of a known list goes ahead of all jobs, because many callers wait for it.
+    const isAhead = former?.list !== undefined && call.job?.isOfGroup !== true;
     // A job that can still be refused would end the build for all of its callers.
-    const isQueued = former?.list === undefined && call.job?.isAdmitted === true;
+    const isQueued = !isAhead && call.job?.isAdmitted === true;
     const options: ChunkOptions = {
       endpoint,
       encoded: this.#encoded,

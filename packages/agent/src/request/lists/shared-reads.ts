@@ -82,8 +82,6 @@ export class SharedReads {
     waiting?: Waiting,
   ): Promise<Answer | Unchanged> {
     const { sharing } = endpoint;
-    // These callers' lists are not kept, since their filters could push all others out of the cache.
-    if (call.options.tenant !== undefined) return this.#show<never>(endpoint, call, first);
     if (sharing.isUnwatched?.(call.request) === true) {
       return this.#stream(endpoint, call, first, 'order');
     }
@@ -140,7 +138,9 @@ export class SharedReads {
   ): Promise<Answer | Unchanged> {
     const { judge, parts } = this.#options;
     const asked = { endpoint, call, may: judge(call) };
-    if (first.isShort !== true && !this.#lists.isKnown(asked)) await call.job?.admit();
+    // All work for a group takes the group's turns, so that it counts against its share.
+    if (call.job?.isOfGroup === true) await call.job.next();
+    else if (first.isShort !== true && !this.#lists.isKnown(asked)) await call.job?.admit();
     // The callers resume in one turn, since a change between two turns would begin another build. So
     // nothing before `present` may walk the list.
     await this.#lists.outdatedBuild(asked);
@@ -228,13 +228,10 @@ export class SharedReads {
 function readSums(
   summing: ListSumming<unknown, unknown>,
   state: State,
-  { request, options }: Call,
+  { request }: Call,
   may: AclPermissions,
 ): Pick<Found, 'value' | 'hidden'> {
-  const items =
-    options.tenant === undefined || summing.readAsTenant === undefined
-      ? summing.readAs(state, request, may, { results: new WeakMap(), bytes: 0 })
-      : summing.readAsTenant(state, request, may);
+  const items = summing.readAs(state, request, may, { results: new WeakMap(), bytes: 0 });
   const readsAll = (rights: AclPermissions): boolean =>
     summing.demands.every((demand) => rights(demand));
   return {

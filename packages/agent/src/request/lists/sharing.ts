@@ -83,10 +83,11 @@ export interface ListSumming<Request, Item> {
   readonly demands: readonly AclDemand[];
   /** Whether every request of it takes less than a turn of the event loop. */
   isShort(state: State): boolean;
-  /** Reads the list for one caller. It depends on no more than `read` watches. */
+  /**
+   * Reads the list for one caller. It depends on no more than `read` watches. For an untrusted caller it
+   * tests no hidden row, and yields no `Hidden`.
+   */
   readAs(state: State, request: Request, may: AclPermissions, memo: Memo): Filtered<Item | Hidden>;
-  /** Like `readAs`, but no condition of the request is tested on a row that the caller may not see. */
-  readAsTenant?(state: State, request: Request, may: AclPermissions): Filtered<Item | Hidden>;
 }
 
 /** Results that one version of a list leaves to the next, by the objects that they are made from. */

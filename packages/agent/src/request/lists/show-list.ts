@@ -3,7 +3,7 @@ import { concatenate } from '../../store/snapshot.js';
 import type { AclPermissions } from '../access-rule.js';
 import { Answer, type Call } from '../call.js';
 import type { AnswerMetadata } from '../envelope.js';
-import { markFor, type PartOptions, partOptionsOf } from '../show-answer.js';
+import { markByRights, markFor, type PartOptions, partOptionsOf } from '../show-answer.js';
 import type { ChunkedList } from './chunked-list.js';
 import { paceByWeight, valuesInTurns } from './pace.js';
 import { Part } from './part.js';
@@ -41,7 +41,8 @@ export async function showList(
   common: PartOptions,
 ): Promise<Answer> {
   const { endpoint } = call;
-  const metadata = hidden === undefined ? unmarked : { ...unmarked, ...markFor(hidden, may) };
+  const mark = markByRights(call, may) ?? (hidden && markFor(hidden, may));
+  const metadata = mark === undefined ? unmarked : { ...unmarked, ...mark };
   const { values, sharedWeight } = valuesInTurns(parts, common, call.job);
   if (sharedWeight < common.partWeightMax) {
     const items = parts.flatMap((part) => part.items);

@@ -30,6 +30,12 @@ import { failoverProblem } from './failover-targets.js';
 import { isVisibleInstance, nodeMetaFilter, serviceQueryOf } from './instance-query.js';
 import { instanceSharing } from './instance-sharing.js';
 import { withoutLoweringNote } from './lowered-checks.js';
+import {
+  mayHideInstances,
+  mayHideInstancesOf,
+  mayHideInstancesOn,
+  mayHideNodes,
+} from './may-hide.js';
 import { meshProblem } from './mesh.js';
 import {
   type NodePart,
@@ -53,7 +59,6 @@ import { validateRegistration, withKnownName } from './register.js';
 import { listSelectedServices, servicesSharing } from './selected-services.js';
 import { type ServiceTags, showService } from './service-tags.js';
 import { instancesOfService, type ServiceInstance, servicesOfNode } from './services.js';
-import { instancesReport, namedNodeReport, nodesReport, servicesReport } from './tenant-reports.js';
 import { deregistrationDemands, registrationDemands } from './write-rights.js';
 
 const registerCodec: Codec<RegisterCommand> = entryCodec(registerCommand);
@@ -79,7 +84,7 @@ export const catalogListNodes: ReadEndpoint<
   request: nodesRequestCodec,
   response: nodesCodec,
   sharing: nodesSharing,
-  tenantReport: nodesReport,
+  mayHide: (_, may) => mayHideNodes(may),
   read(state, { nodeMeta, near }, watch) {
     const { index, value } = listNodes(state, watch, nodeMetaFilter(nodeMeta));
     return { index, value: sortByDistance(state, value, { near, nodeOf: ({ node }) => node }) };
@@ -106,7 +111,7 @@ export const catalogListServices: ReadEndpoint<
   request: nodesRequestCodec,
   response: servicesCodec,
   sharing: servicesSharing,
-  tenantReport: servicesReport,
+  mayHide: (_, may) => mayHideInstances(may),
   read: listSelectedServices,
 };
 
@@ -128,7 +133,7 @@ export const catalogServiceNodes: ReadEndpoint<
   request: serviceRequestCodec,
   response: serviceInstancesCodec,
   sharing: instanceSharing('service'),
-  tenantReport: (request, may) => instancesReport(request, request.tags, may),
+  mayHide: ({ service }, may) => mayHideInstancesOf(service, may),
   read(state, request, watch) {
     const { index, value } = instancesOfService(state, serviceQueryOf(request), watch);
     const order = { near: request.near, nodeOf: ({ node }: ServiceInstance) => node.node };
@@ -151,7 +156,7 @@ export const catalogNodeServices: ReadEndpoint<
   ),
   request: nameRequestCodec,
   response: nodePartsCodec,
-  tenantReport: namedNodeReport,
+  mayHide: ({ name }, may) => mayHideInstancesOn(name, may),
   read(state, { name }, watch) {
     const node = getNode(state, name, watch).value;
     const { index, value: services } = servicesOfNode(state, node?.node ?? name, watch);

@@ -60,10 +60,7 @@ export const servicesSharing: ListSharing<NodesRequest, ServiceTags> = {
   summing: {
     demands: READ_ALL,
     isShort: (state) => treeOf(state, serviceTable).size <= SHORT_COUNT_MAX,
-    // Without a filter, the rights are applied to the finished list.
-    readAs: (state, request, may, memo) =>
-      servicesFor(state, request, may, { memo, hidesFirst: Boolean(request.filter) }),
-    readAsTenant: (state, request, may) => servicesFor(state, request, may, { hidesFirst: true }),
+    readAs: servicesFor,
   },
 };
 
@@ -91,9 +88,12 @@ function* servicesFor(
   state: State,
   request: NodesRequest,
   may: AclPermissions,
-  { memo, hidesFirst }: { readonly memo?: Memo; readonly hidesFirst: boolean },
+  memo: Memo,
 ): Generator<ServiceTags | Hidden | typeof filteredOut> {
   const readsAll = READ_ALL.every((demand) => may(demand));
+  const isTrusted = may.isUntrusted !== true;
+  // Otherwise the rights are applied to the finished list.
+  const hidesFirst = Boolean(request.filter) || !isTrusted;
   let hidden: Hidden | undefined;
   const onHidden = (one: Hidden): void => {
     hidden = one.join(hidden);
@@ -111,13 +111,13 @@ function* servicesFor(
     }
     const shown = show(found);
     if (shown !== undefined) yield shown;
-    if (shown?.tags.length === found.tags.length) continue;
+    if (!isTrusted || shown?.tags.length === found.tags.length) continue;
     yield Hidden.from(
       may,
       (rights) => showService(rights)(found)?.tags.length === found.tags.length,
     );
   }
-  if (hidden !== undefined) yield hidden;
+  if (isTrusted && hidden !== undefined) yield hidden;
 }
 
 /** @param caller - without `may`, one with all rights. */

@@ -8,6 +8,7 @@ import type { WatchSet } from '../../../store/watch-set.js';
 import { checksInStatus, checksOfNode, checksOfService } from '../catalog/checks.js';
 import { isVisibleInstance, serviceQueryOf } from '../catalog/instance-query.js';
 import { healthSharing } from '../catalog/instance-sharing.js';
+import { mayHideInstances, mayHideInstancesOf, mayHideInstancesOn } from '../catalog/may-hide.js';
 import {
   type ChecksRequest,
   checksCodec,
@@ -21,7 +22,6 @@ import { sortByDistance } from '../catalog/node-order.js';
 import type { ServiceHealth } from '../catalog/service-health.js';
 import { instancesOfService, nearestWithChecks } from '../catalog/services.js';
 import { checkTable, nodeTable } from '../catalog/table.js';
-import { instancesReport, namedNodeReport, nodesReport } from '../catalog/tenant-reports.js';
 import {
   checksInStateSharing,
   isStatus,
@@ -52,7 +52,7 @@ export const healthServiceNodes: ReadEndpoint<
   request: serviceRequestCodec,
   response: serviceHealthCodec,
   sharing: healthSharing('service'),
-  tenantReport: (request, may) => instancesReport(request, request.tags, may),
+  mayHide: ({ service }, may) => mayHideInstancesOf(service, may),
   read(state, request, watch) {
     const { index, value } = instancesOfService(state, serviceQueryOf(request), watch);
     return { index, value: nearestWithChecks(state, value, request) };
@@ -71,7 +71,7 @@ export const healthNodeChecks: ReadEndpoint<
   request: nameRequestCodec,
   response: checksCodec,
   sharing: nodeChecksSharing,
-  tenantReport: namedNodeReport,
+  mayHide: ({ name }, may) => mayHideInstancesOn(name, may),
   read: (state, { name }, watch) => checksOfNode(state, name, watch),
 };
 
@@ -87,7 +87,7 @@ export const healthServiceChecks: ReadEndpoint<
   request: checksRequestCodec,
   response: checksCodec,
   sharing: serviceChecksSharing,
-  tenantReport: ({ name, nodeMeta }, may) => instancesReport({ service: name, nodeMeta }, [], may),
+  mayHide: ({ name }, may) => mayHideInstancesOf(name, may),
   read: (state, request, watch) =>
     arrange(state, { request, watch, found: checksOfService(state, request.name, watch) }),
 };
@@ -107,7 +107,7 @@ export const healthChecksInState: ReadEndpoint<
   request: checksRequestCodec,
   response: checksCodec,
   sharing: checksInStateSharing,
-  tenantReport: nodesReport,
+  mayHide: (_, may) => mayHideInstances(may),
   read(state, request, watch) {
     if (!isStatus(request.name)) return { index: tablesIndex(state, checkTable), value: [] };
     const found = checksInStatus(state, request.name, watch);

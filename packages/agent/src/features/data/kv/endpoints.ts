@@ -2,12 +2,13 @@ import { demandAll, listOf } from '../../../kit/access-rules.js';
 import { outcomeCodec } from '../../../kit/plain-codecs.js';
 import { outcomeOf } from '../../../kit/write-outcome.js';
 import type { AccessRule, AclDemand, AclPermissions } from '../../../request/access-rule.js';
-import type { ReadEndpoint, TenantReport } from '../../../request/endpoint.js';
+import type { ReadEndpoint } from '../../../request/endpoint.js';
 import type { ByteString } from '../../../store/byte-string.js';
 import type { Codec } from '../../../store/codec.js';
 import { entryCodec } from '../../../store/command-set.js';
 import type { Filtered } from '../../../store/filtered.js';
 import { byteString, listCodec, maybeCodec, messageCodec } from '../../../store/message.js';
+import { ignoredWatches } from '../../../store/watch-set.js';
 import type { GlobalWriteEndpoint } from '../../global-rule.js';
 import {
   casKvCommand,
@@ -102,17 +103,39 @@ function readsAll(prefix: ByteString, may: AclPermissions): boolean {
   return may({ isPrefix: true, ...keyRead(prefix) });
 }
 
-function widenToAllKeys({ prefix }: KeysRequest, may: AclPermissions): KeysRequest | undefined {
-  return readsAll(prefix, may) ? undefined : { prefix: '', separator: '' };
+/**
+ * A mirror must not take hidden keys for deleted ones, so a prefix that may have some is reported. But
+ * `acme` stands for the folder `acme/` if the token's rights begin there.
+ */
+function mayHideKeys({ prefix }: KeysRequest, may: AclPermissions): boolean {
+  const isOwnFolder = prefix !== '' && readsAll(`${prefix}/`, may) && !may(keyRead(`${prefix}\0`));
+  return !isOwnFolder && !readsAll(prefix, may);
 }
 
-/** A mirror must not take hidden keys for deleted ones, so a prefix that may have some is reported. */
-function keysReport({ prefix }: KeysRequest, may: AclPermissions): TenantReport {
-  if (readsAll(prefix, may)) return 'never';
-  if (prefix === '') return 'if-found';
-  // `acme` is no guess if the token's rights begin at `acme/`: the policy has named it.
-  const isOwnFolder = readsAll(`${prefix}/`, may) && !may(keyRead(`${prefix}\0`));
-  return isOwnFolder ? 'if-found' : 'always';
+type Listing<Item> = ReadEndpoint<KeysRequest, readonly Item[], Filtered<Item>>;
+
+/** The index of a prefix, and the end of a wait for it, would tell whether hidden keys begin with it. */
+function withIndexOfAllKeys<Item>(endpoint: Listing<Item>): Listing<Item> {
+  return {
+    ...endpoint,
+    read: (state, request, watch) => ({
+      index: endpoint.read(state, { prefix: '', separator: '' }, watch).index,
+      value: endpoint.read(state, request, ignoredWatches).value,
+    }),
+  };
+}
+
+/** Lists no folder that holds only hidden keys. Such a list depends on the rights, so it is not shared. */
+function withVisibleFolders(rights: () => AclPermissions): Listing<ByteString> {
+  const { sharing: _, ...unshared } = kvKeys;
+  return {
+    ...unshared,
+    read(state, request, watch) {
+      const may = rights();
+      const isListed = (key: ByteString): boolean => may(keyRead(key));
+      return listKvKeys(state, { isListed, ...request }, watch);
+    },
+  };
 }
 
 /** The pairs under a prefix, in byte order. */
@@ -123,8 +146,9 @@ export const kvList: ReadEndpoint<KeysRequest, readonly KvPair[], Filtered<KvPai
   rule: listedKeys(({ key }) => key),
   request: keysRequestCodec,
   response: kvPairsCodec,
-  widen: widenToAllKeys,
-  tenantReport: keysReport,
+  confine: ({ prefix }, rights) =>
+    readsAll(prefix, rights()) ? undefined : withIndexOfAllKeys(kvList),
+  mayHide: mayHideKeys,
   sharing: pairsSharing,
   read: (state, { prefix }, watch) =>
     withGlobalHolders(state, { prefix, ...listKv(state, prefix, watch) }, watch),
@@ -141,8 +165,11 @@ export const kvKeys: ReadEndpoint<KeysRequest, readonly ByteString[], Filtered<B
   rule: listedKeys((key) => key),
   request: keysRequestCodec,
   response: keysCodec,
-  widen: widenToAllKeys,
-  tenantReport: keysReport,
+  confine({ prefix, separator }, rights) {
+    if (readsAll(prefix, rights())) return undefined;
+    return withIndexOfAllKeys(separator === '' ? kvKeys : withVisibleFolders(rights));
+  },
+  mayHide: mayHideKeys,
   sharing: keysSharing,
   read: (state, request, watch) => listKvKeys(state, request, watch),
 };

@@ -143,28 +143,35 @@ export function listKv(
   return { index: prefixIndex(state, prefix), value: filterMap(entries, ({ value }) => value) };
 }
 
+interface KeysQuery {
+  readonly prefix: ByteString;
+  readonly separator?: ByteString;
+  /** Other keys count as absent, also for the shortened ones. Default: all are listed. */
+  readonly isListed?: (key: ByteString) => boolean;
+}
+
 /**
  * The keys that begin with a prefix, in byte order. With a separator, each key is cut off after the
  * first separator that follows the prefix, and each shortened key appears once.
  */
 export function listKvKeys(
   state: State,
-  query: { readonly prefix: ByteString; readonly separator?: ByteString },
+  query: KeysQuery,
   watch: WatchSet,
 ): QueryAnswer<Filtered<ByteString>> {
-  const { prefix, separator = '' } = query;
+  const { prefix } = query;
   const entries = treeOf(state, kvTable).entriesWatched(prefix, watch);
-  return { index: prefixIndex(state, prefix), value: foldedKeys(entries, prefix, separator) };
+  return { index: prefixIndex(state, prefix), value: foldedKeys(entries, query) };
 }
 
 function foldedKeys(
   entries: Iterable<TreeEntry<KvPair>>,
-  prefix: ByteString,
-  separator: ByteString,
+  { prefix, separator = '', isListed }: KeysQuery,
 ): Filtered<ByteString> {
   let folded: ByteString | undefined;
   return filterMap(entries, ({ key }) => {
     if (folded !== undefined && key.startsWith(folded)) return filteredOut;
+    if (isListed?.(key) === false) return filteredOut;
     const at = separator === '' ? -1 : key.indexOf(separator, prefix.length);
     folded = at < 0 ? undefined : key.slice(0, at + separator.length);
     return folded ?? key;

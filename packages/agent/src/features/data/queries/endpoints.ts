@@ -15,9 +15,9 @@ import { ignoredWatches } from '../../../store/watch-set.js';
 import { globalPermissions } from '../../global/federation/global-rights.js';
 import type { GlobalWriteEndpoint } from '../../global-rule.js';
 import { isVisibleInstance } from '../catalog/instance-query.js';
+import { mayHideInstancesOf } from '../catalog/may-hide.js';
 import { type NodesRequest, nodesRequestCodec, serviceHealthCodec } from '../catalog/messages.js';
 import type { ServiceHealth } from '../catalog/service-health.js';
-import { instancesReport } from '../catalog/tenant-reports.js';
 import { deleteQuery, deleteQueryCommand, setQuery, setQueryCommand } from './commands.js';
 import { findQuery, queryOfId } from './find.js';
 import { type InstancesRequest, instancesOfQuery } from './instances.js';
@@ -149,10 +149,7 @@ export const queryInstances: ReadEndpoint<
   rule: listOf<ServiceHealth>(isVisibleInstance),
   request: instancesRequestCodec,
   response: serviceHealthCodec,
-  tenantReport({ service: query }, may) {
-    const guesses = [...query.tags, ...Object.keys(query.serviceMeta), ...query.ignoredCheckIds];
-    return instancesReport(query, guesses, may);
-  },
+  mayHide: ({ service: query }, may) => mayHideInstancesOf(query.service, may),
   read: instancesOfQuery,
 };
 

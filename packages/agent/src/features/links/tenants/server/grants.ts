@@ -1,6 +1,8 @@
 import type { ResponseErrorCode } from '@konsul/client/api';
+import type { AclDemand, AclPermissions } from '../../../../request/access-rule.js';
 import type { Call } from '../../../../request/call.js';
 import type { CallRule } from '../../../../request/call-rule.js';
+import type { ReadEndpoint } from '../../../../request/endpoint.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { State } from '../../../../store/state.js';
 
@@ -38,7 +40,10 @@ export function closedToTenant(pair: Tenancy, subject: string): RequestError {
   return refusal(pair, `${subject} is closed to tenants`, 'CLOSED_TO_TENANTS');
 }
 
-/** Judges a tenant's call to one of {@link TENANT_ENDPOINTS}, before the endpoint's own rule does. */
+/**
+ * Judges a tenant's call to one of {@link TENANT_ENDPOINTS}, before the endpoint's own rule does. From
+ * there on the call is like any other, but its rights are untrusted.
+ */
 export function grantRule(hub: string, holder: { readonly state: State }): CallRule {
   return {
     restrict(call, may) {
@@ -51,8 +56,33 @@ export function grantRule(hub: string, holder: { readonly state: State }): CallR
       if (needsPrimary(call, holder.state))
         throw closedToTenant(pair, 'a write, lock or consistent read of global data');
       if (usesSession(call)) throw closedToTenant(pair, 'a lock');
-      return may;
+      return Object.assign((demand: AclDemand) => may(demand), may, { isUntrusted: true });
     },
+    wrapRead(endpoint, call, judge) {
+      if (call.options.tenant === undefined) return endpoint;
+      const rights = (): AclPermissions => judge(call);
+      const confined = endpoint.confine?.(call.request, rights) ?? endpoint;
+      return isSortedByHiddenNode(call, rights) ? unsorted(confined) : confined;
+    },
+  };
+}
+
+/** The order by the distance from a node tells that this node exists. */
+function isSortedByHiddenNode({ request }: Call, rights: () => AclPermissions): boolean {
+  const { near, nearAddress } = request as {
+    readonly near?: string;
+    readonly nearAddress?: string;
+  };
+  if (near) return !rights()({ resource: 'node', name: near, access: 'read' });
+  if (!nearAddress) return false;
+  return !rights()({ resource: 'node', name: '', access: 'read', isPrefix: true });
+}
+
+function unsorted(endpoint: ReadEndpoint<unknown, unknown>): ReadEndpoint<unknown, unknown> {
+  return {
+    ...endpoint,
+    read: (state, request, watch) =>
+      endpoint.read(state, { ...(request as object), near: '', nearAddress: '' }, watch),
   };
 }
 
