@@ -20,7 +20,7 @@ const DETECTION_MS = 2000;
 const WAIT_MS_MIN = 1000;
 /** The longest time for which a cached answer waits for a server to check its token again. */
 const RECHECK_WAIT_MS = 500;
-/** The pause after a query that has failed by an outage, as those for a lost datacenter do at once. */
+/** The pause after a failed query. One for an unreachable datacenter fails at once. */
 const RETRY_MS = 4000;
 const OUTAGE_CODES: ReadonlySet<RequestErrorCode> = new Set<RequestErrorCode>([
   'DATACENTER_UNREACHABLE',

@@ -126,7 +126,7 @@ export class FarCalls {
       hasNoLink && !relays.wasRelayed(datacenter)
         ? 'NO_PATH_TO_DATACENTER'
         : 'DATACENTER_UNREACHABLE';
-    // By the code, DNS says that a name does not exist, and resolvers cache that.
+    // DNS turns the code `NO_PATH_TO_DATACENTER` into NXDOMAIN, which resolvers cache.
     const code = relays.mayExist(datacenter) ? 'DATACENTER_UNREACHABLE' : reason;
     return noRoute(found, { code, reason }, advice);
   }
