@@ -170,6 +170,16 @@ describe('the share of time', () => {
     expect(partOfFlood(100)).toBe(1);
   });
 
+  test('is back a minute after a flood of refused calls has ended', () => {
+    let nowMs = 0;
+    const clock = { nowMs: () => nowMs };
+    const time = new TenantTime({ percentMax: () => 5, clock, conditions: silentConditions });
+    for (; nowMs < 600_000; nowMs += 100) time.spend('a', 30);
+    expect(() => time.require('a')).toThrow('[RATE_LIMITED]');
+    nowMs += 60_000;
+    expect(() => time.require('a')).not.toThrow();
+  });
+
   test('is not used up by a stall of the process, and its end names the tenant', () => {
     const raise = vi.fn();
     const conditions = { ...silentConditions, raise };

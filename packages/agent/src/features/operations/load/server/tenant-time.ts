@@ -5,6 +5,8 @@ import { overShare, reportOverShare } from '../../../links/tenants/server/tenant
 
 /** A tenant may use its share of this much time at once. */
 const BURST_MS = 10_000;
+/** Refused calls cost time, too. Without this bound, a flood of them could shut a tenant out for hours. */
+const RECOVERY_MS_MAX = 60_000;
 /** A longer step has met a stall of the process, which is not the tenant's work. */
 const STEP_MS_MAX = 250;
 
@@ -25,8 +27,10 @@ export class TenantTime implements GroupObserver {
   }
 
   spend(tenant: string, ms: number): void {
-    const usedMs = this.#usedMs(tenant) + Math.min(ms, STEP_MS_MAX);
-    this.#buckets.set(tenant, { usedMs, atMs: this.#options.clock.nowMs() });
+    const { percentMax, clock } = this.#options;
+    const usedMsMax = ((BURST_MS + RECOVERY_MS_MAX) * percentMax()) / 100;
+    const usedMs = Math.min(usedMsMax, this.#usedMs(tenant) + Math.min(ms, STEP_MS_MAX));
+    this.#buckets.set(tenant, { usedMs, atMs: clock.nowMs() });
   }
 
   noteRefusal(tenant: string, waitMs: number): void {
