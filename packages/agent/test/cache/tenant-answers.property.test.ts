@@ -1,12 +1,19 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { permissionsFrom } from '../../src/features/access/acl/bearer-permissions.js';
 import { rulesOfTexts } from '../../src/features/access/acl/caller-rules.js';
+import { queryInstances } from '../../src/features/data/queries/endpoints.js';
 import { grantRule } from '../../src/features/links/tenants/server/grants.js';
 import { TenantFilter } from '../../src/features/links/tenants/server/tenant-filter.js';
 import { stateSchema } from '../../src/features/state-machine.js';
 import type { AclResource } from '../../src/request/access-rule.js';
+import type { Call } from '../../src/request/call.js';
 import { NO_OTHER_DATACENTERS } from '../../src/request/datacenter-rules.js';
+import type { ReadEndpoint } from '../../src/request/endpoint.js';
+import { allOf, type Filtered } from '../../src/store/filtered.js';
 import { emptyState } from '../../src/store/state.js';
+import { StateHolder } from '../../src/store/state-holder.js';
+import { ignoredWatches } from '../../src/store/watch-set.js';
 import { type Command, encodeCommand } from '../support/commands.js';
 import { checkWith, serviceWith } from '../support/definitions.js';
 import * as make from './commands.js';
@@ -137,7 +144,7 @@ const selection = (field: string) =>
     fc.constantFrom('?stale', '?index=1', '?'),
     maybe('&node-meta=rack:', guess),
     maybe(`&filter=${field}+matches+"`, guess, '"'),
-    maybe('&near=', node),
+    maybe('&near=', inAnyCase(node)),
   );
 const prefix = fc.tuple(key, fc.nat(13)).map(([name, length]) => name.slice(0, length));
 
@@ -211,6 +218,56 @@ test.each(['health/service/web?node-meta=rack:4', 'catalog/services?node-meta=ra
     }
     await settle();
     expect(answers).toHaveLength(1);
+  },
+);
+
+test.each([
+  'catalog/nodes',
+  'catalog/service/web',
+  'health/service/web',
+  'health/checks/web',
+  'health/state/any',
+])('%s is sorted only by a node that the tenant may read, in any letter case', async (url) => {
+  const hub = new Hub(`service "web" { policy = "read" } node_prefix "" { policy = "read" }
+    node "Secret" { policy = "deny" }`);
+  for (const [name, x] of Object.entries({ n1: 1, n2: 8, Secret: 9 }))
+    hub.commit(instanceRow(name, 'web', '4').command, positionRow(name, x).command);
+  const near = async (name: string) => (await hub.answer(`${url}?near=${name}`)).body;
+  const unsorted = await near('absent');
+  expect(await near('N2')).not.toEqual(unsorted);
+  for (const name of ['Secret', 'secret', 'SECRET']) expect(await near(name)).toEqual(unsorted);
+});
+
+// The calling server chooses the seed, so a tenant can compare the orders of two guesses.
+test.each(['', 'n1', 'x1'])(
+  'the order of a prepared query near "%s" does not depend on hidden instances',
+  (near) => {
+    const bearer = { accessorId: 'id', isAnonymous: false };
+    const may = permissionsFrom({ rules: rulesOfTexts([READ_WEB]), defaultPolicy: 'deny', bearer });
+    const lists = { tags: ['!5'], ignoredCheckIds: [], nodeMeta: {}, serviceMeta: {} };
+    const query = { service: 'web', ...lists };
+    const request = { service: query, near, nearAddress: '', ownNode: 'n3', seed: 7 };
+    const call = { request, options: { tenant: 'acme' } } as unknown as Call;
+    const orderWith = (hiddenTag: string): unknown => {
+      const holder = new StateHolder(stateSchema);
+      const written = [
+        ...['n1', 'n2', 'n3'].map((name) => instanceRow(name, 'web', '4')),
+        ...Array.from('abcdefghijkl', (id) => instanceRow('x1', 'web', '4', id)),
+        ...['n1', 'x1', 'n2', 'n3'].map(positionRow),
+      ];
+      for (const { command, names } of written) {
+        const isHidden = command.type === 'register' && names[0]?.[1] === 'x1';
+        const service = isHidden && { ...command.service, tags: [hiddenTag] };
+        const tagged = (service ? { ...command, service } : command) as Command;
+        holder.apply(encodeCommand(tagged), holder.appliedIndex + 1);
+      }
+      const endpoint = queryInstances as ReadEndpoint<unknown, unknown>;
+      const read = grantRule('dc1', holder).wrapRead?.(endpoint, call, () => may);
+      const found = read?.read(holder.state, request, ignoredWatches).value as Filtered<unknown>;
+      return endpoint.rule.show(allOf(found), may).value;
+    };
+    expect(orderWith('4')).toHaveLength(3);
+    expect(orderWith('4')).toEqual(orderWith('5'));
   },
 );
 

@@ -52,7 +52,7 @@ import {
 import type { CatalogNode, NodeService, ServiceDefinition } from './model.js';
 import { portsProblem } from './named-ports.js';
 import { claimFailure } from './node-claims.js';
-import { sortByDistance } from './node-order.js';
+import { confineOrder, sortByDistance } from './node-order.js';
 import { nodesSharing } from './node-sharing.js';
 import { dumpNodes, getNode, listNodes, type NodeDump } from './nodes.js';
 import { validateRegistration, withKnownName } from './register.js';
@@ -84,6 +84,7 @@ export const catalogListNodes: ReadEndpoint<
   request: nodesRequestCodec,
   response: nodesCodec,
   sharing: nodesSharing,
+  confine: (request, rights) => confineOrder(catalogListNodes, request, rights),
   mayHide: (_, may) => mayHideNodes(may),
   read(state, { nodeMeta, near }, watch) {
     const { index, value } = listNodes(state, watch, nodeMetaFilter(nodeMeta));
@@ -133,6 +134,7 @@ export const catalogServiceNodes: ReadEndpoint<
   request: serviceRequestCodec,
   response: serviceInstancesCodec,
   sharing: instanceSharing('service'),
+  confine: (request, rights) => confineOrder(catalogServiceNodes, request, rights),
   mayHide: ({ service }, may) => mayHideInstancesOf(service, may),
   read(state, request, watch) {
     const { index, value } = instancesOfService(state, serviceQueryOf(request), watch);

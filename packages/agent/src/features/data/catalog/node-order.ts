@@ -1,8 +1,11 @@
+import type { AclPermissions } from '../../../request/access-rule.js';
+import type { ReadEndpoint } from '../../../request/endpoint.js';
 import { tableKey } from '../../../store/byte-string.js';
 import { type Filtered, filteredOut } from '../../../store/filtered.js';
 import { type State, treeOf } from '../../../store/state.js';
 import type { NetworkPosition } from './coordinates.js';
 import { coordinateTable, estimateRttSeconds } from './coordinates.js';
+import { nodeTable } from './table.js';
 
 /**
  * Sorts items by the estimated round-trip time between their node and `near`. Items at the same
@@ -53,6 +56,28 @@ function* inOrder<Item>(
 /** Whether a request asks for an order by distance, which changes without firing a watch. */
 export function isByDistance({ near }: { readonly near: string }): boolean {
   return near !== '';
+}
+
+/** Whether a node exists and may be read. Lookups ignore the letter case, so its stored name decides. */
+export function isVisibleNode(state: State, name: string, may: AclPermissions): boolean {
+  const found = treeOf(state, nodeTable).get(tableKey(name));
+  return found !== undefined && may({ resource: 'node', name: found.node, access: 'read' });
+}
+
+/** Implements `ReadEndpoint.confine`: an order by the distance from a node tells that it exists. */
+export function confineOrder<Request extends { readonly near: string }, Response, Found>(
+  endpoint: ReadEndpoint<Request, Response, Found>,
+  asked: Request,
+  rights: () => AclPermissions,
+): ReadEndpoint<Request, Response, Found> | undefined {
+  if (!isByDistance(asked)) return undefined;
+  return {
+    ...endpoint,
+    read(state, request, watch) {
+      const isVisible = isVisibleNode(state, request.near, rights());
+      return endpoint.read(state, isVisible ? request : { ...request, near: '' }, watch);
+    },
+  };
 }
 
 /** The positions of one node, by segment. */

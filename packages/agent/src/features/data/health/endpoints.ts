@@ -18,7 +18,7 @@ import {
   serviceRequestCodec,
 } from '../catalog/messages.js';
 import type { HealthCheck } from '../catalog/model.js';
-import { sortByDistance } from '../catalog/node-order.js';
+import { confineOrder, sortByDistance } from '../catalog/node-order.js';
 import type { ServiceHealth } from '../catalog/service-health.js';
 import { instancesOfService, nearestWithChecks } from '../catalog/services.js';
 import { checkTable, nodeTable } from '../catalog/table.js';
@@ -52,6 +52,7 @@ export const healthServiceNodes: ReadEndpoint<
   request: serviceRequestCodec,
   response: serviceHealthCodec,
   sharing: healthSharing('service'),
+  confine: (request, rights) => confineOrder(healthServiceNodes, request, rights),
   mayHide: ({ service }, may) => mayHideInstancesOf(service, may),
   read(state, request, watch) {
     const { index, value } = instancesOfService(state, serviceQueryOf(request), watch);
@@ -87,6 +88,7 @@ export const healthServiceChecks: ReadEndpoint<
   request: checksRequestCodec,
   response: checksCodec,
   sharing: serviceChecksSharing,
+  confine: (request, rights) => confineOrder(healthServiceChecks, request, rights),
   mayHide: ({ name }, may) => mayHideInstancesOf(name, may),
   read: (state, request, watch) =>
     arrange(state, { request, watch, found: checksOfService(state, request.name, watch) }),
@@ -107,6 +109,7 @@ export const healthChecksInState: ReadEndpoint<
   request: checksRequestCodec,
   response: checksCodec,
   sharing: checksInStateSharing,
+  confine: (request, rights) => confineOrder(healthChecksInState, request, rights),
   mayHide: (_, may) => mayHideInstances(may),
   read(state, request, watch) {
     if (!isStatus(request.name)) return { index: tablesIndex(state, checkTable), value: [] };

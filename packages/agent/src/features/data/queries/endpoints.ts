@@ -150,6 +150,10 @@ export const queryInstances: ReadEndpoint<
   request: instancesRequestCodec,
   response: serviceHealthCodec,
   mayHide: ({ service: query }, may) => mayHideInstancesOf(query.service, may),
+  confine: (_, rights) => ({
+    ...queryInstances,
+    read: (state, request, watch) => instancesOfQuery(state, request, watch, rights()),
+  }),
   read: instancesOfQuery,
 };
 

@@ -1,12 +1,13 @@
 import { seededRng, shuffle } from '@konsul/runtime/core';
+import type { AclPermissions } from '../../../request/access-rule.js';
 import { tableKey } from '../../../store/byte-string.js';
 import { type Filtered, filteredOut, keep } from '../../../store/filtered.js';
 import { type QueryAnswer, type State, treeOf } from '../../../store/state.js';
 import type { WatchSet } from '../../../store/watch-set.js';
-import { serviceQueryOf } from '../catalog/instance-query.js';
+import { isVisibleInstance, serviceQueryOf } from '../catalog/instance-query.js';
 import { meshInstancesOf } from '../catalog/mesh-instances.js';
 import type { HealthCheck, NodeService, TextMap } from '../catalog/model.js';
-import { sortByDistance } from '../catalog/node-order.js';
+import { isVisibleNode, sortByDistance } from '../catalog/node-order.js';
 import type { ServiceHealth } from '../catalog/service-health.js';
 import { instancesOfService, withChecks } from '../catalog/services.js';
 import { nodeTable } from '../catalog/table.js';
@@ -34,20 +35,26 @@ export interface InstancesRequest {
 /** An instance on the agent's own node comes first if it is among this many nearest instances. */
 const OWN_NODE_WITHIN = 10;
 
-/** The instances of this datacenter that match a query, in the order in which to use them. */
+/**
+ * The instances of this datacenter that match a query, in the order in which to use them.
+ *
+ * @param may - the rights of an untrusted caller. Data that they hide has no effect on the order.
+ */
 export function instancesOfQuery(
   state: State,
   request: InstancesRequest,
   watch: WatchSet,
+  may?: AclPermissions,
 ): QueryAnswer<Filtered<ServiceHealth>> {
   const { service: query, seed } = request;
   const { service, nodeMeta } = query;
   const find = query.isOfMesh ? meshInstancesOf : instancesOfService;
   const { index, value } = find(state, serviceQueryOf({ service, nodeMeta }), watch);
-  const healthy = keep(withChecks(state, value), (health) => fitsQuery(health, query));
+  const visible = keep(value, may && ((instance) => isVisibleInstance(instance, may)));
+  const healthy = keep(withChecks(state, visible), (health) => fitsQuery(health, query));
   const mixed = inAnyOrder(healthy, seed);
-  const near = request.near || nodeOfAddress(state, request.nearAddress);
-  if (near === '') return { index, value: mixed };
+  const near = request.near || nodeOfAddress(state, request.nearAddress, may);
+  if (near === '' || (may && !isVisibleNode(state, near, may))) return { index, value: mixed };
   const sorted = sortByDistance(state, mixed, { near, nodeOf: ({ node }) => node.node });
   return { index, value: ownFirst(sorted, request.ownNode) };
 }
@@ -94,10 +101,12 @@ function fitsTags({ tags }: NodeService, wanted: readonly string[]): boolean {
   });
 }
 
-function nodeOfAddress(state: State, address: string): string {
+function nodeOfAddress(state: State, address: string, may?: AclPermissions): string {
   if (address === '') return '';
-  const [found] = treeOf(state, nodeTable, 'address').entries(tableKey(address));
-  return found?.value.node ?? '';
+  for (const { value } of treeOf(state, nodeTable, 'address').entries(tableKey(address))) {
+    if (may?.({ resource: 'node', name: value.node, access: 'read' }) !== false) return value.node;
+  }
+  return '';
 }
 
 function* ownFirst(

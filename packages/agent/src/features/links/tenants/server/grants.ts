@@ -1,8 +1,7 @@
 import type { ResponseErrorCode } from '@konsul/client/api';
-import type { AclDemand, AclPermissions } from '../../../../request/access-rule.js';
+import type { AclDemand } from '../../../../request/access-rule.js';
 import type { Call } from '../../../../request/call.js';
 import type { CallRule } from '../../../../request/call-rule.js';
-import type { ReadEndpoint } from '../../../../request/endpoint.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { State } from '../../../../store/state.js';
 
@@ -60,29 +59,8 @@ export function grantRule(hub: string, holder: { readonly state: State }): CallR
     },
     wrapRead(endpoint, call, judge) {
       if (call.options.tenant === undefined) return endpoint;
-      const rights = (): AclPermissions => judge(call);
-      const confined = endpoint.confine?.(call.request, rights) ?? endpoint;
-      return isSortedByHiddenNode(call, rights) ? unsorted(confined) : confined;
+      return endpoint.confine?.(call.request, () => judge(call)) ?? endpoint;
     },
-  };
-}
-
-/** The order by the distance from a node tells that this node exists. */
-function isSortedByHiddenNode({ request }: Call, rights: () => AclPermissions): boolean {
-  const { near, nearAddress } = request as {
-    readonly near?: string;
-    readonly nearAddress?: string;
-  };
-  if (near) return !rights()({ resource: 'node', name: near, access: 'read' });
-  if (!nearAddress) return false;
-  return !rights()({ resource: 'node', name: '', access: 'read', isPrefix: true });
-}
-
-function unsorted(endpoint: ReadEndpoint<unknown, unknown>): ReadEndpoint<unknown, unknown> {
-  return {
-    ...endpoint,
-    read: (state, request, watch) =>
-      endpoint.read(state, { ...(request as object), near: '', nearAddress: '' }, watch),
   };
 }
 
