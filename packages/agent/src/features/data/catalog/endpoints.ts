@@ -30,6 +30,12 @@ import { failoverProblem } from './failover-targets.js';
 import { isVisibleInstance, nodeMetaFilter, serviceQueryOf } from './instance-query.js';
 import { instanceSharing } from './instance-sharing.js';
 import { withoutLoweringNote } from './lowered-checks.js';
+import {
+  mayHideInstances,
+  mayHideInstancesOf,
+  mayHideInstancesOn,
+  mayHideNodes,
+} from './may-hide.js';
 import { meshProblem } from './mesh.js';
 import {
   type NodePart,
@@ -46,14 +52,13 @@ import {
 import type { CatalogNode, NodeService, ServiceDefinition } from './model.js';
 import { portsProblem } from './named-ports.js';
 import { claimFailure } from './node-claims.js';
-import { sortByDistance } from './node-order.js';
+import { confineOrder, sortByDistance } from './node-order.js';
 import { nodesSharing } from './node-sharing.js';
 import { dumpNodes, getNode, listNodes, type NodeDump } from './nodes.js';
 import { validateRegistration, withKnownName } from './register.js';
 import { listSelectedServices, servicesSharing } from './selected-services.js';
 import { type ServiceTags, showService } from './service-tags.js';
 import { instancesOfService, type ServiceInstance, servicesOfNode } from './services.js';
-import { instancesReport, namedNodeReport, nodesReport, servicesReport } from './tenant-reports.js';
 import { deregistrationDemands, registrationDemands } from './write-rights.js';
 
 const registerCodec: Codec<RegisterCommand> = entryCodec(registerCommand);
@@ -79,7 +84,8 @@ export const catalogListNodes: ReadEndpoint<
   request: nodesRequestCodec,
   response: nodesCodec,
   sharing: nodesSharing,
-  tenantReport: nodesReport,
+  confine: (request, rights) => confineOrder(catalogListNodes, request, rights),
+  mayHide: (_, may) => mayHideNodes(may),
   read(state, { nodeMeta, near }, watch) {
     const { index, value } = listNodes(state, watch, nodeMetaFilter(nodeMeta));
     return { index, value: sortByDistance(state, value, { near, nodeOf: ({ node }) => node }) };
@@ -106,7 +112,7 @@ export const catalogListServices: ReadEndpoint<
   request: nodesRequestCodec,
   response: servicesCodec,
   sharing: servicesSharing,
-  tenantReport: servicesReport,
+  mayHide: (_, may) => mayHideInstances(may),
   read: listSelectedServices,
 };
 
@@ -128,7 +134,8 @@ export const catalogServiceNodes: ReadEndpoint<
   request: serviceRequestCodec,
   response: serviceInstancesCodec,
   sharing: instanceSharing('service'),
-  tenantReport: (request, may) => instancesReport(request, request.tags, may),
+  confine: (request, rights) => confineOrder(catalogServiceNodes, request, rights),
+  mayHide: ({ service }, may) => mayHideInstancesOf(service, may),
   read(state, request, watch) {
     const { index, value } = instancesOfService(state, serviceQueryOf(request), watch);
     const order = { near: request.near, nodeOf: ({ node }: ServiceInstance) => node.node };
@@ -151,7 +158,7 @@ export const catalogNodeServices: ReadEndpoint<
   ),
   request: nameRequestCodec,
   response: nodePartsCodec,
-  tenantReport: namedNodeReport,
+  mayHide: ({ name }, may) => mayHideInstancesOn(name, may),
   read(state, { name }, watch) {
     const node = getNode(state, name, watch).value;
     const { index, value: services } = servicesOfNode(state, node?.node ?? name, watch);

@@ -8,6 +8,7 @@ import type { WatchSet } from '../../../store/watch-set.js';
 import { checksInStatus, checksOfNode, checksOfService } from '../catalog/checks.js';
 import { isVisibleInstance, serviceQueryOf } from '../catalog/instance-query.js';
 import { healthSharing } from '../catalog/instance-sharing.js';
+import { mayHideInstances, mayHideInstancesOf, mayHideInstancesOn } from '../catalog/may-hide.js';
 import {
   type ChecksRequest,
   checksCodec,
@@ -17,11 +18,10 @@ import {
   serviceRequestCodec,
 } from '../catalog/messages.js';
 import type { HealthCheck } from '../catalog/model.js';
-import { sortByDistance } from '../catalog/node-order.js';
+import { confineOrder, sortByDistance } from '../catalog/node-order.js';
 import type { ServiceHealth } from '../catalog/service-health.js';
 import { instancesOfService, nearestWithChecks } from '../catalog/services.js';
 import { checkTable, nodeTable } from '../catalog/table.js';
-import { instancesReport, namedNodeReport, nodesReport } from '../catalog/tenant-reports.js';
 import {
   checksInStateSharing,
   isStatus,
@@ -52,7 +52,8 @@ export const healthServiceNodes: ReadEndpoint<
   request: serviceRequestCodec,
   response: serviceHealthCodec,
   sharing: healthSharing('service'),
-  tenantReport: (request, may) => instancesReport(request, request.tags, may),
+  confine: (request, rights) => confineOrder(healthServiceNodes, request, rights),
+  mayHide: ({ service }, may) => mayHideInstancesOf(service, may),
   read(state, request, watch) {
     const { index, value } = instancesOfService(state, serviceQueryOf(request), watch);
     return { index, value: nearestWithChecks(state, value, request) };
@@ -71,7 +72,7 @@ export const healthNodeChecks: ReadEndpoint<
   request: nameRequestCodec,
   response: checksCodec,
   sharing: nodeChecksSharing,
-  tenantReport: namedNodeReport,
+  mayHide: ({ name }, may) => mayHideInstancesOn(name, may),
   read: (state, { name }, watch) => checksOfNode(state, name, watch),
 };
 
@@ -87,7 +88,8 @@ export const healthServiceChecks: ReadEndpoint<
   request: checksRequestCodec,
   response: checksCodec,
   sharing: serviceChecksSharing,
-  tenantReport: ({ name, nodeMeta }, may) => instancesReport({ service: name, nodeMeta }, [], may),
+  confine: (request, rights) => confineOrder(healthServiceChecks, request, rights),
+  mayHide: ({ name }, may) => mayHideInstancesOf(name, may),
   read: (state, request, watch) =>
     arrange(state, { request, watch, found: checksOfService(state, request.name, watch) }),
 };
@@ -107,7 +109,8 @@ export const healthChecksInState: ReadEndpoint<
   request: checksRequestCodec,
   response: checksCodec,
   sharing: checksInStateSharing,
-  tenantReport: nodesReport,
+  confine: (request, rights) => confineOrder(healthChecksInState, request, rights),
+  mayHide: (_, may) => mayHideInstances(may),
   read(state, request, watch) {
     if (!isStatus(request.name)) return { index: tablesIndex(state, checkTable), value: [] };
     const found = checksInStatus(state, request.name, watch);

@@ -1,4 +1,5 @@
 import type { ResponseErrorCode } from '@konsul/client/api';
+import type { AclDemand } from '../../../../request/access-rule.js';
 import type { Call } from '../../../../request/call.js';
 import type { CallRule } from '../../../../request/call-rule.js';
 import { RequestError } from '../../../../request/request-error.js';
@@ -38,7 +39,10 @@ export function closedToTenant(pair: Tenancy, subject: string): RequestError {
   return refusal(pair, `${subject} is closed to tenants`, 'CLOSED_TO_TENANTS');
 }
 
-/** Judges a tenant's call to one of {@link TENANT_ENDPOINTS}, before the endpoint's own rule does. */
+/**
+ * Judges a tenant's call to one of {@link TENANT_ENDPOINTS}, before the endpoint's own rule does. From
+ * there on the call is like any other, but its rights are untrusted.
+ */
 export function grantRule(hub: string, holder: { readonly state: State }): CallRule {
   return {
     restrict(call, may) {
@@ -51,7 +55,11 @@ export function grantRule(hub: string, holder: { readonly state: State }): CallR
       if (needsPrimary(call, holder.state))
         throw closedToTenant(pair, 'a write, lock or consistent read of global data');
       if (usesSession(call)) throw closedToTenant(pair, 'a lock');
-      return may;
+      return Object.assign((demand: AclDemand) => may(demand), may, { isUntrusted: true });
+    },
+    wrapRead(endpoint, call, judge) {
+      if (call.options.tenant === undefined) return endpoint;
+      return endpoint.confine?.(call.request, () => judge(call)) ?? endpoint;
     },
   };
 }
