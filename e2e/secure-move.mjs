@@ -169,7 +169,7 @@ async function run(directory, release) {
   await type(replace);
   await hand(agents);
   await areBelowOwnAuthority(agents);
-  await type(finish);
+  await type(finish, first);
   await hand([...clients, ...servers]);
   await writers.report('a renewal and a new root');
 

@@ -197,7 +197,10 @@ async function replaceRoot(fleet) {
   await fleet.dc1.client.konsul('secure renew -new-root', ...fleet.securityFiles);
   fleet.reconnect();
   for (const role of ['server', 'client']) await reload(role);
-  await fleet.dc1.client.konsul('secure renew -finish', ...fleet.securityFiles);
+  // A client agent gets its new certificate a moment after its reload.
+  await eventually('no agent needs the old root', () =>
+    fleet.dc1.client.konsul('secure renew -finish', ...fleet.securityFiles),
+  );
   assert.ok(!fleet.readJson(fleet.securityFiles[0]).roots.includes(old));
   fleet.reconnect();
   for (const role of ['client', 'server']) await reload(role);

@@ -46,7 +46,7 @@ function pool(material: TlsTrust) {
 
 /** A server port that accepts `gossip` only from servers of the given datacenters. */
 async function guarded(
-  route: Pick<ProtocolRoute, 'fromDatacenters' | 'isEncrypted'>,
+  route: Pick<ProtocolRoute, 'fromDatacenters' | 'isEncrypted' | 'requiresTls'>,
   checks: Partial<TlsChecks> = {},
 ) {
   const tls = createTlsCredentials({ ...dc1, ...checks });
@@ -198,6 +198,17 @@ describe('a route for servers of certain datacenters', () => {
     const { peer } = await guarded({ isEncrypted: false });
     expect(String(await failure(poolOf('dc2', dc2).open(peer, 'gossip')))).toContain('TLS_REFUSED');
     await poolOf('dc2', undefined).open(peer, 'gossip');
+  });
+
+  test('can begin to require TLS, and a pool with certificates then uses them unasked', async () => {
+    let isRequired = false;
+    const { peer } = await guarded({ requiresTls: () => isRequired });
+    const open = (tls: typeof dc2 | undefined) =>
+      poolOf('dc2', tls).open({ ...peer, useTls: false }, 'gossip');
+    expect((await open(dc2)).isEncrypted).toBe(false);
+    isRequired = true;
+    expect((await open(dc2)).isEncrypted).toBe(true);
+    expect(await failure(open(undefined))).toMatchObject({ refusalCode: 'TLS_REQUIRED' });
   });
 
   test('compares only the names in the hello if certificates are not verified', async () => {

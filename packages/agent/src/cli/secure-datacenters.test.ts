@@ -88,6 +88,16 @@ describe('secure init -datacenter', () => {
     });
   });
 
+  it.each([
+    [[], ['web', 'db']],
+    [['-services=api'], ['api']],
+    [['-services='], []],
+  ])('a later member with the flags %j may register %j', async (flags, services) => {
+    const host = await secured('-datacenter=dc1', '-primary=dc1', '-services=web,db');
+    await host.run('secure', 'init', '-datacenter=dc2', '-primary=dc1', ...flags);
+    expect(fileOf(host, OTHER).services).toEqual(services);
+  });
+
   it('-no-dns makes no token for DNS', async () => {
     const host = await secured('-datacenter=dc1', '-no-dns');
     expect((await load(host, SERVER)).acl.tokens.dns).toBeUndefined();
@@ -228,9 +238,26 @@ describe('secure renew', () => {
       expect([isSignedBy(certificate, bridge), isSignedBy(bridge, old)]).toEqual([true, true]);
     }
     expect(await host.run('secure', 'renew', '-new-root', SERVER)).toMatchObject({ code: 1 });
-    await host.run('secure', 'renew', '-finish', CLIENT);
+    const { stdout } = await host.run('secure', 'renew', '-finish', CLIENT);
+    expect(stdout).toContain('Not checked: dc1: no answer to POST');
     expect(fileOf(host, CLIENT)).toMatchObject({ roots: [root], bridges: [] });
   });
+});
+
+it.each([
+  [403, 1, 'Use a token with operator:read'],
+  [404, 0, 'Not checked: dc1: the agent or its server is too old'],
+])('secure renew -finish at an agent that answers %i exits with %i', async (status, code, text) => {
+  const made = await secured('-datacenter=dc1');
+  await made.run('secure', 'renew', '-new-root', SERVER);
+  const host = new FakeHost({ 'POST /v1/operator/machines/check-roots': { status, text: 'no' } });
+  host.files = { ...made.files };
+  const result = await host.run('secure', 'renew', '-finish', SERVER);
+  expect([result.code, result.stdout + result.stderr]).toEqual([
+    code,
+    expect.stringContaining(text),
+  ]);
+  expect(fileOf(host, SERVER).roots).toHaveLength(code === 0 ? 1 : 2);
 });
 
 it('a gossip key needs a restart only if the agent does not encrypt with it', async () => {

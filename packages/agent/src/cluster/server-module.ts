@@ -92,6 +92,8 @@ export interface ServerModule {
    * checks, limits and forwarding of a request.
    */
   readonly methods?: readonly (readonly [name: string, handler: RpcHandler])[];
+  /** Whether calls from a datacenter are refused without TLS, although the port takes plain text. */
+  requiresTls?(datacenter: string): boolean;
   /** Called once the feature can send and receive requests, before the gossip pools run. */
   connect?(requests: RequestPath): void;
   /** Called once during the server's start, after Raft and the gossip pools have started. */

@@ -81,6 +81,7 @@ export interface CallTakers {
   readonly strangerObjection: (shown: readonly Uint8Array[]) => string | undefined;
   readonly callerGuard: CallerGuard;
   readonly portGuard: PortGuard;
+  readonly requiresTls: NonNullable<ProtocolRoute['requiresTls']>;
   /** RPC methods that are served directly, without a request's checks, limits and forwarding. */
   readonly methods: readonly (readonly [name: string, handler: RpcHandler])[];
 }
@@ -89,7 +90,7 @@ export interface CallTakers {
 export function answerCalls(
   parts: ServerParts,
   requests: RequestPath,
-  { strangerObjection, callerGuard, portGuard: guard, methods }: CallTakers,
+  { strangerObjection, callerGuard, portGuard: guard, requiresTls, methods }: CallTakers,
 ): RpcServer {
   const { config, clock, logger, metrics } = parts.context;
   const server = createRpcServer({
@@ -123,6 +124,7 @@ export function answerCalls(
   };
   const route: ProtocolRoute = {
     protocol: 'rpc',
+    requiresTls,
     peerObjection: (hello, certified) => guard.objection(hello, certified),
     certificateObjection: (shown) => callerGuard.objection(shown),
     ...(config.autoEncrypt.isIssuing ? { strangerObjection } : {}),

@@ -138,11 +138,11 @@ describe('areas', () => {
   const area = fc.record({
     id: fc.constantFrom('a', 'b', 'c', 'd'),
     peerDatacenter: fc.constantFrom('dc2', 'dc3'),
-    useTls: fc.boolean(),
   });
   const areas = fc.uniqueArray(area, { selector: ({ id }) => id });
   const asArea = (running: RunningArea): Area => ({
     ...running,
+    useTls: false,
     retryJoin: [],
     createIndex: 1,
     modifyIndex: 1,

@@ -252,6 +252,7 @@ export class Server {
       strangerObjection: this.#services.strangerObjection,
       callerGuard: this.#services.callerGuard,
       portGuard: this.#services.portGuard,
+      requiresTls: ({ datacenter }) => modules.some((module) => module.requiresTls?.(datacenter)),
       methods: [...modules, this.#heaps].flatMap((module) => module?.methods ?? []),
     });
     for (const module of modules) module.connect?.(requests);

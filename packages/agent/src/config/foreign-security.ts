@@ -20,6 +20,8 @@ export function foreignSecurity(
   const shown = certificatesIn(path, host);
   const [own] = shown;
   if (own === undefined || nowMs >= Date.parse(own.validTo)) return undefined;
+  // An agent that has not enrolled has a self-signed placeholder, which belongs to no cluster.
+  if (!own.ca && own.verify(own.publicKey)) return undefined;
   const name = `security_file ${JSON.stringify(securityFile)}`;
   // All datacenters of an operator have the same root, so that alone does not show a mix-up.
   const place = /^CN=(?:server|client)\.([^.]+)\./m.exec(own.subject)?.[1];

@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { type Cancel, createOccasionalLog } from '@konsul/runtime';
+import type { IncomingQuery } from '@konsul/serf';
 import { createKey } from '../certificates/keys.js';
 import { LAN_AREA_ID } from '../cluster/gossip/pools.js';
 import { createRepeater, type Repeater } from '../cluster/repeater.js';
@@ -7,6 +8,7 @@ import type { AgentConfig } from '../config/agent-config.js';
 import { type GivenTokens, isEnrolling } from '../config/own-tokens.js';
 import type { EnrolmentAnswer } from '../features/operations/machines/messages.js';
 import { markOf } from '../features/operations/machines/server/certificate-mark.js';
+import { ROOT_QUERY } from '../features/operations/machines/server/root-query.js';
 import { Admission } from '../request/admission.js';
 import type { Requester } from '../request/requester.js';
 import { askToEnrol } from './ask-to-enrol.js';
@@ -19,6 +21,7 @@ import {
 } from './client-certificate.js';
 import { type CertifiedAgent, isDue, isNamed, isValid } from './closed-cluster-certificate.js';
 import { type MachineFile, newSeed, readMachineFile, writeMachineFile } from './machine-file.js';
+import { isBelowFormerRoot, rootAnswer } from './root-answer.js';
 import { watchStatus } from './status-watch.js';
 
 const LOOK_INTERVAL_MS = 10_000;
@@ -42,7 +45,7 @@ export class Enrolment implements ClientIdentity {
   #isEnrolling = false;
   /** The token of the former security file, which serves until the machine has its own. */
   #joinToken = '';
-  #roots = '';
+  #roots: readonly string[] = [];
   /** Whether the agent must ask the servers, even if its certificate is good. */
   #isAskDue = true;
   #isCertificateStale = false;
@@ -83,15 +86,17 @@ export class Enrolment implements ClientIdentity {
     const current = await this.#store.read();
     const isGood = isValid(current, this.#world.clock.wallMs()) && !isSelfSigned(current);
     this.#hasFormerCertificate = isGood && !isMarked(current, config);
-    this.#isCertificateStale = !isNamed(current, config);
+    this.#isCertificateStale ||= !isNamed(current, config);
     if (!isGood || !this.#file?.token) this.admission.deny(WAITING);
   }
 
   /** Takes a configuration before the agent uses it. */
   async prepare(config: AgentConfig): Promise<void> {
     const isNew = isEnrolling(config) && !this.#isEnrolling;
-    const roots = config.security?.roots.join() ?? '';
-    this.#isCertificateStale ||= this.#roots !== '' && roots !== this.#roots;
+    const roots = config.security?.roots ?? [];
+    const areRootsOther = this.#roots.length > 0 && roots.join() !== this.#roots.join();
+    const isBehind = isBelowFormerRoot({ roots, current: await this.#store.read() });
+    this.#isCertificateStale ||= areRootsOther || isBehind;
     this.#roots = roots;
     this.#joinToken = config.security?.join_token || this.#joinToken;
     if (isNew) {
@@ -118,7 +123,19 @@ export class Enrolment implements ClientIdentity {
       if (this.#isAskDue && members.some(({ tags }) => tags['role'] === 'consul'))
         this.#world.clock.defer(() => this.#repeater?.trigger());
     });
+    cluster.lan.on('query', (query) => {
+      if (query.name !== ROOT_QUERY) return;
+      this.#answerRoots(query).catch((error: unknown) =>
+        this.#world.logger.debug('a question about the roots stays unanswered', { error }),
+      );
+    });
     return requester;
+  }
+
+  async #answerRoots(query: IncomingQuery): Promise<void> {
+    const own = { roots: this.#roots, current: await this.#store.read() };
+    const fingerprints = Buffer.from(query.payload).toString().split(' ');
+    await query.respond(Buffer.from(rootAnswer(fingerprints, own)));
   }
 
   onRightsChanged(listener: () => void): void {

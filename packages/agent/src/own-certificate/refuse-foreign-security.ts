@@ -4,8 +4,11 @@ import type { AgentConfig } from '../config/agent-config.js';
 import type { ConfigHost } from '../config/config-host.js';
 import { foreignSecurity } from '../config/foreign-security.js';
 import { agentTokenIn } from '../config/security-file.js';
+import type { SecurityFile } from '../config/security-file-fields.js';
 import { AgentError } from '../errors.js';
 import { tokenRights } from '../features/access/acl/token-rights.js';
+import { describeFindings } from '../features/agent-findings.js';
+import { machineCheckRoots } from '../features/operations/machines/endpoints.js';
 import { RequestError } from '../request/request-error.js';
 import type { Requester } from '../request/requester.js';
 
@@ -25,7 +28,8 @@ export interface SecurityWorld {
 /**
  * Checks that the agent could still reach its cluster with a new security file. Rejects with an
  * AgentError `INVALID_CONFIG` if the file's roots match no certificate in use, or if the servers do
- * not know its join token. A file that is already in use is not checked again.
+ * not know its join token. A server with a shared file also keeps a root that other agents still need.
+ * A file that is already in use is not checked again.
  */
 export async function refuseForeignSecurity(
   next: AgentConfig,
@@ -47,6 +51,12 @@ export async function refuseForeignSecurity(
   }
   const foreign = foreignSecurity(next, host, clock.wallMs());
   if (foreign !== undefined) refuse(foreign);
+  const cutOff = await cutOffBy(security, running, agent.requester, logger);
+  if (cutOff.length > 0) {
+    refuse(
+      `${name} drops a root, which would cut off ${cutOff.join('; ')}. First give each agent the new root, and then a certificate below it`,
+    );
+  }
   const token = agentTokenIn(security);
   if (token === undefined || token === agentTokenIn(running) || agent.requester === undefined)
     return;
@@ -55,6 +65,28 @@ export async function refuseForeignSecurity(
   if (answer === 'unknown') refuse(`${name} has a ${field} that the servers do not know`);
   if (answer === 'silence') {
     logger.warn(`no server says whether it knows the ${field} of the new security file`);
+  }
+}
+
+/** No command takes a root out of the files that datacenters share, so the servers' reload is the last step. */
+async function cutOffBy(
+  { format, role, roots, management_token: token = '' }: SecurityFile,
+  running: SecurityFile,
+  requester: Requester | undefined,
+  logger: Logger,
+): Promise<readonly string[]> {
+  const isDropping =
+    roots.length < running.roots.length && roots.every((root) => running.roots.includes(root));
+  if (format !== 1 || role !== 'server' || !isDropping || requester === undefined) return [];
+  const message = 'the new security file drops a root, and not all agents were checked';
+  try {
+    const findings = await requester.serve(machineCheckRoots, roots, { token });
+    const unchecked = describeFindings(findings, 'unchecked');
+    if (unchecked.length > 0) logger.warn(message, { unchecked });
+    return describeFindings(findings, 'cut-off');
+  } catch (error) {
+    logger.warn(message, { error });
+    return [];
   }
 }
 

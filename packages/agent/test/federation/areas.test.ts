@@ -129,7 +129,7 @@ describe('a network area', () => {
     await alpha.put(`/v1/operator/area/${id}`, { UseTLS: false });
     await beta.put(`/v1/operator/area/${otherId}`, { UseTLS: false });
     await eventually(async () => {
-      expect(beta.log()).toContain('network area stopped');
+      expect(beta.log()).toContain('network area changed');
       expect(await alive(alpha, id)).toEqual(BOTH);
       expect(await alive(beta, otherId)).toEqual(BOTH);
     });

@@ -22,7 +22,7 @@ beforeEach(async () => {
       { key: 'old=', memberCount: 2, primaryCount: 0 },
     ];
     const result = { datacenter: 'dc1', segment: '', memberCount: 3, messages: [], error: '' };
-    return [{ ...result, isWan, keys, ...answer }];
+    return [{ ...result, failedServers: [], failedClients: [], isWan, keys, ...answer }];
   });
 });
 
@@ -56,7 +56,7 @@ test.each([
   ['DELETE', 'remove'],
 ])('%s lets every pool %s a key', async (method, operation) => {
   expect(await withKey(method, '?relay-factor=2')).toMatchObject({ status: 200, body: '' });
-  const request = { operation, key: 'new=', relayFactor: 2 };
+  const request = { operation, key: 'new=', relayFactor: 2, isForced: false };
   // Compare as sets: the pools are asked at the same time, in any order.
   expect(new Set(asked)).toEqual(
     new Set([

@@ -126,6 +126,7 @@ describe('network areas', () => {
     expect(parse(listed)).toEqual([area]);
     expect(listed.headers['X-Consul-Index']).toBe('1');
     expect(parse(await api.get(`/v1/operator/area/${id}`))).toEqual([area]);
+    api.requester.served.set('Area.CheckTls', () => []);
     const changed = await api.put(`/v1/operator/area/${id}`, { UseTLS: true });
     expect(parse(changed)).toEqual({ ID: id });
     expect(parse(await api.get(`/v1/operator/area/${id}`))).toEqual([{ ...area, UseTLS: true }]);

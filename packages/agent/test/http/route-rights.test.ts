@@ -127,6 +127,7 @@ function samples(): Readonly<Record<string, Sample>> {
     },
     'DELETE /v1/operator/raft/peer': { path: '/v1/operator/raft/peer?id=x' },
     'PUT /v1/operator/machines/secret': { body: { Secret: 'x' } },
+    'POST /v1/operator/machines/check-roots': { body: { Roots: [] } },
     'POST /v1/operator/keyring': { body: { Key: 'x' } },
     'PUT /v1/operator/keyring': { body: { Key: 'x' } },
     'DELETE /v1/operator/keyring': { body: { Key: 'x' } },

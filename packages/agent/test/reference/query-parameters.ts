@@ -48,7 +48,7 @@ export const ownParameters: Readonly<Record<string, string>> = {
     'Datacenters, separated by commas. If the local datacenter has no healthy instance, the answer comes from the first listed one that has. If empty, the datacenters that the service itself names are used.',
   filter: 'Only items that match this expression.',
   flags: 'A number that is stored with the key.',
-  force: 'Also accept a security file that would cut the agent off from its cluster.',
+  force: 'Make the change even if it would cut agents off.',
   format: '`text` or `json`; for metrics `prometheus`.',
   global: 'Include every datacenter that can be reached.',
   hash: 'The `X-Consul-Contenthash` of an earlier response. The request waits until the hash differs, or until `wait` is over.',

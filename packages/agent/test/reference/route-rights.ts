@@ -159,6 +159,7 @@ export const routeRights: Readonly<Record<string, RouteRights>> = {
   'PUT /v1/operator/federation/switch': operatorWrite,
   'GET /v1/operator/machines': operatorRead,
   'PUT /v1/operator/machines/allow/*': aclWrite,
+  'POST /v1/operator/machines/check-roots': operatorRead,
   'PUT /v1/operator/machines/revoke/*': aclWrite,
   'PUT /v1/operator/machines/secret': aclWrite,
   'PUT /v1/operator/machines/service/*': aclWrite,

@@ -3,7 +3,6 @@ import {
   createProtocolStreamTransport,
   type Peer,
   type PortListener,
-  type ProtocolRoute,
 } from '@konsul/rpc';
 import {
   type Clock,
@@ -43,9 +42,10 @@ export interface AreaTransportOptions extends AreaTransportTuning {
   readonly localEndpoint?: Endpoint;
   /**
    * Whether the area uses TLS, if the pool has certificates: true dials with TLS and refuses peers without
-   * it; false uses no TLS in either direction. Default true.
+   * it; false uses TLS only with peers that ask for it. A function is asked each time, so the setting can
+   * change while the area runs. Default true.
    */
-  readonly useTls?: boolean;
+  readonly useTls?: boolean | (() => boolean);
   /**
    * Whether packets may go to an address; others are dropped. Peers name the addresses for answers and
    * indirect probes, so set it if they are not trusted. Default: every address.
@@ -85,7 +85,9 @@ const RULES: OptionRules<LocalAreaTransportOptions> = {
     ...TUNING_RULES,
     area: nestedOptions(AREA_RULES),
     localEndpoint: option.endpoint,
-    useTls: option.flag,
+    useTls: option.rule('true, false or a function', (value) =>
+      ['boolean', 'function'].includes(typeof value),
+    ),
     isDestination: option.callback,
     clock: option.clock,
     logger: option.logger,
@@ -108,6 +110,7 @@ export function createAreaTransport(
 ): SwimTransport & AsyncDisposable {
   checkOptions<LocalAreaTransportOptions>(options, RULES, refuseOption);
   const { listener, pool, useTls = true } = options;
+  const usesTls = typeof useTls === 'function' ? useTls : (): boolean => useTls;
   const datacenters = datacentersOf(options);
   const [datacenter, peerDatacenter] = datacenters;
   const peerFirst = [...datacenters].reverse();
@@ -121,11 +124,11 @@ export function createAreaTransport(
     listener,
     localEndpoint,
     tuning,
-    peerOf: (endpoint) => peerOf(endpoint, peerFirst, useTls),
+    peerOf: (endpoint) => peerOf(endpoint, peerFirst, usesTls()),
     isDestination: options.isDestination,
     admission: {
       fromDatacenters: datacenters,
-      ...(pool.usesTls === true ? { isEncrypted: useTls } : {}),
+      requiresTls: () => pool.usesTls === true && usesTls(),
     },
     clock: options.clock ?? systemClock,
     ...hostOutputs(options),
@@ -133,7 +136,7 @@ export function createAreaTransport(
   return disposableTransport({
     datagrams: new AreaDatagrams(context),
     streams: createAreaStreams(context),
-    isAuthenticated: context.admission.isEncrypted === true,
+    isAuthenticated: pool.usesTls === true && useTls === true,
   });
 }
 
@@ -147,7 +150,10 @@ interface AreaContext {
   readonly peerOf: (endpoint: Endpoint) => Peer;
   readonly isDestination: AreaTransportOptions['isDestination'];
   /** The rules for accepting a connection: the datacenter of the peer, and TLS. */
-  readonly admission: Pick<ProtocolRoute, 'fromDatacenters' | 'isEncrypted'>;
+  readonly admission: {
+    readonly fromDatacenters: readonly string[];
+    readonly requiresTls: () => boolean;
+  };
   readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: Metrics;
@@ -221,7 +227,9 @@ class AreaDatagrams implements DatagramTransport {
     const ingest = new PacketIngest({ receive, ...limits, clock, metrics, labels });
     this.#ingest = ingest;
     const route = { protocol: 'gossip-packet', area: key, ...admission };
-    this.#stopHandling = listener.handle(route, ({ stream }) => ingest.attach(stream));
+    this.#stopHandling = listener.handle(route, ({ stream, isEncrypted }) =>
+      ingest.attach(stream, () => isEncrypted || !admission.requiresTls()),
+    );
     return Promise.resolve(localEndpoint);
   }
 
@@ -257,7 +265,7 @@ class AreaDatagrams implements DatagramTransport {
 
   #link(to: Endpoint): PacketLink | undefined {
     const peer = this.#context.peerOf(to);
-    const key = `${formatEndpoint(peer)}|${peer.datacenter ?? ''}|${peer.name ?? ''}`;
+    const key = [formatEndpoint(peer), peer.datacenter, peer.name, peer.useTls].join('|');
     const known = this.#links.get(key);
     if (known !== undefined) return known;
     if (this.#links.size >= this.#context.tuning.linkCountMax) this.#forgetIdle();

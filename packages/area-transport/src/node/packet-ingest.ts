@@ -59,13 +59,14 @@ export class PacketIngest {
     this.#options = options;
   }
 
-  /** Reads one accepted connection until it closes. */
-  attach(stream: ByteStream): void {
+  /** Reads one accepted connection until it closes, or until bytes arrive while it is not admitted. */
+  attach(stream: ByteStream, isAdmitted: () => boolean = () => true): void {
     const decoder = new LinkDecoder({ packetBytesMax: this.#options.packetBytesMax });
     const inlet: Inlet = { stream, decoder, from: undefined, isHeld: false, isClosed: false };
     this.#inlets.add(inlet);
     stream.setHandlers({
       data: (bytes) => {
+        if (!isAdmitted()) return stream.destroy();
         decoder.push(bytes);
         this.#read(inlet);
       },

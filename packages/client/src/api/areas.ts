@@ -9,7 +9,7 @@ export interface Area {
   /** Addresses of the peer's servers, which are joined until one answers. */
   readonly RetryJoin: readonly string[] | null;
   /**
-   * Whether the connections to the peer are encrypted. Default: true if the servers have
+   * Whether the connections with the peer must be encrypted. Default: true if the servers have
    * certificates.
    */
   readonly UseTLS: boolean;
@@ -90,8 +90,15 @@ export interface AreaRoutes {
   };
   /** Answers with a list of one area, or 404. */
   'GET /v1/operator/area/:id': { query: ReadQuery; response: readonly Area[] };
-  /** A missing field keeps its value. `ID` and `PeerDatacenter` cannot change. */
-  'PUT /v1/operator/area/:id': { body: Partial<Area>; response: { readonly ID: string } };
+  /**
+   * A missing field keeps its value. `ID` and `PeerDatacenter` cannot change. Without `force`, `UseTLS` is
+   * not turned on while a server of the area refuses TLS; `Unchecked` names those that did not answer.
+   */
+  'PUT /v1/operator/area/:id': {
+    query: { readonly force?: boolean };
+    body: Partial<Area>;
+    response: { readonly ID: string; readonly Unchecked?: readonly string[] };
+  };
   'DELETE /v1/operator/area/:id': Record<never, never>;
   'PUT /v1/operator/area/:id/join': {
     body: readonly string[];

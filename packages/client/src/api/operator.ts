@@ -188,6 +188,10 @@ export interface KeyringResponse {
   /** For each key, the number of members that encrypt with it. */
   readonly PrimaryKeys?: Readonly<Record<string, number>> | null;
   readonly NumNodes: number;
+  /** The servers that gossip lists as failed. They miss every change of the keys. */
+  readonly FailedServers?: readonly string[];
+  /** The same for client agents. */
+  readonly FailedClients?: readonly string[];
 }
 
 /** Names a gossip key. */
@@ -243,6 +247,14 @@ export interface OperatorRoutes {
     response: readonly KeyringResponse[];
   };
   'POST /v1/operator/keyring': { query: KeyringQuery; body: KeyringRequest };
-  'PUT /v1/operator/keyring': { query: KeyringQuery; body: KeyringRequest };
-  'DELETE /v1/operator/keyring': { query: KeyringQuery; body: KeyringRequest };
+  /** Without `force`, a pool in which only some members have the key stays as it is. */
+  'PUT /v1/operator/keyring': {
+    query: KeyringQuery & { readonly force?: boolean };
+    body: KeyringRequest;
+  };
+  /** Without `force`, a pool in which some members encrypt with the key stays as it is. */
+  'DELETE /v1/operator/keyring': {
+    query: KeyringQuery & { readonly force?: boolean };
+    body: KeyringRequest;
+  };
 }

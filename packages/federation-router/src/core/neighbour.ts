@@ -33,7 +33,7 @@ const RTT_GROWTH = 1.05;
 
 /** The state of one server in a neighbouring datacenter, as learned from the heartbeats to it. */
 export class NeighbourState {
-  readonly neighbour: Neighbour;
+  neighbour: Neighbour;
   /**
    * When the server last answered. Before its first answer, this is when the server became known.
    */

@@ -218,3 +218,18 @@ test('a server that refuses our certificate is alive, but no route leads through
   expect(scene.core.datacenters).toEqual([]);
   expect(scene.core.failuresOf('dc3')).toMatchObject([refusal]);
 });
+
+test('the routes through a server stay while it changes to TLS', () => {
+  const scene = new Scene();
+  scene.neighbours = [serverOf('hub')];
+  scene.answers.set('hub', [advert('dc2')]);
+  scene.pass(10_000);
+  scene.neighbours = scene.neighbours.map(({ areaId, server }) => ({
+    areaId,
+    server: { ...server, useTls: true },
+  }));
+  expect(scene.pass(10_000).filter(([, { type }]) => type === 'route-changed')).toEqual([]);
+  expect(scene.beat()).toContainEqual(
+    expect.objectContaining({ type: 'heartbeat', neighbour: scene.neighbours[0] }),
+  );
+});

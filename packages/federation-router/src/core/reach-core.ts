@@ -271,6 +271,7 @@ export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
       const peer = known.get(key);
       // Reset the state of a server whose address has changed: it must answer at the new one.
       const isSame = peer !== undefined && isSamePlace(peer.neighbour, neighbour);
+      if (isSame) peer.neighbour = neighbour;
       this.#peers.set(key, isSame ? peer : new NeighbourState(neighbour, nowMs));
     }
     this.#nextBeatAtMs = nowMs + this.#msOf(1);
@@ -367,6 +368,5 @@ function keyOf({ areaId, server }: Neighbour): string {
 }
 
 function isSamePlace({ server: a }: Neighbour, { server: b }: Neighbour): boolean {
-  const isSameAddress = a.endpoint.host === b.endpoint.host && a.endpoint.port === b.endpoint.port;
-  return isSameAddress && a.useTls === b.useTls;
+  return a.endpoint.host === b.endpoint.host && a.endpoint.port === b.endpoint.port;
 }

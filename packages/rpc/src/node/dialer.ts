@@ -33,7 +33,7 @@ import {
 import { nameExpiredAuthority } from './expired-authority.js';
 import { prepareSocket, stopReading, streamOf } from './sockets.js';
 import type { TlsCredentials } from './tls-options.js';
-import { isUnauthenticated } from './unauthenticated-peers.js';
+import { certificatesOf, isUnauthenticated } from './unauthenticated-peers.js';
 
 /**
  * The address of a peer, and the identity that it must have. If the peer cannot be dialled, a pool
@@ -49,7 +49,10 @@ export interface Peer extends Endpoint {
    * The possible datacenters, if the exact one is not known: a peer of any other one is refused.
    */
   readonly datacenters?: readonly string[];
-  /** False dials without TLS even if certificates are configured. Default true. */
+  /**
+   * False dials without TLS even if certificates are configured; a pool still uses them if the peer
+   * requires TLS. Default true.
+   */
   readonly useTls?: boolean;
   /**
    * Gateways that a pool dials instead of the peer's address. They find the peer by its `name` and
@@ -90,6 +93,8 @@ export interface DialledConnection {
   readonly isEncrypted: boolean;
   /** The datacenter to which the peer's certificate is bound by its authority, if there is one. */
   readonly certifiedDatacenter?: string | undefined;
+  /** The peer's certificate and its issuers, in DER; none without TLS. Call it while the stream is open. */
+  readonly peerCertificates?: () => readonly Uint8Array[];
 }
 
 /**
@@ -245,13 +250,15 @@ class Dial {
     this.#endWaiting();
     stopReading(this.#socket, this.#onData, outcome.rest);
     const { type: _, version, ...identity } = ack;
-    const certifiedDatacenter = certifiedDatacenterOf(this.#socket);
+    const socket = this.#socket;
+    const certifiedDatacenter = certifiedDatacenterOf(socket);
     this.#settle.resolve({
-      stream: streamOf(this.#socket, peer),
+      stream: streamOf(socket, peer),
       identity,
       version,
-      isEncrypted: this.#socket instanceof TLSSocket,
+      isEncrypted: socket instanceof TLSSocket,
       certifiedDatacenter,
+      peerCertificates: () => (socket instanceof TLSSocket ? certificatesOf(socket) : []),
     });
   }
 

@@ -1,5 +1,6 @@
 import { type Clock, type Endpoint, formatEndpoint, type Metrics, type Rng } from '@konsul/runtime';
 import { shuffle } from '@konsul/runtime/core';
+import { isRpcError } from '../errors.js';
 import { dialBack } from './dial-back.js';
 import { dialThrough } from './dial-through.js';
 import { type DialledConnection, type DialOptions, dial, type Peer } from './dialer.js';
@@ -68,8 +69,28 @@ export class PeerPaths implements Gateways {
     return gateways.length > 0 ? { ...peer, gateways } : this.reverse.addressed(peer);
   }
 
-  /** Opens a connection to a peer that {@link addressed} has returned. */
-  dial(options: DialOptions): Promise<DialledConnection> {
+  /**
+   * Opens a connection to a peer that {@link addressed} has returned. A peer that refuses plain text is
+   * dialled again with TLS, so that either end can be the first to require it.
+   */
+  async dial(options: DialOptions): Promise<DialledConnection> {
+    const { peer, tls, timeoutMs } = options;
+    const untilMs = this.#clock.nowMs() + timeoutMs;
+    try {
+      return await this.#dialOnce(options);
+    } catch (error) {
+      const isTlsWanted = isRpcError(error) && error.refusalCode === 'TLS_REQUIRED';
+      if (!isTlsWanted || tls === undefined || peer.useTls !== false) throw error;
+      const leftMs = Math.max(1, untilMs - this.#clock.nowMs());
+      return await this.#dialOnce({
+        ...options,
+        peer: { ...peer, useTls: true },
+        timeoutMs: leftMs,
+      });
+    }
+  }
+
+  #dialOnce(options: DialOptions): Promise<DialledConnection> {
     const { name, gateways = [] } = options.peer;
     if (gateways.length === 0)
       return name === undefined ? dial(options) : dialBack(this.reverse, name, options);

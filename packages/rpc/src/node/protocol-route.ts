@@ -41,6 +41,11 @@ export interface ProtocolRoute {
    */
   readonly isEncrypted?: boolean;
   /**
+   * Asked for each connection without TLS, so the answer may change while the route is served. If it
+   * returns true, the peer is refused with `TLS_REQUIRED`. Default: `isEncrypted` decides alone.
+   */
+  readonly requiresTls?: (hello: Hello) => boolean;
+  /**
    * Decides whether to accept a stranger (a peer without a trusted certificate), if the port has
    * `areStrangersHeard` set. It gets the peer's certificate chain in DER, which is empty if the
    * peer has none. Return a reason to refuse the peer, or undefined to accept it. Default: all

@@ -9,7 +9,7 @@ import {
   option,
   type StreamTransport,
 } from '@konsul/runtime';
-import type { ProtocolName } from '../core/index.js';
+import type { Hello, ProtocolName } from '../core/index.js';
 import { isRpcError, RpcError, refuseOption } from '../errors.js';
 import type { Peer } from './dialer.js';
 import { OwnedStream } from './owned-stream.js';
@@ -37,6 +37,8 @@ export interface ProtocolStreamTransportOptions {
    * as the port does.
    */
   readonly isEncrypted?: boolean;
+  /** Whether to refuse a connection without TLS, see {@link ProtocolRoute}. Default: no. */
+  readonly requiresTls?: (hello: Hello) => boolean;
   /** The address at which peers reach this process, if it differs from the listener's. */
   readonly localEndpoint?: Endpoint;
   /**
@@ -56,6 +58,7 @@ const RULES: OptionRules<ProtocolStreamTransportOptions> = {
     area: option.text,
     fromDatacenters: option.texts,
     isEncrypted: option.flag,
+    requiresTls: option.callback,
     localEndpoint: option.endpoint,
     peerOf: option.callback,
   },
@@ -90,12 +93,14 @@ class ProtocolStreams implements StreamTransport {
   }
 
   listen(accept: (stream: ByteStream) => void): Promise<Endpoint> {
-    const { protocol, area = '', listener, fromDatacenters, isEncrypted } = this.#options;
+    const { protocol, area = '', listener } = this.#options;
+    const { fromDatacenters, isEncrypted, requiresTls } = this.#options;
     const route: ProtocolRoute = {
       protocol,
       area,
       ...(fromDatacenters === undefined ? {} : { fromDatacenters }),
       ...(isEncrypted === undefined ? {} : { isEncrypted }),
+      ...(requiresTls === undefined ? {} : { requiresTls }),
     };
     const endpoint = this.#options.localEndpoint ?? listener.endpoint;
     if (endpoint === undefined)

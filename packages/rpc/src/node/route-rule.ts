@@ -31,6 +31,7 @@ const NO_CERTIFICATE = 'a certificate of our authority is required here';
 interface RouteRule {
   readonly fromDatacenters?: readonly string[];
   readonly isEncrypted?: boolean;
+  readonly requiresTls?: ProtocolRoute['requiresTls'];
   readonly strangerObjection?: (certificates: readonly Uint8Array[]) => string | undefined;
   readonly certificateObjection?: (certificate: X509Certificate) => string | undefined;
   readonly peerObjection?: ProtocolRoute['peerObjection'];
@@ -90,7 +91,7 @@ export function refusalOf(
   const isUnlisted = fromDatacenters?.includes(datacenter) === false;
   // Datacenters with authorities of their own may not trust each other, so none learns of others' areas.
   if (isUnlisted && certifiedDatacenter !== undefined && hello.area) return unknownProtocol(hello);
-  if (isEncrypted === true && secured === undefined)
+  if (secured === undefined && requiresTls(route, hello))
     return { reason: 'plaintext-refused', ack: TLS_REFUSAL };
   if (isEncrypted === false && secured !== undefined) {
     const message = `${routeKey(hello)} is served without TLS only`;
@@ -115,6 +116,15 @@ export function refusalOf(
     'the peer cannot be judged',
   );
   return reason === undefined ? undefined : refusal('unexpected-peer', 'UNEXPECTED_PEER', reason);
+}
+
+function requiresTls(route: RouteRule, hello: Hello): boolean {
+  try {
+    return route.isEncrypted === true || route.requiresTls?.(hello) === true;
+  } catch {
+    // A check that fails must not let plain text in.
+    return true;
+  }
 }
 
 function certificateProblem(

@@ -34,6 +34,13 @@ export interface KeyTally {
   readonly keys: ReadonlyMap<string, number>;
   /** Number of members that encrypt with each key (base64). */
   readonly primaryKeys: ReadonlyMap<string, number>;
+  /** The keys (base64) of each member that has listed them, by member name. */
+  readonly keyrings: ReadonlyMap<
+    string,
+    { readonly keys: readonly string[]; readonly primaryKey: string }
+  >;
+  /** The names of the members that were asked and did not answer. */
+  readonly silentMembers: ReadonlySet<string>;
 }
 
 /** The outcome of a command. */

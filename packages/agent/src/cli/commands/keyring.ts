@@ -29,6 +29,7 @@ export const keyring: CliCommand = {
       list: 'List all keys, and how many members hold each.',
       'list-primary': 'List the keys that members encrypt with.',
       'local-only': 'List the keys of this datacenter alone.',
+      force: 'With -use or -remove: go on even if that cuts members off.',
     }),
     ...valueFlags({
       install: 'Install a key on all members, which can then decrypt with it.',
@@ -56,7 +57,7 @@ export const keyring: CliCommand = {
       throw new AgentError('INVALID_USAGE', '-format=json is for -list and -list-primary');
     say(`==> ${change.says}`);
     const call = client.request(`${change.method} /v1/operator/keyring`, {
-      query: queryOf(context),
+      query: { ...queryOf(context), ...(flags.isOn('force') && { force: true }) },
       body: { Key: flags.text(change.flag) ?? '' },
     });
     await attempt(WORDS, call);

@@ -184,7 +184,9 @@ function createWidePool(
  * Options that say which servers of a pool are added to the router, and whether they are called
  * with TLS.
  */
-export interface RoutedServers extends Pick<RouterServer, 'useTls'> {
+export interface RoutedServers {
+  /** Asked for each server that is added. Default: the agent's TLS settings decide. */
+  readonly requiresTls?: () => boolean;
   /**
    * A datacenter whose servers are left out. In cross-datacenter pools this is the local
    * datacenter: its servers are called through the LAN pool, and their addresses in the
@@ -207,12 +209,12 @@ export function routeThrough(
   router: FederationRouter,
   areaId: string,
   pool: Serf,
-  { except, rng, clock, memberCount, ...calls }: RoutedServers = {},
+  { except, rng, clock, memberCount, requiresTls }: RoutedServers = {},
 ): () => void {
   const toServer = (member: SerfMember): RouterServer | undefined => {
     const server = routerServerOf(member);
     if (server === undefined || server.datacenter === except) return undefined;
-    return { ...server, ...calls };
+    return requiresTls?.() === true ? { ...server, useTls: true } : server;
   };
   return attachPool({ router, areaId, pool, toServer, rng, clock, memberCount });
 }

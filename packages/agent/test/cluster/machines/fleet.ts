@@ -28,6 +28,8 @@ export interface Started {
   readonly lines: readonly string[];
   logs(text: string): Promise<void>;
   token(): Promise<string>;
+  /** Reads the files again, as at SIGHUP. */
+  reload(): Promise<void>;
 }
 
 export interface Fleet {
@@ -127,6 +129,7 @@ export async function fleetOfThisFile(subnet: number): Promise<Fleet> {
         data: folder,
         logs: (text: string) => eventually(() => expect(lines.join('')).toContain(text)),
         lines,
+        reload: () => agent.reload(load),
         token: async (): Promise<string> =>
           (await fleet.read(`${folder}/certificates/machine.json`)).token,
       };

@@ -19,6 +19,8 @@ interface Tally {
   readonly messages: Map<string, string>;
   readonly keys: Map<string, number>;
   readonly primaryKeys: Map<string, number>;
+  readonly keyrings: Map<string, { readonly keys: readonly string[]; readonly primaryKey: string }>;
+  readonly silentMembers: Set<string>;
 }
 
 /** Changes or lists the keys of all members, and counts their answers. */
@@ -40,6 +42,8 @@ export class KeyRequests {
       messages: new Map(),
       keys: new Map(),
       primaryKeys: new Map(),
+      keyrings: new Map(),
+      silentMembers: new Set(this.#context.swim.liveMembers().map(({ name }) => name)),
     };
     let query: OpenQuery | undefined;
     const refusal = this.#queries.send({
@@ -64,6 +68,7 @@ export class KeyRequests {
     if (reply.type === 'ack') return;
     const response = this.#context.codec.decodeKeyResponse(reply.payload);
     tally.responseCount += 1;
+    tally.silentMembers.delete(reply.from);
     if (response === undefined) {
       tally.errorCount += 1;
       tally.messages.set(reply.from, 'answer could not be read');
@@ -71,8 +76,10 @@ export class KeyRequests {
     }
     if (!response.isDone) tally.errorCount += 1;
     if (response.message !== '') tally.messages.set(reply.from, response.message);
-    for (const key of response.keys) increment(tally.keys, key);
-    if (response.primaryKey !== '') increment(tally.primaryKeys, response.primaryKey);
+    const { keys, primaryKey } = response;
+    for (const key of keys) increment(tally.keys, key);
+    if (primaryKey !== '') increment(tally.primaryKeys, primaryKey);
+    if (keys.length > 0) tally.keyrings.set(reply.from, { keys, primaryKey });
   }
 }
 

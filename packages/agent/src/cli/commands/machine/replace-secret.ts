@@ -1,4 +1,6 @@
 import { randomUUID } from 'node:crypto';
+import { parseGoDurationMs } from '@konsul/runtime';
+import { valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
 import { attempt } from '../../attempt.js';
 import { clientFlags } from '../../client-flags.js';
@@ -7,9 +9,18 @@ import { openDatacenterFiles } from '../secure/operator-files.js';
 
 export const machineReplaceSecret: CliCommand = {
   usage: '[options] FILE...',
-  help: "Makes a new enrolment secret, writes it into these security files, and gives it to the servers of the files' datacenter. The former secret ends at once, whichever file a server has. Enrolled machines keep running, and need no new file until they lose their data. Name the servers' file, too: its secret counts again if the datacenter loses its data.",
-  flags: clientFlags,
-  async run({ client, host, positionals, say }) {
+  help: "Makes a new enrolment secret, writes it into these security files, and gives it to the servers of the files' datacenter. Without -keep-former, all former secrets end at once, whichever file a server has. Enrolled machines keep running, and need no new file until they lose their data. Name the servers' file, too: its secret counts again if the datacenter loses its data.",
+  flags: [
+    ...clientFlags,
+    ...valueFlags({
+      'keep-former':
+        'Time for which machines can still enrol with the former secret, such as 24h: until your images have the new file. Never use it for a stolen secret.',
+    }),
+  ],
+  async run({ client, host, flags, positionals, say }) {
+    const kept = flags.text('keep-former');
+    if (kept !== undefined && (parseGoDurationMs(kept) ?? 0) <= 0)
+      refuse(`-keep-former must be a duration above 0, such as 24h, got ${JSON.stringify(kept)}`);
     const files = openDatacenterFiles(host, positionals);
     const datacenters = [...new Set(files.map(({ file }) => file.datacenter ?? ''))];
     const [dc = ''] = datacenters;
@@ -19,7 +30,7 @@ export const machineReplaceSecret: CliCommand = {
       refuse('Name the client file, too: new machines need the new secret');
     const secret = randomUUID();
     const call = client.call('PUT /v1/operator/machines/secret', {
-      body: { Secret: secret },
+      body: { Secret: secret, ...(kept !== undefined && { KeepFormer: kept }) },
       query: { dc },
     });
     await attempt('Error replacing the enrolment secret', call);
@@ -29,7 +40,8 @@ export const machineReplaceSecret: CliCommand = {
       await attempt(words, change({ enrolment_secret: secret }));
       say(`==> Updated ${path}`);
     }
-    say('Enrolled machines keep running. New and rebuilt ones need the new client file.');
+    const when = kept === undefined ? '' : ` in ${kept}, when the former secret ends`;
+    say(`Enrolled machines keep running. New and rebuilt ones need the new client file${when}.`);
     return 0;
   },
 };

@@ -28,6 +28,7 @@ export function readPrimary(flags: FlagValues): string | undefined {
 }
 
 export function readServices(flags: FlagValues): readonly string[] {
+  if (flags.list('services').join() === '') return [];
   const names = [...new Set(namesOf(flags, 'services'))];
   const reserved = names.find(isReserved);
   if (reserved !== undefined)

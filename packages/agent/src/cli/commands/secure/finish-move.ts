@@ -12,7 +12,7 @@ export async function finishMove(
   former: SecurityFile,
   datacenters: readonly string[],
 ): Promise<number> {
-  const { host, say } = context;
+  const { host, flags, say } = context;
   const paths = datacenters.flatMap((name) => [
     fileNameOf(name, 'server'),
     fileNameOf(name, 'client'),
@@ -27,7 +27,8 @@ export async function finishMove(
   for (const datacenter of datacenters) warnings.push(await refuseOldFiles(context, datacenter));
   await dropFormerRoots(context, files);
   await deleteJoinToken(context, former.join_token);
-  say('All servers have their new files, and all living client agents have enrolled.');
+  if (!flags.isOn('force'))
+    say('All servers have their new files, and all living client agents have enrolled.');
   for (const warning of warnings) if (warning !== undefined) say(warning);
   say(
     'Copy the files to their agents and reload each, client agents first. The old root is trusted until then.',

@@ -2,8 +2,10 @@
 import type * as api from '@konsul/client/api';
 import { randomKey } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
+import { listNames } from '../../../features/agent-findings.js';
 import { attempt } from '../../attempt.js';
 import type { CommandContext } from '../../command.js';
+import { refuseUnlessForced } from './cut-off.js';
 
 export type Pool = 'lan' | 'wan';
 
@@ -47,10 +49,29 @@ export function keyInUse(pools: readonly api.KeyringResponse[]): string {
   throw new AgentError('UNEXPECTED_RESPONSE', detail);
 }
 
+/** Refuses while a server would miss a new key, and names the client agents that would. */
+export async function refuseFailedServers(context: CommandContext, pool: Pool): Promise<void> {
+  await refuseAbsentPool(context.client, pool);
+  const pools = await ownPools(context.client, pool);
+  const namesIn = (field: 'FailedServers' | 'FailedClients'): string =>
+    listNames([...new Set(pools.flatMap((one) => one[field] ?? []))]);
+  const [servers, clients] = [namesIn('FailedServers'), namesIn('FailedClients')];
+  if (servers !== '') {
+    refuseUnlessForced(
+      context,
+      `These servers of the ${pool.toUpperCase()} pool have failed, and would miss the new key: ${servers}`,
+      `First start them, or remove those that are gone for good with "konsul force-leave -prune ${pool === 'wan' ? '-wan ' : ''}NAME"`,
+    );
+  }
+  if (clients === '') return;
+  context.say(
+    `These client agents have failed, and miss the new key: ${clients}. Before each starts again, give it the new file, and delete serf/local.keyring in its data directory.`,
+  );
+}
+
 /** Makes all members of a pool encrypt with a new key. They still accept the former ones. */
 export async function useNewKey(context: CommandContext, pool: Pool): Promise<void> {
-  const { client, host, say } = context;
-  await refuseAbsentPool(client, pool);
+  const { host, say } = context;
   const key = randomKey(host.rng);
   await change(context, 'POST', { pool, key });
   await change(context, 'PUT', { pool, key });

@@ -17,7 +17,7 @@ import {
 export async function initDatacenters(context: CommandContext): Promise<number> {
   const { host, flags, say } = context;
   const datacenters = readDatacenters(flags);
-  const services = readServices(flags);
+  const listed = flags.all().has('services') ? readServices(flags) : undefined;
   const primary = readPrimary(flags);
   const life = readLife(context);
   const hasDns = !flags.isOn('no-dns');
@@ -29,6 +29,7 @@ export async function initDatacenters(context: CommandContext): Promise<number> 
     refuse(`${former.path} was written with another ${ROOT_FILE}; put that one into this folder`);
   }
   const shared = former ? secretsOf(former.file, { hasDns }) : createSecrets(host.rng, { hasDns });
+  const services = listed ?? former?.file.services;
   const servers: SecurityFile[] = [];
   for (const datacenter of datacenters) {
     const secrets = primary === undefined ? createSecrets(host.rng, { hasDns }) : shared;

@@ -19,7 +19,7 @@ export const secureInit: CliCommand = {
     ...listFlags({
       datacenter: 'Datacenters to write files for, separated by commas. May be repeated.',
       services:
-        'Services that every machine may register on its own node, separated by commas. May be repeated. Default none.',
+        'Services that every machine may register on its own node, separated by commas. May be repeated; empty for none. Default: those in the server file of -primary, or none.',
     }),
     ...valueFlags({
       primary:

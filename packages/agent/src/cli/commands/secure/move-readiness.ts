@@ -1,11 +1,11 @@
 // Asks a datacenter whether its agents are ready for the next step of `secure move`.
 import type * as api from '@konsul/client/api';
+import { listNames } from '../../../features/agent-findings.js';
 import { apiErrorOf, attempt } from '../../attempt.js';
 import type { CommandContext } from '../../command.js';
+import { refuseUnlessForced } from './cut-off.js';
 import { refuse } from './file-options.js';
 import { fileNameOf } from './operator-files.js';
-
-const NAME_COUNT_MAX = 20;
 
 /** Refuses while a living agent could not read the new files. */
 export async function refuseOutdated(context: CommandContext, dc: string): Promise<void> {
@@ -13,7 +13,7 @@ export async function refuseOutdated(context: CommandContext, dc: string): Promi
   const names = machines.filter(({ Status }) => Status === 'outdated').map(({ Name }) => Name);
   if (names.length === 0) return;
   refuse(
-    `Upgrade first: these agents of ${dc} cannot read the new files, or have no security_file: ${listOf(names)}. Nothing was changed`,
+    `Upgrade first: these agents of ${dc} cannot read the new files, or have no security_file: ${listNames(names)}. Nothing was changed`,
   );
 }
 
@@ -43,20 +43,25 @@ export async function refuseOldFiles(
   const isOld = ({ Node }: { readonly Node: string }): boolean => !moved.has(Node.toLowerCase());
   const oldServers = servers.filter(isOld).map(({ Node }) => Node);
   if (oldServers.length > 0) {
-    refuse(
-      `These servers of ${dc} are not known to have their new file: ${listOf(oldServers)}. Give every server ${fileNameOf(dc, 'server')} and reload it; remove one that is gone for good with "konsul force-leave -prune NAME". Nothing was changed`,
+    refuseUnlessForced(
+      context,
+      `These servers of ${dc} are not known to have their new file: ${listNames(oldServers)}`,
+      `Give every server ${fileNameOf(dc, 'server')} and reload it; remove one that is gone for good with "konsul force-leave -prune NAME"`,
     );
   }
   const clients = checks.filter(isOld);
   const living = clients.filter(({ Status }) => Status === 'passing').map(({ Node }) => Node);
   const file = fileNameOf(dc, 'client');
   if (living.length > 0) {
-    refuse(
-      `These client agents of ${dc} have not enrolled: ${listOf(living)}. Give each ${file} and reload it; "konsul machine list" shows refusals. Nothing was changed`,
+    refuseUnlessForced(
+      context,
+      `These client agents of ${dc} have not enrolled: ${listNames(living)}`,
+      `Give each ${file} and reload it; "konsul machine list" shows refusals`,
     );
   }
-  if (clients.length === 0) return undefined;
-  return `These failed client agents of ${dc} have not enrolled: ${listOf(clients.map(({ Node }) => Node))}. Give each ${file} before it starts again.`;
+  const failed = clients.filter(({ Status }) => Status !== 'passing').map(({ Node }) => Node);
+  if (failed.length === 0) return undefined;
+  return `These failed client agents of ${dc} have not enrolled: ${listNames(failed)}. Give each ${file} before it starts again.`;
 }
 
 /** The line of a server has a reason only while it has the old file. */
@@ -73,9 +78,4 @@ async function machinesOf({ client }: CommandContext, dc: string): Promise<reado
       `Upgrade first: this agent or a server of ${dc} cannot read the new files. Nothing was changed`,
     );
   });
-}
-
-function listOf(names: readonly string[]): string {
-  const more = names.length > NAME_COUNT_MAX ? ` and ${names.length - NAME_COUNT_MAX} more` : '';
-  return `${names.slice(0, NAME_COUNT_MAX).join(', ')}${more}`;
 }

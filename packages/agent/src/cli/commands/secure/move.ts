@@ -29,6 +29,7 @@ export const secureMove: CliCommand = {
       'no-dns': 'Makes no token for DNS.',
       finish:
         'Once all agents have their new files: deletes the join token of FILE, and takes its root out of the new files.',
+      force: 'With -finish: go on even if that cuts agents off.',
     }),
   ],
   async run(context) {

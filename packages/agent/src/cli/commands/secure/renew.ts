@@ -3,6 +3,7 @@ import { booleanFlags, valueFlags } from '@konsul/runtime/command-line';
 import type { Days } from '../../../certificates/agent-certificates.js';
 import { lifeOf } from '../../../certificates/certificate-chain.js';
 import type { SecurityFile } from '../../../config/security-file-fields.js';
+import { clientFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { writeNewFiles } from '../tls/new-file.js';
 import {
@@ -28,13 +29,15 @@ const FORMER_ROOT_FILE = 'konsul-former-root.json';
 /** `secure renew`. Not a command of Consul, which has no such files. */
 export const secureRenew: CliCommand = {
   usage: '[options] FILE...',
-  help: `Writes a new certificate authority into the server files of datacenters, signed by ${ROOT_FILE} in the current folder. All other fields stay. A server takes the new authority at a reload. The command calls no agent.`,
+  help: `Writes a new certificate authority into the server files of datacenters, signed by ${ROOT_FILE} in the current folder. All other fields stay. A server takes the new authority at a reload. Only -finish calls an agent.`,
   flags: [
+    ...clientFlags,
     ...valueFlags({ days: 'Days for which the new authority is valid. Default 1095.' }),
     ...booleanFlags({
       'new-root': `Replaces the root, too, and keeps the old one in ${FORMER_ROOT_FILE}. Name the server and client files of all datacenters; they then trust both roots.`,
       finish:
-        'Once all agents have certificates below the new root: takes the old root out of the files, and renews nothing.',
+        'Takes the old root out of the files, and renews nothing. It refuses while a running agent needs that root, and names the agents that it could not check.',
+      force: 'With -finish: go on even if that cuts agents off.',
     }),
   ],
   async run(context) {

@@ -1,8 +1,15 @@
-import { listFlags } from '@konsul/runtime/command-line';
+import { booleanFlags, listFlags } from '@konsul/runtime/command-line';
 import { clientFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { refuse } from './file-options.js';
-import { keyInUse, ownPools, type Pool, removeOtherKeys, useNewKey } from './gossip-keys.js';
+import {
+  keyInUse,
+  ownPools,
+  type Pool,
+  refuseFailedServers,
+  removeOtherKeys,
+  useNewKey,
+} from './gossip-keys.js';
 import { type OpenedFile, openFiles } from './operator-files.js';
 
 /** `secure update`: updates a security file. Not a command of Consul, which has no such files. */
@@ -15,6 +22,9 @@ export const secureUpdate: CliCommand = {
       'new-key':
         'For the files of one datacenter: gives a pool a new key first, and removes all its other keys afterwards. "lan" is the LAN pool of this datacenter with its segments, "wan" the WAN pool of its servers. May be repeated.',
     }),
+    ...booleanFlags({
+      force: 'With -new-key: go on although a server has failed, which is then cut off.',
+    }),
   ],
   async run(context) {
     const { client, host, say } = context;
@@ -26,6 +36,7 @@ export const secureUpdate: CliCommand = {
       if (file.datacenter === undefined || file.datacenter === own) continue;
       refuse(`${path} is for ${file.datacenter}, but the agent is in ${own}; nothing was written`);
     }
+    for (const pool of renewed) await refuseFailedServers(context, pool);
     for (const pool of renewed) await useNewKey(context, pool);
     if (renewed.length > 0) pools = await ownPools(client);
     const key = keyInUse(pools);

@@ -23,6 +23,7 @@ import { type CommandFailure, commandFailure } from '../../../store/command-fail
 import { entryCodec } from '../../../store/command-set.js';
 import { listCodec } from '../../../store/message.js';
 import { listValue, readValues } from '../../../store/read-table.js';
+import { type AgentFinding, agentFindingsCodec } from '../../agent-findings.js';
 import {
   type AreaCommand,
   changeArea,
@@ -116,6 +117,17 @@ export const areaMembers: ServerEndpoint<AreaMembersRequest, readonly AreaMember
   rule: demandAll(() => [operatorRead]),
   request: areaMembersRequestCodec,
   response: areaMembersCodec,
+  isLeaderOnly: false,
+  isRepeatable: true,
+};
+
+/** Which servers of the area with the named datacenter would be cut off if it required TLS. */
+export const areaCheckTls: ServerEndpoint<NameRequest, readonly AgentFinding[]> = {
+  name: 'Area.CheckTls',
+  kind: 'server',
+  rule: demandAll(() => [operatorWrite]),
+  request: nameRequestCodec,
+  response: agentFindingsCodec,
   isLeaderOnly: false,
   isRepeatable: true,
 };

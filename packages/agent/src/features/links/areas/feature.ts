@@ -7,7 +7,7 @@ import {
   deleteArea,
   updateArea,
 } from './commands.js';
-import { areaApply, areaGet, areaJoin, areaList, areaMembers } from './endpoints.js';
+import { areaApply, areaCheckTls, areaGet, areaJoin, areaList, areaMembers } from './endpoints.js';
 import { areaRoutes } from './routes.js';
 import { areaServer } from './server/area-server.js';
 import { areaTable } from './table.js';
@@ -23,7 +23,7 @@ export const areas: Feature = defineFeature({
     createAreaWithTrust,
     changeAreaWithTrust,
   ],
-  endpoints: [areaApply, areaGet, areaList, areaJoin, areaMembers],
+  endpoints: [areaApply, areaGet, areaList, areaJoin, areaMembers, areaCheckTls],
   routes: areaRoutes,
   server: areaServer,
 });

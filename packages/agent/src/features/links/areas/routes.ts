@@ -13,8 +13,10 @@ import {
   text as textField,
 } from '../../../kit/http/json-decode.js';
 import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
+import { hasReason, RequestError } from '../../../request/request-error.js';
+import { describeFindings } from '../../agent-findings.js';
 import type { RouteContext } from '../../route-context.js';
-import { areaApply, areaGet, areaJoin, areaList, areaMembers } from './endpoints.js';
+import { areaApply, areaCheckTls, areaGet, areaJoin, areaList, areaMembers } from './endpoints.js';
 import { areaJoinResultView, areaMemberView, areaView } from './views.js';
 
 const areaBody = record({
@@ -124,6 +126,15 @@ async function updateArea(
   const { RelayTo: relayTo = existing.relayTo ?? [] } = body;
   const { isTenant: wasTenant = false, hasTokenInOverviews: hadToken = false } = existing;
   const { Tenant: isTenant = wasTenant, TokenInOverviews: hasTokenInOverviews = hadToken } = body;
+  const isForced = request.isOn('force');
+  const isCheckDue = useTls && !existing.useTls && !isForced;
+  const unchecked = isCheckDue
+    ? await refuseCutOff(requester, existing.peerDatacenter, request.options)
+    : [];
+  const answer = {
+    ID: id,
+    ...(unchecked.length > 0 && { Unchecked: unchecked }),
+  };
   if (isTenant !== wasTenant || hasTokenInOverviews !== hadToken) {
     const change = { id, useTls, retryJoin, relayTo, isTenant, hasTokenInOverviews };
     await requester.write(
@@ -131,14 +142,40 @@ async function updateArea(
       { type: 'area-change-with-trust', ...change },
       request.options,
     );
-    return json({ ID: id });
+    return json(answer);
   }
   const command =
     body.RetryJoin === undefined && body.RelayTo === undefined
       ? ({ type: 'area-update', id, useTls } as const)
       : ({ type: 'area-change', id, useTls, retryJoin, relayTo } as const);
   await requester.write(areaApply, command, request.options);
-  return json({ ID: id });
+  return json(answer);
+}
+
+/**
+ * Refuses to turn TLS on while a server of the area cannot use it.
+ *
+ * @returns the servers that were not checked, with the reasons.
+ */
+async function refuseCutOff(
+  requester: RouteContext['requester'],
+  peerDatacenter: string,
+  options: ApiRequest['options'],
+): Promise<readonly string[]> {
+  const findings = await requester
+    .serve(areaCheckTls, { name: peerDatacenter }, options)
+    .catch((error: unknown) => {
+      if (!hasReason(error, 'UNSUPPORTED')) throw error;
+      const reason = 'the asked server is too old to check it';
+      return [{ name: '', datacenter: peerDatacenter, status: 'unchecked', reason }];
+    });
+  const cutOff = describeFindings(findings, 'cut-off');
+  if (cutOff.length === 0) return describeFindings(findings, 'unchecked');
+  throw new RequestError(
+    'INVALID',
+    `UseTLS would cut off ${cutOff.join('; ')}. First give the servers of both datacenters certificates that the others trust, and restart them. If "${peerDatacenter}" runs release 0.4 or older, then turn UseTLS on there, and here last. Nothing was changed; -force (?force) changes it all the same`,
+    { reason: 'CONFLICT' },
+  );
 }
 
 async function deleteArea(

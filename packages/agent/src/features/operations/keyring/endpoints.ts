@@ -19,6 +19,8 @@ export interface KeyringRequest {
   readonly isWan: boolean;
   /** How many other members also forward each answer, in case the direct one is lost. */
   readonly relayFactor: number;
+  /** Use or remove the key even if that cuts members off. */
+  readonly isForced: boolean;
 }
 
 /** Codec of {@link KeyringRequest}. */
@@ -27,6 +29,7 @@ export const keyringRequestCodec: Codec<KeyringRequest> = messageCodec({
   key: text(2),
   isWan: flag(3),
   relayFactor: count(4),
+  isForced: flag(5),
 });
 
 /** How many members of a pool have a gossip key, and how many encrypt with it. */
@@ -56,6 +59,9 @@ export interface KeyringResult {
   readonly messages: readonly KeyringMessage[];
   /** Empty if every member succeeded. */
   readonly error: string;
+  /** The members that gossip lists as failed, which no operation reaches. */
+  readonly failedServers: readonly string[];
+  readonly failedClients: readonly string[];
 }
 
 /** Codec of {@link KeyringResult}s. */
@@ -72,6 +78,8 @@ export const keyringResultsCodec: Codec<readonly KeyringResult[]> = listCodec(
     messages: many(6, messageCodec<KeyringMessage>({ member: text(1), text: text(2) })),
     error: text(7),
     datacenters: texts(8),
+    failedServers: texts(9),
+    failedClients: texts(10),
   }),
 );
 

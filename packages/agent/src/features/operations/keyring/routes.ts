@@ -28,7 +28,8 @@ export function keyringRoutes(context: RouteContext): readonly TypedRoute[] {
         throw new HttpError(400, 'argument error: LocalOnly can only be used for List operations');
       }
       const { Key: key } = await request.json(keyBody);
-      await operate(context, request, { operation, key });
+      const isForced = operation !== 'install' && request.isOn('force');
+      await operate(context, request, { operation, key, isForced });
       return done();
     };
   return [
@@ -38,7 +39,8 @@ export function keyringRoutes(context: RouteContext): readonly TypedRoute[] {
         'Lists gossip keys; POST installs one, PUT makes it the one in use, DELETE removes it.',
       methods: {
         GET: async (request) => {
-          const results = await operate(context, request, { operation: 'list', key: '' });
+          const asked = { operation: 'list', key: '', isForced: false };
+          const results = await operate(context, request, asked);
           return json(results.map(resultView));
         },
         POST: change('install'),
@@ -57,7 +59,7 @@ export function keyringRoutes(context: RouteContext): readonly TypedRoute[] {
 async function operate(
   { requester, config }: RouteContext,
   request: ApiRequest,
-  asked: Pick<KeyringRequest, 'operation' | 'key'>,
+  asked: Pick<KeyringRequest, 'operation' | 'key' | 'isForced'>,
 ): Promise<readonly KeyringResult[]> {
   const { options } = request;
   const relayFactor = relayFactorOf(request);
@@ -140,6 +142,8 @@ function unreached(datacenter: string, isWan: boolean, cause: unknown): KeyringR
     keys: [],
     messages: [],
     error,
+    failedServers: [],
+    failedClients: [],
   };
 }
 
@@ -155,6 +159,7 @@ function failureLines(
 
 function resultView(result: KeyringResult): api.KeyringResponse {
   const { isWan, datacenter, segment, keys, messages, memberCount } = result;
+  const { failedServers, failedClients } = result;
   const spoken = messages.filter(({ text }) => text !== '');
   return {
     WAN: isWan,
@@ -170,5 +175,9 @@ function resultView(result: KeyringResult): api.KeyringResponse {
       keys.filter(({ primaryCount }) => primaryCount > 0).map((key) => [key.key, key.primaryCount]),
     ),
     NumNodes: memberCount,
+    ...(failedServers.length > 0 &&
+      ({ FailedServers: failedServers } satisfies Partial<api.KeyringResponse>)),
+    ...(failedClients.length > 0 &&
+      ({ FailedClients: failedClients } satisfies Partial<api.KeyringResponse>)),
   };
 }

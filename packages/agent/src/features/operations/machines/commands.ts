@@ -8,8 +8,11 @@ import { localTokenKey, tokenTable } from '../../access/acl/table.js';
 import { deleteNode } from '../../data/catalog/nodes.js';
 import { enrolmentTable, listingTable, type Machine, machineTable } from './table.js';
 
-/** The log format of all commands about machines. */
+/** The log format of the commands about machines. */
 export const MACHINES_FORMAT = 6;
+
+/** The log format of a former enrolment secret that stays valid. */
+const FORMER_SECRET_FORMAT = 7;
 
 const format = (): number => MACHINES_FORMAT;
 
@@ -179,7 +182,7 @@ export interface EnrolmentChange {
   readonly secretHash: string;
 }
 
-/** Begins a generation, or replaces the enrolment secret. */
+/** Begins a generation, or replaces the enrolment secret and ends all former ones. */
 export const changeEnrolment: Command<'enrolment-change', EnrolmentChange> = defineCommand({
   type: 'enrolment-change',
   number: 126,
@@ -198,7 +201,42 @@ export const changeEnrolment: Command<'enrolment-change', EnrolmentChange> = def
       datacenter,
       secretHash: secretHash || (known?.secretHash ?? ''),
       isReplacedHere: secretHash !== '' || known?.isReplacedHere === true,
+      formerSecrets: secretHash === '' ? (known?.formerSecrets ?? []) : [],
     });
+    return undefined;
+  },
+});
+
+export interface SecretChange {
+  readonly secretHash: string;
+  /** The hash of the secret in the leader's file, which counts until the first replacement. */
+  readonly fileSecretHash: string;
+  readonly formerUntilMs: number;
+  readonly nowMs: number;
+}
+
+/** Replaces the enrolment secret, and keeps the present one valid for a time. */
+export const rotateSecret: Command<'enrolment-rotate-secret', SecretChange> = defineCommand({
+  type: 'enrolment-rotate-secret',
+  number: 128,
+  growth: 'reserve',
+  format: () => FORMER_SECRET_FORMAT,
+  body: messageCodec<SecretChange>({
+    secretHash: text(1),
+    fileSecretHash: text(2),
+    formerUntilMs: count(3),
+    nowMs: count(4),
+  }),
+  reduce(transaction, { secretHash, fileSecretHash, formerUntilMs, nowMs }) {
+    const table = transaction.table(enrolmentTable);
+    const known = table.get('');
+    if (known === undefined)
+      return commandFailure('INVALID', 'no machine can enrol yet; try again');
+    const formerSecrets = [
+      ...known.formerSecrets.filter(({ untilMs }) => untilMs > nowMs),
+      { hash: known.secretHash || fileSecretHash, untilMs: formerUntilMs },
+    ];
+    table.put({ ...known, secretHash, isReplacedHere: true, formerSecrets });
     return undefined;
   },
 });

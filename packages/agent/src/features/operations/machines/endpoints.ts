@@ -14,6 +14,7 @@ import { tableKey } from '../../../store/byte-string.js';
 import { tablesIndex, treeOf } from '../../../store/state.js';
 import { tokensOf } from '../../access/acl/lookup.js';
 import { tokenTable } from '../../access/acl/table.js';
+import { type AgentFinding, agentFindingsCodec } from '../../agent-findings.js';
 import { type ListingChange, listServices } from './commands.js';
 import {
   type EnrolmentAnswer,
@@ -24,6 +25,8 @@ import {
   type MachineStatus,
   machineListCodec,
   machineStatusCodec,
+  type SecretRotation,
+  secretRotationCodec,
 } from './messages.js';
 import { listingTable, machineTable } from './table.js';
 
@@ -118,6 +121,29 @@ export const machineReplaceSecret: ServerEndpoint<string, NoRequest> = {
   isLeaderOnly: true,
   isWrite: true,
   isRepeatable: false,
+};
+
+/** Replaces the secret, and keeps the former one valid for a time. Servers of release 0.4 lack it. */
+export const machineRotateSecret: ServerEndpoint<SecretRotation, NoRequest> = {
+  name: 'Machine.RotateSecret',
+  kind: 'server',
+  rule: managing,
+  request: secretRotationCodec,
+  response: noRequestCodec,
+  isLeaderOnly: true,
+  isWrite: true,
+  isRepeatable: false,
+};
+
+/** Which agents would be cut off if only the given roots, in PEM, were trusted. */
+export const machineCheckRoots: ServerEndpoint<readonly string[], readonly AgentFinding[]> = {
+  name: 'Machine.CheckRoots',
+  kind: 'server',
+  rule: reading,
+  request: textsCodec,
+  response: agentFindingsCodec,
+  isLeaderOnly: false,
+  isRepeatable: true,
 };
 
 /** The services that machines may register. */

@@ -8,14 +8,17 @@ import {
   liftBar,
   listServices,
   releaseName,
+  rotateSecret,
 } from './commands.js';
 import {
   machineAllow,
+  machineCheckRoots,
   machineEnrol,
   machineList,
   machineListServices,
   machineReplaceSecret,
   machineRevoke,
+  machineRotateSecret,
   machineServices,
   machineStatus,
 } from './endpoints.js';
@@ -34,6 +37,7 @@ export const machines: Feature = defineFeature({
     barName,
     liftBar,
     changeEnrolment,
+    rotateSecret,
     listServices,
   ],
   endpoints: [
@@ -43,6 +47,8 @@ export const machines: Feature = defineFeature({
     machineRevoke,
     machineAllow,
     machineReplaceSecret,
+    machineRotateSecret,
+    machineCheckRoots,
     machineServices,
     machineListServices,
   ],

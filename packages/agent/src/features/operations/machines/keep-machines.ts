@@ -32,6 +32,7 @@ export function keepMachines(
     datacenter,
     secretHash: present?.secretHash || (isLost ? saved.secretHash : ''),
     isReplacedHere: present?.isReplacedHere ?? false,
+    formerSecrets: present?.formerSecrets ?? [],
   });
   const machines = transaction.table(machineTable);
   const tokens = transaction.table(tokenTable);

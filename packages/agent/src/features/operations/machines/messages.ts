@@ -78,6 +78,17 @@ export const machineStatusCodec: Codec<MachineStatus> = messageCodec<MachineStat
   listingIndex: count(2),
 });
 
+export interface SecretRotation {
+  readonly secret: string;
+  /** How long the present secret stays valid. */
+  readonly keepFormerMs: number;
+}
+
+export const secretRotationCodec: Codec<SecretRotation> = messageCodec<SecretRotation>({
+  secret: text(1),
+  keepFormerMs: count(2),
+});
+
 /** One line of `machine list`. */
 export interface ListedMachine {
   readonly name: string;

@@ -1,20 +1,26 @@
 import type * as api from '@konsul/client/api';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, done, json } from '../../../kit/http/api-response.js';
-import { record, text } from '../../../kit/http/json-decode.js';
+import { HttpError } from '../../../kit/http/http-error.js';
+import { durationMs, list as listOf, record, text } from '../../../kit/http/json-decode.js';
 import type { TypedRoute } from '../../../kit/http/typed-route.js';
+import { hasReason, RequestError } from '../../../request/request-error.js';
+import type { AgentFinding } from '../../agent-findings.js';
 import type { RouteContext } from '../../route-context.js';
 import {
   machineAllow,
+  machineCheckRoots,
   machineList,
   machineListServices,
   machineReplaceSecret,
   machineRevoke,
+  machineRotateSecret,
   machineServices,
 } from './endpoints.js';
 import type { ListedMachine } from './messages.js';
 
-const secretBody = record({ Secret: text });
+const secretBody = record({ Secret: text, KeepFormer: durationMs });
+const rootsBody = record({ Roots: listOf(text) });
 
 export function machineRoutes({ requester }: RouteContext): readonly TypedRoute[] {
   const list =
@@ -61,9 +67,27 @@ export function machineRoutes({ requester }: RouteContext): readonly TypedRoute[
       summary: 'Replaces the secret with which machines enrol. Enrolled machines are not affected.',
       methods: {
         async PUT(request) {
-          const { Secret: secret } = await request.json(secretBody);
-          await requester.serve(machineReplaceSecret, secret, request.options);
+          const { Secret: secret, KeepFormer: keptMs } = await request.json(secretBody);
+          if (keptMs < 0) throw new HttpError(400, 'KeepFormer must not be negative');
+          const rotation = { secret, keepFormerMs: Math.ceil(keptMs) };
+          if (keptMs === 0) await requester.serve(machineReplaceSecret, secret, request.options);
+          else
+            await requester
+              .serve(machineRotateSecret, rotation, request.options)
+              .catch(nameUpgrade);
           return done();
+        },
+      },
+    },
+    {
+      path: '/v1/operator/machines/check-roots',
+      summary:
+        'Asks the running agents whether they could do with only the given roots. It changes nothing.',
+      methods: {
+        async POST(request) {
+          const { Roots: roots } = await request.json(rootsBody);
+          const findings = await requester.serve(machineCheckRoots, roots, request.options);
+          return json(findings.map(findingView));
         },
       },
     },
@@ -80,6 +104,16 @@ export function machineRoutes({ requester }: RouteContext): readonly TypedRoute[
       methods: { PUT: list(true), DELETE: list(false) },
     },
   ];
+}
+
+function nameUpgrade(error: unknown): never {
+  if (!hasReason(error, 'UNSUPPORTED')) throw error;
+  const detail = 'the leader is too old to keep a former secret; upgrade the servers first';
+  throw new RequestError('INVALID', detail, { reason: 'UPGRADE_REQUIRED' });
+}
+
+function findingView({ name, datacenter, status, reason }: AgentFinding): api.RootFinding {
+  return { Name: name, Datacenter: datacenter, Status: status, Reason: reason };
 }
 
 function machineView(machine: ListedMachine): api.Machine {

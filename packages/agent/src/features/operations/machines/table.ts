@@ -1,6 +1,6 @@
 import { tableKey, toByteString } from '../../../store/byte-string.js';
 import type { Indexed } from '../../../store/indexed.js';
-import { count, flag, messageCodec, text } from '../../../store/message.js';
+import { count, flag, many, messageCodec, text } from '../../../store/message.js';
 import { type State, treeOf } from '../../../store/state.js';
 import { defineTable, type Table } from '../../../store/table.js';
 
@@ -57,6 +57,14 @@ export interface EnrolmentRecord {
   readonly secretHash: string;
   /** Whether the secret was replaced in this generation. That also ends earlier certificates. */
   readonly isReplacedHere: boolean;
+  /** Replaced secrets that an operator has kept valid for a time. Some may have ended. */
+  readonly formerSecrets: readonly FormerSecret[];
+}
+
+export interface FormerSecret {
+  /** Its SHA-256. */
+  readonly hash: string;
+  readonly untilMs: number;
 }
 
 /** Has one row, under the empty key, once a leader has had a security file of format 2. */
@@ -68,6 +76,7 @@ export const enrolmentTable: Table<EnrolmentRecord> = defineTable({
     datacenter: text(2),
     secretHash: text(3),
     isReplacedHere: flag(4),
+    formerSecrets: many(5, messageCodec<FormerSecret>({ hash: text(1), untilMs: count(2) })),
   }),
   key: () => '',
   keys: {},

@@ -14,7 +14,10 @@ export const areaUpdate: CliCommand = {
   flags: [
     ...serverFlags,
     ...areaFlags,
-    ...booleanFlags({ 'use-tls': 'Use TLS in this area.' }),
+    ...booleanFlags({
+      'use-tls': 'Require TLS in this area. Either datacenter can change it first.',
+      force: 'Turn TLS on even if a server of the area cannot use it.',
+    }),
     ...listFlags({
       'retry-join': 'Address of a server of the other datacenter; replaces the existing addresses.',
       'relay-to':
@@ -36,8 +39,9 @@ export const areaUpdate: CliCommand = {
       throw new AgentError('INVALID_USAGE', text);
     }
     const id = await areaId(context);
-    const call = client.request('PUT /v1/operator/area/:id', {
+    const call = client.call('PUT /v1/operator/area/:id', {
       params: { id },
+      query: { force: flags.isOn('force') },
       body: {
         UseTLS: useTls,
         RetryJoin: addresses.length === 0 ? undefined : addresses,
@@ -45,8 +49,9 @@ export const areaUpdate: CliCommand = {
         ...trust,
       },
     });
-    await attempt('Error updating area', call);
+    const answer = await attempt('Error updating area', call);
     say(`Updated area "${id}"`);
+    for (const line of answer?.Unchecked ?? []) say(`Not checked for TLS: ${line}`);
     if (trust.Tenant === true) await warnOfNewTenant(context, id);
     return 0;
   },

@@ -39,6 +39,8 @@ const LAG_WAIT_MS = 1_000;
 
 interface RunningPool {
   readonly area: Area;
+  /** Whether the router calls the pool's servers with TLS. */
+  readonly calls: { useTls: boolean };
   readonly pool: Serf;
   readonly detach: () => void;
   readonly joins: Repeater;
@@ -68,6 +70,8 @@ export interface AreaPoolsOptions {
    * @returns a function that closes them; it is called when the pool has stopped.
    */
   readonly openPaths: (area: Area, pool: Serf) => () => void;
+  /** Called when a running area begins to require TLS. */
+  readonly onTlsRequired?: (area: Area) => void;
 }
 
 /**
@@ -167,12 +171,29 @@ export class AreaPools {
   async #reconcile(): Promise<void> {
     const running = [...this.#running.values()].map(({ area }) => area);
     const wanted = this.#options.wantedAreas();
+    for (const area of wanted) this.#followTls(area);
     const plan = planAreas(wanted, running);
     await allDone(plan.stop.map((id) => this.#leavePool(id)));
     for (const id of plan.stop) this.#options.firstJoins.forget(id);
     const ids = new Set(wanted.map(({ id }) => id));
     for (const id of plan.stop) if (!ids.has(id)) this.#options.memory.forget(id);
     await allDone(plan.start.map((area) => this.#startPool(area)));
+  }
+
+  /** Changes how a running area's servers are called. Its pool keeps running, so no call loses its route. */
+  #followTls(area: Area): void {
+    const { router, onTlsRequired, context } = this.#options;
+    const { id, peerDatacenter, useTls } = area;
+    const running = this.#running.get(id);
+    if (running === undefined || running.calls.useTls === useTls) return;
+    running.calls.useTls = useTls;
+    for (const { useTls: _, ...known } of router.servers(id, peerDatacenter)) {
+      const server = useTls ? { ...known, useTls } : known;
+      router.serverJoined(id, server);
+      if (running.pool.member(server.name)?.status === 'failed') router.serverFailed(id, server);
+    }
+    if (useTls) onTlsRequired?.(area);
+    context.logger.info('network area changed', { area: id, useTls });
   }
 
   async #startPool(area: Area): Promise<void> {
@@ -221,10 +242,11 @@ export class AreaPools {
         logger.debug('network area is not complete yet', { area: id, error });
       },
     });
+    const calls = { useTls: area.useTls };
     const detach = routeThrough(router, id, pool, {
       except: config.datacenter,
       clock,
-      ...(area.useTls ? { useTls: true } : {}),
+      requiresTls: () => calls.useTls,
     });
     const remember = (): void => {
       const isOther = ({ tags }: SerfMember): boolean => tags['dc'] === peerDatacenter;
@@ -235,7 +257,7 @@ export class AreaPools {
       pool.off('members-changed', remember);
       joins.stop();
     };
-    this.#running.set(id, { area, pool, detach, joins, settle, closePaths });
+    this.#running.set(id, { area, calls, pool, detach, joins, settle, closePaths });
     this.#starts.announce(id);
     pool.on('fault', (error) => this.#onFault(id, error));
     logger.info('network area started', { area: id, peerDatacenter });

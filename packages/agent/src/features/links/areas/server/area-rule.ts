@@ -11,7 +11,6 @@ export interface AreaPlan {
 export interface RunningArea {
   readonly id: string;
   readonly peerDatacenter: string;
-  readonly useTls: boolean;
   readonly isTenant?: boolean | undefined;
 }
 
@@ -26,7 +25,6 @@ export function planAreas(wanted: readonly Area[], running: readonly RunningArea
     const target = wantedById.get(area.id);
     return (
       target?.peerDatacenter === area.peerDatacenter &&
-      target.useTls === area.useTls &&
       (target.isTenant === true) === (area.isTenant === true)
     );
   };

@@ -4,8 +4,8 @@ import { createAreaPool } from '../../../../cluster/gossip/pools.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { readValues } from '../../../../store/read-table.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
-import { areaJoin, areaMembers } from '../endpoints.js';
-import { type Area, areaTable } from '../table.js';
+import { areaCheckTls, areaJoin, areaMembers } from '../endpoints.js';
+import { type Area, areaTable, areaWith } from '../table.js';
 import { createAreaMemory } from './area-memory.js';
 import { AreaPools } from './area-pools.js';
 import { FirstJoins, ROUTE_WAIT_MS_MAX } from './first-joins.js';
@@ -13,6 +13,7 @@ import { acceptReverseConnections } from './paths/accept-reverse.js';
 import { gatewayFinder } from './paths/gateway-finder.js';
 import { offerReverseConnections } from './paths/offer-reverse.js';
 import { impostorRefusal, isMemberAt, TENANT_MEMBER_COUNT_MAX } from './tenant-pool.js';
+import { checkTls } from './tls-check.js';
 
 /** The server module of network areas. The coordinates feature uses its pools. */
 export interface AreaModule extends ServerModule {
@@ -42,7 +43,7 @@ export function areaServer(server: ServerParts): AreaModule {
     memory,
     firstJoins,
     openPaths: (area, pool) => {
-      const options = { ...server, area, pool, memory };
+      const options = { ...server, area, pool, memory, usesTls: tlsSettingOf(server, area) };
       const stopFinding = server.connections.gateways.use(gatewayFinder(area, pool, memory));
       const closePaths = context.config.isDialOnly
         ? offerReverseConnections(options)
@@ -52,6 +53,8 @@ export function areaServer(server: ServerParts): AreaModule {
         stopFinding();
       };
     },
+    onTlsRequired: ({ peerDatacenter }) =>
+      server.askToRedial(({ datacenter }) => datacenter === peerDatacenter),
   });
   let stopWatching = (): void => undefined;
   let isStopped = false;
@@ -74,7 +77,15 @@ export function areaServer(server: ServerParts): AreaModule {
     answers: [
       bind(areaJoin, ({ areaId, addresses }) => pools.join(areaId, addresses)),
       bind(areaMembers, ({ areaId }) => pools.members(areaId)),
+      bind(areaCheckTls, ({ name }) =>
+        checkTls(server, name, pools.byId.get(areaWith(holder.state, name)?.id ?? '')),
+      ),
     ],
+    // The WAN pool is a link of its own, whose calls follow the TLS settings of the agents.
+    requiresTls: (datacenter) =>
+      server.connections.usesTls &&
+      areaWith(holder.state, datacenter)?.useTls === true &&
+      server.wan?.members().some(({ tags }) => tags['dc'] === datacenter) !== true,
     get widePools() {
       return pools.where({ isTenant: false });
     },
@@ -98,17 +109,26 @@ export function areaServer(server: ServerParts): AreaModule {
   };
 }
 
-function poolFor(
-  { context, connections, listener, clusterId, lanServers }: ServerParts,
-  { peerDatacenter, useTls, isTenant }: Area,
-): Serf {
+/** Follows an area's `useTls`. The pool of a deleted area keeps the last value while it leaves. */
+function tlsSettingOf({ holder }: ServerParts, area: Area): () => boolean {
+  let { useTls } = area;
+  return () => {
+    const present = areaWith(holder.state, area.peerDatacenter);
+    if (present?.id === area.id) useTls = present.useTls;
+    return useTls;
+  };
+}
+
+function poolFor(server: ServerParts, area: Area): Serf {
+  const { context, connections, listener, clusterId, lanServers } = server;
+  const { peerDatacenter, isTenant } = area;
   const { datacenter, advertiseAddressWan, ports } = context.config;
   const options = {
     area: { datacenter, peerDatacenter },
     pool: connections,
     listener,
     localEndpoint: { host: advertiseAddressWan, port: ports.server },
-    useTls,
+    useTls: tlsSettingOf(server, area),
   };
   if (isTenant !== true) return createAreaPool(context, options, clusterId);
   const isDestination = (to: Endpoint): boolean => isMemberAt(to, pool.members());

@@ -11,7 +11,7 @@ const CLOSED: Record<string, string> = {
     RoleRead RoleUpdate TokenCreate TokenDelete TokenExpansion TokenImport TokenList
     TokenRead TokenRights TokenSelf TokenUpdate`,
   Agent: 'Certify',
-  Area: 'Apply Get Join List Members',
+  Area: 'Apply CheckTls Get Join List Members',
   AutoEncrypt: 'Sign',
   Catalog: 'AddressOwner ConnectNodes Datacenters Deregister Register',
   Conditions: 'List Refusing Report',
@@ -28,7 +28,8 @@ const CLOSED: Record<string, string> = {
   Internal: 'AnswerChanges EventFire Explain ExplainRelay FailedNodes NodeDump',
   KVS: 'DeleteUnlocked',
   Keyring: 'Operate',
-  Machine: 'Allow Enrol List ListServices ReplaceSecret Revoke Services Status',
+  Machine:
+    'Allow CheckRoots Enrol List ListServices ReplaceSecret Revoke RotateSecret Services Status',
   Operator: `AutopilotApply AutopilotSettings AutopilotState Load RaftConfiguration RaftRemovePeer
     RaftTransferLeader Segments Top Usage`,
   PreparedQuery: 'Apply Explain Get List',

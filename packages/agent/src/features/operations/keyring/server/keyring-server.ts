@@ -1,9 +1,12 @@
 import { isSerfError, type KeyOptions, type KeyResult, type Serf } from '@konsul/serf';
+import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
+import { listNames } from '../../../agent-findings.js';
 import { isTenant } from '../../../links/areas/trust.js';
 import { type KeyringRequest, type KeyringResult, keyringOperate } from '../endpoints.js';
 import { readGivenKey } from './given-key.js';
+import { orderProblem } from './key-order.js';
 
 /** The gossip pools that a server can reach, and the server's datacenter. */
 export interface KeyringPools {
@@ -12,6 +15,8 @@ export interface KeyringPools {
   readonly segments: ReadonlyMap<string, Serf>;
   readonly wan: Serf | undefined;
 }
+
+type Outcome = Pick<KeyringResult, 'memberCount' | 'keys' | 'messages' | 'error'>;
 
 /** Makes every member of the chosen pools list or change its keys. */
 export async function operateKeyring(
@@ -23,13 +28,49 @@ export async function operateKeyring(
       ? []
       : [['', wan]]
     : [['', lan], ...segments];
+  const placeOf = (segment: string, pool: Serf): Omit<KeyringResult, keyof Outcome> => ({
+    isWan: request.isWan,
+    datacenter,
+    segment,
+    datacenters: request.isWan ? datacentersIn(pool) : [],
+    ...failedIn(pool),
+  });
+  const error = await problemOf(
+    pools.map(([, pool]) => pool),
+    request,
+  );
+  if (error !== undefined) {
+    const refusal = { memberCount: 0, keys: [], messages: [], error };
+    return pools.slice(0, 1).map(([segment, pool]) => ({ ...placeOf(segment, pool), ...refusal }));
+  }
   return await Promise.all(
     pools.map(async ([segment, pool]) => {
       const result = await operate(pool, request);
-      const datacenters = request.isWan ? datacentersIn(pool) : [];
-      return { isWan: request.isWan, datacenter, segment, datacenters, ...resultOf(result) };
+      return { ...placeOf(segment, pool), ...resultOf(result) };
     }),
   );
+}
+
+/** Asks all members for their keys before a step that needs them to have taken the one before. */
+async function problemOf(
+  pools: readonly Serf[],
+  request: KeyringRequest,
+): Promise<string | undefined> {
+  const { operation, isForced } = request;
+  if (isForced || (operation !== 'use' && operation !== 'remove')) return undefined;
+  const key = Buffer.from(readGivenKey(request.key)).toString('base64');
+  const listings = pools.map((pool) => operate(pool, { ...request, operation: 'list' }));
+  return orderProblem(operation, key, await Promise.all(listings));
+}
+
+function failedIn(pool: Serf): Pick<KeyringResult, 'failedServers' | 'failedClients'> {
+  const failed = pool.members().filter(({ status }) => status === 'failed');
+  const namesOf = (isServer: boolean): readonly string[] =>
+    failed
+      .filter(({ tags }) => (decodeServerTags(tags) !== undefined) === isServer)
+      .map(({ name }) => name)
+      .sort();
+  return { failedServers: namesOf(true), failedClients: namesOf(false) };
 }
 
 /** The datacenters whose servers take part in a pool's operations. */
@@ -63,10 +104,10 @@ async function operate(
   }
 }
 
-function resultOf(
-  result: KeyResult,
-): Pick<KeyringResult, 'memberCount' | 'keys' | 'messages' | 'error'> {
-  const { memberCount, keys, primaryKeys, messages } = result;
+function resultOf(result: KeyResult): Outcome {
+  const { memberCount, keys, primaryKeys, messages, silentMembers } = result;
+  const error = failureOf(result);
+  const silence = { member: listNames([...silentMembers].sort()), text: 'no answer' };
   return {
     memberCount,
     keys: Array.from(keys, ([key, count]) => ({
@@ -74,8 +115,11 @@ function resultOf(
       memberCount: count,
       primaryCount: primaryKeys.get(key) ?? 0,
     })),
-    messages: Array.from(messages, ([member, text]) => ({ member, text })),
-    error: failureOf(result),
+    messages: [
+      ...Array.from(messages, ([member, text]) => ({ member, text })),
+      ...(error !== '' && silentMembers.size > 0 ? [silence] : []),
+    ],
+    error,
   };
 }
 

@@ -105,7 +105,7 @@ export class Enroller {
       address: node?.address ?? address,
       nowMs: clock.wallMs(),
     });
-    const hasSecret = isPresentSecret(request.enrolmentSecret, state, by.file);
+    const hasSecret = isValidSecret(request.enrolmentSecret, state, by.file, clock.wallMs());
     const isLetIn = hasSecret || (isForgotten(former, state) && !isReplacedHere(state));
     // Only a former holder learns of a bar without the secret.
     const bar = isLetIn || former !== undefined ? this.#names.barOf(name) : undefined;
@@ -195,11 +195,12 @@ function holderOf(state: State, secret: string, request: EnrolmentRequest): Mach
   return tableKey(machine.name) === tableKey(request.name) ? machine : undefined;
 }
 
-function isPresentSecret(secret: string, state: State, file: SecurityFile): boolean {
-  const replaced = enrolmentOf(state)?.secretHash;
-  return replaced
-    ? isSameSecret(hashOfSecret(secret), replaced)
-    : isSameSecret(secret, file.enrolment_secret ?? '');
+function isValidSecret(secret: string, state: State, file: SecurityFile, nowMs: number): boolean {
+  const { secretHash = '', formerSecrets = [] } = enrolmentOf(state) ?? {};
+  if (secretHash === '') return isSameSecret(secret, file.enrolment_secret ?? '');
+  const kept = formerSecrets.filter(({ untilMs }) => nowMs < untilMs).map(({ hash }) => hash);
+  const shown = hashOfSecret(secret);
+  return [secretHash, ...kept].some((hash) => isSameSecret(shown, hash));
 }
 
 /** Whether a certificate is that of a machine which enrolled before the datacenter lost its data. */

@@ -2,13 +2,15 @@ import { type BoundEndpoint, bind, type ServerParts } from '../../../../cluster/
 import { RequestError } from '../../../../request/request-error.js';
 import { tableKey } from '../../../../store/byte-string.js';
 import { treeOf } from '../../../../store/state.js';
-import { barName, liftBar, listServices } from '../commands.js';
+import { barName, liftBar, listServices, rotateSecret } from '../commands.js';
 import {
   machineAllow,
+  machineCheckRoots,
   machineList,
   machineListServices,
   machineReplaceSecret,
   machineRevoke,
+  machineRotateSecret,
   machineServices,
 } from '../endpoints.js';
 import type { ListedMachine } from '../messages.js';
@@ -19,6 +21,7 @@ import { lacksOwnFile, outdatedRows } from './file-tags.js';
 import { enrollingFile, requireFile, write, writeEnrolment } from './machine-log.js';
 import type { NameKeeper } from './name-keeper.js';
 import type { RefusedMachines } from './refused-machines.js';
+import { checkRoots } from './root-check.js';
 
 const SECRET_LENGTH_MIN = 32;
 /** The name of one service; `*` would suggest a pattern. */
@@ -41,12 +44,21 @@ export function operatorAnswers(
     bind(machineAllow, ({ name }) => allow(server, name)),
     bind(machineReplaceSecret, async (secret) => {
       requireFile(server);
-      if (secret.trim().length < SECRET_LENGTH_MIN)
-        invalid(`an enrolment secret has at least ${SECRET_LENGTH_MIN} characters`);
-      await writeEnrolment(server, hashOfSecret(secret));
+      await writeEnrolment(server, hashOfNewSecret(secret));
       context.logger.info('the enrolment secret was replaced');
       return {};
     }),
+    bind(machineRotateSecret, async ({ secret, keepFormerMs }) => {
+      const fileSecretHash = hashOfSecret(requireFile(server).enrolment_secret ?? '');
+      const secretHash = hashOfNewSecret(secret);
+      await writeEnrolment(server);
+      const nowMs = Math.floor(context.clock.wallMs());
+      const formerUntilMs = nowMs + keepFormerMs;
+      await write(server, rotateSecret, { secretHash, fileSecretHash, formerUntilMs, nowMs });
+      context.logger.info('the enrolment secret was replaced', { keepFormerMs });
+      return {};
+    }),
+    bind(machineCheckRoots, (roots) => checkRoots(server, roots)),
     bind(machineServices, () =>
       listedServices({ state: holder.state, inFile: enrollingFile(server)?.services ?? [] }),
     ),
@@ -61,6 +73,12 @@ export function operatorAnswers(
       return {};
     }),
   ];
+}
+
+function hashOfNewSecret(secret: string): string {
+  if (secret.trim().length < SECRET_LENGTH_MIN)
+    invalid(`an enrolment secret has at least ${SECRET_LENGTH_MIN} characters`);
+  return hashOfSecret(secret);
 }
 
 async function revoke(server: ServerParts, names: NameKeeper, name: string): Promise<boolean> {

@@ -21,7 +21,7 @@ interface Sender {
 export function acceptReverseConnections(options: ReverseOptions): () => void {
   const { context, area, pool, memory, connections, listener } = options;
   const { clock, logger, metrics, config } = context;
-  const { peerDatacenter, useTls } = area;
+  const { peerDatacenter } = area;
   const key = areaKey(config.datacenter, peerDatacenter);
   const log = createOccasionalLog({ logger, clock });
 
@@ -53,7 +53,7 @@ export function acceptReverseConnections(options: ReverseOptions): () => void {
     protocol: REVERSE_CONNECTION_PROTOCOL,
     area: key,
     fromDatacenters: [peerDatacenter],
-    ...(connections.usesTls ? { isEncrypted: useTls } : {}),
+    requiresTls: () => connections.usesTls && options.usesTls(),
     peerObjection,
     // Do not limit connections by source address: all servers behind one NAT share it. The
     // connection pool has a limit for each server instead.

@@ -26,7 +26,9 @@ const DIAL_TIMEOUT_MS = 5_000;
 
 export interface ReverseOptions {
   readonly context: AgentContext;
-  readonly area: Pick<Area, 'id' | 'peerDatacenter' | 'useTls'>;
+  readonly area: Pick<Area, 'id' | 'peerDatacenter'>;
+  /** The area's present `useTls`. */
+  readonly usesTls: () => boolean;
   readonly pool: Pick<Serf, 'join' | 'member' | 'members' | 'on' | 'off'>;
   readonly memory: Pick<AreaMemory, 'wasDialOnly'>;
   readonly connections: ConnectionPool;
@@ -41,9 +43,9 @@ export interface ReverseOptions {
  * @returns a function that stops this and closes the idle connections.
  */
 export function offerReverseConnections(options: ReverseOptions): () => void {
-  const { context, area, pool, connections, listener } = options;
+  const { context, area, usesTls, pool, connections, listener } = options;
   const { clock, rng, logger, metrics, config } = context;
-  const { peerDatacenter, useTls } = area;
+  const { peerDatacenter } = area;
   const key = areaKey(config.datacenter, peerDatacenter);
   const log = createOccasionalLog({ logger, clock });
   const idle = new Map<string, Set<ByteStream>>();
@@ -60,7 +62,7 @@ export function offerReverseConnections(options: ReverseOptions): () => void {
     try {
       if (member === undefined) throw new Error('it is no member any more');
       const { host, port } = member.endpoint;
-      const peer = { host, port, name, datacenter: peerDatacenter, useTls };
+      const peer = { host, port, name, datacenter: peerDatacenter, useTls: usesTls() };
       const options = { area: key, dialTimeoutMs: DIAL_TIMEOUT_MS };
       const connection = await connections.open(peer, REVERSE_CONNECTION_PROTOCOL, options);
       const { stream } = connection;

@@ -68,13 +68,13 @@ async function site(datacenter: string, nodeName: string): Promise<Site> {
   const base = { clock: systemClock, rng: seededRng(1), logger: silentLogger, metrics };
   const context = { ...base, config: { datacenter } } as unknown as AgentContext;
   const memory = { wasDialOnly: (): boolean => false };
-  const area = { id: 'x', peerDatacenter: datacenter === 'dc1' ? 'dc2' : 'dc1', useTls: false };
+  const area = { id: 'x', peerDatacenter: datacenter === 'dc1' ? 'dc2' : 'dc1' };
   closers.push(
     () => listener.close(),
     () => connections.close(),
   );
   return {
-    options: { context, area, pool, memory, connections, listener },
+    options: { context, area, usesTls: () => false, pool, memory, connections, listener },
     joined,
     listener,
     connections,
