@@ -69,6 +69,11 @@ const TESTS = [
   ['rollout', 2, 'rollouts of bad values, which must reach only the first datacenter'],
   ['rollout-upgrade', 1, 'rollouts while a federation is upgraded server by server'],
   ['roots', 14, 'twenty elections below a supplied root, and an upgrade with long chains'],
+  [
+    'rotation',
+    4,
+    'a federation with a tenant replaces roots, keys and secrets, with one side late',
+  ],
   ['runtimes', 6, 'the packed libraries on Node, Bun, Deno, Jest and esbuild; npm 11 and 12'],
   [
     'secure-federation',

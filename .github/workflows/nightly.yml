@@ -66,6 +66,7 @@ jobs:
           - npm run e2e -- secure-federation
           - npm run e2e -- secure-later
           - npm run e2e -- secure-move
+          - npm run e2e -- rotation
           - npm run e2e -- history
           - npm run e2e -- machines
           - npm run e2e -- large-values
