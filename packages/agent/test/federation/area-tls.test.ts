@@ -145,6 +145,33 @@ test.each([
   await eventually(async () => expect(await refusesPlainText(ends[0])).toEqual([true, true]));
 });
 
+test('a connection in plain text ends if it is older than an area with TLS', async () => {
+  const { server } = await startEnd('dc1', 'dc2', await certificateOf('dc1'));
+  const pool = createConnectionPool({ identity: { datacenter: 'dc2', nodeName: 'server' } });
+  onTestFinished(() => pool.close());
+  const { stream } = await pool.open({ host: server.host, port: server.ports.server }, 'rpc');
+  let heard = '';
+  stream.setHandlers({
+    data(bytes) {
+      heard += Buffer.from(bytes).toString();
+    },
+    end: () => stream.destroy(),
+    close: () => undefined,
+  });
+  const line = 'operator area create -peer-datacenter=dc2';
+  await eventually(async () => expect(await konsul(server, '', line)).toMatchObject({ code: 0 }));
+  await eventually(() => expect(heard).toContain('asked to dial again'));
+});
+
+test('calls in plain text are refused once the peer has left the WAN pool', async () => {
+  const [own, other] = await link(await certificateOf('dc1'), await certificateOf('dc2'));
+  await own.server.put(`/v1/agent/join/${other.server.at('serf_wan')}?wan=1`);
+  expect(await update(own, '-use-tls')).toMatchObject({ code: 0 });
+  await eventually(async () => expect(await refusesPlainText(own)).toEqual([false, true]));
+  await other.server.agent.leave();
+  await eventually(async () => expect(await refusesPlainText(own)).toEqual([true, true]));
+});
+
 test('TLS goes on while the other end is down, and the command says what it has not checked', async () => {
   const ends = await link(await certificateOf('dc1'), await certificateOf('dc2'));
   await ends[1].server.stop();

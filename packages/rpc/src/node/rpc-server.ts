@@ -70,7 +70,7 @@ export interface RpcServer extends AsyncDisposable {
    * Asks the chosen callers to dial again for further calls, for example because a gateway between
    * them and this server is about to stop. Running calls end on the old connections.
    */
-  askToRedial(isChosen: (caller: PeerIdentity) => boolean): void;
+  askToRedial(isChosen: (caller: PeerIdentity, isEncrypted: boolean) => boolean): void;
   /**
    * Tells callers to use another server, lets running calls end for up to `drainTimeoutMs` (default
    * 5 s), and then closes every connection. Repeated calls wait for the first one.
@@ -112,7 +112,10 @@ export function createRpcServer(options: RpcServerOptions): RpcServer {
   const occasionalLog = createOccasionalLog({ logger, clock });
   const resolved = resolveLimits(options);
   const methods = mapOf(options.methods);
-  const connections = new Map<AnswererConnection, PeerIdentity>();
+  const connections = new Map<
+    AnswererConnection,
+    Pick<AcceptedConnection, 'hello' | 'isEncrypted'>
+  >();
   let onEmpty: (() => void) | undefined;
   let closing: Promise<void> | undefined;
 
@@ -152,7 +155,7 @@ export function createRpcServer(options: RpcServerOptions): RpcServer {
         occasionalLog,
         onClosed: () => remove(connection),
       });
-      connections.set(connection, accepted.hello);
+      connections.set(connection, accepted);
       metrics.gauge('rpc.server.connections', connections.size);
     },
     get connectionCount() {
@@ -164,8 +167,8 @@ export function createRpcServer(options: RpcServerOptions): RpcServer {
       return count;
     },
     askToRedial(isChosen) {
-      for (const [connection, caller] of connections)
-        if (isChosen(caller)) connection.drain('the caller is asked to dial again');
+      for (const [connection, { hello, isEncrypted }] of connections)
+        if (isChosen(hello, isEncrypted)) connection.drain('the caller is asked to dial again');
     },
     close(given) {
       const { drainTimeoutMs = DEFAULT_DRAIN_TIMEOUT_MS } = optionsOf('close', given);

@@ -70,8 +70,8 @@ export interface AreaPoolsOptions {
    * @returns a function that closes them; it is called when the pool has stopped.
    */
   readonly openPaths: (area: Area, pool: Serf) => () => void;
-  /** Called when a running area begins to require TLS. */
-  readonly onTlsRequired?: (area: Area) => void;
+  /** Ends the connections without TLS that would now be refused. Called whenever the areas are compared. */
+  readonly endPlainCalls?: () => void;
 }
 
 /**
@@ -172,6 +172,7 @@ export class AreaPools {
     const running = [...this.#running.values()].map(({ area }) => area);
     const wanted = this.#options.wantedAreas();
     for (const area of wanted) this.#followTls(area);
+    this.#options.endPlainCalls?.();
     const plan = planAreas(wanted, running);
     await allDone(plan.stop.map((id) => this.#leavePool(id)));
     for (const id of plan.stop) this.#options.firstJoins.forget(id);
@@ -182,7 +183,7 @@ export class AreaPools {
 
   /** Changes how a running area's servers are called. Its pool keeps running, so no call loses its route. */
   #followTls(area: Area): void {
-    const { router, onTlsRequired, context } = this.#options;
+    const { router, context } = this.#options;
     const { id, peerDatacenter, useTls } = area;
     const running = this.#running.get(id);
     if (running === undefined || running.calls.useTls === useTls) return;
@@ -192,7 +193,6 @@ export class AreaPools {
       router.serverJoined(id, server);
       if (running.pool.member(server.name)?.status === 'failed') router.serverFailed(id, server);
     }
-    if (useTls) onTlsRequired?.(area);
     context.logger.info('network area changed', { area: id, useTls });
   }
 

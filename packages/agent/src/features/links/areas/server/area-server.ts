@@ -34,6 +34,7 @@ export function areaServer(server: ServerParts): AreaModule {
     wantedAreas,
     log: () => server.group.raft.status(),
   });
+  const requiresTls = (datacenter: string): boolean => refusesPlainCalls(server, datacenter);
   const pools = new AreaPools({
     context,
     router,
@@ -53,8 +54,9 @@ export function areaServer(server: ServerParts): AreaModule {
         stopFinding();
       };
     },
-    onTlsRequired: ({ peerDatacenter }) =>
-      server.askToRedial(({ datacenter }) => datacenter === peerDatacenter),
+    // A starting server accepts such connections, too: its port opens before it has read its log.
+    endPlainCalls: () =>
+      server.askToRedial(({ datacenter }, isEncrypted) => !isEncrypted && requiresTls(datacenter)),
   });
   let stopWatching = (): void => undefined;
   let isStopped = false;
@@ -81,11 +83,7 @@ export function areaServer(server: ServerParts): AreaModule {
         checkTls(server, name, pools.byId.get(areaWith(holder.state, name)?.id ?? '')),
       ),
     ],
-    // The WAN pool is a link of its own, whose calls follow the TLS settings of the agents.
-    requiresTls: (datacenter) =>
-      server.connections.usesTls &&
-      areaWith(holder.state, datacenter)?.useTls === true &&
-      server.wan?.members().some(({ tags }) => tags['dc'] === datacenter) !== true,
+    requiresTls,
     get widePools() {
       return pools.where({ isTenant: false });
     },
@@ -107,6 +105,13 @@ export function areaServer(server: ServerParts): AreaModule {
       await memory.settled();
     },
   };
+}
+
+/** The WAN pool is a link of its own, whose calls follow the TLS settings of the agents. */
+function refusesPlainCalls({ connections, holder, wan }: ServerParts, datacenter: string): boolean {
+  if (!connections.usesTls || areaWith(holder.state, datacenter)?.useTls !== true) return false;
+  const members = wan?.members() ?? [];
+  return !members.some(({ status, tags }) => status !== 'left' && tags['dc'] === datacenter);
 }
 
 /** Follows an area's `useTls`. The pool of a deleted area keeps the last value while it leaves. */
