@@ -83,6 +83,16 @@ async function refusalOfGlobalLock(leader) {
   });
 }
 
+/** Asks to keep a former enrolment secret, which needs log format 7. @returns the refusal. */
+async function refusalOfFormerSecret(leader) {
+  const { status, headers, text } = await leader.http('/v1/operator/machines/secret', {
+    method: 'PUT',
+    body: { Secret: randomUUID(), KeepFormer: '1h' },
+  });
+  assert.equal(headers.get('x-konsul-error'), 'UPGRADE_REQUIRED', `${status} ${text}`);
+  return text;
+}
+
 /**
  * Checks that a command that the old release cannot read is refused while any server still runs
  * that release. The error must name that server. If such a command entered the log, the old server
@@ -98,6 +108,7 @@ async function isNewRefused({ cluster }) {
     3: refusalOfExecution,
     4: refusalOfGlobalLock,
     5: (leader) => refusalOfArea(leader, { TokenInOverviews: true }),
+    6: refusalOfFormerSecret,
   }[format];
   assert(refusalOf, `this test lacks a request that needs a log format above ${format}`);
   const [upgraded, , old] = cluster.servers;

@@ -63,3 +63,11 @@ test('a machine that has never enrolled takes the right file at SIGHUP', async (
 test.each(['0s', '-1h', 'soon'])('-keep-former=%s is refused', async (time) => {
   await expect(replace('image.json', `-keep-former=${time} `)).rejects.toThrow('duration above 0');
 });
+
+test.each([-1, '8761h', 1e22, 1e300])('the route refuses the KeepFormer %s', async (KeepFormer) => {
+  const body = { Secret: 's'.repeat(32), KeepFormer };
+  expect(await fleet.http('PUT /v1/operator/machines/secret', { body })).toMatchObject({
+    status: 400,
+    text: expect.stringContaining('from 0 to 8760h'),
+  });
+});

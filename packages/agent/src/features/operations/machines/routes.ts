@@ -19,6 +19,8 @@ import {
 } from './endpoints.js';
 import type { ListedMachine } from './messages.js';
 
+const KEEP_FORMER_HOURS_MAX = 8760;
+
 const secretBody = record({ Secret: text, KeepFormer: durationMs });
 const rootsBody = record({ Roots: listOf(text) });
 
@@ -68,7 +70,11 @@ export function machineRoutes({ requester }: RouteContext): readonly TypedRoute[
       methods: {
         async PUT(request) {
           const { Secret: secret, KeepFormer: keptMs } = await request.json(secretBody);
-          if (keptMs < 0) throw new HttpError(400, 'KeepFormer must not be negative');
+          const hours = keptMs / 3_600_000;
+          if (hours < 0 || hours > KEEP_FORMER_HOURS_MAX) {
+            const bounds = `from 0 to ${KEEP_FORMER_HOURS_MAX}h`;
+            throw new HttpError(400, `KeepFormer must be ${bounds}, got ${hours}h`);
+          }
           const rotation = { secret, keepFormerMs: Math.ceil(keptMs) };
           if (keptMs === 0) await requester.serve(machineReplaceSecret, secret, request.options);
           else
