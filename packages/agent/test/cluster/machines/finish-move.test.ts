@@ -5,6 +5,7 @@ import { fleetOfThisFile } from './fleet.js';
 
 const fleet = await fleetOfThisFile(161);
 const foreign = await fleetOfThisFile(162);
+const forced = await fleetOfThisFile(171);
 const OLD = 'konsul-server-security.json';
 const hand = (name: string, source: string) => copyFile(fleet.path(source), fleet.path(name));
 const finish = (path = OLD) => fleet.konsul(`secure move -finish ${path}`);
@@ -47,4 +48,17 @@ test('a move ends only when all servers have their files, and a client that was 
   const returned = await fleet.start('off', 3, { ...fileAt(3), data: off.data });
   await eventually(() => expect(returned.lines.join('')).toContain('agent has enrolled'));
   await fleet.hasNode('off', 3);
+});
+
+test('-force ends a move although a server has the old file, and names it', async () => {
+  await forced.init('');
+  await forced.server('server-1', 1, { security_file: forced.path(OLD) });
+  await forced.hasNode('server-1', 1, ['consul']);
+  await forced.konsul(`secure move ${OLD}`);
+  const printed = await forced.konsul(`secure move -finish -force ${OLD}`);
+  expect(printed).toMatch(/because of -force.*their new file: server-1/);
+  expect(printed).toMatch(/because of -force.*would cut off server-1 of dc1/);
+  expect(printed).toContain('Deleted the join token');
+  expect(printed).not.toContain('All servers have their new files');
+  expect((await forced.read('konsul-dc1-server.json')).roots).toHaveLength(1);
 });

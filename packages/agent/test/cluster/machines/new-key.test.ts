@@ -61,6 +61,25 @@ test('a step that one member is not ready for is refused, and each step outlasts
   await expectKeys({ Keys: { [KEY]: 2 }, NumNodes: 2 });
 });
 
+test('keyring -force takes a step that one member is not ready for', async () => {
+  const next = Buffer.alloc(32, 8).toString('base64');
+  await client.stop();
+  await expectFailure('web');
+  await keyring('POST', next);
+  await client.restart();
+  await expectKeys({ Keys: { [KEY]: 2, [next]: 1 } });
+  const use = `keyring -pool=lan -use=${next}`;
+  await expect(fleet.konsul(use)).rejects.toThrow('would cut off web');
+  const stored = () => fleet.read(`${server.running.data}/serf/local.keyring`);
+  expect(await stored()).toEqual([KEY, next]);
+  // The client agent cannot read the server any more, so it does not report success.
+  await expect(fleet.konsul(`${use} -force`)).rejects.toThrow('nodes reported');
+  await eventually(async () => expect(await stored()).toEqual([next, KEY]));
+  await eventually(() => fleet.konsul(`keyring -pool=lan -use=${KEY} -force`));
+  await client.restart();
+  await expectKeys({ PrimaryKeys: { [KEY]: 2 } });
+});
+
 test('a new key is refused while a server has failed, and failed client agents are named', async () => {
   await fleet.konsul(`secure update ${SERVER} ${CLIENT}`);
   // The WAN pool would need a minute to report the failure.
