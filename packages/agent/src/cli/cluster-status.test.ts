@@ -30,3 +30,27 @@ test('cluster status shows warnings of the servers below the table', async () =>
   const status = { Datacenter: 'dc1', Warnings: ['elected 7 times'] };
   expect(JSON.parse(json.stdout)).toMatchObject([status]);
 });
+
+test.each([
+  [{ Federation: 'f' }, 'in the same federation; if this lasts, run "konsul cluster reconcile"'],
+  [{ Federation: 'g' }, 'in another federation; "konsul datacenter list" shows how to unite them'],
+  [{ Federation: 'f', State: 'closed' }, undefined],
+  [{ Federation: 'f', Role: 'secondary', State: 'level' }, undefined],
+])('cluster status remarks on a second open primary: %j', async (second, remark) => {
+  const health = { Healthy: true, FailureTolerance: 0, Servers: [] };
+  const first = { Datacenter: 'dc1', Federation: 'f', Role: 'primary', State: 'open' };
+  const { code, stdout } = await new FakeHost({
+    'GET /v1/catalog/datacenters': ['dc1', 'dc2'],
+    'GET /v1/operator/autopilot/health?dc=dc1&overview=true': health,
+    'GET /v1/operator/autopilot/health?dc=dc2&overview=true': health,
+    'GET /v1/operator/federation?dc=dc1&overview=true': first,
+    'GET /v1/operator/federation?dc=dc2&overview=true': { ...first, Datacenter: 'dc2', ...second },
+  }).run('cluster', 'status', '-all-datacenters');
+  expect(code).toBe(0);
+  expect(stdout.match(/^Warning.*/gm) ?? undefined).toEqual(
+    remark && [
+      `Warning: dc1: it takes global writes beside dc2, ${remark}`,
+      `Warning: dc2: it takes global writes beside dc1, ${remark}`,
+    ],
+  );
+});

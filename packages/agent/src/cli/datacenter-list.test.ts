@@ -60,6 +60,21 @@ test('datacenter list gives the reason why a datacenter does not answer', async 
   expect(stdout).toMatch(/^dc3 +unknown +unready .*access control: lost/m);
 });
 
+test('datacenter list fails if it can read no row', async () => {
+  const denied = { status: 403, text: 'Permission denied' };
+  const host = new FakeHost({
+    'GET /v1/catalog/datacenters': ['dc1', 'dc2'],
+    'GET /v1/operator/federation': denied,
+    'GET /v1/operator/federation?dc=dc1&overview=true': denied,
+    'GET /v1/operator/federation?dc=dc2&overview=true': denied,
+  });
+  expect(await host.run('datacenter', 'list')).toMatchObject({
+    code: 1,
+    stdout: expect.stringMatching(/^dc2 +unknown +refused/m),
+    stderr: expect.stringContaining('no datacenter could be read'),
+  });
+});
+
 test('datacenter list shows a datacenter without a leader, but changes are refused there', async () => {
   const leaderless = { ...own, State: 'leaderless', LastError: 'No cluster leader' };
   const host = new FakeHost({

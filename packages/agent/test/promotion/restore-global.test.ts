@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import type * as api from '@konsul/client/api';
 import { expect, test } from 'vitest';
+import { SHARED_FLAGS, SINGLE_FLAGS } from '../../src/cli/commands/lock/lock-use.js';
 import type { FakeHost } from '../../src/cli/testing/fake-host.js';
 import { type DatacenterCalls, inFederation, WRITE_PATHS } from '../federation/simulated-calls.js';
 import { withBackup } from './backup-commands.js';
@@ -151,6 +152,22 @@ test.each([
     expect(again).toMatchObject({ code: 0, stdout: expect.stringContaining('read back: 0\n') });
   }, options),
 );
+
+test('the keys of locks and semaphores do not come back', () =>
+  inPair(
+    async (scene) => {
+      const { dc1 } = scene;
+      const { ID } = await dc1.ok<api.CreatedId>('PUT session/create', {});
+      await dc1.ok(`PUT kv/global/job/.lock?acquire=${ID}&flags=${SINGLE_FLAGS}`);
+      await dc1.ok(`PUT kv/global/pool/.lock?flags=${SHARED_FLAGS}`, '{"Limit":2}');
+      await dc1.ok('PUT kv/global/job/state', 'done');
+      const konsul = await backUp(scene, dc1);
+      await dc1.ok('DELETE kv/global/?recurse');
+      expect((await konsul(restore('-global=all -yes'))).code).toBe(0);
+      expect(await dc1.ok('GET kv/global/?keys')).toEqual(['global/job/state']);
+    },
+    { datacenters: ['dc1'] },
+  ));
 
 test('entries that were created again, or written after the preview, stay', () =>
   inPair(async (scene) => {

@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import { booleanFlags, formatTable, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
 import { apiErrorOf, attempt, refuseMore } from '../../attempt.js';
@@ -12,6 +13,7 @@ const COLUMNS = ['Datacenter', 'Leader', 'Voters', 'Servers', 'Healthy', 'May fa
 interface DatacenterStatus {
   readonly row: readonly string[];
   readonly warnings: readonly string[];
+  readonly federation?: api.FederationStatus;
 }
 
 /** `cluster status`. */
@@ -26,7 +28,7 @@ export const clusterStatus: CliCommand = {
   async run({ client, flags, positionals, say }) {
     refuseMore(positionals, 0);
     const names = flags.isOn('all-datacenters') ? await allDatacenters(client) : [undefined];
-    const statuses = await Promise.all(names.map((name) => statusOf(client, name)));
+    const statuses = withRivals(await Promise.all(names.map((name) => statusOf(client, name))));
     if (flags.text('format') === 'json') {
       const keys = COLUMNS.map((column) => column.replaceAll(' ', ''));
       const objects = statuses.map(({ row, warnings }) => ({
@@ -43,6 +45,29 @@ export const clusterStatus: CliCommand = {
     return statuses.some(({ row }) => row[4] === 'no') ? 1 : 0;
   },
 };
+
+/** Adds a warning to each open primary if there is another one. */
+function withRivals(statuses: readonly DatacenterStatus[]): readonly DatacenterStatus[] {
+  const primaries = statuses
+    .flatMap(({ federation }) => federation ?? [])
+    .filter(({ Role, State }) => Role === 'primary' && State === 'open');
+  return statuses.map((status) => {
+    const own = primaries.find((one) => one === status.federation);
+    if (own === undefined) return status;
+    const others = primaries.filter((one) => one !== own);
+    const remark = (isSame: boolean, text: string): readonly string[] => {
+      const found = others.filter(({ Federation }) => (Federation === own.Federation) === isSame);
+      const names = found.map(({ Datacenter }) => Datacenter).join(', ');
+      return names === '' ? [] : [`it takes global writes beside ${names}, ${text}`];
+    };
+    const warnings = [
+      ...status.warnings,
+      ...remark(true, 'in the same federation; if this lasts, run "konsul cluster reconcile"'),
+      ...remark(false, 'in another federation; "konsul datacenter list" shows how to unite them'),
+    ];
+    return { ...status, warnings };
+  });
+}
 
 function allDatacenters(client: CommandClient): Promise<readonly string[]> {
   return attempt('Error listing datacenters', client.call('GET /v1/catalog/datacenters'));
@@ -71,7 +96,7 @@ async function statusOf(
       String(health.FailureTolerance),
       `${federation.Role}, ${federation.State}`,
     ];
-    return { row, warnings: health.Warnings ?? [] };
+    return { row, warnings: health.Warnings ?? [], federation };
   } catch (error) {
     if (!(error instanceof AgentError)) throw error;
     const leftOut = name === undefined ? undefined : leftOutState(error);

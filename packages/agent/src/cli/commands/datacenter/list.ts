@@ -21,7 +21,7 @@ const COLUMNS = ['Datacenter', 'Role', 'State', 'Epoch', 'Lag', 'Proven', 'Last 
 /** `datacenter list`. */
 export const datacenterList: CliCommand = {
   usage: '[options]',
-  help: 'Lists the known datacenters with their role in the federation, how far each is behind, and when it was last proven to hold the same global data as the primary. With automatic failover, it also names the home, and says who votes and how many datacenters may be lost. A note on standard error names the datacenters that use the fallback write path.',
+  help: 'Lists the known datacenters with their role in the federation, how far each is behind, and when it was last proven to hold the same global data as the primary. With automatic failover, it also names the home, and says who votes and how many datacenters may be lost. A note on standard error names the datacenters that use the fallback write path. The exit code is 1 if the state of no datacenter can be read.',
   flags: [...clientFlags, ...valueFlags({ format: 'pretty, or json for tools.' })],
   async run({ client, flags, positionals, say, complain }) {
     refuseMore(positionals, 0);
@@ -65,7 +65,9 @@ export const datacenterList: CliCommand = {
       // Scripts read the table from standard output.
       for (const note of fallbackNotes(federation.primary, fallbacks)) complain(note);
     }
-    return 0;
+    if (statuses.length > 0) return 0;
+    complain('Error: the state of no datacenter could be read; each row gives the reason');
+    return 1;
   },
 };
 

@@ -20,12 +20,15 @@ import { treeOf } from '../../../../store/state.js';
 import { isSame, isSameBytes } from '../../../../store/structural-equality.js';
 import { unchecked } from '../../../attempt.js';
 import type { CommandClient } from '../../../http-client.js';
+import { SHARED_FLAGS, SINGLE_FLAGS } from '../../lock/lock-use.js';
 import { type EntryKind, statusOf } from './saved-entry.js';
 
+/** Without the keys of locks and semaphores, which only their holders write. */
 export const keys: EntryKind = {
   word: 'global',
   *entries(compared) {
     for (const { key, value: saved } of treeOf(compared.saved, kvTable).entries(GLOBAL_PREFIX)) {
+      if (saved.flags === SINGLE_FLAGS || saved.flags === SHARED_FLAGS) continue;
       const present = treeOf(compared.present, kvTable).get(key);
       const name = fromByteString(key);
       const { value, flags } = saved;

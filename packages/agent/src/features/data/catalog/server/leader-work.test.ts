@@ -15,7 +15,7 @@ import { silentConditions } from '../../../../telemetry/conditions.js';
 import { stateSchema } from '../../../state-machine.js';
 import { TombstoneReaper } from '../../kv/server/kv-server.js';
 import { dumpNodes } from '../nodes.js';
-import { CatalogReconciler } from './catalog-reconciler.js';
+import { CatalogReconciler, catalogViewOf } from './catalog-reconciler.js';
 
 const LEADER = 'leader';
 
@@ -281,6 +281,30 @@ describe('a leader', () => {
     await settled();
     expect(restores.announcedCount).toBe(count);
   });
+
+  test.each([
+    ['a restore', true, 'critical'],
+    ['its start from the snapshot of a restore', false, 'passing'],
+  ])(
+    'fails a node that it has yet to meet only after a restore: %s',
+    async (_, isLeading, status) => {
+      members.push(clientMember('c'));
+      duties.begin();
+      await settled();
+      const statusOf = (name: string) => catalogViewOf(consensus.holder.state, name)?.serfStatus;
+      const away = members.splice(1);
+      if (!isLeading) duties.end();
+      restores.count += 1;
+      consensus.holder.abandon(consensus.holder.state, consensus.holder.appliedIndex);
+      if (!isLeading) duties.begin();
+      await settled();
+      expect([statusOf('c'), statusOf(LEADER)]).toEqual([status, 'passing']);
+      members.push(...away);
+      duties.memberChanged();
+      await settled();
+      expect(statusOf('c')).toBe('passing');
+    },
+  );
 
   test('leaves turns of the event loop to others while it compares thousands of members', async () => {
     members.push(...Array.from({ length: 1100 }, (_, at) => clientMember(`client-${at}`)));
