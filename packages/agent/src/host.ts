@@ -44,6 +44,8 @@ export interface AgentHost {
   readonly network?: Network | undefined;
   /** Carries the probes of HTTP and TCP checks without TLS. Other probes use the real machine. */
   readonly probeNetwork?: Network | undefined;
+  /** Whether the machine has an IP address at present. With a `network`, the default is to ask nobody. */
+  readonly hasAddress?: ((address: string) => Promise<boolean>) | undefined;
   /** Runs work that waits for Node's thread pool. A simulation stops its time meanwhile. */
   readonly offload?: (<Value>(work: () => Promise<Value>) => Promise<Value>) | undefined;
   /**
@@ -65,6 +67,7 @@ export interface Host {
   readonly disk: Disk;
   readonly network: Network | undefined;
   readonly probeNetwork?: Network | undefined;
+  readonly hasAddress?: AgentHost['hasAddress'];
   readonly heap?: HostHeap | undefined;
   readonly heapLimitBytes?: number | undefined;
   readonly offload: Offload;
@@ -78,6 +81,7 @@ export function resolveHost(host: AgentHost = {}): Host {
     disk: host.disk ?? nodeDisk,
     network: host.network,
     probeNetwork: host.probeNetwork,
+    hasAddress: host.hasAddress,
     heap: host.heap,
     heapLimitBytes: host.heapLimitBytes,
     offload: (work) => host.offload?.(work) ?? work(),

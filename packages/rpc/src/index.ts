@@ -28,6 +28,7 @@ export { callMetadata } from './node/call-metadata.js';
 export { callTimeoutMs } from './node/call-options.js';
 export type { CallOptions, StreamingCallOptions } from './node/caller-connection.js';
 export { createConnectionPool } from './node/connection-pool.js';
+export type { DialFault } from './node/dial-fault.js';
 export type { DialledConnection, DialOptions, Peer } from './node/dialer.js';
 export { dial } from './node/dialer.js';
 export type { GatewayFinder, Gateways } from './node/peer-paths.js';

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import type { Endpoint } from '@konsul/runtime';
+import { errorCodesOf } from '@konsul/runtime';
 import { afterEach, describe, expect, test } from 'vitest';
 import { createAuthority } from '../../../test-support/certificate-authority.js';
 import { eventually } from '../../../test-support/eventually.js';
@@ -95,6 +96,16 @@ describe('a peer behind gateways', () => {
     expect(error).toMatchObject({ code: 'DIAL_FAILED', refusalCode: 'BUSY' });
   });
 
+  test('has a code for a gateway that is down, and for one that is none', async () => {
+    const codesAt = async (endpoint: { host: string; port: number }) => {
+      const peer = { ...HIDDEN, gateways: [endpoint] };
+      return errorCodesOf(await failure(cluster.pool({ tls }).pool.open(peer, 'rpc')));
+    };
+    expect(await codesAt({ host: '127.0.0.1', port: await freePort() })).toContain('GATEWAY_DOWN');
+    const web = await gateway((socket) => void socket.write('HTTP/1.1 400 Bad Request\r\n\r\n'));
+    expect(await codesAt(web)).toContain('NOT_A_GATEWAY');
+  });
+
   test('must still show the certificate of its datacenter', async () => {
     const { endpoint } = await cluster.server({ hello }, { listener: { tls } });
     const peer = { ...HIDDEN, datacenter: 'dc2', gateways: [await passingTo(endpoint)] };
@@ -106,6 +117,7 @@ describe('a peer behind gateways', () => {
     const peer = { ...HIDDEN, gateways: [HIDDEN] };
     const error = await failure(cluster.pool().pool.open(peer, 'rpc'));
     expect(String(error)).toContain('passes TLS only');
+    expect(errorCodesOf(error)).toContain('NO_TLS');
   });
 
   test('finishes running calls after it has asked the caller to dial again', async () => {

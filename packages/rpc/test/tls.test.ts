@@ -1,4 +1,5 @@
 import { connect as connectTls } from 'node:tls';
+import { errorCodesOf } from '@konsul/runtime';
 import { afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { type Authority, createAuthority } from '../../../test-support/certificate-authority.js';
 import {
@@ -138,6 +139,7 @@ describe('credentials that only have authorities', () => {
     expect(error).toMatchObject({ code: 'HANDSHAKE_FAILED', mayHaveRun: false });
     expect(String(error)).toContain(`${peer.host}:${peer.port}`);
     expect(String(error)).toContain('seems not to use TLS');
+    expect(errorCodesOf(error)).toContain('NO_TLS');
   });
 
   test('cannot be used for a listener, and a certificate needs its key', async () => {
@@ -238,6 +240,7 @@ describe('refused peers', () => {
     const peer = { ...endpoint, datacenters: ['dc2', 'dc3'] };
     const error = await failure(ours.call(peer, 'whoAmI', text('')));
     expect(String(error)).toContain('peer is in datacenter "dc1", not in "dc2" or "dc3"');
+    expect(errorCodesOf(error)).toContain('OTHER_DATACENTER');
   });
 
   test('a server of another datacenter than the expected one', async () => {
@@ -254,6 +257,7 @@ describe('refused peers', () => {
     const unnamed = { host: peer.host, port: peer.port };
     const error = await failure(pool(dc1).call(unnamed, 'whoAmI', text('')));
     expect(String(error)).toContain('not a server');
+    expect(errorCodesOf(error)).toContain('OTHER_CERTIFICATE');
   });
 
   test('a client whose node is named "server"', async () => {
@@ -261,6 +265,7 @@ describe('refused peers', () => {
     const unnamed = { host: peer.host, port: peer.port };
     const error = await failure(pool(dc1).call(unnamed, 'whoAmI', text('')));
     expect(String(error)).toContain('not a server');
+    expect(errorCodesOf(error)).toContain('OTHER_CERTIFICATE');
   });
 
   test('a server whose certificate has expired', async () => {

@@ -21,6 +21,7 @@ export { writeFileAtomically } from './disk.js';
 export { disposable } from './disposable.js';
 export type { DriverOptions } from './driver.js';
 export { Driver } from './driver.js';
+export { errorCodesOf } from './error-codes.js';
 export { escapeControls } from './escape-controls.js';
 export type { EventHub, EventMap, EventNames, EventSource, Listener } from './events.js';
 export { createEventHub, HubSource } from './events.js';

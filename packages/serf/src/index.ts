@@ -1,4 +1,5 @@
 export { type GossipKey, Keyring, type KeyringSource } from '@konsul/swim';
+export type { Veto } from '@konsul/swim/core';
 export type { SerfConfigInput } from './config.js';
 export { resolveConfig } from './config.js';
 export * from './core/index.js';

@@ -11,6 +11,7 @@ import type {
   SwimProfile,
   SwimTransport,
 } from '@konsul/swim';
+import type { Veto } from '@konsul/swim/core';
 import type { SerfConfig } from './core/config.js';
 import type { Coordinate } from './core/coordinate.js';
 import type { KeyTally, QueryReply } from './core/effect.js';
@@ -83,7 +84,7 @@ export interface SerfOptions extends SeedOptions {
    * Decides whether to accept another member. Called for every announcement and join.
    * @returns a reason to reject the member, or undefined to accept it.
    */
-  readonly validateMember?: (member: SerfMember) => string | undefined;
+  readonly validateMember?: (member: SerfMember) => Veto | undefined;
   /**
    * The reaction when most of the pool knows another member with our name: `stop` this member, as Serf does,
    * or only `report` it with the event `name-lost`. Default `stop`.
@@ -93,7 +94,7 @@ export interface SerfOptions extends SeedOptions {
    * Checks the members of another pool before a merge, including those that left or failed.
    * @returns a reason to refuse the merge, or undefined.
    */
-  readonly validateMerge?: (members: readonly SerfMember[]) => string | undefined;
+  readonly validateMerge?: (members: readonly SerfMember[]) => Veto | undefined;
   /**
    * Returns how long to remember a member that has failed or left. `timeoutMs` is the configured
    * time, which also applies if this option is not set.

@@ -22,7 +22,12 @@ export function Explain({ examination, known = [], children }: ExplainProps): JS
   );
   const isAwaited =
     explanation === undefined && verdict !== undefined && verdict.Status !== 'passing';
-  const unchecked = <Unchecked examination={examination} />;
+  const unchecked = (
+    <>
+      <Notes examination={examination} />
+      <Unchecked examination={examination} />
+    </>
+  );
   if (!children && found.length === 0 && !isAwaited) return unchecked;
   return (
     <div class="explanation" role="status">
@@ -47,6 +52,20 @@ export function Explain({ examination, known = [], children }: ExplainProps): JS
       ))}
       {unchecked}
     </div>
+  );
+}
+
+/** The findings that can be intended, one of each kind. */
+function Notes({ examination }: Pick<ExplainProps, 'examination'>): JSX.Element {
+  return (
+    <>
+      {byKind(examination.explanation?.Notes ?? []).map(([first, ...others]) => (
+        <p key={first?.Cause} class="small">
+          Note: {first?.Text}: {first?.Evidence.join('; ')}. {first?.Cure}
+          {others.length > 0 && ' The same holds for others.'}
+        </p>
+      ))}
+    </>
   );
 }
 

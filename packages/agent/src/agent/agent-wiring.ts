@@ -4,6 +4,7 @@ import { type ConnectionPool, createConnectionPool, type TlsCredentials } from '
 import type { AgentContext } from '../cluster/agent-context.js';
 import type { Client } from '../cluster/client.js';
 import { watchClocks } from '../cluster/clock-watch.js';
+import { watchOwnAddress } from '../cluster/gossip/own-address.js';
 import { watchPoolSizes } from '../cluster/gossip/pool-size-watch.js';
 import { LAN_AREA_ID } from '../cluster/gossip/pools.js';
 import { reportLeadership } from '../cluster/raft-metrics.js';
@@ -332,7 +333,8 @@ export function reportOwnHealth(
     datacenterSize: () => member.datacenterSize,
   });
   const gauges = measureConditions(context.conditions, context.metrics);
-  const shared = [certificates, gauges, () => reporter.stop()];
+  const address = watchOwnAddress(context, member.lan);
+  const shared = [certificates, gauges, address, () => reporter.stop()];
   if (!(member instanceof Server)) return shared;
   return [
     ...shared,

@@ -85,6 +85,7 @@ export async function runAgent(config: AgentConfig, options: RunOptions): Promis
     turns: turnsOf(clock),
     offload: host.offload,
     heap: host.heap,
+    hasAddress: host.hasAddress,
     heapLimitBytes: host.heap?.limitBytes ?? host.heapLimitBytes,
     cacheShare: config.isServer ? host.heap && cacheShareOf(host.heap.limitBytes) : undefined,
   };

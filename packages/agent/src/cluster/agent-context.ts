@@ -1,6 +1,6 @@
 import type { Clock, Disk, Logger, Metrics, Network, Rng, TurnQueue } from '@konsul/runtime';
 import type { AgentConfig } from '../config/agent-config.js';
-import type { HostHeap, Offload } from '../host.js';
+import type { AgentHost, HostHeap, Offload } from '../host.js';
 import type { Tracer } from '../request/tracer.js';
 import type { AgentConditions } from '../telemetry/conditions.js';
 import type { Keyrings } from './gossip/keyrings.js';
@@ -15,6 +15,7 @@ export interface AgentContext {
   readonly disk: Disk;
   /** If it is absent, the agent uses the machine's sockets. */
   readonly network?: Network | undefined;
+  readonly hasAddress?: AgentHost['hasAddress'];
   /** If it is absent, a server neither reports its heap nor refuses writes for a full one. */
   readonly heap?: HostHeap | undefined;
   /** The factor for the bounds of the caches, at most 1. Default 1. */

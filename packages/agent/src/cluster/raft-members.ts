@@ -97,7 +97,8 @@ export class RaftMembers {
     const conflict = clusterConflict([member], { datacenter, clusterId: clusterId() });
     const isNew = member.status === 'alive';
     const reason =
-      conflict ?? (isNew ? admissionBlocker(reader, writtenFormat(holder.state)) : undefined);
+      conflict?.reason ??
+      (isNew ? admissionBlocker(reader, writtenFormat(holder.state)) : undefined);
     if (reason !== undefined) {
       logger.error('a server is kept out of raft', { reason });
       return;

@@ -76,7 +76,7 @@ export class Forwarder {
    * Why the last attempt to reach a server of this datacenter failed. It is kept for the error
    * texts of later calls, which may fail without contacting any server.
    */
-  #unreachableBecause: string | undefined;
+  #unreachableBecause: RequestError | undefined;
   readonly #writes = new RepeatedWrites();
   readonly #peers: PeerCalls;
 
@@ -129,7 +129,7 @@ export class Forwarder {
       this.#unreachableBecause = undefined;
       return answer;
     } catch (error) {
-      if (outcomeOf(error) === 'not-run') this.#unreachableBecause = fromRpcError(error).detail;
+      if (outcomeOf(error) === 'not-run') this.#unreachableBecause = fromRpcError(error);
       const answer = await this.#byDetour(call, error);
       if (answer !== undefined) return answer;
       if (admission?.isManaged && isCertificateRefused(error)) {
@@ -139,13 +139,11 @@ export class Forwarder {
       if (!isRouterError(error)) throw error;
       if (error.code === 'DATACENTER_UNREACHABLE') {
         const text = `No server of this agent's own datacenter, "${datacenter}", is reachable`;
-        const reason = this.#unreachableBecause;
-        const advice = reason && this.#options.advise?.(datacenter, reason);
-        const failure = reason === undefined ? text : `${text}: ${reason}`;
-        throw new RequestError(
-          'DATACENTER_UNREACHABLE',
-          advice ? `${failure}; ${advice}` : failure,
-        );
+        const cause = this.#unreachableBecause;
+        const advice = cause && this.#options.advise?.(datacenter, cause);
+        const failure = cause === undefined ? text : `${text}: ${cause.detail}`;
+        const detail = advice ? `${failure}; ${advice}` : failure;
+        throw new RequestError('DATACENTER_UNREACHABLE', detail, cause && { cause });
       }
       throw new RequestError('NO_SERVERS', 'No known Consul servers');
     }

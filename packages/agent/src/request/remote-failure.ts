@@ -8,6 +8,12 @@ import { RequestError, type RequestErrorCode } from './request-error.js';
 const HOP_PREFIX = 'rpc error making call: ';
 
 /**
+ * Begins the reason in which a relay sends its `linkCause`. Senders of all releases build an error
+ * of their own from a relay's, so no caller gets that reason.
+ */
+const LINK_PREFIX = 'LINK_';
+
+/**
  * The error codes which guarantee that the request was not started. Even a write can be retried
  * after them.
  */
@@ -35,10 +41,17 @@ const CODES: ReadonlySet<string> = new Set<RequestErrorCode>([
 /** Turns a failure into the form in which it travels to the agent that asked. */
 export function toMethodError(error: unknown): RpcError {
   if (error === NOT_SERVING) return notServingError();
-  const { code, detail, reason } =
+  const { code, detail, reason, linkCause } =
     error instanceof RequestError ? error : new RequestError('INTERNAL', messageOf(error));
   // Always send the reason, so that its absence marks an older release.
-  return methodError(code, detail, { reason, isNotRun: NOT_BEGUN.has(code) });
+  const sent = linkCause ? LINK_PREFIX + linkCause.toUpperCase().replaceAll('-', '_') : reason;
+  return methodError(code, detail, { reason: sent, isNotRun: NOT_BEGUN.has(code) });
+}
+
+/** The `linkCause` that a relay has sent. Those of release 0.4 and earlier send none. */
+export function sentLinkCause({ reason }: RemoteFailure): string | undefined {
+  if (!reason?.startsWith(LINK_PREFIX)) return undefined;
+  return reason.slice(LINK_PREFIX.length).toLowerCase().replaceAll('_', '-');
 }
 
 /** Turns the failure of a call to another agent into a failure of the request. */
@@ -89,6 +102,7 @@ export function forwardFailureOf(error: unknown): ForwardFailure {
 /** A reason of a later release is passed on, too, if it is fit for a header. */
 function reasonOf(code: RequestErrorCode, { reason, message }: RemoteFailure): ResponseErrorCode {
   if (reason === undefined) return errorCodeOfText(code, message);
+  if (reason.startsWith(LINK_PREFIX)) return code;
   return /^[A-Z][A-Z0-9_]{0,63}$/.test(reason) ? (reason as ResponseErrorCode) : code;
 }
 

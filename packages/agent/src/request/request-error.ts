@@ -43,6 +43,7 @@ export interface RequestErrorOptions {
   /** Default: the code. */
   readonly reason?: ResponseErrorCode;
   readonly routeFailures?: readonly RouteFailure[];
+  readonly linkCause?: string | undefined;
 }
 
 /**
@@ -58,6 +59,11 @@ export class RequestError extends Error {
   readonly detail: string;
   /** For a request to another datacenter: why each route to it failed. */
   readonly routeFailures: readonly RouteFailure[];
+  /**
+   * Why a relay could not pass the call on, as `konsul explain` names it. It travels only to the
+   * datacenter that sent the call.
+   */
+  readonly linkCause: string | undefined;
 
   constructor(code: RequestErrorCode, detail: string, options: RequestErrorOptions = {}) {
     super(`[${code}] ${detail}`, options);
@@ -65,12 +71,13 @@ export class RequestError extends Error {
     this.reason = options.reason ?? code;
     this.detail = detail;
     this.routeFailures = options.routeFailures ?? [];
+    this.linkCause = options.linkCause;
   }
 
   /** The same failure with another text. */
   withDetail(detail: string): RequestError {
-    const { code, reason, routeFailures } = this;
-    return new RequestError(code, detail, { cause: this, reason, routeFailures });
+    const { code, reason, routeFailures, linkCause } = this;
+    return new RequestError(code, detail, { cause: this, reason, routeFailures, linkCause });
   }
 }
 

@@ -30,4 +30,6 @@ export interface RouteFailure {
   readonly sinceMs?: number;
   /** The cause in words. */
   readonly reason: string;
+  /** The cause as `konsul explain` names it, if it is known. */
+  readonly linkCause?: string | undefined;
 }

@@ -31,6 +31,10 @@ export interface ConditionKind {
   readonly namesDatacenters?: boolean;
 }
 
+export const ONE_CLUSTER =
+  'A server with bootstrap_expect = 1 founds a cluster of its own. Choose the cluster whose data you keep. On each server of the other one, stop the agent, empty its data directory, remove bootstrap_expect and bootstrap, and start it again. If both are meant to exist, take the addresses of each out of retry_join and retry_join_wan of the other.';
+export const NEW_ADDRESS =
+  'Restart the agent there, after you have corrected bind_addr and advertise_addr if they name the former address. Or give the machine that address again.';
 const NEW_AUTHORITY =
   'Renew or replace the authority, and issue the certificates below it again; a new certificate from the old authority does not help. With the security files of one datacenter, run "konsul secure renew FILE" beside konsul-root.json, with -new-root if the root ends. Otherwise update ca_file and cert_file, or the security files. Then reload the agents. Remove an authority that is not in use.';
 const NEW_CERTIFICATE = 'Issue a new certificate (konsul tls cert create) and reload the agent.';
@@ -48,6 +52,18 @@ export const conditionKinds = {
     cure: 'Stop the agent of the later machine, empty its data directory, and start it with a node_name and node_id of its own. A machine that was only renamed or moved gets in by itself.',
     afterMs: 10_000,
     lifetimeMs: 300_000,
+  },
+  'rival-cluster': {
+    text: 'is refused, because two clusters have the name of this datacenter',
+    cure: ONE_CLUSTER as string,
+    afterMs: 5000,
+    needsRepeat: true,
+    // The refused side repeats its join every 30 s.
+    lifetimeMs: 75_000,
+  },
+  'own-address-lost': {
+    text: 'has lost the address that it announces, so nobody reaches it',
+    cure: NEW_ADDRESS as string,
   },
   'not-enrolled': {
     text: 'has no token and certificate of its own, because it cannot enrol',

@@ -1,6 +1,7 @@
 import type * as api from '@konsul/client/api';
 import { expect } from 'vitest';
 import type { Scenario } from '../federation/simulated-calls.js';
+import type { AddedMachine } from '../support/added-machine.js';
 import { hostAt } from '../support/agent-commands.js';
 
 const LOOK_COUNT_MAX = 100;
@@ -21,9 +22,11 @@ export interface Typed {
 export interface Case {
   readonly cause: string;
   /** The agent that is asked, and the name that it explains. */
-  readonly at: string;
+  readonly at: string | AddedMachine;
   readonly name: string;
-  readonly steps: readonly Typed[];
+  /** Words of the cure that `finish` carries out. */
+  readonly says?: string;
+  readonly steps?: readonly Typed[];
   /** Runs after the steps, with the output of the last one. */
   readonly finish?: (printed: string) => Promise<unknown>;
 }
@@ -35,16 +38,19 @@ export interface Case {
 export async function cure(scenario: Scenario, given: Case): Promise<void> {
   const { federation } = scenario;
   const { world } = federation;
-  const { cause, at, name, steps, finish } = given;
+  const { cause, at, name, says = '', steps = [], finish } = given;
+  const asked = typeof at === 'string' ? federation.agent(at) : at;
   let last: api.Explanation | undefined;
   const explain = async (): Promise<api.ExplanationCause | undefined> => {
-    const answer = await federation
-      .agent(at)
+    const answer = await asked
       .request('GET', `/v1/internal/explain/${name}`)
       .catch(() => undefined);
     last = answer?.status === 200 ? answer.json<api.Explanation>() : undefined;
     await federation.sleep(1000);
-    return last?.Causes.find(({ Cause }) => Cause === cause);
+    return (
+      last?.Causes.find(({ Cause }) => Cause === cause) ??
+      last?.Notes?.find(({ Cause }) => Cause === cause)
+    );
   };
   const untilSeen = async (what: string, isSeen: () => Promise<boolean>): Promise<void> => {
     for (let count = 0; !(await isSeen()); count += 1)
@@ -53,8 +59,12 @@ export async function cure(scenario: Scenario, given: Case): Promise<void> {
   const isCured = async (): Promise<boolean> =>
     (await explain()) === undefined && last?.Working === true;
 
-  await untilSeen('is not named', async () => (await explain()) !== undefined);
-  const text = last?.Causes.find(({ Cause }) => Cause === cause)?.Cure;
+  let text: string | undefined;
+  await untilSeen('is not named', async () => {
+    text = (await explain())?.Cure;
+    return text !== undefined;
+  });
+  expect(text).toContain(says);
   let printed = '';
   for (const step of steps) {
     expect(text).toContain(step.command);
@@ -64,9 +74,12 @@ export async function cure(scenario: Scenario, given: Case): Promise<void> {
   await finish?.(printed);
   await untilSeen('stays', isCured);
 
-  const running = federation.agents.filter((agent) => world.isRunning(agent.name));
-  for (const agent of running) world.crash(agent.name);
-  for (const agent of running) world.restart(agent.name);
+  const names = federation.agents.map((agent) => agent.name);
+  const running = [...names, ...(typeof at === 'string' ? [] : [at.address])].filter((one) =>
+    world.isRunning(one),
+  );
+  for (const one of running) world.crash(one);
+  for (const one of running) world.restart(one);
   // Conditions are raised only after some seconds.
   await federation.sleep(20_000);
   await untilSeen('has returned', isCured);

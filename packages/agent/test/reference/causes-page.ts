@@ -1,5 +1,6 @@
 import { lookupCauses } from '../../src/features/operations/explain/agent/lookup-causes.js';
 import { causeTable } from '../../src/features/operations/explain/causes.js';
+import { noteKinds } from '../../src/features/operations/explain/notes.js';
 import { conditionKinds } from '../../src/telemetry/condition-kinds.js';
 import { code, table } from './markdown.js';
 
@@ -28,14 +29,16 @@ A service works only if a lookup gives an address that the datacenter's machines
 | --- | --- | --- |
 | no instance passes its checks, or all that do are on loopback, which counts only as a registered address on a single machine | \`web does not work.\` | false |
 | its \`service-resolver\` leads to no working instance | \`web does not work by DNS.\` | false |
-| all its proxies fail | \`web does not work through the service mesh.\` | false |
+| all its proxies fail, or its splitter sends every call to no working proxy | \`web does not work through the service mesh.\` | false |
+| its router or splitter does so with some calls | \`web works, but some calls through the service mesh fail.\` | true |
 | the asked agent's DNS lacks a token, or the name is no DNS label | \`web works by HTTP, but not by DNS.\` | true; false if you ask for the DNS name |
 | its instances fail, and its resolver finds others | \`web works by DNS, but not by HTTP.\` | true |
 | its checks probe another port than the registered one | \`web works, as far as its checks tell.\` | true |
+| there is only [a note](#notes) | \`web works, if it is registered as intended.\` | true |
 
 The health comes from the latest results of the checks. A sidecar proxy is checked every 10 s by default, so a stopped one
-can go unnoticed for that long. Routers and splitters are not followed. The web interface shows the same verdict. Its
-lists make no real lookup and do not look into other datacenters: they count a service as down while it fails over to one, and
+can go unnoticed for that long. The web interface shows the same verdict. Its
+lists make no real lookup, compare no registrations, follow no router or splitter, and do not look into other datacenters: they count a service as down while it fails over to one, and
 as working while its resolver redirects to an empty one, or while \`only_passing\` hides all its instances. If only other datacenters have the service, the command names them, provided that the token has
 \`service:read\` for it; \`-datacenter\` examines the service there.
 
@@ -51,13 +54,22 @@ check. They do not change the exit code.
 
 \`GET /v1/internal/explain/NAME\` returns the same as JSON. \`Working\` says whether the datacenter, service or node works, and \`Headline\` is the first line.
 Each item of \`Causes\` has the name of a cause (\`Cause\`), \`Subject\`, \`Text\`, \`Cure\` and \`Evidence\`. The names of the
-causes are stable, so programs can compare against them. \`Unchecked\` lists what was not checked. When any other
+causes are stable, so programs can compare against them. \`Notes\` has items of the same form, and \`Unchecked\` lists what was not checked. When any other
 request cannot reach another datacenter, its error text also names the cause and the cure, if the agent can tell the cause.
 
 ## All causes
 
 In the table, "it" is the \`Subject\` of the cause: an agent, server, gateway, address, node, service or datacenter. "Here"
 and "this side" mean the agent or server that made the test, and "there" means the subject's side.
+
+The cause of a failed connection or join comes from the codes of its error. Only the errors of a relay of release 0.4 or
+earlier are recognised by their text. An error without a known code is \`unexplained\`.
+`;
+
+const NOTES = `## Notes
+
+A note names a part of a registration that is often a mistake, but can be intended. It changes neither the verdict nor the
+exit code.
 `;
 
 const CONDITIONS = `## Conditions
@@ -94,6 +106,8 @@ export function causesPage(): string {
   return [
     INTRODUCTION,
     ...table(['cause', 'meaning', 'cure'], rowsOf({ ...causeTable, ...lookupCauses })),
+    NOTES,
+    ...table(['note', 'meaning', 'cure'], rowsOf(noteKinds)),
     CONDITIONS,
     ...table(['condition', 'meaning', 'cure'], rowsOf(conditionKinds)),
   ].join('\n');

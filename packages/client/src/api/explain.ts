@@ -55,6 +55,8 @@ export interface Explanation {
   readonly Suggestion?: string;
   /** The faults that were found, root causes first. */
   readonly Causes: readonly ExplanationCause[];
+  /** Findings that can be intended, such as an instance without a port. Missing if there are none. */
+  readonly Notes?: readonly ExplanationCause[];
   /** The things that could not be examined, and in which a fault may hide. */
   readonly Unchecked?: readonly string[];
   /** The states of a service's sidecars. Missing if it has none. */

@@ -17,6 +17,8 @@ export interface HeartbeatFailure {
   readonly type: 'silent' | 'not-connected' | 'refused';
   /** The cause in words. */
   readonly reason: string;
+  /** The codes of the error, if the heartbeat ended with one. */
+  readonly codes?: readonly string[];
 }
 
 /** A failure with the time at which it began, on the monotonic clock (`nowMs`). */

@@ -6,6 +6,7 @@ import {
   createEventHub,
   Driver,
   type EventSource,
+  errorCodesOf,
   HubSource,
   hostOutputs,
   type Logger,
@@ -278,10 +279,12 @@ function inputOf(heartbeatId: number, error: unknown, isRefusal: boolean): Reach
   // A server that does not know the method relays nothing, but it is alive.
   if (isRpcError(error, 'UNKNOWN_METHOD')) return { type: 'answered', heartbeatId, adverts: [] };
   const reason = isRpcError(error) ? error.detail : String(error);
+  const codes = errorCodesOf(error);
   if (isRefusal) {
-    return { type: 'answered', heartbeatId, adverts: [], refusal: { type: 'refused', reason } };
+    const refusal = { type: 'refused', reason, codes } as const;
+    return { type: 'answered', heartbeatId, adverts: [], refusal };
   }
-  return { type: 'missed', heartbeatId, failure: { type: failureTypeOf(error), reason } };
+  return { type: 'missed', heartbeatId, failure: { type: failureTypeOf(error), reason, codes } };
 }
 
 function failureTypeOf(error: unknown): HeartbeatFailure['type'] {

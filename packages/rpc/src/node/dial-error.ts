@@ -1,5 +1,13 @@
-import { dialReason, type Endpoint, formatEndpoint, isError, systemReason } from '@konsul/runtime';
+import {
+  dialReason,
+  type Endpoint,
+  errorCodesOf,
+  formatEndpoint,
+  isError,
+  systemReason,
+} from '@konsul/runtime';
 import { isRpcError, RpcError, type RpcErrorCode, type RpcErrorOptions } from '../errors.js';
+import { type DialFault, withFault } from './dial-fault.js';
 
 /** The step in which a dial failed. */
 export type DialPhase = 'connect' | 'tls' | 'hello';
@@ -16,16 +24,13 @@ export function dialError(to: Endpoint, phase: DialPhase, cause: unknown): RpcEr
   return failed(to, 'HANDSHAKE_FAILED', { reason, dialPhase: phase, cause });
 }
 
-/**
- * Builds the error of a dial that failed at the hello: either the peer refused our hello with
- * `refusalCode`, or we refused its answer.
- */
-export function helloRefused(to: Endpoint, reason: string, refusalCode?: string): RpcError {
+/** Builds the error of a dial whose hello the peer has refused. */
+export function helloRefused(to: Endpoint, reason: string, refusalCode: string): RpcError {
   return failed(to, 'HANDSHAKE_FAILED', {
     reason: `hello: ${reason}`,
     dialPhase: 'hello',
     cause: new Error(reason),
-    ...(refusalCode === undefined ? {} : { refusalCode }),
+    refusalCode,
   });
 }
 
@@ -76,12 +81,24 @@ export function gatewayFailure(name: string, gateway: Endpoint, error: unknown):
   const address = formatEndpoint(gateway);
   const reason = error.detail.replace(`failed to connect to "${address}": `, '');
   const text = `failed to connect to "${name}" through the gateway ${address}: ${reason}`;
-  return new RpcError(code, text, {
+  const failure = new RpcError(code, text, {
     // Do not expose the system's error code as the direct cause: callers would conclude from a
     // gateway's ECONNREFUSED that the peer itself is dead.
     cause: code === 'HANDSHAKE_FAILED' ? cause : error,
     ...(refusalCode === undefined ? {} : { refusalCode }),
   });
+  const fault = refusalCode === undefined ? gatewayFaultOf(error) : undefined;
+  return fault === undefined ? failure : withFault(failure, fault);
+}
+
+/** Undefined if the gateway has passed the connection on, so that the failure is the peer's. */
+function gatewayFaultOf(error: RpcError): DialFault | undefined {
+  const codes = errorCodesOf(error);
+  const isAmong = (...wanted: readonly string[]): boolean =>
+    wanted.some((one) => codes.includes(one));
+  if (isAmong('DIAL_FAILED', 'DIAL_TIMEOUT', 'CLOSED_BEFORE_HELLO')) return 'GATEWAY_DOWN';
+  const isPlain = isAmong('ERR_SSL_WRONG_VERSION_NUMBER', 'ERR_SSL_PACKET_LENGTH_TOO_LONG');
+  return isPlain ? 'NOT_A_GATEWAY' : undefined;
 }
 
 /** Whether a dial failed because the peer's certificate is valid, but names another server. */

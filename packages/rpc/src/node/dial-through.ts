@@ -1,6 +1,7 @@
 import { type Cancel, type Endpoint, formatEndpoint } from '@konsul/runtime';
 import { isRpcError, RpcError } from '../errors.js';
 import { gatewayFailure } from './dial-error.js';
+import { withFault } from './dial-fault.js';
 import { type DialledConnection, type DialOptions, dial } from './dialer.js';
 
 /** How long to wait for a silent gateway before the next one is tried in parallel. */
@@ -35,7 +36,7 @@ export function dialThrough(
   const name = peer.name ?? formatEndpoint(peer);
   if (tls === undefined || peer.useTls === false) {
     const text = `failed to connect to "${name}": it is behind a gateway, which passes TLS only (TLS_REQUIRED)`;
-    return Promise.reject(new RpcError('DIAL_FAILED', text));
+    return Promise.reject(withFault(new RpcError('DIAL_FAILED', text), 'NO_TLS'));
   }
   const untilMs = clock.nowMs() + timeoutMs;
   const serverName = gatewayServerName(options);

@@ -12,7 +12,6 @@ import {
 import {
   DialHandshake,
   type DialOutcome,
-  type HelloAck,
   type PeerIdentity,
   PROTOCOL_VERSION_MAX,
   PROTOCOL_VERSION_MIN,
@@ -30,6 +29,7 @@ import {
   gatewayRefusal,
   helloRefused,
 } from './dial-error.js';
+import { type DialFault, withFault } from './dial-fault.js';
 import { nameExpiredAuthority } from './expired-authority.js';
 import { prepareSocket, stopReading, streamOf } from './sockets.js';
 import type { TlsCredentials } from './tls-options.js';
@@ -191,6 +191,7 @@ class Dial {
       const refusal = isAlert
         ? (busyRefusal(this.#to, error) ?? gatewayRefusal(this.#to, error))
         : undefined;
+      if (this.#phase === 'hello' && !this.#isSettled) withFault(error, 'CLOSED_AFTER_HELLO');
       this.#fail(refusal ?? (isUnanswered ? this.#closedError() : this.#dialError(error)));
     });
     socket.once('close', () => this.#fail(this.#closedError()));
@@ -236,10 +237,13 @@ class Dial {
       return;
     }
     const { ack } = outcome;
+    if (ack.type === 'refused') {
+      this.#fail(helloRefused(this.#to, `refused by peer: ${ack.code} ${ack.message}`, ack.code));
+      return;
+    }
     const refusal = this.#refusal(ack);
-    if (ack.type === 'refused' || refusal !== undefined) {
-      const code = ack.type === 'refused' ? ack.code : undefined;
-      this.#fail(helloRefused(this.#to, refusal ?? 'refused', code));
+    if (refusal !== undefined) {
+      this.#fail(refusal);
       return;
     }
     this.#endWaiting();
@@ -255,27 +259,32 @@ class Dial {
     });
   }
 
-  #refusal(ack: HelloAck): string | undefined {
+  /** The error if this side does not accept the peer that has answered. */
+  #refusal(ack: PeerIdentity): RpcError | undefined {
     const { tls, peer, identity } = this.#options;
     const { datacenter, datacenters } = peer;
-    if (ack.type === 'refused') return `refused by peer: ${ack.code} ${ack.message}`;
+    const refuse = (fault: DialFault, reason: string): RpcError =>
+      this.#dialError(withFault(new Error(reason), fault));
     const expected = datacenter === undefined ? datacenters : [datacenter];
-    if (expected?.includes(ack.datacenter) === false)
-      return `peer is in datacenter "${ack.datacenter}", not in "${expected.join('" or "')}"`;
+    if (expected?.includes(ack.datacenter) === false) {
+      const reason = `peer is in datacenter "${ack.datacenter}", not in "${expected.join('" or "')}"`;
+      return refuse('OTHER_DATACENTER', reason);
+    }
     if (!(this.#socket instanceof TLSSocket)) return undefined;
     const isOwnHandshake = this.#socket !== this.#raw;
     // If the peer opened this connection, our listener may have accepted the peer without a
     // certificate. A peer that we call must have one, so check it here.
     if (!isOwnHandshake && isUnauthenticated(this.#socket))
-      return 'a certificate of our authorities is required';
+      return refuse('UNTRUSTED_CERTIFICATE', 'a certificate of our authorities is required');
     const claimed = ack.datacenter || identity.datacenter;
     const foreign = foreignCertificateProblem(certifiedDatacenterOf(this.#socket), claimed);
-    if (foreign !== undefined) return foreign;
+    if (foreign !== undefined) return refuse('OTHER_CERTIFICATE', foreign);
     // If we made the TLS handshake and a datacenter was requested, the handshake has already
     // checked the certificate against that datacenter. Otherwise check the certificate against the
     // datacenter that the peer names, or against ours if it names none.
     if (isOwnHandshake && datacenter) return undefined;
-    return tls?.serverObjection?.(this.#socket, claimed);
+    const objection = tls?.serverObjection?.(this.#socket, claimed);
+    return objection === undefined ? undefined : refuse('OTHER_CERTIFICATE', objection);
   }
 
   #closedError(): RpcError {
@@ -284,9 +293,11 @@ class Dial {
     // A listener without a certificate just closes the connection, without a TLS alert. So a silent
     // close suggests a port without TLS, unless a gateway was dialled.
     const isToGateway = this.#options.serverName !== undefined;
-    const guess =
-      isUnanswered && !isToGateway ? ' without an answer: this port seems not to use TLS' : '';
-    return this.#dialError(new Error(`closed by peer during ${during}${guess}`));
+    const seemsPlain = isUnanswered && !isToGateway;
+    const guess = seemsPlain ? ' without an answer: this port seems not to use TLS' : '';
+    const closed = this.#phase === 'hello' ? 'CLOSED_AFTER_HELLO' : 'CLOSED_BEFORE_HELLO';
+    const cause = new Error(`closed by peer during ${during}${guess}`);
+    return this.#dialError(withFault(cause, seemsPlain ? 'NO_TLS' : closed));
   }
 
   #dialError(cause: unknown): RpcError {

@@ -1,4 +1,5 @@
 import type { DetailedPeerCertificate, TLSSocket } from 'node:tls';
+import { withFault } from './dial-fault.js';
 
 /**
  * Adds the name of an expired authority to the error of a handshake. OpenSSL reports the same text
@@ -17,5 +18,6 @@ export function nameExpiredAuthority(socket: TLSSocket, wallMs: () => number): v
     if (error.code !== 'CERT_HAS_EXPIRED' || expired === undefined) return;
     const name = JSON.stringify(expired.subject?.CN ?? expired.fingerprint);
     error.message += `: the authority ${name} was valid until ${expired.valid_to}`;
+    withFault(error, 'AUTHORITY_EXPIRED');
   });
 }

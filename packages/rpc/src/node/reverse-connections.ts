@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import type { Cancel, Clock, Metrics } from '@konsul/runtime';
 import { RpcError } from '../errors.js';
+import { withFault } from './dial-fault.js';
 import type { Peer } from './dialer.js';
 import { watchIdle } from './idle-socket.js';
 import type { AcceptedConnection } from './protocol-route.js';
@@ -204,5 +205,5 @@ export class ReversePool implements ReverseConnections {
 
 function noReverseConnection(name: string): RpcError {
   const text = `failed to connect to "${name}": it can only be reached by connections that it opens, and has none open`;
-  return new RpcError('DIAL_FAILED', text);
+  return withFault(new RpcError('DIAL_FAILED', text), 'NO_REVERSE_CONNECTION');
 }

@@ -16,6 +16,7 @@ import {
   trustAnchors,
 } from '@konsul/runtime';
 import { RpcError, refuseOption } from '../errors.js';
+import { withFault } from './dial-fault.js';
 
 /** A set of certificates and its key, all in PEM. */
 export interface TlsMaterial {
@@ -236,7 +237,8 @@ function checkIsServer(peer: PeerCertificate, domain: string): Error | undefined
   if (names.includes(plain) || serverNamesOf(peer, domain).length > 0) return undefined;
   const wanted = `${plain} or ${serverNameOf('<datacenter>', domain)}, the latter if either end has a datacenter`;
   const found = names.join(', ') || 'no DNS name';
-  return new Error(`certificate is for ${found}, not a server: it needs the DNS name ${wanted}`);
+  const text = `certificate is for ${found}, not a server: it needs the DNS name ${wanted}`;
+  return withFault(new Error(text), 'OTHER_CERTIFICATE');
 }
 
 /** The names of the form `server.<datacenter>.<domain>` in a certificate. */

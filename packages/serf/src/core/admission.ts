@@ -1,4 +1,4 @@
-import type { Member, MergeCheck, SwimDelegate } from '@konsul/swim/core';
+import type { Member, MergeCheck, SwimDelegate, Veto } from '@konsul/swim/core';
 import type { SerfContext } from './context.js';
 import type { SerfMember, SerfMemberStatus } from './member.js';
 import { describeMember } from './member-table.js';
@@ -27,7 +27,7 @@ export function admissionHooks(context: SerfContext): AdmissionHooks {
     }
     return `name ${JSON.stringify(name)} is not allowed`;
   };
-  const findFlaw = (member: Member, described?: SerfMember): string | undefined => {
+  const findFlaw = (member: Member, described?: SerfMember): Veto | undefined => {
     if (context.isLocal(member.name)) return undefined;
     if (isNameValidated && !isStrictName(member.name)) return refuseName(member);
     return validateMember?.(described ?? describe(member));

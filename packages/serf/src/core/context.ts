@@ -7,6 +7,7 @@ import type {
   SwimInput,
   SwimMeasurement,
   SwimOutcome,
+  Veto,
 } from '@konsul/swim/core';
 import { type BroadcastKind, Broadcasts } from './broadcasts.js';
 import type { SerfCodec, SerfRejectReason } from './codec.js';
@@ -33,12 +34,12 @@ export interface SerfCoreOptions {
   /** The keys that encrypt gossip; undefined when the pool is not encrypted. */
   readonly keyring?: KeyringAccess;
   /** @returns a reason to reject this member, or undefined. */
-  readonly validateMember?: (member: SerfMember) => string | undefined;
+  readonly validateMember?: (member: SerfMember) => Veto | undefined;
   /**
    * Checks the members of another pool before a merge.
    * @returns a reason to refuse the merge, or undefined.
    */
-  readonly validateMerge?: (members: readonly SerfMember[]) => string | undefined;
+  readonly validateMerge?: (members: readonly SerfMember[]) => Veto | undefined;
   /**
    * Returns how long to remember a member that has failed or left. `timeoutMs` is the configured
    * time.

@@ -1,12 +1,17 @@
 import { type Logger, type OptionRule, option } from '@konsul/runtime';
+import type { Veto } from '@konsul/swim/core';
 import type { SerfCoreOptions } from '../core/context.js';
 import type { SerfOptions } from '../serf.js';
 
 type HostChecks = Pick<SerfCoreOptions, 'validateMember' | 'validateMerge' | 'reapTimeoutMs'>;
 
 const REFUSAL: OptionRule = option.rule(
-  'a text or undefined',
-  (answer) => answer === undefined || typeof answer === 'string',
+  'a text or undefined, or the texts code and reason',
+  (answer) => {
+    if (answer === undefined || typeof answer === 'string') return true;
+    const { code, reason } = Object(answer);
+    return typeof code === 'string' && typeof reason === 'string';
+  },
 );
 const TIME: OptionRule = option.rule(
   'a number',
@@ -21,8 +26,8 @@ const TIME: OptionRule = option.rule(
 export function guardedChecks(options: SerfOptions, logger: Logger): HostChecks {
   const { validateMember, validateMerge, reapTimeoutMs } = options;
   const guarded =
-    <Subject>(name: string, check: (subject: Subject) => string | undefined) =>
-    (subject: Subject): string | undefined => {
+    <Subject>(name: string, check: (subject: Subject) => Veto | undefined) =>
+    (subject: Subject): Veto | undefined => {
       const question = { name, rule: REFUSAL, otherwise: `${name} could not tell`, logger };
       return answerOf(question, () => check(subject));
     };

@@ -3,12 +3,15 @@ import type { BroadcastQueue } from './broadcast-queue.js';
 import type { MemberEvent } from './event.js';
 import type { Member } from './member.js';
 
+/** A reason to refuse members. A code lets the caller of the join tell reasons apart. */
+export type Veto = string | { readonly code: string; readonly reason: string };
+
 /** Judges the members of one join. Each method returns a reason to refuse it, or undefined. */
 export interface MergeCheck {
   /** Called for each member that the peer lists, until one is refused. */
-  add(member: Member): string | undefined;
+  add(member: Member): Veto | undefined;
   /** Called after the last member. */
-  end(): string | undefined;
+  end(): Veto | undefined;
 }
 
 /**
@@ -37,11 +40,11 @@ export interface SwimDelegate {
   /** Merges the state that a peer sent in a push-pull exchange. `bytes` is never empty. */
   mergeRemoteState?(bytes: Uint8Array, isJoin: boolean): void;
   /** @returns a reason to refuse joining this cluster, or undefined to accept it. */
-  vetoMerge?(members: readonly Member[]): string | undefined;
+  vetoMerge?(members: readonly Member[]): Veto | undefined;
   /** Like `vetoMerge`, but member by member, so that a large cluster is judged in several steps. */
   checkMerge?(): MergeCheck;
   /** @returns a reason to reject this member's announcement, or undefined to accept it. */
-  vetoAlive?(member: Member): string | undefined;
+  vetoAlive?(member: Member): Veto | undefined;
   /** The payload of our ack to a ping that came in a datagram. */
   ackPayload?(): Uint8Array;
   /** A direct ping was answered in time. */

@@ -39,6 +39,11 @@ export interface JoinFailure {
   readonly peer: Endpoint;
   readonly reason: SwimFailureReason;
   readonly detail: string;
+  /**
+   * The finer reasons, if any are known: the codes of the transport's error, a
+   * {@link SwimRejectReason}, or the code of a veto.
+   */
+  readonly codes?: readonly string[];
 }
 
 /** A lasting fault that the core has noticed. */

@@ -22,7 +22,7 @@ export {
   wanConfig,
 } from './config.js';
 export type { SwimCoreOptions } from './context.js';
-export type { MergeCheck, SwimDelegate } from './delegate.js';
+export type { MergeCheck, SwimDelegate, Veto } from './delegate.js';
 export type {
   JoinFailure,
   PeerFaultKind,

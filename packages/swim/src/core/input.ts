@@ -36,6 +36,8 @@ export type SwimWorldInput =
       readonly streamId: StreamId;
       readonly reason: StreamOpenFailure;
       readonly detail: string;
+      /** The codes of the transport's error. */
+      readonly codes?: readonly string[];
     }
   | { readonly type: 'stream-data'; readonly streamId: StreamId; readonly bytes: Uint8Array }
   /** The peer has ended its side of the stream. */

@@ -4,6 +4,8 @@ import { applyAlive, isOldNews, noteAccusedNamesake } from './alive-rule.js';
 import { DEFAULT_RECONNECT_TIMEOUT_MS } from './config.js';
 import type { SwimContext } from './context.js';
 import { applyDead } from './dead-rule.js';
+import type { Veto } from './delegate.js';
+import type { SwimRejectReason } from './effect.js';
 import { LARGE_MEMBER_COUNT, type LongWork, type Steps } from './long-work.js';
 import { isLive, type Member, type MemberState } from './member.js';
 import type { MemberRecord } from './membership-table.js';
@@ -36,7 +38,7 @@ interface ExchangeOrigin {
 }
 
 /** The reason why a peer's state was rejected, or the number of its members that had no place. */
-type Merged = { readonly flaw: string } | { readonly turnedAwayCount: number };
+type Merged = { readonly failure: StreamFailure } | { readonly turnedAwayCount: number };
 
 /** Called when an exchange that we started has ended. */
 export interface ExchangeHandlers {
@@ -179,7 +181,7 @@ export class PushPull {
 
   *#finish(from: Endpoint, answer: StreamMessage, handlers: ExchangeHandlers | undefined): Steps {
     const merged = yield* this.#takeAnswer(from, answer);
-    if ('flaw' in merged) handlers?.onFailure({ reason: 'rejected', detail: merged.flaw });
+    if ('failure' in merged) handlers?.onFailure(merged.failure);
     else handlers?.onDone(merged.turnedAwayCount);
   }
 
@@ -214,12 +216,16 @@ export class PushPull {
     if (message.type === 'push-pull') {
       return yield* this.#merge({ from, sendCountMax: this.#worthOfAnswer(message) }, message);
     }
-    if (message.type === 'error') {
-      this.#context.reject(from, 'remote-error');
-      return { flaw: `remote error: ${message.text}` };
-    }
-    this.#context.reject(from, 'unexpected-type');
-    return { flaw: `unexpected answer ${message.type}` };
+    return message.type === 'error'
+      ? this.#reject(from, 'remote-error', `remote error: ${message.text}`)
+      : this.#reject(from, 'unexpected-type', `unexpected answer ${message.type}`);
+  }
+
+  #reject(from: Endpoint, reason: SwimRejectReason, flaw: Veto): Merged {
+    this.#context.reject(from, reason);
+    const [detail, codes] =
+      typeof flaw === 'string' ? [flaw, [reason]] : [flaw.reason, [reason, flaw.code]];
+    return { failure: { reason: 'rejected', detail, codes } };
   }
 
   /**
@@ -241,20 +247,11 @@ export class PushPull {
   *#merge(origin: ExchangeOrigin, message: PushPullMessage): Steps<Merged> {
     const { from } = origin;
     const flaw = findIncompatibility(this.#context.table, message.nodes);
-    if (flaw !== undefined) {
-      this.#context.reject(from, 'incompatible');
-      return { flaw };
-    }
+    if (flaw !== undefined) return this.#reject(from, 'incompatible', flaw);
     const foreignness = this.#foreignness(message);
-    if (foreignness !== undefined) {
-      this.#context.reject(from, 'not-allowed');
-      return { flaw: foreignness };
-    }
+    if (foreignness !== undefined) return this.#reject(from, 'not-allowed', foreignness);
     const veto = yield* this.#veto(message);
-    if (veto !== undefined) {
-      this.#context.reject(from, 'vetoed');
-      return { flaw: veto };
-    }
+    if (veto !== undefined) return this.#reject(from, 'vetoed', veto);
     let turnedAwayCount = 0;
     // The host may begin to use the members of the first step. In the peer's order, all who join
     // through one peer would choose the same ones.
@@ -285,7 +282,7 @@ export class PushPull {
     return `${formatAddress(first.address)} lies outside of the networks that members may be in`;
   }
 
-  *#veto({ isJoin, nodes }: PushPullMessage): Steps<string | undefined> {
+  *#veto({ isJoin, nodes }: PushPullMessage): Steps<Veto | undefined> {
     const { delegate, nowMs } = this.#context;
     if (!isJoin) return undefined;
     const check = delegate.checkMerge?.();

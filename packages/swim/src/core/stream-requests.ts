@@ -7,6 +7,8 @@ import type { StreamMessage } from './messages.js';
 export interface StreamFailure {
   readonly reason: SwimFailureReason;
   readonly detail: string;
+  /** See `JoinFailure`. */
+  readonly codes?: readonly string[];
 }
 
 /** A stream that we open: one message, and one answer if one is expected. */

@@ -1,7 +1,7 @@
 import type { Deadline, Endpoint } from '@konsul/runtime/core';
 import type { StreamDecoder, StreamDecoding, StreamSide } from './codec.js';
 import type { SwimContext } from './context.js';
-import type { StreamId, StreamOpenFailure } from './input.js';
+import type { StreamId } from './input.js';
 import type { LongWork, Steps } from './long-work.js';
 import type { StreamMessage } from './messages.js';
 import type { InboundRequest, StreamFailure, StreamRequest } from './stream-requests.js';
@@ -126,7 +126,7 @@ export class Streams {
     return true;
   }
 
-  onOpenFailed(id: StreamId, failure: { reason: StreamOpenFailure; detail: string }): void {
+  onOpenFailed(id: StreamId, failure: StreamFailure): void {
     const stream = this.#streams.get(id);
     if (stream === undefined) return;
     this.#forget(stream);
@@ -207,7 +207,8 @@ export class Streams {
       this.#end(stream);
       return;
     }
-    this.#fail(stream, { reason: 'rejected', detail: `unreadable answer: ${decoding.reason}` });
+    const detail = `unreadable answer: ${decoding.reason}`;
+    this.#fail(stream, { reason: 'rejected', detail, codes: [decoding.reason] });
   }
 
   onEnded(id: StreamId): void {

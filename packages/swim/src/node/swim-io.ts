@@ -2,6 +2,7 @@ import {
   type ByteStream,
   type Clock,
   type Endpoint,
+  errorCodesOf,
   isError,
   type Logger,
   type Metrics,
@@ -180,7 +181,8 @@ export class SwimIo {
     } catch (error) {
       if (!this.#opening.delete(streamId)) return;
       const detail = isError(error) ? error.message : String(error);
-      this.#input({ type: 'stream-failed', streamId, reason: openFailure(error), detail });
+      const codes = errorCodesOf(error);
+      this.#input({ type: 'stream-failed', streamId, reason: openFailure(error), detail, codes });
     }
   }
 

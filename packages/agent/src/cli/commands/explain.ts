@@ -16,7 +16,7 @@ const TIMEOUT_MS = 8500;
 /** `explain`. */
 export const explain: CliCommand = {
   usage: '[options] [DATACENTER | SERVICE | NODE]',
-  help: 'Finds out why a datacenter, a service or a node does not work, and says how to fix it. Without a name, the command examines the datacenter of the agent. It exits with 1 if it finds any fault, even one that does not stop the subject from working.',
+  help: 'Finds out why a datacenter, a service or a node does not work, and says how to fix it. Without a name, the command examines the datacenter of the agent. It exits with 1 if it finds any fault, even one that does not stop the subject from working. A note on something that can be intended changes no exit code.',
   flags: [
     ...serverFlags,
     ...valueFlags({ format: 'pretty, or json for tools.' }),
@@ -76,12 +76,17 @@ function linesOf(found: api.Explanation): readonly string[] {
     ),
     ...(Suggestion === undefined ? [] : [`Did you mean ${Suggestion}?`]),
     ...(sidecars.length === 0 ? [] : [`Sidecars: ${sidecars.join(', ')}.`]),
-    ...causes.flatMap((cause) => [
-      '',
-      `${cause.Text} (${cause.Cause}).`,
-      `  Cure: ${cause.Cure}`,
-      ...cause.Evidence.map((evidence) => `  Seen: ${evidence}`),
-    ]),
+    ...causes.flatMap((cause) => causeLines(cause, '')),
+    ...(found.Notes ?? []).flatMap((note) => causeLines(note, 'Note: ')),
     ...(Unchecked.length === 0 ? [] : ['', ...Unchecked.map((what) => `Not checked: ${what}.`)]),
+  ];
+}
+
+function causeLines(cause: api.ExplanationCause, label: string): readonly string[] {
+  return [
+    '',
+    `${label}${cause.Text} (${cause.Cause}).`,
+    `  Cure: ${cause.Cure}`,
+    ...cause.Evidence.map((evidence) => `  Seen: ${evidence}`),
   ];
 }

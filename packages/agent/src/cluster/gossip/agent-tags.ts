@@ -28,6 +28,9 @@ export const READS_FILES_TAG = 'reads_files';
 /** Marks a server that has loaded the security file of its datacenter. */
 export const OWN_FILE_TAG = 'own_file';
 
+/** Marks an agent whose machine has lost the address that it announces. */
+export const ADDRESS_LOST_TAG = 'addr_lost';
+
 /** The tags by which this agent describes itself in its LAN pool. */
 export function lanTags(
   { config, nodeId }: { readonly config: AgentConfig; readonly nodeId: string },

@@ -103,7 +103,7 @@ test.each([
     "Member 'b' is a server of another",
   ],
 ])('against %s: the objection is right', (_, members, to, refusal) => {
-  const reported = clusterConflict(members, to);
+  const reported = clusterConflict(members, to)?.reason;
   if (refusal === undefined) expect(reported).toBeUndefined();
   else expect(reported).toContain(refusal);
 });
@@ -120,6 +120,8 @@ describe('in a pool of several datacenters', () => {
 
   test('another machine with the same name is refused', () => {
     const other = { ...server('a.dc1', 'theirs'), endpoint: { host: '10.0.0.2', port: 8301 } };
-    expect(namesakeConflict([other], known, self)).toContain('is a server of another cluster');
+    expect(namesakeConflict([other], known, self)?.reason).toContain(
+      'is a server of another cluster',
+    );
   });
 });

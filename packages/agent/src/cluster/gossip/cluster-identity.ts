@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { formatEndpoint, type Logger } from '@konsul/runtime';
 import { decodeServerTags } from './member-tags.js';
+import type { MemberRefusal } from './merge-rule.js';
 import type { PoolMember } from './pool-member.js';
 
 /** Stores the id of the cluster that a server belongs to. */
@@ -100,6 +101,11 @@ export function announcedClusterId(
   return undefined;
 }
 
+/** The refusal of a server of another cluster. */
+export interface ClusterConflict extends MemberRefusal {
+  readonly member: PoolMember;
+}
+
 /**
  * Checks that the servers among these members announce the same cluster id as each other and as
  * this server. Returns the reason if they do not, and otherwise undefined.
@@ -107,14 +113,15 @@ export function announcedClusterId(
 export function clusterConflict(
   members: readonly PoolMember[],
   own: { readonly datacenter: string; readonly clusterId: string | undefined },
-): string | undefined {
+): ClusterConflict | undefined {
   let expected = own.clusterId;
   for (const member of members) {
     const id = clusterIdAnnouncedBy(member, own.datacenter);
     if (id === undefined) continue;
     expected ??= id;
     if (id !== expected) {
-      return `Member '${member.name}' is a server of another cluster that is called '${own.datacenter}' too (${id}, expected ${expected})`;
+      const reason = `Member '${member.name}' is a server of another cluster that is called '${own.datacenter}' too (${id}, expected ${expected})`;
+      return { code: 'MEMBER_OF_OTHER_CLUSTER', reason, member };
     }
   }
   return undefined;
@@ -133,7 +140,7 @@ export function namesakeConflict(
     readonly datacenter: string;
     readonly clusterId: string | undefined;
   },
-): string | undefined {
+): ClusterConflict | undefined {
   const self = known.find(({ name }) => name === own.name);
   const others = members.filter((member) => !isSamePlace(member, self));
   const names = new Set(members.map(({ name }) => name));

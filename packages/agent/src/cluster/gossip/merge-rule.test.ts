@@ -29,7 +29,11 @@ test.each([
 ])("in a segment's pool, %s", (_, tags, port, refusal) => {
   const reported = lanRefusal(member(tags, port), pool);
   if (refusal === undefined) expect(reported).toBeUndefined();
-  else expect(reported).toContain(refusal);
+  else
+    expect(reported).toEqual({
+      code: 'MEMBER_OF_OTHER_SEGMENT',
+      reason: expect.stringContaining(refusal),
+    });
 });
 
 test.each([
@@ -42,7 +46,9 @@ test.each([
 ])('a member with the tags %j is refused as Consul: %s', (own, isRefused) => {
   const tags = { role: 'consul', dc: 'dc1', port: '8300', segment: '', ...own };
   const member = { endpoint: { host: '10.0.0.1', port: 8301 }, status: 'alive', tags } as const;
-  const expected = isRefused ? expect.stringContaining('this is Consul') : undefined;
+  const expected = isRefused
+    ? { code: 'MEMBER_RUNS_CONSUL', reason: expect.stringContaining('this is Consul') }
+    : undefined;
   expect(lanRefusal({ ...member, name: 's1' }, { datacenter: 'dc1', segment: '' })).toEqual(
     expected,
   );

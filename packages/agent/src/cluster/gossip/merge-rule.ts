@@ -2,6 +2,18 @@ import { formatEndpoint } from '@konsul/runtime';
 import { consulVersionOf, decodeServerTags, POOL_TAG, segmentEndpoint } from './member-tags.js';
 import type { PoolMember } from './pool-member.js';
 
+/** Why a pool does not take a member. `konsul explain` finds the cause by the code. */
+export interface MemberRefusal {
+  readonly code:
+    | 'MEMBER_RUNS_CONSUL'
+    | 'MEMBER_OF_OTHER_POOL'
+    | 'MEMBER_OF_OTHER_DATACENTER'
+    | 'MEMBER_OF_OTHER_SEGMENT'
+    | 'MEMBER_OF_OTHER_CLUSTER'
+    | 'NODE_ID_TAKEN';
+  readonly reason: string;
+}
+
 /**
  * Returns the reason why a member does not belong in the LAN pool of a datacenter and segment, or
  * undefined if it belongs there. The texts are Consul's, because operators and their scripts look
@@ -10,23 +22,32 @@ import type { PoolMember } from './pool-member.js';
 export function lanRefusal(
   member: PoolMember,
   pool: { readonly datacenter: string; readonly segment: string },
-): string | undefined {
+): MemberRefusal | undefined {
   const consul = consulRefusal(member);
   if (consul !== undefined) return consul;
   if (isOfWidePool(member)) {
-    return `Member '${member.name}' is of a pool between datacenters, this is the LAN pool; join its LAN port`;
+    const reason = `Member '${member.name}' is of a pool between datacenters, this is the LAN pool; join its LAN port`;
+    return { code: 'MEMBER_OF_OTHER_POOL', reason };
   }
   const datacenter = member.tags['dc'];
-  if (datacenter !== pool.datacenter) {
-    return `Member '${member.name}' part of wrong datacenter '${datacenter ?? ''}'`;
-  }
+  if (datacenter !== pool.datacenter) return datacenterRefusal(member, datacenter ?? '');
+  const reason = segmentProblem(member, pool.segment);
+  return reason === undefined ? undefined : { code: 'MEMBER_OF_OTHER_SEGMENT', reason };
+}
+
+function datacenterRefusal({ name }: PoolMember, datacenter: string): MemberRefusal {
+  const reason = `Member '${name}' part of wrong datacenter '${datacenter}'`;
+  return { code: 'MEMBER_OF_OTHER_DATACENTER', reason };
+}
+
+function segmentProblem(member: PoolMember, wanted: string): string | undefined {
   const segment = member.tags['segment'] ?? '';
-  if (segment === pool.segment) return undefined;
-  const refusal = `Member '${member.name}' part of wrong segment '${segment}' (expected '${pool.segment}')`;
+  if (segment === wanted) return undefined;
+  const refusal = `Member '${member.name}' part of wrong segment '${segment}' (expected '${wanted}')`;
   if (decodeServerTags(member.tags) === undefined) return refusal;
   // A server belongs to the default segment, but may also be in the pools of other segments. Its
   // tags then contain an address for each of these pools.
-  const listener = segmentEndpoint(member.tags, pool.segment);
+  const listener = segmentEndpoint(member.tags, wanted);
   if (listener === undefined) return `${refusal}: this server does not bridge it`;
   const isOther = listener.port > 0 && listener.port !== member.endpoint.port;
   return isOther ? `${refusal}: its port here is ${listener.port}` : undefined;
@@ -128,17 +149,19 @@ function isListed(member: PoolMember, entry: PoolMember | undefined): boolean {
 export function serverPoolRefusal(
   member: PoolMember,
   datacenters: ReadonlySet<string> | undefined,
-): string | undefined {
+): MemberRefusal | undefined {
   const consul = consulRefusal(member);
   if (consul !== undefined) return consul;
   const tags = decodeServerTags(member.tags);
-  if (tags === undefined) return `Member '${member.name}' is not a server`;
+  const code = 'MEMBER_OF_OTHER_POOL';
+  if (tags === undefined) return { code, reason: `Member '${member.name}' is not a server` };
   if (!member.name.endsWith(`.${tags.datacenter}`) || tags.wanJoinPort !== undefined) {
     const port = tags.wanJoinPort === undefined ? '' : `, which is ${tags.wanJoinPort}`;
-    return `Member '${member.name}' is of a LAN pool, this one is between datacenters; join its WAN port${port}`;
+    const reason = `Member '${member.name}' is of a LAN pool, this one is between datacenters; join its WAN port${port}`;
+    return { code, reason };
   }
   if (datacenters !== undefined && !datacenters.has(tags.datacenter)) {
-    return `Member '${member.name}' part of wrong datacenter '${tags.datacenter}'`;
+    return datacenterRefusal(member, tags.datacenter);
   }
   return undefined;
 }
@@ -147,10 +170,11 @@ export function serverPoolRefusal(
  * Consul gossips like Konsul, but its servers speak another protocol. A common pool would make each
  * leader add the other program's servers to its Raft group.
  */
-function consulRefusal({ name, tags }: PoolMember): string | undefined {
+function consulRefusal({ name, tags }: PoolMember): MemberRefusal | undefined {
   const version = consulVersionOf(tags);
   if (version === undefined) return undefined;
-  return `Member '${name}' is refused: this is Consul ${version}, whose agents cannot share a pool with Konsul's`;
+  const reason = `Member '${name}' is refused: this is Consul ${version}, whose agents cannot share a pool with Konsul's`;
+  return { code: 'MEMBER_RUNS_CONSUL', reason };
 }
 
 /**

@@ -1,13 +1,21 @@
 import { type Cancel, formatEndpoint } from '@konsul/runtime';
 import type { Serf } from '@konsul/serf';
 import type { AgentContext } from '../agent-context.js';
-import { idConflict, idConflictFailure, idSubject, isLiving, nodeIdOf } from './merge-rule.js';
+import {
+  idConflict,
+  idConflictFailure,
+  idSubject,
+  isLiving,
+  type MemberRefusal,
+  nodeIdOf,
+} from './merge-rule.js';
 import type { PoolMember } from './pool-member.js';
 
 /** Together they outlast the time in which a large pool notices a crash. */
 const REJOIN_PAUSE_MS = 5000;
 const REJOIN_COUNT_MAX = 24;
 const REJOIN_PEER_COUNT = 3;
+const CLAIM_COUNT_MAX = 100;
 
 /** Keeps a machine with the node id of a living member from joining one LAN pool. */
 export class NodeIdGuard {
@@ -15,6 +23,8 @@ export class NodeIdGuard {
   /** The names of the living members by node id. */
   readonly #names = new Map<string, Set<string>>();
   readonly #ids = new Map<string, string>();
+  /** The disputed ids by the addresses of the refused members, the oldest first. */
+  readonly #claims = new Map<string, string>();
   #pool: Serf | undefined;
   #isRefused = false;
   #rejoinCount = 0;
@@ -46,7 +56,7 @@ export class NodeIdGuard {
   }
 
   /** Returns the reason to refuse a join with a peer that lists these members, or undefined. */
-  refusalOf(members: readonly PoolMember[]): string | undefined {
+  refusalOf(members: readonly PoolMember[]): MemberRefusal | undefined {
     const pool = this.#pool;
     if (pool === undefined) return undefined;
     const { conditions } = this.#context;
@@ -63,8 +73,11 @@ export class NodeIdGuard {
     }
     const failure = idConflictFailure(conflict);
     conditions.raise('node-conflict', failure);
+    this.#claims.set(formatEndpoint(conflict.member.endpoint), nodeIdOf(conflict.member));
+    const [oldest = ''] = this.#claims.keys();
+    if (this.#claims.size > CLAIM_COUNT_MAX) this.#claims.delete(oldest);
     if (pool.memberCount === 1) this.#rejoinLater(pool, members, conflict.member);
-    return failure.evidence;
+    return { code: 'NODE_ID_TAKEN', reason: failure.evidence };
   }
 
   #index(member: PoolMember): void {
@@ -77,9 +90,20 @@ export class NodeIdGuard {
     if (!isLiving(member)) {
       this.#context.conditions.clear('node-conflict', idSubject(id));
     } else if (id !== '') {
+      this.#endClaim(member);
       this.#ids.set(name, id);
       this.#names.set(id, (this.#names.get(id) ?? new Set<string>()).add(name));
     }
+  }
+
+  /** A refused machine that joins with another id has given up its claim. */
+  #endClaim(member: PoolMember): void {
+    if (this.#claims.size === 0) return;
+    const address = formatEndpoint(member.endpoint);
+    const claimed = this.#claims.get(address);
+    if (claimed === undefined || claimed === nodeIdOf(member)) return;
+    this.#claims.delete(address);
+    this.#context.conditions.clear('node-conflict', idSubject(claimed));
   }
 
   /**

@@ -1,6 +1,6 @@
 import { type AreaTransportOptions, createAreaTransport } from '@konsul/area-transport';
 import { attachPool, type FederationRouter, type RouterServer } from '@konsul/federation-router';
-import type { MetricLabels } from '@konsul/runtime';
+import { formatEndpoint, type MetricLabels } from '@konsul/runtime';
 import type { Serf, SerfMember, SerfOptions } from '@konsul/serf';
 import type { AgentConfig, SegmentConfig } from '../../config/agent-config.js';
 import type { GossipSettings } from '../../config/network-settings.js';
@@ -11,7 +11,7 @@ import { announcedClusterId, clusterConflict, namesakeConflict } from './cluster
 import type { PersistedKeyring } from './keyrings.js';
 import { KnownServers, type LanPool } from './known-servers.js';
 import { decodeServerTags, gatewaysOf, isDialOnly } from './member-tags.js';
-import { lanRefusal, serverPoolRefusal } from './merge-rule.js';
+import { lanRefusal, type MemberRefusal, serverPoolRefusal } from './merge-rule.js';
 import { NodeIdGuard } from './node-id-guard.js';
 import { createReportedPool } from './reported-pool.js';
 
@@ -57,6 +57,9 @@ export function createLanPool(context: AgentContext, options: LanPoolOptions): L
     { ...context, poolName: 'LAN', labels },
   );
   ids.watch(pool);
+  pool.on('member-join', (members) => {
+    for (const member of members) context.conditions.clear('rival-cluster', joinOf(member));
+  });
   return Object.assign(confirming(context.keyrings.lan, pool), { servers });
 }
 
@@ -163,7 +166,7 @@ function createWidePool(
 ): Serf {
   const { datacenter } = context.config;
   const name = wideNameOf(context.config);
-  const namesakeAmong = (members: readonly SerfMember[]): string | undefined =>
+  const namesakeAmong = (members: readonly SerfMember[]): MemberRefusal | undefined =>
     namesakeConflict(members, pool.members(), { name, datacenter, clusterId: clusterId() });
   const pool: Serf = createReportedPool(
     {
@@ -234,6 +237,10 @@ function routerServerOf({ name, tags, endpoint }: SerfMember): RouterServer | un
   };
 }
 
+function joinOf({ name }: Pick<SerfMember, 'name'>): string {
+  return `the join with ${name}`;
+}
+
 interface LanGuards {
   readonly clusterId: ClusterIdSource;
   readonly ids: NodeIdGuard;
@@ -247,11 +254,17 @@ function lanPoolOptions(
 ): SerfOptions {
   const { config, keyrings, clock, rng, logger, metrics } = context;
   const { datacenter } = config;
-  const foreignMemberAmong = (members: readonly SerfMember[]): string | undefined =>
-    clusterConflict(
+  const foreignMemberAmong = (members: readonly SerfMember[]): MemberRefusal | undefined => {
+    const conflict = clusterConflict(
       members.filter(({ name }) => name !== config.nodeName),
       { datacenter, clusterId: clusterId() },
     );
+    if (conflict === undefined) return undefined;
+    const { member, reason } = conflict;
+    const evidence = `${reason}, at ${formatEndpoint(member.endpoint)}`;
+    context.conditions.raise('rival-cluster', { subject: joinOf(member), evidence });
+    return conflict;
+  };
   return {
     name: config.nodeName,
     profile: 'lan',

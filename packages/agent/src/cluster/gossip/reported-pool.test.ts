@@ -74,7 +74,11 @@ test('a client of a segment that the servers do not have is refused, and both si
   const other = await startPool('c1', 'nope', client);
   const reason =
     "Member 's1' part of wrong segment '' (expected 'nope'): this server does not bridge it";
-  await expect(other.pool.join([one.address])).rejects.toThrow(reason);
+  const joining = other.pool.join([one.address]);
+  await expect(joining).rejects.toThrow(reason);
+  await expect(joining).rejects.toMatchObject({
+    joinFailures: [{ codes: ['vetoed', 'MEMBER_OF_OTHER_SEGMENT'] }],
+  });
   expect(other.lines).toContainEqual({
     message: 'a member was refused',
     fields: { pool: 'LAN', reason },

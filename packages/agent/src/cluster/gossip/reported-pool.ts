@@ -8,7 +8,7 @@ import {
   type Network,
   type OccasionalLog,
 } from '@konsul/runtime';
-import { createSerf, type Serf, type SerfMember, type SerfOptions } from '@konsul/serf';
+import { createSerf, type Serf, type SerfMember, type SerfOptions, type Veto } from '@konsul/serf';
 
 export interface PoolReporting {
   /**
@@ -38,12 +38,13 @@ export function createReportedPool(options: SerfOptions, reporting: PoolReportin
   const log = createOccasionalLog({ logger, clock: reporting.clock });
   const metrics = createPoolMetrics(reporting.metrics, reporting.labels);
   const reported =
-    <Subject>(validate: (subject: Subject) => string | undefined) =>
-    (subject: Subject): string | undefined => {
-      const reason = validate(subject);
-      if (reason === undefined) return undefined;
+    <Subject>(validate: (subject: Subject) => Veto | undefined) =>
+    (subject: Subject): Veto | undefined => {
+      const veto = validate(subject);
+      if (veto === undefined) return undefined;
+      const reason = typeof veto === 'string' ? veto : veto.reason;
       log.warn(`refused ${reason}`, 'a member was refused', { reason });
-      return reason;
+      return veto;
     };
   const pool = createSerf({
     ...options,

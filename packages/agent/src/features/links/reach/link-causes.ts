@@ -1,3 +1,5 @@
+import { NEW_ADDRESS, ONE_CLUSTER } from '../../../telemetry/condition-kinds.js';
+
 /**
  * The reasons why an agent or a server is not reached, root causes first. `text` continues a
  * sentence that begins with the name of the cause's subject; `cure` is the advice.
@@ -69,7 +71,7 @@ export const linkCauses = {
   },
   'gossip-key': {
     text: 'uses another gossip key',
-    cure: 'With a security_file, give the agent the present file of its own datacenter, delete serf/local.keyring in its data directory, and restart it; only members of one federation share a key for the WAN pool. Without one, set the same encrypt key on both sides, and a common key in all datacenters of a WAN pool; see konsul keyring -list.',
+    cure: 'With a security_file, give the agent the present file of its own datacenter, delete serf/local.keyring in its data directory, and restart it; only members of one federation share a key for the WAN pool. Without one, set the same encrypt key on both sides, and a common key in all datacenters of a WAN pool; see konsul keyring -list. Then delete the files serf/*.keyring* of the agent that you have changed, and restart it.',
   },
   version: {
     text: 'runs a release that does not understand this one',
@@ -81,7 +83,27 @@ export const linkCauses = {
   },
   'wrong-datacenter': {
     text: 'belongs to another datacenter than this agent',
-    cure: 'Correct the setting datacenter of this agent, or the addresses that it joins (retry_join).',
+    cure: 'Correct the addresses that this agent joins (retry_join). Or correct its setting datacenter and empty its data directory, which belongs to the former one. Then restart it.',
+  },
+  'wrong-segment': {
+    text: 'is in another network segment than this agent',
+    cure: "Correct the setting segment of this agent, or join the servers at the segment's port (retry_join), and restart it. The servers must list the segment (segments).",
+  },
+  'wrong-pool': {
+    text: 'is the port of another gossip pool',
+    cure: 'Name the LAN port (ports.serf_lan) in retry_join, and the WAN port (ports.serf_wan) of a server in retry_join_wan. Then restart the agent.',
+  },
+  'other-cluster': {
+    text: 'belongs to another cluster with the same datacenter name',
+    cure: ONE_CLUSTER as string,
+  },
+  'node-id-taken': {
+    text: 'knows another running machine with the node ID of this agent',
+    cure: 'If this machine is a copy, stop its agent, empty its data directory, and start it with a node_name and node_id of its own. A machine that was only renamed or moved gets in by itself.',
+  },
+  'address-lost': {
+    text: 'announces an address that its machine does not have any more',
+    cure: NEW_ADDRESS as string,
   },
   'address-elsewhere': {
     text: 'announces an address at which another server answers',
@@ -129,7 +151,7 @@ export const linkCauses = {
   },
   'no-answer': {
     text: 'does not answer: it may be down, or packets may be lost on the way',
-    cure: 'Check whether its machine runs, and whether routes and firewalls let TCP pass to its port. If small requests pass, the link may drop large packets: compare the MTU along the way.',
+    cure: 'Check whether its machine runs and still has that address, and whether routes and firewalls let TCP pass to its port. If small requests pass, the link may drop large packets: compare the MTU along the way.',
   },
   'one-way': {
     text: 'is reached from here, but cannot connect back',
@@ -141,7 +163,7 @@ export const linkCauses = {
   },
   interrupted: {
     text: 'ends the connection before it is usable',
-    cure: 'Look for the reason in its log, and check proxies and firewalls between the two sides.',
+    cure: 'Look for the reason in its log, and in that of any proxy between the two sides.',
   },
   overloaded: {
     text: 'accepts connections, but its answers do not arrive in time',
@@ -155,4 +177,14 @@ export const linkCauses = {
     text: 'is behind a datacenter that does not relay calls from here',
     cure: 'Connect the two datacenters by a network area, or let the datacenter between them relay calls: run konsul operator area update -peer-datacenter=FROM -relay-to=LIST in that datacenter. The list replaces the old one, so keep the names that it has.',
   },
+  unexplained: {
+    text: 'fails for a reason that Konsul does not know',
+    cure: 'None is known. The evidence has the error, and the logs of both sides may tell more.',
+  },
 } as const;
+
+export type LinkCause = keyof typeof linkCauses;
+
+export function isLinkCause(name: string): name is LinkCause {
+  return Object.hasOwn(linkCauses, name);
+}

@@ -102,6 +102,22 @@ const stateCauses = {
     text: 'has a service-resolver that leads DNS or the service mesh to no working instance',
     cure: 'Start the instances that the entry leads to, or correct the entry (konsul config write FILE), or delete it (konsul config delete -kind=service-resolver -name=SERVICE).',
   },
+  'route-empty': {
+    text: 'has a service-router or service-splitter that sends calls through the service mesh to no working instance',
+    cure: 'Start the instances that the entry leads to, with their proxies, or correct the entry (konsul config write FILE).',
+  },
+  'check-misdirected': {
+    text: "has only checks that probe another instance's host, so its own failure would go unnoticed",
+    cure: 'Register it again with a check of its own address.',
+  },
+  'address-copied': {
+    text: 'is registered with the address and the port of an instance on another node, so it gets no calls',
+    cure: 'Register it again with its own address, or with none: that of the node is then used.',
+  },
+  'query-token-unknown': {
+    text: 'is a prepared query whose token was deleted or has expired, so it finds nothing',
+    cure: "Write the query again (PUT /v1/query/ID) with a token that may read its service and the nodes, or with none: the caller's token then counts.",
+  },
   'address-loopback': {
     text: 'is registered with a loopback address, which leads other machines to themselves',
     cure: 'Register an address that callers reach, or none: that of the node is then used.',

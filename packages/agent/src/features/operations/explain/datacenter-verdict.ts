@@ -113,6 +113,11 @@ function withLeader(voters: readonly Server[], standbys: readonly Server[]): Ver
     const detail = `There is one ${standbys.length === 0 ? 'server' : 'voter'}. If it fails, nothing can be written.`;
     return verdict(isWhole ? 'passing' : 'warning', title, detail, steps);
   }
+  if (healthyAmong(voters) < majorityOf(voters)) {
+    // The leader steps down if they are lost, but gossip alone may be wrong about them.
+    const detail = `A leader is still known, but only ${quorumText(voters)}.`;
+    return verdict('warning', 'Writes may have stopped', detail, steps);
+  }
   const spare = spareAmong(voters);
   if (spare === 0) {
     return verdict(

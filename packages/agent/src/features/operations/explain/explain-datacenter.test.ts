@@ -46,6 +46,7 @@ describe('the causes of findings about a datacenter', () => {
     });
     expect(causesOf(back('no-answer'))).toEqual([true, 'one-way s1.dc2']);
     expect(causesOf(back('from a newer release'))).toEqual([true, 'one-way s1.dc2']);
+    expect(causesOf(back('interrupted'))).toEqual([true, 'unexplained s1.dc2']);
     expect(causesOf(back('certificate-foreign'))).toEqual([true, 'certificate-refused s1.dc2']);
   });
 

@@ -2,6 +2,7 @@ import { type Cause, type CauseName, sortCauses } from './causes.js';
 import { datacenterVerdict, groupCauses, type RaftGroup } from './datacenter-verdict.js';
 import { blameGateways, isOfGateway } from './explain-gateways.js';
 import type { DatacenterFindings, ServerFinding } from './findings.js';
+import type { SentCause } from './messages.js';
 import type { Verdict } from './verdict.js';
 
 /**
@@ -23,6 +24,9 @@ const BACKWARDS: Readonly<Record<string, CauseName | undefined>> = {
   'certificate-name': 'certificate-refused',
   'tls-one-sided': 'tls-one-sided',
   version: 'version',
+  // Neither tells anything about the way between the two.
+  interrupted: 'unexplained',
+  unexplained: 'unexplained',
 };
 
 /** Whether a datacenter answers and accepts writes, and everything that is wrong with it. */
@@ -34,6 +38,8 @@ export interface Diagnosis {
   /** The things that could not be examined. */
   readonly unchecked?: readonly string[];
   readonly otherPort?: string | undefined;
+  /** Findings that can be intended, and so are no faults. */
+  readonly notes?: readonly SentCause[];
 }
 
 /**

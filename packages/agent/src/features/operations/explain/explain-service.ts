@@ -1,7 +1,8 @@
+import { AGENT_SERVICES } from '../../../config/agent-services.js';
 import type { AclPermissions } from '../../../request/access-rule.js';
-import { foldCase, tableKey } from '../../../store/byte-string.js';
+import { foldCase } from '../../../store/byte-string.js';
 import { allOf } from '../../../store/filtered.js';
-import { type State, treeOf } from '../../../store/state.js';
+import type { State } from '../../../store/state.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
 import { isVisibleInstance } from '../../data/catalog/instance-query.js';
 import { CONNECT_PROXY } from '../../data/catalog/mesh.js';
@@ -10,15 +11,26 @@ import type { FailoverTarget, HealthCheck, NodeService } from '../../data/catalo
 import { SERF_CHECK_ID } from '../../data/catalog/reserved-names.js';
 import { type ServiceHealth, worstOf } from '../../data/catalog/service-health.js';
 import { instancesOfService, withChecks } from '../../data/catalog/services.js';
-import { serviceTable } from '../../data/catalog/table.js';
 import type { Cause } from './causes.js';
 import { checkCauses } from './check-causes.js';
+import { compareRegistrations } from './compare-registrations.js';
+import { deadRoutes } from './dead-routes.js';
 import type { Diagnosis } from './explain-datacenter.js';
 import { hasSeveralMachines, loopbackInstances } from './loopback-instances.js';
-import { nearestName } from './nearest-name.js';
 import { otherPortText } from './other-port.js';
-import { placeText, type Resolution, resolutionOf, withRefusing } from './resolution.js';
-import { type HealthCounts, serviceVerdict, withUnreachable } from './service-verdict.js';
+import {
+  missingNameText,
+  placeText,
+  type Resolution,
+  resolutionOf,
+  withRefusing,
+} from './resolution.js';
+import {
+  type HealthCounts,
+  serviceVerdict,
+  withDeadRoutes,
+  withUnreachable,
+} from './service-verdict.js';
 import type { Verdict } from './verdict.js';
 
 /** The most instances that are described. */
@@ -79,7 +91,11 @@ export function explainService(
     onLoopback.length,
     refusingCount(service),
   );
-  const verdict = serviceVerdict(counts.instances, counts.mesh, resolution);
+  const routes = resultOf(deadRoutes(state, service, may));
+  const judged = serviceVerdict(counts.instances, counts.mesh, resolution);
+  const verdict =
+    routes.causes.length > 0 && inMesh.length > 0 ? withDeadRoutes(judged, routes.isAll) : judged;
+  const mismatches = compareRegistrations(instances, inMesh);
   const ill = instances.filter(isIll);
   const illProxies = inMesh.filter((one) => one.service.kind === CONNECT_PROXY && isIll(one));
   return {
@@ -90,11 +106,15 @@ export function explainService(
     failover: instances.find((one) => one.service.failover !== undefined)?.service.failover ?? [],
     isAllCritical: !isAnyHidden && instances.every(({ checks }) => worstOf(checks) === 'critical'),
     isWorking: verdict.status !== 'critical',
-    unchecked: uncheckedOf(service, instances, inMesh),
+    unchecked: [...uncheckedOf(service, instances, inMesh), ...routes.unchecked],
+    // Nobody calls the services by which servers show their own state.
+    notes: AGENT_SERVICES.includes(service) ? [] : mismatches.notes,
     otherPort:
       inMesh.length > 0 ? undefined : otherPortText(instances.filter((one) => !isIll(one))),
     causes: [
       ...resolverCauses(state, service, resolution, may),
+      ...routes.causes,
+      ...mismatches.causes,
       ...onLoopback.slice(0, SHOWN_COUNT_MAX).map(loopbackCause),
       ...ill.slice(0, SHOWN_COUNT_MAX).flatMap(causesOf),
       ...illProxies.slice(0, SHOWN_COUNT_MAX).flatMap((proxy) => causesOfProxy(proxy, ill)),
@@ -129,17 +149,8 @@ function resolverCauses(
     return [{ cause: 'resolver-empty', subject: service, evidence }];
   }
   if (resolution?.outcome !== 'empty') return [];
-  const { service: target } = resolution;
-  const evidence = [`it sends callers to ${placeText(resolution)}`];
-  const isUnknown =
-    target !== '' &&
-    may({ resource: 'service', name: target, access: 'read' }) &&
-    treeOf(state, serviceTable, 'service').count(tableKey(target)) === 0;
-  if (isUnknown) {
-    const similar = nearestName(state, target, [], may);
-    const hint = similar === '' || similar === service ? '' : `; did you mean ${similar}?`;
-    evidence.push(`no service has the name ${target}${hint}`);
-  }
+  const missing = missingNameText(state, resolution.service, service, may);
+  const evidence = [`it sends callers to ${placeText(resolution)}`, ...(missing ? [missing] : [])];
   return [{ cause: 'resolver-empty', subject: service, evidence }];
 }
 

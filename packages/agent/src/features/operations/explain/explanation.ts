@@ -27,6 +27,7 @@ export function explanationOf(
     suggestion: '',
     unchecked: diagnoses.flatMap(({ unchecked = [] }) => unchecked),
     otherPort: diagnoses.find(({ otherPort }) => otherPort !== undefined)?.otherPort,
+    notes: diagnoses.flatMap(({ notes = [] }) => notes),
   };
 }
 
@@ -84,7 +85,7 @@ export function inWords(cause: Cause): SentCause {
 
 /** The explanation as the HTTP API shows it. */
 export function explanationView(explanation: FullExplanation): api.Explanation {
-  const { name, kinds, isWorking, causes, verdicts, suggestion, unchecked } = explanation;
+  const { name, kinds, isWorking, causes, verdicts, suggestion, unchecked, notes } = explanation;
   const shown = verdicts.length > 0 ? verdicts : [plainVerdict(name, kinds[0] ?? '', explanation)];
   return {
     Name: name,
@@ -95,14 +96,13 @@ export function explanationView(explanation: FullExplanation): api.Explanation {
     ...(suggestion === '' ? {} : { Suggestion: suggestion }),
     ...(unchecked.length === 0 ? {} : { Unchecked: unchecked }),
     ...(explanation.sidecars && { Sidecars: explanation.sidecars }),
-    Causes: causes.map(({ cause, subject, text, cure, evidence }) => ({
-      Cause: cause,
-      Subject: subject,
-      Text: text,
-      Cure: cure,
-      Evidence: evidence,
-    })),
+    Causes: causes.map(causeView),
+    ...(notes.length === 0 ? {} : { Notes: notes.map(causeView) }),
   };
+}
+
+function causeView({ cause, subject, text, cure, evidence }: SentCause): api.ExplanationCause {
+  return { Cause: cause, Subject: subject, Text: text, Cure: cure, Evidence: evidence };
 }
 
 /** The words of a verdict count only if they agree with the outcome of all that has the name. */

@@ -5,6 +5,8 @@ export interface LinkFailure {
   readonly cause: CauseName;
   /** The text of the error. */
   readonly detail: string;
+  /** Whether the server has closed the connection in place of an answer to the hello. */
+  readonly isClosedAfterHello?: boolean;
 }
 
 /** The state that a server reports about itself. */

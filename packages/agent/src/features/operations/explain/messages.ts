@@ -89,6 +89,8 @@ export interface Explanation {
   readonly unchecked: readonly string[];
   /** A port that no check probes, in the same form. It counts as unchecked unless it is dialled. */
   readonly otherPort?: string | undefined;
+  /** Findings that can be intended. Servers of earlier releases send none. */
+  readonly notes: readonly SentCause[];
 }
 
 /** Codec of {@link Verdict}. */
@@ -101,23 +103,23 @@ export const verdictCodec: Codec<Verdict> = messageCodec<Verdict>({
   state: maybe(text(6)),
 });
 
+const causeCodec: Codec<SentCause> = messageCodec<SentCause>({
+  cause: text(1),
+  subject: text(2),
+  text: text(3),
+  cure: text(4),
+  evidence: texts(5),
+});
+
 /** Codec of {@link Explanation}. */
 export const explanationCodec: Codec<Explanation> = messageCodec<Explanation>({
   name: text(1),
   kinds: texts(2),
   isWorking: flag(3),
-  causes: many(
-    4,
-    messageCodec<SentCause>({
-      cause: text(1),
-      subject: text(2),
-      text: text(3),
-      cure: text(4),
-      evidence: texts(5),
-    }),
-  ),
+  causes: many(4, causeCodec),
   verdicts: many(5, verdictCodec),
   suggestion: text(6),
   unchecked: texts(7),
   otherPort: maybe(text(8)),
+  notes: many(9, causeCodec),
 });

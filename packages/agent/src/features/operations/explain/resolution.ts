@@ -1,5 +1,6 @@
 import { type ResolverEntry, resolveTargets, type Target } from '@konsul/mesh/core';
-import { foldCase } from '../../../store/byte-string.js';
+import type { AclPermissions } from '../../../request/access-rule.js';
+import { foldCase, tableKey } from '../../../store/byte-string.js';
 import { filteredOut } from '../../../store/filtered.js';
 import { type State, treeOf } from '../../../store/state.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
@@ -8,11 +9,12 @@ import { isLoopback } from '../../data/catalog/loopback.js';
 import { meshInstancesOf } from '../../data/catalog/mesh-instances.js';
 import { worstOf } from '../../data/catalog/service-health.js';
 import { instancesOfService, withChecks } from '../../data/catalog/services.js';
-import { nodeTable } from '../../data/catalog/table.js';
+import { nodeTable, serviceTable } from '../../data/catalog/table.js';
 import { canonicalContent } from '../../mesh/config-entries/read-entry.js';
 import { type SubsetRule, subsetRule } from '../../mesh/config-entries/subset-rule.js';
 import { configTable, entryKey } from '../../mesh/config-entries/table.js';
 import { hasSeveralMachines, isInMesh } from './loopback-instances.js';
+import { nearestName } from './nearest-name.js';
 
 const KIND = 'service-resolver';
 /** Bounds the work for a large target. */
@@ -59,7 +61,7 @@ export function* resolutionOf(
     const { workingCount } = counted;
     if (isOwn(target) && (workingCount > 0 || target.subset === '')) return undefined;
     if (workingCount === 0) return resolved('empty', target);
-    const lacksProxy = isInMesh(state, service) && !(yield* mayHaveProxy(state, targets));
+    const lacksProxy = isInMesh(state, service) && !(yield* mayServe(state, targets, true));
     return { ...resolved('found', target), workingCount, lacksProxy };
   }
   const [first] = targets;
@@ -68,10 +70,10 @@ export function* resolutionOf(
 }
 
 /** The targets of a service in the order in which they are tried. Local ones name no datacenter. */
-export function targetsOf(state: State, service: string): readonly Target[] {
+export function targetsOf(state: State, service: string, subset = ''): readonly Target[] {
   const [node] = treeOf(state, nodeTable).entries();
   const own = node?.value.datacenter.toLowerCase();
-  const wanted = { service, subset: '', datacenter: '' };
+  const wanted = { service, subset, datacenter: '' };
   return resolveTargets(wanted, (name) => resolverOf(state, name)).map((target) => {
     const datacenter = target.datacenter.toLowerCase();
     return { ...target, datacenter: datacenter === own ? '' : datacenter };
@@ -96,6 +98,23 @@ export function placeText({ service, subset, datacenter }: Resolution): string {
   return datacenter === '' ? named : `${named} in ${datacenter}`;
 }
 
+/** Says that no service has the name to which an entry of `service` leads; undefined if one has. */
+export function missingNameText(
+  state: State,
+  target: string,
+  service: string,
+  may: AclPermissions,
+): string | undefined {
+  const isUnknown =
+    target !== '' &&
+    may({ resource: 'service', name: target, access: 'read' }) &&
+    treeOf(state, serviceTable, 'service').count(tableKey(target)) === 0;
+  if (!isUnknown) return undefined;
+  const similar = nearestName(state, target, [], may);
+  const hint = similar === '' || similar === service ? '' : `; did you mean ${similar}?`;
+  return `no service has the name ${target}${hint}`;
+}
+
 function resolved(
   outcome: string,
   { service, subset, datacenter }: Omit<Target, 'filter'>,
@@ -108,14 +127,22 @@ function resolverOf(state: State, service: string): ResolverEntry | undefined {
   return entry && (canonicalContent(KIND, entry.content) as ResolverEntry);
 }
 
-/** The mesh fails over on its own, so its callers may get another target than those of DNS. */
-function* mayHaveProxy(
+/**
+ * False if none of the targets has a working instance, or a working proxy if one is needed. The mesh
+ * fails over on its own, so its callers may get another target than those of DNS.
+ */
+export function* mayServe(
   state: State,
   targets: readonly Target[],
+  needsProxy: boolean,
 ): Generator<typeof filteredOut, boolean> {
   for (const target of targets) {
     if (target.datacenter !== '') return true;
-    const counted = yield* countWorking(state, target, meshInstancesOf);
+    const counted = yield* countWorking(
+      state,
+      target,
+      needsProxy ? meshInstancesOf : instancesOfService,
+    );
     if (counted === undefined || counted.isAnyHealthy) return counted?.workingCount !== 0;
   }
   return false;

@@ -14,7 +14,7 @@ import { failedNodesOf } from './agent/failed-nodes.js';
 import { followLookup, type Lookup } from './agent/follow-lookup.js';
 import { explainByLookup } from './agent/foreign-lookup.js';
 import type { ExplainContext, Inquiry } from './agent/inquiry.js';
-import { dnsNameOfQuery } from './agent/named-query.js';
+import { dnsNameOfQuery, explainRefusedQuery } from './agent/named-query.js';
 import { refusedEnrolment } from './agent/own-enrolment.js';
 import { compareOwnInstances } from './agent/own-instances.js';
 import { sidecarEvidence } from './agent/sidecar-evidence.js';
@@ -103,6 +103,8 @@ async function explain(
   if (isUnregistered) return withEvidence(explanationOf(name, ['service'], []), evidence);
   const query = isUnknown && dnsName === undefined ? await dnsNameOfQuery(asked) : undefined;
   if (query !== undefined) return await explain(context, request, query, deadlineAtMs);
+  const ofQuery = isUnknown && dnsName ? await explainRefusedQuery(asked, dnsName) : undefined;
+  if (ofQuery !== undefined) return ofQuery;
   if (isUnknown) evidence.push(await refusedReload(inquiry));
   // A name that leads to the other datacenters is already the cure of `service-elsewhere`.
   const causes = explanation.causes.filter(

@@ -76,6 +76,16 @@ export function withoutHttp({ title }: Verdict, reason: string): Verdict {
   return { ...verdict('warning', 'Callers get no address by HTTP', `${title}.`, reason), state };
 }
 
+/** The verdict on a service in the mesh whose router or splitter sends some or all calls nowhere. */
+export function withDeadRoutes(given: Verdict, isAll: boolean): Verdict {
+  if (given.status === 'critical') return given;
+  const reason = 'Its router or splitter sends them to no working proxy.';
+  const details = [reason, `${given.title}.`, given.detail];
+  if (isAll) return withoutMesh(...details);
+  const state = 'works, but some calls through the service mesh fail';
+  return { ...verdict('warning', 'Some calls through the service mesh fail', ...details), state };
+}
+
 /** The verdict on a service whose `failover` block has taken effect. */
 export function failedOver({ title }: Verdict, datacenter: string): Verdict {
   return verdict('warning', `Calls fail over to ${datacenter}`, `${title}.`);

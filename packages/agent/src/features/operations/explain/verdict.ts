@@ -26,10 +26,14 @@ export interface VerdictStep {
 export interface Outcome {
   readonly isWorking: boolean;
   readonly causes: readonly { readonly cause: string }[];
+  /** Findings that can be intended. */
+  readonly notes?: readonly unknown[];
 }
 
 /** Says whether something works, in words that follow its name. */
-export function stateOf({ isWorking, causes }: Outcome): string {
+export function stateOf({ isWorking, causes, notes = [] }: Outcome): string {
+  if (isWorking && causes.length === 0 && notes.length > 0)
+    return 'works, if it is registered as intended';
   if (isWorking && causes.some(isOutOfDate)) return 'works, as far as the catalogue knows';
   if (isWorking) return causes.length === 0 ? 'works, and no fault was found' : 'works';
   return causes.some(isHiding) ? 'cannot be judged with this token' : 'does not work';

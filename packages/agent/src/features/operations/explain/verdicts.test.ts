@@ -46,6 +46,15 @@ test('after the loss of one of three, none may fail, and the verdict names the l
   });
 });
 
+test('a leader without a healthy majority is not said to take writes', () => {
+  expect(datacenterVerdict(true, groupOf('aB'))).toMatchObject({
+    status: 'warning',
+    title: 'Writes may have stopped',
+    detail: 'A leader is still known, but only 1 of 2 servers are healthy, and 2 are needed.',
+    steps: [{ text: 'Start b again.' }],
+  });
+});
+
 test('without a majority nothing can be written, and the verdict says what to do', () => {
   expect(datacenterVerdict(false, groupOf('aCB'))).toMatchObject({
     status: 'critical',
@@ -149,6 +158,7 @@ test('the answer of a server that sends no verdict still has one', () => {
     verdicts: [],
     suggestion: '',
     unchecked: [],
+    notes: [],
   };
   expect(explanationView(old).Verdicts).toMatchObject([
     { Kind: 'service', Status: 'critical', Title: 'web does not work' },

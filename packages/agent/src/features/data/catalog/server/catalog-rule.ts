@@ -1,3 +1,4 @@
+import { ADDRESS_LOST_TAG } from '../../../../cluster/gossip/agent-tags.js';
 import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import { tableKey } from '../../../../store/byte-string.js';
@@ -42,6 +43,8 @@ export function catalogActionFor(
   switch (member.status) {
     case 'alive':
     case 'leaving': {
+      // Such a member refutes its failure again and again, although nobody reaches it.
+      if (ADDRESS_LOST_TAG in member.tags && current?.serfStatus === 'critical') return undefined;
       const serverPort = decodeServerTags(member.tags)?.rpcPort;
       const isInSync =
         current !== undefined &&

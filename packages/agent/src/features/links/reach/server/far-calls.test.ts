@@ -57,7 +57,9 @@ const known: Relays = {
   isStopped: () => isStopped,
   wasRelayed: () => false,
   failuresOf: (datacenter) =>
-    datacenter === 'hub2' ? [{ server: 's1.hub2', reason: 'connection refused' }] : [],
+    datacenter === 'hub2'
+      ? [{ server: 's1.hub2', reason: 'connection refused', linkCause: 'refused' }]
+      : [],
   onChanged(listener) {
     notifyNews = listener;
     return () => undefined;
@@ -161,6 +163,13 @@ describe('a call to another datacenter', () => {
         },
       ],
     });
+  });
+
+  test('names the cause in a code only to the datacenter for which it is relayed', async () => {
+    relays = ['hub2'];
+    failures.set('hub2', allSilent);
+    expect(await send(callOf(kvGet, ['hub']))).toMatchObject({ linkCause: 'refused' });
+    expect(await send(callOf(kvGet))).toMatchObject({ linkCause: undefined });
   });
 
   test('waits unsent if the datacenter was there a moment ago', async () => {

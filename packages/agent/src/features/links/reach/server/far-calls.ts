@@ -9,6 +9,7 @@ import { RequestError } from '../../../../request/request-error.js';
 import { RetryNews } from '../../../../request/retry-news.js';
 import type { RouteFailure, RouteFailureType } from '../../../../request/route-failure.js';
 import { ROUTE_WAIT_MS_MAX } from '../../areas/server/first-joins.js';
+import { causeOfFailure } from '../cause-of-failure.js';
 import type { FarCallMetrics } from './far-call-metrics.js';
 import type { Relay, Relays } from './relays.js';
 
@@ -122,7 +123,11 @@ export class FarCalls {
     // Only the datacenter where the call began may use `NO_PATH_TO_DATACENTER`. If a relay returned
     // that code, the sender would take it for a refusal to relay.
     const hasNoLink = isFirst && found[0]?.failure.type === 'no-link';
-    return noRoute(found, hasNoLink && !relays.wasRelayed(datacenter), advice);
+    const error = noRoute(found, hasNoLink && !relays.wasRelayed(datacenter), advice);
+    // An unknown outcome of a write reaches the caller as it is, so it keeps its reason.
+    if (isFirst || error.code === 'UNKNOWN_OUTCOME') return error;
+    const linkCause = causeOfFailure(error);
+    return new RequestError(error.code, error.detail, { cause: error, linkCause });
   }
 
   /** @returns the answer, or all routes that failed. Rejects if the call must not be retried. */
@@ -150,13 +155,16 @@ export class FarCalls {
 
   #failureOf(error: unknown, datacenter: string): RouteFailure {
     const type = routeFailureTypeOf(error);
-    if (!isRouterError(error)) return { type, datacenter, reason: fromRpcError(error).detail };
+    if (!isRouterError(error)) {
+      const linkCause = causeOfFailure(error);
+      return { type, datacenter, reason: fromRpcError(error).detail, linkCause };
+    }
     if (type === 'no-link')
       return { type, datacenter, reason: `No path to datacenter "${datacenter}"` };
     // The router's error only says that no server is reachable. Add the failures of the individual
     // servers, which say why.
-    const causes = this.#options.relays
-      .failuresOf(datacenter)
+    const lasting = this.#options.relays.failuresOf(datacenter);
+    const causes = lasting
       .slice(0, NAMED_SERVER_COUNT_MAX)
       .map(({ server = datacenter, reason }) => `${server}: ${reason}`);
     const text = `Remote DC has no server currently reachable: "${datacenter}"`;
@@ -164,6 +172,7 @@ export class FarCalls {
       type,
       datacenter,
       reason: causes.length === 0 ? text : `${text} (${causes.join('; ')})`,
+      linkCause: lasting.find(({ linkCause }) => linkCause !== 'unexplained')?.linkCause,
     };
   }
 }

@@ -9,6 +9,7 @@ import type { AgentContext } from '../../../../cluster/agent-context.js';
 import { WAN_AREA_ID } from '../../../../cluster/gossip/pools.js';
 import { isCertificateRefused } from '../../../../request/call-outcome.js';
 import type { RouteFailure } from '../../../../request/route-failure.js';
+import { causeOfCodes } from '../cause-of-failure.js';
 import type { Relay, RelayRefusal, Relays } from './relays.js';
 
 export interface ReachParts {
@@ -144,9 +145,10 @@ export class AgentReach implements Relays {
   failuresOf(datacenter: string): readonly RouteFailure[] {
     const { clock } = this.#parts.context;
     const wallOffsetMs = clock.wallMs() - clock.nowMs();
-    return this.#reach.failuresOf(datacenter).map(({ sinceMs, ...failure }) => ({
+    return this.#reach.failuresOf(datacenter).map(({ sinceMs, codes = [], ...failure }) => ({
       ...failure,
       datacenter,
+      linkCause: causeOfCodes(codes),
       sinceMs: Math.round(sinceMs + wallOffsetMs),
     }));
   }

@@ -23,7 +23,8 @@ export function relayFilter(own: string, relays: Relays): InboundFilter {
       const refused = refuseRelay(own, options, mayRelay);
       if (refused !== undefined) {
         relays.noteCall(refused.refusal);
-        throw new RequestError('NO_PATH_TO_DATACENTER', refused.reason);
+        const linkCause = refused.refusal === 'denied' ? 'relay-denied' : undefined;
+        throw new RequestError('NO_PATH_TO_DATACENTER', refused.reason, { linkCause });
       }
       const { datacenter, route = [] } = options;
       if (route.length > 0 && datacenter !== '' && datacenter !== own) relays.noteCall('passed');

@@ -42,7 +42,7 @@ export interface Relays {
   /** Whether this server is stopping, and so gets no new routes. */
   isStopped(): boolean;
   /** Why servers of a linked datacenter cannot be called. */
-  failuresOf(datacenter: string): readonly Pick<RouteFailure, 'server' | 'reason'>[];
+  failuresOf(datacenter: string): readonly Pick<RouteFailure, 'server' | 'reason' | 'linkCause'>[];
   /**
    * Calls back when the route to a datacenter changes.
    * @returns a function that removes the listener.

@@ -1,4 +1,7 @@
-import { queryExplain } from '../../../data/queries/endpoints.js';
+import { hasReason } from '../../../../request/request-error.js';
+import { queryExecute, queryExplain } from '../../../data/queries/endpoints.js';
+import { explanationOf } from '../explanation.js';
+import type { Explanation } from '../messages.js';
 import { gather, type Inquiry } from './inquiry.js';
 
 /**
@@ -17,4 +20,33 @@ export async function dnsNameOfQuery(inquiry: Inquiry): Promise<string | undefin
   });
   const place = datacenter === config.datacenter ? '' : `${datacenter}.`;
   return isQuery ? `${name}.query.${place}${config.domain}` : undefined;
+}
+
+/**
+ * Explains the DNS name of a prepared query that does not run because of its own token. Returns
+ * undefined for every other name. The servers must have accepted the caller's token.
+ */
+export async function explainRefusedQuery(
+  inquiry: Inquiry,
+  dnsName: string,
+): Promise<Explanation | undefined> {
+  const { config, requester } = inquiry.context;
+  const idOrName = /^(.+)\.query\./i.exec(dnsName)?.[1];
+  if (idOrName === undefined) return undefined;
+  const evidence: string[] = [];
+  await gather(inquiry, 'the prepared query', async (options) => {
+    const asked = { idOrName, segment: config.segment };
+    const { query } = (await requester.read(queryExplain, asked, options)).value;
+    if (query === undefined || query.token === '') return {};
+    const from = { node: config.nodeName, datacenter: config.datacenter, clientAddress: '' };
+    const how = { near: '', limit: 1, isOfMesh: false, consistency: 'default', maxStaleMs: 0 };
+    await requester.serve(queryExecute, { ...asked, ...from, ...how }, options).catch((error) => {
+      if (!hasReason(error, 'UNKNOWN_TOKEN')) throw error;
+      evidence.push(`the servers do not know the token of the query ${query.id}`);
+    });
+    return {};
+  });
+  if (evidence.length === 0) return undefined;
+  const causes = [{ cause: 'query-token-unknown', subject: idOrName, evidence }] as const;
+  return explanationOf(idOrName, ['service'], [{ isWorking: false, causes }]);
 }

@@ -1,5 +1,5 @@
 import type { RouteFailure } from '../../../../request/route-failure.js';
-import { causeTable } from '../causes.js';
+import { causeTable, isCauseName } from '../causes.js';
 import { linkFailure } from './link-cause.js';
 
 /**
@@ -14,8 +14,8 @@ export function adviceFor(
   lasting: readonly RouteFailure[],
 ): string {
   const [last] = lasting;
-  const { cause } = linkFailure(last === undefined ? error : last.reason);
+  const cause = last === undefined ? linkFailure(error).cause : (last.linkCause ?? '');
   const more = `"konsul explain ${datacenter}" tells more`;
-  if (cause === 'interrupted') return more;
+  if (!isCauseName(cause) || cause === 'interrupted' || cause === 'unexplained') return more;
   return `${cause}: ${causeTable[cause].cure} ${more}`;
 }

@@ -1,4 +1,5 @@
 import { timeoutSignal } from '@konsul/runtime';
+import { ADDRESS_LOST_TAG } from '../../../../cluster/gossip/agent-tags.js';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { GLOBAL_DATA_SERVICE } from '../../../../config/agent-services.js';
@@ -25,7 +26,7 @@ import { downLinkCauses, unboundTenantCauses } from './area-causes.js';
 import { askAboutFailover } from './failover-inquiry.js';
 import { joinCauses } from './join-inquiry.js';
 import { leftServers, serverlessCauses } from './left-servers.js';
-import { linkFailure } from './link-cause.js';
+import { linkFailure, lostAddress } from './link-cause.js';
 import { NodeInquiry } from './node-inquiry.js';
 import type { JoinTarget, Prober } from './prober.js';
 import { RelayInquiry } from './relay-inquiry.js';
@@ -286,16 +287,20 @@ export class Explainer {
   }
 
   /**
-   * Sets `hasReportedFullDisk` in the finding about an unresponsive server if that server has announced
-   * a full disk by gossip.
+   * Adds to the finding about an unresponsive server what it has announced by gossip: a full disk, or
+   * the loss of its address.
    */
   #withWords(finding: ServerFinding): ServerFinding {
     const { lan, widePools } = this.#server;
     const members = [lan, ...widePools()].flatMap((pool) => pool.member(finding.name) ?? []);
+    if (finding.condition !== undefined) return finding;
     const isFull = members.some(({ tags }) => tags[DISK_TAG] === DISK_IS_FULL);
-    return isFull && finding.condition === undefined
-      ? { ...finding, hasReportedFullDisk: true }
-      : finding;
+    const moved = members.find(({ tags }) => ADDRESS_LOST_TAG in tags);
+    return {
+      ...finding,
+      ...(isFull && { hasReportedFullDisk: true }),
+      ...(moved && { failure: lostAddress(moved.endpoint.host) }),
+    };
   }
 
   /**

@@ -1,4 +1,5 @@
 import type { RouterServer } from '@konsul/federation-router';
+import { ADDRESS_LOST_TAG } from '../../../../cluster/gossip/agent-tags.js';
 import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
@@ -15,6 +16,7 @@ import { machineServer } from '../../machines/server/machine-server.js';
 import { causesOfServer, type Diagnosis } from '../explain-datacenter.js';
 import { explainNode, nodeVerdict } from '../explain-node.js';
 import { leftServers } from './left-servers.js';
+import { lostAddress } from './link-cause.js';
 import type { Prober } from './prober.js';
 import { DISK_IS_FULL, DISK_TAG } from './self-watch.js';
 
@@ -80,6 +82,7 @@ export class NodeInquiry {
    */
   #touch({ endpoint, status, tags }: PoolMember): ReturnType<Prober['touch']> {
     if (status === 'left') return Promise.resolve(undefined);
+    if (ADDRESS_LOST_TAG in tags) return Promise.resolve(lostAddress(endpoint.host));
     const port = decodeServerTags(tags)?.rpcPort ?? endpoint.port;
     return this.#prober.touch({ host: endpoint.host, port });
   }

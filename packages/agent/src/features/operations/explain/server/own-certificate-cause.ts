@@ -20,7 +20,7 @@ export function withOwnCertificate(
   nowMs: number,
 ): LinkFailure {
   const { cause, detail } = failure;
-  const isClosed = cause === 'interrupted' && /hello/.test(detail);
+  const isClosed = cause === 'interrupted' && failure.isClosedAfterHello === true;
   if (!isClosed && cause !== 'certificate-refused' && cause !== 'own-certificate-expired')
     return failure;
   const refusal = isClosed ? 'certificate-refused' : cause;

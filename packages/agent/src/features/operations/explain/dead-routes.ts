@@ -1,0 +1,74 @@
+import { type Destination, isForeign, type SplitterEntry, splitsOf } from '@konsul/mesh/core';
+import type { AclPermissions } from '../../../request/access-rule.js';
+import { foldCase } from '../../../store/byte-string.js';
+import type { filteredOut } from '../../../store/filtered.js';
+import { type State, treeOf } from '../../../store/state.js';
+import { canonicalContent } from '../../mesh/config-entries/read-entry.js';
+import { configTable, entryKey } from '../../mesh/config-entries/table.js';
+import type { Cause } from './causes.js';
+import { isInMesh } from './loopback-instances.js';
+import { mayServe, missingNameText, targetsOf } from './resolution.js';
+
+/** The most destinations that are followed for one service. */
+const FOLLOWED_COUNT_MAX = 32;
+
+interface RouterEntry {
+  readonly Routes?: readonly { readonly Destination?: Destination | null }[] | null;
+}
+
+/** The places to which a service's router and splitter send calls, and where none is served. */
+export interface DeadRoutes {
+  readonly causes: readonly Cause[];
+  readonly unchecked: readonly string[];
+  /** Whether every call goes to such a place. */
+  readonly isAll: boolean;
+}
+
+/** Follows the `service-router` and the `service-splitter` of a service, as proxies do. */
+export function* deadRoutes(
+  state: State,
+  service: string,
+  may: AclPermissions,
+): Generator<typeof filteredOut, DeadRoutes> {
+  const splitterOf = (name: string) => entryOf<SplitterEntry>(state, 'service-splitter', name);
+  const routes = entryOf<RouterEntry>(state, 'service-router', service)?.Routes ?? [];
+  const all = [...routes.map((route) => route.Destination ?? {}), undefined].flatMap((to) => {
+    const whole = { service: to?.Service || service, subset: to?.ServiceSubset ?? '' };
+    const splits =
+      to && isForeign(to) ? [{ ...whole, share: 1, isForeign: true }] : splitsOf(whole, splitterOf);
+    return splits.map((split) => ({ ...split, isRouted: to !== undefined }));
+  });
+  const evidence: string[] = [];
+  let unfollowedCount = Math.max(0, all.length - FOLLOWED_COUNT_MAX);
+  for (const split of all.slice(0, FOLLOWED_COUNT_MAX)) {
+    const { service: name, subset, share, isRouted } = split;
+    // The other causes are about the service's own instances and its resolver.
+    if (!split.isForeign && subset === '' && foldCase(name) === foldCase(service)) continue;
+    if (!may({ resource: 'service', name, access: 'read' })) {
+      unfollowedCount += 1;
+      continue;
+    }
+    const needsProxy = isInMesh(state, service);
+    if (!split.isForeign && (yield* mayServe(state, targetsOf(state, name, subset), needsProxy)))
+      continue;
+    const sent = isRouted
+      ? 'its service-router sends calls'
+      : `its service-splitter sends ${Number((100 * share).toFixed(2))} % of the calls`;
+    const why = split.isForeign
+      ? 'it names a peer, namespace or partition that Konsul does not have'
+      : (missingNameText(state, name, service, may) ??
+        `no ${needsProxy ? 'proxy' : 'instance'} works there`);
+    evidence.push(`${sent} to ${subset === '' ? name : `the subset ${subset} of ${name}`}: ${why}`);
+  }
+  const rest = `${unfollowedCount} of the destinations of its router and splitter; ${FOLLOWED_COUNT_MAX} are followed, if the token may read them`;
+  return {
+    causes: evidence.length === 0 ? [] : [{ cause: 'route-empty', subject: service, evidence }],
+    unchecked: unfollowedCount === 0 ? [] : [rest],
+    isAll: evidence.length === all.length,
+  };
+}
+
+function entryOf<Entry>(state: State, kind: string, name: string): Entry | undefined {
+  const entry = treeOf(state, configTable).get(entryKey(kind, name));
+  return entry && (canonicalContent(kind, entry.content) as Entry);
+}

@@ -1,0 +1,24 @@
+import type { SentCause } from './messages.js';
+
+/** Findings that can be intended. They are shown like causes, and change no verdict or exit code. */
+export const noteKinds = {
+  'no-port': {
+    text: 'is registered without a port',
+    cure: 'Unless its callers know the port, register it again with one.',
+  },
+  'proxy-port-differs': {
+    text: 'forwards to another port than its service has registered',
+    cure: 'Unless the service listens there, as it may in a container, register the proxy again with the right local_service_port.',
+  },
+  'address-shared': {
+    text: 'has the address and the port of an instance on another node',
+    cure: 'Unless they share one, as behind a load balancer, register each instance with its own address.',
+  },
+} as const;
+
+export type NoteName = keyof typeof noteKinds;
+
+export function noteOf(cause: NoteName, subject: string, evidence: readonly string[]): SentCause {
+  const { text, cure } = noteKinds[cause];
+  return { cause, subject, text: `${subject} ${text}`, cure, evidence };
+}
