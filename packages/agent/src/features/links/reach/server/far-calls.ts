@@ -9,6 +9,7 @@ import { RequestError } from '../../../../request/request-error.js';
 import { RetryNews } from '../../../../request/retry-news.js';
 import type { RouteFailure, RouteFailureType } from '../../../../request/route-failure.js';
 import { ROUTE_WAIT_MS_MAX } from '../../areas/server/first-joins.js';
+import { causeOfFailure } from '../cause-of-failure.js';
 import type { FarCallMetrics } from './far-call-metrics.js';
 import type { Relay, Relays } from './relays.js';
 
@@ -128,7 +129,11 @@ export class FarCalls {
         : 'DATACENTER_UNREACHABLE';
     // DNS turns the code `NO_PATH_TO_DATACENTER` into NXDOMAIN, which resolvers cache.
     const code = relays.mayExist(datacenter) ? 'DATACENTER_UNREACHABLE' : reason;
-    return noRoute(found, { code, reason }, advice);
+    const error = noRoute(found, { code, reason }, advice);
+    // An unknown outcome of a write reaches the caller as it is, so it keeps its reason.
+    if (isFirst || error.code === 'UNKNOWN_OUTCOME') return error;
+    const linkCause = causeOfFailure(error);
+    return new RequestError(error.code, error.detail, { cause: error, linkCause });
   }
 
   /** @returns the answer, or all routes that failed. Rejects if the call must not be retried. */
@@ -156,13 +161,16 @@ export class FarCalls {
 
   #failureOf(error: unknown, datacenter: string): RouteFailure {
     const type = routeFailureTypeOf(error);
-    if (!isRouterError(error)) return { type, datacenter, reason: fromRpcError(error).detail };
+    if (!isRouterError(error)) {
+      const linkCause = causeOfFailure(error);
+      return { type, datacenter, reason: fromRpcError(error).detail, linkCause };
+    }
     if (type === 'no-link')
       return { type, datacenter, reason: `No path to datacenter "${datacenter}"` };
     // The router's error only says that no server is reachable. Add the failures of the individual
     // servers, which say why.
-    const causes = this.#options.relays
-      .failuresOf(datacenter)
+    const lasting = this.#options.relays.failuresOf(datacenter);
+    const causes = lasting
       .slice(0, NAMED_SERVER_COUNT_MAX)
       .map(({ server = datacenter, reason }) => `${server}: ${reason}`);
     const text = `Remote DC has no server currently reachable: "${datacenter}"`;
@@ -170,6 +178,7 @@ export class FarCalls {
       type,
       datacenter,
       reason: causes.length === 0 ? text : `${text} (${causes.join('; ')})`,
+      linkCause: lasting.find(({ linkCause }) => linkCause !== 'unexplained')?.linkCause,
     };
   }
 }
