@@ -1,4 +1,4 @@
-// The promises of docs/guides/build-a-cluster.md, as checks of ledgers.
+// The guarantees of docs/guides/build-a-cluster.md and replicated-state.md, as checks of ledgers.
 import assert from 'node:assert/strict';
 
 /** A receiver that runs this long after a message must have it, or know of the gap. */

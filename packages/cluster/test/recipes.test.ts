@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { simulatedCluster } from './simulated-cluster.js';
 
 const guide = readFileSync(
-  new URL('../../../docs/guides/build-a-cluster.md', import.meta.url),
+  new URL('../../../docs/guides/replicated-state.md', import.meta.url),
   'utf8',
 );
 const blockUnder = (heading) => /```\w+\n(.*?)```/s.exec(guide.split(`# ${heading}\n`)[1])[1];

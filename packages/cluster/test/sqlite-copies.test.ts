@@ -7,7 +7,7 @@ import { freePort } from '../../../test-support/free-port.js';
 import { silentLogger, sqliteMachine, startCluster } from '../src/index.js';
 import { DRIVERS } from './sqlite-drivers.js';
 
-const GUIDE = new URL('../../../docs/guides/build-a-cluster.md', import.meta.url);
+const GUIDE = new URL('../../../docs/guides/replicated-state.md', import.meta.url);
 const [, RECIPE = ''] =
   /# Migrate the database.*?```js(.*?)```/s.exec(readFileSync(GUIDE, 'utf8')) ?? [];
 const FIRST = RECIPE.replace(/migrations = \[.*?\];/s, 'migrations = [];');
