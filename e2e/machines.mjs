@@ -1,4 +1,5 @@
-// Follows docs/guides/machines.md with three servers, a segment, and twenty more client agents:
+// Follows docs/guides/keys-and-certificates.md with three servers, a segment, and twenty more
+// client agents:
 //   npm run e2e -- machines [--count N] [--only stolen|rebuild]
 // A client's file and token change no other node, a revoked machine is out in the stated time, and
 // machines are rebuilt under their names. Ends with 1 when a check fails.
@@ -123,7 +124,7 @@ async function revoke({ servers, client, serve, refuses, type }, thief, other) {
   const token = tokenOf(thief);
   const sees = async (at) => (await statusOf(at, token, 'GET /v1/agent/services')) === 200;
   assert.ok(await sees(other));
-  const [revocation, replacement] = commandsOf('machines', 'Revoke a machine');
+  const [revocation, replacement] = commandsOf('keys-and-certificates', 'Revoke a machine');
   console.log(await type(revocation));
   const startedAtMs = performance.now();
   const tookMs = async (what, limitMs, check) => {

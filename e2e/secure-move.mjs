@@ -1,5 +1,5 @@
 // A secured federation of release 0.3 is upgraded, and moves to the security files of each
-// datacenter by docs/guides/move-security-files.md, under writes. It then renews its authorities and
+// datacenter by docs/guides/security.md, under writes. It then renews its authorities and
 // replaces its root by docs/guides/keys-and-certificates.md.
 //   npm run e2e -- secure-move [--from COMMIT] [--checkout FOLDER]
 // Ends with 1 when a check fails.
@@ -18,7 +18,7 @@ import { Writers } from './secure-files/writers.mjs';
 
 /** The last release in which all datacenters share their security files. */
 const OLD_RELEASE = 'd55848c4';
-const MOVE = 'move-security-files';
+const MOVE = 'security';
 const KEYS = 'keys-and-certificates';
 const SERVER_HOSTS = { dc1: ['127.0.69.1', '127.0.69.2', '127.0.69.3'], dc2: ['127.0.69.11'] };
 const CLIENT_HOSTS = { dc1: '127.0.69.4', dc2: '127.0.69.14' };
