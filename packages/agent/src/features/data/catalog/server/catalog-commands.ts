@@ -63,11 +63,6 @@ export function commandFor(
   }
 }
 
-/** Makes the command that fails the gossip check of a node whose agent is not in the pool. */
-export function absenceOf(node: NodeDefinition): CatalogCommand {
-  return { type: 'register', node, skipNodeUpdate: true, checks: [serfCheck(node.node, false)] };
-}
-
 /**
  * The node of a member. Gossip does not overwrite the addresses and metadata that the node's own
  * agent registered.

@@ -12,7 +12,7 @@ import { type CatalogCommand, catalogCommandCodec } from '../commands.js';
 import type { CatalogNode } from '../model.js';
 import { SERF_CHECK_ID, SERVER_SERVICE } from '../reserved-names.js';
 import { checkTable, nodeTable, serviceTable } from '../table.js';
-import { absenceOf, commandFor } from './catalog-commands.js';
+import { commandFor } from './catalog-commands.js';
 import { type CatalogView, catalogActionFor, isSuccessor, reapedNodes } from './catalog-rule.js';
 import { CloneFilter } from './clone-filter.js';
 import { RelatedMembers } from './related-members.js';
@@ -74,8 +74,6 @@ export class CatalogReconciler {
   #cancelWake: Cancel | undefined;
   #allDueAtMs = 0;
   #announcedBackupCount = 0;
-  /** The count of backups when this server began to lead, or last looked for their absent nodes. */
-  #judgedBackupCount = 0;
   #replacedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(parts: CatalogReconcilerParts) {
@@ -107,8 +105,6 @@ export class CatalogReconciler {
     const { context, backupCount } = this.#parts;
     const isRecent = context.clock.nowMs() - this.#replacedAtMs <= RECENT_RESTORE_MS;
     if (!isRecent) this.#announcedBackupCount = backupCount();
-    // A server that starts from the snapshot of an earlier restore counts that backup again.
-    this.#judgedBackupCount = backupCount();
     this.#isAllDue = true;
     this.#work.begin();
   }
@@ -176,31 +172,11 @@ export class CatalogReconciler {
             pruned.missingFrom(present).map(({ name }) => name),
           );
     await this.#compare(present, nodes, pace);
-    if (backupCount !== this.#judgedBackupCount) await this.#failAbsent(pace);
-    this.#judgedBackupCount = backupCount;
     // Announce a restore only after the nodes are right. The node of a rebuilt machine has just been
     // replaced, which removed the services that its agent would have found in the backup.
     if (backupCount === this.#announcedBackupCount) return;
     await this.#parts.announceRestore();
     this.#announcedBackupCount = backupCount;
-  }
-
-  /**
-   * Takes the restored nodes that gossip does not list out of lookups. They keep their services,
-   * since their agents may have yet to find a server that is this new.
-   */
-  async #failAbsent(pace: Pace): Promise<void> {
-    const { context, holder, lanMembers } = this.#parts;
-    const commands: CatalogCommand[] = [];
-    const present = await lanMembers(pace);
-    for (const name of reapedNodes(gossipNodes(holder.state), present, context.config.nodeName)) {
-      await pace.spend();
-      if (name === undefined || awaitedNode(holder.state, name)) continue;
-      const current = catalogViewOf(holder.state, name);
-      if (current?.serfStatus === 'passing') commands.push(absenceOf(current.node));
-      if (commands.length >= BATCH_COMMAND_COUNT) await this.#proposeAll(commands.splice(0));
-    }
-    await this.#proposeAll(commands);
   }
 
   async #relate(members: readonly PoolMember[], pace: Pace): Promise<void> {

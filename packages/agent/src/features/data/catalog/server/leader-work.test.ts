@@ -282,29 +282,18 @@ describe('a leader', () => {
     expect(restores.announcedCount).toBe(count);
   });
 
-  test.each([
-    ['a restore', true, 'critical'],
-    ['its start from the snapshot of a restore', false, 'passing'],
-  ])(
-    'fails a node that it has yet to meet only after a restore: %s',
-    async (_, isLeading, status) => {
-      members.push(clientMember('c'));
-      duties.begin();
-      await settled();
-      const statusOf = (name: string) => catalogViewOf(consensus.holder.state, name)?.serfStatus;
-      const away = members.splice(1);
-      if (!isLeading) duties.end();
-      restores.count += 1;
-      consensus.holder.abandon(consensus.holder.state, consensus.holder.appliedIndex);
-      if (!isLeading) duties.begin();
-      await settled();
-      expect([statusOf('c'), statusOf(LEADER)]).toEqual([status, 'passing']);
-      members.push(...away);
-      duties.memberChanged();
-      await settled();
-      expect(statusOf('c')).toBe('passing');
-    },
-  );
+  // A failed check would end the restored sessions of an agent that has yet to find the new servers.
+  test('keeps a restored node passing while it has yet to meet all members', async () => {
+    members.push(clientMember('c'));
+    duties.begin();
+    await settled();
+    members.splice(1);
+    restores.count += 1;
+    consensus.holder.abandon(consensus.holder.state, consensus.holder.appliedIndex);
+    await settled();
+    expect(restores.announcedCount).toBe(1);
+    expect(catalogViewOf(consensus.holder.state, 'c')?.serfStatus).toBe('passing');
+  });
 
   test('leaves turns of the event loop to others while it compares thousands of members', async () => {
     members.push(...Array.from({ length: 1100 }, (_, at) => clientMember(`client-${at}`)));
