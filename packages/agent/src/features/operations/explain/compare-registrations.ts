@@ -1,4 +1,4 @@
-import { formatEndpoint } from '@konsul/runtime';
+import { formatEndpoint } from '@konsul/runtime/core';
 import { canonicalAddress } from '../../data/catalog/address-owner.js';
 import { isLoopback } from '../../data/catalog/loopback.js';
 import type { ServiceHealth } from '../../data/catalog/service-health.js';

@@ -9,7 +9,7 @@ import { RequestError } from '../../../../request/request-error.js';
 import { RetryNews } from '../../../../request/retry-news.js';
 import type { RouteFailure, RouteFailureType } from '../../../../request/route-failure.js';
 import { ROUTE_WAIT_MS_MAX } from '../../areas/server/first-joins.js';
-import { causeOfFailure } from '../cause-of-failure.js';
+import { causeOfFailure } from './cause-of-failure.js';
 import type { FarCallMetrics } from './far-call-metrics.js';
 import type { Relay, Relays } from './relays.js';
 

@@ -9,7 +9,7 @@ import type { AgentContext } from '../../../../cluster/agent-context.js';
 import { WAN_AREA_ID } from '../../../../cluster/gossip/pools.js';
 import { isCertificateRefused } from '../../../../request/call-outcome.js';
 import type { RouteFailure } from '../../../../request/route-failure.js';
-import { causeOfCodes } from '../cause-of-failure.js';
+import { causeOfCodes } from './cause-of-failure.js';
 import type { Relay, RelayRefusal, Relays } from './relays.js';
 
 export interface ReachParts {

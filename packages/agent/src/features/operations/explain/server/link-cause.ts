@@ -3,7 +3,7 @@ import { errorCodesOf } from '@konsul/runtime';
 import { isSerfError } from '@konsul/serf';
 import { NothingFound } from '../../../../cluster/finding-pool.js';
 import { joinReasons } from '../../../../cluster/gossip/join-reason.js';
-import { causeOfCodes, causeOfFailure } from '../../../links/reach/cause-of-failure.js';
+import { causeOfCodes, causeOfFailure } from '../../../links/reach/server/cause-of-failure.js';
 import type { LinkFailure } from '../findings.js';
 
 /** Finds the cause of a failed connection, call or join by its codes. */

@@ -1,5 +1,5 @@
 import type { RemoteFailure } from '@konsul/rpc';
-import type { LinkCause } from './link-causes.js';
+import type { LinkCause } from '../link-causes.js';
 
 /** The words of release 0.4 and earlier; the first match counts. A new cause needs no line here. */
 const WORDS: readonly (readonly [LinkCause, RegExp])[] = [

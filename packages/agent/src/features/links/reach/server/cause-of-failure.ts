@@ -1,8 +1,8 @@
 import { isRpcError } from '@konsul/rpc';
 import { errorCodesOf } from '@konsul/runtime';
-import { sentLinkCause } from '../../../request/remote-failure.js';
-import { RequestError } from '../../../request/request-error.js';
-import { isLinkCause, type LinkCause } from './link-causes.js';
+import { sentLinkCause } from '../../../../request/remote-failure.js';
+import { RequestError } from '../../../../request/request-error.js';
+import { isLinkCause, type LinkCause } from '../link-causes.js';
 import { causeInRelayText } from './older-relays.js';
 
 /**
