@@ -44,8 +44,11 @@ export interface AgentHost {
   readonly network?: Network | undefined;
   /** Carries the probes of HTTP and TCP checks without TLS. Other probes use the real machine. */
   readonly probeNetwork?: Network | undefined;
-  /** Whether the machine has an IP address at present. With a `network`, the default is to ask nobody. */
-  readonly hasAddress?: ((address: string) => Promise<boolean>) | undefined;
+  /**
+   * Whether the machine has an IP address at present; undefined: it cannot tell. With a `network`,
+   * the default is to ask nobody.
+   */
+  readonly hasAddress?: ((address: string) => Promise<boolean | undefined>) | undefined;
   /** Runs work that waits for Node's thread pool. A simulation stops its time meanwhile. */
   readonly offload?: (<Value>(work: () => Promise<Value>) => Promise<Value>) | undefined;
   /**

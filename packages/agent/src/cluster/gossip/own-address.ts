@@ -26,6 +26,7 @@ export function watchOwnAddress(context: AgentContext, lan: Serf): Cancel {
     rng,
     async task() {
       const isOwn = await hasAddress(address);
+      if (isOwn === undefined) return;
       wasOwn ||= isOwn;
       if (!wasOwn) return repeater.stop();
       const evidence = `no interface of the machine has ${address}`;
@@ -40,13 +41,17 @@ export function watchOwnAddress(context: AgentContext, lan: Serf): Cancel {
   return () => repeater.stop();
 }
 
-/** The list of interfaces would not do: it leaves out those without a carrier. */
-function canBind(address: string): Promise<boolean> {
+/**
+ * Undefined if the bind fails for another reason, such as a lack of descriptors. The list of
+ * interfaces would not do: it leaves out those without a carrier.
+ */
+function canBind(address: string): Promise<boolean | undefined> {
   return new Promise((resolve) => {
     const socket = createSocket(isIPv6(address) ? 'udp6' : 'udp4');
     const end = (error?: NodeJS.ErrnoException): void => {
       socket.close();
-      resolve(error?.code !== 'EADDRNOTAVAIL');
+      if (error === undefined) resolve(true);
+      else resolve(error.code === 'EADDRNOTAVAIL' ? false : undefined);
     };
     socket.once('error', end).bind({ address, port: 0, exclusive: true }, () => end());
   });
