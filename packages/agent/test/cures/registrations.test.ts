@@ -53,6 +53,29 @@ test("an instance with the address of another node's instance is a fault", () =>
     await cure(scenario, { cause: 'address-copied', at, name: 'web', says: 'with none', finish });
   }));
 
+test('an external service that an agent registers, too, is only noted', () =>
+  inFederation(TWO, async (scenario) => {
+    const Address = '10.7.0.1';
+    const Service = { Service: 'web', Port: 8080 };
+    await scenario.dc1.ok('PUT catalog/register', { Node: 'external', Address, Service });
+    await register(scenario, { Address });
+    const stdout = expect.stringContaining('(address-shared)');
+    expect(await explain(scenario)).toMatchObject({ code: 0, stdout });
+  }));
+
+test('a report that begins with the URL of a peer is no probe of that peer', () =>
+  inFederation(TWO, async (scenario) => {
+    const { federation } = scenario;
+    await register(scenario, {}, other);
+    await register(scenario, { Check: { TTL: '10h' } });
+    const Output = `http://${federation.agent(other).address}:8080 is the leader`;
+    const body = { Status: 'passing', Output };
+    await federation.agent(at).request('PUT', '/v1/agent/check/update/service:web', { body });
+    await federation.sleep(5000);
+    expect(await scenario.dc1.ok('GET health/checks/web')).toMatchObject([{ Output }]);
+    expect((await explain(scenario)).code).toBe(0);
+  }));
+
 test.each([
   { cause: 'no-port', says: 'again with one', wrong: { Port: 0 }, right: {} },
   {
@@ -150,6 +173,16 @@ test('a splitter or a router that leads to a missing service is named, and corre
     ];
     await dc1.ok('PUT config', { Kind: 'service-router', Name: 'web', Routes });
     expect((await explain(scenario)).stdout).toContain('its service-router sends calls to admin');
+
+    // No call gets past a route that matches all.
+    const route = (...Routes: readonly object[]) =>
+      dc1.ok('PUT config', { Kind: 'service-router', Name: 'web', Routes });
+    const Match = { HTTP: { PathPrefix: '/' } };
+    await route({ Match, Destination: { Service: 'admin' } });
+    expect((await explain(scenario)).stdout).toMatch(/^web does not work through the service mesh/);
+    await dc1.ok('PUT config', splitter('web-nxet', 10));
+    await route({ Match, Destination: { Service: 'web-next' } }, ...Routes);
+    expect((await explain(scenario)).stdout).not.toContain('route-empty');
   }));
 
 test('a prepared query whose token was deleted is written without it', () =>

@@ -1,6 +1,7 @@
 import { formatEndpoint } from '@konsul/runtime/core';
 import { canonicalAddress } from '../../data/catalog/address-owner.js';
 import { isLoopback } from '../../data/catalog/loopback.js';
+import { SERF_CHECK_ID } from '../../data/catalog/reserved-names.js';
 import type { ServiceHealth } from '../../data/catalog/service-health.js';
 import type { Cause } from './causes.js';
 import type { SentCause } from './messages.js';
@@ -9,6 +10,8 @@ import { probeTargets } from './probe-targets.js';
 
 /** The most instances that are named for one kind of finding. */
 const SHOWN_COUNT_MAX = 20;
+/** The types of checks whose output is the user's text, which may begin with any URL. */
+const WITH_FREE_OUTPUT: readonly string[] = ['ttl', 'script', 'docker'];
 
 /** The fields of registrations that do not fit together. */
 export interface Mismatches {
@@ -69,7 +72,7 @@ function misdirectedCheck(
     ...[node.address, ...Object.values(node.taggedAddresses)].map(folded),
     ...Object.values(service.taggedAddresses).map(({ address }) => folded(address)),
   ];
-  const targets = probeTargets(checks);
+  const targets = probeTargets(checks.filter(({ type }) => !WITH_FREE_OUTPUT.includes(type)));
   const peers = targets.map(({ host }) =>
     isLoopback(host) || own.includes(folded(host)) ? undefined : byHost.get(folded(host))?.[0],
   );
@@ -127,9 +130,18 @@ function isOnSeveralNodes(group: readonly ServiceHealth[]): boolean {
   return group.some(({ node }) => node.node !== first.node.node);
 }
 
-/** The instance on the node that has the group's address, unless all nodes have it. */
+/**
+ * The instance on the node that has the group's address, unless all nodes have it. A node without an
+ * agent need not be a machine: it may stand for an external service, or for a program that copies
+ * registrations.
+ */
 function ownerAmong(group: readonly ServiceHealth[]): ServiceHealth | undefined {
-  return group.every(isAtOwnNode) ? undefined : group.find(isAtOwnNode);
+  if (!group.every(hasAgent) || group.every(isAtOwnNode)) return undefined;
+  return group.find(isAtOwnNode);
+}
+
+function hasAgent({ checks }: ServiceHealth): boolean {
+  return checks.some(({ checkId }) => checkId === SERF_CHECK_ID);
 }
 
 function isAtOwnNode(instance: ServiceHealth): boolean {

@@ -12,8 +12,18 @@ import { mayServe, missingNameText, targetsOf } from './resolution.js';
 /** The most destinations that are followed for one service. */
 const FOLLOWED_COUNT_MAX = 32;
 
-interface RouterEntry {
-  readonly Routes?: readonly { readonly Destination?: Destination | null }[] | null;
+interface Route {
+  readonly Match?: { readonly HTTP?: HttpMatch | null } | null;
+  readonly Destination?: Destination | null;
+}
+
+interface HttpMatch {
+  readonly PathExact?: string;
+  readonly PathPrefix?: string;
+  readonly PathRegex?: string;
+  readonly Methods?: readonly unknown[] | null;
+  readonly Header?: readonly unknown[] | null;
+  readonly QueryParam?: readonly unknown[] | null;
 }
 
 /** The places to which a service's router and splitter send calls, and where none is served. */
@@ -31,8 +41,8 @@ export function* deadRoutes(
   may: AclPermissions,
 ): Generator<typeof filteredOut, DeadRoutes> {
   const splitterOf = (name: string) => entryOf<SplitterEntry>(state, 'service-splitter', name);
-  const routes = entryOf<RouterEntry>(state, 'service-router', service)?.Routes ?? [];
-  const all = [...routes.map((route) => route.Destination ?? {}), undefined].flatMap((to) => {
+  const router = entryOf<{ Routes?: readonly Route[] | null }>(state, 'service-router', service);
+  const all = destinationsOf(router?.Routes ?? []).flatMap((to) => {
     const whole = { service: to?.Service || service, subset: to?.ServiceSubset ?? '' };
     const splits =
       to && isForeign(to) ? [{ ...whole, share: 1, isForeign: true }] : splitsOf(whole, splitterOf);
@@ -66,6 +76,19 @@ export function* deadRoutes(
     unchecked: unfollowedCount === 0 ? [] : [rest],
     isAll: evidence.length === all.length,
   };
+}
+
+/** The destinations that get calls; undefined stands for the calls that match no route. */
+function destinationsOf(routes: readonly Route[]): readonly (Destination | undefined)[] {
+  const all = routes.map((route) => route.Destination ?? {});
+  const last = routes.findIndex(({ Match }) => matchesAll(Match?.HTTP ?? {}));
+  return last < 0 ? [...all, undefined] : all.slice(0, last + 1);
+}
+
+function matchesAll(match: HttpMatch): boolean {
+  const { PathExact, PathPrefix, PathRegex, Methods, Header, QueryParam } = match;
+  const isAnyPath = !PathExact && (PathPrefix ? PathPrefix === '/' : !PathRegex);
+  return isAnyPath && [Methods, Header, QueryParam].every((list) => !list?.length);
 }
 
 function entryOf<Entry>(state: State, kind: string, name: string): Entry | undefined {
