@@ -190,6 +190,14 @@ describe('a join', () => {
     });
   });
 
+  test.each(['stream-ended', 'stream-closed'] as const)('has a code for an early %s', (type) => {
+    const bench = new CoreBench(quiet);
+    bench.give({ type: 'join', commandId: 1, peers: [endpointOf('m1')] });
+    bench.give({ type: 'stream-opened', streamId: 1 });
+    bench.give({ type, streamId: 1 });
+    expect(outcomeOf(bench, 1)).toMatchObject({ failures: [{ codes: ['unanswered'] }] });
+  });
+
   test.each([
     [
       'an error',

@@ -1,6 +1,11 @@
 import { backoffMs, type Cancel, type Clock, type Logger, type Rng } from '@konsul/runtime';
 import type { Serf } from '@konsul/serf';
-import { gossipKeyHint, heldNameNotice, turnedAwayNotice } from './gossip/join-reason.js';
+import {
+  gossipKeyHint,
+  heldNameNotice,
+  joinCodes,
+  turnedAwayNotice,
+} from './gossip/join-reason.js';
 
 /**
  * The first pause is short, because machines that start together are not all ready at the first
@@ -52,7 +57,7 @@ export function retryJoin(options: RetryJoinOptions): () => void {
     failureCount += 1;
     const isWholeInterval = backoffMs(failureCount, backoff) === intervalMs;
     const retryMs = isWholeInterval ? intervalMs : backoffMs(failureCount, { rng, ...backoff });
-    const hint = gossipKeyHint(String(error));
+    const hint = gossipKeyHint(joinCodes(error));
     logger.warn(`join ${poolName} failed, will retry`, {
       error,
       ...(hint === undefined ? {} : { hint }),

@@ -41,7 +41,7 @@ export interface JoinFailure {
   readonly detail: string;
   /**
    * The finer reasons, if any are known: the codes of the transport's error, a
-   * {@link SwimRejectReason}, or the code of a veto.
+   * {@link SwimRejectReason}, the code of a veto, or `unanswered` for a stream that ended early.
    */
   readonly codes?: readonly string[];
 }

@@ -217,7 +217,8 @@ export class Streams {
     this.#afterBacklog(stream, () => {
       if (stream.phase !== 'listening') return;
       stream.request?.onUnanswered?.();
-      this.#fail(stream, { reason: 'unreachable', detail: 'peer ended the stream unanswered' });
+      const detail = 'peer ended the stream unanswered';
+      this.#fail(stream, { reason: 'unreachable', detail, codes: ['unanswered'] });
     });
   }
 
@@ -231,7 +232,7 @@ export class Streams {
     if (stream.phase === 'ending' && error === undefined) stream.request?.onDone?.();
     else {
       const detail = error ?? 'peer closed the stream unanswered';
-      stream.request?.onFailure({ reason: 'unreachable', detail });
+      stream.request?.onFailure({ reason: 'unreachable', detail, codes: ['unanswered'] });
     }
   }
 

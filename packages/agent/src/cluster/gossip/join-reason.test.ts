@@ -5,13 +5,19 @@ import { joinReason, joinReasons } from './join-reason.js';
 const peer = { host: '10.0.0.1', port: 8301 };
 
 function joinFailed(...details: readonly string[]): SerfError {
-  const joinFailures = details.map((detail) => ({ peer, reason: 'rejected' as const, detail }));
+  const joinFailures = details.map((detail) => ({
+    peer,
+    reason: 'rejected' as const,
+    detail,
+    codes: detail.match(/not-encrypted$/) ?? [],
+  }));
   return new SerfError('JOIN_FAILED', 'no peer agreed: …', { joinFailures });
 }
 
 test.each([
   ['dial tcp 10.0.0.1:8301: i/o timeout', 'dial tcp 10.0.0.1:8301: i/o timeout'],
   ["Member 'x' part of wrong datacenter 'dc2'", "Member 'x' part of wrong datacenter 'dc2'"],
+  ["Member 'decrypt-failed' is not a server", "Member 'decrypt-failed' is not a server"],
   [
     'unreadable answer: not-encrypted',
     'unreadable answer: not-encrypted (is the gossip key (encrypt) the same everywhere?)',

@@ -3,7 +3,13 @@ import { isSerfError } from '@konsul/serf';
 import { GATEWAY_PORT } from '../../config/gateway-addresses.js';
 
 /** The error codes of gossip that mean that one side has a key which the other one lacks. */
-const KEY_TROUBLE = /\b(?:not-encrypted|decrypt-failed|encrypted-without-key)\b/;
+const KEY_TROUBLE: readonly string[] = ['not-encrypted', 'decrypt-failed', 'encrypted-without-key'];
+
+/** The codes of all peers that a join has failed at. */
+export function joinCodes(error: unknown): readonly string[] {
+  if (!isSerfError(error)) return [];
+  return error.joinFailures.flatMap(({ reason, codes = [] }) => [reason, ...codes]);
+}
 
 /** The reasons why a join failed, each prefixed with its address, and without error codes. */
 export function joinReasons(error: unknown): string {
@@ -18,7 +24,7 @@ export function joinReasons(error: unknown): string {
 export function joinReason(error: unknown): string {
   const [only, ...others] = isSerfError(error) ? error.joinFailures : [];
   const reason = only !== undefined && others.length === 0 ? only.detail : joinReasons(error);
-  const hint = gossipKeyHint(reason);
+  const hint = gossipKeyHint(joinCodes(error));
   return hint === undefined ? reason : `${reason} (${hint})`;
 }
 
@@ -39,12 +45,10 @@ export function turnedAwayNotice(memberCount: number): string {
   return `this agent leaves out ${members}: raise member_limit in gossip_lan or gossip_wan`;
 }
 
-/** The answer of a server whose datacenter does not have the network area. */
-const NO_AREA = /\bUNKNOWN_PROTOCOL\b.* of area /s;
-
 /** Whether a join failed because the other server does not have the network area. */
-export function isAreaMissing(reason: string): boolean {
-  return NO_AREA.test(reason);
+export function isAreaMissing(codes: readonly string[]): boolean {
+  // Only the pool of an area is joined over the server port, where each area is a protocol.
+  return codes.includes('UNKNOWN_PROTOCOL');
 }
 
 /** The two datacenters of a network area, as one of them sees them. */
@@ -61,10 +65,10 @@ export interface AreaSides {
  * its areas until it has read its log.
  */
 export function missingAreaHint(
-  reason: string,
+  codes: readonly string[],
   { datacenter, peerDatacenter, wasJoined }: AreaSides,
 ): string | undefined {
-  if (!isAreaMissing(reason)) return undefined;
+  if (!isAreaMissing(codes)) return undefined;
   const remedy = `"konsul operator area create -peer-datacenter=${datacenter}" at one of its agents, and with -tenant if ${peerDatacenter} does not trust ${datacenter}`;
   return wasJoined
     ? `${peerDatacenter} had this area before, and its server may still be starting; if this goes on, the area was deleted there: create it again, with ${remedy}`
@@ -72,8 +76,9 @@ export function missingAreaHint(
 }
 
 /** Advice if a join failed because of encryption; undefined for any other reason. */
-export function gossipKeyHint(reason: string): string | undefined {
-  return KEY_TROUBLE.test(reason) ? 'is the gossip key (encrypt) the same everywhere?' : undefined;
+export function gossipKeyHint(codes: readonly string[]): string | undefined {
+  const isOfKey = codes.some((code) => KEY_TROUBLE.includes(code));
+  return isOfKey ? 'is the gossip key (encrypt) the same everywhere?' : undefined;
 }
 
 /** The default ports that operators mistake for the server port, with their real purpose. */

@@ -16,6 +16,7 @@ function server(name: string, host: string, datacenter: string): SerfMember {
 function rig(lan: readonly SerfMember[], wasJoined = false, remembered: string[] = []) {
   const listed: SerfMember[] = [];
   const refusals = new Map<string, string>();
+  const codes: string[] = [];
   const lines: [string, string, LogFields | undefined][] = [];
   const at = (level: string) => (message: string, fields?: LogFields) =>
     void lines.push([level, message, fields]);
@@ -37,14 +38,18 @@ function rig(lan: readonly SerfMember[], wasJoined = false, remembered: string[]
         expect(options).toEqual({ isNameChecked: !addresses.includes(OTHER_SIDE) });
         const reasons = addresses.flatMap((address) => refusals.get(address) ?? []);
         if (reasons.length === 0) return addresses.length;
-        throw new SerfError('JOIN_FAILED', reasons.join('; '));
+        const peer = { host: '10.2.0.1', port: 8300 };
+        const detail = reasons.join('; ');
+        const failure = { peer, reason: 'rejected', detail, codes } as const;
+        const joinFailures = codes.length === 0 ? [] : [failure];
+        throw new SerfError('JOIN_FAILED', detail, { joinFailures });
       },
     },
     lanServers: () => lan,
     datacenter: 'dc1',
     logger: { ...silentLogger, debug: at('debug'), warn: at('warn') },
   });
-  return { listed, refusals, lines, round };
+  return { listed, refusals, codes, lines, round };
 }
 
 const MESSAGE = 'join of a network area failed, will retry';
@@ -86,20 +91,22 @@ test.each([
 ])(
   'an area that the other side does not know is hinted at; joined before: %s',
   async (wasJoined, hint) => {
-    const { refusals, lines, round } = rig([], wasJoined);
+    const { refusals, codes, lines, round } = rig([], wasJoined);
+    codes.push('UNKNOWN_PROTOCOL');
     const reason = 'refused (UNKNOWN_PROTOCOL): nothing here serves protocol "x" of area "dc1|dc2"';
     refusals.set(OTHER_SIDE, reason);
     await expect(round()).rejects.toThrow();
     expect(lines[0]?.[2]).toMatchObject({
-      reason,
+      reason: `${OTHER_SIDE}: ${reason}`,
       hint: expect.stringMatching(hint),
     });
   },
 );
 
 test('if the other side lacks the gossip key, the warning says so', async () => {
-  const { refusals, lines, round } = rig([]);
-  refusals.set(OTHER_SIDE, '10.2.0.1:8300: decrypt-failed');
+  const { refusals, codes, lines, round } = rig([]);
+  codes.push('decrypt-failed');
+  refusals.set(OTHER_SIDE, 'unreadable answer');
   await expect(round()).rejects.toThrow();
   expect(lines[0]?.[2]).toMatchObject({
     hint: 'is the gossip key (encrypt) the same everywhere?',

@@ -4,6 +4,7 @@ import { serversToFlood } from '../../../../cluster/flood-rule.js';
 import {
   gossipKeyHint,
   isAreaMissing,
+  joinCodes,
   joinReasons,
   missingAreaHint,
 } from '../../../../cluster/gossip/join-reason.js';
@@ -55,6 +56,7 @@ export function createAreaJoins(options: AreaJoinsOptions): () => Promise<void> 
       ? []
       : options.rememberedAddresses().filter((address) => !configured.includes(address));
     const reasons: string[] = [];
+    const codes: string[] = [];
     const refused: string[] = [];
     let isOtherSideRefused = false;
     /** Joins one side. It fails only if no address of any list accepts. */
@@ -66,6 +68,7 @@ export function createAreaJoins(options: AreaJoinsOptions): () => Promise<void> 
       const errors = results.flatMap((one) => (one.status === 'rejected' ? [one.reason] : []));
       if (errors.length === 0 || errors.length < results.length) return;
       reasons.push(...errors.map((error) => joinReasons(error)));
+      codes.push(...errors.flatMap(joinCodes));
       refused.push(...lists.flat());
       isOtherSideRefused ||= lists.includes(configured);
       throw errors[0];
@@ -77,7 +80,7 @@ export function createAreaJoins(options: AreaJoinsOptions): () => Promise<void> 
       failedRoundCount += 1;
       const reason = reasons.join('; ');
       const sides = { datacenter, peerDatacenter, wasJoined: wasJoined() };
-      const hint = gossipKeyHint(reason) ?? missingAreaHint(reason, sides);
+      const hint = gossipKeyHint(codes) ?? missingAreaHint(codes, sides);
       const fields = { area: id, peerDatacenter, addresses: refused, reason };
       report(
         isOtherSideRefused || failedRoundCount > 1,
@@ -108,7 +111,7 @@ export async function joinOtherSide(
       return;
     } catch (error) {
       const againAtMs = clock.nowMs() + INTERVAL_MS;
-      if (!isAreaMissing(joinReasons(error)) || againAtMs > endsAtMs) throw error;
+      if (!isAreaMissing(joinCodes(error)) || againAtMs > endsAtMs) throw error;
       await new Promise<void>((resolve) => void clock.schedule(againAtMs, resolve));
     }
   }

@@ -6,7 +6,7 @@ import {
   seededRng,
   silentLogger,
 } from '@konsul/runtime';
-import type { Serf, SerfEvents, SerfMember } from '@konsul/serf';
+import { type Serf, SerfError, type SerfEvents, type SerfMember } from '@konsul/serf';
 import { VirtualClock } from '@konsul/simulation';
 import { describe, expect, test } from 'vitest';
 import { serverMember } from '../../../../../test/support/pool-members.js';
@@ -61,7 +61,10 @@ class FakePool {
     this.joins.push({ atMs: this.#clock.nowMs(), addresses });
     if (addresses.some((address) => this.refused.has(address))) throw new Error('refused');
     if (addresses.some((address) => this.lacking.has(address))) {
-      throw new Error('UNKNOWN_PROTOCOL: nobody here takes gossip of area dc1|dc2');
+      const detail = 'nobody here takes gossip of area dc1|dc2';
+      const peer = { host: '10.2.0.1', port: 8300 };
+      const failure = { peer, reason: 'unreachable', detail, codes: ['UNKNOWN_PROTOCOL'] } as const;
+      throw new SerfError('JOIN_FAILED', detail, { joinFailures: [failure] });
     }
     if (addresses.includes(OTHER_SIDE)) this.listed.push(server('b.dc2', 'dc2'));
     return addresses.length;

@@ -4,6 +4,7 @@ import { distanceSeconds, type Serf, type SerfMember } from '@konsul/serf';
 import type { AgentContext } from '../../../../cluster/agent-context.js';
 import { findingPool } from '../../../../cluster/finding-pool.js';
 import {
+  joinCodes,
   joinReason,
   missingAreaHint,
   withGatewayHint,
@@ -302,7 +303,7 @@ export class AreaPools {
       const reason = joinReason(error);
       const { datacenter, wanGateways } = this.#options.context.config;
       const wasJoined = this.#wasJoined(area, pool);
-      const hint = missingAreaHint(reason, { ...area, datacenter, wasJoined });
+      const hint = missingAreaHint(joinCodes(error), { ...area, datacenter, wasJoined });
       const text = wanGateways.length > 0 ? withGatewayHint(reason, address) : reason;
       return { address, isJoined: false, error: hint ?? withPortHint(text, endpoint) };
     }

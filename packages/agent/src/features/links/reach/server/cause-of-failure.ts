@@ -43,6 +43,7 @@ const CODES: readonly (readonly [LinkCause, RegExp])[] = [
   ['no-answer', /^(?:DIAL_TIMEOUT|ETIMEDOUT|DEADLINE_EXCEEDED|CANCELLED|timeout)$/],
   ['overloaded', /^(?:TOO_MANY_CALLS|BUSY)$/],
   ['interrupted', /^(?:CLOSED_(?:BEFORE|AFTER)_HELLO|CONNECTION_CLOSED|ECONNRESET|EPIPE)$/],
+  ['interrupted', /^unanswered$/],
 ];
 
 /** The cause that the codes of a failure name. */

@@ -47,6 +47,7 @@ test.each([
   ['wrong-datacenter', join('vetoed', 'MEMBER_OF_OTHER_DATACENTER')],
   ['area-missing', join('HANDSHAKE_FAILED', 'UNKNOWN_PROTOCOL')],
   ['dial-only', found('NO_REVERSE_CONNECTION')],
+  ['interrupted', join('unanswered')],
   ['interrupted', found('CLOSED_AFTER_HELLO')],
   ['dial-only', relayed('connection refused', 'dial-only')],
   ['relay-denied', relayed('through "hub": it passes on no calls from "dc1"')],

@@ -2,7 +2,7 @@ import { isRpcError } from '@konsul/rpc';
 import { errorCodesOf } from '@konsul/runtime';
 import { isSerfError } from '@konsul/serf';
 import { NothingFound } from '../../../../cluster/finding-pool.js';
-import { joinReasons } from '../../../../cluster/gossip/join-reason.js';
+import { isAreaMissing, joinCodes, joinReasons } from '../../../../cluster/gossip/join-reason.js';
 import { causeOfCodes, causeOfFailure } from '../../../links/reach/server/cause-of-failure.js';
 import type { LinkFailure } from '../findings.js';
 
@@ -10,11 +10,8 @@ import type { LinkFailure } from '../findings.js';
 export function linkFailure(error: unknown): LinkFailure {
   if (error instanceof NothingFound) return { cause: 'nothing-found', detail: error.message };
   const detail = textOf(error);
-  const ofJoins = isSerfError(error)
-    ? error.joinFailures.flatMap(({ reason, codes = [] }) => [reason, ...codes])
-    : [];
-  // Only the pool of an area is joined over the server port, where each area is a protocol.
-  if (ofJoins.includes('UNKNOWN_PROTOCOL')) return { cause: 'area-missing', detail };
+  const ofJoins = joinCodes(error);
+  if (isAreaMissing(ofJoins)) return { cause: 'area-missing', detail };
   const cause = ofJoins.length > 0 ? causeOfCodes(ofJoins) : causeOfFailure(error);
   const isClosedAfterHello = [...ofJoins, ...errorCodesOf(error)].includes('CLOSED_AFTER_HELLO');
   return { cause, detail, ...(isClosedAfterHello && { isClosedAfterHello }) };
