@@ -60,7 +60,7 @@ async function killPrimary({ port, directory }, round) {
   return withSide(sideOf([client], [...servers, ...watchers]), async () => {
     // Sentinels find each other by a message every two seconds.
     await sleep(2_500);
-    return writeThrough(client, () => servers[0].stop(), 2, round);
+    return writeThrough(client, () => servers[0]?.stop(), 2, round);
   });
 }
 
