@@ -274,6 +274,21 @@ test('autopilot is on with the documented defaults, and every part of it can be 
   expect(warnings).toEqual([]);
 });
 
+test('an unusable address to join is left out with a warning, unless no other is given', async () => {
+  expect(await load(hcl('retry_join = ["consul_server_1:", "consul_server_2"]'))).toMatchObject({
+    retryJoin: ['consul_server_2'],
+    warnings: [expect.stringContaining('got "consul_server_1:", which is left out')],
+  });
+  expect(await problemsOf(hcl('retry_join = ["consul_server_1:"]'))).toEqual([
+    expect.stringContaining('retry_join: must hold addresses'),
+  ]);
+});
+
+test("the interval of Consul's federation states is accepted, and said to have no effect", async () => {
+  const key = 'federation_state_anti_entropy_sync_interval';
+  expect((await load(hcl(`${key} = "5s"`))).warnings).toEqual([expect.stringContaining(key)]);
+});
+
 test('dial_only together with the WAN pool leads to a warning', async () => {
   const dialOnly = 'server = true dial_only = true';
   expect(await load(hcl(dialOnly))).toMatchObject({ isDialOnly: true, warnings: [] });

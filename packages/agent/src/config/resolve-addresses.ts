@@ -297,16 +297,17 @@ function joinAddresses(context: Context): JoinLists {
     const addresses = context.settings[blamed].flatMap((text) =>
       text.includes('{{') && !isJoinQuery(text) ? filled(context, [blamed, key], text) : [text],
     );
-    for (const address of addresses) {
-      if (isJoinQuery(address)) {
-        const query = parseJoinQuery(address);
-        if (typeof query === 'string') context.findings.problem(blamed, key, query);
-      } else if (parseEndpoint(address, 0) === undefined) {
-        const text = `must hold addresses such as 10.0.0.1:8301, got ${JSON.stringify(shownInvalidUrl(address))}`;
-        context.findings.problem(blamed, key, text);
-      }
+    for (const query of addresses.filter(isJoinQuery).map((one) => parseJoinQuery(one))) {
+      if (typeof query === 'string') context.findings.problem(blamed, key, query);
     }
-    return addresses;
+    const usable = addresses.filter((one) => isJoinQuery(one) || parseEndpoint(one, 0));
+    for (const address of addresses.filter((one) => !usable.includes(one))) {
+      const text = `must hold addresses such as 10.0.0.1:8301, got ${JSON.stringify(shownInvalidUrl(address))}`;
+      // Consul starts with such an entry, and joins by the others.
+      if (usable.length > 0) context.findings.warning(blamed, key, `${text}, which is left out`);
+      else context.findings.problem(blamed, key, text);
+    }
+    return usable;
   };
   return {
     startJoin: list('startJoin', 'start_join'),

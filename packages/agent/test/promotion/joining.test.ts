@@ -46,6 +46,17 @@ test('locks, writes and certificates wait for the join, and explain says why', (
     expect(await causesAt(dc2)).not.toHaveProperty('not-federated');
   }));
 
+test('a primary without the setting founds the federation when a secondary asks to join', () => {
+  const config: FederationOptions['config'] = ({ datacenter }) =>
+    datacenter === 'dc1' ? 'primary_datacenter = ""' : '';
+  return withoutFederation({ config }, async ({ federation, dc1, dc2, status }) => {
+    await federation.sleep(30_000);
+    expect(await status('dc2')).toMatchObject({ State: 'level', Primary: 'dc1' });
+    await dc2.ok('PUT kv/global/a', 'x');
+    expect(await dc1.ok('GET kv/global/a')).toHaveLength(1);
+  });
+});
+
 test('an area counts as a link before it works', () =>
   withoutFederation({ topology: 'areas', config: idlePrimary }, async ({ dc2 }) => {
     await dc2.ok('POST operator/area', { PeerDatacenter: 'dc1' });

@@ -99,6 +99,10 @@ export const foreignKeys: Readonly<Record<string, ForeignKey>> = {
     primary_gateways: 'Gateways of the primary.',
     primary_gateways_interval: 'How often the gateways of the primary are looked up.',
   }),
+  ...idle('the gateways of a datacenter are read from its catalogue', {
+    federation_state_anti_entropy_sync_interval:
+      'Least time between two reports of the gateways to the primary.',
+  }),
   ...idle(NO_STREAM, {
     cache: 'Bounds how often answers to `?cached` are fetched.',
     use_streaming_backend: 'Keeps cached answers up to date by streaming.',

@@ -45,9 +45,20 @@ const aclWrite: AclDemand = { resource: 'acl', name: '', access: 'write' };
  * wants to join or to preview a join.
  */
 export function isGuest(message: Uint8Array): boolean {
-  const sealed = sealedCodec.decode(message);
-  const read = isMalformed(sealed) ? undefined : callCodec.decode(sealed.content);
-  return read !== undefined && !isMalformed(read) && isByGuest(read);
+  const read = messageIn(message);
+  return read !== undefined && isByGuest(read);
+}
+
+/** Whether the message asks to join, and not only for a preview. */
+export function isJoin(message: Uint8Array): boolean {
+  const read = messageIn(message);
+  return read?.type === 'join' && read.isPreview !== true;
+}
+
+function messageIn(bytes: Uint8Array): Parameters<typeof isByGuest>[0] | undefined {
+  const sealed = sealedCodec.decode(bytes);
+  const read = isMalformed(sealed) ? sealed : callCodec.decode(sealed.content);
+  return isMalformed(read) ? undefined : read;
 }
 
 /** Messages between the leaders of datacenters: heartbeats, and differences in global data. */

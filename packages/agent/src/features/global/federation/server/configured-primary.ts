@@ -35,6 +35,8 @@ export class ConfiguredPrimary {
   readonly #log: OccasionalLog;
   readonly #repeater: Repeater;
   #leadingSinceMs = 0;
+  /** Whether a datacenter has asked to join since the last check. A waiting one keeps asking. */
+  #isAskedToJoin = false;
   /**
    * The actual primary at the time of the last warning that `primary_datacenter` names another
    * datacenter. Prevents repeats of that warning.
@@ -66,6 +68,14 @@ export class ConfiguredPrimary {
   /** Called when this server becomes the leader. */
   begin(): void {
     this.#leadingSinceMs = this.#options.context.clock.nowMs();
+    this.#repeater.trigger();
+  }
+
+  /** Called when another datacenter asks to join, while this one belongs to no federation. */
+  noteJoin(): void {
+    // A datacenter that was removed stands alone until its operator says otherwise.
+    if (this.#configured !== undefined || roleOf(this.#options.holder.state).removal) return;
+    this.#isAskedToJoin = true;
     this.#repeater.trigger();
   }
 
@@ -106,7 +116,8 @@ export class ConfiguredPrimary {
   async #follow(): Promise<void> {
     const { context, holder, replicator, seen } = this.#options;
     const { config, rng } = context;
-    const leading = replicator();
+    const [leading, isAskedToJoin] = [replicator(), this.#isAskedToJoin];
+    this.#isAskedToJoin = false;
     if (leading === undefined) {
       this.#refusal = undefined;
       return;
@@ -115,6 +126,7 @@ export class ConfiguredPrimary {
     const step = federationStep({
       configured,
       own: config.datacenter,
+      isAskedToJoin,
       primary: roleOf(holder.state).record?.primary,
       listedBy: leading.status().listedBy,
       seen: seen(),
@@ -175,7 +187,7 @@ export class ConfiguredPrimary {
 
 /** A primary waits for some seconds before it founds its federation, and the join is repeated. */
 function unfoundedText(primary: string): string {
-  return `"${primary}" has founded no federation yet; if its servers have primary_datacenter = "${primary}", it does so within ${LISTEN_MS / 1000} s of electing a leader, and this datacenter then joins by itself; otherwise give them that setting`;
+  return `"${primary}" has founded no federation yet; it does so ${LISTEN_MS / 1000} s after electing a leader, and this datacenter then joins by itself; if it does not, give its servers primary_datacenter = "${primary}"`;
 }
 
 const ITEMS_AT_STAKE =

@@ -17,6 +17,7 @@ const view: FederationFacts = {
   isJoinExplicit: false,
 };
 const emptied = { listedBy: 'dc3', isJoinExplicit: true };
+const asked = { configured: undefined, isAskedToJoin: true };
 const takeBack = { type: 'return', hint: expect.stringContaining('-primary=dc3') };
 
 test.each([
@@ -32,6 +33,15 @@ test.each([
   ],
   ['asks first where it would lose keys', { ownItemCount: 1 }, { type: 'ask', datacenter: 'dc1' }],
   ['founds where it is the primary itself', { own: 'dc1' }, { type: 'found' }],
+  ['founds without the setting once it is asked', asked, { type: 'found' }],
+  ['founds nothing unasked', { ...asked, isAskedToJoin: false }, { type: 'none' }],
+  ['listens before it founds for another', { ...asked, leadingMs: 1 }, { type: 'none' }],
+  ['founds nothing for another while it is listed', { ...asked, ...emptied }, takeBack],
+  [
+    'follows its own setting although it is asked',
+    { isAskedToJoin: true },
+    { type: 'join', datacenter: 'dc1' },
+  ],
   ['listens before it founds', { own: 'dc1', leadingMs: 1 }, { type: 'none' }],
   [
     'founds nothing beside a federation that lists it',

@@ -6,6 +6,11 @@ export interface FederationFacts {
   /** The datacenter that `primary_datacenter` in the configuration names; undefined: none. */
   readonly configured: string | undefined;
   readonly own: string;
+  /**
+   * Whether another datacenter asks to join this one, and has the right to. As in Consul, only the
+   * secondaries must name the primary.
+   */
+  readonly isAskedToJoin?: boolean;
   /** The primary of the federation to which this datacenter belongs; undefined: it belongs to none. */
   readonly primary: string | undefined;
   /**
@@ -72,8 +77,8 @@ export function federationStep(view: FederationFacts): FederationStep {
     const hint = rejoinAdvice(view);
     return hint === undefined ? { type: 'none' } : { type: 'return', hint };
   }
-  if (configured === undefined) return { type: 'none' };
-  if (configured === own) {
+  if (configured === undefined && !view.isAskedToJoin) return { type: 'none' };
+  if (configured === undefined || configured === own) {
     return leadingMs < LISTEN_MS ? { type: 'none' } : { type: 'found' };
   }
   if (!seen.includes(configured)) {

@@ -18,7 +18,7 @@ import { RequestError } from '../../../../request/request-error.js';
 import type { Requester } from '../../../../request/requester.js';
 import type { StateHolder } from '../../../../store/state-holder.js';
 import type { AclReplication } from '../acl-replication.js';
-import { federationCall, isGuest } from '../endpoints.js';
+import { federationCall, isGuest, isJoin } from '../endpoints.js';
 import type {
   FederationCall,
   FederationReport,
@@ -139,12 +139,8 @@ export class Federation {
     });
     const replicator = (): PacingReplicator | undefined => this.#replicator;
     this.#upkeep = new FederationUpkeep({ context, consensus, holder, replicator });
-    this.#configured = new ConfiguredPrimary({
-      context,
-      holder,
-      replicator,
-      seen: () => this.#seenDatacenters(),
-    });
+    const seen = this.#seenDatacenters;
+    this.#configured = new ConfiguredPrimary({ context, holder, replicator, seen });
     // A restored backup replaces the state. The replicator must not take another step, since it
     // would combine the new state with the index and the role that it has read from the old one.
     const stopWatching = holder.onChanged((touched) => {
@@ -234,7 +230,9 @@ export class Federation {
       const name = from.slice(0, NAME_LENGTH_SHOWN);
       throw new RequestError('INVALID', `no way is known to the datacenter "${name}"`);
     }
-    return await this.#leading().handle(from, message);
+    const replicator = this.#leading();
+    if (members.length === 0 && isJoin(message)) this.#configured.noteJoin();
+    return await replicator.handle(from, message);
   }
 
   /** Deletes the tombstones of global items that were deleted at this log index or before. */
