@@ -3,6 +3,7 @@ import type { AccessDecision } from './http-permissions.js';
 import type { AccessPlan } from './mesh-plan.js';
 import { foldCase, isAmong } from './plan-access.js';
 import { quotePattern } from './rule-pattern.js';
+import { wellFormed } from './utf8.js';
 
 /** Callers about which the rules decide alike. */
 export interface CallerGroup {
@@ -15,12 +16,16 @@ export interface CallerGroup {
 // neither, so it cannot take `web` past a denial.
 const CHARACTERS = [..."abcdefghijklmnopqrstuvwxyz0123456789_.!~*'()-"];
 const ESCAPE = '%(?:[0189a-f][0-9a-f]|2[02-6bcf]|3[a-f]|40|5[b-e]|60|7[b-df])';
+const NOTHING = String.raw`[^\s\S]`;
+/** A longer name would nest the pattern too deep. */
+const NAME_LENGTH_MAX = 512;
 const ANY_UNIT = `(?:${classOf(CHARACTERS)}|${ESCAPE})`;
 
 /**
  * Groups the callers that a plan admits. {@link decideAccess} gives every URI of a group the group's
  * decision. A caller may be in no group although it is allowed, if its name differs from that of a
- * restricted caller only in letter case, or if its URI is spelled oddly.
+ * restricted caller only in letter case, if its URI is spelled oddly, or if its name begins like a
+ * restricted one of more than 512 characters.
  */
 export function callerGroupsOf(plan: AccessPlan, trustDomain: string): readonly CallerGroup[] {
   const datacenters = plan.regions.reduce(commonPatterns, ['*']);
@@ -53,7 +58,7 @@ export function callerGroupsOf(plan: AccessPlan, trustDomain: string): readonly 
 }
 
 function encoded(name: string): string {
-  return encodeURIComponent(name.replace(/\p{Surrogate}/gu, '\ufffd'));
+  return encodeURIComponent(wellFormed(name));
 }
 
 function spelled(name: string): string {
@@ -84,6 +89,8 @@ function candidatesOf(one: string, other: string): readonly string[] {
 
 interface Branch {
   isName: boolean;
+  /** Whether a name goes on beyond the tree. No name that begins this way is matched. */
+  isCut?: boolean;
   readonly next: Map<string, Branch>;
 }
 
@@ -92,12 +99,14 @@ function namesExcept(names: readonly string[]): string {
   const root: Branch = { isName: true, next: new Map() };
   for (const name of names) {
     let branch = root;
-    for (const unit of encoded(name).toLowerCase().match(/%..|./g) ?? []) {
+    const units = encoded(name).toLowerCase().match(/%..|./g) ?? [];
+    for (const unit of units.slice(0, NAME_LENGTH_MAX)) {
       const next = branch.next.get(unit) ?? { isName: false, next: new Map() };
       branch.next.set(unit, next);
       branch = next;
     }
     branch.isName = true;
+    branch.isCut ||= units.length > NAME_LENGTH_MAX;
   }
   const ending = endingIn(root);
   return `(?i:${leaving(root)}${ANY_UNIT}*${ending === undefined ? '' : `|${ending}`})`;
@@ -109,9 +118,12 @@ function leaving({ next }: Branch): string {
   const ways = [
     ...(free.length > 0 ? [classOf(free)] : []),
     ...(hasEscape ? [] : [ESCAPE]),
-    ...[...next].map(([unit, branch]) => quotePattern(unit) + leaving(branch)),
+    ...[...next].flatMap(([unit, branch]) =>
+      branch.isCut ? [] : quotePattern(unit) + leaving(branch),
+    ),
   ];
-  return `(?:${ways.join('|')})`;
+  // An empty group would match every name that gets here.
+  return `(?:${ways.join('|') || NOTHING})`;
 }
 
 function endingIn({ isName, next }: Branch): string | undefined {

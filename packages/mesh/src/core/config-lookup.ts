@@ -67,12 +67,26 @@ export function firstProtocol(
   ofAll: ServiceDefaults | undefined,
 ): Protocol {
   const first = [...named, ofAll?.Config?.['protocol'], ofAll?.Protocol].find(Boolean);
-  return PROTOCOLS.find((one) => one === String(first).trim().toLowerCase()) ?? 'tcp';
+  return PROTOCOLS.find((one) => one === textOf(first).trim().toLowerCase()) ?? 'tcp';
 }
 
 /** The first value that is a number above 0. */
 export function firstPositive(...values: readonly unknown[]): number | undefined {
-  return values.map(Number).find((one) => one > 0 && Number.isFinite(one));
+  return values
+    .map((one) => Number(typeof one === 'object' ? textOf(one) : one))
+    .find((one) => one > 0 && Number.isFinite(one));
+}
+
+/** A number above 0, rounded up: Envoy would read 0.5 as 0. */
+export function wholeCount(value: unknown): number | undefined {
+  const count = firstPositive(value);
+  return count && Math.ceil(count);
+}
+
+/** A stored value as a text. `String` throws for an object that has a key `toString`. */
+export function textOf(value: unknown): string {
+  if (Array.isArray(value)) return value.map(textOf).join();
+  return typeof value === 'object' ? JSON.stringify(value) : String(value);
 }
 
 /** Reads a duration of a config entry. Undefined unless it is above 0. */

@@ -2,6 +2,8 @@
 // identities in certificates, and plan the routes, targets and access rules of proxies.
 export type { CallerGroup } from './caller-groups.js';
 export { callerGroupsOf } from './caller-groups.js';
+export { envoyWarningsOf } from './entry-warnings.js';
+export { methodsPatternOf, pathPatternOf } from './envoy-bounds.js';
 export type { DefaultsEntry, GatewayMode } from './gateway-mode.js';
 export { defaultGatewayMode } from './gateway-mode.js';
 export type {

@@ -181,6 +181,8 @@ export interface UpstreamRequest {
 
 /** The way of the calls to one service. */
 export interface UpstreamPlan {
+  /** The values of config entries that are out of bounds. Absent if there are none. */
+  readonly warnings?: readonly string[];
   /** The name by which the caller asked. */
   readonly service: string;
   readonly protocol: Protocol;

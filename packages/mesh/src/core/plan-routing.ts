@@ -9,14 +9,20 @@ import {
   subsetSelection,
   type UpstreamDefaults,
 } from './config-lookup.js';
+import {
+  type BoundedRoute,
+  boundedBalancingOf,
+  boundedRoutesOf,
+  type Warn,
+} from './envoy-bounds.js';
 import { defaultGatewayMode, type GatewayMode } from './gateway-mode.js';
 import type { Protocol, RoutePlan, SharePlan, UpstreamPlan, UpstreamRequest } from './mesh-plan.js';
 import { isAnswered, type PlanSource } from './plan-source.js';
 import { isFarFrom, nameOf, type TargetRequest } from './plan-target.js';
 import { headerChangesOf, routeSettingsOf, type StoredRoute } from './request-routes.js';
 import { type SplitterEntry, type TracedSplit, tracedSplitsOf } from './splits.js';
+import { TargetBudget } from './target-budget.js';
 import { isForeign, type ResolverEntry, resolveTargets, type Target } from './targets.js';
-import { balancingOf } from './upstream-tuning.js';
 
 /** A share whose addresses are yet to be read. Its `problem` is one of the config entries. */
 export interface RoutedShare extends Omit<SharePlan, 'targets'> {
@@ -41,6 +47,8 @@ export interface UpstreamSettings {
 type ResolverOf = (service: string) => ResolverEntry | undefined;
 
 const CONNECT_TIMEOUT_MS = 3000;
+/** Takes the requests that no route of a router matches. */
+const LAST_ROUTE: BoundedRoute = [{}, routeSettingsOf({})];
 const FOREIGN_SPLIT = 'a split leads to another namespace or partition';
 const FOREIGN_ROUTE = 'a route leads to another namespace or partition';
 const FOREIGN_REDIRECT =
@@ -66,13 +74,18 @@ export function planRouting(source: PlanSource, request: UpstreamRequest): Routi
 
   const resolverOf: ResolverOf = (name) => entryNamed(resolvers.value, name);
   let isWaiting = false;
+  const warnings = new Set<string>();
+  const warnOf = (kind: string, name: string): Warn => {
+    return (warning) => void warnings.add(`in the ${kind} of "${name}", ${warning}`);
+  };
   const requestFor = (target: Target): TargetRequest => {
     const mode = isFarFrom(calling, target) ? gatewayModeOf(source, request) : 'none';
     isWaiting ||= mode === undefined;
     const connectTimeoutMs = connectTimeoutOf(settings, resolverOf(target.service));
     const { trustDomain } = settings;
-    const balancing = balancingOf(
+    const balancing = boundedBalancingOf(
       calling.proxy === 'envoy' && resolverOf(target.service)?.LoadBalancer,
+      warnOf('service-resolver', target.service),
     );
     return { calling, target, gatewayMode: mode ?? '', trustDomain, connectTimeoutMs, balancing };
   };
@@ -88,20 +101,39 @@ export function planRouting(source: PlanSource, request: UpstreamRequest): Routi
   };
   const router = entryNamed<{ readonly Routes?: readonly StoredRoute[] }>(routers.value, service);
   // As with splitters, a caller that asks for a subset gets that subset.
-  const stored = protocol === 'tcp' || wanted.subset !== '' ? [] : itemsOf(router?.Routes);
-  const routes = [...stored, {}].map((route: StoredRoute) => {
+  const stored = protocol === 'tcp' || wanted.subset !== '' ? [] : router?.Routes;
+  const bounded = boundedRoutesOf(stored, warnOf('service-router', service));
+  const budget = new TargetBudget((warning) => {
+    warnings.add(`the config entries of "${service}" ${warning}`);
+  });
+  const routeOf = ([route, own]: BoundedRoute): Routing['routes'][number] => {
     const to = route.Destination ?? {};
-    const whole = { service: to.Service || service, subset: to.ServiceSubset || wanted.subset };
-    const own = routeSettingsOf(route);
+    const whole = {
+      service: String(to.Service || service),
+      subset: String(to.ServiceSubset || wanted.subset),
+    };
+    const splitterOf = (name: string) => entryNamed<SplitterEntry>(splitters.value, name);
     const shares = isForeign(to)
-      ? [shareWithout(whole, FOREIGN_ROUTE, true)]
-      : tracedSplitsOf(whole, (name) => entryNamed<SplitterEntry>(splitters.value, name)).map(
-          shareOf,
-        );
+      ? budget.take([whole], () => shareWithout(whole, FOREIGN_ROUTE, true))
+      : budget.take(tracedSplitsOf(whole, splitterOf), shareOf);
     const ofResolver = durationMs(resolverOf(whole.service)?.RequestTimeout);
     return { ...own, requestTimeoutMs: own.requestTimeoutMs ?? ofResolver, shares };
+  };
+  // The service's own splits and failover come before its routes. A route is whole or left out.
+  const last = routeOf(LAST_ROUTE);
+  const routes = bounded.flatMap((one) => {
+    const route = budget.isSpent ? [] : routeOf(one);
+    return budget.isSpent ? [] : route;
   });
-  return isWaiting ? undefined : { service, protocol, routes, refusal };
+  routes.push(last);
+  if (isWaiting) return undefined;
+  return {
+    service,
+    protocol,
+    routes,
+    refusal,
+    ...(warnings.size > 0 && { warnings: [...warnings] }),
+  };
 }
 
 /** The most specific setting wins: the registration, the caller's defaults, those of the upstream. */
@@ -157,7 +189,7 @@ export function upstreamDefaultsOf(
 ): readonly UpstreamDefaults[] {
   const config = ofCaller?.UpstreamConfig;
   const override = itemsOf<UpstreamDefaults>(config?.Overrides).find(
-    ({ Name }) => Name?.toLowerCase() === upstream.toLowerCase(),
+    ({ Name }) => String(Name ?? '').toLowerCase() === upstream.toLowerCase(),
   );
   return [override ?? {}, config?.Defaults ?? {}];
 }
@@ -189,6 +221,9 @@ function targetsOf(
         // A subset without a definition has no filter, so it would match all instances.
         if (selection === undefined) {
           reason ??= `no service-resolver defines the subset "${one.subset}" of "${one.service}"`;
+        } else if (/\p{Surrogate}/u.test(`${one.service} ${one.datacenter}`)) {
+          // No URL and no certificate can hold such a name.
+          reason ??= 'a config entry leads to a name that is not valid Unicode';
         } else
           targets.set(nameOf(one.service, one.subset, one.datacenter), { ...one, ...selection });
       }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { PENDING, TableSource } from '../../test/table-source.js';
-import { decideAccess, planAccess, planSidecar } from './index.js';
+import { decideAccess, planAccess, planSidecar, type SidecarPlan } from './index.js';
 
 const ACCESS = { Intentions: [], DefaultAllow: true, Regions: [] };
 const Upstreams = [{ DestinationName: 'db', LocalBindPort: 9191, Config: { protocol: 'grpc' } }];
@@ -39,6 +39,51 @@ test('access rules wait neither for upstreams nor for certificates', () => {
     ...{ upstreams: undefined, certificates: undefined },
     access: { isAllowedByDefault: true },
   });
+});
+
+test("values out of Envoy's bounds in stored entries are replaced, and get a warning", () => {
+  const LoadBalancer = { Policy: 'least_request', LeastRequestConfig: { ChoiceCount: 1 } };
+  const Routes = [{ Match: { HTTP: { PathRegex: '(' } } }, { Destination: { Service: '\ud800' } }];
+  const Paths = [9191, 70_000].map((ListenerPort) => ({ Path: '/', ListenerPort }));
+  const answers = {
+    'config/service-resolver': [{ Name: 'db', LoadBalancer }],
+    'config/service-router': [{ Name: 'db', Routes }],
+    'config/service-defaults/web': { Expose: { Paths } },
+  };
+  const routes = [[], [{ balancing: { choiceCount: 2 } }]].map((targets) => ({
+    shares: [{ targets }],
+  }));
+  expect(planOf({}, answers)).toMatchObject({
+    ...{ upstreams: [{ routes }], exposed: [] },
+    warnings: [
+      'already listens on the port 9191',
+      '1 to 65535',
+      'service-router of "db", Routes[0] is left out',
+      'service-resolver of "db", ChoiceCount',
+    ].map((part) => expect.stringContaining(part)),
+  });
+});
+
+test('the entries of an upstream lead to at most 1,000 targets, and its own come first', () => {
+  const names = Array.from({ length: 1500 }, (_, at) => `s${at}`);
+  const plansOf = (answers: object) => {
+    const plan = planOf({}, answers) as SidecarPlan;
+    expect(plan.warnings).toEqual([expect.stringContaining('"db" lead to more than 1000 targets')]);
+    return plan.upstreams?.[0]?.routes.map(({ shares }) => shares.flatMap((one) => one.targets));
+  };
+  const Routes = names.map((Service) => ({ Destination: { Service } }));
+  const routed = plansOf({ 'config/service-router': [{ Name: 'db', Routes }] });
+  expect(routed?.flat().map(({ service }) => service)).toEqual([...names.slice(0, 999), 'db']);
+  const Failover = { '*': { Datacenters: names } };
+  expect(plansOf({ 'config/service-resolver': [{ Name: 'db', Failover }] })?.[0]).toHaveLength(
+    1000,
+  );
+  const Splits = names.slice(0, 100).map((Service) => ({ Service, Weight: 1 }));
+  const multiplied = plansOf({
+    'config/service-splitter': [{ Name: 'db', Splits }],
+    'config/service-router': [{ Name: 'db', Routes: names.map(() => ({})) }],
+  });
+  expect(multiplied?.map(({ length }) => length)).toEqual(Array(200).fill(100));
 });
 
 test('exposed paths get their ports, and settings without an effect get a warning', () => {

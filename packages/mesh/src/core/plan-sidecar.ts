@@ -1,8 +1,8 @@
 import { firstPositive, firstProtocol, itemsOf, readDefaults } from './config-lookup.js';
+import { exposedPathsOf } from './exposed-paths.js';
 import type {
   AccessPlan,
   CertificatePlan,
-  ExposedPath,
   InboundPlan,
   ListeningUpstream,
   NoSidecarPlan,
@@ -13,12 +13,13 @@ import { closedAccess, planAccess } from './plan-access.js';
 import { upstreamDefaultsOf } from './plan-routing.js';
 import { isAnswered, type PlanSource } from './plan-source.js';
 import { planUpstream } from './plan-upstream.js';
-import { placeText } from './proxy-plan.js';
+import { type LocalPlace, placeText } from './proxy-plan.js';
 import {
   type ExposeSettings,
   planOfRegistration,
   type RegisteredProxy,
 } from './registered-proxy.js';
+import { isTranslatable } from './request-condition.js';
 import { tuningOf } from './upstream-tuning.js';
 
 /** A proxy that is registered with an agent. */
@@ -81,11 +82,19 @@ export function planSidecar(
     ofAll.value?.Expose,
   ];
   const host = (inbound?.listen ?? ports.healthPort)?.host ?? (registration.Address || '::');
-  const { exposed, warnings } = exposedBy(exposes, host, registration);
+  const taken = [
+    inbound?.listen ?? ports.healthPort ?? [],
+    ports.upstreams.map(({ listen }) => listen),
+  ].flat();
+  const { exposed, warnings } = exposedBy(exposes, { host, taken }, registration);
   return {
     ...{ type: 'plan', service: ports.service, inbound, healthPort: ports.healthPort },
     ...{ access, certificates, upstreams, exposed, config },
-    warnings: [...accessWarnings(access, inbound), ...warnings],
+    warnings: [
+      ...accessWarnings(access, inbound),
+      ...warnings,
+      ...new Set(upstreams?.flatMap((one) => one.warnings ?? [])),
+    ],
   };
 }
 
@@ -129,24 +138,18 @@ function planReadyUpstreams(
 /** The paths of the most specific `Expose` that has some. */
 function exposedBy(
   all: readonly (ExposeSettings | null | undefined)[],
-  host: string,
+  { host, taken }: { readonly host: string; readonly taken: readonly LocalPlace[] },
   { Proxy: proxy }: RegisteredProxy,
 ): Pick<SidecarPlan, 'exposed' | 'warnings'> {
   const warnings = all.some((one) => one?.Checks)
     ? ['Expose.Checks has no effect: list the paths of the checks in Expose.Paths']
     : [];
   const paths = all.map((one) => itemsOf(one?.Paths)).find(({ length }) => length > 0) ?? [];
-  const exposed = paths.flatMap(({ Path: path, ...one }, at): ExposedPath | [] => {
-    const [port, localPort] = [one.ListenerPort, one.LocalPathPort || proxy?.LocalServicePort];
-    if (!path?.startsWith('/') || !port || !localPort) {
-      const needs = 'a ListenerPort, a LocalPathPort and a Path that begins with "/"';
-      warnings.push(`Expose.Paths[${at}] has no effect: it needs ${needs}`);
-      return [];
-    }
-    const local = { host: proxy?.LocalServiceAddress || '127.0.0.1', port: localPort };
-    const protocol = one.Protocol?.toLowerCase() === 'http2' ? 'http2' : 'http';
-    return { listen: { host, port }, path, local, protocol };
-  });
+  const local = {
+    host: proxy?.LocalServiceAddress || '127.0.0.1',
+    port: proxy?.LocalServicePort ?? 0,
+  };
+  const exposed = exposedPathsOf(paths, { host, local, taken }, (one) => void warnings.push(one));
   return { exposed, warnings };
 }
 
@@ -155,6 +158,10 @@ function accessWarnings(access: AccessPlan, inbound: InboundPlan | undefined): r
   const unread = access.rules.filter(
     ({ decision }) => inbound.protocol === 'tcp' && typeof decision !== 'boolean',
   );
+  const untested = access.rules.filter(
+    ({ decision }) =>
+      typeof decision !== 'boolean' && !itemsOf(decision.permissions).every(isTranslatable),
+  );
   const old =
     'the agent or its servers are too old to tell the default policy and the regions, so only callers of this datacenter that an intention allows are admitted';
   return [
@@ -162,6 +169,10 @@ function accessWarnings(access: AccessPlan, inbound: InboundPlan | undefined): r
     ...unread.map(
       ({ source }) =>
         `the intention for "${source}" has Permissions, but the service's Protocol is tcp, so that caller is denied`,
+    ),
+    ...untested.map(
+      ({ source }) =>
+        `Envoy cannot test a permission of the intention for "${source}", and denies all requests that no earlier one allows`,
     ),
   ];
 }

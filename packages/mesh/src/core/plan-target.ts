@@ -33,9 +33,12 @@ export function isFarFrom(calling: Calling, { datacenter }: Pick<Target, 'datace
   return datacenter.toLowerCase() !== calling.datacenter.toLowerCase();
 }
 
-/** Joins texts so that different ones give different names. */
+/** Joins texts so that different ones give different names, also in UTF-8. */
 export function nameOf(...parts: readonly string[]): string {
-  return parts.map((part) => part.replace(/[%/]/g, encodeURIComponent)).join('/');
+  const escaped = (unit: string): string => `%u${unit.charCodeAt(0).toString(16)}`;
+  return parts
+    .map((part) => part.replace(/[%/\0]/g, encodeURIComponent).replace(/\p{Surrogate}/gu, escaped))
+    .join('/');
 }
 
 /** A target that has no addresses yet. */

@@ -1,6 +1,8 @@
 // The rules for requests as one condition, for a proxy that sees only one reading of a request.
-import type { HeaderRule, HttpRule, RequestRules } from './http-permissions.js';
+import { isHeaderName } from './envoy-bounds.js';
+import type { HeaderRule, HttpRule, Permission, RequestRules } from './http-permissions.js';
 import { decoded, escaped, type PathReading, readingsOf } from './path-readings.js';
+import { re2SizeOf } from './re2-size.js';
 import { patternProblem, quotePattern, respelled } from './rule-pattern.js';
 
 /** A test of a header or pseudo-header, which fails if that is missing. */
@@ -41,6 +43,8 @@ interface Bounds {
 }
 
 const UNKNOWN: Bounds = { sure: false, possible: true };
+/** Each plan of a sidecar asks about all its permissions, also if only an instance has changed. */
+const translatable = new WeakMap<Permission, boolean>();
 const READINGS = readingsOf('/') ?? [];
 const SEPARATOR = String.raw`(?:[/\\]|%2f|%5c)`;
 const HAS_DOT_SEGMENT = { path: `(?i).*${SEPARATOR}(?:\\.|%2e){1,2}(?:(?:${SEPARATOR}|;|%3b).*)?` };
@@ -58,8 +62,14 @@ const IS_WELL_FORMED = all([
 const CHANGED_HEADER =
   /^(?::(?!(?:path|method|authority)$).*|x-envoy-.*|x-forwarded-(?:proto|port|client-cert)|(?:proxy-)?connection|keep-alive|upgrade|te|transfer-encoding|content-length|expect|http2-settings)$/;
 
-/** Translates rules. Where that is not possible exactly, the conditions are stricter. */
-export function requestConditionsOf(rules: RequestRules): RequestConditions {
+/**
+ * Translates rules. Where that is not possible exactly, the conditions are stricter: a permission
+ * that cannot be translated denies all requests that reach it.
+ */
+export function requestConditionsOf(given: RequestRules): RequestConditions {
+  const end = given.permissions.findIndex((one) => !isTranslatable(one));
+  const rules =
+    end < 0 ? given : { permissions: given.permissions.slice(0, end), isAllowedByDefault: false };
   const tested = rules.permissions
     .flatMap(({ HTTP }) => HTTP?.Header ?? [])
     .filter((rule) => !isIndifferent(rule))
@@ -72,6 +82,42 @@ export function requestConditionsOf(rules: RequestRules): RequestConditions {
   };
 }
 
+/** Whether a stored permission has fields of the right types, and Envoy takes all its tests. */
+export function isTranslatable(permission: Permission): boolean {
+  if (typeof permission !== 'object' || permission === null) return false;
+  const known = translatable.get(permission) ?? isRuleTranslatable(permission.HTTP ?? {});
+  translatable.set(permission, known);
+  return known;
+}
+
+function isRuleTranslatable(rule: HttpRule): boolean {
+  const [methods, headers] = [rule.Methods || [], rule.Header || []];
+  if (Array.isArray(rule) || ![methods, headers].every(Array.isArray)) return false;
+  if (headers.some((one) => typeof one?.Name !== 'string' || !isHeaderName(one.Name))) return false;
+  const texts = [
+    ...[rule.PathExact || '', rule.PathPrefix || '', rule.PathRegex || '', ...methods],
+    ...headers.flatMap(({ Exact, Prefix, Suffix, Contains, Regex }) =>
+      [Exact, Prefix, Suffix, Contains, Regex].filter(Boolean),
+    ),
+  ];
+  if (texts.some((text) => typeof text !== 'string')) return false;
+  const patterns = [rule.PathRegex, ...headers.map(({ Regex }) => Regex)];
+  if (patterns.some((one) => one && patternProblem(one) !== undefined)) return false;
+  const { sure, possible } = boundsOf(rule, true);
+  return [...new Set([sure, possible].flatMap(patternsIn))].every((one) =>
+    Number.isFinite(re2SizeOf(one)),
+  );
+}
+
+function patternsIn(condition: RequestCondition): readonly string[] {
+  if (typeof condition === 'boolean') return [];
+  if ('not' in condition) return patternsIn(condition.not);
+  if ('all' in condition) return condition.all.flatMap(patternsIn);
+  if ('any' in condition) return condition.any.flatMap(patternsIn);
+  if ('path' in condition) return [condition.path];
+  return condition.type === 'regex' ? [condition.text] : [];
+}
+
 /** A permission allows a request that it surely matches, unless an earlier denial possibly does. */
 function conditionOf(
   { permissions, isAllowedByDefault }: RequestRules,
@@ -79,8 +125,6 @@ function conditionOf(
 ): RequestCondition {
   const [allowed, denied]: [RequestCondition[], RequestCondition[]] = [[], []];
   for (const { Action, HTTP, JWT } of permissions) {
-    const patterns = [HTTP?.PathRegex, ...(HTTP?.Header ?? []).map(({ Regex }) => Regex)];
-    if (patterns.some((one) => one && patternProblem(one) !== undefined)) denied.push(true);
     const { sure, possible } = boundsOf(HTTP ?? {}, isSimple);
     if (Action === 'allow' && !JWT) allowed.push(all([sure, not(any(denied))]));
     else denied.push(possible);

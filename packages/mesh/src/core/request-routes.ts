@@ -1,4 +1,4 @@
-import { durationMs, firstPositive, itemsOf } from './config-lookup.js';
+import { durationMs, itemsOf, textOf, wholeCount } from './config-lookup.js';
 import type {
   HeaderChanges,
   RequestMatch,
@@ -50,8 +50,8 @@ export interface StoredRoute {
 export function routeSettingsOf({ Match, Destination }: StoredRoute): Omit<RoutePlan, 'shares'> {
   const to = Destination ?? {};
   return {
-    match: matchOf(Match?.HTTP ?? {}),
-    prefixRewrite: to.PrefixRewrite || undefined,
+    match: matchOf(blockOf(blockOf(Match).HTTP)),
+    prefixRewrite: String(to.PrefixRewrite || '') || undefined,
     requestTimeoutMs: durationMs(to.RequestTimeout),
     idleTimeoutMs: durationMs(to.IdleTimeout),
     retry: retryOf(to),
@@ -68,7 +68,7 @@ export function headerChangesOf(
     Object.fromEntries(
       all
         .flatMap((one) => Object.entries(one?.[field] ?? {}))
-        .map(([name, value]) => [name.toLowerCase(), String(value)]),
+        .map(([name, value]) => [name.toLowerCase(), textOf(value)]),
     );
   const removed = all.flatMap((one) => itemsOf(one?.Remove)).map((name) => String(name));
   const remove = [...new Set(removed.map((name) => name.toLowerCase()))];
@@ -79,28 +79,44 @@ function matchOf(match: StoredMatch): RequestMatch {
   return {
     path: pathOf(match),
     ignoresCase: match.CaseInsensitive === true,
-    methods: itemsOf(match.Methods).map((method) => String(method).toUpperCase()),
-    headers: itemsOf(match.Header).map(conditionOf),
-    queryParameters: itemsOf(match.QueryParam).map(conditionOf),
+    methods: listOf(match.Methods).map((method) => String(method).toUpperCase()),
+    headers: listOf(match.Header).map(conditionOf),
+    queryParameters: listOf(match.QueryParam).map(conditionOf),
   };
 }
 
+/** A write takes one value in place of a list. To skip it would make the route match more. */
+function listOf<Item>(stored: readonly Item[] | null | undefined): readonly Item[] {
+  const items: readonly unknown[] = [stored || []];
+  return itemsOf(items.flat(Number.POSITIVE_INFINITY) as Item[]);
+}
+
+/** A write also takes a list in place of a block. */
+function blockOf<Block extends object>(stored: Block | null | undefined): Partial<Block> {
+  return Object.fromEntries(listOf([stored ?? {}]).flatMap(Object.entries)) as Partial<Block>;
+}
+
 function pathOf({ PathExact, PathPrefix, PathRegex }: StoredMatch): RequestMatch['path'] {
-  if (PathExact) return { type: 'exact', text: PathExact };
-  if (PathRegex && !PathPrefix) return { type: 'regex', text: PathRegex };
-  return { type: 'prefix', text: PathPrefix || '/' };
+  if (PathExact) return { type: 'exact', text: String(PathExact) };
+  if (PathRegex && !PathPrefix) return { type: 'regex', text: String(PathRegex) };
+  return { type: 'prefix', text: String(PathPrefix || '/') };
 }
 
 function conditionOf(stored: StoredCondition): TextCondition {
-  const { Name = '', Exact: exact, Regex: regex, Prefix: prefix, Suffix: suffix } = stored;
+  const { Name, Exact: exact, Regex: regex, Prefix: prefix, Suffix: suffix } = stored;
   const texts = { exact, regex, prefix, suffix };
   const type = (['exact', 'regex', 'prefix', 'suffix'] as const).find((one) => texts[one]);
   const text = type === undefined ? '' : String(texts[type]);
-  return { name: Name, type: type ?? 'present', text, isInverted: stored.Invert === true };
+  return {
+    name: String(Name ?? ''),
+    type: type ?? 'present',
+    text,
+    isInverted: stored.Invert === true,
+  };
 }
 
 function retryOf(to: RouteDestination): RetryPlan | undefined {
-  const count = firstPositive(to.NumRetries);
+  const count = wholeCount(to.NumRetries);
   const onConnectFailure = to.RetryOnConnectFailure === true;
   const onStatusCodes = itemsOf(to.RetryOnStatusCodes).map(Number);
   const onConditions = itemsOf(to.RetryOn);

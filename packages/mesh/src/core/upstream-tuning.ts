@@ -1,5 +1,5 @@
 // Reads the settings with which Envoy spreads and limits calls. Source: Consul's config entries.
-import { durationMs, firstPositive, itemsOf } from './config-lookup.js';
+import { durationMs, firstPositive, itemsOf, wholeCount } from './config-lookup.js';
 import type {
   BalancingPlan,
   EjectionPlan,
@@ -85,7 +85,7 @@ function fieldOf(block: unknown, name: string): unknown {
 }
 
 function countOf(block: unknown, name: string): number | undefined {
-  return firstPositive(fieldOf(block, name));
+  return wholeCount(fieldOf(block, name));
 }
 
 /** A number counts nanoseconds, as Go writes a duration in JSON. */

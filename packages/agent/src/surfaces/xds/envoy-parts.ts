@@ -7,6 +7,9 @@ import { anyOf } from './xds-wire.js';
 export type AddressesOf = (host: string) => readonly string[];
 
 const [API_V3, TLS_1_3, URI_NAME] = [2, 4, 3];
+const WEIGHT_SUM_MAX = 2 ** 32 - 1;
+/** Envoy refuses the further bits of a mode, which mean nothing for a socket. */
+const PERMISSION_BITS = 0o777;
 
 /** Makes Envoy ask in the same stream, and wait for the answer without a time limit. */
 export const SAME_STREAM: Message<'Source'> = {
@@ -146,9 +149,10 @@ export function endpointsOf(
       members.set(key, { place, weight: (members.get(key)?.weight ?? 0) + (given.weight ?? 1) });
     }
   }
+  const weightMax = Math.floor(WEIGHT_SUM_MAX / members.size);
   const lbEndpoints = [...members.values()].map(({ place, weight }) => ({
     endpoint: { address: addressOf(place) },
-    loadBalancingWeight: weight,
+    loadBalancingWeight: Math.min(weight, weightMax),
   }));
   return {
     endpoints: members.size === 0 ? [] : { locality: {}, loadBalancingWeight: 1, lbEndpoints },
@@ -158,7 +162,8 @@ export function endpointsOf(
 }
 
 function addressOf(place: LocalPlace): Message<'Address'> {
-  if ('path' in place) return { pipe: { path: place.path, mode: place.mode } };
+  if ('path' in place)
+    return { pipe: { path: place.path, mode: place.mode && place.mode & PERMISSION_BITS } };
   return {
     socketAddress: { address: place.host, portValue: place.port, ipv4Compat: place.host === '::' },
   };

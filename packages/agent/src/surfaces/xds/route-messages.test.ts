@@ -1,7 +1,7 @@
 import type { RoutePlan } from '@konsul/mesh/core';
 import { expect, test } from 'vitest';
 import { noEffectNotice } from '../../features/mesh/config-entries/effect.js';
-import { envoyRouteOf, isSendable } from './route-messages.js';
+import { envoyRouteOf } from './route-messages.js';
 
 const NONE = { add: {}, set: {}, remove: [] };
 
@@ -44,6 +44,15 @@ test('a change for which Envoy would refuse all routes is left out', () => {
   });
 });
 
+test('Envoy gets at most 1,000 new headers, and the writer is told', () => {
+  const set = Object.fromEntries(Array.from({ length: 1001 }, (_, at) => [`h${at}`, 'a']));
+  expect(routeWith({ set }).requestHeadersToAdd).toHaveLength(1000);
+  const content = { Splits: [{ RequestHeaders: { Set: set } }] };
+  expect(noEffectNotice({ kind: 'service-splitter', name: 'api', content })).toContain(
+    'first 1000',
+  );
+});
+
 test('a method is no pattern', () => {
   expect(JSON.stringify(routeWith({}, ['GET', '(']))).toContain(JSON.stringify('GET|\\('));
 });
@@ -71,13 +80,15 @@ test.each([
   ['/[a-z]{1,1000}/[a-z]{1,1000}', true],
   ['/a'.repeat(300), true],
   [`${'('.repeat(40)}a${')'.repeat(40)}`, true],
+  [String.raw`\p{Nope}`, false],
+  [String.raw`\pL(`, false],
+  [`${'/a'.repeat(300)}(`, false],
+  [String.raw`\pL{1000}`, false],
 ])('a route with the pattern %s is sent: %s', (text, isSent) => {
-  const condition = { type: 'regex', text };
-  const plain = { path: { type: 'prefix', text }, headers: [], queryParameters: [] };
-  const parts = [{ path: condition }, { headers: [condition] }, { queryParameters: [condition] }];
-  const routes = parts.map((part) => ({ match: { ...plain, ...part } }) as unknown as RoutePlan);
-  expect(routes.map(isSendable)).toEqual([isSent, isSent, isSent]);
-  const content = { Routes: [{ Match: { HTTP: { Header: [{ Name: 'a', Regex: text }] } } }] };
-  const notice = noEffectNotice({ kind: 'service-router', name: 'api', content });
-  expect(notice?.includes('not valid RE2')).toBe(!isSent);
+  const conditions = [{ Name: 'a', Regex: text }];
+  for (const HTTP of [{ PathRegex: text }, { Header: conditions }, { QueryParam: conditions }]) {
+    const content = { Routes: [{ Match: { HTTP } }] };
+    const notice = noEffectNotice({ kind: 'service-router', name: 'api', content });
+    expect(notice?.includes('is left out: a regular expression is not valid RE2')).toBe(!isSent);
+  }
 });

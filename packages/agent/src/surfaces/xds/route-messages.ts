@@ -1,13 +1,17 @@
 import {
   type HeaderChanges,
-  quotePattern,
+  methodsPatternOf,
+  pathPatternOf,
   type RequestMatch,
   type RetryPlan,
   type RoutePlan,
   type SharePlan,
 } from '@konsul/mesh/core';
-import { envoyFormatOf, isChangeable } from '../../features/mesh/config-entries/envoy-headers.js';
-import { isInvalidPattern } from '../../features/mesh/config-entries/route-patterns.js';
+import {
+  envoyFormatOf,
+  isChangeable,
+  NEW_HEADER_COUNT_MAX,
+} from '../../features/mesh/config-entries/envoy-headers.js';
 import type { Message } from './envoy-fields.js';
 import { plugin, valueMatch } from './envoy-parts.js';
 import { hashKeysOf, hashPolicyOf } from './tuning-messages.js';
@@ -22,20 +26,12 @@ const UNSEEN = ['connect-failure', 'refused-stream', 'reset-before-request'];
 type ClusterOf = (share: SharePlan) => string;
 
 export function weightOf({ share }: SharePlan): number {
-  return Math.max(1, Math.round(share * WEIGHT_TOTAL));
-}
-
-/** Whether a route may be sent. For an invalid pattern, its reader would refuse all routes. */
-export function isSendable({ match }: RoutePlan): boolean {
-  return ![match.path, ...match.headers, ...match.queryParameters].some(
-    ({ type, text }) => type === 'regex' && isInvalidPattern(text),
-  );
+  return Math.round(share * WEIGHT_TOTAL) || 1;
 }
 
 export function envoyRouteOf(route: RoutePlan, clusterOf: ClusterOf): Message<'Route'> {
   const { match, retry } = route;
-  const pattern = match.methods.map(quotePattern).join('|');
-  const methods = { name: ':method', ...valueMatch('regex', pattern) };
+  const methods = { name: ':method', ...valueMatch('regex', methodsPatternOf(match)) };
   const isAfterAnswer =
     retry !== undefined && retry.onStatusCodes.length + retry.onConditions.length > 0;
   return {
@@ -84,11 +80,10 @@ function conditionsOf(retry: RetryPlan | undefined): readonly string[] {
 
 function matchOf(match: RequestMatch, further: readonly Message<'Header'>[]): Message<'Match'> {
   const { path, ignoresCase, headers, queryParameters } = match;
-  const regex = ignoresCase ? `(?i)${path.text}` : path.text;
   const paths = {
     exact: { path: path.text },
     prefix: { prefix: path.text },
-    regex: { safeRegex: { regex } },
+    regex: { safeRegex: { regex: pathPatternOf(match) } },
   };
   return {
     ...paths[path.type],
@@ -122,10 +117,8 @@ function headerChangesOf({
   requestHeaders,
   responseHeaders,
 }: RoutePlan | SharePlan): Omit<Message<'Share'>, 'name' | 'weight'> {
-  const added = ({ add, set }: HeaderChanges): readonly Message<'NewHeader'>[] => [
-    ...newHeadersOf(set, OVERWRITE),
-    ...newHeadersOf(add, APPEND),
-  ];
+  const added = ({ add, set }: HeaderChanges): readonly Message<'NewHeader'>[] =>
+    [...newHeadersOf(set, OVERWRITE), ...newHeadersOf(add, APPEND)].slice(0, NEW_HEADER_COUNT_MAX);
   const removed = ({ remove }: HeaderChanges): readonly string[] =>
     remove.filter((name) => isChangeable(name));
   return {

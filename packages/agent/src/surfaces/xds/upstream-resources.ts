@@ -1,6 +1,12 @@
 // Translates the plan of an upstream. Each target is a cluster, since it has its own server name and
 // identity. Each share is an aggregate of its targets, so that a new failover changes no listener.
-import type { ListeningUpstream, SharePlan, TargetPlan, UpstreamPlan } from '@konsul/mesh/core';
+import type {
+  ListeningUpstream,
+  Place,
+  SharePlan,
+  TargetPlan,
+  UpstreamPlan,
+} from '@konsul/mesh/core';
 import type { Message } from './envoy-fields.js';
 import {
   type AddressesOf,
@@ -18,18 +24,13 @@ import {
 } from './envoy-parts.js';
 import { CLUSTER_KEEPALIVE } from './keepalive.js';
 import type { Resource } from './resource.js';
-import {
-  CONNECT_ATTEMPT_COUNT,
-  clientRoutesOf,
-  envoyRouteOf,
-  isSendable,
-  weightOf,
-} from './route-messages.js';
+import { CONNECT_ATTEMPT_COUNT, clientRoutesOf, envoyRouteOf, weightOf } from './route-messages.js';
 import { hashKeysOf, tunedCluster } from './tuning-messages.js';
 import { anyOf, resourceOf } from './xds-wire.js';
 
 const BY_EDS = 3;
 const CLUSTER_PROVIDED = 6;
+const SERVER_NAME_BYTES_MAX = 255;
 /** A cluster whose list cannot be read holds back other changes this long. */
 const ENDPOINTS_WAIT_MS = 5000;
 
@@ -54,7 +55,7 @@ export function upstreamResources(
       ...CLUSTER_KEEPALIVE,
       // A resumed session would skip the check of the peer's certificate.
       transportSocket: plugin('TlsOut', {
-        sni,
+        sni: isServerName(sni) ? sni : undefined,
         maxSessionKeys: 0,
         commonTlsContext: meshTls('roots', { exact: identity, ignoreCase: true }),
       }),
@@ -65,9 +66,7 @@ export function upstreamResources(
   if (protocol === 'tcp') {
     return [...clusters, listener(tcpProxyOf(name, routes[0]?.shares ?? []))];
   }
-  const table = virtualHostOf(
-    routes.filter(isSendable).map((route) => envoyRouteOf(route, clusterOf)),
-  );
+  const table = virtualHostOf(routes.map((route) => envoyRouteOf(route, clusterOf)));
   const http1 = { defaultHostForHttp_10: encodeURIComponent(upstream.service) };
   return [
     ...clusters,
@@ -85,9 +84,7 @@ export function clientResources(
   addressesOf: AddressesOf,
 ): readonly Resource[] {
   const { service: name, routes } = upstream;
-  const table = routes
-    .filter(isSendable)
-    .flatMap((route) => clientRoutesOf(route, (share) => shareName(name, share)));
+  const table = routes.flatMap((route) => clientRoutesOf(route, (share) => shareName(name, share)));
   return [
     ...clustersOf(name, upstream, addressesOf, { ofTarget: () => ({}), ofShare: {} }),
     resourceOf('Listener', name, {
@@ -103,6 +100,11 @@ export function hostsOf({ routes }: UpstreamPlan): readonly string[] {
   return [...new Set(targets)].flatMap(({ addresses }) => addresses.map(({ host }) => host));
 }
 
+/** Envoy refuses all clusters for another name. Only a gateway needs it; an instance answers without. */
+function isServerName(name: string): boolean {
+  return Buffer.byteLength(name) <= SERVER_NAME_BYTES_MAX && !name.includes('\0');
+}
+
 function tcpProxyOf(upstream: string, shares: readonly SharePlan[]): Message<'Filter'> {
   const clusters = shares.map((one) => ({ name: shareName(upstream, one), weight: weightOf(one) }));
   const isHashed = hashKeysOf(shares).some(({ type }) => type === 'source_ip');
@@ -114,6 +116,14 @@ function tcpProxyOf(upstream: string, shares: readonly SharePlan[]): Message<'Fi
     weightedClusters: { clusters },
     hashPolicy: isHashed ? { sourceIp: {} } : undefined,
   });
+}
+
+/**
+ * For one bad address, Envoy refuses the endpoints of all services in the response. The zone of an
+ * IPv6 address names an interface of another machine.
+ */
+function isEndpoint({ host, port }: Place): boolean {
+  return !(port < 0 || port > 65_535 || host.includes('%'));
 }
 
 function shareName(upstream: string, { name }: SharePlan): string {
@@ -151,7 +161,8 @@ function clustersOf(
   };
   const members = [...targets].flatMap(([name, target]) => {
     const { addresses = [], isKnown = true } = target ?? {};
-    const endpoints = resourceOf('Endpoints', name, endpointsOf(addresses, addressesOf));
+    const usable = addresses.filter(isEndpoint);
+    const endpoints = resourceOf('Endpoints', name, endpointsOf(usable, addressesOf));
     return [
       resourceOf('Cluster', name, {
         type: BY_EDS,

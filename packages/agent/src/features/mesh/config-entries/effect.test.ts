@@ -10,8 +10,13 @@ test.each<[string, JsonObject, string | undefined]>([
   ['service-defaults', { Mode: 'transparent' }, 'nothing here acts on Mode'],
   [
     'service-defaults',
-    { Expose: { Checks: true, Paths: [{ Path: '/health' }] } },
+    { Expose: { Checks: true, Paths: [{ Path: '/health', ListenerPort: 81 }] } },
     'only Envoy acts on Expose.Paths, and nothing here acts on Expose.Checks',
+  ],
+  [
+    'service-defaults',
+    { Expose: { Paths: [{ Path: '/health', ListenerPort: 65_536 }] } },
+    'only Envoy acts on Expose.Paths, and Expose.Paths[0] has no effect: its ports must be 1 to 65535',
   ],
   [
     'service-defaults',

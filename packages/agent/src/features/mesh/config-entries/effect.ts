@@ -1,9 +1,8 @@
-import { balancingOf, isEnvoyDefault, isForeign } from '@konsul/mesh/core';
+import { balancingOf, envoyWarningsOf, isEnvoyDefault, isForeign } from '@konsul/mesh/core';
 import { destinationsOf } from './destinations.js';
 import { headerNotices } from './envoy-headers.js';
 import { isForeignSource } from './foreign-source.js';
 import { demandsJwt } from './jwt-requirement.js';
-import { hasInvalidPattern } from './route-patterns.js';
 import type { EntryDefinition, JsonObject } from './table.js';
 
 /** The notice about a config entry that Konsul stores but does not use. */
@@ -16,8 +15,6 @@ const FOREIGN_DESTINATIONS =
 
 const JWT_OF_ENTRY = 'it denies all its sources, since no proxy verifies a JWT';
 const JWT_OF_PERMISSION = 'a permission with JWT denies, since no proxy verifies one';
-
-const INVALID_PATTERN = 'routes with a regular expression that is not valid RE2 are left out';
 
 const NAMES_SHOWN_MAX = 20;
 const UNKNOWN_BALANCER = 'a LoadBalancer without a known Policy';
@@ -97,13 +94,14 @@ export function noEffectNotice(
   const idle = ignored.idle.filter((name) => name !== 'JWT');
   const hasJwt = idle.length < ignored.idle.length;
   const changesHeaders = kind === 'service-router' || kind === 'service-splitter';
+  const bounds = envoyWarningsOf(kind, content);
   const notices = [
     ...(kind === 'service-router' ? [ROUTER_READERS] : []),
     ...(envoyOnly.length === 0 ? [] : [`only Envoy acts on ${envoyOnly.join(', ')}`]),
     ...(idle.length === 0 ? [] : [`nothing here acts on ${shortList(idle)}`]),
     ...(hasJwt ? [demandsJwt(content) ? JWT_OF_ENTRY : JWT_OF_PERMISSION] : []),
     ...(changesHeaders ? headerNotices(content) : []),
-    ...(kind === 'service-router' && hasInvalidPattern(content['Routes']) ? [INVALID_PATTERN] : []),
+    ...(bounds.length === 0 ? [] : [shortList(bounds, ', and ')]),
     ...(hasForeignSource(content) ? [FOREIGN_SOURCES] : []),
     ...(destinationsOf(entry).some(isForeign) ? [FOREIGN_DESTINATIONS] : []),
     ...(kind === 'region' ? regionSlips(content) : []),
@@ -145,9 +143,9 @@ function settingsIn(block: unknown, prefix: string): readonly string[] {
 }
 
 /** Clients limit the size of headers. */
-function shortList(names: readonly string[]): string {
+function shortList(names: readonly string[], separator = ', '): string {
   const rest = names.length - NAMES_SHOWN_MAX;
-  return names.slice(0, NAMES_SHOWN_MAX).join(', ') + (rest > 0 ? ` and ${rest} more` : '');
+  return names.slice(0, NAMES_SHOWN_MAX).join(separator) + (rest > 0 ? ` and ${rest} more` : '');
 }
 
 function regionSlips(content: JsonObject): readonly string[] {

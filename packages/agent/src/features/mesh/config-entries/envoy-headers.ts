@@ -11,6 +11,16 @@ const PERCENT = new RegExp(`%(?:(?:${ADDRESS}|${HEADER}|${TIME}|PROTOCOL|RESPONS
 /** Source: RFC 9110 section 5.6.2. */
 const NAME = /^[\w!#$%&'*+.^`|~-]{1,16384}$/;
 const VALUE_BYTES_MAX = 16_384;
+/** The most headers that Envoy sets and adds in one direction of a route or split. */
+export const NEW_HEADER_COUNT_MAX = 1000;
+
+type Change = readonly [name: string, value: string];
+
+/** The `RequestHeaders` or `ResponseHeaders` of one route or split. */
+interface Block {
+  readonly added: readonly Change[];
+  readonly removed: readonly Change[];
+}
 
 /** The format that gives a value as it is written, apart from `%%` and variables about the request. */
 export function envoyFormatOf(value: string): string {
@@ -25,7 +35,9 @@ export function isChangeable(name: string, value = ''): boolean {
 
 /** Notices on the header changes of a router or splitter that do not act as their writer may think. */
 export function headerNotices(content: unknown): readonly string[] {
-  const changes = changesIn(content);
+  const blocks = blocksIn(content);
+  const changes = blocks.flatMap(({ added, removed }) => [...added, ...removed]);
+  const isCut = blocks.some(({ added }) => added.length > NEW_HEADER_COUNT_MAX);
   const hasVariable = changes.some(([, value]) => /%%[A-Z_]{2,}[%(:]/.test(envoyFormatOf(value)));
   const isDropped = changes.some(([name, value]) => !isChangeable(name, value));
   return [
@@ -33,17 +45,18 @@ export function headerNotices(content: unknown): readonly string[] {
     ...(isDropped
       ? ['changes of Host, of pseudo-headers and of invalid headers are left out']
       : []),
+    ...(isCut ? [`only the first ${NEW_HEADER_COUNT_MAX} headers of Set and Add are sent`] : []),
   ];
 }
 
-function changesIn(part: unknown): readonly (readonly [name: string, value: string])[] {
+function blocksIn(part: unknown): readonly Block[] {
   if (typeof part !== 'object' || part === null) return [];
   return Object.entries(part).flatMap(([field, inner]) => {
-    if (field !== 'RequestHeaders' && field !== 'ResponseHeaders') return changesIn(inner);
+    if (field !== 'RequestHeaders' && field !== 'ResponseHeaders') return blocksIn(inner);
     const { Add, Set: set, Remove } = Object(inner) as Record<string, unknown>;
-    const removed = [Remove ?? []].flat().map((name) => [name, '']);
-    return [...Object.entries(Add ?? {}), ...Object.entries(set ?? {}), ...removed].map(
-      ([name, value]) => [String(name), String(value)] as const,
+    const added = [...Object.entries(Add ?? {}), ...Object.entries(set ?? {})].map(
+      ([name, value]): Change => [name, typeof value === 'string' ? value : JSON.stringify(value)],
     );
+    return { added, removed: [Remove ?? []].flat().map((name): Change => [String(name), '']) };
   });
 }
