@@ -1,16 +1,13 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ownAgentCommand } from '../../test-support/load/agent-cluster.mjs';
 import { requestJson } from '../../test-support/load/http-connection.mjs';
 import { useOf } from '../../test-support/load/machine.mjs';
+import { AgentProcess } from '../../test-support/processes/agent-process.mjs';
 import { Link } from './link.mjs';
 
 const SERVER_PORT = 8300;
 const HTTP_PORT = 8500;
 const TIMEOUT_MS = 120_000;
-const LOG_CHARACTERS_MAX = 2_000;
 export const PRIMARY = 'dc1';
 
 /** Repeats a check until it returns true, also after errors. Throws after `TIMEOUT_MS`. */
@@ -38,10 +35,7 @@ export class Datacenter {
   link;
   /** The address at which other datacenters connect to the link. */
   outside;
-  #directory;
-  #host;
-  #settings;
-  #child;
+  #agent;
 
   /**
    * @param net the first three numbers of the loopback addresses. Every datacenter uses two
@@ -49,40 +43,31 @@ export class Datacenter {
    * @param settings further keys of the agent's configuration.
    */
   constructor({ directory, net, number, delayMs, settings = {} }) {
-    this.#settings = settings;
+    const host = `${net}.${number}`;
     this.name = `dc${number}`;
-    this.#host = `${net}.${number}`;
-    this.#directory = `${directory}/${this.name}`;
-    this.http = { host: this.#host, port: HTTP_PORT };
+    this.http = { host, port: HTTP_PORT };
     this.outside = { host: `${net}.${number + 100}`, port: SERVER_PORT };
-    this.link = new Link({ to: { host: this.#host, port: SERVER_PORT }, delayMs });
-  }
-
-  async start() {
-    await this.link.listen(this.outside);
-    mkdirSync(this.#directory);
-    const file = `${this.#directory}/agent.json`;
-    const configuration = {
-      node_name: `server-${this.name}`,
+    this.link = new Link({ to: { host, port: SERVER_PORT }, delayMs });
+    const config = {
       datacenter: this.name,
       primary_datacenter: PRIMARY,
       server: true,
       bootstrap_expect: 1,
-      data_dir: `${this.#directory}/data`,
-      bind_addr: this.#host,
-      client_addr: this.#host,
       advertise_addr_wan: this.outside.host,
       log_level: 'ERROR',
       limits: { http_max_conns_per_client: 2_000 },
       ports: { https: -1, grpc: -1, serf_wan: -1, dns: -1 },
-      ...this.#settings,
+      ...settings,
     };
-    writeFileSync(file, JSON.stringify(configuration));
-    const log = openSync(`${this.#directory}/log`, 'a');
-    const [program, ...words] = ownAgentCommand().split(' ');
-    const args = [...words, 'agent', `-config-file=${file}`];
-    this.#child = spawn(program ?? '', args, { stdio: ['ignore', log, log] });
-    await until(`a write in ${this.name}; its log ends with ${this.#logEnd()}`, () =>
+    const name = `server-${this.name}`;
+    const programLine = ownAgentCommand().split(' ');
+    this.#agent = new AgentProcess({ name, host, directory, config, programLine });
+  }
+
+  async start() {
+    await this.link.listen(this.outside);
+    await this.#agent.start();
+    await until(`a write in ${this.name}`, () =>
       requestJson(this.http, 'PUT', '/v1/kv/ready', 'x'),
     );
   }
@@ -115,17 +100,11 @@ export class Datacenter {
 
   /** CPU seconds used so far. */
   get cpuS() {
-    return useOf(this.#child?.pid).cpuS;
+    return useOf(this.#agent.pid).cpuS;
   }
 
   async stop() {
     this.link.close();
-    if (this.#child === undefined || this.#child.exitCode !== null) return;
-    this.#child.kill('SIGKILL');
-    await once(this.#child, 'exit');
-  }
-
-  #logEnd() {
-    return readFileSync(`${this.#directory}/log`, 'utf8').slice(-LOG_CHARACTERS_MAX);
+    await this.#agent.stop('SIGKILL');
   }
 }

@@ -1,11 +1,10 @@
 // Measures how soon a large server answers after a restart.
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ownAgentCommand } from '../../test-support/load/agent-cluster.mjs';
 import { requestJson } from '../../test-support/load/http-connection.mjs';
 import { useOf } from '../../test-support/load/machine.mjs';
 import { withDirectory } from '../../test-support/load/paths.mjs';
+import { AgentProcess } from '../../test-support/processes/agent-process.mjs';
 
 const HOST = '127.0.0.1';
 const INSTANCES_PER_NODE = 10;
@@ -15,24 +14,24 @@ const NODES_PER_TRANSACTION = 3;
 const WRITER_COUNT = 4;
 const POLL_INTERVAL_MS = 20;
 const WAIT_MS_MAX = 120_000;
-const [node = '', program = ''] = ownAgentCommand().split(' ');
 
 /** A single server with a disk. It uses five ports from `port` on. */
 class LoneServer {
   constructor(directory, port) {
     const ports = `http = ${port} dns = ${port + 1} server = ${port + 2} serf_lan = ${port + 3} serf_wan = ${port + 4}`;
-    const flags = ['-server', '-bootstrap', '-node=s', `-bind=${HOST}`, '-log-level=error'];
-    const args = [program, 'agent', ...flags, `-data-dir=${directory}`, `-hcl=ports { ${ports} }`];
+    const flags = ['-server', '-bootstrap', '-log-level=error', `-hcl=ports { ${ports} }`];
+    const programLine = ownAgentCommand().split(' ');
+    this.agent = new AgentProcess({ name: 's', host: HOST, directory, flags, programLine });
     this.http = { host: HOST, port };
     this.startedAtMs = performance.now();
-    this.child = spawn(node, args, { stdio: ['ignore', 'ignore', 'inherit'] });
-    this.ended = once(this.child, 'exit');
+    this.agent.launch();
   }
 
   /** Resolves with the seconds from the start of the process until `isRight` resolves with true. */
   async secondsUntil(isRight) {
     while (!(await isRight().catch(() => false))) {
-      if (this.child.exitCode !== null) throw new Error('the agent has ended');
+      if (this.agent.hasFailed)
+        throw new Error(`the agent has ended:\n${await this.agent.logTail()}`);
       if (performance.now() > this.startedAtMs + WAIT_MS_MAX) throw new Error('no right answer');
       await sleep(POLL_INTERVAL_MS);
     }
@@ -46,8 +45,7 @@ class LoneServer {
   /** Resolves with the seconds until the process has ended. */
   async stop(signal) {
     const atMs = performance.now();
-    this.child.kill(signal);
-    await this.ended;
+    await this.agent.stop(signal, WAIT_MS_MAX);
     return (performance.now() - atMs) / 1000;
   }
 }
@@ -111,7 +109,7 @@ export function measureRestart({ instanceCount = 100_000, port = 27_800 } = {}) 
       const firstAnswerS = await server.secondsUntil(async () => (await fetch(url)).arrayBuffer());
       const read = async () => JSON.stringify(await requestJson(server.http, 'GET', path));
       const rightReadS = await server.secondsUntil(async () => (await read()) === expected);
-      const { cpuS, rssMb } = useOf(server.child.pid);
+      const { cpuS, rssMb } = useOf(server.agent.pid);
       return { firstAnswerS, rightReadS, cpuS, rssMb, stopS: await server.stop('SIGTERM') };
     };
     const afterKill = await withServer(directory, port, restart);

@@ -1,7 +1,5 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { openSync, readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { AgentProcess } from '../processes/agent-process.mjs';
 import { requestJson } from './http-connection.mjs';
 import { useOf } from './machine.mjs';
 import { nodeCommand } from './paths.mjs';
@@ -10,7 +8,6 @@ const HOST = '127.0.0.1';
 const START_TIMEOUT_MS = 60_000;
 const POLL_INTERVAL_MS = 100;
 const PORTS_PER_AGENT = 10;
-const LOG_CHARACTERS_MAX = 2_000;
 
 /** The command that starts our own agent, without arguments. `withProfiles` needs `isProfiled`. */
 export function ownAgentCommand({ isProfiled = false } = {}) {
@@ -23,13 +20,11 @@ export function ownAgentCommand({ isProfiled = false } = {}) {
  * program that accepts Consul's flags and configuration files.
  */
 export class AgentCluster {
-  #command;
-  #directory;
   #basePort;
   #size;
   #clientCount;
   #settings;
-  #children = new Map();
+  #agents;
   #lastFailure = '';
 
   /**
@@ -39,10 +34,18 @@ export class AgentCluster {
   constructor({ command, directory, basePort, size, clientCount = 0, settings = {} }) {
     this.#clientCount = clientCount;
     this.#settings = settings;
-    this.#command = command;
-    this.#directory = directory;
     this.#basePort = basePort;
     this.#size = size;
+    this.#agents = this.numbers.map(
+      (number) =>
+        new AgentProcess({
+          name: `${number < size ? 'server' : 'client'}-${number}`,
+          host: HOST,
+          directory,
+          config: this.#configuration(number),
+          programLine: command.split(' '),
+        }),
+    );
   }
 
   get numbers() {
@@ -62,7 +65,7 @@ export class AgentCluster {
   }
 
   pid(number) {
-    return this.#children.get(number).pid;
+    return this.#agents[number].pid;
   }
 
   /** Starts all agents. Resolves when they have a leader and accept writes. */
@@ -72,25 +75,16 @@ export class AgentCluster {
   }
 
   startAgent(number) {
-    const file = `${this.#directory}/${number}.json`;
-    writeFileSync(file, JSON.stringify(this.#configuration(number)));
-    const log = openSync(`${this.#directory}/${number}.log`, 'a');
-    const [program, ...words] = this.#command.split(' ');
-    const args = [...words, 'agent', `-config-file=${file}`];
-    this.#children.set(number, spawn(program, args, { stdio: ['ignore', log, log] }));
+    this.#agents[number].launch();
   }
 
   /** Kills one agent with SIGKILL, so that it cannot announce its leave. */
   async kill(number) {
-    const child = this.#children.get(number);
-    this.#children.delete(number);
-    if (child === undefined || child.exitCode !== null) return;
-    child.kill('SIGKILL');
-    await once(child, 'exit');
+    await this.#agents[number].stop('SIGKILL');
   }
 
   async stop() {
-    await Promise.all([...this.#children.keys()].map((number) => this.kill(number)));
+    await Promise.all(this.numbers.map((number) => this.kill(number)));
   }
 
   /** The number of the leader according to the agent `from`; undefined while there is none. */
@@ -109,7 +103,7 @@ export class AgentCluster {
     const endAtMs = performance.now() + START_TIMEOUT_MS;
     for (const number of this.numbers) {
       while (!(await this.#takesWrite(number))) {
-        if (performance.now() > endAtMs) throw new Error(this.#why(number));
+        if (performance.now() > endAtMs) throw new Error(await this.#why(number));
         await sleep(POLL_INTERVAL_MS);
       }
     }
@@ -117,7 +111,7 @@ export class AgentCluster {
 
   /** CPU seconds of all agents so far, and their average resident memory. */
   use() {
-    const uses = [...this.#children.values()].map(({ pid }) => useOf(pid));
+    const uses = this.#agents.map(({ pid }) => useOf(pid));
     const sum = (pick) => uses.reduce((total, use) => total + pick(use), 0);
     return { cpuS: sum(({ cpuS }) => cpuS), rssMb: sum(({ rssMb }) => rssMb) / uses.length };
   }
@@ -131,9 +125,9 @@ export class AgentCluster {
     }
   }
 
-  #why(number) {
-    const log = readFileSync(`${this.#directory}/${number}.log`, 'utf8');
-    return `agent ${number} takes no writes: ${this.#lastFailure}; its last words: ${log.slice(-LOG_CHARACTERS_MAX)}`;
+  async #why(number) {
+    const log = await this.#agents[number].logTail();
+    return `agent ${number} takes no writes: ${this.#lastFailure}; its last words: ${log}`;
   }
 
   #ports(number) {
@@ -150,12 +144,8 @@ export class AgentCluster {
   #configuration(number) {
     const isServer = number < this.#size;
     return {
-      node_name: `${isServer ? 'server' : 'client'}-${number}`,
       datacenter: 'dc1',
       ...(isServer ? { server: true, bootstrap_expect: this.#size } : {}),
-      data_dir: `${this.#directory}/${number}`,
-      bind_addr: HOST,
-      client_addr: HOST,
       log_level: 'ERROR',
       disable_update_check: true,
       retry_join: this.numbers.map((peer) => `${HOST}:${this.#ports(peer).serf_lan}`),

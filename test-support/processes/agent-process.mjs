@@ -1,8 +1,8 @@
 // Agents as processes, from this checkout or from that of another release.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, openSync } from 'node:fs';
-import { readFile, writeFile } from 'node:fs/promises';
+import { closeSync, openSync, writeFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
@@ -100,6 +100,7 @@ export class AgentProcess {
    *   `directory` for data and log. `clientHost` is the address for clients, if not `host`; `entry`
    *   is a command that runs the program; `token` is the secret that requests send. The agent has
    *   started once it answers `readyPath`. `checkout` is the default of `start`.
+   *   `programLine` has the words that run another program than the checkout's, such as Consul.
    */
   constructor(spec) {
     this.#spec = spec;
@@ -123,20 +124,23 @@ export class AgentProcess {
     return this.#isWanted && !this.isRunning;
   }
 
-  /**
-   * Starts the program of a checkout with the existing data, and waits until its HTTP API answers.
-   */
-  async start(checkout = this.#spec.checkout ?? ownCheckout) {
-    const { name, host, clientHost = host, flags = [] } = this.#spec;
-    const configPath = await this.#writeConfig({});
-    const words = [`-node=${name}`, `-bind=${host}`, `-client=${clientHost}`, ...flags];
-    this.#child = startProgram(
+  /** Starts the program of a checkout with the existing data, and does not wait for it. */
+  launch(checkout = this.#spec.checkout ?? ownCheckout) {
+    const { name, host, clientHost = host, flags = [], entry = [] } = this.#spec;
+    const program = this.#spec.programLine ?? [
+      process.execPath,
       join(checkout, 'packages/agent/bin/konsul.mjs'),
-      ['agent', ...words, `-config-file=${configPath}`, `-data-dir=${this.dataDirectory}`],
-      this.logPath,
-      this.#spec.entry,
-    );
+    ];
+    const words = [`-node=${name}`, `-bind=${host}`, `-client=${clientHost}`, ...flags];
+    const files = [`-config-file=${this.#writeConfig({})}`, `-data-dir=${this.dataDirectory}`];
+    this.#child = startCommand([...entry, ...program, 'agent', ...words, ...files], this.logPath);
     this.#isWanted = true;
+  }
+
+  /** Launches the agent, and waits until its HTTP API answers. */
+  async start(checkout) {
+    const { name } = this.#spec;
+    this.launch(checkout);
     await eventually(`${name} answers`, async () => {
       if (this.isRunning) await this.get(this.#spec.readyPath ?? '/v1/agent/self');
     });
@@ -145,27 +149,27 @@ export class AgentProcess {
 
   /** Reloads the configuration with further keys, which last until the next reload or start. */
   async reload(more) {
-    await this.#writeConfig(more);
+    this.#writeConfig(more);
     await this.put('/v1/agent/reload');
   }
 
-  async #writeConfig(more) {
+  #writeConfig(more) {
     const { name, config = {}, directory } = this.#spec;
     const path = join(directory, `${name}.json`);
     // Set `leave_on_terminate` to false: a server that left when it is stopped for an upgrade would
     // lose its vote and its services.
-    await writeFile(path, JSON.stringify({ leave_on_terminate: false, ...config, ...more }));
+    writeFileSync(path, JSON.stringify({ leave_on_terminate: false, ...config, ...more }));
     return path;
   }
 
   /**
-   * Stops the agent.
+   * Stops the agent, and kills it if that takes longer than `limitMs`.
    *
    * @returns exit code or signal.
    */
-  async stop(signal) {
+  async stop(signal, limitMs = STOP_MS_MAX) {
     this.#isWanted = false;
-    return this.#child === undefined ? undefined : await endProgram(this.#child, signal);
+    return this.#child === undefined ? undefined : await endProgram(this.#child, signal, limitMs);
   }
 
   /** Sends a signal and does not wait for its effect. */
