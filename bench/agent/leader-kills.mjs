@@ -12,7 +12,6 @@ const value = Buffer.alloc(256, 'x');
 class Writers {
   #isStopped = false;
   #lastCommitMs = performance.now();
-  #failureCount = 0;
   #onCommit = (_sentAtMs, _nowMs) => undefined;
   #loops;
 
@@ -23,10 +22,6 @@ class Writers {
 
   get lastCommitMs() {
     return this.#lastCommitMs;
-  }
-
-  get failureCount() {
-    return this.#failureCount;
   }
 
   /** Resolves with the time of the first commit of a write that is sent after this call. */
@@ -61,7 +56,7 @@ class Writers {
       if (isCommitted) {
         this.#lastCommitMs = performance.now();
         this.#onCommit(sentAtMs, this.#lastCommitMs);
-      } else this.#failureCount += 1;
+      }
       await sleep(WRITE_INTERVAL_MS);
     }
     connection.close();
@@ -89,7 +84,7 @@ export async function killLeaders(cluster, { kills, writers: countPerAgent }) {
       await sleep(STEADY_MS);
       pausesMs.push(await measureKill(cluster, writers));
     }
-    return { pausesMs, failureCount: writers.failureCount };
+    return { pausesMs };
   } finally {
     await writers.stop();
   }

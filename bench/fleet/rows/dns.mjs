@@ -1,7 +1,7 @@
 // A repeated DNS query at a real client agent, for the large service and for a small one.
 
 import { CLIENT, LARGE, SMALL } from '../../../test-support/load/fleet.mjs';
-import { DnsClient, encodeQuery } from '../../agent/dns-client.mjs';
+import { DnsClient, encodeQuery } from '../dns-client.mjs';
 
 const WARM_COUNT = 5;
 /** More queries in a second would get responses that the agent has encoded before. */
