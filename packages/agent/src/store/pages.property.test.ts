@@ -1,5 +1,6 @@
 import { fc, test } from '@fast-check/vitest';
 import {
+  type DroppedKeys,
   emptyTree,
   type LeafFormat,
   OwnKeys,
@@ -9,7 +10,6 @@ import {
   TreeLoader,
 } from '@konsul/runtime/tree';
 import { describe, expect } from 'vitest';
-import * as radix from '../../test/support/radix/radix-tree.js';
 import { tableKey } from './byte-string.js';
 import { FieldKeys } from './field-keys.js';
 import { reorder } from './reorder.js';
@@ -99,6 +99,16 @@ function woken(commit: Omit<TouchedKeys, 'table'>, watched: readonly string[]): 
   return calls.sort();
 }
 
+/** The keys that one `deletePrefix` has deleted, kept in a plain sorted list. */
+function droppedList(keys: readonly string[]): DroppedKeys {
+  return {
+    size: keys.length,
+    keys: () => keys,
+    has: (key) => keys.includes(key),
+    hasPrefix: (prefix) => keys.some((key) => key.startsWith(prefix)),
+  };
+}
+
 function loaded(empty: Tree<Row>, rows: readonly Row[]): Tree<Row> {
   const loader = new TreeLoader(empty);
   for (const one of rows) loader.put(one.key, one);
@@ -111,49 +121,54 @@ describe.each<[string, LeafFormat<Row>]>([
   ['reads keys from fields', new FieldKeys<Row>(['group', 'name'])],
 ])('a tree with small pages that %s', (_name, format) => {
   test.prop([changes, positions, pageSize], { numRuns: 60 })(
-    'equals a sorted map, wakes the watches that a radix tree wakes, and keeps nothing deleted',
+    'equals a sorted map, wakes the watches of the changed keys, and keeps nothing deleted',
     (steps, probes, size) => {
       const empty = emptyTree('rows', format, size);
       const model = new Map<string, Row>();
       const versions: [Tree<Row>, Row[]][] = [];
       let open = empty.begin();
-      let former = radix.emptyTree<Row>('rows').begin();
+      let touched = { keys: [] as string[], dropped: [] as DroppedKeys[] };
       for (const step of [...steps, { commit: 'plain' }]) {
         const before = sorted(model);
         if ('put' in step) {
           for (const one of step.put) {
-            for (const target of [open, former]) target.put(one.key, one);
+            open.put(one.key, one);
             model.set(one.key, one);
+            touched.keys.push(one.key);
           }
         } else if ('deleteEach' in step) {
           const keys = before.filter((_, at) => at % step.deleteEach === 0).map(({ key }) => key);
           const doomed = [step.position, ...keys.filter((key) => key >= step.position).reverse()];
-          expect(doomed.map((key) => open.delete(key))).toEqual(
-            doomed.map((key) => model.delete(key)),
-          );
-          for (const key of doomed) former.delete(key);
+          for (const key of doomed) {
+            if (model.has(key)) touched.keys.push(key);
+            expect(open.delete(key)).toBe(model.delete(key));
+          }
         } else if ('deletePrefix' in step) {
-          expect(open.deletePrefix(step.deletePrefix)).toBe(former.deletePrefix(step.deletePrefix));
-          for (const { key } of before) if (key.startsWith(step.deletePrefix)) model.delete(key);
+          const keys = before
+            .map(({ key }) => key)
+            .filter((key) => key.startsWith(step.deletePrefix));
+          expect(open.deletePrefix(step.deletePrefix)).toBe(keys.length);
+          for (const key of keys) model.delete(key);
+          if (keys.length > 0) touched.dropped.push(droppedList(keys));
         } else {
-          const [own, other] = [open.commit(), former.commit()];
-          expect(own.keys).toEqual(other.keys);
+          const own = open.commit();
+          expect(own.keys).toEqual(touched.keys);
           const listed = ({ dropped = [] }: Omit<TouchedKeys, 'table'>): unknown =>
             dropped.map((some) => [
               some.size,
               [...some.keys()],
               probes.map((at) => [some.has(at), some.hasPrefix(at)]),
             ]);
-          expect(listed(own)).toEqual(listed(other));
+          expect(listed(own)).toEqual(listed(touched));
           const watched = [
             ...probes,
             ...(versions.at(-1)?.[1].slice(0, 3) ?? []).map(({ key }) => key),
           ];
-          expect(woken(own, watched)).toEqual(woken(other, watched));
+          expect(woken(own, watched)).toEqual(woken(touched, watched));
           const tree = step.commit === 'plain' ? own.tree : loaded(empty, before);
           versions.push([own.tree, before], [tree, before]);
           open = tree.begin();
-          former = other.tree.begin();
+          touched = { keys: [], dropped: [] };
         }
       }
       for (const [tree, rows] of versions) {
