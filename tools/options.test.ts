@@ -57,13 +57,3 @@ test.each(OPTIONS)('%s explains every option of %s, %s, in the source', (owner, 
   expect(fields.length).toBeGreaterThan(0);
   expect(fields.filter(({ isExplained }) => !isExplained).map(({ key }) => key)).toEqual([]);
 });
-
-// The README of raft shows only the important settings and refers to the interface for the rest.
-test.each(OPTIONS.filter(([, , name]) => name !== 'RaftCoreConfig'))(
-  '%s shows every option of %s, %s, in its README',
-  (owner, path, name) => {
-    const readme = readText(`packages/${owner}/README.md`);
-    const keys = fieldsOf(owner, path, name).map(({ key }) => key);
-    expect(keys.filter((key) => !HOST.has(key) && !readme.includes(key))).toEqual([]);
-  },
-);

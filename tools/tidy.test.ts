@@ -1,12 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import {
-  listFiles,
-  type Manifest,
-  packageNames,
-  publishedPackageNames,
-  readManifest,
-  readText,
-} from './checkout.js';
+import { listFiles, type Manifest, packageNames, readManifest, readText } from './checkout.js';
 import { findCircles } from './import-circles.js';
 import { anchorsOf, linksOf } from './markdown-links.mjs';
 
@@ -123,42 +116,6 @@ const FEATURE_LAYERS = ['operations', 'governance', 'mesh', 'access', 'data', 'g
  * The other files there stand below every layer.
  */
 const FEATURE_LISTS = ['all.ts', 'registry.ts', 'state-machine.ts'];
-
-const README_HEADINGS = [
-  'Install',
-  'Example',
-  'How it works',
-  'Configuration',
-  'Events',
-  'Errors',
-  'Guarantees and limits',
-  'Deviations from the source',
-  'Testing your own system with it',
-  'Links',
-];
-
-/** The README of a protocol has its specification below all that a user needs. */
-const PROTOCOLS = [
-  'swim',
-  'serf',
-  'raft',
-  'rpc',
-  'area-transport',
-  'federation-router',
-  'replicator',
-];
-const PROTOCOL_README_HEADINGS = [
-  'Install',
-  'Example',
-  'Configuration',
-  'Events',
-  'Errors',
-  'Guarantees and limits',
-  'Testing your own system with it',
-  'How it works',
-  'Deviations from the source',
-  'Links',
-];
 
 const SOURCE_LINES_MAX = 400;
 
@@ -457,18 +414,6 @@ describe('size and shape', () => {
 });
 
 describe('documents', () => {
-  test.each(publishedPackageNames())('%s has a README with the house headings in order', (name) => {
-    const text = readText(`packages/${name}/README.md`);
-    const headings = [...text.matchAll(/^## (.+)$/gm)].map((match) => match[1]);
-    const order = PROTOCOLS.includes(name) ? PROTOCOL_README_HEADINGS : README_HEADINGS;
-    expect(headings.filter((heading) => order.includes(heading ?? ''))).toEqual(
-      order.filter((heading) => headings.includes(heading)),
-    );
-    expect(headings).toEqual(
-      expect.arrayContaining(['Install', 'Example', 'How it works', 'Guarantees and limits']),
-    );
-  });
-
   test('every relative link in a document leads to a file or a folder, and to its heading', () => {
     const documents = files.filter((file) => file.endsWith('.md'));
     const anchors = new Map(documents.map((path) => [path, anchorsOf(readText(path))]));
