@@ -12,6 +12,7 @@ const INDEX = 'docs/README.md';
 const BOOSTS = [
   [/^docs\/guides\//, 300],
   [/^packages\/[^/]+\/README\.md$/, 100],
+  [/^packages\/[^/]+\/DESIGN\.md$/, 15],
   [/^docs\/(?!adr\/|section-|README)/, 15],
 ];
 /** Browsers show these files as they are. Other files get a page, or they would be downloaded. */

@@ -59,11 +59,11 @@ export function missingNames(module) {
 
 /** The text that opens a package's page: its subject, and the first example of its README. */
 export function introductionOf(readmePath, description, readme) {
-  const [example] = /^```ts\n[\s\S]*?^```$/m.exec(readFileSync(readmePath, 'utf8'));
+  const [example] = /^```[jt]s\n[\s\S]*?^```$/m.exec(readFileSync(readmePath, 'utf8'));
   return new Comment([
     { kind: 'text', text: `${description} ` },
     { kind: 'inline-tag', tag: '@link', text: 'The README', target: readme },
-    { kind: 'text', text: ' explains the example, the options and the limits.\n\n' },
+    { kind: 'text', text: ' says what it is for, and states its guarantees and limits.\n\n' },
     { kind: 'code', text: example },
   ]);
 }

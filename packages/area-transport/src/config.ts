@@ -6,33 +6,34 @@ export interface AreaTransportTuning {
   readonly dialTimeoutMs?: number;
   /**
    * Maximum number of packets that may wait while the connection to one peer is opened. Beyond
-   * that, the oldest is dropped. Default 64.
+   * that, the oldest is dropped. Default 64. At most 65,536.
    */
   readonly queuedPacketCountMax?: number;
   /**
    * Maximum number of unsent bytes on one connection. Above it, new packets are dropped. Default
-   * 256 KiB.
+   * 256 KiB. At most 64 MiB.
    */
   readonly bufferedBytesMax?: number;
   /**
    * The most received packets that may wait for delivery to the gossip layer. At this limit,
-   * reading from the connections pauses. Default 512.
+   * reading from the connections pauses. Default 512. At most 65,536.
    */
   readonly waitingPacketCountMax?: number;
-  /** Largest packet sent or received; set the same at both ends. Default 64 KiB. */
+  /** Largest packet sent or received; set the same at both ends. Default 64 KiB. At most 4 MiB. */
   readonly packetBytesMax?: number;
   /**
    * The peer is pinged once packets have been sent for this long without proof that they arrive.
-   * Default 15 s.
+   * Default 15 s. At most a day.
    */
   readonly keepAliveIntervalMs?: number;
   /**
-   * Time for the peer to answer a keep-alive ping before the connection is closed. Default 10 s.
+   * Time for the peer to answer a keep-alive ping before the connection is closed. Default 10 s. At
+   * most a day.
    */
   readonly keepAliveTimeoutMs?: number;
   /**
    * Maximum number of peers with a link at the same time. Packets to further peers are dropped.
-   * Default 1024.
+   * Default 1024. At most 65,536.
    */
   readonly linkCountMax?: number;
 }

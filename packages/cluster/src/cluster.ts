@@ -43,10 +43,14 @@ export interface ClusterOptions {
   readonly peers?: string | readonly string[] | undefined;
   /**
    * 32 or more random characters, from which TLS is derived. While you change it, give the new one
-   * and the old one, in this order. Required unless `tls` is given.
+   * and the old one, in this order. Required unless `tls` is given. The data on disk does not
+   * depend on it.
    */
   readonly secret?: TextOrBytes | readonly (TextOrBytes | undefined)[] | undefined;
-  /** In place of `secret`. Credentials of `@konsul/rpc` can be reloaded while the member runs. */
+  /**
+   * In place of `secret`. Every certificate of the authority may join. Credentials of `@konsul/rpc`
+   * can be reloaded while the member runs.
+   */
   readonly tls?: ClusterCertificates | TlsCredentials | undefined;
   /** The handlers of calls, each made by `handle` of a method from `defineMethod`. */
   readonly methods?: readonly (readonly [name: string, handler: RpcHandler])[] | undefined;
@@ -59,7 +63,10 @@ export interface ClusterOptions {
   readonly codec?: 'typed' | 'json' | undefined;
   /** The IP address to listen on. Default: all, or loopback if no peer is on another machine. */
   readonly host?: string | undefined;
-  /** The member takes the first free one of 64 ports from here. Default 7950; 0 for any port. */
+  /**
+   * The member takes the first free one of 64 ports from here. Default 7950; 0 for any port. It is
+   * also the port of peers that name none.
+   */
   readonly port?: number | string | undefined;
   /**
    * The IP address at which others reach this member, with a port if that is mapped. Default: `host`,
@@ -237,6 +244,7 @@ export interface Cluster extends EventSource<ClusterEvents>, AsyncDisposable {
   /**
    * Resolves when this member can serve. In the group of `replicate` and in a founded store it must have
    * caught up, and either vote or find all voters present, so a rolling deployment may then go on. Without `timeoutMs` it waits for ever.
+   * Without a group or a store it waits for no number of members; check `members().length`.
    *
    * @throws ClusterError TIMEOUT, ABORTED, STOPPED, CLOSED
    */

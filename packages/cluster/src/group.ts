@@ -84,9 +84,15 @@ type InMemory = { readonly transaction?: undefined };
 
 /** The options of {@link Cluster.replicate}. */
 export interface ReplicateOptions<Schema, Answer, Saved, Command = ReceivedBody<Schema>> {
-  /** Holds the log and the server's id. It belongs to this process alone: a copy is refused. */
+  /**
+   * Holds the log and the server's id. It belongs to this process alone: a copy is refused. A lock
+   * on it is waited for, up to a minute.
+   */
   readonly directory: string;
-  /** The number of machines that vote, 1 to 9. Three survive the loss of one. Others keep a copy. */
+  /**
+   * The number of machines that vote, 1 to 9. Three survive the loss of one. Others keep a copy. On
+   * loopback each process counts as a machine.
+   */
   readonly expect: number | string;
   /**
    * The schema of commands. Every member applies it, so it must have no random defaults. Default:

@@ -9,8 +9,8 @@ export interface RouterConfig {
    */
   readonly rebalanceIntervalMs: number;
   /**
-   * Largest random time added to each interval, so that nodes do not rebalance at the
-   * same moment. Default 60 s.
+   * Largest random time added to each interval, so that nodes do not rebalance at the same moment.
+   * Default 60 s. At most 1 h.
    */
   readonly rebalanceJitterMs: number;
   /**
@@ -25,8 +25,8 @@ export interface RouterConfig {
    */
   readonly rebalanceLoadJitterRatio?: number;
   /**
-   * Longest time between two pings to a server that does not answer. Default 10 s.
-   * Consul has no such setting.
+   * Longest time between two pings to a server that does not answer. Default 10 s. Consul has no
+   * such setting. It may be 1 s to 1 h.
    */
   readonly offlineCheckIntervalMs: number;
 }

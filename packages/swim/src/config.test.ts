@@ -66,9 +66,9 @@ describe('resolveConfig', () => {
   });
 });
 
-test('the README shows the defaults of every profile correctly', () => {
-  const readme = readFileSync(new URL('../README.md', import.meta.url), 'utf8');
-  const shown = [...readme.matchAll(/^\| `(\w+)` +\| (-?\w+) +\| (-?\w+) +\| (-?\w+) +\|/gm)].map(
+test('DESIGN.md shows the defaults of every profile correctly', () => {
+  const design = readFileSync(new URL('../DESIGN.md', import.meta.url), 'utf8');
+  const shown = [...design.matchAll(/^\| `(\w+)` +\| (-?\w+) +\| (-?\w+) +\| (-?\w+) +\|/gm)].map(
     (row) => row.slice(1),
   );
   const plain = Object.entries(lanConfig('a')).filter(([, value]) =>

@@ -24,7 +24,7 @@ const MADE_BY_KONSUL =
 
 /**
  * The inside of the agent's store. No package exports these types: they only occur in those of the
- * endpoints that `Agent.requester` takes, as the agent's README says.
+ * endpoints that `Agent.requester` takes, as the agent's DESIGN.md says.
  */
 const STORE_TYPES = /^(RadixNode|Page|StateTransaction|Table)$/;
 

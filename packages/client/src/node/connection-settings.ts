@@ -40,14 +40,18 @@ export interface ConnectionOptions {
   readonly address?: string | undefined;
   /**
    * The caller's token, or a function that gives it for each call. Default: the file
-   * `CONSUL_HTTP_TOKEN_FILE`, else `CONSUL_HTTP_TOKEN`.
+   * `CONSUL_HTTP_TOKEN_FILE`, else `CONSUL_HTTP_TOKEN`. If the function fails, the call is
+   * `UNREACHABLE`.
    */
   readonly token?: string | (() => string | Promise<string>) | undefined;
   /** The path of a file with the token, in place of `token`. It is read for each call. */
   readonly tokenFile?: string | undefined;
   /** Also makes `https://` the default for an address without a scheme. */
   readonly tls?: TlsOptions | undefined;
-  /** The variables to read. Default: those of the process. */
+  /**
+   * The variables to read. Default: those of the process. `CONSUL_HTTP_SSL=true` chooses TLS for an
+   * address without a scheme, and `CONSUL_HTTP_AUTH` gives `user:password` for a proxy.
+   */
   readonly env?: Readonly<Record<string, string | undefined>> | undefined;
   /**
    * The most blocking queries of watches that this process holds open at the agent. Further watches

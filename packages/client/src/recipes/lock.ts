@@ -23,8 +23,9 @@ import { readAttempts } from './watch.js';
 export interface LockOptions {
   /**
    * The lock survives an outage of the agent or the servers of about seven tenths of this time, and
-   * of at most 42 s. After the holder's process has died, the next holder follows within three times
-   * this time. Default `10s`, the servers' default for `session_ttl_min`.
+   * of at most 42 s. After the holder's process has died, the next holder follows within three
+   * times this time. Default `10s`, the servers' default for `session_ttl_min`. It is the session's
+   * TTL, and its lock delay up to `60s`, and must not be below that setting.
    */
   readonly ttl?: DurationOption | undefined;
   /** The value of the key while the lock is held, such as the holder's address. Default empty. */

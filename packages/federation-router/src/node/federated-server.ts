@@ -51,14 +51,19 @@ export interface FederatedServerOptions {
   readonly datacenter: string;
   /** Unique within the datacenter. Gossip knows the server as `name.datacenter`. */
   readonly name: string;
-  /** The one port for calls and gossip; port 0 lets the system choose. */
+  /**
+   * The one port for calls and gossip; port 0 lets the system choose. Workers of `node:cluster`
+   * cannot share it.
+   */
   readonly bind: Endpoint;
   /** The IP address and port at which others reach us. Needed if `bind` is a wildcard. Default: `bind`. */
   readonly advertise?: Endpoint;
   /**
-   * The other datacenters, each with addresses (`host:port`) of some of its servers, which are tried in the
-   * background whenever none of its servers is alive. With an empty list, that datacenter must name us. Our
-   * own datacenter may be among them, so that its servers find each other while all others are down.
+   * The other datacenters, each with addresses (`host:port`) of some of its servers, which are
+   * tried in the background whenever none of its servers is alive. With an empty list, that
+   * datacenter must name us. Our own datacenter may be among them, so that its servers find each
+   * other while all others are down. All servers can use the same list. Two datacenters are linked
+   * if each has the other here.
    */
   readonly peers: Readonly<Record<string, readonly string[]>>;
   /** The methods that this server answers, as for `createRpcServer`. */

@@ -26,8 +26,9 @@ export interface ServeOptions extends MeshOptions {
   /** The address to listen on. Default: all addresses of this machine. */
   readonly host?: string;
   /**
-   * Registers the service with the agent while it is served, with a TCP check. False if something else registers
-   * it. Default true.
+   * Registers the service with the agent while it is served, with a TCP check. False if something
+   * else registers it. Default true. It is registered again within 3 s if the agent loses it or the
+   * token changes.
    */
   readonly register?: boolean;
   /** The address under which callers find the service. Default: `host` if it is given, else the agent's address. */

@@ -38,7 +38,7 @@ export interface RaftOptions<Result> {
   readonly areOutagesLogged?: boolean;
   /**
    * Gets `raft.commitTime` (proposal to result), `raft.leader.lastContact`, `raft.fsm.apply` and
-   * other metrics that operators of Consul know; the package's README lists them.
+   * other metrics that operators of Consul know; docs/reference/metrics.md lists them.
    */
   readonly metrics?: Metrics;
 }

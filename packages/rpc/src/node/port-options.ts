@@ -22,7 +22,7 @@ export interface PortListenerOptions {
   readonly isExclusive?: boolean;
   /** The identity that this process shows to its peers. */
   readonly identity: IdentityOptions;
-  /** Certificates for TLS. Default none. */
+  /** Certificates for TLS. Default none. TLS 1.2 or newer is required. */
   readonly tls?: TlsCredentials | undefined;
   /** Refuses connections without TLS. Default true when `tls` is given. */
   readonly isTlsRequired?: boolean;
@@ -32,11 +32,13 @@ export interface PortListenerOptions {
    * ProtocolRoute}. Default false: the connections of strangers fail in the TLS handshake.
    */
   readonly areStrangersHeard?: boolean;
-  /** The time limit from accepting a connection to the end of its hello. Default 5 s. */
+  /**
+   * The time limit from accepting a connection to the end of its hello. Default 5 s. At most a day.
+   */
   readonly handshakeTimeoutMs?: number;
-  /** The most open connections from one address. Default 100. */
+  /** The most open connections from one address. Default 100. At most 1,000,000. */
   readonly connectionCountPerSourceMax?: number;
-  /** The most open connections. Default 4096. */
+  /** The most open connections. Default 4096. At most 1,000,000. */
   readonly connectionCountMax?: number;
   /**
    * The most open connections from the servers of another datacenter, for all protocols together. It is
