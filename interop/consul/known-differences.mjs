@@ -162,7 +162,7 @@ const forms = [
   },
 ];
 
-/** Konsul differs on purpose. docs/coming-from-consul.md has a row for each of these. */
+/** Konsul differs on purpose. docs/coming-from-consul.md lists those that matter to users. */
 const noticed = [
   {
     reason: 'a config entry, token, policy or role that is written unchanged keeps its index',

@@ -14,7 +14,7 @@ import { OWN_NODE } from './side.mjs';
 
 const DNS_PART = /^(answers|authorities|extras|answerCount)$/;
 
-/** Konsul differs on purpose. docs/coming-from-consul.md has a row for each of these. */
+/** Konsul differs on purpose. docs/coming-from-consul.md lists those that matter to users. */
 const noticed = [
   {
     reason: 'DNS gives no records of another type than the asked one; Consul does',

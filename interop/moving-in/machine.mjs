@@ -7,9 +7,11 @@ import { join } from 'node:path';
 import { ownCheckout, startCommand } from '../../test-support/processes/agent-process.mjs';
 
 const COMMAND_MS_MAX = 120_000;
-const DATACENTER_GUIDE = 'move-from-consul.md';
-export const FEDERATION_GUIDE = 'move-a-federation.md';
-const pageOf = (guide) => readFileSync(join(ownCheckout, 'docs/guides', guide), 'utf8');
+const PAGE = readFileSync(join(ownCheckout, 'docs/guides/move-from-consul.md'), 'utf8');
+/** The page holds two guides, and each has its own test. These are their positions. */
+const DATACENTER_GUIDE = 0;
+export const FEDERATION_GUIDE = 1;
+const pageOf = (guide) => PAGE.split(/^(?=## Move a federation$)/m)[guide];
 const untyped = new Set();
 
 /** The guides' shell blocks, by the heading above them. */

@@ -32,4 +32,4 @@ export function readGuide(pageName) {
   };
 }
 
-export const { guideFile, guideCommands } = readGuide('vault-nomad-opentofu.md');
+export const { guideFile, guideCommands } = readGuide('../coming-from-consul.md');
