@@ -139,7 +139,7 @@ export const poolFields = {
   startJoinWan: ['texts', 'Older spelling of `retry_join_wan`.'],
   retryJoin: [
     'texts',
-    'Members to join, tried until one answers. A client tries them again whenever it sees no server. An entry is an address, or [a query to a cloud](../guides/joining-on-clouds.md).',
+    'Members to join, tried until one answers. A client tries them again whenever it sees no server. An entry is an address, or [a query to a cloud](../guides/kubernetes.md#cloud-auto-join).',
     { isReloaded: true },
   ],
   retryJoinWan: [

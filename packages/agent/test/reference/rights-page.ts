@@ -18,7 +18,7 @@ The column "without them" says what happens to a caller that lacks the rights:
 - **refused**: the answer is 403, and its text names the missing right.
 - **shown less**: the answer leaves out everything that the caller may not see. If anything was left out, the
   answer has the header \`X-Consul-Results-Filtered-By-ACLs\`; anonymous callers get it only if a
-  [region](../guides/regions.md) hides the items.
+  [region](../guides/rollouts.md#regions-data-residency) hides the items.
 - **agent**: the agent that gets the request checks the rights itself, instead of a server. It removes from a list the
   items that the caller may not see, and answers other requests with 403. Where the table names a \`service\` right "or" a
   \`node\` right, services and their checks need the \`service\` right, and checks of the node itself need the \`node\` right.
