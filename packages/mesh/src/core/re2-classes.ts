@@ -28,3 +28,16 @@ export const UNICODE_CLASSES: ReadonlySet<string> = names(`
   Tai_Le Tai_Tham Tai_Viet Takri Tamil Tangsa Tangut Telugu Thaana Thai Tibetan Tifinagh Tirhuta
   Toto Ugaritic Vai Vithkuqi Wancho Warang_Citi Yezidi Yi Zanabazar_Square
 `);
+
+const LARGE_CLASSES = names('Ll Lo Lu M Mn');
+const MIDDLE_CLASSES = names('Common Mc N P Po S So');
+
+/**
+ * The most instructions for a Unicode class in UTF-8, also if it is negated or ignores case.
+ * Source: the least `max_mem` with which RE2 compiles each class.
+ */
+export function unicodeClassSizeOf(name: string): number {
+  if (name === 'L') return 1600;
+  if (LARGE_CLASSES.has(name)) return 1350;
+  return MIDDLE_CLASSES.has(name) ? 800 : 400;
+}

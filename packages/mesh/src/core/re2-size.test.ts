@@ -7,6 +7,7 @@ test.each(
   listed(String.raw`
     a|b| (?i)a*? (?U:a)+ (?P<n>a)(?<m>b) a{01} a{,2} { ] ^* (a{40}){25} a{1000,} \Qa(\E+ \Q(
     \pL+ \p{^Greek} [\PN\d-] []a] [^]] [a-] [[:^alpha:]] [[:a] \C \0 \12 \x41 \x{ff} \_ é😀 \pL{1,255}
+    [\p{L}\p{N}_-]{1,255} \p{Greek}{1,500} \pN{1,400}
   `),
 )('RE2 compiles %s', (pattern) => {
   expect(re2SizeOf(pattern)).toBeLessThan(Number.POSITIVE_INFINITY);

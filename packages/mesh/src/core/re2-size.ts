@@ -1,10 +1,10 @@
 // Tells whether RE2 compiles a pattern. `compilePattern` cannot: it lacks parts of RE2's syntax, has
 // lower limits, and takes some patterns that RE2 refuses. Source: RE2's page "Syntax".
-import { POSIX_CLASSES, UNICODE_CLASSES } from './re2-classes.js';
+import { POSIX_CLASSES, UNICODE_CLASSES, unicodeClassSizeOf } from './re2-classes.js';
 import { utf8Of, wellFormed } from './utf8.js';
 
 /** RE2 gives up at about 700,000 instructions. */
-const SIZE_MAX = 500_000;
+const SIZE_MAX = 650_000;
 /** The most repetitions, also as the product of nested ones. */
 const REPEAT_COUNT_MAX = 1000;
 /** The last character of Latin-1. */
@@ -43,7 +43,7 @@ export function re2SizeOf(source: string): number {
   return size <= SIZE_MAX ? size : Number.POSITIVE_INFINITY;
 }
 
-/** Its sizes are NaN for invalid syntax. */
+/** Its sizes are NaN for invalid syntax. It also gives up once a pattern is sure to be too large. */
 class PatternReader {
   readonly #source: string;
   readonly #mayIgnoreCase: boolean;
@@ -59,6 +59,7 @@ class PatternReader {
   read(): number {
     const outer: Group[] = [];
     let group: Group = [];
+    let sizeMin = 0;
     while (this.#at < this.#source.length) {
       const repetition = this.#take(REPETITION);
       if (repetition) {
@@ -76,7 +77,8 @@ class PatternReader {
       } else if (this.#takeText('|')) group.push(undefined);
       else if (!this.#take(FLAGS)) {
         for (const size of this.#readAtoms()) {
-          if (Number.isNaN(size)) return size;
+          sizeMin += size;
+          if (!(sizeMin <= SIZE_MAX)) return Number.NaN;
           group.push({ size, repeatCount: 1 });
         }
       }
@@ -124,7 +126,7 @@ class PatternReader {
     if (found === undefined) return undefined;
     const name = found[1] ?? found[2];
     if (name === undefined) return SIZES.asciiClass;
-    return UNICODE_CLASSES.has(name) ? SIZES.unicodeClass : Number.NaN;
+    return UNICODE_CLASSES.has(name) ? unicodeClassSizeOf(name) : Number.NaN;
   }
 
   /** The code point of a character or of an escape. */

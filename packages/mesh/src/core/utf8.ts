@@ -5,7 +5,9 @@ export function wellFormed(text: string): string {
 
 /** A text in UTF-8, with a character for each byte. */
 export function utf8Of(text: string): string {
-  return encodeURIComponent(wellFormed(text)).replace(/%(..)/g, (_, byte: string) =>
-    String.fromCharCode(Number.parseInt(byte, 16)),
+  return wellFormed(text).replace(/[\x80-\uffff]+/g, (run) =>
+    encodeURIComponent(run).replace(/%(..)/g, (_, byte: string) =>
+      String.fromCharCode(Number.parseInt(byte, 16)),
+    ),
   );
 }
