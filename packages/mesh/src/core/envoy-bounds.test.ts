@@ -59,6 +59,7 @@ test.each<object>([
   { Header: [{ Exact: 'a' }] },
   { Header: [{ Name: 'a', Exact: 5 }] },
   { Methods: 'GET' },
+  { Methods: '' },
   { PathRegex: '{2}' },
 ])('the permission %j denies all that earlier ones do not allow', (HTTP) => {
   const first: Permission = { Action: 'allow', HTTP: { PathPrefix: '/a' } };
@@ -72,6 +73,30 @@ test.each<object>([
     ]);
   }
 });
+
+test.each<[unknown]>([[''], [false], [true], [0], [5], ['\ud800'], [[]], [[null]], [[['a']]]])(
+  'a write that has %j in any field gets its warnings, and no error',
+  (value) => {
+    const each = (names: string): object[] =>
+      names.split(' ').map((name) => ({ Name: 'a', [name]: value }));
+    const conditions = each('Name Exact Prefix Suffix Contains Regex Present Invert');
+    const rules = [
+      ...each('PathExact PathPrefix PathRegex Methods'),
+      ...conditions.map((one) => ({ Header: [one], QueryParam: [one] })),
+    ].map((HTTP) => ({ HTTP }));
+    const destinations = each(
+      'PrefixRewrite RequestTimeout IdleTimeout NumRetries RetryOn RetryOnStatusCodes',
+    );
+    const content = {
+      Sources: rules.map((rule) => ({ Permissions: [rule] })),
+      Routes: [
+        ...rules.map((Match) => ({ Match })),
+        ...destinations.map((Destination) => ({ Destination })),
+      ],
+    };
+    expect(() => envoyWarningsOf('service-router', content)).not.toThrow();
+  },
+);
 
 test('a denied caller with a very long name stays denied, and others stay allowed', () => {
   const source = 'x'.repeat(20_000);

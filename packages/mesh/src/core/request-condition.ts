@@ -91,7 +91,7 @@ export function isTranslatable(permission: Permission): boolean {
 }
 
 function isRuleTranslatable(rule: HttpRule): boolean {
-  const [methods, headers] = [rule.Methods || [], rule.Header || []];
+  const [methods, headers] = [rule.Methods ?? [], rule.Header ?? []];
   if (Array.isArray(rule) || ![methods, headers].every(Array.isArray)) return false;
   if (headers.some((one) => typeof one?.Name !== 'string' || !isHeaderName(one.Name))) return false;
   const texts = [
