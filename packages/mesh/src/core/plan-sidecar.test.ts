@@ -64,6 +64,19 @@ test("values out of Envoy's bounds in stored entries are replaced, and get a war
   });
 });
 
+test('a socket path that is too long for Envoy leaves the other ports working', () => {
+  const [longest, tooLong] = [`/${'a'.repeat(106)}`, `/a${'é'.repeat(53)}`];
+  const sockets = [longest, tooLong].map((LocalBindSocketPath) => ({
+    DestinationName: 'db',
+    LocalBindSocketPath,
+  }));
+  expect(planOf({ Upstreams: sockets, LocalServiceSocketPath: tooLong })).toMatchObject({
+    inbound: undefined,
+    upstreams: [{ listen: { path: longest } }],
+    warnings: ['takes no calls', '"db" is left out'].map((part) => expect.stringContaining(part)),
+  });
+});
+
 test('the entries of an upstream lead to at most 1,000 targets, and its own come first', () => {
   const names = Array.from({ length: 1500 }, (_, at) => `s${at}`);
   const plansOf = (answers: object) => {

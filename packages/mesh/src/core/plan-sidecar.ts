@@ -13,7 +13,7 @@ import { closedAccess, planAccess } from './plan-access.js';
 import { upstreamDefaultsOf } from './plan-routing.js';
 import { isAnswered, type PlanSource } from './plan-source.js';
 import { planUpstream } from './plan-upstream.js';
-import { type LocalPlace, placeText } from './proxy-plan.js';
+import { type LocalPlace, type ProxyPlan, placeText } from './proxy-plan.js';
 import {
   type ExposeSettings,
   planOfRegistration,
@@ -21,6 +21,10 @@ import {
 } from './registered-proxy.js';
 import { isTranslatable } from './request-condition.js';
 import { tuningOf } from './upstream-tuning.js';
+import { utf8Of } from './utf8.js';
+
+/** The bound of Linux. For a longer path, Envoy refuses the update of its listeners or clusters. */
+const SOCKET_PATH_BYTES_MAX = 107;
 
 /** A proxy that is registered with an agent. */
 export interface SidecarRequest {
@@ -60,6 +64,7 @@ export function planSidecar(
   const certificates = source.part(planCertificates, ports.service);
   const [ofService, ofAll] = [readDefaults(source, ports.service), readDefaults(source)];
   const upstreams = source.part(planReadyUpstreams, request)?.flatMap(({ request, ...port }) => {
+    if (isTooLong(port.listen)) return [];
     const plan = source.part(planUpstream, request);
     const defaults = upstreamDefaultsOf(ofService?.value, request.wanted.service);
     return plan === undefined ? [] : { ...plan, ...port, ...tuningOf([port.config, ...defaults]) };
@@ -70,8 +75,9 @@ export function planSidecar(
   const config = { ...ofAll.value?.Config, ...own };
   const timeoutMs = (key: string, ofDefaults: number | undefined): number | undefined =>
     firstPositive(own[key], ofDefaults, config[key]);
-  const inbound = ports.inbound && {
-    ...ports.inbound,
+  const served = ports.inbound && isTooLong(ports.inbound.local) ? undefined : ports.inbound;
+  const inbound = served && {
+    ...served,
     protocol: firstProtocol([own['protocol'], ofService.value?.Protocol], ofAll.value),
     connectTimeoutMs: timeoutMs('local_connect_timeout_ms', ofService.value?.LocalConnectTimeoutMs),
     requestTimeoutMs: timeoutMs('local_request_timeout_ms', ofService.value?.LocalRequestTimeoutMs),
@@ -92,6 +98,7 @@ export function planSidecar(
     ...{ access, certificates, upstreams, exposed, config },
     warnings: [
       ...accessWarnings(access, inbound),
+      ...socketWarnings(ports),
       ...warnings,
       ...new Set(upstreams?.flatMap((one) => one.warnings ?? [])),
     ],
@@ -151,6 +158,22 @@ function exposedBy(
   };
   const exposed = exposedPathsOf(paths, { host, local, taken }, (one) => void warnings.push(one));
   return { exposed, warnings };
+}
+
+function isTooLong(place: LocalPlace): boolean {
+  return 'path' in place && utf8Of(place.path).length > SOCKET_PATH_BYTES_MAX;
+}
+
+function socketWarnings({ inbound, upstreams }: ProxyPlan): readonly string[] {
+  const excess = `has more than ${SOCKET_PATH_BYTES_MAX} bytes`;
+  return [
+    ...(inbound && isTooLong(inbound.local)
+      ? [`LocalServiceSocketPath ${excess}, so the sidecar takes no calls`]
+      : []),
+    ...upstreams
+      .filter(({ listen }) => isTooLong(listen))
+      .map(({ service }) => `the upstream "${service}" is left out: its socket path ${excess}`),
+  ];
 }
 
 function accessWarnings(access: AccessPlan, inbound: InboundPlan | undefined): readonly string[] {
