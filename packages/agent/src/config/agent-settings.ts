@@ -7,7 +7,7 @@ export const identityFields = {
   ],
   primaryDatacenter: [
     'text',
-    'The primary datacenter of the federation, which accepts the writes of global data. The others join it unless they have global data of their own. It creates the federation if it has the key, too, or else when the first of them asks to join. The key does not change the primary of an existing federation.',
+    'The primary datacenter of the federation, which accepts the writes of global data. The others join it unless they have global data of their own. It creates the federation if it has the key, too, or else, with access control, when the first of them asks to join. The key does not change the primary of an existing federation.',
     { rule: 'datacenterName', otherwise: 'this one' },
   ],
   nodeName: [

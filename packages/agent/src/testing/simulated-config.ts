@@ -13,7 +13,6 @@ export function loadSimulatedConfig(plan: FederationPlan, place: AgentPlace): Pr
   const common = `
     node_name = "${name}"
     datacenter = "${datacenter}"
-    primary_datacenter = "${plan.datacenters[0]}"
     data_dir = "/data"
     bind_addr = "${address}"
     client_addr = "${address}"
@@ -21,11 +20,15 @@ export function loadSimulatedConfig(plan: FederationPlan, place: AgentPlace): Pr
     retry_interval = "1s"
     limits { http_max_conns_per_client = 0 }
     connect { enabled = false }`;
+  const own = plan.config(place) ?? '';
+  // An empty value overrides no earlier one, so the default must be left out.
+  const hasNoPrimary = /\bprimary_datacenter\s*=\s*""/.test(own);
   const hcl = [
     common,
+    hasNoPrimary ? '' : `primary_datacenter = "${plan.datacenters[0]}"`,
     isServer ? serverSettings(plan) : '',
     plan.acl ? accessSettings(isServer) : '',
-    plan.config(place) ?? '',
+    own,
   ];
   return loadAgentConfig(
     { hcl: hcl.filter((text) => text !== '') },

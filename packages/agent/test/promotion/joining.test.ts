@@ -46,10 +46,20 @@ test('locks, writes and certificates wait for the join, and explain says why', (
     expect(await causesAt(dc2)).not.toHaveProperty('not-federated');
   }));
 
+/** Only the file of dc2 names the primary. */
+const namedBySecondary: FederationOptions['config'] = ({ datacenter }) =>
+  datacenter === 'dc1' ? 'primary_datacenter = ""' : '';
+
+test('without access control, no datacenter makes another one found a federation', () =>
+  withoutFederation({ config: namedBySecondary }, async ({ federation, dc2, status }) => {
+    await dc2.ask('PUT operator/federation/join?name=dc1');
+    await federation.sleep(30_000);
+    expect(await status('dc1')).toMatchObject({ Role: 'none' });
+  }));
+
 test('a primary without the setting founds the federation when a secondary asks to join', () => {
-  const config: FederationOptions['config'] = ({ datacenter }) =>
-    datacenter === 'dc1' ? 'primary_datacenter = ""' : '';
-  return withoutFederation({ config }, async ({ federation, dc1, dc2, status }) => {
+  const config = namedBySecondary;
+  return withoutFederation({ acl: true, config }, async ({ federation, dc1, dc2, status }) => {
     await federation.sleep(30_000);
     expect(await status('dc2')).toMatchObject({ State: 'level', Primary: 'dc1' });
     await dc2.ok('PUT kv/global/a', 'x');

@@ -17,7 +17,7 @@ const view: FederationFacts = {
   isJoinExplicit: false,
 };
 const emptied = { listedBy: 'dc3', isJoinExplicit: true };
-const asked = { configured: undefined, isAskedToJoin: true };
+const asked = { configured: undefined, isAskedToJoin: true, isJoinExplicit: true };
 const takeBack = { type: 'return', hint: expect.stringContaining('-primary=dc3') };
 
 test.each([
@@ -35,6 +35,11 @@ test.each([
   ['founds where it is the primary itself', { own: 'dc1' }, { type: 'found' }],
   ['founds without the setting once it is asked', asked, { type: 'found' }],
   ['founds nothing unasked', { ...asked, isAskedToJoin: false }, { type: 'none' }],
+  [
+    'founds for nobody without access control',
+    { ...asked, isJoinExplicit: false },
+    { type: 'none' },
+  ],
   ['listens before it founds for another', { ...asked, leadingMs: 1 }, { type: 'none' }],
   ['founds nothing for another while it is listed', { ...asked, ...emptied }, takeBack],
   [

@@ -7,8 +7,8 @@ export interface FederationFacts {
   readonly configured: string | undefined;
   readonly own: string;
   /**
-   * Whether another datacenter asks to join this one, and has the right to. As in Consul, only the
-   * secondaries must name the primary.
+   * Whether another datacenter asks to join this one, which with access control needs `acl:write`.
+   * As in Consul, only the secondaries must then name the primary.
    */
   readonly isAskedToJoin?: boolean;
   /** The primary of the federation to which this datacenter belongs; undefined: it belongs to none. */
@@ -77,7 +77,9 @@ export function federationStep(view: FederationFacts): FederationStep {
     const hint = rejoinAdvice(view);
     return hint === undefined ? { type: 'none' } : { type: 'return', hint };
   }
-  if (configured === undefined && !view.isAskedToJoin) return { type: 'none' };
+  // Without access control, the asker has shown no right, and any linked datacenter could ask.
+  const isAskedWithRight = view.isAskedToJoin === true && view.isJoinExplicit;
+  if (configured === undefined && !isAskedWithRight) return { type: 'none' };
   if (configured === undefined || configured === own) {
     return leadingMs < LISTEN_MS ? { type: 'none' } : { type: 'found' };
   }
