@@ -85,6 +85,12 @@ test.each([
     right: sidecar(),
   },
   { cause: 'address-shared', says: 'own address', wrong: { Address: '10.7.0.1' }, right: {} },
+  {
+    cause: 'wan-address-loopback',
+    says: 'or with none',
+    wrong: { TaggedAddresses: { wan: { Address: '127.0.0.1', Port: 8080 } } },
+    right: {},
+  },
 ])('$cause is noted, and changes no exit code', ({ cause, says, wrong, right }) =>
   inFederation(TWO, async (scenario) => {
     const both = (fields: object) =>
@@ -207,4 +213,73 @@ test('a prepared query whose token was deleted is written without it', () =>
       says: 'or with none',
       finish,
     });
+  }));
+
+test('a port that another service of the node has is noted to those who may read both', () =>
+  inFederation(TWO, async (scenario) => {
+    const { dc1, federation } = scenario;
+    const { address } = federation.agent(at);
+    for (const Name of ['web', 'shop']) await register(scenario, { Name, ...probing(address) });
+    await federation.sleep(5000);
+    const stdout = expect.stringContaining('the port 8500 is also registered for shop');
+    expect(await explain(scenario)).toMatchObject({ code: 0, stdout });
+
+    const Rules =
+      'operator = "read"\nservice "web" { policy = "read" }\nnode_prefix "" { policy = "read" }';
+    await dc1.ok('PUT acl/policy', { Name: 'narrow', Rules });
+    const { SecretID } = await dc1.ok<api.AclToken>('PUT acl/token', {
+      Policies: [{ Name: 'narrow' }],
+    });
+    expect(await dc1.as(SecretID).ok('GET internal/explain/web')).not.toHaveProperty('Notes');
+
+    const finish = () => register(scenario, {});
+    await cure(scenario, { cause: 'port-shared', at, name: 'web', says: 'its own port', finish });
+  }));
+
+test('a check that has not probed what callers get is pointed out, and is no fault', () =>
+  inFederation(TWO, async (scenario) => {
+    const { dc1, federation } = scenario;
+    const { address } = federation.agent(at);
+    await register(scenario, { Address: '10.7.0.1', ...probing(address) });
+    await register(scenario, { Name: 'right', Address: address, ...probing(address) });
+    const Check = { TCP: `${address}:81`, Interval: '1000h', Status: 'passing' };
+    await register(scenario, { Name: 'slow', Port: 81, Check });
+    await dc1.ok('PUT catalog/register', {
+      Node: 'external',
+      Address: '10.7.0.2',
+      Service: { Service: 'db', Port: 82 },
+      Check: { Name: 'db', ServiceID: 'db', Status: 'passing', Definition: { TCP: '10.7.0.2:82' } },
+    });
+    await federation.sleep(5000);
+    for (const [name, gap] of [
+      ['web', `the address 10.7.0.1 of web on ${at}: its check probes ${address}`],
+      ['slow', `the health of slow on ${at}: the catalogue has no output of its check`],
+      ['db', 'the health of db on external: the catalogue has no output of its check'],
+    ]) {
+      const { code, stdout } = await explain(scenario, name);
+      expect(stdout).toContain(`Not checked: ${gap}`);
+      expect([code, stdout.split('\n')[0]]).toEqual([
+        0,
+        `${name} works, as far as its checks tell.`,
+      ]);
+    }
+    expect((await explain(scenario, 'right')).stdout).toMatch(/^right works, and no fault/);
+  }));
+
+test('a prepared query that misses the datacenter of its service shows its failover', () =>
+  inFederation({ clientCount: 1 }, async (scenario) => {
+    const { dc1, federation } = scenario;
+    await register(scenario, {}, 'dc2-client1');
+    await federation.sleep(5000);
+    const query = (...Datacenters: readonly string[]) => ({
+      Name: 'near',
+      Service: { Service: 'web', Failover: { Datacenters } },
+    });
+    const { ID } = await dc1.ok<api.CreatedId>('POST query', query('dc-2'));
+    const printed = async () => (await explain(scenario, 'near.query.consul')).stdout;
+    expect(await printed()).toContain('its Failover leads only to dc-2');
+    await dc1.ok(`PUT query/${ID}`, query());
+    expect(await printed()).toContain('it has no Failover');
+    await dc1.ok(`PUT query/${ID}`, query('dc2'));
+    expect(await printed()).toMatch(/^web works/);
   }));

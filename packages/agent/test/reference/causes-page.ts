@@ -33,7 +33,7 @@ A service works only if a lookup gives an address that the datacenter's machines
 | its router or splitter does so with some calls | \`web works, but some calls through the service mesh fail.\` | true |
 | the asked agent's DNS lacks a token, or the name is no DNS label | \`web works by HTTP, but not by DNS.\` | true; false if you ask for the DNS name |
 | its instances fail, and its resolver finds others | \`web works by DNS, but not by HTTP.\` | true |
-| its checks probe another port than the registered one | \`web works, as far as its checks tell.\` | true |
+| its checks probe another port or address than the registered one, or have no output yet | \`web works, as far as its checks tell.\` | true |
 | there is only [a note](#notes) | \`web works, if it is registered as intended.\` | true |
 
 The health comes from the latest results of the checks. A sidecar proxy is checked every 10 s by default, so a stopped one

@@ -55,6 +55,7 @@ export function compareRegistrations(
         inMesh.flatMap((proxy) => otherLocalPort(proxy, served(proxy))),
       ),
       ...notes('address-shared', shared.filter((all) => !ownerAmong(all)).flatMap(sharedAddress)),
+      ...notes('wan-address-loopback', instances.flatMap(loopbackForWan)),
     ],
   };
 }
@@ -108,6 +109,13 @@ function missingPort(instance: ServiceHealth): readonly Finding[] {
   const { port, ports = [], socketPath } = instance.service;
   if (port > 0 || ports.length > 0 || socketPath) return [];
   return [finding(instance, 'SRV records and the HTTP API give the port 0')];
+}
+
+/** An instance that is on loopback for all callers has a cause of its own. */
+function loopbackForWan(instance: ServiceHealth): readonly Finding[] {
+  const { address = '' } = instance.service.taggedAddresses['wan'] ?? {};
+  if (!isLoopback(address) || isLoopback(hostOf(instance))) return [];
+  return [finding(instance, `agents with translate_wan_addrs give ${address}`)];
 }
 
 function otherLocalPort(

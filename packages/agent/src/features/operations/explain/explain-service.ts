@@ -17,7 +17,6 @@ import { compareRegistrations } from './compare-registrations.js';
 import { deadRoutes } from './dead-routes.js';
 import type { Diagnosis } from './explain-datacenter.js';
 import { hasSeveralMachines, loopbackInstances } from './loopback-instances.js';
-import { otherPortText } from './other-port.js';
 import {
   missingNameText,
   placeText,
@@ -31,6 +30,8 @@ import {
   withDeadRoutes,
   withUnreachable,
 } from './service-verdict.js';
+import { sharedPortNotes } from './shared-ports.js';
+import { unprobedText } from './unprobed.js';
 import type { Verdict } from './verdict.js';
 
 /** The most instances that are described. */
@@ -108,9 +109,10 @@ export function explainService(
     isWorking: verdict.status !== 'critical',
     unchecked: [...uncheckedOf(service, instances, inMesh), ...routes.unchecked],
     // Nobody calls the services by which servers show their own state.
-    notes: AGENT_SERVICES.includes(service) ? [] : mismatches.notes,
-    otherPort:
-      inMesh.length > 0 ? undefined : otherPortText(instances.filter((one) => !isIll(one))),
+    notes: AGENT_SERVICES.includes(service)
+      ? []
+      : [...mismatches.notes, ...sharedPortNotes(state, instances, may)],
+    otherPort: inMesh.length > 0 ? undefined : unprobedText(instances.filter((one) => !isIll(one))),
     causes: [
       ...resolverCauses(state, service, resolution, may),
       ...routes.causes,

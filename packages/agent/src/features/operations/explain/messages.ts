@@ -87,7 +87,7 @@ export interface Explanation {
   readonly suggestion: string;
   /** The things that could not be examined. Each continues the words "Not checked:". */
   readonly unchecked: readonly string[];
-  /** A port that no check probes, in the same form. It counts as unchecked unless it is dialled. */
+  /** A port or address that no check has probed, in the same form. Dialling it is a check, too. */
   readonly otherPort?: string | undefined;
   /** Findings that can be intended. Servers of earlier releases send none. */
   readonly notes: readonly SentCause[];

@@ -14,6 +14,14 @@ export const noteKinds = {
     text: 'has the address and the port of an instance on another node',
     cure: 'Unless they share one, as behind a load balancer, register each instance with its own address.',
   },
+  'port-shared': {
+    text: 'has the address and the port of another service on its node',
+    cure: 'Unless one program serves both, register it again with its own port, also in its check.',
+  },
+  'wan-address-loopback': {
+    text: 'has a loopback address for the WAN, which leads callers in other datacenters to themselves',
+    cure: 'Unless those callers have a tunnel there, register it again with a WAN address that they reach, or with none.',
+  },
 } as const;
 
 export type NoteName = keyof typeof noteKinds;

@@ -10,6 +10,7 @@ import { deniedDnsText, NO_DNS_NAME } from './dns-obstacle.js';
 import { foreignTokenHint } from './foreign-lookup.js';
 import { type DnsTrial, type FoundInstance, gather, type Inquiry } from './inquiry.js';
 import { lookupCause } from './lookup-causes.js';
+import { queryFailoverText } from './named-query.js';
 
 const DIALLED_COUNT_MAX = 16;
 const OWN_HOSTS: readonly string[] = ['127.0.0.1', '::1', 'localhost'];
@@ -23,7 +24,7 @@ export interface Lookup {
   readonly isElsewhere: boolean;
   /** Whether the service has only proxies, so that its plain name is meant to have no answer. */
   readonly isOnlyInMesh: boolean;
-  /** The servers' note about a port that no check probes. */
+  /** The servers' note about a port or address that no check has probed. */
   readonly otherPort: string | undefined;
 }
 
@@ -72,7 +73,10 @@ async function evidenceOf(inquiry: Inquiry, host: string, lookup: Lookup): Promi
     ? dnsCause(inquiry, host, trials, isElsewhere)
     : lookupCause('dns-off', config.nodeName, 'ports.dns is turned off');
   if (cause === undefined) return { ...dialled, isResolved: true };
-  const found = { ...dialled, causes: [cause, ...(dialled.causes ?? [])] };
+  const failover =
+    isElsewhere && cause.cause === 'dns-empty' ? await queryFailoverText(inquiry, host) : [];
+  const named = { ...cause, evidence: [...cause.evidence, ...failover] };
+  const found = { ...dialled, causes: [named, ...(dialled.causes ?? [])] };
   if (dialled.isBroken === true || (hasDns && trials.served.instances.length > 0)) return found;
   const isDenied = cause.cause === 'dns-denied';
   const reason = isDenied ? deniedDnsText(config.nodeName) : `${host} has no answer.`;

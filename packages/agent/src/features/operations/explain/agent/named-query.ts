@@ -2,7 +2,10 @@ import { hasReason } from '../../../../request/request-error.js';
 import { queryExecute, queryExplain } from '../../../data/queries/endpoints.js';
 import { explanationOf } from '../explanation.js';
 import type { Explanation } from '../messages.js';
+import { countOf } from '../verdict.js';
 import { gather, type Inquiry } from './inquiry.js';
+
+const QUERY_NAME = /^(.+)\.query\./i;
 
 /**
  * The DNS name of the prepared query that has the inquiry's name, if the caller may read one.
@@ -31,7 +34,7 @@ export async function explainRefusedQuery(
   dnsName: string,
 ): Promise<Explanation | undefined> {
   const { config, requester } = inquiry.context;
-  const idOrName = /^(.+)\.query\./i.exec(dnsName)?.[1];
+  const idOrName = QUERY_NAME.exec(dnsName)?.[1];
   if (idOrName === undefined) return undefined;
   const evidence: string[] = [];
   await gather(inquiry, 'the prepared query', async (options) => {
@@ -49,4 +52,29 @@ export async function explainRefusedQuery(
   if (evidence.length === 0) return undefined;
   const causes = [{ cause: 'query-token-unknown', subject: idOrName, evidence }] as const;
   return explanationOf(idOrName, ['service'], [{ isWorking: false, causes }]);
+}
+
+/**
+ * Says where the prepared query of a DNS name fails over to. Empty for every other name, and if the
+ * caller may not read the query.
+ */
+export async function queryFailoverText(
+  inquiry: Inquiry,
+  dnsName: string,
+): Promise<readonly string[]> {
+  const { config, requester } = inquiry.context;
+  const idOrName = QUERY_NAME.exec(dnsName)?.[1];
+  if (idOrName === undefined) return [];
+  const texts: string[] = [];
+  await gather(inquiry, 'the prepared query', async (options) => {
+    const asked = { idOrName, segment: config.segment };
+    const { query } = (await requester.read(queryExplain, asked, options)).value;
+    if (query === undefined) return {};
+    const { nearestCount, datacenters, targets } = query.service.failover;
+    const nearest = nearestCount > 0 ? [`the nearest ${countOf(nearestCount, 'datacenter')}`] : [];
+    const places = [...nearest, ...datacenters, ...targets].join(', ');
+    texts.push(places === '' ? 'it has no Failover' : `its Failover leads only to ${places}`);
+    return {};
+  });
+  return texts;
 }
