@@ -1,4 +1,4 @@
-import { isIP } from 'node:net';
+import ipaddr from 'ipaddr.js';
 import { canonicalAddress } from '../../data/catalog/address-owner.js';
 import { isLoopback } from '../../data/catalog/loopback.js';
 import type { HealthCheck } from '../../data/catalog/model.js';
@@ -39,9 +39,10 @@ function otherPort({ service, checks }: ServiceHealth): Gap {
 /** A host name may stand for any address. The agent itself watches the address of its node. */
 function otherAddress({ node, service, checks }: ServiceHealth): Gap {
   const { address } = service;
-  if (isIP(address) === 0 || isLoopback(address)) return undefined;
+  if (!ipaddr.isValid(address) || isLoopback(address)) return undefined;
   const isSame = (host: string): boolean => canonicalAddress(host) === canonicalAddress(address);
-  const isOther = (host: string): boolean => isLoopback(host) || (isIP(host) > 0 && !isSame(host));
+  const isOther = (host: string): boolean =>
+    isLoopback(host) || (ipaddr.isValid(host) && !isSame(host));
   const probed = probeTargets(checks).map(({ host }) => host);
   if (isSame(node.address) || probed.length === 0 || !probed.every(isOther)) return undefined;
   return [`the address ${address}`, `its check probes ${probed[0]}`];
