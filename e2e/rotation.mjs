@@ -92,10 +92,8 @@ async function startFederation(operator) {
     eventually('an area is created', () => type(`operator area create ${flags}`, at));
   await create(hub, '-peer-datacenter=acme -tenant');
   await create(tenant, `-peer-datacenter=dc1 -retry-join=${hub.host}`);
-  await hub.put('/v1/acl/policy', {
-    Name: 'shared',
-    Rules: 'key_prefix "shared/" { policy = "write" }',
-  });
+  const policy = { Name: 'shared', Rules: 'key_prefix "shared/" { policy = "write" }' };
+  await eventually('the federation is founded', () => hub.put('/v1/acl/policy', policy));
   const granted = await hub.put('/v1/acl/token', { Policies: [{ Name: 'shared' }] });
   await isWhole(hub);
   const calls = await startCalls([
