@@ -1,5 +1,8 @@
+import { fsync } from 'node:fs';
 import { mkdir, open, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { nodeDisk } from '@konsul/runtime';
 
 const NAME = /^state-(\d+)\.sqlite/;
 const MAGIC = 'SQLite format 3\0';
@@ -40,10 +43,7 @@ export class StateFiles {
       await rm(partial, { force: true });
     }
     this.#number += 1;
-    // Windows cannot sync a directory.
-    if (process.platform === 'win32') return;
-    const directory = await open(this.#directory, 'r');
-    await directory.sync().finally(() => directory.close());
+    await nodeDisk.syncDirectory(this.#directory);
   }
 
   /** Takes back the last `receive`, whose image the program cannot open. */
@@ -79,7 +79,8 @@ async function writeImage(path: string, data: AsyncIterable<Uint8Array>): Promis
     const dueBytes = pageBytes * header.readUInt32BE(28);
     const { size } = await file.stat();
     if (size < dueBytes) throw new Error(`the snapshot has ${size} of its ${dueBytes} bytes`);
-    await file.sync();
+    // The file handles of Yarn's Plug'n'Play cannot sync.
+    await promisify(fsync)(file.fd);
   } finally {
     await file.close();
   }

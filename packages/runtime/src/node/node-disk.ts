@@ -1,4 +1,4 @@
-import { constants } from 'node:fs';
+import { constants, fdatasync, fsync } from 'node:fs';
 import {
   chmod,
   type FileHandle,
@@ -12,6 +12,7 @@ import {
   statfs,
 } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
+import { promisify } from 'node:util';
 import { isError } from '../core/is-error.js';
 import type { Disk, DiskFile, DiskLock, OpenOptions } from '../disk.js';
 import { disposable } from '../disposable.js';
@@ -23,6 +24,15 @@ import { throughFile } from './through-file.js';
  * bytes in the drive's own cache.
  */
 const writesThrough = process.platform === 'linux';
+
+/**
+ * Yarn's Plug'n'Play replaces file handles with its own, which cannot sync. Elsewhere the handle's
+ * method is better, because `close` waits for it.
+ */
+const syncData: (handle: FileHandle) => Promise<void> =
+  process.versions['pnp'] === undefined
+    ? (handle) => handle.datasync()
+    : (handle) => promisify(fdatasync)(handle.fd);
 
 const fileSystem: Omit<Disk, 'open'> = {
   readFile: (path) => readFile(path),
@@ -123,7 +133,7 @@ async function syncDirectory(directory: string): Promise<void> {
   const handle = await open(directory, 'r');
   try {
     // Windows refuses to flush a directory, with EPERM. NTFS keeps the names in its own journal.
-    if (process.platform !== 'win32') await handle.sync();
+    if (process.platform !== 'win32') await promisify(fsync)(handle.fd);
   } finally {
     await handle.close();
   }
@@ -163,10 +173,10 @@ function nodeFile(handle: FileHandle): DiskFile {
     },
     write,
     truncate: (sizeBytes) => handle.truncate(sizeBytes),
-    sync: () => handle.datasync(),
+    sync: () => syncData(handle),
     async writeDurably(position, bytes): Promise<void> {
       await write(position, bytes);
-      await handle.datasync();
+      await syncData(handle);
     },
     close: () => handle.close(),
   };

@@ -1,6 +1,7 @@
-import { constants, type Stats } from 'node:fs';
+import { constants, fsync, type Stats } from 'node:fs';
 import { type FileHandle, lstat, open, realpath, rename, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { promisify } from 'node:util';
 import { nodeDisk } from '@konsul/runtime';
 
 /** Only the owner may read the file, because it may hold keys. */
@@ -89,7 +90,8 @@ async function overwrite(path: string, text: string): Promise<void> {
 async function using(file: FileHandle, change: (file: FileHandle) => Promise<void>): Promise<void> {
   try {
     await change(file);
-    await file.sync();
+    // The file handles of Yarn's Plug'n'Play cannot sync.
+    await promisify(fsync)(file.fd);
   } finally {
     await file.close();
   }
