@@ -29,10 +29,10 @@ const writesThrough = process.platform === 'linux';
  * Yarn's Plug'n'Play replaces file handles with its own, which cannot sync. Elsewhere the handle's
  * method is better, because `close` waits for it.
  */
-const syncData: (handle: FileHandle) => Promise<void> =
-  process.versions['pnp'] === undefined
-    ? (handle) => handle.datasync()
-    : (handle) => promisify(fdatasync)(handle.fd);
+function flush(handle: FileHandle, method: 'sync' | 'datasync'): Promise<void> {
+  if (process.versions['pnp'] === undefined) return handle[method]();
+  return promisify(method === 'sync' ? fsync : fdatasync)(handle.fd);
+}
 
 const fileSystem: Omit<Disk, 'open'> = {
   readFile: (path) => readFile(path),
@@ -133,7 +133,7 @@ async function syncDirectory(directory: string): Promise<void> {
   const handle = await open(directory, 'r');
   try {
     // Windows refuses to flush a directory, with EPERM. NTFS keeps the names in its own journal.
-    if (process.platform !== 'win32') await promisify(fsync)(handle.fd);
+    if (process.platform !== 'win32') await flush(handle, 'sync');
   } finally {
     await handle.close();
   }
@@ -173,10 +173,10 @@ function nodeFile(handle: FileHandle): DiskFile {
     },
     write,
     truncate: (sizeBytes) => handle.truncate(sizeBytes),
-    sync: () => syncData(handle),
+    sync: () => flush(handle, 'datasync'),
     async writeDurably(position, bytes): Promise<void> {
       await write(position, bytes);
-      await syncData(handle);
+      await flush(handle, 'datasync');
     },
     close: () => handle.close(),
   };
