@@ -54,7 +54,8 @@ test("values out of Envoy's bounds in stored entries are replaced, and get a war
     shares: [{ targets }],
   }));
   expect(planOf({}, answers)).toMatchObject({
-    ...{ upstreams: [{ routes }], exposed: [] },
+    upstreams: [{ routes }],
+    exposed: [],
     warnings: [
       'already listens on the port 9191',
       '1 to 65535',
