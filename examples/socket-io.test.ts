@@ -52,7 +52,10 @@ test('a namespace may have a longer name than a topic', async () => {
     new Server({ adapter: clusterAdapter(cluster) }).of(`/${'x'.repeat(260)}`),
   );
   onTestFinished(async () => {
-    for (const namespace of [here, there]) await namespace?.adapter.close();
+    for (const namespace of [here, there]) {
+      await namespace?.adapter.close();
+      await namespace?.server.sockets.adapter.close();
+    }
     await cluster.close();
   });
   const heard = new Promise((resolve) => there?.once('news', resolve));

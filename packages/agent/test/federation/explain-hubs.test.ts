@@ -43,7 +43,10 @@ test('explain names a wrong relay list, a dead hub and a dead primary', async ()
     await link(spoke, { PeerDatacenter: 'hub', RetryJoin: [hub.host] });
   await eventually(async () => {
     await hub.get('/v1/status/leader?dc=dc3');
+    // Each end learns its route by its own heartbeat.
     expect(await dc1.get('/v1/operator/reach')).toMatchObject([{ Route: ['hub'] }]);
+    const ofHub = await hub.get<{ Route: string[] }[]>('/v1/operator/reach');
+    expect(ofHub.flatMap(({ Route }) => Route).sort()).toEqual(['dc1', 'dc3']);
   });
 
   // A hub that is not meant to relay does not reveal its other neighbours.

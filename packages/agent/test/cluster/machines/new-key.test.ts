@@ -29,6 +29,17 @@ function expectFailure(name: string): Promise<void> {
   );
 }
 
+/** Stops the client agent, and takes a step that it misses. */
+async function stepWithoutClient(method: string, key: string): Promise<void> {
+  await client.stop();
+  await expectFailure('web');
+  await keyring(method, key);
+  // Gossip repeats a query, also to failed members, so an agent that returns at once would get it.
+  await eventually(async () =>
+    expect((await fleet.call('GET /v1/agent/self')).Stats.serf_lan.query_queue).toBe('0'),
+  );
+}
+
 beforeAll(async () => {
   await fleet.init('-datacenter=dc1');
   server = await startLateAgent(fleet, { name: 'server', at: 1, file: SERVER });
@@ -38,18 +49,14 @@ beforeAll(async () => {
 
 test('a step that one member is not ready for is refused, and each step outlasts a restart', async () => {
   const old = (await fleet.read(CLIENT)).gossip_key;
-  await client.stop();
-  await expectFailure('web');
-  await keyring('POST', KEY);
+  await stepWithoutClient('POST', KEY);
   await client.restart();
   await expectKeys({ Keys: { [old]: 2, [KEY]: 1 } });
   await expect(keyring('PUT', KEY)).rejects.toThrow(/cut off web: .*keyring -install/);
   await expectKeys({ PrimaryKeys: { [old]: 2 } });
 
   await keyring('POST', KEY);
-  await client.stop();
-  await expectFailure('web');
-  await keyring('PUT', KEY);
+  await stepWithoutClient('PUT', KEY);
   await Promise.all([server.restart(), client.restart()]);
   await expectKeys({ PrimaryKeys: { [old]: 1, [KEY]: 1 } });
   await expect(keyring('DELETE', old)).rejects.toThrow(/cut off web: .*keyring -use/);
@@ -63,9 +70,7 @@ test('a step that one member is not ready for is refused, and each step outlasts
 
 test('keyring -force takes a step that one member is not ready for', async () => {
   const next = Buffer.alloc(32, 8).toString('base64');
-  await client.stop();
-  await expectFailure('web');
-  await keyring('POST', next);
+  await stepWithoutClient('POST', next);
   await client.restart();
   await expectKeys({ Keys: { [KEY]: 2, [next]: 1 } });
   const use = `keyring -pool=lan -use=${next}`;
