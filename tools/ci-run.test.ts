@@ -62,6 +62,33 @@ test('after a failed quick stage, only the other quick ones run', () => {
   });
 });
 
+test('the totals name each failed test, and a file that has failed outside its tests', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'konsul ci '));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const good = { status: 'passed', fullName: 'adds', failureMessages: [] };
+  const bad = { status: 'failed', fullName: 'joins', failureMessages: ['no route\nat a.ts:7'] };
+  const testResults = [
+    { name: `${rootDirectory}a.ts`, status: 'failed', message: '', assertionResults: [good, bad] },
+    { name: `${rootDirectory}b.ts`, status: 'failed', message: 'no port', assertionResults: [] },
+    { name: `${rootDirectory}c.ts`, status: 'passed', message: '', assertionResults: [good] },
+  ];
+  const counts = { numPassedTests: 2, numFailedTests: 1, numPendingTests: 0, numTodoTests: 0 };
+  const report = join(folder, 'report.json');
+  writeFileSync(report, JSON.stringify({ testResults, ...counts }));
+  const { stdout } = spawnSync(process.execPath, ['tools/print-totals.mjs', report], {
+    cwd: rootDirectory,
+    encoding: 'utf8',
+  });
+  expect(stdout.trimEnd().split('\n')).toEqual([
+    'FAILED: a.ts > joins',
+    '  no route',
+    '  at a.ts:7',
+    'FAILED: b.ts',
+    '  no port',
+    '2 passed, 1 failed, 0 skipped',
+  ]);
+});
+
 test('an unknown stage runs nothing, and leads to the list', () => {
   const stderr = expect.stringContaining('no stage "tests". The stages are: lint');
   expect(runCi(['lint', 'tests'])).toMatchObject({ status: 2, ran: [], stderr });
