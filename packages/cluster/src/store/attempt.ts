@@ -41,13 +41,16 @@ export class Attempt {
   /** It has read a row whose time seems to have passed. */
   hasDueRow = false;
   isOpen = true;
+  /** An earlier attempt has lost and reserved its keys, so other writes may be waiting for this one. */
+  readonly hasReservations: boolean;
   readonly #client: StoreClient;
   readonly #state: StoreState;
   readonly #keys = new Map<string, number>();
   readonly #prefixes = new Set<string>();
   #untilMs: number | null = null;
 
-  constructor(client: StoreClient) {
+  constructor(client: StoreClient, hasReservations: boolean) {
+    this.hasReservations = hasReservations;
     this.#client = client;
     this.#state = client.copy.state;
   }

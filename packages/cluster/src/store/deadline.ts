@@ -23,6 +23,11 @@ export class Deadline {
     this.#timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS;
   }
 
+  /** The caller has given neither a timeout nor a signal. */
+  get isDefault(): boolean {
+    return this.#options.timeoutMs === undefined && this.signal === undefined;
+  }
+
   get endMs(): number {
     return this.#startMs + this.#timeoutMs;
   }

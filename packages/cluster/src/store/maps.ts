@@ -8,6 +8,7 @@ import type { StoreClient } from './client.js';
 import { TABLES } from './core/keys.js';
 import { KEEP_EXPIRY, type MapOperation, NO_EXPIRY } from './core/map-operations.js';
 import { living, type Row } from './core/rows.js';
+import type { Deadline } from './deadline.js';
 import {
   CLEAR_RULES,
   checkedKey,
@@ -19,9 +20,10 @@ import {
   WATCH_RULES,
 } from './limits.js';
 import { checkWrite, Nesting } from './nesting.js';
+import { OpenWrites } from './open-writes.js';
 import type { IncrementOptions, ListOptions, StoreKey, StoreMap, Transaction } from './store.js';
 import { runTransaction } from './transactions.js';
-import { Updates } from './updates.js';
+import { type Update, Updates } from './updates.js';
 import { Values } from './values.js';
 import type { Watches } from './watches.js';
 
@@ -36,8 +38,9 @@ export class Maps {
   readonly #watches: Watches;
   readonly #nesting = new Nesting();
   readonly #updates: Updates;
-  /** The last `set`, `delete` or `increment` of each key that has no answer yet. */
-  readonly #openWrites = new Map<string, Promise<unknown>>();
+  readonly #plainWrites = new OpenWrites();
+  /** Increments with a schema are kept apart: if one waited for the other, they could share no commit. */
+  readonly #schemaIncrements = new OpenWrites();
   readonly #spaces = new WeakMap<object, MapSpace>();
 
   constructor(client: StoreClient, watches: Watches) {
@@ -124,9 +127,7 @@ export class Maps {
         const given = checked(options, UPDATE_RULES);
         const update = { map, change, ttlMs: ttlOf(given.ttlMs, KEEP_EXPIRY) };
         const target = this.#target(map, key);
-        const run = (limits: WaitOptions): Promise<unknown> =>
-          this.#updates.run(target, update, limits);
-        return this.#afterOwnWrite(target, given, run) as never;
+        return this.#update(target, update, given, this.#earlierWrites(target)) as never;
       },
       clear: async (options) => this.#clear(map, checked(options, CLEAR_RULES)),
     };
@@ -139,19 +140,40 @@ export class Maps {
   }
 
   #read(key: string, options: WaitOptions): Promise<Row | undefined> {
-    return this.#afterOwnWrite(key, options, (limits) => this.#client.readRow(key, limits));
+    const client = this.#client;
+    const earlier = this.#earlierWrites(key);
+    if (earlier === undefined) return client.readRow(key, options);
+    const deadline = client.deadline(options);
+    return this.#awaitWrites(earlier, deadline).then(() => client.readRow(key, deadline.rest));
+  }
+
+  async #update(
+    key: string,
+    update: Update,
+    options: WaitOptions,
+    earlier: Promise<unknown> | undefined,
+  ): Promise<unknown> {
+    const deadline = this.#client.deadline(options);
+    if (earlier !== undefined) await this.#awaitWrites(earlier, deadline);
+    return this.#updates.run(key, update, deadline);
   }
 
   /** Programs that come from Redis do not await every write, since its connection keeps their order. */
-  #afterOwnWrite<Result>(
-    key: string,
-    options: WaitOptions,
-    call: (options: WaitOptions) => Promise<Result>,
-  ): Promise<Result> {
-    const write = this.#openWrites.get(key);
-    if (write === undefined) return call(options);
-    const deadline = this.#client.deadline(options);
-    return deadline.awaitEnd(write).then(() => call(deadline.rest));
+  #earlierWrites(key: string): Promise<unknown> | undefined {
+    const plain = this.#plainWrites.get(key);
+    const increment = this.#schemaIncrements.get(key);
+    return plain && increment ? Promise.allSettled([plain, increment]) : (plain ?? increment);
+  }
+
+  /** @throws ClusterError TIMEOUT, ABORTED */
+  async #awaitWrites(writes: Promise<unknown>, deadline: Deadline): Promise<void> {
+    // The writes may be waiting for the very transaction whose function makes this call.
+    if (this.#nesting.attempts().some(({ hasReservations }) => hasReservations)) return;
+    await deadline.awaitEnd(writes);
+    deadline.check(
+      'the call has not begun',
+      this.#client.problem() ?? 'an earlier write of this process to its key has no answer',
+    );
   }
 
   async #clear(
@@ -188,18 +210,12 @@ export class Maps {
       return this.#client.numberOf(isSafe ? sum : { refusal: 'no-number' });
     };
     const update = { map, change, ttlMs: KEEP_EXPIRY, firstTtlMs: ttlMs };
-    return this.#updates.run(key, update, options) as Promise<number>;
+    const sum = this.#update(key, update, options, this.#plainWrites.get(key));
+    return this.#schemaIncrements.add(key, sum as Promise<number>);
   }
 
-  async #write(operation: KeyOperation, options: WaitOptions): Promise<number> {
-    const key = operation[2];
-    const writing = this.#send(operation, options);
-    this.#openWrites.set(key, writing);
-    try {
-      return await writing;
-    } finally {
-      if (this.#openWrites.get(key) === writing) this.#openWrites.delete(key);
-    }
+  #write(operation: KeyOperation, options: WaitOptions): Promise<number> {
+    return this.#plainWrites.add(operation[2], this.#send(operation, options));
   }
 
   /** Sends a write again while an older transaction has reserved its key. */

@@ -80,8 +80,10 @@ export interface MapWatchOptions {
  * Calls fail with the errors of `group.submit`, and writes also with `STORE_FULL`.
  */
 export interface StoreMap<Input = unknown, Output = Input> {
-  /** Sees every write that was answered anywhere before, and waits for this process's last `set`,
-   * `delete` or `increment` of the key. */
+  /**
+   * Sees every write that was answered anywhere before. It also waits for this process's last `set`,
+   * `delete` or `increment` of the key, except inside a function that runs again after a conflict.
+   */
   get(key: StoreKey, options?: WaitOptions): Promise<Output | undefined>;
   /** Reads this member's copy, also without a majority. It may lack the newest writes. */
   peek(key: StoreKey): Output | undefined;

@@ -29,7 +29,7 @@ export async function runTransaction<Result>(
   let futileCount = 0;
   for (;;) {
     const startMs = host.clock.nowMs();
-    const attempt = new Attempt(client);
+    const attempt = new Attempt(client, reserved.length > 0);
     const result = (async () => work(attempt))() as Promise<Awaited<Result>>;
     await deadline.awaitEnd(result.catch(() => attempt.writes.clear()));
     attempt.isOpen = false;

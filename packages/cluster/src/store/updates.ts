@@ -1,6 +1,5 @@
 import { ClusterError } from '../errors.js';
 import { isAsync } from '../options.js';
-import type { WaitOptions } from '../wait-options.js';
 import type { Attempt, MapSpace } from './attempt.js';
 import type { StoreClient } from './client.js';
 import { KEEP_EXPIRY } from './core/map-operations.js';
@@ -30,6 +29,18 @@ interface Waiting extends Update {
   readonly reject: (error: unknown) => void;
 }
 
+interface Line {
+  readonly waiting: Waiting[];
+  /** The latest deadline of the calls that have joined. */
+  endMs: number;
+}
+
+/** The result of an update's function, perhaps a promise, which `write` puts into the attempt. */
+interface Change {
+  readonly result: unknown;
+  readonly write: (value: unknown) => unknown;
+}
+
 /**
  * Runs the updates of one key one after the other, and commits all that wait together. Otherwise the
  * callers of one member would make each other fail.
@@ -37,25 +48,31 @@ interface Waiting extends Update {
 export class Updates {
   readonly #client: StoreClient;
   readonly #nesting: Nesting;
-  readonly #lines = new Map<string, Waiting[]>();
+  readonly #lines = new Map<string, Line>();
 
   constructor(client: StoreClient, nesting: Nesting) {
     this.#client = client;
     this.#nesting = nesting;
   }
 
-  run(key: string, update: Update, options: WaitOptions): Promise<unknown> {
-    const client = this.#client;
-    const deadline = client.deadline(options);
+  run(key: string, update: Update, deadline: Deadline): Promise<unknown> {
+    const line = this.#lines.get(key) ?? { waiting: [], endMs: deadline.endMs };
     // A call with limits of its own could not leave a shared commit, and a slow one would delay it.
-    if (options.timeoutMs !== undefined || options.signal !== undefined || isAsync(update.change))
-      return runTransaction(client, (attempt) => this.#apply(attempt, key, update), deadline);
+    // A call that has used much of its time could miss its deadline behind later ones.
+    const isLate = deadline.endMs < line.endMs - SHARED_MS_MAX;
+    if (!deadline.isDefault || isAsync(update.change) || isLate) {
+      const work = async (attempt: Attempt): Promise<unknown> => {
+        const { result, write } = this.#call(attempt, key, update);
+        return write(isThenable(result) ? await result : result);
+      };
+      return runTransaction(this.#client, work, deadline);
+    }
     return new Promise((resolve, reject) => {
-      const line = this.#lines.get(key) ?? [];
-      line.push({ deadline, resolve, reject, ...update });
+      line.waiting.push({ deadline, resolve, reject, ...update });
+      line.endMs = Math.max(line.endMs, deadline.endMs);
       if (this.#lines.has(key)) return;
       this.#lines.set(key, line);
-      void this.#drain(key, line);
+      void this.#drain(key, line.waiting);
     });
   }
 
@@ -73,10 +90,11 @@ export class Updates {
       const end = line.findIndex(isLater);
       const calls = line.splice(0, end < 0 ? line.length : end);
       await new Promise<void>((goOn) => {
-        // A function that gives a promise may wait for this very line, so the line does not wait for it.
+        // A function that gives a promise may hang, or wait for this very line. So it gets a commit of
+        // its own, after the calls before it, and the line does not wait for that commit.
         const onPromise = (at: number): void => {
-          line.unshift(...calls.splice(at + 1));
-          goOn();
+          line.unshift(...calls.splice(Math.max(at, 1)));
+          if (at === 0) goOn();
         };
         void this.#commit(key, calls, first.deadline, onPromise).then(goOn);
       });
@@ -90,17 +108,19 @@ export class Updates {
     deadline: Deadline,
     onPromise: (at: number) => void,
   ): Promise<void> {
-    let isInLine = true;
     const work = async (attempt: Attempt): Promise<(() => void)[]> => {
       const answers: (() => void)[] = [];
       for (const [at, call] of calls.entries()) {
         try {
-          let value = this.#apply(attempt, key, call);
-          if (isThenable(value)) {
-            if (isInLine) onPromise(at);
-            isInLine = false;
-            value = await value;
+          const { result, write } = this.#call(attempt, key, call);
+          const isPromise = isThenable(result);
+          if (isPromise) onPromise(at);
+          if (isPromise && at > 0) {
+            // The function runs again in its own commit, so this run's outcome does not count.
+            Promise.resolve(result).catch(() => undefined);
+            break;
           }
+          const value = write(isPromise ? await result : result);
           answers.push(() => call.resolve(value));
         } catch (error) {
           answers.push(() => call.reject(error));
@@ -115,8 +135,7 @@ export class Updates {
     }
   }
 
-  /** Gives a promise only if `change` does. */
-  #apply(attempt: Attempt, key: string, update: Update): unknown {
+  #call(attempt: Attempt, key: string, update: Update): Change {
     const { map, change, firstTtlMs } = update;
     const before = attempt.get(key);
     const ttlMs = (before === undefined ? firstTtlMs : undefined) ?? update.ttlMs;
@@ -132,7 +151,6 @@ export class Updates {
       if (!isSame) attempt.put(key, text ?? null, ttlMs);
       return value;
     };
-    const result = this.#nesting.call(attempt, change, given);
-    return isThenable(result) ? Promise.resolve(result).then(write) : write(result);
+    return { result: this.#nesting.call(attempt, change, given), write };
   }
 }
