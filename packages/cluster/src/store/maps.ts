@@ -23,7 +23,7 @@ import { checkWrite, Nesting } from './nesting.js';
 import { OpenWrites } from './open-writes.js';
 import type { IncrementOptions, ListOptions, StoreKey, StoreMap, Transaction } from './store.js';
 import { runTransaction } from './transactions.js';
-import { type Update, Updates } from './updates.js';
+import { sharesCommit, type Update, Updates } from './updates.js';
 import { Values } from './values.js';
 import type { Watches } from './watches.js';
 
@@ -39,7 +39,7 @@ export class Maps {
   readonly #nesting = new Nesting();
   readonly #updates: Updates;
   readonly #plainWrites = new OpenWrites();
-  /** Increments with a schema are kept apart: if one waited for the other, they could share no commit. */
+  /** These run as updates. An update that can share their commit joins them, and does not wait. */
   readonly #schemaIncrements = new OpenWrites();
   readonly #spaces = new WeakMap<object, MapSpace>();
 
@@ -126,8 +126,7 @@ export class Maps {
         checkArgument('change', change, option.callback);
         const given = checked(options, UPDATE_RULES);
         const update = { map, change, ttlMs: ttlOf(given.ttlMs, KEEP_EXPIRY) };
-        const target = this.#target(map, key);
-        return this.#update(target, update, given, this.#earlierWrites(target)) as never;
+        return this.#update(this.#target(map, key), update, given) as never;
       },
       clear: async (options) => this.#clear(map, checked(options, CLEAR_RULES)),
     };
@@ -147,27 +146,26 @@ export class Maps {
     return this.#awaitWrites(earlier, deadline).then(() => client.readRow(key, deadline.rest));
   }
 
-  async #update(
-    key: string,
-    update: Update,
-    options: WaitOptions,
-    earlier: Promise<unknown> | undefined,
-  ): Promise<unknown> {
+  async #update(key: string, update: Update, options: WaitOptions): Promise<unknown> {
     const deadline = this.#client.deadline(options);
+    const earlier = sharesCommit(update, deadline)
+      ? this.#plainWrites.endOf(key)
+      : this.#earlierWrites(key);
     if (earlier !== undefined) await this.#awaitWrites(earlier, deadline);
     return this.#updates.run(key, update, deadline);
   }
 
   /** Programs that come from Redis do not await every write, since its connection keeps their order. */
   #earlierWrites(key: string): Promise<unknown> | undefined {
-    const plain = this.#plainWrites.get(key);
-    const increment = this.#schemaIncrements.get(key);
-    return plain && increment ? Promise.allSettled([plain, increment]) : (plain ?? increment);
+    const plain = this.#plainWrites.endOf(key);
+    const increment = this.#schemaIncrements.endOf(key);
+    return plain && increment ? Promise.all([plain, increment]) : (plain ?? increment);
   }
 
   /** @throws ClusterError TIMEOUT, ABORTED */
   async #awaitWrites(writes: Promise<unknown>, deadline: Deadline): Promise<void> {
-    // The writes may be waiting for the very transaction whose function makes this call.
+    // The writes may be waiting for the very transaction whose function makes this call. That also
+    // holds for other keys than its own, since two transactions can read each other's keys.
     if (this.#nesting.attempts().some(({ hasReservations }) => hasReservations)) return;
     await deadline.awaitEnd(writes);
     deadline.check(
@@ -210,7 +208,7 @@ export class Maps {
       return this.#client.numberOf(isSafe ? sum : { refusal: 'no-number' });
     };
     const update = { map, change, ttlMs: KEEP_EXPIRY, firstTtlMs: ttlMs };
-    const sum = this.#update(key, update, options, this.#plainWrites.get(key));
+    const sum = this.#update(key, update, options);
     return this.#schemaIncrements.add(key, sum as Promise<number>);
   }
 

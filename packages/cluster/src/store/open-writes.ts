@@ -1,18 +1,21 @@
-/** The last write of each key that this process has begun, until it has its answer. */
+/** The writes of this process that have no answer yet, by their keys. */
 export class OpenWrites {
-  readonly #writes = new Map<string, Promise<unknown>>();
+  readonly #ends = new Map<string, Promise<void>>();
 
-  get(key: string): Promise<unknown> | undefined {
-    return this.#writes.get(key);
+  /** Resolves when all writes of the key that are open at this moment have succeeded or failed. */
+  endOf(key: string): Promise<void> | undefined {
+    return this.#ends.get(key);
   }
 
-  /** Settles as `write` does. */
-  async add<Result>(key: string, write: Promise<Result>): Promise<Result> {
-    this.#writes.set(key, write);
-    try {
-      return await write;
-    } finally {
-      if (this.#writes.get(key) === write) this.#writes.delete(key);
-    }
+  /** Returns `write`. */
+  add<Result>(key: string, write: Promise<Result>): Promise<Result> {
+    const forget = (): void => {
+      if (this.#ends.get(key) === end) this.#ends.delete(key);
+    };
+    const earlier = this.#ends.get(key);
+    const onAnswer = earlier === undefined ? forget : () => earlier.then(forget);
+    const end: Promise<void> = write.then(onAnswer, onAnswer);
+    this.#ends.set(key, end);
+    return write;
   }
 }

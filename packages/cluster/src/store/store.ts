@@ -81,8 +81,8 @@ export interface MapWatchOptions {
  */
 export interface StoreMap<Input = unknown, Output = Input> {
   /**
-   * Sees every write that was answered anywhere before. It also waits for this process's last `set`,
-   * `delete` or `increment` of the key, except inside a function that runs again after a conflict.
+   * Sees every write that was answered anywhere before. It also waits for this process's open calls of
+   * `set`, `delete` and `increment` on the key, except inside a function that runs again after a conflict.
    */
   get(key: StoreKey, options?: WaitOptions): Promise<Output | undefined>;
   /** Reads this member's copy, also without a majority. It may lack the newest writes. */
@@ -97,7 +97,8 @@ export interface StoreMap<Input = unknown, Output = Input> {
   increment(key: StoreKey, options?: IncrementOptions): Promise<number>;
   /**
    * Replaces a value by the result of `change`; undefined deletes it. `change` gets the value as it is
-   * stored, and runs again after a conflict. Without `ttlMs` the key keeps its expiry.
+   * stored. It may run more than once, even without a conflict, so it must have no side effects.
+   * Without `ttlMs` the key keeps its expiry.
    */
   update<Result extends Input | undefined>(
     key: StoreKey,

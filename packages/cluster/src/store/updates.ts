@@ -29,16 +29,15 @@ interface Waiting extends Update {
   readonly reject: (error: unknown) => void;
 }
 
-interface Line {
-  readonly waiting: Waiting[];
-  /** The latest deadline of the calls that have joined. */
-  endMs: number;
-}
-
 /** The result of an update's function, perhaps a promise, which `write` puts into the attempt. */
 interface Change {
   readonly result: unknown;
   readonly write: (value: unknown) => unknown;
+}
+
+/** A call with limits of its own could not leave a shared commit, and a slow one would delay it. */
+export function sharesCommit({ change }: Update, deadline: Deadline): boolean {
+  return deadline.isDefault && !isAsync(change);
 }
 
 /**
@@ -48,7 +47,8 @@ interface Change {
 export class Updates {
   readonly #client: StoreClient;
   readonly #nesting: Nesting;
-  readonly #lines = new Map<string, Line>();
+  /** The calls of each line are sorted by their deadlines, and so by the time when they were made. */
+  readonly #lines = new Map<string, Waiting[]>();
 
   constructor(client: StoreClient, nesting: Nesting) {
     this.#client = client;
@@ -56,11 +56,7 @@ export class Updates {
   }
 
   run(key: string, update: Update, deadline: Deadline): Promise<unknown> {
-    const line = this.#lines.get(key) ?? { waiting: [], endMs: deadline.endMs };
-    // A call with limits of its own could not leave a shared commit, and a slow one would delay it.
-    // A call that has used much of its time could miss its deadline behind later ones.
-    const isLate = deadline.endMs < line.endMs - SHARED_MS_MAX;
-    if (!deadline.isDefault || isAsync(update.change) || isLate) {
+    if (!sharesCommit(update, deadline)) {
       const work = async (attempt: Attempt): Promise<unknown> => {
         const { result, write } = this.#call(attempt, key, update);
         return write(isThenable(result) ? await result : result);
@@ -68,11 +64,12 @@ export class Updates {
       return runTransaction(this.#client, work, deadline);
     }
     return new Promise((resolve, reject) => {
-      line.waiting.push({ deadline, resolve, reject, ...update });
-      line.endMs = Math.max(line.endMs, deadline.endMs);
+      const line = this.#lines.get(key) ?? [];
+      const place = line.findLastIndex((call) => call.deadline.endMs <= deadline.endMs) + 1;
+      line.splice(place, 0, { deadline, resolve, reject, ...update });
       if (this.#lines.has(key)) return;
       this.#lines.set(key, line);
-      void this.#drain(key, line.waiting);
+      void this.#drain(key, line);
     });
   }
 

@@ -59,6 +59,19 @@ describe.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 10])('seed %i', (seed) => {
     });
   });
 
+  test('a read waits for all earlier writes, also if the last one ends first', async () => {
+    const { sim, map } = await withMap(seed, z.number());
+    void map.increment('k');
+    void map.increment('k', { timeoutMs: 5_000 });
+    expect(await sim.run(() => map.get('k'))).toBe(2);
+  });
+
+  test('updates and increments with a schema keep their order', async () => {
+    const { sim, map } = await withMap(seed, z.number());
+    const calls = [map.increment('k'), map.update('k', (n) => 10 * n), map.increment('k')];
+    expect(await sim.run(() => Promise.all(calls))).toEqual([1, 10, 11]);
+  });
+
   test('a function that gives a promise holds up no earlier update, and counts once', async () => {
     const { sim, map } = await withMap(seed);
     const add = (n = 0) => n + 1;
@@ -82,17 +95,17 @@ describe.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 10])('seed %i', (seed) => {
     expect(await sim.run(() => map.get('k'))).toBe(10);
   });
 
-  test('the updates behind a slow write share their commit', async () => {
+  test('the updates behind a slow write share their commit, before a later one', async () => {
     const { sim, map, other } = await withMap(seed);
     await reserve(sim, other, 1_000);
-    void map.set('k', 0);
+    const later = map.set('k', 0).then(() => map.update('k', (n) => 2 * n));
     let runCount = 0;
     const add = (n) => {
       runCount += 1;
       return n + 1;
     };
     await sim.run(() => Promise.all(Array.from({ length: 30 }, () => map.update('k', add))));
-    expect([map.peek('k'), runCount]).toEqual([30, 30]);
+    expect([await sim.run(() => later), runCount]).toEqual([60, 30]);
   });
 });
 
@@ -100,7 +113,7 @@ test('an update that has waited for a write keeps its timeout behind a later upd
   const { sim, map } = await withMap(1);
   for (const { name } of [sim.storeLeader(), sim.storeFollowers()[1]]) sim.world.crash(name);
   const failureOf = (call) => call.catch((error) => error);
-  void failureOf(map.set('k', 1, { timeoutMs: 12_000 }));
+  void failureOf(map.set('k', 1, { timeoutMs: 12_000 }).catch(() => map.update('k', () => 5)));
   const early = failureOf(map.update('k', () => 2));
   await sim.failure(() => map.set('k', 3, { timeoutMs: 10_000 }));
   void failureOf(map.update('k', () => 4));
