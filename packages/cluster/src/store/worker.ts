@@ -131,6 +131,7 @@ export class Worker {
         return lost.abortSignal;
       },
     };
+    if (record.lossCount > 0) this.#warnOfLoss(record);
     this.#runningCount += 1;
     try {
       await handler(values.output(data), job);
@@ -143,6 +144,13 @@ export class Worker {
     stopListening();
     release();
     this.#wake.abort();
+  }
+
+  /** The warning comes before the run, because the job may be what ends its workers' processes. */
+  #warnOfLoss({ id, lossCount }: JobRecord): void {
+    const { name: queue } = this.#options;
+    const message = 'a job runs again, because its worker was lost';
+    this.#client.log.warn(`loss ${queue}`, message, { queue, id, lossCount });
   }
 
   /** @returns the pause before the next attempt, or the message with which the job fails. */

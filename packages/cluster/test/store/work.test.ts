@@ -137,6 +137,9 @@ test('the job of a dead worker runs again, even with one attempt', async () => {
   other.store.queue('q').work((_, { attempt }) => attempts.push(attempt), { attempts: 1 });
   await sim.until(() => attempts.length > 0, 12_000);
   expect(attempts).toEqual([2]);
+  expect(sim.log.filter(({ message }) => message.includes('its worker was lost'))).toMatchObject([
+    { level: 'warn', id: expect.any(String), lossCount: 1 },
+  ]);
 });
 
 test('close finishes short work, and returns the job and the lock of long work at once', async () => {
