@@ -60,6 +60,14 @@ describe.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 10])('seed %i', (seed) => {
   });
 
   test('a read waits for all earlier writes, also if the last one ends first', async () => {
+    const { sim, map, other } = await withMap(seed);
+    await reserve(sim, other, 2_000);
+    void map.set('k', 10);
+    await sim.failure(() => map.set('k', 11, { timeoutMs: 50 }));
+    expect(await sim.run(() => map.get('k'))).toBe(10);
+  });
+
+  test('a read sees increments with a schema that have different timeouts', async () => {
     const { sim, map } = await withMap(seed, z.number());
     void map.increment('k');
     void map.increment('k', { timeoutMs: 5_000 });
