@@ -65,7 +65,8 @@ export class Updates {
     }
     return new Promise((resolve, reject) => {
       const line = this.#lines.get(key) ?? [];
-      const place = line.findLastIndex((call) => call.deadline.endMs <= deadline.endMs) + 1;
+      let place = line.length;
+      while (place > 0 && (line[place - 1] as Waiting).deadline.endMs > deadline.endMs) place -= 1;
       line.splice(place, 0, { deadline, resolve, reject, ...update });
       if (this.#lines.has(key)) return;
       this.#lines.set(key, line);
