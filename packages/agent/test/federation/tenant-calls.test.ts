@@ -29,6 +29,8 @@ const RULES = `service "vault" { policy = "read" }
   node_prefix "" { policy = "read" }
   key_prefix "alpha/" { policy = "write" }
   key_prefix "global/" { policy = "write" }`;
+/** For a hub with two voters. On a busy machine, an election would fail a write or swap their roles. */
+const LASTING_LEADER = 'performance { raft_multiplier = 10 }';
 const TENANT = { Tenant: true };
 const ANONYMOUS_ID = '00000000-0000-0000-0000-000000000002';
 const LINK = [
@@ -91,7 +93,7 @@ describe('a hub with tenants', () => {
   test('answers only the listed requests, and a tenant reaches no other one', async () => {
     const root = await createRoot();
     const [hub, alpha, bravo] = [
-      await startSite(root, 'hub'),
+      await startSite(root, 'hub', LASTING_LEADER),
       await startSite(root, 'alpha'),
       await startSite(root, 'bravo'),
     ];
@@ -160,7 +162,7 @@ describe('a hub with tenants', () => {
   test('serves a tenant by the rights of the token that it has issued', async () => {
     const root = await createRoot();
     const [hub, alpha, partner] = [
-      await startSite(root, 'hub'),
+      await startSite(root, 'hub', LASTING_LEADER),
       await startSite(root, 'alpha'),
       await startSite(root, 'partner'),
     ];
