@@ -1,21 +1,37 @@
-// A storage adapter for Keyv 5 and 6, and so for cache-manager.
+// A storage adapter for Keyv 4, 5 and 6, and so for cache-manager.
 
 import { EventEmitter } from 'node:events';
 import { type OptionRules, option } from '@konsul/runtime';
+import { isClusterError, reasonOf } from '../errors.js';
 import { checked } from '../options.js';
+import { type AdapterTimeout, limitsOf, logOf, timeoutRule } from '../store/adapter-parts.js';
 import { spaceOf } from '../store/core/keys.js';
 import { checkStore } from '../store/limits.js';
 import type { Store, StoreMap } from '../store/store.js';
+import type { WaitOptions } from '../wait-options.js';
+import { fitsUnchanged, originalOf, shortFormOf } from './stored-text.js';
 
 const PAGE_LENGTH = 200;
 
 /** The options of {@link keyvStore}. */
-export interface KeyvStoreOptions {
+export interface KeyvStoreOptions extends AdapterTimeout {
   /** The name of the map. Default `keyv`. */
   readonly name?: string | undefined;
 }
 
-const RULES: OptionRules<KeyvStoreOptions> = { required: {}, optional: { name: option.text } };
+const RULES: OptionRules<KeyvStoreOptions> = {
+  required: {},
+  optional: { name: option.text, timeoutMs: timeoutRule },
+};
+
+/** The surroundings of a {@link KeyvStore}. */
+export interface KeyvStoreParts {
+  readonly limits?: WaitOptions;
+  /** Gets the reason why a value was not stored. */
+  readonly onFailure?: (error: unknown) => void;
+  /** Whether no member of release 0.5 can read the map. */
+  readonly isUpgraded?: () => boolean;
+}
 
 /**
  * The methods that Keyv calls. Keyv 6 leaves namespaces to an adapter only if it has all of them, as
@@ -24,18 +40,24 @@ const RULES: OptionRules<KeyvStoreOptions> = { required: {}, optional: { name: o
 export class KeyvStore extends EventEmitter {
   /** Keyv sets it, so each instance of Keyv needs an adapter of its own. */
   namespace: string | undefined = undefined;
-  /** Keyv 5 offers `iterator` only for the dialects that it knows. */
-  readonly opts: Record<string, unknown> = { dialect: 'etcd', url: '' };
+  /** Keyv 4 and 5 offer `iterator` only for the dialects that they know. */
+  readonly opts: Record<string, unknown> = { dialect: 'sqlite', url: '' };
   readonly #map: StoreMap;
+  readonly #parts: KeyvStoreParts;
+  readonly #limits: WaitOptions;
+  /** The newest open `set` of each key. */
+  readonly #writes = new Map<string, Promise<boolean>>();
 
   /** Use {@link keyvStore}. */
-  constructor(map: StoreMap) {
+  constructor(map: StoreMap, parts: KeyvStoreParts = {}) {
     super();
     this.#map = map;
+    this.#parts = parts;
+    this.#limits = parts.limits ?? {};
   }
 
   async get<Value>(key: string): Promise<Value | undefined> {
-    return (await this.#map.get(this.#prefix + key)) as Value | undefined;
+    return originalOf(await this.#map.get(this.#prefix + key, this.#limits)) as Value | undefined;
   }
 
   async getMany<Value>(keys: readonly string[]): Promise<(Value | undefined)[]> {
@@ -43,18 +65,31 @@ export class KeyvStore extends EventEmitter {
   }
 
   async has(key: string): Promise<boolean> {
-    return (await this.#map.ttl(this.#prefix + key)) !== undefined;
+    return (await this.#map.ttl(this.#prefix + key, this.#limits)) !== undefined;
   }
 
   async hasMany(keys: readonly string[]): Promise<boolean[]> {
     return Promise.all(keys.map((key) => this.has(key)));
   }
 
+  /** If the store refuses the value, the key loses its old one, which is outdated. */
   async set(key: string, value: unknown, ttlMs?: number): Promise<boolean> {
+    const own = this.#prefix + key;
     // Keyv 5 takes 0 for no expiry, and a negative time for one that has passed.
-    return this.#map.set(this.#prefix + key, value, {
-      ttlMs: ttlMs ? Math.max(1, ttlMs) : undefined,
-    });
+    const options = { ttlMs: ttlMs ? Math.max(1, ttlMs) : undefined, ...this.#limits };
+    const write = this.#map.set(own, this.#storedOf(value), options);
+    this.#writes.set(own, write);
+    try {
+      return await write;
+    } catch (error) {
+      this.#parts.onFailure?.(error);
+      // A delete would undo a later write, and after a timeout it would only double the wait.
+      if (this.#writes.get(own) === write && !isClusterError(error, 'TIMEOUT'))
+        await this.#map.delete(own, this.#limits).catch(() => undefined);
+      throw error;
+    } finally {
+      if (this.#writes.get(own) === write) this.#writes.delete(own);
+    }
   }
 
   async setMany(entries: readonly { key: string; value: unknown; ttl?: number }[]): Promise<never> {
@@ -63,7 +98,7 @@ export class KeyvStore extends EventEmitter {
   }
 
   async delete(key: string): Promise<boolean> {
-    return this.#map.delete(this.#prefix + key);
+    return this.#map.delete(this.#prefix + key, this.#limits);
   }
 
   /** Keyv 5 wants one flag, and Keyv 6 one for each key. So this gives one flag if all results are equal, and else their list. */
@@ -73,17 +108,25 @@ export class KeyvStore extends EventEmitter {
   }
 
   async clear(): Promise<void> {
-    await this.#map.clear({ prefix: this.#prefix });
+    await this.#map.clear({ prefix: this.#prefix, ...this.#limits });
   }
 
   async *iterator<Value>(): AsyncGenerator<[key: string, value: Awaited<Value>], void> {
     const prefix = this.#prefix;
     for (let after: string | undefined; ; ) {
-      const page = await this.#map.list({ prefix, after, limit: PAGE_LENGTH });
-      for (const [key, value] of page) yield [key.slice(prefix.length), value as Awaited<Value>];
+      const page = await this.#map.list({ prefix, after, limit: PAGE_LENGTH, ...this.#limits });
+      for (const [key, value] of page)
+        yield [key.slice(prefix.length), originalOf(value) as Awaited<Value>];
       if (page.length < PAGE_LENGTH) return;
       after = page.at(-1)?.[0];
     }
+  }
+
+  #storedOf(value: unknown): unknown {
+    if (typeof value !== 'string') return value;
+    return this.#parts.isUpgraded?.() === true || !fitsUnchanged(value)
+      ? shortFormOf(value)
+      : value;
   }
 
   get #prefix(): string {
@@ -101,5 +144,15 @@ export class KeyvStore extends EventEmitter {
  */
 export function keyvStore(store: Store, options?: KeyvStoreOptions): KeyvStore {
   checkStore(store);
-  return new KeyvStore(store.map(checked(options, RULES).name ?? 'keyv'));
+  const given = checked(options, RULES);
+  const { name = 'keyv' } = given;
+  const log = logOf(store);
+  let isUpgraded = false;
+  return new KeyvStore(store.map(name), {
+    limits: limitsOf(given),
+    // Keyv hides errors from a program that has no listener for them.
+    onFailure: (error) =>
+      log.warn('set', 'a value could not be cached', { map: name, reason: reasonOf(error) }),
+    isUpgraded: () => (isUpgraded ||= Reflect.get(store.status(), 'version') > 1),
+  });
 }

@@ -14,6 +14,7 @@ import type { Port } from '../node/port.js';
 import { directoryWarning } from '../option-warnings.js';
 import { checkReplicateOptions, type GroupPlace } from '../options.js';
 import type { Schema } from '../schema.js';
+import { withLogger } from '../store/adapter-parts.js';
 import { STORE_RULES } from '../store/limits.js';
 import { type OpenStore, openStore } from '../store/open-store.js';
 import type { Store, StoreOptions } from '../store/store.js';
@@ -116,10 +117,9 @@ export class Groups {
       this.#store = await openStore(options, { ...parts, rethrow });
       return this.#store;
     });
-    return {
-      ...api,
-      backup: (file, given) => this.#backups.save('store', file, given).catch(rethrow),
-    };
+    const backup: Store['backup'] = (file, given) =>
+      this.#backups.save('store', file, given).catch(rethrow);
+    return withLogger({ ...api, backup }, this.#parts.host.logger);
   }
 
   /** Ends the taking of jobs and ticks, tells the other servers, and hands the leaderships over. */

@@ -2,18 +2,21 @@
 
 import { EventEmitter } from 'node:events';
 import { type OptionRules, option, systemClock } from '@konsul/runtime';
-import { refuseOption } from '../errors.js';
+import { reasonOf, refuseOption } from '../errors.js';
 import { checked } from '../options.js';
+import { type AdapterTimeout, limitsOf, logOf, timeoutRule } from '../store/adapter-parts.js';
 import { checkStore } from '../store/limits.js';
 import type { Store, StoreMap } from '../store/store.js';
+import type { WaitOptions } from '../wait-options.js';
 
 const DAY_MS = 86_400_000;
 /** A request that changes nothing renews its session only after this share of its life, or a minute. */
 const FRESH_SHARE = 0.05;
 const FRESH_MS_MAX = 60_000;
+const PAGE_LENGTH = 200;
 
 /** The options of {@link sessionStore}. */
-export interface SessionStoreOptions<Base = object> {
+export interface SessionStoreOptions<Base = object> extends AdapterTimeout {
   /** For express-session: its class `Store`. @fastify/session needs none. */
   readonly Store?: (abstract new () => Base) | undefined;
   /** The name of the map. Default `sessions`. */
@@ -37,10 +40,16 @@ export interface SessionStore {
   compareAndSet(id: string, generation: string, session: object, done: SessionCallback): void;
   /** Destroys all sessions. */
   clear(done?: SessionCallback): void;
+  /** Gives a list of all sessions, each with its `id`. */
+  all(done: SessionCallback): void;
+  /** Gives a list of the ids of all sessions. */
+  ids(done: SessionCallback): void;
+  /** Gives the number of sessions. */
+  length(done: SessionCallback): void;
 }
 
 interface Session {
-  readonly cookie?: { readonly expires?: Date | string | null | false };
+  readonly cookie?: { readonly expires?: Date | string | null | false } | undefined;
   readonly __fastifySessionMetadata?: { readonly generation?: string };
 }
 
@@ -59,6 +68,7 @@ const RULES: OptionRules<SessionStoreOptions> = {
     ),
     name: option.text,
     ttlMs: option.number(1, 3_650 * DAY_MS),
+    timeoutMs: timeoutRule,
   },
 };
 
@@ -84,15 +94,41 @@ export function sessionStore<Base extends object = object>(
   checkStore(store);
   const given = checked<SessionStoreOptions>(options, RULES);
   const { Store: Base = WithoutBase, name = 'sessions', ttlMs = DAY_MS } = given;
-  const sessions = new Sessions(store, name, ttlMs);
+  const limits = limitsOf(given);
+  const sessions = new Sessions(store, name, ttlMs, limits);
+  const log = logOf(store);
+  // express-session saves a session after it has sent the status, so its user sees no error.
+  const logged = (action: string, write: Promise<unknown>): Promise<unknown> =>
+    write.catch((error: unknown) => {
+      if (!isReplaced(error)) {
+        const fields = { map: name, reason: reasonOf(error) };
+        log.warn(action, `a session could not be ${action}`, fields);
+      }
+      throw error;
+    });
   const methods: SessionStore = {
     get: (id, done) => reply(sessions.get(id), done),
-    set: (id, session, done) => reply(sessions.set(id, session), done),
-    destroy: (id, done) => reply(sessions.map.delete(id), done),
-    touch: (id, session, done) => reply(sessions.touch(id, session), done),
+    set: (id, session, done) => reply(logged('saved', sessions.set(id, session)), done),
+    destroy: (id, done) => reply(logged('destroyed', sessions.map.delete(id, limits)), done),
+    touch: (id, session, done) => reply(logged('renewed', sessions.touch(id, session)), done),
     compareAndSet: (id, generation, session, done) =>
-      reply(sessions.compareAndSet(id, generation, session), done),
-    clear: (done) => reply(sessions.map.clear(), done),
+      reply(logged('saved', sessions.compareAndSet(id, generation, session)), done),
+    clear: (done) => reply(sessions.map.clear(limits), done),
+    all: (done) =>
+      reply(
+        sessions.list((id, session) => ({ ...session, id })),
+        done,
+      ),
+    ids: (done) =>
+      reply(
+        sessions.list((id) => id),
+        done,
+      ),
+    length: (done) =>
+      reply(
+        sessions.list(() => 0).then(({ length }) => length),
+        done,
+      ),
   };
   return Object.assign(new (Base as new () => Base)(), methods);
 }
@@ -101,30 +137,46 @@ class Sessions {
   readonly map: StoreMap<Stored>;
   readonly #store: Store;
   readonly #ttlMs: number;
+  readonly #limits: WaitOptions;
 
-  constructor(store: Store, name: string, ttlMs: number) {
+  constructor(store: Store, name: string, ttlMs: number, limits: WaitOptions) {
     this.map = store.map<Stored>(name);
     this.#store = store;
     this.#ttlMs = ttlMs;
+    this.#limits = limits;
   }
 
   async get(id: string): Promise<unknown> {
-    const stored = await this.map.get(id);
-    return stored === undefined ? null : JSON.parse(stored.json);
+    return livingSession(await this.map.get(id, this.#limits)) ?? null;
+  }
+
+  async list<Item>(convert: (id: string, session: Session) => Item): Promise<Item[]> {
+    const items: Item[] = [];
+    for (let after: string | undefined; ; ) {
+      const page = await this.map.list({ after, limit: PAGE_LENGTH, ...this.#limits });
+      for (const [id, stored] of page) {
+        const session = livingSession(stored);
+        if (session !== undefined) items.push(convert(id, session));
+      }
+      if (page.length < PAGE_LENGTH) return items;
+      after = page.at(-1)?.[0];
+    }
   }
 
   async set(id: string, session: Session): Promise<void> {
     const ttlMs = this.#ttlOf(session);
-    await this.map.set(id, storedOf(session, ttlMs), { ttlMs });
+    await this.map.set(id, storedOf(session, ttlMs), { ttlMs, ...this.#limits });
   }
 
   async touch(id: string, session: Session): Promise<void> {
     const ttlMs = this.#ttlOf(session);
     if (isFresh(this.map.peek(id), ttlMs)) return;
     // Another request may have changed the data since this one read it.
-    const renewed = (stored: Stored | undefined): Stored | undefined =>
-      stored && storedOf({ ...JSON.parse(stored.json), cookie: session.cookie }, ttlMs);
-    await this.map.update(id, renewed, { ttlMs });
+    const renewed = (stored: Stored | undefined): Stored | undefined => {
+      const present = livingSession(stored);
+      return present && storedOf({ ...present, cookie: session.cookie }, ttlMs);
+    };
+    await this.map.update(id, renewed, { ttlMs, ...this.#limits });
   }
 
   async compareAndSet(id: string, generation: string, session: Session): Promise<void> {
@@ -132,12 +184,16 @@ class Sessions {
     const next = storedOf(session, ttlMs);
     await this.#store.transaction((tx) => {
       const stored = tx.get(this.map, id);
-      const present: Session | undefined = stored && JSON.parse(stored.json);
-      if (!stored || (present?.__fastifySessionMetadata?.generation ?? id) !== generation)
+      const present = livingSession(stored);
+      if (
+        !stored ||
+        !present ||
+        (present.__fastifySessionMetadata?.generation ?? id) !== generation
+      )
         throw Object.assign(new Error('the session has ended or changed'), { code: 'ENOENT' });
       const isSame = withoutExpiry(stored) === withoutExpiry(next);
       if (!isSame || !isFresh(stored, ttlMs)) tx.set(this.map, id, next, { ttlMs });
-    });
+    }, this.#limits);
   }
 
   #ttlOf({ cookie }: Session): number {
@@ -148,6 +204,19 @@ class Sessions {
 
 function storedOf(session: Session, ttlMs: number): Stored {
   return { json: JSON.stringify(session), endsAtMs: systemClock.wallMs() + ttlMs };
+}
+
+/** The store may keep a key for longer than its time, as after a downtime, so the reader checks the end, too. */
+function livingSession(stored: Stored | undefined): Session | undefined {
+  if (stored === undefined) return undefined;
+  const session = JSON.parse(stored.json) as Session;
+  const expires = session.cookie?.expires;
+  const endsAtMs = expires ? new Date(expires).getTime() : stored.endsAtMs;
+  return endsAtMs <= systemClock.wallMs() ? undefined : session;
+}
+
+function isReplaced(error: unknown): boolean {
+  return Reflect.get(Object(error), 'code') === 'ENOENT';
 }
 
 function isFresh(stored: Stored | undefined, ttlMs: number): boolean {

@@ -3,19 +3,17 @@
 import { createHash } from 'node:crypto';
 import { types } from 'node:util';
 import { type Logger, type OptionRules, option } from '@konsul/runtime';
-import {
-  type Adapter,
-  ClusterAdapterWithHeartbeat,
-  type ClusterMessage,
-  type ClusterResponse,
-} from 'socket.io-adapter';
+import type { Adapter, ClusterMessage, ClusterResponse } from 'socket.io-adapter';
+// An import by name would fail with an older version, before its check.
+import * as adapters from 'socket.io-adapter';
 import type { Cluster, MessageSource, Topic } from '../cluster.js';
-import { reasonOf } from '../errors.js';
+import { isClusterError, reasonOf, refuseOption } from '../errors.js';
 import { standardErrorLogger } from '../node/host.js';
 import { checkArgument, checked } from '../options.js';
 import { DEPTH_MAX } from '../wire/json.js';
 import { plainDataOf } from '../wire/state-json.js';
 import { Marker, revive, VALUE_MARK } from '../wire/typed-json.js';
+import { receiveParts, sendInParts } from './large-answers.js';
 
 const TOPIC_LENGTH_MAX = 256;
 
@@ -30,6 +28,11 @@ export interface ClusterAdapterOptions {
     | undefined;
   /** Default: warnings go to the standard error. */
   readonly logger?: Logger | undefined;
+}
+
+interface Namespace {
+  readonly name: string;
+  readonly server?: { readonly opts?: { readonly connectionStateRecovery?: unknown } };
 }
 
 const RULES: OptionRules<ClusterAdapterOptions> = {
@@ -50,41 +53,67 @@ export function clusterAdapter(cluster: Cluster, options?: ClusterAdapterOptions
   const { logger = standardErrorLogger, onGap } = checked(options, RULES);
   const reportGap =
     onGap ?? ((source: object) => logger.warn('broadcasts may have been lost', { ...source }));
+  const { ClusterAdapterWithHeartbeat } = adapters;
+  if (typeof ClusterAdapterWithHeartbeat !== 'function')
+    refuseOption(
+      'clusterAdapter needs socket.io-adapter 2.5.4 or newer; an older one is installed',
+    );
+  let hasWarnedOfRecovery = false;
+  // socket.io would hide the error, as that of a message that is too large.
+  const logFailure = (send: () => void): void => {
+    try {
+      send();
+    } catch (error) {
+      logger.warn('a message has not reached the other servers', { reason: reasonOf(error) });
+    }
+  };
 
   return class extends ClusterAdapterWithHeartbeat {
     readonly #topic: Topic<string>;
-    readonly #unsubscribe: () => void;
+    readonly #subscriptions: readonly (() => void)[];
 
-    constructor(namespace: { readonly name: string }) {
+    constructor(namespace: Namespace) {
       super(namespace, {});
       this.#topic = cluster.topic<string>(topicOf(namespace.name));
-      this.#unsubscribe = this.#topic.subscribe(
-        (text) => this.onMessage(revive(JSON.parse(text), VALUE_MARK) as ClusterMessage),
-        { onGap: ({ sender }) => reportGap({ sender, namespace: namespace.name }) },
+      const receive = (text: string): void =>
+        this.onMessage(revive(JSON.parse(text), VALUE_MARK) as ClusterMessage);
+      this.#subscriptions = [
+        this.#topic.subscribe(receive, {
+          onGap: ({ sender }) => reportGap({ sender, namespace: namespace.name }),
+        }),
+        receiveParts(cluster, this.uid, receive),
+      ];
+      if (!namespace.server?.opts?.connectionStateRecovery || hasWarnedOfRecovery) return;
+      hasWarnedOfRecovery = true;
+      logger.warn(
+        'connectionStateRecovery has no effect with clusterAdapter: a client that reconnects gets a new session, and no missed broadcasts',
       );
     }
 
     override close(): void {
       super.close();
-      this.#unsubscribe();
+      for (const unsubscribe of this.#subscriptions) unsubscribe();
     }
 
-    protected override async doPublish(message: ClusterMessage | ClusterResponse): Promise<string> {
-      try {
-        this.#topic.publish(encode(message));
-      } catch (error) {
-        // socket.io would hide the error, as that of a message that is too large.
-        logger.warn('a message has not reached the other servers', { reason: reasonOf(error) });
-      }
+    protected override async doPublish(message: ClusterMessage): Promise<string> {
+      logFailure(() => this.#topic.publish(encode(message)));
       // The offset for the recovery of connections, which needs stored messages.
       return '';
     }
 
     protected override async doPublishResponse(
-      _: string,
+      requester: string,
       response: ClusterResponse,
     ): Promise<void> {
-      await this.doPublish(response);
+      logFailure(() => {
+        const text = encode(response);
+        try {
+          this.#topic.publish(text);
+        } catch (error) {
+          if (!isClusterError(error, 'TOO_LARGE')) throw error;
+          sendInParts(cluster, requester, text);
+        }
+      });
     }
   };
 }

@@ -1,0 +1,149 @@
+import Keyv5 from 'keyv';
+import Keyv4 from 'keyv-4';
+import Keyv6 from 'keyv-6';
+import { describe, expect, test } from 'vitest';
+import { keyvStore } from '../../src/keyv/index.js';
+import { HOUR_MS, newName, privateStore } from './private-store.js';
+
+const { store, warnings } = await privateStore();
+
+async function entriesOf(cache: Keyv5) {
+  const entries: unknown[] = [];
+  for await (const entry of cache.iterator?.(undefined) ?? []) entries.push(entry);
+  return entries;
+}
+
+describe.each([
+  ['Keyv 5', Keyv5],
+  ['Keyv 6', Keyv6],
+])('%s', (_, Keyv) => {
+  const open = (name: string, namespace = 'own') =>
+    new Keyv({ store: keyvStore(store, { name }), namespace });
+
+  test('keeps, finds and deletes values, one by one and together', async () => {
+    const cache = open(newName());
+    const value = { bytes: Buffer.of(0, 255), list: [null, false] };
+    expect(await cache.set('a', value)).toBe(true);
+    const entries = ['b', 'c'].map((key) => ({ key, value: key }));
+    expect(await cache.setMany(entries)).toEqual([true, true]);
+    expect(await cache.getMany(['a', 'none', 'c'])).toEqual([value, undefined, 'c']);
+    expect([await cache.delete('a'), await cache.delete('a')]).toEqual([true, false]);
+    expect(await cache.hasMany(['a', 'b'])).toEqual([false, true]);
+    expect(await cache.deleteMany(['b', 'c'])).toEqual(Keyv === Keyv5 ? true : [true, true]);
+    expect(await entriesOf(cache)).toEqual([]);
+  });
+
+  test('iterates and clears only its namespace, over several pages', async () => {
+    const name = newName();
+    const [short, long] = [open(name, 'a'), open(name, 'ab')];
+    const keys = Array.from({ length: 450 }, (_, at) => `b:${at}`).sort();
+    await short.setMany(keys.map((key) => ({ key, value: 1 })));
+    await long.set('0', 2);
+    expect(await entriesOf(short)).toEqual(keys.map((key) => [key, 1]));
+    await short.clear();
+    expect([await entriesOf(short), await entriesOf(long)]).toEqual([[], [['0', 2]]]);
+  });
+
+  test('leaves the expiry to the store, which frees the memory', async () => {
+    const name = newName();
+    const [cache, map] = [open(name), store.map(name)];
+    await cache.set('hour', 1, HOUR_MS);
+    await cache.setMany([{ key: 'many', value: 1, ttl: 2 * HOUR_MS }]);
+    await cache.set('never', 1, 0);
+    await cache.set('short', 1, 20.5);
+    const hoursOf = async ([key]: [string, unknown]) =>
+      Math.round(Number(await map.ttl(key)) / HOUR_MS);
+    await expect
+      .poll(async () => Promise.all((await map.list()).map(hoursOf)))
+      .toEqual([1, 2, Infinity]);
+    expect(await cache.has('short')).toBe(false);
+  });
+});
+
+/** The store as an adapter sees it before or after its move from the version of release 0.5. */
+const atVersion = (version) => ({ ...store, status: () => ({ ...store.status(), version }) });
+
+/** Keyv on the adapter of release 0.5, which returns the stored value as it is. */
+function olderKeyv(Keyv, name) {
+  const adapter = keyvStore(store, { name });
+  adapter.get = async (key) => store.map(name).get(`3:own${key}`);
+  return new Keyv({ store: adapter, namespace: 'own' });
+}
+
+describe.each([
+  ['Keyv 4', Keyv4],
+  ['Keyv 5', Keyv5],
+  ['Keyv 6', Keyv6],
+])('the stored values of %s', (_, Keyv) => {
+  function open(version) {
+    const name = newName();
+    const cache = new Keyv({ store: keyvStore(atVersion(version), { name }), namespace: 'own' });
+    return { cache: cache.on('error', () => undefined), name };
+  }
+  const rows = (count) => Array(count).fill({ a: 'b', c: '"' });
+  const mixed = { rows: rows(20), text: ':\'`\\"\ud83d', bytes: Buffer.of(0, 255) };
+
+  test.each([1, 2])('may have 1 MiB of JSON in a store of version %i', async (version) => {
+    const { cache } = open(version);
+    const large = Array(2_300).fill(rows(1).concat('"'.repeat(210)));
+    expect(JSON.stringify(large).length).toBeGreaterThan(1_000_000);
+    expect([await cache.set('a', large), await cache.set('b', mixed)]).toEqual([true, true]);
+    expect(JSON.stringify(await cache.get('a')) === JSON.stringify(large)).toBe(true);
+    await cache.delete('a');
+    expect([await cache.get(['b']), await entriesOf(cache)]).toEqual([[mixed], [['b', mixed]]]);
+  });
+
+  test('are read by release 0.5, or missed if it could not have stored them', async () => {
+    const { cache, name } = open(1);
+    await cache.set('small', mixed);
+    await cache.set('large', '"'.repeat(300_000));
+    const older = olderKeyv(Keyv, name);
+    expect([await older.get('small'), await older.get('large')]).toEqual([mixed, undefined]);
+  });
+
+  test('take their shorter form in a store of version 2', async () => {
+    const { cache, name } = open(2);
+    for (const value of [rows(100), "'".repeat(2_000)]) {
+      await cache.set('a', value);
+      const [[, stored]] = await store.map(name).list();
+      expect(JSON.stringify(stored).length).toBeLessThan(JSON.stringify(value).length + 50);
+    }
+  });
+
+  test('are removed by a new value that the store refuses, with a warning', async () => {
+    const { cache, name } = open(1);
+    await cache.set('a', 'old');
+    expect(await cache.set('a', 'x'.repeat(2 ** 20)).catch(() => false)).toBe(false);
+    expect(await cache.get('a')).toBeUndefined();
+    expect(warnings).toEqual([
+      {
+        message: 'a value could not be cached',
+        map: name,
+        reason: expect.stringContaining('1048576'),
+      },
+    ]);
+  });
+});
+
+test('a refused value does not remove a later one', async () => {
+  const adapter = keyvStore(store, { name: newName() });
+  const writes = [adapter.set('a', 'x'.repeat(2 ** 20)), adapter.set('a', 'later')];
+  const ends = await Promise.allSettled(writes);
+  expect(ends).toMatchObject([{ reason: { code: 'TOO_LARGE' } }, { value: true }]);
+  expect(await adapter.get('a')).toBe('later');
+});
+
+test('a Keyv that does not serialize keeps the types of its values', async () => {
+  const cache = new Keyv6({ store: keyvStore(store, { name: newName() }), serialization: false });
+  await cache.set('a', new Set([1n]));
+  expect(await cache.get('a')).toEqual(new Set([1n]));
+});
+
+test('deleteMany tells which keys existed, and a time that has passed ends a value', async () => {
+  const adapter = keyvStore(store, { name: newName() });
+  await adapter.set('a', '1');
+  expect(await adapter.deleteMany(['none', 'a'])).toEqual([false, true]);
+  expect(await adapter.deleteMany(['none', 'a'])).toBe(false);
+  await adapter.set('a', '1', -5);
+  await expect.poll(() => adapter.has('a')).toBe(false);
+});
