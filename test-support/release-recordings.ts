@@ -29,12 +29,19 @@ export class ReleaseRecordings {
     return JSON.parse(String(name.endsWith('.gz') ? gunzipSync(bytes) : bytes)) as T;
   }
 
-  /** Writes the files of a recorded directory into another one. */
-  async unpack(name: string, directory: string): Promise<void> {
+  /** The files of a recorded directory. */
+  async readFiles(name: string): Promise<[path: string, bytes: Uint8Array][]> {
     const files = await this.readJson<PackedFiles>(name);
-    for (const [path, { length, content }] of Object.entries(files)) {
+    return Object.entries(files).map(([path, { length, content }]) => {
       const bytes = Buffer.alloc(length);
       bytes.write(content, 'base64');
+      return [path, bytes];
+    });
+  }
+
+  /** Writes the files of a recorded directory into another one. */
+  async unpack(name: string, directory: string): Promise<void> {
+    for (const [path, bytes] of await this.readFiles(name)) {
       await mkdir(dirname(join(directory, path)), { recursive: true });
       await writeFile(join(directory, path), bytes);
     }

@@ -2,13 +2,14 @@
 //   node e2e/releases/record-release.mjs COMMIT NAME [PART...]
 // COMMIT is the release, which is built first. NAME is the folder in `test/fixtures` of the packages
 // that own the formats, and in `examples/fixtures`. Without parts (agent, raft, serf, port,
-// federation, failover, cluster, programs, surface) all are recorded. The present recordings are
+// federation, failover, cluster, store, programs, surface) all are recorded. The present recordings are
 //   fb859ea   release-0.0, which has no federations
 //   63a8915a  release-0.1
 //   5c0f5d65  release-0.1-format-3
 //   3eae0e35  release-0.1-format-4, the first with the parts `failover` and `surface`
 //   d55848c4  release-0.3
 //   16e6b6534 release-0.4, the first with the part `cluster`
+//   1e291d2a1 release-0.5, the first with the part `store`
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -22,6 +23,7 @@ import { recordPort } from './record-port.mjs';
 import { recordPrograms } from './record-programs.mjs';
 import { recordRaft } from './record-raft.mjs';
 import { recordSerf } from './record-serf.mjs';
+import { recordStore } from './record-store.mjs';
 import { recordSurface } from './record-surface.mjs';
 
 const recorders = {
@@ -32,6 +34,7 @@ const recorders = {
   federation: recordFederation,
   failover: recordFailover,
   cluster: recordCluster,
+  store: recordStore,
   programs: recordPrograms,
   surface: recordSurface,
 };
