@@ -9,6 +9,7 @@ import {
   type StoreMap,
   sqliteMachine,
   type Topic,
+  type UncheckedGroup,
 } from '@konsul/cluster';
 import { keyvStore } from '@konsul/cluster/keyv';
 import { rateLimitStore } from '@konsul/cluster/rate-limit';
@@ -35,13 +36,60 @@ test('without a schema, commands have the type that apply takes', () => {
     await group.submit({ wrong: true });
     return group;
   };
-  expectTypeOf(start).returns.resolves.toEqualTypeOf<Group<{ add: number }, number>>();
+  expectTypeOf(start).returns.resolves.toEqualTypeOf<UncheckedGroup<{ add: number }, number>>();
 
   const onDisk = (cluster: Cluster) => {
     const machine = sqliteMachine({ open: () => null as never, apply: (_, name: string) => name });
     return cluster.replicate({ ...place, machine });
   };
-  expectTypeOf(onDisk).returns.resolves.toEqualTypeOf<Group<string, string>>();
+  expectTypeOf(onDisk).returns.resolves.toEqualTypeOf<UncheckedGroup<string, string>>();
+});
+
+test('without a schema, submit takes any value that may be a command, as in release 0.4', () => {
+  interface Move {
+    type: 'move';
+    steps: readonly { side: 'left' | 'right'; at: [number, number] }[];
+    note?: string;
+    next?: Move;
+  }
+  type Command = { type: 'add'; n: number; unit?: 'kg' } | Move;
+  type Json = string | number | boolean | null | Json[] | { [key: string]: Json };
+  type Bodies = [unknown, object, Record<string, unknown>, Json, Command | undefined];
+  const start = async (cluster: Cluster, bodies: Bodies) => {
+    const machine = { ...state, apply: (command: Command) => command.type.length };
+    const group = await cluster.replicate({ ...place, machine });
+    const add = { type: 'add', n: 1 };
+    const weigh = { type: 'add', n: 1, unit: 'kg', more: true };
+    const move = { type: 'move', steps: [{ side: 'left', at: [1, 2] }] };
+    expectTypeOf(await group.submit(add, { id: 'first' })).toEqualTypeOf<number>();
+    await group.submit(weigh);
+    await group.submit(move);
+    for (const one of [add, move]) await group.submit(one);
+    await group.submit(bodies[0]);
+    await group.submit(bodies[1]);
+    await group.submit(bodies[2]);
+    await group.submit(bodies[3]);
+    await group.submit(bodies[4]);
+    // @ts-expect-error: no command has this field
+    await group.submit({ wrong: true });
+    // @ts-expect-error: the type is misspelt
+    await group.submit({ type: 'ad', n: 1 });
+    // @ts-expect-error: the optional field is misspelt
+    await group.submit({ type: 'add', n: 1, uint: 'kg' });
+    // @ts-expect-error: n is missing
+    await group.submit({ type: add.type });
+    // @ts-expect-error: n is no text
+    await group.submit({ ...add, n: 'one' });
+    // @ts-expect-error: a side is no number
+    await group.submit({ ...move, steps: [{ side: 1, at: [1, 2] }] });
+    // @ts-expect-error: a command is no text
+    await group.submit('add');
+    const plain: Group<Command, number> = group;
+    const held: Group<unknown, number> = group;
+    const given: typeof group = plain;
+    return [held, given];
+  };
+  expectTypeOf(start).toBeFunction();
 });
 
 test('a schema types both ends, and restore takes the result of snapshot', () => {
@@ -97,7 +145,7 @@ test('programs of release 0.4 compile, also generic and untyped ones', () => {
       ...place,
       machine: { ...state, apply: () => 1 },
     });
-  expectTypeOf(explicit).returns.resolves.toEqualTypeOf<Group<unknown, number>>();
+  expectTypeOf(explicit).returns.resolves.toEqualTypeOf<UncheckedGroup<unknown, number>>();
 });
 
 const user = z.object({ name: z.string(), plan: z.string().default('free') });

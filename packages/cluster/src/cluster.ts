@@ -20,6 +20,7 @@ import type { HostLookup } from '@konsul/swim';
 import type { ClusterError } from './errors.js';
 import type { Group, ReplicateOptions } from './group.js';
 import type { Store, StoreOptions } from './store/store.js';
+import type { UncheckedGroup } from './unchecked-group.js';
 import type { WaitOptions } from './wait-options.js';
 
 /** A text, or its bytes as `readFileSync` gives them. */
@@ -236,7 +237,7 @@ export interface Cluster extends EventSource<ClusterEvents>, AsyncDisposable {
    */
   replicate<Answer, Schema extends undefined = undefined, Saved = never, Command = unknown>(
     options: ReplicateOptions<Schema, Answer, Saved, Command>,
-  ): Promise<UnlessAsync<Answer, Group<Command, Answer>>>;
+  ): Promise<UnlessAsync<Answer, UncheckedGroup<Command, Answer>>>;
   /** The same, with a schema that gives commands their type. */
   replicate<Answer, Schema extends StandardSchema<unknown> | undefined = undefined, Saved = never>(
     options: ReplicateOptions<Schema, Answer, Saved>,

@@ -55,4 +55,5 @@ export type {
   Transaction,
   WorkOptions,
 } from './store/store.js';
+export type { UncheckedGroup } from './unchecked-group.js';
 export type { WaitOptions } from './wait-options.js';
