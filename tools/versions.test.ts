@@ -12,6 +12,17 @@ test.each(publishedPackageNames())('the changelog of %s begins with this version
   expect(/^## (.+)$/m.exec(readText(`packages/${name}/CHANGELOG.md`))?.[1]).toBe(version);
 });
 
+// npm enforces the range of an optional peer, too, even in a program that never loads it.
+test('no package restricts the version of a peer', () => {
+  for (const folder of ['.', ...publishedPackageNames().map((name) => `packages/${name}`)]) {
+    const peers = Object.entries(readManifest(folder).peerDependencies ?? {});
+    expect(
+      peers.filter(([, range]) => range !== '*'),
+      folder,
+    ).toEqual([]);
+  }
+});
+
 test('a new version reaches manifests, lock file, guides and deployments, and nothing else', () => {
   const changed = filesWithVersion(rootDirectory, '7.8.9-rc.1');
   expect(JSON.parse(changed.get('packages/serf/package.json') ?? '')).toMatchObject({

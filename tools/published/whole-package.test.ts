@@ -3,12 +3,23 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { packageNames, readManifest, rootDirectory } from '../checkout.js';
+import { packageNames, publishedPackageNames, readManifest, rootDirectory } from '../checkout.js';
 
 const YARN = '@yarnpkg/cli-dist';
 const scratch = mkdtempSync(join(tmpdir(), 'konsul-whole-'));
 const tarball = join(scratch, `konsul-${readManifest('.').version}.tgz`);
 const quiet = ['--no-audit', '--no-fund'];
+
+/** Konsul can use none of these versions, and a program that has them need not ask it to. */
+const OLD_PEERS = [
+  'keyv@4',
+  'express-rate-limit@6',
+  '@fastify/session@9',
+  'socket.io-adapter@1',
+  '@opentelemetry/api@1.4',
+  '@opentelemetry/resources@1.15',
+  'fast-check@2',
+];
 
 const PROGRAM = `import { createSerf } from 'konsul/serf';
 import { createRequire } from 'node:module';
@@ -58,6 +69,23 @@ test('can be installed by npm', () => {
   expect(run(process.execPath, ['program.js'], folder)).toBe('function function true true\n');
   expect(run('npx', ['--no-install', 'konsul', 'version'], folder)).toMatch(/^Konsul v\d/);
   expect(run('npx', ['--no-install', 'konsul-cluster', 'help'], folder)).toContain('backup');
+});
+
+test('can be installed by npm beside old versions of its optional peers', () => {
+  const folder = project('old-peers');
+  run('npm', ['install', ...quiet, '--ignore-scripts', ...OLD_PEERS], folder);
+  run('npm', ['install', ...quiet, tarball], folder);
+  expect(run(process.execPath, ['program.js'], folder)).toBe('function function true true\n');
+});
+
+test('the single packages can be installed beside those versions, too', () => {
+  const folder = project('old-peers-of-packages');
+  run('npm', ['install', ...quiet, '--ignore-scripts', ...OLD_PEERS], folder);
+  run('npm', ['run', 'install-into', '--', folder, ...publishedPackageNames()], rootDirectory);
+  const program = `const { startPrivateCluster } = await import('@konsul/cluster');
+    await (await startPrivateCluster()).close();`;
+  run(process.execPath, ['--input-type=module', '-e', program], folder);
+  expect(run('npm', ['ls', 'keyv'], folder)).toContain('keyv@4.');
 });
 
 test.each(['pnp', 'node-modules'])('can be installed by Yarn 4 with %s', (linker) => {
