@@ -43,6 +43,7 @@ export type {
   JobCounts,
   ListOptions,
   LockOptions,
+  MapOptions,
   MapWatchOptions,
   Queue,
   ScheduleOptions,

@@ -8,7 +8,7 @@ export type GroupKind = 'state' | 'store';
 export const VOTER_COUNT_MAX = 12;
 
 /** The newest version of the store's commands that this release applies. */
-export const STORE_VERSION = 1;
+export const STORE_VERSION = 2;
 
 /** The method that opens each kind of group. */
 export const OPENERS: Readonly<Record<GroupKind, string>> = {

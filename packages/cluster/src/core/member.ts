@@ -89,6 +89,8 @@ export interface Member {
   readonly failedAt?: string | undefined;
   /** It has opened the store, and its copy has stopped for a fault. */
   readonly hasStopped?: boolean;
+  /** With a server in the store: the newest version of its commands that it applies. */
+  readonly storeVersion?: number | undefined;
   /** Its program has turned the typed codec on. */
   readonly isTyped?: boolean;
   /** It needs to learn of commits at once. A member of release 0.4 does not say, and counts as true. */

@@ -9,7 +9,7 @@ import {
 import { createHashRing, createSerf, type HashRing, type Serf, type Tags } from '@konsul/serf';
 import { type GroupKind, STORE_VERSION } from '../core/group-kind.js';
 import { isAlive, type Member, type Server } from '../core/member.js';
-import { decodeStoreTag, encodeStoreTag } from '../wire/store-tag.js';
+import { decodeStoreTag, decodeStoreVersion, encodeStoreTag } from '../wire/store-tag.js';
 import { decodeMember, encodeTags, type GroupPart } from '../wire/tags.js';
 import type { Host } from './host.js';
 import { DIAL_TIMEOUT_MS, type Port } from './port.js';
@@ -224,7 +224,8 @@ export class Membership {
     const now = decoded && name === this.name ? { ...decoded, server } : decoded;
     const storePart = name === this.name ? this.#own.store : decodeStoreTag(shown?.tags ?? {});
     this.#keep('state', name, now);
-    this.#keep('store', name, now && { ...now, ...storePart });
+    const storeVersion = decodeStoreVersion(shown?.tags ?? {});
+    this.#keep('store', name, now && { storeVersion, ...now, ...storePart });
 
     const isSameRun = now !== undefined && now.run === before?.run;
     const changes: MemberChange[] = [];

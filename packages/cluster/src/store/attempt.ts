@@ -18,6 +18,8 @@ export interface MapSpace {
   /** The start of its keys in the tree. */
   readonly space: string;
   readonly values: Values;
+  /** The bound at which the map evicts. Undefined if it has none, or the store's version knows none. */
+  readonly bytesMax: () => number | undefined;
 }
 
 /** The `ttlMs` of an operation for that of an option. */
@@ -57,10 +59,13 @@ export class Attempt {
 
   get reads(): Reads {
     const { rows } = this.#state;
-    const ranges = [...this.#prefixes].map(
-      (prefix) => [prefix, rows.newestIndex(prefix), rows.count(prefix)] as const,
-    );
-    return { keys: [...this.#keys], ranges, untilMs: this.#untilMs };
+    const ranges = [...this.#prefixes].map((prefix) => ({
+      prefix,
+      newest: rows.newestIndex(prefix),
+      count: rows.count(prefix),
+    }));
+    const keys = [...this.#keys].map(([key, revision]) => ({ key, revision }));
+    return { keys, ranges, untilMs: this.#untilMs };
   }
 
   hasRead(key: string): boolean {
@@ -69,17 +74,22 @@ export class Attempt {
 
   get(key: string): string | undefined {
     const own = this.writes.get(key);
-    if (own !== undefined) return own[1] ?? undefined;
+    if (own !== undefined) return own.value ?? undefined;
     const row = this.#see(this.#state.rows.get(key));
     this.#keys.set(key, row?.index ?? 0);
     return row?.value;
   }
 
   /** @param value - null deletes the key. */
-  put(key: string, value: string | null, ttlMs: number): void {
+  put(key: string, value: string | null, ttlMs: number, mapBytesMax?: number): void {
     const own = this.writes.get(key);
-    const keptMs = own?.[1] === null ? NO_EXPIRY : (own?.[2] ?? KEEP_EXPIRY);
-    this.writes.set(key, [key, value, ttlMs === KEEP_EXPIRY ? keptMs : ttlMs]);
+    const keptMs = own?.value === null ? NO_EXPIRY : (own?.ttlMs ?? KEEP_EXPIRY);
+    this.writes.set(key, {
+      key,
+      value,
+      ttlMs: ttlMs === KEEP_EXPIRY ? keptMs : ttlMs,
+      mapBytesMax,
+    });
   }
 
   /** The view for the program's function. */
@@ -94,7 +104,7 @@ export class Attempt {
       set: (map, key, value, options) => {
         const own = open(map);
         const ttlMs = ttlOf(checked(options, EXPIRY_RULES).ttlMs, KEEP_EXPIRY);
-        this.put(own.space + checkedKey(key), encodeForMap(own, value), ttlMs);
+        this.put(own.space + checkedKey(key), encodeForMap(own, value), ttlMs, own.bytesMax());
       },
       delete: (map, key) => this.put(open(map).space + checkedKey(key), null, NO_EXPIRY),
     };
@@ -110,7 +120,7 @@ export class Attempt {
       found.set(row.key, row.value);
       if (row.endsAt !== undefined) this.#untilMs = Math.min(this.#untilMs ?? Infinity, row.endsAt);
     }
-    for (const [key, value] of this.writes.values()) {
+    for (const { key, value } of this.writes.values()) {
       const isInPage =
         key.startsWith(space + prefix) && (after === undefined || key > space + after);
       if (value !== null && isInPage) found.set(key, value);

@@ -1,13 +1,16 @@
-import { createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
+import { createOccasionalLog, invariant, type OccasionalLog } from '@konsul/runtime';
 import { ClusterError } from '../errors.js';
 import type { Host } from '../node/host.js';
 import { hostPace } from '../node/turns.js';
 import type { WaitOptions } from '../wait-options.js';
-import type { Outcome, Refusal } from './core/outcome.js';
+import type { Conflict, Refusal } from './core/outcome.js';
 import { living, type Row, type StoreState } from './core/rows.js';
 import { Deadline } from './deadline.js';
+import type { Fences } from './fences.js';
+import type { Fullness } from './fullness.js';
 import { checkedKey, DEFAULT_PAGE_LENGTH } from './limits.js';
 import type { LocalCopy } from './local-copy.js';
+import type { OpenWrites } from './open-writes.js';
 import type { Sender } from './sender.js';
 import type { ListOptions } from './store.js';
 
@@ -15,7 +18,9 @@ export interface ClientParts {
   readonly copy: LocalCopy;
   readonly sender: Sender;
   readonly host: Host;
-  readonly bytesMax: number;
+  readonly fences: Fences;
+  readonly fullness: Fullness;
+  readonly openWrites: OpenWrites;
   /** Says why the store takes no commands. */
   readonly problem: () => string | undefined;
   /** Throws an error of a call, at the moment when the program may get it. */
@@ -31,7 +36,9 @@ export class StoreClient {
   readonly host: Host;
   readonly log: OccasionalLog;
   readonly problem: () => string | undefined;
-  readonly #bytesMax: number;
+  readonly fences: Fences;
+  readonly openWrites: OpenWrites;
+  readonly #fullness: Fullness;
   readonly #rethrow: ClientParts['rethrow'];
   #nextSweep: Promise<unknown> | undefined;
 
@@ -41,7 +48,9 @@ export class StoreClient {
     this.host = parts.host;
     this.log = createOccasionalLog(parts.host);
     this.problem = parts.problem;
-    this.#bytesMax = parts.bytesMax;
+    this.fences = parts.fences;
+    this.openWrites = parts.openWrites;
+    this.#fullness = parts.fullness;
     this.#rethrow = parts.rethrow;
   }
 
@@ -68,10 +77,10 @@ export class StoreClient {
   async advanceTime(deadline: Deadline): Promise<void> {
     const { rest } = deadline;
     if (rest.timeoutMs !== undefined || rest.signal !== undefined)
-      await this.sender.send(['sweep'], rest);
+      await this.sender.send({ type: 'sweep' }, rest);
     else {
       if (this.#nextSweep === undefined) {
-        this.#nextSweep = this.sender.send(['sweep']);
+        this.#nextSweep = this.sender.send({ type: 'sweep' });
         this.host.clock.defer(() => {
           this.#nextSweep = undefined;
         });
@@ -118,11 +127,7 @@ export class StoreClient {
   }
 
   /** After a conflict: waits until the copy shows its cause, and an older transaction has had its turn. */
-  async giveWay(
-    { rival, ticket }: Refusal & { readonly refusal: 'conflict' },
-    revision: number,
-    deadline: Deadline,
-  ): Promise<void> {
+  async giveWay({ rival, ticket }: Conflict, revision: number, deadline: Deadline): Promise<void> {
     const { copy } = this;
     this.host.metrics.increment('cluster.group.conflicts');
     if (copy.state.revision < revision) await copy.refresh(deadline.rest);
@@ -138,17 +143,39 @@ export class StoreClient {
     deadline.check('the write is not done', 'other writes have changed or reserved its keys');
   }
 
-  /** @throws ClusterError for a refusal */
-  numberOf(outcome: Outcome): number {
-    if (typeof outcome === 'number') return outcome;
-    if (outcome.refusal !== 'full') {
-      const detail =
-        "increment needs a key that holds a number, not a text such as '5', and a sum below 2 ** 53";
-      throw new ClusterError('INVALID_VALUE', detail);
-    }
+  /**
+   * The outcome of a program's write.
+   *
+   * @throws ClusterError for a refusal
+   */
+  accepted<Given extends { readonly refusal?: Refusal['refusal'] | undefined }>(
+    outcome: Given,
+  ): Exclude<Given, Refusal> {
+    if (outcome.refusal === undefined) return outcome as Exclude<Given, Refusal>;
+    throw this.errorOf(outcome.refusal);
+  }
+
+  errorOf(refusal: Refusal['refusal']): ClusterError {
+    if (refusal === 'not-held')
+      return new ClusterError(
+        'LEASE_LOST',
+        'the write is refused, since the lock whose signal it has got is lost or released',
+      );
+    if (refusal === 'no-number')
+      return new ClusterError(
+        'INVALID_VALUE',
+        "increment needs a key that holds a number, not a text such as '5', and a sum below 2 ** 53",
+      );
+    invariant(refusal === 'full' || refusal === 'map-full', `no caller expects "${refusal}"`);
     this.host.metrics.increment('cluster.group.refusedWrites');
-    const detail = `the write would make the store larger than its bytesMax of ${this.#bytesMax}. Delete keys or jobs, or raise the option`;
-    throw new ClusterError('STORE_FULL', detail);
+    if (refusal === 'map-full')
+      return new ClusterError(
+        'STORE_FULL',
+        'the write alone is larger than the bytesMax of its map',
+      );
+    const detail = this.#fullness.refusal;
+    this.log.warn('full', `a write is refused: ${detail}`);
+    return new ClusterError('STORE_FULL', detail);
   }
 }
 

@@ -39,9 +39,14 @@ export class Deadline {
   /** Resolves when `work` has settled, or the limits are reached. */
   async awaitEnd(work: Promise<unknown>): Promise<void> {
     const wake = new Cancellation();
-    const stopListening = abortOn(wake, [this.signal]);
     const end = (): void => wake.abort();
     work.then(end, end);
+    await this.awaitSignal(wake);
+  }
+
+  /** Resolves when `wake` fires, or the limits are reached. The caller's signal fires it, too. */
+  async awaitSignal(wake: Cancellation): Promise<void> {
+    const stopListening = abortOn(wake, [this.signal]);
     await sleep(this.#clock, this.leftMs, wake);
     stopListening();
   }
@@ -59,8 +64,12 @@ export class Deadline {
    * @throws ClusterError TIMEOUT, ABORTED
    */
   check(subject: string, reason: string): void {
+    if (this.signal?.aborted === true || this.leftMs <= 0) this.fail(subject, reason);
+  }
+
+  /** As `check`, for a caller that knows that the limits are reached. */
+  fail(subject: string, reason: string): never {
     if (this.signal?.aborted === true) throw abortedError(this.signal);
-    if (this.leftMs > 0) return;
     throw new ClusterError('TIMEOUT', `${subject} after ${this.#timeoutMs} ms: ${reason}`);
   }
 }

@@ -33,7 +33,10 @@ export async function keepTime(
       continue;
     }
     try {
-      await sender.send(hasDrifted ? ['clock', offsetMs] : ['sweep'], { signal });
+      await sender.send(
+        hasDrifted ? { type: 'clock', wallOffsetMs: offsetMs } : { type: 'sweep' },
+        { signal },
+      );
       const hasBacklog = (firstRow(copy.state.ends, '')?.endsAt ?? Infinity) < nowMs;
       if (!hasBacklog) await sleep(clock, SWEEP_MS, signal);
     } catch {

@@ -57,16 +57,20 @@ export class Lease {
    *
    * @returns undefined if the lease is lost.
    */
-  async send(operation: Operation): Promise<Result | undefined> {
+  async send<Sent extends Operation>(operation: Sent): Promise<Result<Sent['type']> | undefined> {
     try {
       const result = await this.#submit(operation);
-      const { outcome } = result;
-      if (typeof outcome === 'number' || outcome.refusal !== 'no-lease') return result;
-      this.#lose('it has expired');
+      if (result.outcome.refusal !== 'no-lease') return result;
+      this.noteExpiry();
     } catch (error) {
       this.#lose(reasonOf(error), error);
     }
     return undefined;
+  }
+
+  /** The store has ended the lease, although this process's clock says otherwise. */
+  noteExpiry(): void {
+    this.#lose('it has expired');
   }
 
   /** Tells the holders to stop, without freeing what they hold. */
@@ -78,12 +82,15 @@ export class Lease {
   /** Frees all that the lease holds. If that fails, it expires. */
   async close(): Promise<void> {
     this.abandon();
-    const closing = this.#client.sender.send(['close', this.id], { timeoutMs: CLOSE_MS });
+    const closing = this.#client.sender.send(
+      { type: 'close', lease: this.id },
+      { timeoutMs: CLOSE_MS },
+    );
     await closing.catch(() => undefined);
   }
 
   /** A burst of the program's own writes must not cost it the lease. */
-  async #submit(operation: Operation): Promise<Result> {
+  async #submit<Sent extends Operation>(operation: Sent): Promise<Result<Sent['type']>> {
     const { sender, host } = this.#client;
     const endMs = host.clock.nowMs() + TRUSTED_MS;
     for (;;) {
@@ -110,7 +117,7 @@ export class Lease {
     const { copy, host } = this.#client;
     const { clock } = host;
     const sentMs = clock.nowMs();
-    const result = await this.send([type, this.id, LEASE_MS]);
+    const result = await this.send({ type, lease: this.id, ttlMs: LEASE_MS });
     if (result === undefined) return;
     // Commands go on at a member whose disk hangs, but it would never see the jobs and locks that it gets.
     const isSeen = (): boolean => copy.state.revision >= result.revision;

@@ -1,7 +1,18 @@
 import { type OptionRule, type OptionRules, option } from '@konsul/runtime';
+import { STORE_VERSION } from '../core/group-kind.js';
 import { ClusterError, refuseOption } from '../errors.js';
-import { checkArgument, integerOrDigits, PLACE_RULES, shortText, WAIT_RULES } from '../options.js';
+import {
+  checkArgument,
+  checked,
+  integerOrDigits,
+  PLACE_RULES,
+  schemaRule,
+  shortText,
+  WAIT_RULES,
+} from '../options.js';
+import type { Schema } from '../schema.js';
 import type { WaitOptions } from '../wait-options.js';
+import { kindOf } from '../wire/typed-json.js';
 import { spaceOf } from './core/keys.js';
 import type {
   AddOptions,
@@ -9,6 +20,7 @@ import type {
   IncrementOptions,
   ListOptions,
   LockOptions,
+  MapOptions,
   MapWatchOptions,
   ScheduleOptions,
   SetOptions,
@@ -36,16 +48,23 @@ const ttlMs: OptionRule = option.rule(
   'a number of milliseconds above 0',
   (value) => typeof value === 'number' && value > 0,
 );
+const bytesMax = integerOrDigits(1024, 2 ** 40);
 const LIST = { prefix: anyText, after: option.anything, limit: option.integer(1, 100_000) };
 
 export const STORE_RULES: OptionRules<StoreOptions> = {
   required: PLACE_RULES.required,
   optional: {
     ...PLACE_RULES.optional,
-    bytesMax: integerOrDigits(1024, 2 ** 40),
+    bytesMax,
     jobCountMax: integerOrDigits(1, 1_000_000_000),
     drainMs: integerOrDigits(0, 2 ** 31 - 1),
+    version: (value, key) =>
+      value === '' ? undefined : integerOrDigits(1, STORE_VERSION)(value, key),
   },
+};
+const MAP_RULES: OptionRules<MapOptions<Schema>> = {
+  required: {},
+  optional: { schema: schemaRule, bytesMax },
 };
 export const EXPIRY_RULES: OptionRules<ExpiryOptions> = { required: {}, optional: { ttlMs } };
 export const UPDATE_RULES: OptionRules<ExpiryOptions & WaitOptions> = {
@@ -106,6 +125,18 @@ export const WORK_RULES: OptionRules<WorkOptions> = {
 export function checkedSpace(name: string): string {
   checkArgument('name', name, NAME_RULE);
   return spaceOf(name);
+}
+
+/** The second argument of `map`, which is a schema or options. */
+export function checkedMapOptions(given: unknown): {
+  readonly schema: Schema;
+  readonly bytesMax: number | undefined;
+} {
+  const isOptions = kindOf(given) === 'Object' && !('~standard' in (given as object));
+  if (!isOptions && given !== undefined) checkArgument('schema', given, schemaRule);
+  const options = checked((isOptions ? given : { schema: given }) as MapOptions<Schema>, MAP_RULES);
+  const { schema, bytesMax } = options;
+  return { schema, bytesMax: bytesMax === undefined ? undefined : Number(bytesMax) };
 }
 
 /**

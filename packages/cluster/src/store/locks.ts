@@ -3,7 +3,7 @@ import { ClusterError, closedError, isClusterError, reasonOf } from '../errors.j
 import { abortOn, sleep } from '../node/waiting.js';
 import { checkArgument, checked } from '../options.js';
 import type { StoreClient } from './client.js';
-import { spaceOf, TABLES } from './core/keys.js';
+import { heldBy, spaceOf, TABLES } from './core/keys.js';
 import { lockKey } from './core/lease-operations.js';
 import { firstRow } from './core/rows.js';
 import type { Deadline } from './deadline.js';
@@ -80,13 +80,14 @@ export class Locks {
     const woken = sleep(this.#client.host.clock, deadline.leftMs, wake).then(() => undefined);
     // The caller's limits do not end the command, since its token is needed to leave the line.
     const joining = lease.opened.then(() =>
-      lease.isLost() ? undefined : lease.send(['lock', lease.id, lock, ifFree]),
+      lease.isLost() ? undefined : lease.send({ type: 'lock', lease: lease.id, lock, ifFree }),
     );
     try {
-      const token = (await Promise.race([joining, woken]))?.outcome;
-      if (typeof token === 'object')
+      const outcome = (await Promise.race([joining, woken]))?.outcome;
+      if (outcome?.refusal !== undefined)
         throw new ClusterError('LOCKED', `another caller holds ${title}`);
-      if (token !== undefined) {
+      if (outcome !== undefined) {
+        const { token } = outcome;
         await this.#awaitTurn(lock, token, wake, woken);
         if (this.#holderOf(lock) === lockKey(lock, token) && !lease.isLost()) return token;
       }
@@ -95,8 +96,9 @@ export class Locks {
       wake.abort();
     }
     void this.#work.track(async () => {
-      const token = (await joining)?.outcome;
-      if (typeof token === 'number') await lease.send(['unlock', lease.id, lock, token]);
+      const outcome = (await joining)?.outcome;
+      if (outcome !== undefined && outcome.refusal === undefined)
+        await unlock(lease, lock, outcome.token);
     });
     return undefined;
   }
@@ -127,15 +129,26 @@ export class Locks {
     // The program's listeners must not pile up on the lease.
     const lost = new Cancellation();
     const stopListening = abortOn(lost, [lease.lost]);
-    try {
-      const result = await work(lost.abortSignal, token);
-      if (lease.isLost()) throw lease.lost.reason;
-      return result;
-    } finally {
+    const { fences } = this.#client;
+    const signal = lost.abortSignal;
+    fences.add(signal, heldBy(lease.id) + lockKey(lock, token));
+    /** @returns false if the lock was lost before the work and its writes had ended. */
+    const release = async (): Promise<boolean> => {
+      await fences.writesEnded(signal);
       stopListening();
-      const unlocking = lease.send(['unlock', lease.id, lock, token]);
-      if (!lease.isLost()) await unlocking;
+      const isLost = lease.isLost();
+      const unlocking = unlock(lease, lock, token);
+      return !isLost && (await unlocking);
+    };
+    let result: Awaited<Result>;
+    try {
+      result = await work(signal, token);
+    } catch (error) {
+      await release();
+      throw error;
     }
+    if (await release()) return result;
+    throw lease.lost.reason;
   }
 
   /** @throws ClusterError unless the call may try again. */
@@ -156,4 +169,12 @@ export class Locks {
   #holderOf(lock: string): string {
     return firstRow(this.#client.copy.state.rows, TABLES.locks + lock)?.key ?? '';
   }
+}
+
+/** @returns false if the store says that the place was lost before. */
+async function unlock(lease: Lease, lock: string, token: number): Promise<boolean> {
+  const outcome = (await lease.send({ type: 'unlock', lease: lease.id, lock, token }))?.outcome;
+  const isLost = outcome !== undefined && outcome.refusal === undefined && !outcome.isDone;
+  if (isLost) lease.noteExpiry();
+  return !isLost;
 }

@@ -1,16 +1,22 @@
-import { getHeapStatistics } from 'node:v8';
 import type { LogFields, Logger, Metrics, StandardSchema } from '@konsul/runtime';
 import { STORE_VERSION } from '../core/group-kind.js';
 import { Codec } from '../node/codec.js';
 import { openReplica, type Replica, type ReplicaParts } from '../node/group/replica.js';
 import type { Host } from '../node/host.js';
+import { Changes } from '../node/waiting.js';
 import type { Schema } from '../schema.js';
 import { StoreClient } from './client.js';
+import { boundedBytes } from './core/room.js';
+import { Fences } from './fences.js';
+import { Fullness } from './fullness.js';
+import { oldHeapBytes } from './heap.js';
 import { keepTime } from './leader-duty.js';
-import { DEFAULT_BYTES_MAX, DEFAULT_DRAIN_MS, DEFAULT_JOB_COUNT_MAX } from './limits.js';
+import { DEFAULT_DRAIN_MS, DEFAULT_JOB_COUNT_MAX } from './limits.js';
 import { LocalCopy } from './local-copy.js';
 import { Locks } from './locks.js';
 import { Maps } from './maps.js';
+import { type Bound, MemoryBound } from './memory-bound.js';
+import { OpenWrites } from './open-writes.js';
 import { openQueue } from './queues.js';
 import { RunningWork } from './running-work.js';
 import { Schedules } from './schedules.js';
@@ -18,9 +24,13 @@ import { Sender } from './sender.js';
 import type { Store, StoreOptions } from './store.js';
 import { StoreReadiness } from './store-readiness.js';
 import { StoreStorage } from './store-storage.js';
+import { StoreVersion } from './store-version.js';
 import { Watches } from './watches.js';
 
 const GROUP_METRICS = 'cluster.group.';
+/** `close` gives the calls that wait for an earlier one of their key this long. */
+const WAITING_CALLS_MS = 3_000;
+const POLL_MS = 20;
 
 /** A leader refuses the command of a newer release, and a follower stops instead of misreading it. */
 const KNOWN_COMMANDS: StandardSchema<unknown> = {
@@ -53,17 +63,87 @@ export interface OpenStore {
 
 /** @throws ClusterError DIRECTORY_UNUSABLE, INVALID_CONFIG, CLOSED */
 export async function openStore(options: StoreOptions, given: StoreParts): Promise<OpenStore> {
-  const { membership, silentPeers, rethrow } = given;
+  const { membership, silentPeers, closing, rethrow } = given;
   const host = storeHost(given.host);
-  const { clock, logger, metrics } = host;
-  const bytesMax = Number(options.bytesMax ?? DEFAULT_BYTES_MAX);
+  const { clock } = host;
   const jobCountMax = Number(options.jobCountMax ?? DEFAULT_JOB_COUNT_MAX);
-  const heapBytes = getHeapStatistics().heap_size_limit;
-  if (options.bytesMax !== undefined && 2 * bytesMax > heapBytes)
-    logger.warn('bytesMax is over half of the heap, so a repair of a full store ends the process', {
-      bytesMax,
-      heapBytes,
-    });
+  const heapBytes = oldHeapBytes();
+  const { replica, storage } = await openCopy(options, { ...given, host });
+  const copy = new LocalCopy(storage, replica, clock);
+  const parts = { replica, copy, host, closing };
+  const version = new StoreVersion(parts);
+  const bytesMax = options.bytesMax === undefined ? undefined : Number(options.bytesMax);
+  const memory = new MemoryBound({ given: bytesMax, heapBytes, ...parts });
+  const bound = (): Bound => memory.bound;
+  const fullness = new Fullness({ state: () => copy.state, bound, host });
+  const fences = new Fences();
+  const sender = new Sender({
+    replica,
+    copy,
+    clock,
+    version,
+    fences,
+    bytesMax: () => bound().bytes,
+  });
+  const problem = (): string | undefined => replica.problem;
+  const openWrites = new OpenWrites(heapBytes);
+  const client = new StoreClient({
+    copy,
+    sender,
+    host,
+    fences,
+    fullness,
+    openWrites,
+    problem,
+    rethrow,
+  });
+  const work = new RunningWork(client, membership.run);
+  const maps = new Maps(client, new Watches(client, storage, work.ended), (name, mapBytesMax) => {
+    version.ask();
+    fullness.checkMap(name, mapBytesMax);
+  });
+  const locks = new Locks(client, work, storage);
+  const schedules = new Schedules(client, work);
+  storage.onChange(() => fullness.check());
+  if (Number(options.version) === STORE_VERSION) version.ask();
+  void version.run(() => sender.send({ type: 'sweep' }));
+  void memory.run(sender);
+  replica.group.whileLeader((signal, term) =>
+    keepTime(client, storage.entryClock, { signal, term }),
+  );
+  return {
+    api: {
+      // The parts below take any value, and check it against the schema that gives these types.
+      map: ((name: string, more: unknown) => maps.open(name, more)) as Store['map'],
+      queue: ((name: string, schema: Schema) =>
+        openQueue(name, schema, { client, work, jobCountMax })) as Store['queue'],
+      transaction: (run, limits) => maps.transaction(run, limits).catch(rethrow),
+      lock: (name, run, limits) => locks.run(name, run, limits).catch(rethrow),
+      schedule: (name, when, task, more) => schedules.add(name, when, task, more),
+      status: () => ({
+        version: copy.state.version,
+        bytes: boundedBytes(copy.state),
+        bytesMax: bound().bytes,
+        warning: fullness.warning,
+        ...replica.group.status(),
+      }),
+    },
+    replica,
+    readiness: new StoreReadiness(replica, { membership, silentPeers, clock }),
+    beginClosing: () => work.beginClosing(Number(options.drainMs ?? DEFAULT_DRAIN_MS)),
+    async drain() {
+      await work.close();
+      const isDone = (): boolean => maps.isIdle || replica.problem !== undefined;
+      await new Changes(clock, POLL_MS).until(isDone, WAITING_CALLS_MS);
+    },
+  };
+}
+
+async function openCopy(
+  options: StoreOptions,
+  parts: StoreParts,
+): Promise<{ readonly replica: Replica; readonly storage: StoreStorage }> {
+  const { clock, logger, metrics } = parts.host;
   // Commands and answers are plain JSON, since the values in them are encoded already.
   const codec = new Codec({ name: 'json', members: () => [], voterNames: () => [], logger });
   let opened: StoreStorage | undefined;
@@ -74,40 +154,15 @@ export async function openStore(options: StoreOptions, given: StoreParts): Promi
       commands: KNOWN_COMMANDS,
       openStorage(hash) {
         opened = new StoreStorage(hash, clock);
-        opened.onChange(() => metrics.gauge(`${GROUP_METRICS}bytes`, opened?.state.bytes ?? 0));
+        opened.onChange(() =>
+          metrics.gauge(`${GROUP_METRICS}bytes`, opened ? boundedBytes(opened.state) : 0),
+        );
         return opened;
       },
     },
-    { ...given, host, codec },
+    { ...parts, codec },
   );
-  const storage = opened as StoreStorage;
-  const copy = new LocalCopy(storage, replica, clock);
-  const sender = new Sender({ replica, copy, clock, bytesMax });
-  const problem = (): string | undefined => replica.problem;
-  const client = new StoreClient({ copy, sender, host, bytesMax, problem, rethrow });
-  const work = new RunningWork(client, membership.run);
-  const maps = new Maps(client, new Watches(client, storage, work.ended));
-  const locks = new Locks(client, work, storage);
-  const schedules = new Schedules(client, work);
-  replica.group.whileLeader((signal, term) =>
-    keepTime(client, storage.entryClock, { signal, term }),
-  );
-  return {
-    api: {
-      // The parts below take any value, and check it against the schema that gives these types.
-      map: ((name: string, schema: Schema) => maps.open(name, schema)) as Store['map'],
-      queue: ((name: string, schema: Schema) =>
-        openQueue(name, schema, { client, work, jobCountMax })) as Store['queue'],
-      transaction: (run, limits) => maps.transaction(run, limits).catch(rethrow),
-      lock: (name, run, limits) => locks.run(name, run, limits).catch(rethrow),
-      schedule: (name, when, task, more) => schedules.add(name, when, task, more),
-      status: () => ({ bytes: storage.state.bytes, ...replica.group.status() }),
-    },
-    replica,
-    readiness: new StoreReadiness(replica, { membership, silentPeers, clock }),
-    beginClosing: () => work.beginClosing(Number(options.drainMs ?? DEFAULT_DRAIN_MS)),
-    drain: () => work.close(),
-  };
+  return { replica, storage: opened as StoreStorage };
 }
 
 /** Marks the store's log lines, and gives its metrics names of their own, beside those of `replicate`. */

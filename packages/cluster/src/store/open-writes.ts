@@ -1,21 +1,49 @@
-/** The writes of this process that have no answer yet, by their keys. */
-export class OpenWrites {
-  readonly #ends = new Map<string, Promise<void>>();
+import { ClusterError } from '../errors.js';
 
-  /** Resolves when all writes of the key that are open at this moment have succeeded or failed. */
-  endOf(key: string): Promise<void> | undefined {
-    return this.#ends.get(key);
+/** The characters of all open writes, whatever the heap. */
+const LENGTH_MAX = 64 * 1024 * 1024;
+const HEAP_SHARE = 1 / 4;
+/** On its way a text is held several times: as a value, an operation, a command and an entry. */
+const COPY_COUNT = 4;
+/** The promises and closures of a call, as measured on Node 20. */
+const CALL_BYTES = 1_024;
+
+/** Bounds the memory of this process's writes that have no answer yet. */
+export class OpenWrites {
+  readonly #heapBytes: number;
+  #count = 0;
+  #length = 0;
+
+  constructor(heapBytes: number) {
+    this.#heapBytes = heapBytes;
   }
 
-  /** Returns `write`. */
-  add<Result>(key: string, write: Promise<Result>): Promise<Result> {
-    const forget = (): void => {
-      if (this.#ends.get(key) === end) this.#ends.delete(key);
-    };
-    const earlier = this.#ends.get(key);
-    const onAnswer = earlier === undefined ? forget : () => earlier.then(forget);
-    const end: Promise<void> = write.then(onAnswer, onAnswer);
-    this.#ends.set(key, end);
-    return write;
+  /**
+   * Runs a write, unless too many are open. The first one always runs.
+   *
+   * @param length - the characters of its keys and values.
+   * @throws ClusterError OVERLOADED
+   */
+  async run<Result>(length: number, write: () => Promise<Result>): Promise<Result> {
+    if (this.#count > 0) this.#check(this.#count + 1, this.#length + length);
+    this.#count += 1;
+    this.#length += length;
+    try {
+      return await write();
+    } finally {
+      this.#count -= 1;
+      this.#length -= length;
+    }
+  }
+
+  #check(count: number, length: number): void {
+    const bytesMax = Math.floor(this.#heapBytes * HEAP_SHARE);
+    if (length <= LENGTH_MAX && count * CALL_BYTES + COPY_COUNT * length <= bytesMax) return;
+    const bound =
+      length > LENGTH_MAX
+        ? `the limit is ${LENGTH_MAX} bytes`
+        : `their copies in memory may take ${bytesMax} bytes, a quarter of the heap`;
+    const open = `${this.#count} writes with ${this.#length} bytes are open, and ${bound}`;
+    throw new ClusterError('OVERLOADED', `${open}; wait for some before you write more`);
   }
 }

@@ -6,7 +6,7 @@ import type { Schema } from '../schema.js';
 import type { WaitOptions } from '../wait-options.js';
 import type { StoreClient } from './client.js';
 import { TABLES } from './core/keys.js';
-import type { JobRecord } from './core/queue-operations.js';
+import type { JobRecord, QueueOperation } from './core/queue-operations.js';
 import {
   ADD_RULES,
   checkedKey,
@@ -16,6 +16,7 @@ import {
   WORK_RULES,
 } from './limits.js';
 import type { RunningWork } from './running-work.js';
+import type { Result } from './sender.js';
 import type { Queue, StoreKey } from './store.js';
 import { storedValue, Values } from './values.js';
 import { Worker } from './worker.js';
@@ -37,12 +38,22 @@ export function openQueue(name: string, schema: Schema, parts: QueueParts): Queu
   if (schema !== undefined) checkArgument('schema', schema, schemaRule);
   const values = new Values(schema, `a job of the queue ${JSON.stringify(name)}`);
   const idOf = (id: StoreKey): string => checkedKey(id, 'id of the job', JOB_ID_LENGTH_MAX);
+  const send = <Sent extends Exclude<QueueOperation, { readonly type: 'work' }>>(
+    operation: Sent,
+    options: WaitOptions,
+  ): Promise<Result<Sent['type']>> => {
+    const length = operation.type === 'add' ? operation.data.length : 0;
+    const sending = client.openWrites.run(length, () => sender.send(operation, options));
+    return client.fences.track(options.signal, sending);
+  };
   const change = async (
     type: 'retry' | 'remove',
     id: StoreKey,
     options: WaitOptions | undefined,
-  ): Promise<boolean> =>
-    (await sender.send([type, queue, idOf(id)], checked(options, WAIT_RULES))).outcome === 1;
+  ): Promise<boolean> => {
+    const { outcome } = await send({ type, queue, id: idOf(id) }, checked(options, WAIT_RULES));
+    return client.accepted(outcome).isDone;
+  };
   const methods: Queue = {
     async add(data, options) {
       if (typeof data === 'string' && Object.keys(options ?? {}).some(isUnknownOption))
@@ -52,13 +63,20 @@ export function openQueue(name: string, schema: Schema, parts: QueueParts): Queu
       if (given.id === '') refuseOption('the id of the job is empty');
       const id = given.id === undefined ? randomId(host.rng) + randomId(host.rng) : idOf(given.id);
       const delayMs = Math.max(0, Math.ceil(given.delayMs ?? 0));
-      const add = ['add', queue, id, values.encode(data), delayMs, jobCountMax] as const;
-      const { outcome } = await sender.send(add, given);
-      if (typeof outcome === 'object' && outcome.refusal === 'queue-full') {
+      const add = {
+        type: 'add',
+        queue,
+        id,
+        data: values.encode(data),
+        delayMs,
+        jobCountMax,
+      } as const;
+      const { outcome } = await send(add, given);
+      if (outcome.refusal === 'queue-full') {
         const detail = `the queue ${JSON.stringify(name)} has reached its jobCountMax of ${jobCountMax}. Add workers, remove failed jobs, or raise the option`;
         throw new ClusterError('STORE_FULL', detail);
       }
-      client.numberOf(outcome);
+      client.accepted(outcome);
       return id;
     },
     work(handler, options) {

@@ -82,9 +82,10 @@ export class Schedules {
     const { copy, sender, host } = this.#client;
     const calledAtMs = host.clock.nowMs();
     while (!stopping.aborted) {
-      const result = await sender.send(['sweep']).catch(() => undefined);
-      if (result?.outcome === 1 && copy.state.revision >= result.revision) break;
-      await sleep(host.clock, result?.outcome === 0 ? RETRY_MS : LOOK_MS, stopping);
+      const result = await sender.send({ type: 'sweep' }).catch(() => undefined);
+      const hasWallClock = result && this.#client.accepted(result.outcome).hasWallClock;
+      if (hasWallClock && copy.state.revision >= result.revision) break;
+      await sleep(host.clock, hasWallClock === false ? RETRY_MS : LOOK_MS, stopping);
     }
     const last = historyOf(copy.state.rows, space)?.last;
     if (last?.rule === timetable.rule) return last.atMs;
@@ -98,10 +99,11 @@ export class Schedules {
     if (tick === given && hasRun(historyOf(copy.state.rows, schedule.space), tick.atMs))
       return true;
     schedule.unanswered = tick;
-    const result = await sender.send(['tick', schedule.space, tick]).catch(() => undefined);
-    if (typeof result?.outcome !== 'number') return false;
+    const claim = { type: 'tick', schedule: schedule.space, tick } as const;
+    const outcome = (await sender.send(claim).catch(() => undefined))?.outcome;
+    if (outcome === undefined || outcome.refusal !== undefined) return false;
     schedule.unanswered = undefined;
-    if (result.outcome === 1) void this.#work.track(() => this.#runTask(schedule, tick.atMs));
+    if (outcome.isDone) void this.#work.track(() => this.#runTask(schedule, tick.atMs));
     return true;
   }
 

@@ -1,12 +1,12 @@
 import type { Pace } from '@konsul/runtime';
-import { TreeLoader } from '@konsul/runtime/tree';
+import { STORE_VERSION } from '../core/group-kind.js';
 import type { SavedHash } from '../core/outcome-hash.js';
-import { type Counters, EMPTY_STATE, rowOf, type StoreState } from './core/rows.js';
+import { type Counters, countersOf, rowOf, StateLoader, type StoreState } from './core/rows.js';
 
 // A snapshot of the store is lines of JSON. The first has the format and the counters. Each further one
 // is a short list: "records" and pairs of the answer table, or "rows" and four items for each row.
+// The format is the store's version, so a release that cannot apply its commands refuses it.
 
-const FORMAT = 1;
 const LINE_LENGTH = 32 * 1024;
 const NEWLINE = 10;
 
@@ -25,8 +25,9 @@ interface Head {
 }
 
 export function* encodeImage({ state, hash, records }: StoreImage): Generator<string> {
-  const { rows, ends: _, ...counters } = state;
-  yield `${JSON.stringify({ format: FORMAT, counters, hash } satisfies Head)}\n`;
+  const { rows, version } = state;
+  const head: Head = { format: version, counters: countersOf(state), hash };
+  yield `${JSON.stringify(head)}\n`;
   yield* linesOf('records', records, (record) => record);
   yield* linesOf('rows', rows.entries(), ({ value: { key, value, index, endsAt = null } }) => [
     key,
@@ -59,14 +60,13 @@ export async function decodeImage(
   data: AsyncIterable<Uint8Array>,
   pace: Pace,
 ): Promise<StoreImage> {
-  const rows = new TreeLoader(EMPTY_STATE.rows);
-  const ends = new TreeLoader(EMPTY_STATE.ends);
+  const loader = new StateLoader();
   const records: StoredRecord[] = [];
   let head: Head | undefined;
   for await (const text of splitLines(data)) {
     if (head === undefined) {
       head = JSON.parse(text) as Head;
-      if (head.format !== FORMAT) throw new Error('a newer release wrote the snapshot');
+      if (!(head.format <= STORE_VERSION)) throw new Error('a newer release wrote the snapshot');
       continue;
     }
     const line = JSON.parse(text) as never[];
@@ -77,15 +77,12 @@ export async function decodeImage(
         records.push([item(at), item(at + 1)]);
         continue;
       }
-      const row = rowOf(item(at), item(at + 1), item(at + 2), item(at + 3) ?? undefined);
-      rows.put('', row);
-      if (row.endsAt !== undefined) ends.put('', row);
+      loader.add(rowOf(item(at), item(at + 1), item(at + 2), item(at + 3) ?? undefined));
     }
     if (pace.isDue(text.length)) await pace.next();
   }
   if (head === undefined) throw new Error('the snapshot is empty');
-  const state = { rows: rows.finish(), ends: ends.finish(), ...head.counters };
-  return { state, hash: head.hash, records };
+  return { state: loader.finish(head.format, head.counters), hash: head.hash, records };
 }
 
 async function* splitLines(data: AsyncIterable<Uint8Array>): AsyncGenerator<string> {

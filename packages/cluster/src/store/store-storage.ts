@@ -6,8 +6,9 @@ import type { OutcomeHash } from '../core/outcome-hash.js';
 import type { AuditPart, CommandContext } from '../group.js';
 import type { Storage } from '../node/copy/storage.js';
 import { hostPace, inTurns, pacedChunks } from '../node/turns.js';
-import { applyCommand, type Command } from './core/commands.js';
-import { Draft, EMPTY_STATE, type StoreState } from './core/rows.js';
+import { applyCommand } from './core/commands.js';
+import { decodeCommand, encodeAnswer } from './core/log-format.js';
+import { countersOf, Draft, EMPTY_STATE, type StoreState } from './core/rows.js';
 import { decodeImage, encodeImage } from './snapshot-format.js';
 import { StoreClock } from './store-clock.js';
 
@@ -60,9 +61,10 @@ export class StoreStorage implements Storage {
     // Nothing is rolled back in memory.
   }
 
-  apply(command: unknown, { nowMs }: CommandContext, term: number): unknown {
+  apply(parsed: unknown, { nowMs }: CommandContext, term: number): unknown {
+    const command = decodeCommand(parsed);
     this.#draft ??= new Draft(this.state);
-    return applyCommand(this.#draft, command as Command, { timeMs: nowMs, term });
+    return encodeAnswer(command, applyCommand(this.#draft, command, { timeMs: nowMs, term }));
   }
 
   isFault(): boolean {
@@ -86,8 +88,9 @@ export class StoreStorage implements Storage {
   digest(part: unknown): number {
     this.#commit();
     const [from, to] = part as Part;
-    const { rows, ends, ...counters } = this.state;
-    let hash = digestOf([counters, rows.size, ends.size]);
+    const { rows, ends, version } = this.state;
+    let hash = digestOf([countersOf(this.state), rows.size, ends.size]);
+    if (version > 1) hash = mix(hash, version);
     for (const { key, value: row } of rows.entriesFrom(from)) {
       if (to !== null && key >= to) break;
       hash = mix(hash, digestOf([key, row.value, row.index, row.endsAt]));

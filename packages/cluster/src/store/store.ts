@@ -14,19 +14,35 @@ export interface StoreOptions {
   readonly expect: number | string;
   /**
    * This member's writes are refused if they would make the store's keys, values and jobs take more
-   * memory than this. Deletes and locks go on, and nothing is evicted. Default 256 MiB.
+   * memory than this. Deletes and locks go on. The default is 256 MiB, or a third of the smallest heap
+   * among the members if that is less. No value lets the store pass two thirds of that heap.
    */
   readonly bytesMax?: number | string | undefined;
   /** This member adds no job to a queue with this many, failed ones included. Default 100,000. */
   readonly jobCountMax?: number | string | undefined;
   /** The time that `close` gives running jobs, ticks and holders of locks. Default 5 s. */
   readonly drainMs?: number | string | undefined;
+  /**
+   * With 2, a store of release 0.5 moves to that version of the commands once all its members know it.
+   * Release 0.5 cannot open it afterwards. A new store needs no option, and no store moves back.
+   */
+  readonly version?: number | string | undefined;
   /** The room for the log in `directory`, besides the snapshots. Default 128 MiB; 1 MiB to 1 TiB. */
   readonly logBytesMax?: number | string | undefined;
   /** As the option of `replicate`. Both may get one text with the values of both groups. */
   readonly recover?: string | undefined;
   /** The path of a backup from which a new store is founded, as with the option of `replicate`. */
   readonly restoreFrom?: string | undefined;
+}
+
+/** The options of {@link Store.map}. */
+export interface MapOptions<Schema> {
+  readonly schema?: Schema;
+  /**
+   * A write that would make the map take more memory than this evicts other keys of the map: those that
+   * expire first, and those without an expiry last. It moves a store of release 0.5 to version 2.
+   */
+  readonly bytesMax?: number | string | undefined;
 }
 
 /** A text of at most 4,096 characters. A number stands for its text. */
@@ -77,12 +93,15 @@ export interface MapWatchOptions {
  * Keys with values of at most 1 MiB of JSON, which keep their types. The store keeps the input of the
  * map's schema, so no program drops the fields of a newer one. Reads give the schema's output.
  *
- * Calls fail with the errors of `group.submit`, and writes also with `STORE_FULL`.
+ * One process's calls of `get`, `ttl`, `set`, `delete` and `increment` for a key take effect in their
+ * order, awaited or not. Calls fail with the errors of `group.submit`, and writes also with `STORE_FULL`.
+ * A write with the signal of a lock commits only while that lock is held, and else fails with `LEASE_LOST`
+ * or `ABORTED`.
  */
 export interface StoreMap<Input = unknown, Output = Input> {
   /**
-   * Sees every write that was answered anywhere before. It also waits for this process's open calls of
-   * `set`, `delete` and `increment` on the key, except inside a function that runs again after a conflict.
+   * Sees every write that was answered anywhere before. Inside a function that runs again after a
+   * conflict, it does not wait for this process's open writes.
    */
   get(key: StoreKey, options?: WaitOptions): Promise<Output | undefined>;
   /** Reads this member's copy, also without a majority. It may lack the newest writes. */
@@ -212,8 +231,14 @@ export interface Queue<Input = unknown, Output = Input> {
 
 /** The state of this member's part of the store. */
 export interface StoreStatus extends GroupStatus {
+  /** The version of the store's commands, as this member's copy shows it. */
+  readonly version: number;
   /** The estimated memory of this member's copy, which `bytesMax` bounds. */
   readonly bytes: number;
+  /** The bound that counts for this member's writes. */
+  readonly bytesMax: number;
+  /** Is set once the store is 80 % full. It names the bound, and the largest maps and queues. */
+  readonly warning: string | undefined;
 }
 
 /**
@@ -226,8 +251,13 @@ export interface Store {
     name: string,
     schema?: Schema,
   ): StoreMap<SentBody<Schema>, ReceivedBody<Schema>>;
+  /** A map with a bound of its own, such as a cache. */
+  map<Schema extends StandardSchema<unknown> | undefined = undefined>(
+    name: string,
+    options: MapOptions<Schema>,
+  ): StoreMap<SentBody<Schema>, ReceivedBody<Schema>>;
   /** A map whose values have a type, which nothing checks while the program runs. */
-  map<Value>(name: string): StoreMap<Value>;
+  map<Value>(name: string, options?: MapOptions<undefined>): StoreMap<Value>;
   /**
    * Runs `work` as if nothing else ran meanwhile, and writes all its changes or none. After a conflict
    * `work` runs again, so it should have no other effect. A transaction that writes may read 1,000 keys
@@ -241,8 +271,9 @@ export interface Store {
   ): Promise<Awaited<Result>>;
   /**
    * Runs `work` while no other caller holds the lock. Callers get it in their order. The signal fires
-   * before the lock can pass on, but a frozen process learns of that late. So pass the token, which is
-   * higher for each holder, to whatever must refuse a former one.
+   * before the lock can pass on, but a frozen process learns of that late. So give the signal to the
+   * store's writes, which the log then refuses from a former holder, and the token, which is higher for
+   * each holder, to other systems. The lock is held until the writes with its signal have ended.
    *
    * @throws the error of `work`; ClusterError TIMEOUT, LOCKED, LEASE_LOST and others
    */

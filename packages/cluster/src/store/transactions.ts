@@ -1,7 +1,7 @@
 import { ClusterError } from '../errors.js';
 import { Attempt } from './attempt.js';
 import type { StoreClient } from './client.js';
-import { isUnchanged, type Reads, reservationsOf } from './core/map-operations.js';
+import { type Commit, isUnchanged, type Reads, reservationsOf } from './core/map-operations.js';
 import type { Deadline } from './deadline.js';
 import { TRANSACTION_KEY_COUNT_MAX } from './limits.js';
 
@@ -55,9 +55,11 @@ export async function runTransaction<Result>(
       reserveMs: futileCount < FUTILE_COUNT_MAX ? reserveMsOf(sentMs - startMs + waitedMs) : 0,
       ...reads,
     };
-    const { outcome, revision } = await sender.send(['commit', ticket, commit], deadline.rest);
-    if (typeof outcome === 'number' || outcome.refusal !== 'conflict') {
-      client.numberOf(outcome);
+    const { outcome, revision } = await client.openWrites.run(lengthOf(commit), () =>
+      sender.send({ type: 'commit', ticket, commit }, deadline.rest),
+    );
+    if (outcome.refusal !== 'conflict') {
+      client.accepted(outcome);
       return result;
     }
     waitedMs = host.clock.nowMs() - sentMs;
@@ -68,6 +70,14 @@ export async function runTransaction<Result>(
   }
 }
 
+function lengthOf({ writes, keys }: Commit): number {
+  const written = writes.reduce(
+    (sum, { key, value }) => sum + key.length + (value?.length ?? 0),
+    0,
+  );
+  return keys.reduce((sum, { key }) => sum + key.length, written);
+}
+
 function reserveMsOf(attemptMs: number): number {
   return Math.ceil(Math.min(RESERVE_MS_MAX, RESERVE_MS_MIN + 2 * attemptMs));
 }
@@ -75,7 +85,7 @@ function reserveMsOf(attemptMs: number): number {
 /** The copy may have been stale, so the newest rows of the keys count, too. */
 function hasDueRow(client: StoreClient, attempt: Attempt, { keys }: Reads): boolean {
   const { state } = client.copy;
-  return attempt.hasDueRow || keys.some(([key]) => client.isDue(state.rows.get(key), state));
+  return attempt.hasDueRow || keys.some(({ key }) => client.isDue(state.rows.get(key), state));
 }
 
 function checkCounts({ writes }: Attempt, { keys, ranges }: Reads): void {

@@ -1,3 +1,4 @@
+import { AsyncResource } from 'node:async_hooks';
 import { ClusterError } from '../errors.js';
 import { isAsync } from '../options.js';
 import type { Attempt, MapSpace } from './attempt.js';
@@ -21,6 +22,12 @@ export interface Update {
   readonly ttlMs: number;
   /** Counts instead of `ttlMs` for a new key. */
   readonly firstTtlMs?: number;
+  /** The caller's asynchronous context, since another call may be the one that runs `change`. */
+  readonly context: AsyncResource;
+}
+
+export function callersContext(): AsyncResource {
+  return new AsyncResource('KonsulStore');
 }
 
 interface Waiting extends Update {
@@ -134,7 +141,7 @@ export class Updates {
   }
 
   #call(attempt: Attempt, key: string, update: Update): Change {
-    const { map, change, firstTtlMs } = update;
+    const { map, change, firstTtlMs, context } = update;
     const before = attempt.get(key);
     const ttlMs = (before === undefined ? firstTtlMs : undefined) ?? update.ttlMs;
     const given = storedValue(before);
@@ -146,9 +153,13 @@ export class Updates {
       }
       const text = value === undefined ? undefined : map.values.encode(value);
       const isSame = text === before && (ttlMs === KEEP_EXPIRY || text === undefined);
-      if (!isSame) attempt.put(key, text ?? null, ttlMs);
+      if (!isSame) attempt.put(key, text ?? null, ttlMs, map.bytesMax());
       return value;
     };
-    return { result: this.#nesting.call(attempt, change, given), write };
+    return {
+      result: context.runInAsyncScope(() => this.#nesting.call(attempt, change, given)),
+      // A schema is the program's code, too.
+      write: (value) => context.runInAsyncScope(write, undefined, value),
+    };
   }
 }

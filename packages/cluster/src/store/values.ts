@@ -1,6 +1,7 @@
 import { ClusterError, reasonOf } from '../errors.js';
 import { type Schema, validated } from '../schema.js';
 import { checkedSize, decodeValue, encodeTyped, type Json, TYPED_PREFIX } from '../wire/json.js';
+import { withVaryingDefaults } from './defaults.js';
 
 /** The values of one map or queue. They always keep their types, whatever the cluster's `codec` is. */
 export class Values {
@@ -17,9 +18,18 @@ export class Values {
 
   /** @throws ClusterError INVALID_VALUE, TOO_LARGE */
   encode(value: unknown): string {
-    const json = this.#toJson(value);
+    let json = this.#toJson(value);
     checkedSize(json, this.#subject);
-    validated(this.#schema, value, this.#subject, true);
+    if (!this.hasSchema) return textOf(json);
+    const validate = (input: unknown): unknown =>
+      validated(this.#schema, input, this.#subject, true);
+    const whole = withVaryingDefaults(value, validate(value), validate);
+    try {
+      if (whole !== value) json = encodeTyped(whole);
+    } catch {
+      // A default that cannot be stored, such as an instance of a class, is made at each read.
+    }
+    if (whole !== value) checkedSize(json, this.#subject);
     return textOf(json);
   }
 

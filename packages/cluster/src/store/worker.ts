@@ -90,7 +90,13 @@ export class Worker {
     await lease.opened;
     const ends = this.#ends.splice(0, STEP_COUNT_MAX);
     const count = this.#stopping.aborted ? 0 : Math.min(freeCount, STEP_COUNT_MAX);
-    const operation = ['work', this.#options.queue, lease.id, ends, count] as const;
+    const operation = {
+      type: 'work',
+      queue: this.#options.queue,
+      lease: lease.id,
+      ends,
+      count,
+    } as const;
     const result = lease.isLost() ? undefined : await lease.send(operation);
     if (result === undefined) await sleep(host.clock, RETRY_MS, this.#stopping);
     else {
@@ -135,10 +141,11 @@ export class Worker {
     this.#runningCount += 1;
     try {
       await handler(values.output(data), job);
-      this.#ends.push([held.key]);
+      this.#ends.push({ heldKey: held.key });
     } catch (error) {
       // The signal may have caused the error, and the end of the lease returns the job.
-      if (!lease.isLost()) this.#ends.push([held.key, this.#afterError(record, error)]);
+      if (!lease.isLost())
+        this.#ends.push({ heldKey: held.key, ...this.#afterError(record, error) });
     }
     this.#runningCount -= 1;
     stopListening();
@@ -153,18 +160,17 @@ export class Worker {
     this.#client.log.warn(`loss ${queue}`, message, { queue, id, lossCount });
   }
 
-  /** @returns the pause before the next attempt, or the message with which the job fails. */
-  #afterError({ id, errorCount }: JobRecord, error: unknown): number | string {
+  #afterError({ id, errorCount }: JobRecord, error: unknown): Omit<RunEnd, 'heldKey'> {
     const { name: queue, attempts, backoffMs } = this.#options;
     const { host, log } = this.#client;
     if (errorCount + 1 < attempts) {
       log.warn(`retry ${queue}`, 'a job threw, and will run again', { queue, id, error });
       const pauseMs = backoffMs * 2 ** Math.min(errorCount, 64);
-      return Math.ceil(Math.min(pauseMs, Math.max(BACKOFF_MS_MAX, backoffMs)));
+      return { pauseMs: Math.ceil(Math.min(pauseMs, Math.max(BACKOFF_MS_MAX, backoffMs))) };
     }
     host.metrics.increment('cluster.group.failedJobs');
     log.warn(`fail ${queue}`, 'a job has failed; queue.failed lists it', { queue, id, error });
-    return messageOf(error).slice(0, ERROR_LENGTH_MAX);
+    return { error: messageOf(error).slice(0, ERROR_LENGTH_MAX) };
   }
 }
 

@@ -4,7 +4,7 @@ import type { GroupPart } from './tags.js';
 
 // The store's server has one tag, since tags have little room. Its fields are separated by commas,
 // and later releases may append some. The first is the newest version of commands that the server
-// can apply, so that a later leader can hold newer commands back until all servers know them.
+// can apply, so that members can hold newer commands back until all servers know them.
 // The tag is empty once the server has stopped.
 
 export function encodeStoreTag(
@@ -42,6 +42,11 @@ export function decodeStoreTag({ store }: Tags): GroupPart {
     comparesCopies: true,
   };
   return { server, failedAt: undefined, hasWatchers: watchers === '1' };
+}
+
+/** Undefined for a member without a server in the store. */
+export function decodeStoreVersion({ store }: Tags): number | undefined {
+  return store ? Number.parseInt(store, 10) : undefined;
 }
 
 function encodeRecovery({ id, count, term, from, isComplete }: Recovery): string {

@@ -179,6 +179,11 @@ export class TreeTransaction<Value> {
     return new Cursor(this.#format, this.#editor.root, prefix, prefix);
   }
 
+  /** Like {@link scan}, for the entries whose keys are `from` or above. */
+  scanFrom(from: string): Iterable<TreeEntry<Value>> {
+    return new Cursor(this.#format, this.#editor.root, from, '');
+  }
+
   /** Sets the value of a key. If the tree reads keys from its rows, `key` must be the row's. */
   put(key: string, value: Value): void {
     this.#keys.push(key);

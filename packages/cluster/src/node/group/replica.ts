@@ -2,7 +2,7 @@ import { isRaftError } from '@konsul/raft';
 import { option } from '@konsul/runtime';
 import { abandonValue, showsGroup, withoutAbandoned } from '../../core/founding.js';
 import { kindOf, recoverValues } from '../../core/group-kind.js';
-import { nameOf } from '../../core/group-view.js';
+import { type GroupView, nameOf } from '../../core/group-view.js';
 import { canStop } from '../../core/health.js';
 import { type OwnServer, serversWith } from '../../core/member.js';
 import { OutcomeHash } from '../../core/outcome-hash.js';
@@ -38,7 +38,7 @@ import { LeaderTasks } from './leader-tasks.js';
 import { Readiness } from './readiness.js';
 import { groupIdOf, lockDirectory } from './server-directory.js';
 import { Signals } from './signals.js';
-import { Submitter } from './submitter.js';
+import { type Submission, Submitter } from './submitter.js';
 import { VoterChanges } from './voter-changes.js';
 import { Watchers } from './watchers.js';
 
@@ -215,10 +215,14 @@ export class Replica {
     return view !== undefined && canStop(view);
   }
 
+  get view(): GroupView | undefined {
+    return this.#server.status.view;
+  }
+
   /** Submits a command that the caller has encoded and bounded. */
-  async submitEncoded(command: EncodedCommand, options: SubmitOptions): Promise<unknown> {
+  beginCommand(command: EncodedCommand): Submission {
     this.#requireRunning();
-    return this.#submitter.submit(command, options);
+    return this.#submitter.begin(command);
   }
 
   /** Tells the other servers, ends the leader's tasks, and makes a voter that stays the leader. */

@@ -36,9 +36,20 @@ export interface SubmitterParts {
   readonly host: Host;
 }
 
+/** A command on its way, for a caller that keeps the time itself. */
+export interface Submission {
+  readonly answer: Promise<unknown>;
+  mayHaveRun(): boolean;
+  /** Says why it has no answer yet. */
+  reason(): string;
+  /** Sends it no more. `answer` then gives undefined. */
+  cancel(): void;
+}
+
 interface OpenCommand {
   readonly number: number;
-  readonly line: string;
+  /** Empty once the command has ended, since lists may hold it for longer. */
+  line: string;
   readonly bytes: number;
   readonly timeoutMs: number;
   readonly endMs: number;
@@ -79,40 +90,23 @@ export class Submitter {
   }
 
   submit(encoded: EncodedCommand, options: SubmitOptions): Promise<unknown> {
-    const { bytes } = encoded;
-    const { id, signal, timeoutMs = DEFAULT_TIMEOUT_MS } = options;
-    if (signal?.aborted === true) throw abortedError(signal);
-    if (this.#open.size >= OPEN_COUNT_MAX || this.#openBytes + bytes > OPEN_BYTES_MAX) {
-      const open = `${this.#open.size} commands with ${this.#openBytes} bytes are open`;
-      throw new ClusterError('OVERLOADED', `${open}; wait for some before you submit more`);
-    }
-    return new Promise((resolve, reject) => {
-      const number = this.#nextNumber++;
-      const command: OpenCommand = {
-        number,
-        line: encodeLine(number, id, encoded),
-        bytes,
-        timeoutMs,
-        endMs: this.#parts.host.clock.nowMs() + timeoutMs,
-        resolve,
-        reject,
-        stopListening: undefined,
-        isInFlight: false,
-        mayHaveRun: false,
-        lastFailure: NO_ANSWER,
-      };
-      if (signal !== undefined) {
-        const onAbort = (): void =>
-          this.#end(command).reject(abortedError(signal, mayHaveRun(command)));
-        signal.addEventListener('abort', onAbort);
-        command.stopListening = () => signal.removeEventListener('abort', onAbort);
-      }
-      this.#open.set(number, command);
-      this.#openBytes += bytes;
-      this.#unsent.push(command);
-      this.#expireAt(command.endMs);
-      this.#sendSoon();
+    return new Promise((resolve, reject) => void this.#add(encoded, options, resolve, reject));
+  }
+
+  /** As `submit`, without a timeout. Its refusals are thrown at once. */
+  begin(encoded: EncodedCommand): Submission {
+    let settle: Pick<OpenCommand, 'resolve' | 'reject'> | undefined;
+    const answer = new Promise((resolve, reject) => {
+      settle = { resolve, reject };
     });
+    const { resolve, reject } = settle as NonNullable<typeof settle>;
+    const command = this.#add(encoded, { timeoutMs: Number.POSITIVE_INFINITY }, resolve, reject);
+    return {
+      answer,
+      mayHaveRun: () => mayHaveRun(command),
+      reason: () => this.#reason(command),
+      cancel: () => this.#end(command).resolve(undefined),
+    };
   }
 
   /** Rejects all open commands. */
@@ -125,6 +119,56 @@ export class Submitter {
     this.#expiry?.cancel();
     this.#expiry = undefined;
     this.#leaderChange.abort();
+  }
+
+  #add(
+    encoded: EncodedCommand,
+    { id, signal, timeoutMs = DEFAULT_TIMEOUT_MS }: SubmitOptions,
+    resolve: OpenCommand['resolve'],
+    reject: OpenCommand['reject'],
+  ): OpenCommand {
+    const { bytes } = encoded;
+    if (signal?.aborted === true) throw abortedError(signal);
+    if (this.#open.size >= OPEN_COUNT_MAX || this.#openBytes + bytes > OPEN_BYTES_MAX) {
+      const open = `${this.#open.size} commands with ${this.#openBytes} bytes are open`;
+      throw new ClusterError('OVERLOADED', `${open}; wait for some before you submit more`);
+    }
+    const number = this.#nextNumber++;
+    const command: OpenCommand = {
+      number,
+      line: encodeLine(number, id, encoded),
+      bytes,
+      timeoutMs,
+      endMs: this.#parts.host.clock.nowMs() + timeoutMs,
+      resolve,
+      reject,
+      stopListening: undefined,
+      isInFlight: false,
+      mayHaveRun: false,
+      lastFailure: NO_ANSWER,
+    };
+    if (signal !== undefined) {
+      const onAbort = (): void =>
+        this.#end(command).reject(abortedError(signal, mayHaveRun(command)));
+      signal.addEventListener('abort', onAbort);
+      command.stopListening = () => signal.removeEventListener('abort', onAbort);
+    }
+    this.#open.set(number, command);
+    this.#openBytes += bytes;
+    // While nothing can be sent, commands that were given up must not pile up here.
+    if (this.#unsent.length > 2 * this.#open.size) this.#dropEnded();
+    this.#unsent.push(command);
+    this.#expireAt(command.endMs);
+    this.#sendSoon();
+    return command;
+  }
+
+  #reason(command: OpenCommand): string {
+    return this.#parts.server.status.problem ?? command.lastFailure;
+  }
+
+  #dropEnded(): void {
+    this.#unsent = this.#unsent.filter(({ number }) => this.#open.has(number));
   }
 
   #followLeader(): void {
@@ -224,30 +268,30 @@ export class Submitter {
   #end(command: OpenCommand): OpenCommand {
     if (this.#open.delete(command.number)) this.#openBytes -= command.bytes;
     command.stopListening?.();
+    command.line = '';
     return command;
   }
 
   #expireAt(atMs: number): void {
-    if (this.#expiry !== undefined && this.#expiry.atMs <= atMs) return;
+    if ((this.#expiry?.atMs ?? Number.POSITIVE_INFINITY) <= atMs) return;
     this.#expiry?.cancel();
     this.#expiry = { atMs, cancel: this.#parts.host.clock.schedule(atMs, () => this.#expire()) };
   }
 
   #expire(): void {
-    const { server, host } = this.#parts;
-    const nowMs = host.clock.nowMs();
+    const nowMs = this.#parts.host.clock.nowMs();
     let nextMs = Number.POSITIVE_INFINITY;
     for (const command of this.#open.values()) {
       if (command.endMs > nowMs) nextMs = Math.min(nextMs, command.endMs);
       else {
-        const reason = server.status.problem ?? command.lastFailure;
+        const reason = this.#reason(command);
         const detail = `the command has no answer after ${command.timeoutMs} ms: ${reason}`;
         this.#end(command).reject(
           new ClusterError('TIMEOUT', detail, { mayHaveRun: mayHaveRun(command) }),
         );
       }
     }
-    this.#unsent = this.#unsent.filter(({ number }) => this.#open.has(number));
+    this.#dropEnded();
     this.#expiry = undefined;
     if (this.#open.size > 0) this.#expireAt(Math.max(nextMs, nowMs + EXPIRY_STEP_MS));
   }

@@ -1,6 +1,7 @@
-import { applyToLeases, type LeaseOperation, sweep } from './lease-operations.js';
+import { invariant } from '@konsul/runtime/core';
+import { applyToLeases, isHeld, type LeaseOperation, sweep } from './lease-operations.js';
 import { applyToMaps, type MapOperation } from './map-operations.js';
-import type { Context, Outcome } from './outcome.js';
+import { type Context, DONE, type Outcome } from './outcome.js';
 import { applyToQueues, type QueueOperation } from './queue-operations.js';
 import type { Draft } from './rows.js';
 import { claimTick, type Tick } from './ticks.js';
@@ -8,39 +9,56 @@ import { claimTick, type Tick } from './ticks.js';
 // Nothing here calls a program's code, decodes its values, or reads a clock. The meaning of an
 // operation, its limits included, is part of the log's format: a change needs a new version.
 
-export type Operation =
+export type Operation = (
   | MapOperation
   | LeaseOperation
   | QueueOperation
-  | readonly [type: 'tick', schedule: string, tick: Tick]
-  /** Moves the time, as every command does, and removes expired rows. Gives 1 if the wall clock is known. */
-  | readonly [type: 'sweep']
-  | readonly [type: 'clock', wallOffsetMs: number];
+  | { readonly type: 'tick'; readonly schedule: string; readonly tick: Tick }
+  /** Moves the time, as every command does, and removes expired rows. */
+  | { readonly type: 'sweep' }
+  | { readonly type: 'clock'; readonly wallOffsetMs: number }
+) & {
+  /** From version 2 on: the key of a row in `held`, without which the operation is refused. */
+  readonly fence?: string | undefined;
+};
 
 /** The operations of one member in one turn of its event loop. */
-export type Command = readonly [version: number, bytesMax: number, ...operations: Operation[]];
+export interface Command {
+  /** The first command of a newer version moves the store to it, for good. */
+  readonly version: number;
+  readonly bytesMax: number;
+  readonly operations: readonly Operation[];
+}
 
-/** The outcomes of a command's operations, after the revision of the first. */
-export type Answer = readonly [revision: number, ...outcomes: Outcome[]];
+export interface Answer {
+  /** The revision of the first operation. */
+  readonly revision: number;
+  readonly outcomes: readonly Outcome[];
+}
 
 /** @param entry - the store's time and Raft's term at the leader that wrote the command. */
 export function applyCommand(
   draft: Draft,
-  [, bytesMax, ...operations]: Command,
+  { version, bytesMax, operations }: Command,
   entry: { readonly timeMs: number; readonly term: number },
 ): Answer {
   const context = { bytesMax, term: entry.term };
-  const answer: [number, ...Outcome[]] = [draft.revision + 1];
+  const revision = draft.revision + 1;
+  draft.version = Math.max(draft.version, version);
   draft.timeMs = Math.max(draft.timeMs, entry.timeMs);
-  for (const operation of operations) {
+  const outcomes = operations.map((operation) => {
     draft.revision += 1;
-    answer.push(applyOperation(draft, operation, context));
-  }
-  return answer;
+    return applyOperation(draft, operation, context);
+  });
+  return { revision, outcomes };
 }
 
 function applyOperation(draft: Draft, operation: Operation, context: Context): Outcome {
-  switch (operation[0]) {
+  if (operation.fence !== undefined) {
+    invariant(draft.version > 1, 'version 1 has no fences');
+    if (!isHeld(draft, operation.fence)) return { refusal: 'not-held' };
+  }
+  switch (operation.type) {
     case 'set':
     case 'delete':
     case 'increment':
@@ -58,13 +76,13 @@ function applyOperation(draft: Draft, operation: Operation, context: Context): O
     case 'unlock':
       return applyToLeases(draft, operation, context);
     case 'tick':
-      return claimTick(draft, operation[1], operation[2], context);
+      return claimTick(draft, operation.schedule, operation.tick, context);
     case 'sweep':
       sweep(draft);
-      return Number(draft.wallTerm === context.term);
+      return { hasWallClock: draft.wallTerm === context.term };
     case 'clock':
-      draft.wallOffsetMs = operation[1];
+      draft.wallOffsetMs = operation.wallOffsetMs;
       draft.wallTerm = context.term;
-      return 1;
+      return DONE;
   }
 }

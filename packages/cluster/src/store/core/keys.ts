@@ -22,6 +22,8 @@ export const TABLES = {
   failed: 'f',
   /** Schedule: the ticks that have run. */
   schedules: 'c',
+  /** Server: the bytes of its heap, if that is small. Plain writes keep these rows, in every version. */
+  heaps: 'e',
 } as const;
 
 export const SORTABLE_LENGTH = 16;
@@ -29,6 +31,17 @@ export const SORTABLE_LENGTH = 16;
 /** A name as the start of keys. Its length comes first, so no name is a prefix of another. */
 export function spaceOf(name: string): string {
   return `${name.length}:${name}`;
+}
+
+/** The table and the space with which a key begins. Empty if it has no space. */
+export function ownerOf(key: string): string {
+  const colon = key.indexOf(':');
+  return colon < 0 ? '' : key.slice(0, colon + 1 + Number(key.slice(1, colon)));
+}
+
+/** The name in a result of `ownerOf`. */
+export function nameOf(owner: string): string {
+  return owner.slice(owner.indexOf(':') + 1);
 }
 
 /** A safe integer that is not negative, as a text of the same order. */

@@ -1,5 +1,6 @@
-import { heldBy, sortable, TABLES } from './keys.js';
-import type { Context, Outcome } from './outcome.js';
+import { invariant } from '@konsul/runtime/core';
+import { heldBy, nameOf, ownerOf, sortable, TABLES } from './keys.js';
+import { type Context, DONE, NOT_DONE, type Outcome } from './outcome.js';
 import { returnJob } from './queue-operations.js';
 import { type Draft, firstRow, type Row } from './rows.js';
 
@@ -10,40 +11,50 @@ const TOKENS_OF_A_TERM = 10_000_000;
 const OPEN = 'open';
 const CLOSED = 'closed';
 
-export type LeaseOperation =
-  /** Opens a lease, or renews one that has not expired. */
-  | readonly [type: 'open' | 'renew', lease: string, ttlMs: number]
+export type LeaseOperation = { readonly lease: string } & (
+  | { readonly type: 'open'; readonly ttlMs: number }
+  /** Is refused once the lease has expired. */
+  | { readonly type: 'renew'; readonly ttlMs: number }
   /** Ends a lease at once, because its process closes. */
-  | readonly [type: 'close', lease: string]
-  /** Joins the line of a lock. The answer is the fencing token. */
-  | readonly [type: 'lock', lease: string, lock: string, ifFree: boolean]
-  | readonly [type: 'unlock', lease: string, lock: string, token: number];
+  | { readonly type: 'close' }
+  /** Joins the line of a lock. */
+  | { readonly type: 'lock'; readonly lock: string; readonly ifFree: boolean }
+  /** Leaves the line. It is not done if the place was lost before. */
+  | { readonly type: 'unlock'; readonly lock: string; readonly token: number }
+);
 
 export function applyToLeases(draft: Draft, operation: LeaseOperation, context: Context): Outcome {
-  const lease = operation[1];
+  const { lease } = operation;
   const leaseKey = TABLES.leases + lease;
-  if (operation[0] === 'unlock') {
-    const key = lockKey(operation[2], operation[3]);
-    if (draft.get(key)?.value !== lease) return 0;
+  if (operation.type === 'unlock') {
+    const key = lockKey(operation.lock, operation.token);
+    if (draft.get(key)?.value !== lease) return NOT_DONE;
     draft.delete(key);
     draft.delete(heldBy(lease) + key);
-    return 1;
+    return DONE;
   }
-  if (operation[0] !== 'open' && draft.get(leaseKey) === undefined) return { refusal: 'no-lease' };
-  if (operation[0] === 'lock') {
-    const [, , lock, ifFree] = operation;
+  if (operation.type !== 'open' && draft.get(leaseKey) === undefined)
+    return { refusal: 'no-lease' };
+  if (operation.type === 'lock') {
+    const { lock, ifFree } = operation;
     if (ifFree && firstRow(draft.rows, TABLES.locks + lock)) return { refusal: 'locked' };
     draft.token = Math.max(draft.token + 1, context.term * TOKENS_OF_A_TERM);
     const key = lockKey(lock, draft.token);
     draft.put(key, lease);
     draft.put(heldBy(lease) + key, '');
-    return draft.token;
+    return { token: draft.token };
   }
-  if (operation[0] === 'close') {
+  if (operation.type === 'close') {
     draft.put(leaseKey, CLOSED, draft.timeMs - 1);
     sweep(draft);
-  } else draft.put(leaseKey, OPEN, draft.timeMs + operation[2]);
-  return 1;
+  } else draft.put(leaseKey, OPEN, draft.timeMs + operation.ttlMs);
+  return DONE;
+}
+
+/** Whether a row of `held` exists, and its lease has not expired. */
+export function isHeld(draft: Draft, heldKey: string): boolean {
+  const lease = draft.get(TABLES.leases + nameOf(ownerOf(heldKey)));
+  return lease !== undefined && draft.get(heldKey) !== undefined;
 }
 
 export function lockKey(lock: string, token: number): string {
@@ -66,7 +77,9 @@ function freeOne(draft: Draft, lease: Row): boolean {
   if (held === undefined) return false;
   const key = held.key.slice(prefix.length);
   draft.delete(held.key);
-  if (key.startsWith(TABLES.locks)) draft.delete(key);
-  else returnJob(draft, held, lease.value === CLOSED);
+  if (key.startsWith(TABLES.locks)) {
+    invariant(draft.get(key) !== undefined, 'a lease holds a place that no lock has');
+    draft.delete(key);
+  } else returnJob(draft, held, lease.value === CLOSED);
   return true;
 }

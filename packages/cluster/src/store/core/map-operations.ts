@@ -1,20 +1,36 @@
-import type { Context, Outcome, Refusal } from './outcome.js';
+import { invariant } from '@konsul/runtime/core';
+import { type MapGrowth, rowsToEvict } from './eviction.js';
+import { ownerOf } from './keys.js';
+import { type Context, DONE, NOT_DONE, type Outcome, type Refusal } from './outcome.js';
 import { keyReservation, rangeReservation, release, reserve, rivalAt } from './reservations.js';
-import { bytesOf, type Draft, living, type Rows } from './rows.js';
+import { boundedBytes } from './room.js';
+import { bytesOf, type Draft, living, type Row, type Rows, rowBytes } from './rows.js';
 
 /** The two values of a write's `ttlMs` that are no duration. */
 export const NO_EXPIRY = 0;
 export const KEEP_EXPIRY = -1;
 
-/** A value of null deletes the key. */
-export type Write = readonly [key: string, value: string | null, ttlMs: number];
+export interface Write {
+  readonly key: string;
+  /** Null deletes the key. */
+  readonly value: string | null;
+  readonly ttlMs: number;
+  /** From version 2 on: the bound of the key's map, at which it evicts. */
+  readonly mapBytesMax?: number | undefined;
+}
+
+/** A write raises the newest revision below a prefix, and a delete lowers the number of its rows. */
+interface RangeRead {
+  readonly prefix: string;
+  readonly newest: number;
+  readonly count: number;
+}
 
 /** All that a transaction has read. */
 export interface Reads {
-  /** Keys with their revisions; 0 for an absent one. */
-  readonly keys: readonly (readonly [key: string, revision: number])[];
-  /** A write raises the newest revision below a prefix, and a delete lowers the number of its rows. */
-  readonly ranges: readonly (readonly [prefix: string, newest: number, count: number])[];
+  /** The revision of an absent key is 0. */
+  readonly keys: readonly { readonly key: string; readonly revision: number }[];
+  readonly ranges: readonly RangeRead[];
   /** The first end of a listed row. */
   readonly untilMs: number | null;
 }
@@ -27,53 +43,49 @@ export interface Commit extends Reads {
   readonly reserveMs: number;
 }
 
-/** Each begins with its ticket, which is 0 at the first attempt. */
-export type MapOperation =
-  | readonly [
-      type: 'set',
-      ticket: number,
-      key: string,
-      value: string,
-      ttlMs: number,
+/** The ticket is 0 at the first attempt. */
+export type MapOperation = { readonly ticket: number } & (
+  | (Write & {
+      readonly type: 'set';
+      readonly value: string;
       /** If given, whether the key must exist. */
-      mustExist?: boolean,
-    ]
-  | readonly [type: 'delete', ticket: number, key: string]
-  | readonly [type: 'increment', ticket: number, key: string, by: number, ttlMs: number]
-  | readonly [type: 'commit', ticket: number, commit: Commit];
-
-const FULL: Refusal = { refusal: 'full' };
+      readonly mustExist?: boolean | undefined;
+    })
+  | { readonly type: 'delete'; readonly key: string }
+  | (Omit<Write, 'value'> & { readonly type: 'increment'; readonly by: number })
+  | { readonly type: 'commit'; readonly commit: Commit }
+);
 
 export function applyToMaps(draft: Draft, operation: MapOperation, context: Context): Outcome {
-  const ticket = operation[1] || draft.revision;
-  if (operation[0] === 'commit') return commit(draft, ticket, operation[2], context);
-  const key = operation[2];
+  const ticket = operation.ticket || draft.revision;
+  if (operation.type === 'commit') return commit(draft, ticket, operation.commit, context);
+  const { key } = operation;
   const rival = rivalAt(draft, key, ticket);
   if (rival !== undefined) return { refusal: 'conflict', ticket, rival };
   const row = draft.get(key);
-  if (operation[0] === 'delete') {
+  if (operation.type === 'delete') {
     draft.delete(key);
-    return Number(row !== undefined);
+    return { isDone: row !== undefined };
   }
-  if (operation[0] === 'set') {
-    const [, , , value, ttlMs, mustExist] = operation;
-    if (mustExist === (row === undefined)) return 0;
-    return write(draft, [[key, value, ttlMs]], context) ?? 1;
+  if (operation.type === 'set') {
+    if (operation.mustExist === (row === undefined)) return NOT_DONE;
+    return write(draft, [operation], context) ?? DONE;
   }
-  const [, , , by, ttlMs] = operation;
+  const { by, mapBytesMax } = operation;
   // The JSON of any other value is no number for JavaScript, either.
   const sum = Number(row?.value ?? 0) + by;
   if (!(Math.abs(sum) <= Number.MAX_SAFE_INTEGER)) return { refusal: 'no-number' };
-  return write(draft, [[key, String(sum), row ? KEEP_EXPIRY : ttlMs]], context) ?? sum;
+  const ttlMs = row ? KEEP_EXPIRY : operation.ttlMs;
+  return write(draft, [{ key, value: String(sum), ttlMs, mapBytesMax }], context) ?? { sum };
 }
 
 /** Whether reading again would give the same. */
 export function isUnchanged({ keys, ranges, untilMs }: Reads, rows: Rows, timeMs: number): boolean {
   return (
     (untilMs === null || timeMs <= untilMs) &&
-    keys.every(([key, revision]) => (living(rows.get(key), timeMs)?.index ?? 0) === revision) &&
+    keys.every(({ key, revision }) => (living(rows.get(key), timeMs)?.index ?? 0) === revision) &&
     ranges.every(
-      ([prefix, newest, count]) =>
+      ({ prefix, newest, count }) =>
         rows.count(prefix) === count && rows.newestIndex(prefix) <= newest,
     )
   );
@@ -81,8 +93,8 @@ export function isUnchanged({ keys, ranges, untilMs }: Reads, rows: Rows, timeMs
 
 export function reservationsOf({ keys, ranges }: Reads): string[] {
   return [
-    ...keys.map(([key]) => keyReservation(key)),
-    ...ranges.map(([prefix]) => rangeReservation(prefix)),
+    ...keys.map(({ key }) => keyReservation(key)),
+    ...ranges.map(({ prefix }) => rangeReservation(prefix)),
   ];
 }
 
@@ -90,31 +102,59 @@ function commit(draft: Draft, ticket: number, changes: Commit, context: Context)
   const { writes, dropped, reserveMs } = changes;
   for (const reservation of dropped) release(draft, reservation, ticket);
   let rival: string | undefined;
-  for (const [key] of writes) rival ??= rivalAt(draft, key, ticket);
+  for (const { key } of writes) rival ??= rivalAt(draft, key, ticket);
   if (rival !== undefined || !isUnchanged(changes, draft.rows, draft.timeMs)) {
     for (const one of reservationsOf(changes)) reserve(draft, one, ticket, reserveMs);
     return { refusal: 'conflict', ticket, rival };
   }
   if (ticket < draft.revision)
     for (const one of reservationsOf(changes)) release(draft, one, ticket);
-  return write(draft, writes, context) ?? 1;
+  return write(draft, writes, context) ?? DONE;
 }
 
-/** Writes all, or nothing if the store would grow past its bound. */
+/** Writes all, or nothing if the store or a map would grow past its bound. */
 function write(draft: Draft, writes: readonly Write[], { bytesMax }: Context): Refusal | undefined {
+  const evicted = writes.some(({ mapBytesMax }) => mapBytesMax !== undefined)
+    ? evictedBy(draft, writes)
+    : [];
+  if (evicted === undefined) return { refusal: 'map-full' };
+  const room = bytesMax - boundedBytes(draft);
   let growth = 0;
-  for (const [key, value] of writes) growth += value === null ? 0 : bytesOf(key, value);
-  if (draft.bytes + growth > bytesMax) {
-    for (const [key] of writes) {
-      const old = draft.rows.get(key);
-      if (old !== undefined) growth -= bytesOf(key, old.value);
-    }
-    if (growth > 0 && draft.bytes + growth > bytesMax) return FULL;
+  for (const { key, value } of writes) growth += value === null ? 0 : bytesOf(key, value);
+  if (growth > room) {
+    for (const old of [...evicted, ...writes.flatMap(({ key }) => draft.rows.get(key) ?? [])])
+      growth -= bytesOf(old.key, old.value);
+    if (growth > 0 && growth > room) return { refusal: 'full' };
   }
-  for (const [key, value, ttlMs] of writes) {
-    if (value === null) draft.delete(key);
-    else if (ttlMs === KEEP_EXPIRY) draft.put(key, value, draft.get(key)?.endsAt);
-    else draft.put(key, value, ttlMs === NO_EXPIRY ? undefined : draft.timeMs + ttlMs);
+  for (const { key } of evicted) draft.delete(key);
+  for (const one of writes) {
+    if (one.value === null) draft.delete(one.key);
+    else draft.put(one.key, one.value, endOf(draft, one));
   }
   return undefined;
+}
+
+function endOf(draft: Draft, { key, ttlMs }: Write): number | undefined {
+  if (ttlMs === KEEP_EXPIRY) return draft.get(key)?.endsAt;
+  return ttlMs === NO_EXPIRY ? undefined : draft.timeMs + ttlMs;
+}
+
+/** @returns undefined if the writes do not fit into their map. */
+function evictedBy(draft: Draft, writes: readonly Write[]): Row[] | undefined {
+  invariant(draft.version > 1, 'version 1 has no bounds of maps');
+  const growths = new Map<string, number>();
+  const bounded = new Map<string, Omit<MapGrowth, 'bytes'>>();
+  for (const one of writes) {
+    const { key, value, mapBytesMax } = one;
+    const map = ownerOf(key);
+    const old = draft.rows.get(key);
+    const bytes = value === null ? 0 : rowBytes({ key, value, endsAt: endOf(draft, one) });
+    growths.set(map, (growths.get(map) ?? 0) + bytes - (old === undefined ? 0 : rowBytes(old)));
+    if (mapBytesMax !== undefined) bounded.set(map, { key, bytesMax: mapBytesMax });
+  }
+  const kept = new Set(writes.map(({ key }) => key));
+  const evicted = [...bounded].map(([map, bound]) =>
+    rowsToEvict(draft, { bytes: growths.get(map) ?? 0, ...bound }, kept),
+  );
+  return evicted.every((rows) => rows !== undefined) ? evicted.flat() : undefined;
 }

@@ -6,11 +6,49 @@ export interface Context {
   readonly term: number;
 }
 
+/** The answer of an operation that has lost against another write. */
+export interface Conflict {
+  readonly refusal: 'conflict';
+  /** The next attempt gives this ticket. */
+  readonly ticket: number;
+  /** The key of the reservation that must end first. */
+  readonly rival?: string | undefined;
+}
+
 /** The answer of an operation that has changed no value. */
 export type Refusal =
-  | { readonly refusal: 'full' | 'queue-full' | 'no-number' | 'no-lease' | 'locked' | 'early' }
-  /** Try again with this ticket, once the reservation at the key `rival` has ended. */
-  | { readonly refusal: 'conflict'; readonly ticket: number; readonly rival?: string | undefined };
+  | Conflict
+  | {
+      readonly refusal:
+        | 'full'
+        | 'map-full'
+        | 'queue-full'
+        | 'no-number'
+        | 'no-lease'
+        | 'not-held'
+        | 'locked'
+        | 'early';
+    };
 
-/** A number, of which 1 and 0 also stand for yes and no, or a refusal. */
-export type Outcome = number | Refusal;
+/** Each operation that is not refused gives one of these fields. */
+export interface OutcomeFields {
+  /** False if a condition did not hold, or there was nothing to do. */
+  readonly isDone: boolean;
+  readonly sum: number;
+  /** The fencing token of a place in the line of a lock. */
+  readonly token: number;
+  readonly claimedCount: number;
+  /** The present leader has told its wall clock. */
+  readonly hasWallClock: boolean;
+}
+
+export type Success<Field extends keyof OutcomeFields> = Field extends unknown
+  ? Pick<OutcomeFields, Field> & { readonly refusal?: undefined }
+  : never;
+
+export type Outcome<Field extends keyof OutcomeFields = keyof OutcomeFields> =
+  | Success<Field>
+  | Refusal;
+
+export const DONE: Success<'isDone'> = { isDone: true };
+export const NOT_DONE: Success<'isDone'> = { isDone: false };

@@ -1,5 +1,7 @@
+import { invariant } from '@konsul/runtime/core';
 import { heldBy, SORTABLE_LENGTH, sortable, TABLES } from './keys.js';
-import type { Context, Outcome } from './outcome.js';
+import { type Context, DONE, NOT_DONE, type Outcome } from './outcome.js';
+import { boundedBytes, ERROR_BYTES, shortError } from './room.js';
 import { bytesOf, type Draft, firstRow, type Row } from './rows.js';
 
 /** A job that ends the process of its worker must not do so for ever. */
@@ -17,50 +19,62 @@ export interface JobRecord {
   readonly error?: string;
 }
 
-/**
- * The end of a run, by the key of its row in `held`: done; to be tried again after a pause; or failed
- * with this message.
- */
-export type RunEnd = readonly [heldKey: string, pauseMsOrError?: number | string];
+/** The end of a run. Without a pause and an error, the job is done. */
+export interface RunEnd {
+  /** The key of the run's row in `held`. */
+  readonly heldKey: string;
+  /** The job runs again after this time. */
+  readonly pauseMs?: number | undefined;
+  /** The job fails with this message. */
+  readonly error?: string | undefined;
+}
+
+interface Add {
+  readonly type: 'add';
+  readonly queue: string;
+  readonly id: string;
+  readonly data: string;
+  readonly delayMs: number;
+  readonly jobCountMax: number;
+}
+
+/** Ends runs, and claims up to `count` jobs that are due. */
+interface Work {
+  readonly type: 'work';
+  readonly queue: string;
+  readonly lease: string;
+  readonly ends: readonly RunEnd[];
+  readonly count: number;
+}
 
 export type QueueOperation =
-  | readonly [
-      type: 'add',
-      queue: string,
-      id: string,
-      data: string,
-      delayMs: number,
-      jobCountMax: number,
-    ]
-  /** Ends runs, and claims jobs that are due. The answer is their number. */
-  | readonly [type: 'work', queue: string, lease: string, ends: readonly RunEnd[], count: number]
-  | readonly [type: 'retry' | 'remove', queue: string, id: string];
+  | Add
+  | Work
+  | { readonly type: 'retry'; readonly queue: string; readonly id: string }
+  | { readonly type: 'remove'; readonly queue: string; readonly id: string };
+
+/** A job that does not run: its row in `waiting` or `failed`. */
+interface Place {
+  readonly key: string;
+  readonly record: JobRecord;
+}
 
 export function applyToQueues(draft: Draft, operation: QueueOperation, context: Context): Outcome {
-  if (operation[0] === 'work') {
-    const [, queue, lease, ends, count] = operation;
-    for (const end of ends) endRun(draft, end);
-    return count === 0 ? 0 : claim(draft, queue, lease, count);
+  if (operation.type === 'add') return add(draft, operation, context);
+  if (operation.type === 'work') {
+    for (const end of operation.ends) endRun(draft, end, context);
+    return operation.count === 0 ? { claimedCount: 0 } : claim(draft, operation);
   }
-  const [type, queue, id] = operation;
-  const key = TABLES.jobs + queue + id;
-  const record = { queue, id, startCount: 0, errorCount: 0, lossCount: 0 };
-  if (type === 'add') {
-    const [, , , data, delayMs, jobCountMax] = operation;
-    if (draft.get(key) !== undefined) return 0;
-    if (draft.rows.count(TABLES.jobs + queue) >= jobCountMax) return { refusal: 'queue-full' };
-    if (draft.bytes + bytesOf(key, data) > context.bytesMax) return { refusal: 'full' };
-    draft.put(key, data);
-    enqueue(draft, record, delayMs);
-    return 1;
-  }
+  const { type, queue, id } = operation;
   const place = draft.get(TABLES.places + queue + id);
-  if (place === undefined || (type === 'retry' && !place.value.startsWith(TABLES.failed))) return 0;
+  if (place === undefined || (type === 'retry' && !place.value.startsWith(TABLES.failed)))
+    return NOT_DONE;
+  invariant(draft.get(place.value) !== undefined, 'a job is not in its place');
   draft.delete(place.value);
   draft.delete(place.key);
-  if (type === 'retry') enqueue(draft, record, 0);
-  else draft.delete(key);
-  return 1;
+  if (type === 'retry') put(draft, waiting(draft, newRecord(queue, id), 0));
+  else draft.delete(TABLES.jobs + queue + id);
+  return DONE;
 }
 
 /** The store's time from which a row of `waiting` may be claimed. */
@@ -78,47 +92,78 @@ export function claimedBy(lease: string, revision: number): string {
 export function returnJob(draft: Draft, held: Row, hasClosed: boolean): void {
   const record = JSON.parse(held.value) as JobRecord;
   const lossCount = record.lossCount + Number(!hasClosed);
-  if (lossCount < LOSS_COUNT_MAX) enqueue(draft, { ...record, lossCount }, 0);
-  else fail(draft, record, `its worker was lost ${lossCount} times`);
+  if (lossCount < LOSS_COUNT_MAX) put(draft, waiting(draft, { ...record, lossCount }, 0));
+  else put(draft, failed(record, `its worker was lost ${lossCount} times`));
 }
 
-function claim(draft: Draft, queue: string, lease: string, count: number): Outcome {
+function add(draft: Draft, job: Add, { bytesMax }: Context): Outcome {
+  const { queue, id, data } = job;
+  const key = TABLES.jobs + queue + id;
+  if (draft.get(key) !== undefined) return NOT_DONE;
+  if (draft.rows.count(TABLES.jobs + queue) >= job.jobCountMax) return { refusal: 'queue-full' };
+  const place = waiting(draft, newRecord(queue, id), job.delayMs);
+  // Version 1 weighs only the data.
+  const bytes = bytesOf(key, data) + (draft.version > 1 ? bytesOfPlace(place) + ERROR_BYTES : 0);
+  if (boundedBytes(draft) + bytes > bytesMax) return { refusal: 'full' };
+  draft.put(key, data);
+  put(draft, place);
+  return DONE;
+}
+
+function claim(draft: Draft, { queue, lease, count }: Work): Outcome {
   if (draft.get(TABLES.leases + lease) === undefined) return { refusal: 'no-lease' };
   const prefix = claimedBy(lease, draft.revision);
-  for (let number = 0; number < count; number += 1) {
+  for (let claimedCount = 0; claimedCount < count; claimedCount += 1) {
     const row = firstRow(draft.rows, TABLES.waiting + queue);
-    if (row === undefined || dueAtOf(row, queue) > draft.timeMs) return number;
+    if (row === undefined || dueAtOf(row, queue) > draft.timeMs) return { claimedCount };
     const record = JSON.parse(row.value) as JobRecord;
+    invariant(draft.get(TABLES.jobs + queue + record.id) !== undefined, 'a job has no data');
     draft.delete(row.key);
     draft.delete(TABLES.places + queue + record.id);
     const started = { ...record, startCount: record.startCount + 1 };
-    draft.put(prefix + sortable(number), JSON.stringify(started));
+    draft.put(prefix + sortable(claimedCount), JSON.stringify(started));
   }
-  return count;
+  return { claimedCount: count };
 }
 
-function endRun(draft: Draft, [heldKey, result]: RunEnd): void {
+/** No end is refused: a job's error is cut to the room that `add` has kept for it. */
+function endRun(draft: Draft, { heldKey, pauseMs, error }: RunEnd, { bytesMax }: Context): void {
   const held = draft.get(heldKey);
   if (held === undefined) return;
   const record = JSON.parse(held.value) as JobRecord;
   draft.delete(heldKey);
-  if (result === undefined) draft.delete(TABLES.jobs + record.queue + record.id);
-  else if (typeof result === 'string') fail(draft, record, result);
-  else enqueue(draft, { ...record, errorCount: record.errorCount + 1 }, result);
+  if (error !== undefined) {
+    const place = failed(record, error);
+    const bytes = boundedBytes(draft) - ERROR_BYTES + bytesOfPlace(place);
+    put(draft, draft.version > 1 && bytes > bytesMax ? failed(record, shortError(error)) : place);
+  } else if (pauseMs === undefined) draft.delete(TABLES.jobs + record.queue + record.id);
+  else put(draft, waiting(draft, { ...record, errorCount: record.errorCount + 1 }, pauseMs));
 }
 
-function enqueue(draft: Draft, record: JobRecord, delayMs: number): void {
+function newRecord(queue: string, id: string): JobRecord {
+  return { queue, id, startCount: 0, errorCount: 0, lossCount: 0 };
+}
+
+function waiting(draft: Draft, record: JobRecord, delayMs: number): Place {
   // The store's time is rounded down, so a delay needs one more millisecond to be complete.
   const dueAtMs = draft.timeMs + (delayMs > 0 ? delayMs + 1 : 0);
   const order = sortable(dueAtMs) + sortable(draft.revision) + record.id;
-  place(draft, TABLES.waiting + record.queue + order, record);
+  return { key: TABLES.waiting + record.queue + order, record };
 }
 
-function fail(draft: Draft, record: JobRecord, error: string): void {
-  place(draft, TABLES.failed + record.queue + record.id, { error, ...record });
+function failed(record: JobRecord, error: string): Place {
+  return { key: TABLES.failed + record.queue + record.id, record: { error, ...record } };
 }
 
-function place(draft: Draft, key: string, record: JobRecord): void {
+function bytesOfPlace({ key, record }: Place): number {
+  return bytesOf(key, JSON.stringify(record)) + bytesOf(placeKey(record), key);
+}
+
+function put(draft: Draft, { key, record }: Place): void {
   draft.put(key, JSON.stringify(record));
-  draft.put(TABLES.places + record.queue + record.id, key);
+  draft.put(placeKey(record), key);
+}
+
+function placeKey({ queue, id }: JobRecord): string {
+  return TABLES.places + queue + id;
 }

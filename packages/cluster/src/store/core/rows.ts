@@ -1,13 +1,14 @@
+import { invariant } from '@konsul/runtime/core';
 import {
-  compareKeys,
   emptyTree,
-  type LeafFormat,
   OwnKeys,
   type Tree,
   type TreeEntry,
+  TreeLoader,
   type TreeTransaction,
 } from '@konsul/runtime/tree';
-import { SORTABLE_LENGTH, sortable } from './keys.js';
+import { EndOrder } from './end-order.js';
+import { ownerOf, TABLES } from './keys.js';
 
 export interface Row {
   readonly key: string;
@@ -18,6 +19,7 @@ export interface Row {
   readonly endsAt?: number;
 }
 
+/** Audits hash all of these, so a new one would differ from the copies of an older release. */
 export interface Counters {
   /** Counts the operations, of which a command has many. */
   readonly revision: number;
@@ -33,11 +35,23 @@ export interface Counters {
   readonly token: number;
 }
 
-/** One immutable version of the store. */
+/** The memory of one map or queue. */
+export interface Usage {
+  /** Its space, after the letter of `values` or of `jobs`. */
+  readonly key: string;
+  readonly bytes: number;
+}
+
+/** One immutable version of the store. All trees follow from `rows`. */
 export interface StoreState extends Counters {
+  /** The version of the commands. It decides the meaning of all operations, and never falls. */
+  readonly version: number;
   readonly rows: Tree<Row>;
   /** The rows that expire, ordered by their end. */
   readonly ends: Tree<Row>;
+  /** The values that expire, ordered by their map and their end. */
+  readonly mapEnds: Tree<Row>;
+  readonly usage: Tree<Usage>;
 }
 
 /** A version of the rows, or a draft of the next one. */
@@ -48,53 +62,16 @@ const ROW_BYTES = 96;
 const END_BYTES = 32;
 const WIDE = /[\u0100-\uffff]/;
 
-class ByEnd implements LeafFormat<Row, Row> {
-  itemOf(_key: string, row: Row): Row {
-    return row;
-  }
-
-  keyOf(row: Row): string {
-    return sortable(row.endsAt ?? 0) + row.key;
-  }
-
-  rowOf(row: Row): Row {
-    return row;
-  }
-
-  entryOf(row: Row): TreeEntry<Row> {
-    return { key: this.keyOf(row), value: row };
-  }
-
-  compare(row: Row, key: string): number {
-    return compareKeys(this.keyOf(row), key);
-  }
-
-  search(rows: readonly Row[], key: string): number {
-    const sought = {
-      endsAt: Number(key.slice(0, SORTABLE_LENGTH)),
-      key: key.slice(SORTABLE_LENGTH),
-    };
-    let low = 0;
-    let high = rows.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (this.precedes(rows[middle] as Row, sought)) low = middle + 1;
-      else high = middle;
-    }
-    return low;
-  }
-
-  precedes(row: Row, other: Pick<Row, 'key' | 'endsAt'>): boolean {
-    const order = (row.endsAt ?? 0) - (other.endsAt ?? 0);
-    return order === 0 ? row.key < other.key : order < 0;
-  }
-}
-
-const BY_END = new ByEnd();
+const BY_END = new EndOrder<Row>(() => '');
+const BY_MAP_AND_END = new EndOrder<Row>(ownerOf);
+const JOB_TABLES = TABLES.jobs + TABLES.places + TABLES.waiting + TABLES.failed;
 
 export const EMPTY_STATE: StoreState = {
   rows: emptyTree<Row>('rows', new OwnKeys<Row>()),
   ends: emptyTree<Row>('ends', BY_END),
+  mapEnds: emptyTree<Row>('mapEnds', BY_MAP_AND_END),
+  usage: emptyTree<Usage>('usage', new OwnKeys<Usage>()),
+  version: 1,
   revision: 0,
   timeMs: 1,
   wallOffsetMs: 0,
@@ -102,6 +79,11 @@ export const EMPTY_STATE: StoreState = {
   bytes: 0,
   token: 0,
 };
+
+export function countersOf(from: Counters): Counters {
+  const { revision, timeMs, wallOffsetMs, wallTerm, bytes, token } = from;
+  return { revision, timeMs, wallOffsetMs, wallTerm, bytes, token };
+}
 
 /** A row without an end has no field for it, which saves a tenth of its memory. */
 export function rowOf(key: string, value: string, index: number, endsAt: number | undefined): Row {
@@ -127,12 +109,55 @@ function textBytes(text: string): number {
   return WIDE.test(text) ? 2 * text.length : text.length;
 }
 
-function rowBytes({ key, value, endsAt }: Row): number {
+export function rowBytes(
+  row: Pick<Row, 'key' | 'value'> & { readonly endsAt?: number | undefined },
+): number {
+  const { key, value, endsAt } = row;
   return bytesOf(key, value) + (endsAt === undefined ? 0 : END_BYTES);
+}
+
+function isExpiringValue({ key, endsAt }: Row): boolean {
+  return endsAt !== undefined && key[0] === TABLES.values;
+}
+
+function addUsage(usage: Map<string, number>, key: string, bytes: number): void {
+  const table = JOB_TABLES.includes(key.charAt(0)) ? TABLES.jobs : key[0];
+  if (table !== TABLES.values && table !== TABLES.jobs) return;
+  const owner = table === key[0] ? ownerOf(key) : table + ownerOf(key).slice(1);
+  usage.set(owner, (usage.get(owner) ?? 0) + bytes);
+}
+
+/** Builds a state from its rows, fastest in their order. */
+export class StateLoader {
+  readonly #rows = new TreeLoader(EMPTY_STATE.rows);
+  readonly #ends = new TreeLoader(EMPTY_STATE.ends);
+  readonly #mapEnds = new TreeLoader(EMPTY_STATE.mapEnds);
+  readonly #usage = new Map<string, number>();
+
+  add(row: Row): void {
+    this.#rows.put('', row);
+    if (row.endsAt !== undefined) this.#ends.put('', row);
+    if (isExpiringValue(row)) this.#mapEnds.put('', row);
+    addUsage(this.#usage, row.key, rowBytes(row));
+  }
+
+  finish(version: number, counters: Counters): StoreState {
+    const usage = new TreeLoader(EMPTY_STATE.usage);
+    for (const [key, bytes] of this.#usage) usage.put(key, { key, bytes });
+    return {
+      version,
+      rows: this.#rows.finish(),
+      ends: this.#ends.finish(),
+      mapEnds: this.#mapEnds.finish(),
+      usage: usage.finish(),
+      ...counters,
+    };
+  }
 }
 
 /** The next version of the store, while commands change it. */
 export class Draft {
+  version: number;
   revision: number;
   timeMs: number;
   wallOffsetMs: number;
@@ -141,8 +166,12 @@ export class Draft {
   token: number;
   readonly #rows: TreeTransaction<Row>;
   readonly #ends: TreeTransaction<Row>;
+  readonly #mapEnds: TreeTransaction<Row>;
+  readonly #usage: Tree<Usage>;
+  readonly #growth = new Map<string, number>();
 
   constructor(state: StoreState) {
+    this.version = state.version;
     this.revision = state.revision;
     this.timeMs = state.timeMs;
     this.wallOffsetMs = state.wallOffsetMs;
@@ -151,6 +180,8 @@ export class Draft {
     this.token = state.token;
     this.#rows = state.rows.begin();
     this.#ends = state.ends.begin();
+    this.#mapEnds = state.mapEnds.begin();
+    this.#usage = state.usage;
   }
 
   /** Includes the rows that have expired. Change nothing during a scan. */
@@ -160,6 +191,20 @@ export class Draft {
 
   get(key: string): Row | undefined {
     return living(this.#rows.get(key), this.timeMs);
+  }
+
+  /** As `rows`, from a key on. */
+  rowsFrom(key: string): Iterable<TreeEntry<Row>> {
+    return this.#rows.scanFrom(key);
+  }
+
+  /** The rows of a map that expire, by their end. Change nothing during the scan. */
+  expiringIn(map: string): Iterable<TreeEntry<Row>> {
+    return this.#mapEnds.scan(map);
+  }
+
+  bytesOfMap(map: string): number {
+    return (this.#usage.get(map)?.bytes ?? 0) + (this.#growth.get(map) ?? 0);
   }
 
   /** The row that has expired first, if any has. */
@@ -174,7 +219,8 @@ export class Draft {
     const row = rowOf(old?.key ?? key, value, this.revision, endsAt);
     this.#rows.put(row.key, row);
     if (endsAt !== undefined) this.#ends.put(BY_END.keyOf(row), row);
-    this.bytes += rowBytes(row);
+    if (isExpiringValue(row)) this.#mapEnds.put(BY_MAP_AND_END.keyOf(row), row);
+    this.#count(key, rowBytes(row));
   }
 
   delete(key: string): void {
@@ -183,17 +229,42 @@ export class Draft {
 
   /** @returns also the changed keys, some of them twice. */
   commit(): { readonly state: StoreState; readonly keys: readonly string[] } {
-    const { revision, timeMs, wallOffsetMs, wallTerm, bytes, token } = this;
     const { tree: rows, keys } = this.#rows.commit();
-    const ends = this.#ends.commit().tree;
-    return { state: { rows, ends, revision, timeMs, wallOffsetMs, wallTerm, bytes, token }, keys };
+    invariant((this.bytes === 0) === (rows.size === 0), 'only an empty store has no bytes');
+    const state = {
+      version: this.version,
+      rows,
+      ends: this.#ends.commit().tree,
+      mapEnds: this.#mapEnds.commit().tree,
+      usage: this.#nextUsage(),
+      ...countersOf(this),
+    };
+    return { state, keys };
+  }
+
+  #nextUsage(): Tree<Usage> {
+    const usage = this.#usage.begin();
+    for (const [key, growth] of this.#growth) {
+      if (growth === 0) continue;
+      const bytes = this.bytesOfMap(key);
+      invariant(bytes >= 0, 'a map or a queue has lost more than it held');
+      if (bytes === 0) usage.delete(key);
+      else usage.put(key, { key, bytes });
+    }
+    return usage.commit().tree;
+  }
+
+  #count(key: string, bytes: number): void {
+    this.bytes += bytes;
+    addUsage(this.#growth, key, bytes);
   }
 
   #release(key: string): Row | undefined {
     const old = this.#rows.get(key);
     if (old === undefined) return undefined;
     if (old.endsAt !== undefined) this.#ends.delete(BY_END.keyOf(old));
-    this.bytes -= rowBytes(old);
+    if (isExpiringValue(old)) this.#mapEnds.delete(BY_MAP_AND_END.keyOf(old));
+    this.#count(key, -rowBytes(old));
     return old;
   }
 }

@@ -1,5 +1,5 @@
 import { TABLES } from './keys.js';
-import type { Context, Outcome } from './outcome.js';
+import { type Context, DONE, type Outcome } from './outcome.js';
 import type { Draft, Rows } from './rows.js';
 
 const SPAN_COUNT_MAX = 16;
@@ -37,13 +37,18 @@ export function hasRun(history: TickHistory | undefined, atMs: number): boolean 
 }
 
 /** Gives each tick to the first claim, which may be repeated if its answer was lost. */
-export function claimTick(draft: Draft, schedule: string, tick: Tick, { term }: Context): Outcome {
+export function claimTick(
+  draft: Draft,
+  schedule: string,
+  tick: Tick,
+  { term }: Context,
+): Outcome<'isDone'> {
   const { atMs, previousMs, claim } = tick;
   if (draft.wallTerm !== term || atMs > draft.timeMs + draft.wallOffsetMs)
     return { refusal: 'early' };
   const history = historyOf(draft.rows, schedule);
   if (hasRun(history, atMs))
-    return Number(history?.last.atMs === atMs && history.last.claim === claim);
+    return { isDone: history?.last.atMs === atMs && history.last.claim === claim };
   const spans = [...(history?.spans ?? [])];
   const at = spans.filter(([firstMs]) => firstMs < atMs).length;
   const before = spans[at - 1];
@@ -52,7 +57,7 @@ export function claimTick(draft: Draft, schedule: string, tick: Tick, { term }: 
   else spans.splice(at, 0, [atMs, atMs]);
   if (spans.length > SPAN_COUNT_MAX) joinNearest(spans, at);
   draft.put(TABLES.schedules + schedule, JSON.stringify({ last: tick, spans }));
-  return 1;
+  return DONE;
 }
 
 function holds([firstMs, lastMs]: Span, atMs: number): boolean {

@@ -1,0 +1,151 @@
+import type { Cancel, Clock } from '@konsul/runtime';
+import { ClusterError } from '../errors.js';
+import type { Submission } from '../node/group/submitter.js';
+import { abortedError } from '../node/waiting.js';
+import { DEFAULT_TIMEOUT_MS } from '../options.js';
+import type { WaitOptions } from '../wait-options.js';
+import type { EncodedAnswer, EncodedOutcome } from './core/log-format.js';
+
+/** One operation, and its caller. */
+export interface BatchCall {
+  readonly text: string;
+  readonly options: WaitOptions;
+  readonly resolve: (outcome: EncodedOutcome, revision: number) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+export interface BatchParts {
+  readonly clock: Clock;
+  readonly problem: () => string | undefined;
+  /** Resolves once this member's copy holds a revision, unless that takes long. */
+  readonly awaitCopy: (revision: number) => Promise<void>;
+}
+
+/**
+ * The operations that share one command. Each keeps its own timeout and signal. One whose caller gives up
+ * is taken out of the command, unless that may have reached the log.
+ */
+export class Batch {
+  /** Resolves when the command has its answer or is given up, which may be after some callers have left. */
+  readonly ended: Promise<void>;
+  /** Further operations may join. */
+  isOpen = true;
+  /** The characters of all operations that have joined. */
+  length = 0;
+  readonly #parts: BatchParts;
+  /** In their order, each with the function that stops listening to its signal. */
+  readonly #calls = new Map<BatchCall, Cancel | undefined>();
+  /** One timer for each `timeoutMs`. */
+  readonly #timers = new Map<number, Cancel>();
+  #submit: ((texts: readonly string[]) => Submission) | undefined;
+  #submission: Submission | undefined;
+  #isResendDue = false;
+  #onEnd: (() => void) | undefined;
+
+  constructor(parts: BatchParts) {
+    this.#parts = parts;
+    this.ended = new Promise((resolve) => {
+      this.#onEnd = resolve;
+    });
+  }
+
+  get count(): number {
+    return this.#calls.size;
+  }
+
+  add(call: BatchCall): void {
+    const { signal, timeoutMs = DEFAULT_TIMEOUT_MS } = call.options;
+    const { clock } = this.#parts;
+    this.length += call.text.length;
+    this.#calls.set(call, signal && this.#listen(call, signal));
+    if (this.#timers.has(timeoutMs)) return;
+    const expire = (): void => this.#expire(timeoutMs);
+    this.#timers.set(timeoutMs, clock.schedule(clock.nowMs() + timeoutMs, expire));
+  }
+
+  /** @param submit - is called again if operations are taken out. */
+  send(submit: (texts: readonly string[]) => Submission): void {
+    this.isOpen = false;
+    this.#submit = submit;
+    void this.#run(submit);
+  }
+
+  async #run(submit: (texts: readonly string[]) => Submission): Promise<void> {
+    const calls = [...this.#calls.keys()];
+    if (calls.length === 0) return this.#end();
+    let submission: Submission | undefined;
+    try {
+      submission = submit(calls.map(({ text }) => text));
+      this.#submission = submission;
+      const answer = (await submission.answer) as EncodedAnswer;
+      if (this.#submission !== submission) return;
+      const waiting = calls.map((call) => this.#calls.has(call));
+      this.#stopWaiting();
+      await this.#parts.awaitCopy(answer[0]);
+      this.#end();
+      for (const [at, call] of calls.entries())
+        if (waiting[at]) call.resolve(answer[at + 1] as EncodedOutcome, answer[0] + at);
+    } catch (error) {
+      if (submission !== undefined && this.#submission !== submission) return;
+      for (const call of this.#calls.keys()) call.reject(error);
+      this.#end();
+    }
+  }
+
+  #listen(call: BatchCall, signal: AbortSignal): Cancel {
+    const leave = (): void => this.#leave([call], (mayHaveRun) => abortedError(signal, mayHaveRun));
+    signal.addEventListener('abort', leave);
+    return () => signal.removeEventListener('abort', leave);
+  }
+
+  #expire(timeoutMs: number): void {
+    const calls = [...this.#calls.keys()].filter(
+      ({ options }) => (options.timeoutMs ?? DEFAULT_TIMEOUT_MS) === timeoutMs,
+    );
+    const reason = this.#submission?.reason() ?? this.#parts.problem() ?? 'this member is starting';
+    const detail = `the command has no answer after ${timeoutMs} ms: ${reason}`;
+    this.#timers.delete(timeoutMs);
+    this.#leave(calls, (mayHaveRun) => new ClusterError('TIMEOUT', detail, { mayHaveRun }));
+  }
+
+  #leave(calls: readonly BatchCall[], errorOf: (mayHaveRun: boolean) => ClusterError): void {
+    if (calls.length === 0) return;
+    const submission = this.#submission;
+    const mayHaveRun = submission?.mayHaveRun() === true;
+    const error = errorOf(mayHaveRun);
+    for (const call of calls) {
+      this.#calls.get(call)?.();
+      this.#calls.delete(call);
+      call.reject(error);
+    }
+    if (mayHaveRun && this.#calls.size > 0) return;
+    this.#submission = undefined;
+    submission?.cancel();
+    if (this.#calls.size === 0) this.#end();
+    else this.#resendSoon();
+  }
+
+  /** One signal may end many calls, each by itself. */
+  #resendSoon(): void {
+    const submit = this.#submit;
+    if (submit === undefined || this.#isResendDue) return;
+    this.#isResendDue = true;
+    this.#parts.clock.defer(() => {
+      this.#isResendDue = false;
+      void this.#run(submit);
+    });
+  }
+
+  #stopWaiting(): void {
+    for (const stop of this.#calls.values()) stop?.();
+    for (const cancel of this.#timers.values()) cancel();
+    this.#calls.clear();
+    this.#timers.clear();
+  }
+
+  #end(): void {
+    this.isOpen = false;
+    this.#stopWaiting();
+    this.#onEnd?.();
+  }
+}

@@ -1,0 +1,91 @@
+import type { Host } from '../node/host.js';
+import { nameOf, TABLES } from './core/keys.js';
+import { boundedBytes } from './core/room.js';
+import type { StoreState, Usage } from './core/rows.js';
+import type { Bound } from './memory-bound.js';
+
+const NEARLY_FULL_SHARE = 0.8;
+const NAMED_COUNT = 3;
+/** Finding the largest maps looks at all of them, so a flood of refusals does not repeat that. */
+const FRESH_MS = 1_000;
+const WARNING_PAUSE_MS = 600_000;
+const UNITS = ['bytes', 'KiB', 'MiB', 'GiB'];
+
+export interface FullnessParts {
+  readonly state: () => StoreState;
+  readonly bound: () => Bound;
+  readonly host: Host;
+}
+
+/** Says how full the store is, and what takes the room. */
+export class Fullness {
+  readonly #parts: FullnessParts;
+  #largest = { atMs: Number.NEGATIVE_INFINITY, text: '' };
+  #quietUntilMs = 0;
+  readonly #warnedMaps = new Set<string>();
+
+  constructor(parts: FullnessParts) {
+    this.#parts = parts;
+  }
+
+  /** Undefined while the store has room. */
+  get warning(): string | undefined {
+    const { state, bound } = this.#parts;
+    const { bytes, title } = bound();
+    const share = boundedBytes(state()) / bytes;
+    if (!(share >= NEARLY_FULL_SHARE)) return undefined;
+    const amount = share > 1 ? 'more than' : `${Math.floor(100 * share)} % of`;
+    return `the store takes ${amount} ${title}. ${this.#advice()}`;
+  }
+
+  /** The message for a write that the bound has refused. */
+  get refusal(): string {
+    return `the write would make the store larger than ${this.#parts.bound().title}. ${this.#advice()}`;
+  }
+
+  /** Logs the warning, if one is due. It may run inside a change, since it calls the logger later. */
+  check(): void {
+    const { clock, logger } = this.#parts.host;
+    const nowMs = clock.nowMs();
+    if (nowMs < this.#quietUntilMs) return;
+    const { warning } = this;
+    if (warning === undefined) return;
+    this.#quietUntilMs = nowMs + WARNING_PAUSE_MS;
+    clock.defer(() => logger.warn(warning));
+  }
+
+  /** Warns of a map's bound that the map can never reach. */
+  checkMap(name: string, bytesMax: number): void {
+    const { bytes, title } = this.#parts.bound();
+    if (bytesMax < bytes || this.#warnedMaps.has(name)) return;
+    this.#warnedMaps.add(name);
+    const message = `the bytesMax of a map has no effect, since the store reaches ${title} first`;
+    this.#parts.host.logger.warn(message, { map: name, bytesMax });
+  }
+
+  #advice(): string {
+    const { state, bound, host } = this.#parts;
+    const atMs = host.clock.nowMs();
+    if (atMs - this.#largest.atMs >= FRESH_MS) this.#largest = { atMs, text: largestOf(state()) };
+    return `${this.#largest.text}Delete keys or jobs, give a cache's map a bytesMax, or ${bound().advice}`;
+  }
+}
+
+function largestOf({ usage }: StoreState): string {
+  const largest: Usage[] = [];
+  for (const { value } of usage.entries()) {
+    if (value.bytes <= (largest[NAMED_COUNT - 1]?.bytes ?? 0)) continue;
+    largest.push(value);
+    largest.sort((one, other) => other.bytes - one.bytes).splice(NAMED_COUNT);
+  }
+  const names = largest.map(({ key, bytes }) => {
+    const kind = key.startsWith(TABLES.values) ? 'map' : 'queue';
+    return `the ${kind} ${JSON.stringify(nameOf(key))} (${sizeText(bytes)})`;
+  });
+  return names.length === 0 ? '' : `Its largest parts: ${names.join(', ')}. `;
+}
+
+function sizeText(bytes: number): string {
+  const power = Math.min(UNITS.length - 1, Math.floor(Math.log2(Math.max(1, bytes / 10)) / 10));
+  return `${Math.round(bytes / 1024 ** power)} ${UNITS[power]}`;
+}

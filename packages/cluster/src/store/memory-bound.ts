@@ -1,0 +1,112 @@
+import type { CancelSignal } from '@konsul/runtime';
+import { allVoters, nameOf } from '../core/group-view.js';
+import { isAlive } from '../core/member.js';
+import type { Replica } from '../node/group/replica.js';
+import type { Host } from '../node/host.js';
+import { sleep } from '../node/waiting.js';
+import { TABLES } from './core/keys.js';
+import { NO_EXPIRY } from './core/map-operations.js';
+import { DEFAULT_BYTES_MAX } from './limits.js';
+import type { LocalCopy } from './local-copy.js';
+import type { Sender } from './sender.js';
+
+/** A repair, and a snapshot beside new writes, hold the data twice. The last third is the program's. */
+const DEFAULT_SHARE = 1 / 3;
+/** Past this, the data alone and the open writes end the process, whatever the option says. */
+const GIVEN_SHARE = 2 / 3;
+const LOOK_MS = 2_000;
+const MIB = 1024 * 1024;
+
+/** The size past which this member's writes may not make the store grow. */
+export interface Bound {
+  readonly bytes: number;
+  /** Names the bound and its cause, after "the store is larger than". */
+  readonly title: string;
+  /** The way to a larger bound. */
+  readonly advice: string;
+}
+
+export interface MemoryBoundParts {
+  readonly replica: Replica;
+  readonly copy: LocalCopy;
+  readonly host: Host;
+  readonly closing: CancelSignal;
+  /** The option `bytesMax`. */
+  readonly given: number | undefined;
+  readonly heapBytes: number;
+}
+
+/**
+ * Derives the bound from the option and from the smallest heap of the store's servers. A server with a
+ * small heap notes it in the store, so that the others keep to it also while that server is down.
+ */
+export class MemoryBound {
+  readonly #parts: MemoryBoundParts;
+
+  constructor(parts: MemoryBoundParts) {
+    const { given, heapBytes, host } = parts;
+    this.#parts = parts;
+    if (given === undefined || 2 * given <= heapBytes) return;
+    const fields = { bytesMax: given, heapBytes, effectiveBytesMax: this.bound.bytes };
+    host.logger.warn(
+      'bytesMax is over half of the heap, so a repair of a full store ends the process',
+      fields,
+    );
+  }
+
+  get bound(): Bound {
+    const { given, copy, replica } = this.#parts;
+    let smallest = { bytes: this.#parts.heapBytes, id: '' };
+    for (const { key, value: row } of copy.state.rows.entries(TABLES.heaps)) {
+      const other = { bytes: Number(row.value), id: key.slice(TABLES.heaps.length) };
+      if (other.bytes < smallest.bytes && this.#isServer(other.id)) smallest = other;
+    }
+    const wanted = given ?? DEFAULT_BYTES_MAX;
+    const bytes = Math.floor(smallest.bytes * (given === undefined ? DEFAULT_SHARE : GIVEN_SHARE));
+    if (wanted <= bytes)
+      return { bytes: wanted, title: `its bytesMax of ${wanted}`, advice: 'raise the option' };
+    const { view } = replica;
+    const owner =
+      smallest.id === '' ? 'this member' : view ? nameOf(view, smallest.id) : 'a member';
+    return {
+      bytes,
+      title: `its bytesMax of ${bytes}, which the heap of ${Math.round(smallest.bytes / MIB)} MiB at ${owner} allows`,
+      advice: "give that process a larger heap with Node's flag --max-old-space-size",
+    };
+  }
+
+  /** Keeps this server's row true. The leader also deletes those of servers that have gone. */
+  async run(sender: Sender): Promise<void> {
+    const { copy, host, closing, heapBytes, replica } = this.#parts;
+    const { id } = replica.group.status();
+    const key = TABLES.heaps + id;
+    const value = heapBytes * DEFAULT_SHARE < DEFAULT_BYTES_MAX ? String(heapBytes) : undefined;
+    const limits = { bytesMax: Number.MAX_SAFE_INTEGER };
+    for (; !closing.aborted; await sleep(host.clock, LOOK_MS, closing)) {
+      const stale = copy.state.rows.get(key)?.value === value ? this.#rowOfFormerServer() : key;
+      if (stale === undefined) continue;
+      const operation =
+        stale === key && value !== undefined
+          ? ({ type: 'set', ticket: 0, key, value, ttlMs: NO_EXPIRY } as const)
+          : ({ type: 'delete', ticket: 0, key: stale } as const);
+      // The status says why the store takes no commands.
+      await sender.send(operation, limits).catch(() => undefined);
+    }
+  }
+
+  #rowOfFormerServer(): string | undefined {
+    const { copy, replica } = this.#parts;
+    const { view } = replica;
+    if (view === undefined || view.log.leaderId !== view.own.id) return undefined;
+    const keys = [...copy.state.rows.entries(TABLES.heaps)].map(({ key }) => key);
+    return keys.find((key) => !this.#isServer(key.slice(TABLES.heaps.length)));
+  }
+
+  #isServer(id: string): boolean {
+    const { view } = this.#parts.replica;
+    if (view === undefined) return true;
+    const member = view.servers.get(id);
+    if (member !== undefined && isAlive(member)) return true;
+    return allVoters(view.log).includes(id) || view.log.learners.includes(id);
+  }
+}

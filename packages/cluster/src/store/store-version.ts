@@ -1,0 +1,125 @@
+import type { CancelSignal } from '@konsul/runtime';
+import { STORE_VERSION } from '../core/group-kind.js';
+import { reportOf } from '../core/group-view.js';
+import { someOf } from '../core/member.js';
+import { olderServers } from '../core/store-versions.js';
+import { isClusterError } from '../errors.js';
+import type { Replica } from '../node/group/replica.js';
+import type { Host } from '../node/host.js';
+import { sleep } from '../node/waiting.js';
+import type { LocalCopy } from './local-copy.js';
+
+const LOOK_MS = 500;
+/** A rolling deployment is mostly over by then, so its old members are no news before. */
+const PATIENCE_MS = 10_000;
+
+const OFF =
+  "these protections are off: writes with a lock's signal are not fenced, a downtime does not count towards expiries and delays, the errors of failed jobs can pass bytesMax, and no map evicts";
+
+export interface VersionParts {
+  readonly replica: Replica;
+  readonly copy: LocalCopy;
+  readonly host: Host;
+  readonly closing: CancelSignal;
+}
+
+/**
+ * Chooses the version of this member's commands. The first command of a newer version moves the store for
+ * good, so it is sent only if all servers know that version, and the store is new or a member has asked.
+ */
+export class StoreVersion {
+  readonly #parts: VersionParts;
+  /** The commands that wait until it is known whether the store is new. */
+  #waiting: (() => void)[] | undefined = [];
+  #isAsked = false;
+  #isNew = false;
+  #hasWarned = false;
+
+  constructor(parts: VersionParts) {
+    this.#parts = parts;
+  }
+
+  /** The version of a command that is submitted at this moment. */
+  get ofCommands(): number {
+    const { copy } = this.#parts;
+    if (copy.state.version === STORE_VERSION || !(this.#isAsked || this.#isNew))
+      return copy.state.version;
+    return this.#olderServers()?.length === 0 ? STORE_VERSION : copy.state.version;
+  }
+
+  /** Moves the store to the newest version as soon as all its servers know that. */
+  ask(): void {
+    this.#isAsked = true;
+  }
+
+  whenKnown(send: () => void): void {
+    if (this.#parts.copy.state.revision > 0) this.#release();
+    if (this.#waiting === undefined) send();
+    else this.#waiting.push(send);
+  }
+
+  /** @param sendCommand - sends any command, which then has the version of `ofCommands`. */
+  async run(sendCommand: () => Promise<unknown>): Promise<void> {
+    const { copy, host, closing } = this.#parts;
+    void this.#limitWait();
+    const isCurrent = await this.#catchUp();
+    this.#isNew = isCurrent && copy.state.revision === 0 && this.#olderServers()?.length === 0;
+    this.#release();
+    const startMs = host.clock.nowMs();
+    while (isCurrent && !closing.aborted && copy.state.version < STORE_VERSION) {
+      if (this.ofCommands > copy.state.version) await sendCommand().catch(() => undefined);
+      else this.#warn(host.clock.nowMs() - startMs);
+      if (copy.state.version < STORE_VERSION) await sleep(host.clock, LOOK_MS, closing);
+      else if (!this.#isNew) host.logger.info(`the store has moved to version ${STORE_VERSION}`);
+    }
+    this.#isNew = false;
+  }
+
+  /** @returns false if this member has stopped or closes. */
+  async #catchUp(): Promise<boolean> {
+    const { copy, closing } = this.#parts;
+    while (!closing.aborted) {
+      try {
+        await copy.refresh();
+        return true;
+      } catch (error) {
+        if (!isClusterError(error, 'TIMEOUT')) break;
+      }
+    }
+    return false;
+  }
+
+  /** A member that copies a large store may write meanwhile. */
+  async #limitWait(): Promise<void> {
+    const { replica, host, closing } = this.#parts;
+    const leaderHasCommands = (): boolean => {
+      const { view } = replica;
+      return ((view && reportOf(view, view.log.leaderId ?? ''))?.appliedIndex ?? 0) > 0;
+    };
+    while (this.#waiting !== undefined && !closing.aborted && !leaderHasCommands())
+      await sleep(host.clock, LOOK_MS, closing);
+    this.#release();
+  }
+
+  #release(): void {
+    const waiting = this.#waiting ?? [];
+    this.#waiting = undefined;
+    for (const send of waiting) send();
+  }
+
+  /** Undefined until this member knows the group's servers. */
+  #olderServers(): readonly string[] | undefined {
+    const { view } = this.#parts.replica;
+    return view && view.own.stage === 'working' ? olderServers(view, STORE_VERSION) : undefined;
+  }
+
+  #warn(waitedMs: number): void {
+    const older = this.#olderServers();
+    if (this.#hasWarned || older === undefined || (this.#isAsked && waitedMs < PATIENCE_MS)) return;
+    this.#hasWarned = true;
+    const way = this.#isAsked
+      ? `It moves once these members run this release: ${someOf(older)}`
+      : `Give openStore the option version: ${STORE_VERSION} once you need no rollback to release 0.5`;
+    this.#parts.host.logger.warn(`the store has version 1, so ${OFF}. ${way}`);
+  }
+}
