@@ -20,7 +20,8 @@ export interface MemoryMachine<Command, Answer, Saved> {
   apply(command: Command, context: CommandContext): Answer;
   /**
    * The whole state: JSON, and also Map, Set, Date, BigInt and Uint8Array. An instance of another
-   * class returns as a plain object, and an object that is held twice as two.
+   * class returns as a plain object, and an object that is held twice as two. Members compare their
+   * copies by it, so it should hold only what `apply` has stored.
    */
   snapshot(): Saved;
   /** Replaces the whole state. */
@@ -53,7 +54,7 @@ export interface DiskMachine<Command, Answer> {
   transaction(work: () => void): void;
   /** Stored in the same database as the state. */
   readonly records: MachineRecords;
-  /** An image of the state and the records as they are now. It is read while commands go on. */
+  /** An image of the state and the records as they are now. It is read while commands go on, and may be read after a `restore`. */
   snapshot(): StateMachineSnapshot | Promise<StateMachineSnapshot>;
   /** Replaces the state and the records by an image, wholly or not at all. */
   restore(data: AsyncIterable<Uint8Array>): Promise<void>;

@@ -7,14 +7,15 @@ const guide = readFileSync(
   new URL('../../../docs/guides/replicated-state.md', import.meta.url),
   'utf8',
 );
-const blockUnder = (heading) => /```\w+\n(.*?)```/s.exec(guide.split(`# ${heading}\n`)[1])[1];
+const blockUnder = (heading, count = 1) =>
+  [...guide.split(`# ${heading}\n`)[1].matchAll(/```\w+\n(.*?)```/gs)].slice(0, count).map(([, block]) => block).join('');
 
 /** The guide's job queue, up to the call of `replicate`. */
 const [QUEUE] = blockUnder('A job queue').split('const group');
 
-function changedBy(heading) {
+function changedBy(heading, stepCount) {
   let source = QUEUE;
-  for (const [, before, after] of blockUnder(heading).matchAll(/^-(.*)\n\+(.*)$/gm)) {
+  for (const [, before, after] of blockUnder(heading, stepCount).matchAll(/^-(.*)\n\+(.*)$/gm)) {
     expect(source).toContain(before);
     source = source.replace(before, after);
   }
@@ -24,15 +25,15 @@ function changedBy(heading) {
 async function queue() {
   let source = QUEUE;
   const sim = await simulatedCluster({
-    machine: () => new Function('z', `${source}; return { commands, ...machine };`)(z),
+    machine: () => new Function('z', `${source}; return { commands, jobs: () => jobs, ...machine };`)(z),
     commandsOf: ({ machine }) => machine.commands,
   }).settle();
-  const read = ({ group, machine }) => group.read(() => [...machine.snapshot().values()]);
+  const read = ({ group, machine }) => group.read(() => [...machine.jobs().values()]);
   return {
     sim,
     submit: (name, command, id?) => sim.run(() => sim.at(name).group.submit(command, { id })),
-    async deploy(heading, names) {
-      source = changedBy(heading);
+    async deploy(heading, names, stepCount = 1) {
+      source = changedBy(heading, stepCount);
       for (const name of names) {
         await sim.close(name);
         sim.world.restart(name);
@@ -95,4 +96,21 @@ test('the recipe for a bug fix leaves the past, and a command corrects the data'
   expect(await readAll('to')).toEqual(['eve', 'ann', 'bob']);
   const { id } = await submit('n4', { type: 'take' });
   expect(await submit('n4', { type: 'done', id })).toBe(true);
+});
+
+test('the recipe for another form keeps all jobs, also at an old member with a new disk', async () => {
+  const { sim, submit, deploy, readAll } = await queue();
+  const heading = 'Change the form of the snapshot';
+  const added = [];
+  const step = async (name, stepCount) => {
+    await deploy(heading, [name], stepCount);
+    await submit(name, { type: 'add', to: added[added.push(`${name} ${stepCount}`) - 1] });
+    await sim.sleep(3_000);
+    expect(await readAll('to')).toEqual(added);
+  };
+  for (const stepCount of [1, 2]) for (const name of sim.names) await step(name, stepCount);
+  await deploy(heading, [], 1);
+  sim.add('n4');
+  await sim.settle();
+  await step('n4', 2);
 });

@@ -9,6 +9,8 @@ export interface Finding {
   readonly hash: number;
   /** The hash of the audited part of the state; undefined if that has none, as with a cycle. */
   readonly digest: number | undefined;
+  /** The copy was kept after a repair that failed, so it overrules no leader. */
+  readonly isKept?: boolean | undefined;
 }
 
 export interface AuditFacts {
@@ -41,12 +43,14 @@ export function judgeAudit(facts: AuditFacts): Verdict | undefined {
   const digestAt = (id: string): number | undefined =>
     ids.includes(id) ? findings.get(id)?.digest : undefined;
   if (own?.digest === undefined) return { agreeing: ids, differing: [] };
+  const voteOf = (id: string): number | undefined =>
+    findings.get(id)?.isKept === true ? undefined : digestAt(id);
   const rivals = voters
-    .map(digestAt)
+    .map(voteOf)
     .filter((one) => one !== undefined && one !== own.digest && one !== UNREADABLE);
-  const winner = rivals.find((rival) => isMajority(voters, (id) => digestAt(id) === rival));
+  const winner = rivals.find((rival) => isMajority(voters, (id) => voteOf(id) === rival));
   const mayWin = (rival: number | undefined): boolean =>
-    isMajority(voters, (id) => digestAt(id) === rival || !findings.has(id));
+    isMajority(voters, (id) => voteOf(id) === rival || !findings.has(id));
   if (winner === undefined && isPatient && rivals.some(mayWin)) return undefined;
   const right = winner ?? (own.digest === UNREADABLE ? rivals[0] : undefined) ?? own.digest;
   if (right === UNREADABLE) return { agreeing: [], differing: [] };

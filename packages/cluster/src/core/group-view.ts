@@ -60,6 +60,11 @@ export interface Report {
   readonly appliedIndex: number;
   /** Its copy is known to differ from the one that counts. */
   readonly differs: boolean;
+  /**
+   * The reason why its copy, whose outcomes differ, cannot be repaired; otherwise null. Release 0.5
+   * does not check its repairs, and leaves the field out.
+   */
+  readonly unrepaired?: string | null;
   /** The value of `recover` for a command that it cannot apply. */
   readonly failedAt?: string | undefined;
   readonly skipped: readonly string[];

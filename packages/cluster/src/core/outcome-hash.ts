@@ -14,6 +14,8 @@ export interface Checkpoint {
 /** An outcome hash as a snapshot or a database holds it. */
 export interface SavedHash extends Checkpoint {
   readonly differsAt?: number | undefined;
+  /** The amount that an audit has added to `hash`, while the outcomes are not known to differ. */
+  readonly auditOffset?: number | undefined;
 }
 
 /**
@@ -28,6 +30,7 @@ export class OutcomeHash {
   #sum = 0;
   #offset = 0;
   #differsAt: number | undefined;
+  #auditOffset: number | undefined;
 
   get index(): number {
     return this.#index;
@@ -42,7 +45,7 @@ export class OutcomeHash {
   }
 
   get saved(): SavedHash {
-    return { differsAt: this.#differsAt, ...this.checkpoint };
+    return { differsAt: this.#differsAt, auditOffset: this.#auditOffset, ...this.checkpoint };
   }
 
   /** Takes the hash of a state that was opened or restored at `index`, if it has one. */
@@ -51,6 +54,7 @@ export class OutcomeHash {
     this.#origin = saved.origin;
     this.#offset = 0;
     this.#differsAt = saved.differsAt;
+    this.#auditOffset = saved.auditOffset;
     this.#keep(saved.index, saved.hash);
   }
 
@@ -80,20 +84,32 @@ export class OutcomeHash {
       this.#offset = (this.#offset + leader.hash - own.hash) | 0;
       return true;
     }
+    const auditOffset = this.#auditOffset;
+    if (((own.hash - (auditOffset ?? 0)) | 0) !== leader.hash) this.#auditOffset = undefined;
     const differed = this.differs;
     this.#differsAt = own.hash === leader.hash ? undefined : leader.index;
-    return this.differs !== differed;
+    return this.differs !== differed || this.#auditOffset !== auditOffset;
   }
 
   /** Records that an audit has found another state. The hash changes, so no comparison undoes that. */
   invalidate(digest: number): void {
-    this.#offset = (this.#offset + (mix(2, digest) | 1)) | 0;
+    const offset = mix(2, digest) | 1;
+    this.#auditOffset = this.differs ? undefined : offset;
+    this.#offset = (this.#offset + offset) | 0;
     this.#differsAt = this.#index;
+  }
+
+  /** Undoes `invalidate`, unless the outcomes differ, too. */
+  revalidate(): void {
+    if (this.#auditOffset === undefined) return;
+    this.#offset = (this.#offset - this.#auditOffset) | 0;
+    this.accept();
   }
 
   /** Makes this copy the one that counts. */
   accept(): void {
     this.#differsAt = undefined;
+    this.#auditOffset = undefined;
   }
 
   #keep(index: number, sum: number): void {

@@ -26,6 +26,7 @@ export type ServerState =
   | 'no-leader'
   | 'few-voters'
   | 'no-progress'
+  | 'unrepaired'
   | 'differs'
   | 'serving';
 
@@ -49,6 +50,7 @@ export const STATES: Readonly<Record<ServerState, StateRules>> = {
   'no-leader': { takesPart: true, staysReady: true },
   'few-voters': { takesPart: true, staysReady: true },
   'no-progress': { takesPart: true, staysReady: true },
+  unrepaired: { takesPart: true, staysReady: false },
   differs: { takesPart: true, staysReady: true },
   serving: { takesPart: true, staysReady: true },
 };
@@ -198,6 +200,15 @@ function differs(view: GroupView): Condition | undefined {
   if (reportOf(view, own.id)?.differs !== true) return undefined;
   // Nothing could repair a copy under a leader of release 0.4.
   if (servers.get(log.leaderId ?? '')?.server.comparesCopies === false) return undefined;
+  const reason = reportOf(view, own.id)?.unrepaired;
+  if (typeof reason === 'string') {
+    const wayOut =
+      log.leaderId === own.id
+        ? 'Start the member that has led before, with its directory. If that is lost, restart this member, whose copy then counts'
+        : `Run the leader's program here, or this program on the leader; deploy a change of apply apart from a change of the snapshot's form. If both run the same program, let restore keep all that snapshot returns, or ${START_ANEW}`;
+    const problem = `this member's copy differs from the group's, and its program cannot take the leader's: ${reason}. ${wayOut}`;
+    return { state: 'unrepaired', problem };
+  }
   const problem =
     "this member's copy differs from the group's, and is being replaced. If this lasts, the members run different programs, or apply is not deterministic";
   return { state: 'differs', problem };

@@ -7,7 +7,7 @@ import type { AuditPart } from '../../group.js';
 import { encodeAudit } from '../../wire/command-codec.js';
 import type { GroupServer, GroupServerParts } from '../group/group-server.js';
 import { notHere } from '../links.js';
-import { copyCall, handleCopyCall } from './copy-calls.js';
+import { type CopyState, copyCall, handleCopyCall } from './copy-calls.js';
 
 const FINDING_MS = 2_000;
 /** The pause after an audit, as a multiple of its cost. A state in memory is hashed in one turn. */
@@ -60,12 +60,17 @@ export class Auditor {
       });
       return this.#queued;
     });
-    handleCopyCall(links, 'finding', async ({ index, isFinal }) => {
+    handleCopyCall(links, 'finding', async ({ index, isFinal, checksRepairs }) => {
       // A copy that is being replaced applies nothing.
       if (!state.hash.differs && state.hash.index < index) await this.#catchUp();
       if (isFinal) this.#finalTerm = server.status.view?.log.term;
       const finding = state.lastAudit?.index === index ? state.lastAudit.finding : undefined;
-      return { differs: state.hash.differs, finding };
+      const isShown = checksRepairs || (state.storage.form === undefined && !finding?.isKept);
+      return {
+        differs: state.hash.differs,
+        finding: isShown ? finding : finding && withoutDigest(finding),
+        isUnrepaired: state.unrepaired !== undefined,
+      };
     });
     handleCopyCall(links, 'invalidate', async (index) => {
       state.invalidate(index);
@@ -126,12 +131,9 @@ export class Auditor {
   }
 
   /** The followers that answer, with the states of their copies once they have applied `index`. */
-  async findings(
-    index: number,
-    isFinal = false,
-  ): Promise<Map<string, { differs: boolean; finding?: Finding | undefined } | undefined>> {
+  async findings(index: number, isFinal = false): Promise<Map<string, CopyState | undefined>> {
     const answers = this.#followers().map((member) =>
-      copyCall(this.#parts.links, member, ['finding', { index, isFinal }], {
+      copyCall(this.#parts.links, member, ['finding', { index, isFinal, checksRepairs: true }], {
         timeoutMs: FINDING_MS,
       }).then(
         (answer) => [[member.server.id, answer] as const],
@@ -153,11 +155,20 @@ export class Auditor {
     await raft.propose(Buffer.from(encodeAudit({ checkpoint, ...part }, timeMs)));
     const { index = 0, finding } = state.lastAudit ?? {};
     if (finding === undefined) return [];
+    const { form } = state.storage;
     const findings = new Map<string, Finding | null>([[own.id, finding]]);
     for (const [id, answer] of await this.findings(index, isFinal)) {
       if (answer?.differs !== false) findings.set(id, null);
-      else if (answer.finding !== undefined) findings.set(id, answer.finding);
+      else if (answer.finding !== undefined) {
+        const isCompared = form === undefined || answer.isUnrepaired !== undefined;
+        findings.set(id, isCompared ? answer.finding : withoutDigest(answer.finding));
+      }
     }
+    const hasRival = [...findings.values()].some(
+      (one) => one?.digest !== undefined && one.digest !== (finding.digest ?? one.digest),
+    );
+    if (hasRival && form !== undefined && (await state.hold(() => form.differsFromItself())))
+      findings.set(own.id, withoutDigest(finding));
     const nowMs = host.clock.nowMs();
     const sinceMs = this.#undecided?.sinceMs ?? nowMs;
     const isPatient = nowMs - sinceMs < PATIENCE_MS;
@@ -213,4 +224,12 @@ export class Auditor {
       throw notHere('the leader has changed');
     });
   }
+}
+
+/**
+ * Release 0.5 does not check its repairs, so an image of another form would erase its copy. Therefore
+ * only outcomes are compared with such a member, if the program chooses the form.
+ */
+function withoutDigest(finding: Finding): Finding {
+  return { hash: finding.hash, digest: undefined };
 }

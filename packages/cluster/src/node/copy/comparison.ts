@@ -2,7 +2,7 @@ import { Cancellation, type CancelSignal } from '@konsul/runtime';
 import type { ServerMember } from '../../core/member.js';
 import { STATES } from '../../core/server-state.js';
 import type { GroupServer, GroupServerParts } from '../group/group-server.js';
-import { Changes } from '../waiting.js';
+import { Changes, sleep } from '../waiting.js';
 import { copyCall, handleCopyCall } from './copy-calls.js';
 import { Repair } from './repair.js';
 
@@ -25,6 +25,7 @@ export class Comparison {
   #agreedIndex = 0;
   #auditTries = FIRST_AUDIT_TRIES;
   #isRoundDue = false;
+  #isReviewing = false;
 
   constructor(server: GroupServer, parts: GroupServerParts) {
     this.#server = server;
@@ -124,7 +125,10 @@ export class Comparison {
     const signal = this.#leaderChange;
     if (!STATES[serverState].takesPart) return;
     if (state.hash.index === 0 || state.hash.differs) this.#auditTries = 0;
-    if (this.#agrees()) return this.#callReaders(true);
+    if (this.#agrees()) {
+      this.#callReaders(true);
+      return this.#reviewKept(signal);
+    }
     if (isLeading || leader === undefined || state.failedAt !== undefined) return;
     if (this.#auditTries > 0) {
       // Another program, or a person, may have changed the state while no process ran.
@@ -142,9 +146,31 @@ export class Comparison {
     const isHeld = this.#readers.size > 0 && !state.hash.differs;
     const isCompared = await (isHeld ? state.hold(compare) : compare());
     if (this.#isTrusted()) this.#callReaders(true);
-    if (!isCompared || !state.hash.differs) return;
+    if (!isCompared) return;
+    if (!state.hash.differs) return this.#reviewKept(signal);
     // With another program the next command differs again, so queries run on the fresh image.
-    await this.#repair.run(leader, signal, () => this.#noteAgreement(state.hash.index, signal));
+    const onReplaced = (): void => this.#noteAgreement(state.hash.index, signal);
+    // A closing leader must not wait for an agreement that cannot come.
+    if (await this.#repair.run(leader, signal, onReplaced)) this.#callReaders(false);
+  }
+
+  /** Has a kept copy audited again. If it still differs, the leader orders another repair. */
+  async #reviewKept(signal: Cancellation): Promise<void> {
+    const { state, links } = this.#parts;
+    if (state.kept === undefined || state.hash.differs) return;
+    const { isLeading, leader, own } = this.#server.status;
+    if (leader === undefined || !this.#repair.mayHaveOtherProgram) return;
+    state.reviewKept(isLeading);
+    if (isLeading || this.#isReviewing) return;
+    this.#isReviewing = true;
+    // Reads go on meanwhile.
+    void copyCall(links, leader, ['audit', null], { timeoutMs: FIRST_AUDIT_MS, signal })
+      .catch(() => undefined)
+      .then(async (agreeing) => {
+        if (agreeing?.includes(own.id) && state.kept?.isDue) state.reviewKept(true);
+        await sleep(this.#parts.host.clock, FIRST_AUDIT_MS, signal);
+        this.#isReviewing = false;
+      });
   }
 
   /** @returns false if this member is too far behind the leader to compare. */

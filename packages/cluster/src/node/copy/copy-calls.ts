@@ -6,6 +6,14 @@ import { OWN_PREFIX } from '../../options.js';
 import { textOfBytes } from '../../wire/json.js';
 import type { Attempt, GroupLinks } from '../links.js';
 
+/** The state of a follower's copy. */
+export interface CopyState {
+  readonly differs: boolean;
+  readonly finding?: Finding | undefined;
+  /** Its outcomes differ, and a repair has failed. Release 0.5 leaves the field out. */
+  readonly isUnrepaired?: boolean;
+}
+
 /** The calls by which members compare their copies, each with its request and its answer. */
 interface CopyCalls {
   /** To the leader: its outcome hash at an index, if it still has that. */
@@ -14,8 +22,8 @@ interface CopyCalls {
   audit: [nothing: null, answer: readonly string[]];
   /** From the leader: the state of a copy once it has applied an index. */
   finding: [
-    request: { readonly index: number; readonly isFinal: boolean },
-    answer: { readonly differs: boolean; readonly finding?: Finding | undefined },
+    request: { readonly index: number; readonly isFinal: boolean; readonly checksRepairs?: true },
+    answer: CopyState,
   ];
   /** From the leader: the audit at this index has shown that the copy differs. */
   invalidate: [index: number, answer: null];

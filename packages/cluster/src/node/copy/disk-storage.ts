@@ -1,13 +1,15 @@
 import type { StateMachineSnapshot } from '@konsul/raft';
+import { isRpcError } from '@konsul/rpc';
 import { type Clock, turnsOf } from '@konsul/runtime';
 import { AnswerTable, indexOfRecord, isIdKey, type RecordSink } from '../../core/answer-table.js';
 import { UNREADABLE } from '../../core/audit.js';
 import type { OutcomeHash, SavedHash } from '../../core/outcome-hash.js';
+import { failureOf, reasonOf } from '../../errors.js';
 import type { AuditPart, CommandContext, DiskMachine } from '../../group.js';
 import type { Host } from '../host.js';
 import { inTurns } from '../turns.js';
 import { LeaderClock } from './leader-clock.js';
-import { type Storage, WHOLE_STATE } from './storage.js';
+import { type Samples, type Storage, WHOLE_STATE } from './storage.js';
 
 /** The record with the index of the last entry that the state holds. */
 const APPLIED = 'applied';
@@ -119,8 +121,59 @@ export class DiskStorage implements Storage {
     this.transaction(() => this.advance(index));
   }
 
+  sample(audited: unknown): Samples {
+    const parts = [this.nextPart(undefined).part, ...(audited === undefined ? [] : [audited])];
+    return this.#digests(parts).flatMap((digest, at) =>
+      digest === undefined || digest === UNREADABLE ? [] : [[parts[at], digest] as const],
+    );
+  }
+
+  async replace(
+    index: number,
+    data: AsyncIterable<Uint8Array>,
+    samples: Samples,
+  ): Promise<string | undefined> {
+    const parts = samples.map(([part]) => part);
+    const before = this.#digests(parts);
+    // A copy that cannot be read is not worth keeping.
+    const isSound = parts.length > 0 && !before.includes(UNREADABLE);
+    const own = isSound ? await this.snapshot().catch(() => undefined) : undefined;
+    const holds = (digests: readonly (number | undefined)[]): boolean =>
+      this.#digests(parts).every((digest, at) => digest === undefined || digest === digests[at]);
+    try {
+      this.#droppedKeys = [];
+      try {
+        await this.#machine.restore(data);
+      } catch (error) {
+        // The errors of the system have codes such as ENOSPC, and say nothing about the image.
+        const isOfSystem = /^E[A-Z]+$/.test(failureOf(error).code);
+        if (isRpcError(error) || isOfSystem || this.isFault(error) || !holds(before)) throw error;
+        return `restore threw: ${reasonOf(error)}`;
+      }
+      if (own === undefined || holds(samples.map(([, digest]) => digest))) {
+        await this.reload();
+        this.transaction(() => this.advance(index));
+        return undefined;
+      }
+      await this.#machine.restore(streamOf(own.data));
+      if (!holds(before)) throw new Error('the machine has not restored its own snapshot');
+      return "after restore, the database holds other rows than the leader's did";
+    } finally {
+      own?.release?.();
+    }
+  }
+
   async close(): Promise<void> {
     await this.#deleteAllDropped().finally(() => this.#machine.close());
+  }
+
+  #digests(parts: readonly unknown[]): readonly (number | undefined)[] {
+    let digests: (number | undefined)[] = [];
+    if (parts.length > 0)
+      this.#machine.transaction(() => {
+        digests = parts.map((part) => this.digest(part));
+      });
+    return digests;
   }
 
   /** Release 0.4 would take the rows of dropped ids for live ones, so none must reach it. */
@@ -170,4 +223,8 @@ export class DiskStorage implements Storage {
     this.#deletable = new Set(droppedKeys);
     this.#droppingKeys = [];
   }
+}
+
+async function* streamOf(data: StateMachineSnapshot['data']): AsyncGenerator<Uint8Array> {
+  yield* data;
 }

@@ -3,14 +3,14 @@ import type { Clock } from '@konsul/runtime';
 import { AnswerTable } from '../../core/answer-table.js';
 import { digestOf } from '../../core/digest.js';
 import type { OutcomeHash } from '../../core/outcome-hash.js';
-import { reasonOf, refuseOption } from '../../errors.js';
 import type { AuditPart, CommandContext, MemoryMachine } from '../../group.js';
 import { decodeHead, encodeHead } from '../../wire/snapshot-head.js';
-import { decodeState, type EncodedState, encodeState } from '../../wire/state-json.js';
+import type { EncodedState } from '../../wire/state-json.js';
 import type { Codec } from '../codec.js';
-import { type Host, randomId } from '../host.js';
+import type { Host } from '../host.js';
 import { inTurns, pacedChunks } from '../turns.js';
 import { LeaderClock } from './leader-clock.js';
+import { attempt, MemoryState } from './memory-state.js';
 import { type Storage, WHOLE_STATE } from './storage.js';
 
 const CHUNK_BYTES = 1024 * 1024;
@@ -22,10 +22,10 @@ export class MemoryStorage implements Storage {
   appliedIndex = 0;
   table: AnswerTable = new AnswerTable();
   readonly entryClock: LeaderClock;
+  readonly form: MemoryState;
   readonly #machine: MemoryMachine<unknown, unknown, unknown>;
   readonly #hash: OutcomeHash;
   readonly #host: Host;
-  readonly #codec: Codec;
 
   /** @throws ClusterError INVALID_CONFIG */
   constructor(
@@ -37,15 +37,7 @@ export class MemoryStorage implements Storage {
     this.#machine = machine;
     this.#hash = hash;
     this.#host = host;
-    this.#codec = codec;
-    // A mistake in these two should show at the start, so the empty state goes through a snapshot.
-    const initial = machine.snapshot();
-    if (initial === undefined) refuseOption('machine.snapshot must return the state');
-    try {
-      machine.restore(decodeState(this.#encode(initial)));
-    } catch (error) {
-      refuseOption(`machine.restore must take the result of machine.snapshot: ${reasonOf(error)}`);
-    }
+    this.form = new MemoryState(machine, { host, codec });
   }
 
   transaction(work: () => void): void {
@@ -69,7 +61,7 @@ export class MemoryStorage implements Storage {
   }
 
   outcomeOf(answer: unknown): number {
-    return tryDigest(() => answer) ?? 0;
+    return attempt(() => digestOf(answer)) ?? 0;
   }
 
   nextPart(): AuditPart {
@@ -77,13 +69,13 @@ export class MemoryStorage implements Storage {
   }
 
   digest(): number | undefined {
-    return tryDigest(() => this.#machine.snapshot());
+    return this.form.digest();
   }
 
   snapshot(): StateMachineSnapshot {
     const { clock, logger } = this.#host;
     const startMs = clock.nowMs();
-    const { text, mark } = this.#encode(this.#machine.snapshot());
+    const { text, mark } = this.form.encode();
     const head = encodeHead({ mark, hash: this.#hash.saved, records: this.table.records() });
     const data = chunksOf(head, text, clock);
     const durationMs = Math.round(clock.nowMs() - startMs);
@@ -95,33 +87,38 @@ export class MemoryStorage implements Storage {
   }
 
   async restore(index: number, data: AsyncIterable<Uint8Array>): Promise<void> {
-    const chunks: Uint8Array[] = [];
-    for await (const chunk of data) chunks.push(chunk);
-    const bytes = Buffer.concat(chunks);
-    const lineEnd = bytes.indexOf('\n');
-    const { mark, hash, records } = decodeHead(bytes.subarray(0, lineEnd));
-    const table = await inTurns(this.#host.clock, AnswerTable.load(records));
-    this.#machine.restore(decodeState({ text: bytes.toString('utf8', lineEnd + 1), mark }));
-    this.table = table;
-    this.appliedIndex = index;
-    this.#hash.load(index, hash);
+    const { state, takeRecords } = await this.#receive(index, data);
+    this.form.load(state);
+    takeRecords();
+  }
+
+  async replace(index: number, data: AsyncIterable<Uint8Array>): Promise<string | undefined> {
+    const { state, takeRecords } = await this.#receive(index, data);
+    return this.form.replace(state, takeRecords);
   }
 
   close(): void {
     // The program owns the state.
   }
 
-  #encode(state: unknown): EncodedState {
-    return encodeState(state, `$${randomId(this.#host.rng)}`, this.#codec.onSnapshotLoss);
-  }
-}
-
-/** A value with a cycle has no digest, and must stop nothing. */
-function tryDigest(value: () => unknown): number | undefined {
-  try {
-    return digestOf(value());
-  } catch {
-    return undefined;
+  async #receive(
+    index: number,
+    data: AsyncIterable<Uint8Array>,
+  ): Promise<{ state: EncodedState; takeRecords: () => void }> {
+    const chunks: Uint8Array[] = [];
+    for await (const chunk of data) chunks.push(chunk);
+    const bytes = Buffer.concat(chunks);
+    const lineEnd = bytes.indexOf('\n');
+    const { mark, hash, records } = decodeHead(bytes.subarray(0, lineEnd));
+    const table = await inTurns(this.#host.clock, AnswerTable.load(records));
+    return {
+      state: { text: bytes.toString('utf8', lineEnd + 1), mark },
+      takeRecords: () => {
+        this.table = table;
+        this.appliedIndex = index;
+        this.#hash.load(index, hash);
+      },
+    };
   }
 }
 

@@ -1,5 +1,6 @@
 import { isRpcError } from '@konsul/rpc';
 import { type CancelSignal, createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
+import { type Report, reportOf } from '../../core/group-view.js';
 import type { Member } from '../../core/member.js';
 import { failureOf, reasonOf } from '../../errors.js';
 import { OWN_PREFIX } from '../../options.js';
@@ -8,7 +9,10 @@ import type { GroupServer, GroupServerParts } from '../group/group-server.js';
 import { notHere } from '../links.js';
 import { takeFreshSnapshot } from './fresh-snapshot.js';
 
-/** The request is the caller's id. The leader answers with the index of an image, and then its bytes. */
+/**
+ * The request is the caller's id. The leader answers with the index of an image, and then its bytes. A
+ * caller that checks its repairs gets samples of the image after the index and a space.
+ */
 const IMAGE_METHOD = `${OWN_PREFIX}image`;
 const IMAGE_MS = 3_600_000;
 const FULL_DISK: ReadonlySet<string> = new Set(['ENOSPC', 'EDQUOT']);
@@ -16,6 +20,8 @@ const CATCH_UP_MS = 10_000;
 /** While two programs run, each repair is soon undone, so repairs get a fifth of the time at most. */
 const PAUSE_FACTOR = 4;
 const PAUSE_MS_MIN = 1_000;
+/** An image may have failed by its data, and a copy with other outcomes serves nobody meanwhile. */
+const UNREPAIRED_PAUSE_MS = 60_000;
 
 /** Replaces a copy by the leader's. Raft cannot, since it ignores a snapshot of a committed index. */
 export class Repair {
@@ -25,6 +31,8 @@ export class Repair {
   #dueAtMs = 0;
   #count = 0;
   #lastSource: string | undefined;
+  /** The processes that ran when the last repair began. */
+  #runs: ReadonlySet<string> = new Set();
 
   constructor(server: GroupServer, parts: GroupServerParts) {
     this.#server = server;
@@ -38,24 +46,43 @@ export class Repair {
     return this.#count;
   }
 
+  /** Whether the leader is another process, or a member has started, since the last repair. */
+  get mayHaveOtherProgram(): boolean {
+    const { leader } = this.#server.status;
+    if (leader !== undefined && leader.run !== this.#lastSource) return true;
+    return this.#presentRuns().some((run) => !this.#runs.has(run));
+  }
+
   /** Ends the pause after the last repair. */
   hurry(): void {
     this.#dueAtMs = 0;
   }
 
-  /** Does nothing during the pause. `onReplaced` runs before any entry is applied to the image. */
-  async run(leader: Member, signal: CancelSignal, onReplaced: () => void): Promise<void> {
+  /**
+   * Does nothing during the pause. `onReplaced` runs before any entry is applied to the image.
+   *
+   * @returns true if it has found that the copy cannot be repaired.
+   */
+  async run(leader: Member, signal: CancelSignal, onReplaced: () => void): Promise<boolean> {
     const { state, host } = this.#parts;
     const { clock, logger, metrics } = host;
     const startMs = clock.nowMs();
-    if (startMs < this.#dueAtMs && leader.run === this.#lastSource) return;
+    const isNew = state.kept ? this.mayHaveOtherProgram : leader.run !== this.#lastSource;
+    if (startMs < this.#dueAtMs && !isNew) return false;
     this.#lastSource = leader.run;
+    this.#runs = new Set(this.#presentRuns());
     this.#count += 1;
     const message =
       "this member's copy differs from the leader's, and is being replaced. That is expected while a changed apply is deployed; otherwise apply is not deterministic, or something else changes the state";
-    this.#log.warn('differs', message, { leader: leader.name, index: state.hash.index });
+    if (state.kept === undefined)
+      this.#log.warn('differs', message, { leader: leader.name, index: state.hash.index });
     try {
-      await state.hold(() => this.#replace(leader, signal).then(onReplaced));
+      const isReplaced = await state.hold(async () => {
+        if (!(await this.#replace(leader, signal))) return false;
+        onReplaced();
+        return true;
+      });
+      if (!isReplaced) return this.#noteKept(leader, startMs);
       metrics.increment('cluster.group.repairs');
       logger.info("this member's copy is replaced", {
         durationMs: Math.round(clock.nowMs() - startMs),
@@ -73,17 +100,44 @@ export class Repair {
       else if (!signal.aborted)
         this.#log.warn('repair', 'the copy was not replaced', { reason: reasonOf(error) });
     }
-    const nowMs = clock.nowMs();
-    this.#dueAtMs = nowMs + Math.max(PAUSE_MS_MIN, PAUSE_FACTOR * (nowMs - startMs));
+    this.#pause(startMs, PAUSE_MS_MIN);
+    return false;
   }
 
-  async #replace(leader: Member, signal: CancelSignal): Promise<void> {
+  #pause(startMs: number, pauseMsMin: number): void {
+    const nowMs = this.#parts.host.clock.nowMs();
+    this.#dueAtMs = nowMs + Math.max(pauseMsMin, PAUSE_FACTOR * (nowMs - startMs));
+  }
+
+  #presentRuns(): readonly string[] {
+    return [...(this.#server.status.view?.servers.values() ?? [])].map(({ run }) => run);
+  }
+
+  #noteKept(leader: Member, startMs: number): boolean {
+    const { state, host } = this.#parts;
+    const isUnrepaired = state.unrepaired !== undefined;
+    const head = "this member keeps its copy, since its program cannot take the leader's";
+    const message = isUnrepaired
+      ? `${head}. Its outcomes differ, so it neither answers reads nor leads`
+      : `${head}. Its outcomes agree, so it answers reads, and tries again when a member restarts. That is expected while a changed form of the snapshot is deployed`;
+    host.metrics.increment('cluster.group.failedRepairs');
+    this.#log.warn(isUnrepaired ? 'unrepaired' : 'kept', message, {
+      leader: leader.name,
+      reason: state.kept?.reason,
+    });
+    this.#pause(startMs, isUnrepaired ? UNREPAIRED_PAUSE_MS : PAUSE_MS_MIN);
+    return isUnrepaired;
+  }
+
+  async #replace(leader: Member, signal: CancelSignal): Promise<boolean> {
     const { state, links } = this.#parts;
     const id = Buffer.from(this.#server.status.own.id);
     await this.#keepAside(signal);
     const stream = links.stream(leader, IMAGE_METHOD, id, { timeoutMs: IMAGE_MS, signal });
     try {
-      await state.replace(Number(textOfBytes((await stream.next()).value as Uint8Array)), stream);
+      const head = textOfBytes((await stream.next()).value as Uint8Array);
+      const [, index, samples] = /^(\d+) ?(.*)$/s.exec(head) ?? [];
+      return await state.replace(Number(index), stream, JSON.parse(samples || '[]'));
     } finally {
       await stream.return(undefined);
     }
@@ -110,15 +164,30 @@ export class Repair {
     if (raft !== undefined && !this.#parts.state.hash.differs) await takeFreshSnapshot(raft);
   }
 
+  /** A follower reports to its leader twice a second. */
+  async #checksRepairs(id: string): Promise<boolean> {
+    const report = (): Partial<Report> | undefined => {
+      const view = this.#server.look();
+      return view && reportOf(view, id);
+    };
+    await this.#server.changes.until(() => report() !== undefined, CATCH_UP_MS);
+    return report()?.unrepaired !== undefined;
+  }
+
   async *#send(id: string): AsyncGenerator<Uint8Array> {
     const server = this.#server;
     const { directory, state } = this.#parts;
     const { raft, own } = server.status;
     if (raft === undefined) throw notHere('this server has no group');
+    const isChecked = await this.#checksRepairs(id);
+    const { form } = state.storage;
+    if (!isChecked && form?.hasMetOtherForm && !(await state.hold(() => form.differsFromItself())))
+      throw notHere(
+        "the snapshot's form has changed, and this member's release would not notice if it cannot read it; deploy the new program here",
+      );
     // A new index, since Raft keeps a snapshot of the present one, which may predate a repair here.
-    const snapshotIndex = await raft
-      .barrier()
-      .then(() => takeFreshSnapshot(raft))
+    const { index: snapshotIndex, samples } = await state
+      .sampled(() => raft.barrier().then(() => takeFreshSnapshot(raft)))
       .catch((error: unknown) => {
         throw notHere(reasonOf(error));
       });
@@ -131,7 +200,9 @@ export class Repair {
     if (!isLogged() || snapshot === undefined)
       throw notHere('the caller lacks entries of this leader');
     if (state.hash.differs) throw notHere("the leader's own copy differs");
-    yield Buffer.from(String(snapshotIndex));
+    yield Buffer.from(
+      isChecked ? `${snapshotIndex} ${JSON.stringify(samples)}` : `${snapshotIndex}`,
+    );
     yield* (await store.open(snapshot.id)).data;
   }
 }

@@ -15,7 +15,7 @@ import type { Codec } from '../codec.js';
 import type { Host } from '../host.js';
 import { TURN_MS } from '../turns.js';
 import { type CommandRules, runCommand, SKIPPED } from './run-command.js';
-import type { Storage } from './storage.js';
+import type { Samples, Storage } from './storage.js';
 
 /** A member that is further behind does not hash its state, since the leader would not wait for it. */
 const AUDIT_LAG_MAX = 5_000;
@@ -53,6 +53,15 @@ export interface AppliedAudit {
   readonly finding: Finding | undefined;
 }
 
+/** A copy that stays, because the leader's image did not hash alike after its restore. */
+export interface KeptCopy {
+  readonly reason: string;
+  /** Otherwise only an audit has found a difference. */
+  readonly hasOtherOutcomes: boolean;
+  /** A program may have changed since, so the copy is audited again. */
+  readonly isDue: boolean;
+}
+
 /**
  * This member's copy. It stands between Raft and the storage, so that it can be held still, and be
  * replaced by an image that is ahead of Raft. Results are outcomes in JSON.
@@ -61,7 +70,7 @@ export class ReplicatedState {
   readonly stateMachine: StateMachine<string>;
   readonly storage: Pick<
     Storage,
-    'isOnDisk' | 'appliedIndex' | 'entryClock' | 'nextPart' | 'snapshot'
+    'isOnDisk' | 'appliedIndex' | 'entryClock' | 'form' | 'nextPart' | 'snapshot'
   >;
   readonly hash: Pick<OutcomeHash, 'index' | 'differs' | 'checkpoint' | 'at'>;
   readonly #storage: Storage;
@@ -77,6 +86,9 @@ export class ReplicatedState {
   #lastAudit: AppliedAudit | undefined;
   #lastDigest = { startMs: 0, endMs: 0 };
   #failedAt: LogPosition | undefined;
+  #kept: KeptCopy | undefined;
+  #samplerCount = 0;
+  #sampled: { readonly index: number; readonly samples: Samples } | undefined;
   #onChange: (() => void) | undefined;
 
   constructor(storage: Storage, hash: OutcomeHash, parts: StateParts) {
@@ -101,7 +113,7 @@ export class ReplicatedState {
           ),
         ),
       snapshot: () => this.#whenFree(() => this.#snapshot()),
-      restore: ({ index }, data) => this.hold(() => this.#restore(index, data)),
+      restore: ({ index }, data) => this.hold(async () => void (await this.#restore(index, data))),
     };
   }
 
@@ -117,6 +129,15 @@ export class ReplicatedState {
   /** The entry that this copy cannot apply. */
   get failedAt(): LogPosition | undefined {
     return this.#failedAt;
+  }
+
+  get kept(): KeptCopy | undefined {
+    return this.#kept;
+  }
+
+  /** The reason why this copy cannot be repaired, while its outcomes differ. */
+  get unrepaired(): string | undefined {
+    return this.#hash.differs && this.#kept?.hasOtherOutcomes ? this.#kept.reason : undefined;
   }
 
   /** Sets the listener for commands and restores. It is called inside the change. */
@@ -153,12 +174,45 @@ export class ReplicatedState {
     return working;
   }
 
-  /** Restores an image that is not behind this state, and not ahead of its log. Call it inside `hold`. */
-  async replace(index: number, data: AsyncIterable<Uint8Array>): Promise<void> {
+  /**
+   * Restores an image that is not behind this state, and not ahead of its log. Call it inside `hold`.
+   *
+   * @returns false if the copy is `kept`.
+   */
+  async replace(
+    index: number,
+    data: AsyncIterable<Uint8Array>,
+    samples: Samples,
+  ): Promise<boolean> {
     invariant(index >= this.#storage.appliedIndex, 'an image lacks entries that Raft has given');
     const givenIndex = this.#aheadIndex > 0 ? 0 : this.#storage.appliedIndex;
-    await this.#restore(index, data);
-    if (this.#hash.index > givenIndex) this.#aheadIndex = this.#hash.index;
+    const reason = await this.#restore(index, data, samples);
+    if (reason === undefined) {
+      if (this.#hash.index > givenIndex) this.#aheadIndex = this.#hash.index;
+      return true;
+    }
+    this.#hash.revalidate();
+    this.#kept = { reason, hasOtherOutcomes: this.#hash.differs, isDue: false };
+    this.#lastAudit = undefined;
+    this.#saveHash();
+    return false;
+  }
+
+  /** Lets a kept copy be audited again; as any other if it `counts` or agrees. */
+  reviewKept(counts: boolean): void {
+    this.#kept = counts ? undefined : this.#kept && { ...this.#kept, isDue: true };
+  }
+
+  /** Runs `take`, which gives the index of a new snapshot, and hashes parts of that snapshot. */
+  async sampled(take: () => Promise<number>): Promise<{ index: number; samples: Samples }> {
+    this.#samplerCount += 1;
+    this.#sampled = undefined;
+    try {
+      const index = await take();
+      return { index, samples: this.#samplesUpTo(index) };
+    } finally {
+      this.#samplerCount -= 1;
+    }
   }
 
   compare(leader: Checkpoint): void {
@@ -180,6 +234,10 @@ export class ReplicatedState {
 
   close(): Promise<void> {
     return this.hold(async () => this.#storage.close());
+  }
+
+  #samplesUpTo(index: number): Samples {
+    return this.#sampled !== undefined && this.#sampled.index <= index ? this.#sampled.samples : [];
   }
 
   /** A copy that is killed before its repair must still know that it differs. */
@@ -272,7 +330,9 @@ export class ReplicatedState {
     const isRecent = lag === 0 || (lag <= AUDIT_LAG_MAX && this.isRested(CATCH_UP_FACTOR));
     const isWanted = isRecent && !this.#hash.differs;
     const { hash } = this.#hash.checkpoint;
-    const finding = isWanted ? { hash, digest: this.#storage.digest(audit.part) } : undefined;
+    const isHashed = isWanted && this.#kept?.isDue !== false;
+    const digest = isHashed ? this.#storage.digest(audit.part) : undefined;
+    const finding = isWanted ? { hash, digest, isKept: this.#kept && true } : undefined;
     this.#lastAudit = { index, audit, finding };
     if (isWanted) this.#lastDigest = { startMs, endMs: host.clock.nowMs() };
   }
@@ -282,20 +342,36 @@ export class ReplicatedState {
     if (this.#aheadIndex > 0)
       return failedImage(new RaftError('REFUSED', 'the state is ahead of the log'));
     try {
-      return await this.hold(async () => this.#storage.snapshot());
+      return await this.hold(async () => {
+        const storage = this.#storage;
+        const samples = this.#samplerCount > 0 && storage.sample?.(this.#lastAudit?.audit.part);
+        this.#sampled = samples ? { index: storage.appliedIndex, samples } : undefined;
+        return storage.snapshot();
+      });
     } catch (error) {
       this.#parts.host.metrics.increment('cluster.group.failedSnapshots');
       return failedImage(error);
     }
   }
 
-  async #restore(index: number, data: AsyncIterable<Uint8Array>): Promise<void> {
+  /** @param samples - are given in a repair, which may keep the copy, and then returns the reason. */
+  async #restore(
+    index: number,
+    data: AsyncIterable<Uint8Array>,
+    samples?: Samples,
+  ): Promise<string | undefined> {
+    const storage = this.#storage;
     this.#isRestoring = true;
     try {
-      await this.#storage.restore(index, data);
+      const reason = await (samples && storage.replace
+        ? storage.replace(index, data, samples)
+        : storage.restore(index, data));
+      if (typeof reason === 'string') return reason;
+      this.#kept = undefined;
       this.#lastAudit = undefined;
       this.#aheadIndex = 0;
       this.#onChange?.();
+      return undefined;
     } finally {
       this.#isRestoring = false;
     }

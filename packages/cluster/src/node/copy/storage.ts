@@ -10,6 +10,16 @@ export interface EntryClock {
   note(timeMs: number, index: number): void;
 }
 
+/** The hashes of some parts of an image, by which its receiver checks the restored state. */
+export type Samples = readonly (readonly [part: unknown, digest: number])[];
+
+/** The form of an image that the program chooses, and that a deployment can therefore change. */
+export interface ProgramForm {
+  readonly hasMetOtherForm: boolean;
+  /** Whether images change without a command. Nothing may be applied meanwhile. */
+  differsFromItself(): Promise<boolean>;
+}
+
 /** A program's machine together with the cluster's own records, in memory or on disk. */
 export interface Storage {
   /** The state outlives the process, so a start replays no command. */
@@ -18,6 +28,7 @@ export interface Storage {
   readonly appliedIndex: number;
   readonly table: AnswerTable;
   readonly entryClock: EntryClock;
+  readonly form?: ProgramForm;
   /** Runs `work`, which calls `advance` after each entry, and then stores the records. */
   transaction(work: () => void): void;
   advance(index: number): void;
@@ -33,6 +44,19 @@ export interface Storage {
   digest(part: unknown): number | undefined;
   snapshot(): StateMachineSnapshot | Promise<StateMachineSnapshot>;
   restore(index: number, data: AsyncIterable<Uint8Array>): Promise<void>;
+  /** Hashes the first part and `audited`, if the receiver of an image cannot hash the image itself. */
+  sample?(audited: unknown): Samples;
+  /**
+   * As `restore`, but keeps the present state unless the new one hashes like the image. A storage that
+   * runs no code of the program needs no such check.
+   *
+   * @returns the reason for keeping the present state.
+   */
+  replace?(
+    index: number,
+    data: AsyncIterable<Uint8Array>,
+    samples: Samples,
+  ): Promise<string | undefined>;
   close(): void | Promise<void>;
 }
 

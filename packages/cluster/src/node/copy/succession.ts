@@ -29,9 +29,10 @@ export class Succession {
     this.#parts = parts;
     this.#startMs = parts.host.clock.nowMs();
     server.onChange(({ isLeading, state }) => {
-      if (!isLeading || state !== 'differs') this.#differsSinceMs = undefined;
+      const differs = state === 'differs' || state === 'unrepaired';
+      if (!isLeading || !differs) this.#differsSinceMs = undefined;
       if (this.#pauseCount > 0 || !isLeading) return;
-      if (state === 'differs') void this.#paused(() => this.#giveWay()).catch(() => undefined);
+      if (differs) void this.#paused(() => this.#giveWay()).catch(() => undefined);
       else auditor.tick();
     });
   }
@@ -114,7 +115,11 @@ export class Succession {
     if (id !== undefined) return raft?.transferLeadership(id);
     const others = allVoters(view.log).filter((voter) => voter !== view.own.id);
     const isKnownBetter =
-      this.#auditor.isOutvoted || others.some((voter) => answers.get(voter)?.differs === false);
+      this.#auditor.isOutvoted ||
+      state.unrepaired !== undefined ||
+      others.some(
+        (voter) => answers.get(voter)?.differs === false || answers.get(voter)?.isUnrepaired,
+      );
     const endMs = Math.max(
       sinceMs + ABSENT_VOTER_MS[isKnownBetter ? 'outvoted' : 'usual'],
       this.#startMs + ABSENT_VOTER_MS.afterStart,
@@ -122,6 +127,12 @@ export class Succession {
     const allDiffer = others.every((voter) => answers.get(voter)?.differs === true);
     if (!allDiffer && host.clock.nowMs() < endMs) return;
     if (this.#parts.closing.aborted) return;
+    if (state.unrepaired !== undefined) {
+      // This copy must not count. One whose process has restarted since may.
+      const restarted = others.filter((voter) => answers.get(voter)?.isUnrepaired === false);
+      const next = successorOf(view, restarted);
+      return next === undefined ? undefined : raft?.transferLeadership(next);
+    }
     host.logger.error(
       "no voter that is here has the outcomes that callers were told, so this member's copy counts. A changed or random apply has run while the last leader did not close properly",
     );

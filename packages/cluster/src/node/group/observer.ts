@@ -102,6 +102,7 @@ export class Observer {
       fault: isDiverged ? 'diverged' : this.#disk.isHanging ? 'disk-hangs' : undefined,
       appliedIndex: state.storage.appliedIndex,
       differs: state.hash.differs,
+      unrepaired: state.unrepaired ?? null,
       failedAt: state.failedAt && skipValue(local.own.group ?? '', state.failedAt),
       skipped: local.own.skipped,
       ...this.identity,

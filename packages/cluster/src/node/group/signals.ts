@@ -38,7 +38,9 @@ export class Signals {
     metrics.gauge('cluster.group.works', Number(problem === undefined));
     if (problem === undefined) this.#faults.clear('group', 'the group takes commands');
     else if (state !== 'stopped' && nowMs - this.#problemSinceMs >= LASTING_MS) {
-      const isOwn = ['disk-hangs', 'other-history', 'not-added', 'differs'].includes(state);
+      const isOwn = ['disk-hangs', 'other-history', 'not-added', 'unrepaired', 'differs'].includes(
+        state,
+      );
       const message = isOwn ? 'this member cannot serve' : 'the group takes no commands';
       if (state === 'no-group') this.#waitReason = problem;
       // The other texts hold advice, which must reach the log when it changes.
