@@ -8,7 +8,10 @@ const guide = readFileSync(
   'utf8',
 );
 const blockUnder = (heading, count = 1) =>
-  [...guide.split(`# ${heading}\n`)[1].matchAll(/```\w+\n(.*?)```/gs)].slice(0, count).map(([, block]) => block).join('');
+  [...guide.split(`# ${heading}\n`)[1].matchAll(/```\w+\n(.*?)```/gs)]
+    .slice(0, count)
+    .map(([, block]) => block)
+    .join('');
 
 /** The guide's job queue, up to the call of `replicate`. */
 const [QUEUE] = blockUnder('A job queue').split('const group');
@@ -25,7 +28,8 @@ function changedBy(heading, stepCount) {
 async function queue() {
   let source = QUEUE;
   const sim = await simulatedCluster({
-    machine: () => new Function('z', `${source}; return { commands, jobs: () => jobs, ...machine };`)(z),
+    machine: () =>
+      new Function('z', `${source}; return { commands, jobs: () => jobs, ...machine };`)(z),
     commandsOf: ({ machine }) => machine.commands,
   }).settle();
   const read = ({ group, machine }) => group.read(() => [...machine.jobs().values()]);

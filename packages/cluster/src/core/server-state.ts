@@ -203,8 +203,8 @@ function differs(view: GroupView): Condition | undefined {
   const reason = reportOf(view, own.id)?.unrepaired;
   if (typeof reason === 'string') {
     const wayOut =
-      log.leaderId === own.id
-        ? 'Start the member that has led before, with its directory. If that is lost, restart this member, whose copy then counts'
+      reportOf(view, log.leaderId ?? '')?.differs === true
+        ? 'Start the member that has led before, with its directory. If that is lost, restart this member; after a minute, a copy with other outcomes then counts'
         : `Run the leader's program here, or this program on the leader; deploy a change of apply apart from a change of the snapshot's form. If both run the same program, let restore keep all that snapshot returns, or ${START_ANEW}`;
     const problem = `this member's copy differs from the group's, and its program cannot take the leader's: ${reason}. ${wayOut}`;
     return { state: 'unrepaired', problem };

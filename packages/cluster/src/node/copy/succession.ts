@@ -114,9 +114,14 @@ export class Succession {
     const id = successorOf(view, idsWith(false)) ?? successorOf(view, idsWith(undefined));
     if (id !== undefined) return raft?.transferLeadership(id);
     const others = allVoters(view.log).filter((voter) => voter !== view.own.id);
+    if (state.unrepaired !== undefined) {
+      // This copy must not count. One whose process has restarted since may.
+      const restarted = others.filter((voter) => answers.get(voter)?.isUnrepaired === false);
+      const next = successorOf(view, restarted);
+      return next === undefined ? undefined : raft?.transferLeadership(next);
+    }
     const isKnownBetter =
       this.#auditor.isOutvoted ||
-      state.unrepaired !== undefined ||
       others.some(
         (voter) => answers.get(voter)?.differs === false || answers.get(voter)?.isUnrepaired,
       );
@@ -127,12 +132,6 @@ export class Succession {
     const allDiffer = others.every((voter) => answers.get(voter)?.differs === true);
     if (!allDiffer && host.clock.nowMs() < endMs) return;
     if (this.#parts.closing.aborted) return;
-    if (state.unrepaired !== undefined) {
-      // This copy must not count. One whose process has restarted since may.
-      const restarted = others.filter((voter) => answers.get(voter)?.isUnrepaired === false);
-      const next = successorOf(view, restarted);
-      return next === undefined ? undefined : raft?.transferLeadership(next);
-    }
     host.logger.error(
       "no voter that is here has the outcomes that callers were told, so this member's copy counts. A changed or random apply has run while the last leader did not close properly",
     );
