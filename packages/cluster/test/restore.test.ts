@@ -133,3 +133,14 @@ test('a member streams a backup, also after a caller has left half-way', async (
   expect(info).toMatchObject({ cluster: 'app', machine: 'memory' });
   expect(info.bytes).toBeGreaterThan(500_000);
 });
+
+test('a later restore of one backup begins above the fencing tokens of an earlier one', async () => {
+  const tokenAfter = async (ageMs) => {
+    const sim = await restoringCluster({ files: { n1: backup.bytes } });
+    for (const name of sim.names) sim.world.jumpWall(name, ageMs);
+    await sim.settle();
+    const { group } = sim.leader();
+    return sim.run(() => new Promise((resolve) => group.whileLeader((_, token) => resolve(token))));
+  };
+  expect(await tokenAfter(120_000)).toBeGreaterThan((await tokenAfter(60_000)) + 50);
+});

@@ -4,6 +4,7 @@ import { within } from '../node/waiting.js';
 import type { WaitOptions } from '../wait-options.js';
 import type { StoreState } from './core/rows.js';
 import type { StoreStorage } from './store-storage.js';
+import type { TimeRecord } from './time-record.js';
 
 /** A write waits this long for this member's copy, which may be cut off or far behind. */
 const OWN_WRITE_MS = 250;
@@ -13,13 +14,15 @@ export class LocalCopy {
   readonly #storage: StoreStorage;
   readonly #group: Replica['group'];
   readonly #clock: Clock;
+  readonly #record: TimeRecord;
   /** Each is called after every change. */
   readonly #waiters = new Set<() => void>();
   #nextRead: Promise<void> | undefined;
   #noticeCount = 0;
   #endNotices: (() => void) | undefined;
 
-  constructor(storage: StoreStorage, replica: Replica, clock: Clock) {
+  constructor(storage: StoreStorage, replica: Replica, clock: Clock, record: TimeRecord) {
+    this.#record = record;
     this.#storage = storage;
     this.#group = replica.group;
     this.#clock = clock;
@@ -35,6 +38,11 @@ export class LocalCopy {
   /** The store's time as this member estimates it. Only the time in `state` decides an expiry. */
   nowMs(): number {
     return Math.max(this.state.timeMs, this.#storage.entryClock.nowMs());
+  }
+
+  /** The time for `peek`, which cannot wait for a leader to count a downtime. It changes no row. */
+  peekTimeMs(): number {
+    return Math.max(this.nowMs(), this.#record.estimateMs());
   }
 
   /**

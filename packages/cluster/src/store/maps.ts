@@ -100,7 +100,9 @@ export class Maps {
         return values.output(row?.value);
       },
       peek: (key) =>
-        values.output(living(copy.state.rows.get(space + checkedKey(key)), copy.nowMs())?.value),
+        values.output(
+          living(copy.state.rows.get(space + checkedKey(key)), copy.peekTimeMs())?.value,
+        ),
       ttl: async (key, options) => {
         const row = await this.#calls.read(space + checkedKey(key), checked(options, WAIT_RULES));
         return row && Math.max(0, (row.endsAt ?? Infinity) - copy.nowMs());

@@ -10,7 +10,6 @@ import { boundedBytes } from './core/room.js';
 import { Fences } from './fences.js';
 import { Fullness } from './fullness.js';
 import { oldHeapBytes } from './heap.js';
-import { keepTime } from './leader-duty.js';
 import { DEFAULT_DRAIN_MS, DEFAULT_JOB_COUNT_MAX } from './limits.js';
 import { LocalCopy } from './local-copy.js';
 import { Locks } from './locks.js';
@@ -25,6 +24,7 @@ import type { Store, StoreOptions } from './store.js';
 import { StoreReadiness } from './store-readiness.js';
 import { StoreStorage } from './store-storage.js';
 import { StoreVersion } from './store-version.js';
+import { Timekeeper } from './timekeeper.js';
 import { Watches } from './watches.js';
 
 const GROUP_METRICS = 'cluster.group.';
@@ -68,8 +68,8 @@ export async function openStore(options: StoreOptions, given: StoreParts): Promi
   const { clock } = host;
   const jobCountMax = Number(options.jobCountMax ?? DEFAULT_JOB_COUNT_MAX);
   const heapBytes = oldHeapBytes();
-  const { replica, storage } = await openCopy(options, { ...given, host });
-  const copy = new LocalCopy(storage, replica, clock);
+  const { replica, storage, timekeeper } = await openCopy(options, { ...given, host });
+  const copy = new LocalCopy(storage, replica, clock, timekeeper.record);
   const parts = { replica, copy, host, closing };
   const version = new StoreVersion(parts);
   const bytesMax = options.bytesMax === undefined ? undefined : Number(options.bytesMax);
@@ -108,9 +108,7 @@ export async function openStore(options: StoreOptions, given: StoreParts): Promi
   if (Number(options.version) === STORE_VERSION) version.ask();
   void version.run(() => sender.send({ type: 'sweep' }));
   void memory.run(sender);
-  replica.group.whileLeader((signal, term) =>
-    keepTime(client, storage.entryClock, { signal, term }),
-  );
+  timekeeper.run(replica, client, version);
   return {
     api: {
       // The parts below take any value, and check it against the schema that gives these types.
@@ -142,27 +140,35 @@ export async function openStore(options: StoreOptions, given: StoreParts): Promi
 async function openCopy(
   options: StoreOptions,
   parts: StoreParts,
-): Promise<{ readonly replica: Replica; readonly storage: StoreStorage }> {
+): Promise<{
+  readonly replica: Replica;
+  readonly storage: StoreStorage;
+  readonly timekeeper: Timekeeper;
+}> {
   const { clock, logger, metrics } = parts.host;
   // Commands and answers are plain JSON, since the values in them are encoded already.
   const codec = new Codec({ name: 'json', members: () => [], voterNames: () => [], logger });
+  const directory = `${options.directory}/store`;
   let opened: StoreStorage | undefined;
+  let timekeeper: Timekeeper | undefined;
   const replica = await openReplica(
     {
       ...options,
-      directory: `${options.directory}/store`,
+      directory,
       commands: KNOWN_COMMANDS,
-      openStorage(hash) {
+      async openStorage(hash) {
         opened = new StoreStorage(hash, clock);
         opened.onChange(() =>
           metrics.gauge(`${GROUP_METRICS}bytes`, opened ? boundedBytes(opened.state) : 0),
         );
+        timekeeper = new Timekeeper(opened, parts.links, parts.host);
+        await timekeeper.record.load(directory);
         return opened;
       },
     },
     { ...parts, codec },
   );
-  return { replica, storage: opened as StoreStorage };
+  return { replica, storage: opened as StoreStorage, timekeeper: timekeeper as Timekeeper };
 }
 
 /** Marks the store's log lines, and gives its metrics names of their own, beside those of `replicate`. */

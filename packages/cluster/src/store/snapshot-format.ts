@@ -6,6 +6,7 @@ import { type Counters, countersOf, rowOf, StateLoader, type StoreState } from '
 // A snapshot of the store is lines of JSON. The first has the format and the counters. Each further one
 // is a short list: "records" and pairs of the answer table, or "rows" and four items for each row.
 // The format is the store's version, so a release that cannot apply its commands refuses it.
+// A restore adds a last line with the backup's date, which release 0.5 ignores.
 
 const LINE_LENGTH = 32 * 1024;
 const NEWLINE = 10;
@@ -16,6 +17,8 @@ export interface StoreImage {
   readonly state: StoreState;
   readonly hash: SavedHash | undefined;
   readonly records: Iterable<StoredRecord>;
+  /** Only of a restored store that has taken no command since. */
+  readonly backupDateMs?: number | undefined;
 }
 
 interface Head {
@@ -24,7 +27,8 @@ interface Head {
   readonly hash: SavedHash | undefined;
 }
 
-export function* encodeImage({ state, hash, records }: StoreImage): Generator<string> {
+export function* encodeImage(image: StoreImage): Generator<string> {
+  const { state, hash, records, backupDateMs } = image;
   const { rows, version } = state;
   const head: Head = { format: version, counters: countersOf(state), hash };
   yield `${JSON.stringify(head)}\n`;
@@ -35,6 +39,7 @@ export function* encodeImage({ state, hash, records }: StoreImage): Generator<st
     index,
     endsAt,
   ]);
+  if (backupDateMs !== undefined) yield `${JSON.stringify({ backupDateMs })}\n`;
 }
 
 function* linesOf<Item>(
@@ -63,10 +68,15 @@ export async function decodeImage(
   const loader = new StateLoader();
   const records: StoredRecord[] = [];
   let head: Head | undefined;
+  let backupDateMs: number | undefined;
   for await (const text of splitLines(data)) {
     if (head === undefined) {
       head = JSON.parse(text) as Head;
       if (!(head.format <= STORE_VERSION)) throw new Error('a newer release wrote the snapshot');
+      continue;
+    }
+    if (text.startsWith('{')) {
+      ({ backupDateMs } = JSON.parse(text));
       continue;
     }
     const line = JSON.parse(text) as never[];
@@ -82,7 +92,12 @@ export async function decodeImage(
     if (pace.isDue(text.length)) await pace.next();
   }
   if (head === undefined) throw new Error('the snapshot is empty');
-  return { state: loader.finish(head.format, head.counters), hash: head.hash, records };
+  return {
+    state: loader.finish(head.format, head.counters),
+    hash: head.hash,
+    records,
+    backupDateMs,
+  };
 }
 
 async function* splitLines(data: AsyncIterable<Uint8Array>): AsyncGenerator<string> {

@@ -1,34 +1,109 @@
 import type { Clock } from '@konsul/runtime';
 import type { EntryClock } from '../node/copy/storage.js';
+import { dependsOnTime, type Reading, type TimeSource } from './core/downtime.js';
+import type { StoreState } from './core/rows.js';
+
+/** A leader's word on the time. Its later entries keep `offsetMs` up to date. */
+interface Told extends Reading {
+  /** The store's time less this process's. */
+  offsetMs: number;
+}
 
 /**
- * The store's time: the sum of its leaders' monotonic time. A leader goes on from the last entry, by the
- * time that has passed here since it applied that. So the store's time never runs faster than real time,
- * whatever a wall clock does, and it stands still only while no process remembers an entry.
+ * The store's time: the sum of its leaders' monotonic time, and of the downtimes that a majority has
+ * confirmed. A leader goes on from the last entry, by the time that has passed here since it applied
+ * that. So no change of a wall clock moves the time of a store that runs.
  */
 export class StoreClock implements EntryClock {
+  /** The date of the backup that this copy holds, until a command follows it. */
+  backupDateMs: number | undefined;
   readonly #clock: Clock;
+  readonly #state: () => StoreState;
   /** The store's time less this process's, by the last entry. */
   #offsetMs: number;
   /** A leader keeps one offset, or it would lose the duration of each commit. */
   #leading: { readonly term: number; readonly offsetMs: number } | undefined;
+  #begun: { readonly term: number; readonly offsetMs: number } | undefined;
+  #told: Told | undefined;
+  #commandTerm = 0;
 
-  constructor(clock: Clock, timeMs: number) {
+  constructor(clock: Clock, state: () => StoreState) {
     this.#clock = clock;
-    this.#offsetMs = timeMs - clock.nowMs();
+    this.#state = state;
+    this.#offsetMs = state().timeMs - clock.nowMs();
+  }
+
+  /** The term of the last command that this copy holds. */
+  get commandTerm(): number {
+    return Math.max(this.#commandTerm, this.#state().wallTerm);
+  }
+
+  /** The backup's date less the store's time in it. */
+  get backupOffsetMs(): number | undefined {
+    return this.backupDateMs === undefined ? undefined : this.backupDateMs - this.#state().timeMs;
+  }
+
+  /** Undefined until a leader has told this process the time. */
+  get reading(): Reading | undefined {
+    if (this.#told === undefined) return undefined;
+    const { term, sinceTerm, offsetMs } = this.#told;
+    return { term, sinceTerm, timeMs: this.#clock.nowMs() + offsetMs };
   }
 
   /** The time that the leader's clock has at least reached, if both clocks run equally fast. */
   nowMs(): number {
-    return Math.floor(this.#clock.nowMs() + this.#offsetMs);
+    // The last entry of an idle log is older than its replay shows.
+    const toldMs = this.#told?.term === this.#state().wallTerm ? this.#told.offsetMs : -Infinity;
+    return Math.floor(this.#clock.nowMs() + Math.max(this.#offsetMs, toldMs));
   }
 
   stamp(term: number): number {
+    if (this.#begun?.term === term) return this.#clock.nowMs() + this.#begun.offsetMs;
     if (this.#leading?.term !== term) this.#leading = { term, offsetMs: this.#offsetMs };
     return this.#clock.nowMs() + this.#leading.offsetMs;
   }
 
-  note(timeMs: number): void {
+  note(timeMs: number, _index?: number, term?: number): void {
     this.#offsetMs = timeMs - this.#clock.nowMs();
+    // The first entry of another leader may lack a downtime, and so may an audit before the first command.
+    if (this.#told !== undefined && this.#told.term === term && timeMs >= this.#told.timeMs)
+      this.#told.offsetMs = this.#offsetMs;
+  }
+
+  noteCommand(term: number): void {
+    this.#commandTerm = term;
+    this.backupDateMs = undefined;
+  }
+
+  /** Takes the time from a leader, unless a later one has told it. */
+  tell({ term, sinceTerm }: TimeSource, timeMs: number): void {
+    if (term < (this.#told?.term ?? 0)) return;
+    this.#told = { term, sinceTerm, timeMs, offsetMs: timeMs - this.#clock.nowMs() };
+  }
+
+  /**
+   * Stamps this leader's further entries with a time that skips a downtime.
+   *
+   * @returns a function that takes this back.
+   */
+  begin(term: number, gapMs: number): () => void {
+    const offsetMs = this.stamp(term) + gapMs - this.#clock.nowMs();
+    this.#begun = { term, offsetMs };
+    return () => {
+      if (this.#begun?.term === term) this.#begun = undefined;
+    };
+  }
+
+  hasBegun(term: number): boolean {
+    return this.#begun?.term === term;
+  }
+
+  /** Every leader, also one of release 0.5, begins by writing its wall clock. */
+  isWritable(term: number): boolean {
+    return this.#state().wallTerm >= term;
+  }
+
+  isReadable(term: number): boolean {
+    return this.isWritable(term) || !dependsOnTime(this.#state());
   }
 }

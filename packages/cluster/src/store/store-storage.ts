@@ -37,7 +37,7 @@ export class StoreStorage implements Storage {
   constructor(hash: OutcomeHash, clock: Clock) {
     this.#hash = hash;
     this.#clock = clock;
-    this.entryClock = new StoreClock(clock, EMPTY_STATE.timeMs);
+    this.entryClock = new StoreClock(clock, () => this.state);
   }
 
   /** The listener runs inside the change, so it must call no code of the program. */
@@ -64,6 +64,7 @@ export class StoreStorage implements Storage {
   apply(parsed: unknown, { nowMs }: CommandContext, term: number): unknown {
     const command = decodeCommand(parsed);
     this.#draft ??= new Draft(this.state);
+    this.entryClock.noteCommand(term);
     return encodeAnswer(command, applyCommand(this.#draft, command, { timeMs: nowMs, term }));
   }
 
@@ -100,16 +101,18 @@ export class StoreStorage implements Storage {
 
   snapshot(): StateMachineSnapshot {
     const image = { state: this.state, hash: this.#hash.saved, records: this.table.records() };
-    return { data: pacedChunks(this.#clock, encodeImage(image)) };
+    const { backupDateMs } = this.entryClock;
+    return { data: pacedChunks(this.#clock, encodeImage({ backupDateMs, ...image })) };
   }
 
   async restore(index: number, data: AsyncIterable<Uint8Array>): Promise<void> {
-    const { state, hash, records } = await decodeImage(data, hostPace(this.#clock));
+    const { state, hash, records, backupDateMs } = await decodeImage(data, hostPace(this.#clock));
     this.table = await inTurns(this.#clock, AnswerTable.load(records));
     this.state = state;
     this.appliedIndex = index;
     this.#hash.load(index, hash);
     this.entryClock.note(state.timeMs);
+    this.entryClock.backupDateMs = backupDateMs;
     for (const listener of this.#listeners) listener(undefined);
   }
 

@@ -14,7 +14,7 @@ const LOOK_MS = 500;
 const PATIENCE_MS = 10_000;
 
 const OFF =
-  "these protections are off: writes with a lock's signal are not fenced, a downtime does not count towards expiries and delays, the errors of failed jobs can pass bytesMax, and no map evicts";
+  "these protections are off: writes with a lock's signal are not fenced, the errors of failed jobs can pass bytesMax, and no map evicts";
 
 export interface VersionParts {
   readonly replica: Replica;
@@ -45,6 +45,12 @@ export class StoreVersion {
     if (copy.state.version === STORE_VERSION || !(this.#isAsked || this.#isNew))
       return copy.state.version;
     return this.#olderServers()?.length === 0 ? STORE_VERSION : copy.state.version;
+  }
+
+  /** The version of the command with which this member begins a term as the leader. */
+  get ofFirstCommand(): number {
+    const isNew = this.#parts.copy.state.revision === 0 && this.#olderServers()?.length === 0;
+    return isNew ? STORE_VERSION : this.ofCommands;
   }
 
   /** Moves the store to the newest version as soon as all its servers know that. */

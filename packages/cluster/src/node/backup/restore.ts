@@ -9,6 +9,8 @@ import { BackupDecoder } from './backup-format.js';
 const READ_BYTES = 1024 * 1024;
 /** The lost group has had further leaders since the backup, and their tokens may be known. */
 const SKIPPED_TERM_COUNT = 1_000_000;
+/** About a year. It bounds the terms that a wrong clock uses up. */
+const AGE_SECONDS_MAX = 30_000_000;
 const PLACES = { memory: 'in memory', disk: 'on disk' } as const;
 
 /** A file of `restoreFrom` that has been read once, and found sound. */
@@ -43,7 +45,10 @@ export async function checkBackup(
   }
 }
 
-/** The snapshot in a backup. It throws at its end if the file has changed since its check. */
+/**
+ * The snapshot in a backup. It throws at its end if the file has changed since its check. That of a store
+ * gets a last line with the backup's date, so that every leader can count the time since.
+ */
 export async function* snapshotOf(
   disk: Disk,
   { file, kind, info }: CheckedBackup,
@@ -51,11 +56,17 @@ export async function* snapshotOf(
 ): AsyncGenerator<Uint8Array> {
   const { checksum } = yield* read(disk, file, kind, signal);
   if (checksum !== info.checksum) throw new Error('it has been replaced since this member started');
+  if (kind === 'store') yield Buffer.from(`${JSON.stringify({ backupDateMs: info.takenAtMs })}\n`);
 }
 
-/** The place of the snapshot with which the restored log begins. */
-export function firstPositionOf({ index, fencingToken }: BackupInfo): LogPosition {
-  return { index: Math.max(index, FIRST_LED_INDEX), term: fencingToken + SKIPPED_TERM_COUNT };
+/**
+ * The place of the snapshot with which the restored log begins. The backup's age skips further terms, so a
+ * second restore begins above the terms of the first.
+ */
+export function firstPositionOf(info: BackupInfo, wallMs: number): LogPosition {
+  const ageSeconds = Math.floor((wallMs - info.takenAtMs) / 1_000);
+  const skippedCount = SKIPPED_TERM_COUNT + Math.min(Math.max(ageSeconds, 0), AGE_SECONDS_MAX);
+  return { index: Math.max(info.index, FIRST_LED_INDEX), term: info.fencingToken + skippedCount };
 }
 
 /** The value of `backup` that a server with `restoreFrom` announces. */

@@ -11,6 +11,8 @@ import type { Section } from './backup-format.js';
 export interface CopyFacts {
   /** Resolves when the copy holds every command that was answered before, and agrees with the leader's. */
   read(options: WaitOptions): Promise<void>;
+  /** Brings the state up to the backup's date. */
+  prepare(options: WaitOptions): Promise<unknown>;
   repairCount(): number;
 }
 
@@ -50,6 +52,7 @@ export class SnapshotSource {
       this.#source.read({ timeoutMs: waitMs, signal: end.abortSignal });
     for (const endMs = host.clock.nowMs() + waitMs; host.clock.nowMs() < endMs; ) {
       await read();
+      await this.#source.prepare({ timeoutMs: waitMs, signal: end.abortSignal });
       const repairCount = this.#source.repairCount();
       const isSound = (): boolean =>
         !state.hash.differs && this.#source.repairCount() === repairCount;

@@ -304,7 +304,7 @@ export class ReplicatedState {
   #applyOne(logEntry: CommandEntry): string {
     const { index, data } = logEntry;
     const entry = decodeEntry(textOfBytes(data));
-    this.#storage.entryClock.note(entry.nowMs, index);
+    this.#storage.entryClock.note(entry.nowMs, index, logEntry.term);
     let digest = 0;
     const text = this.#storage.table.once(entry, index, () => {
       const result = this.#parts.hooks.isSkipped(logEntry)

@@ -7,7 +7,11 @@ export interface EntryClock {
   /** The time for a new entry of a leader that has applied all entries of earlier terms. */
   stamp(term: number): number;
   /** Gets the time of each entry that is applied. */
-  note(timeMs: number, index: number): void;
+  note(timeMs: number, index: number, term?: number): void;
+  /** False while the leader of this term has yet to write the first command, which sets the time. */
+  isWritable?(term: number): boolean;
+  /** False while a read of this copy could miss what the first command of this term changes. */
+  isReadable?(term: number): boolean;
 }
 
 /** The hashes of some parts of an image, by which its receiver checks the restored state. */

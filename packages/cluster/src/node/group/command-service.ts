@@ -7,9 +7,11 @@ import {
   type CommandBatch,
   decodeCommands,
   decodeEntry,
+  type EncodedCommand,
   encodeCommands,
   encodeEntry,
   encodeFailure,
+  encodeLine,
   SEND_AGAIN,
   withPlainAnswer,
 } from '../../wire/command-codec.js';
@@ -27,6 +29,10 @@ const RELAY_METHOD = `${OWN_PREFIX}relay`;
 const FEW_METHOD = `${OWN_PREFIX}submit-few`;
 const FEW_COUNT_MAX = 8;
 const PART_LENGTH = 64 * 1024;
+/** The first command of each term has this sender, and the term as its number. */
+const FIRST_SENDER = 'leader';
+/** A batch waits this long for that command, and so is answered before its sender gives up. */
+const FIRST_COMMAND_MS = 2_000;
 
 export interface CommandServiceParts {
   readonly server: GroupServer;
@@ -76,16 +82,44 @@ export class CommandService {
     }
   }
 
+  /**
+   * Writes the command that other commands of a term wait for, if this leader takes any. Nobody sends it
+   * again, since it would be wrong in another term. Never rejects.
+   */
+  async proposeFirst(term: number, command: EncodedCommand): Promise<void> {
+    const { server, entryClock } = this.#parts;
+    if (this.#obstacle() !== undefined || server.status.view?.log.term !== term) return;
+    const head = { group: '', sender: FIRST_SENDER, floor: term };
+    const line = encodeLine(term, undefined, command);
+    await this.#proposeOne(encodeEntry(head, line, entryClock.stamp(term)));
+    server.changes.notify();
+  }
+
+  /** The reason why this server takes no command. */
+  #obstacle(): string | undefined {
+    const { server, succession } = this.#parts;
+    if (server.status.problem !== undefined) return server.status.problem;
+    if (!server.isCurrentLeader()) return 'the leader has changed';
+    return succession.takesCommands ? undefined : 'the leader is handing over';
+  }
+
+  #awaitsFirstCommand(): boolean {
+    const { server, entryClock } = this.#parts;
+    return entryClock.isWritable?.(server.status.view?.log.term ?? 0) === false;
+  }
+
   async #propose(batch: CommandBatch): Promise<string[]> {
-    const { server, succession, entryClock } = this.#parts;
+    const { server, entryClock } = this.#parts;
     // The entries of earlier leaders may show that this copy differs.
     if (server.status.isLeading && !server.isCurrentLeader())
       await server.status.raft?.readIndex().catch(() => undefined);
-    const { own, problem, view } = server.status;
+    const mayGoOn = (): boolean => !this.#awaitsFirstCommand() || this.#obstacle() !== undefined;
+    if (!mayGoOn()) await server.changes.until(mayGoOn, FIRST_COMMAND_MS);
+    const { own, view } = server.status;
     if (batch.group !== own.group) throw notHere('the leader is of another group');
-    if (problem !== undefined) throw notHere(problem);
-    if (!server.isCurrentLeader()) throw notHere('the leader has changed');
-    if (!succession.takesCommands) throw notHere('the leader is handing over');
+    const obstacle = this.#obstacle();
+    if (obstacle !== undefined) throw notHere(obstacle);
+    if (this.#awaitsFirstCommand()) throw notHere('the leader is asking the voters for the time');
     const nowMs = entryClock.stamp(view?.log.term ?? 0);
     return Promise.all(
       batch.lines.map((line) => this.#proposeOne(encodeEntry(batch, line, nowMs))),

@@ -91,7 +91,7 @@ export class LocalServer {
     const data = snapshotOf(host.disk, backup, signal);
     try {
       await this.save({ preparedGroup: group });
-      const snapshot = { data, ...firstPositionOf(backup.info) };
+      const snapshot = { data, ...firstPositionOf(backup.info, host.clock.wallMs()) };
       await writeFirstSnapshot({ ...this.#own, group }, snapshot, this.#parts);
       if (!(await isStillDue())) return false;
       await this.save({ group, stage: 'new', recovery: undefined, preparedGroup: undefined });

@@ -36,7 +36,7 @@ import { GroupServer, type GroupServerParts } from './group-server.js';
 import { handOverLeadership, handOverVote } from './hand-over.js';
 import { LeaderTasks } from './leader-tasks.js';
 import { Readiness } from './readiness.js';
-import { groupIdOf, lockDirectory } from './server-directory.js';
+import { groupIdOf, lockDirectory, type ServerDirectory } from './server-directory.js';
 import { Signals } from './signals.js';
 import { type Submission, Submitter } from './submitter.js';
 import { VoterChanges } from './voter-changes.js';
@@ -139,6 +139,11 @@ export class Replica {
   /** A backup holds all groups of a member, so `Backups` makes it. */
   readonly group: Omit<Group<unknown, unknown>, 'backup'>;
   readonly snapshots: SnapshotSource;
+  /** Runs before the snapshot of each backup. */
+  beforeBackup: ((options: WaitOptions) => Promise<unknown>) | undefined;
+  readonly server: Pick<GroupServer, 'status' | 'onChange' | 'isCurrentLeader'>;
+  readonly directory: Pick<ServerDirectory, 'saveFile'>;
+  readonly proposeFirst: CommandService['proposeFirst'];
   readonly #server: GroupServer;
   readonly #commands: Schema;
   readonly #parts: GroupServerParts & ReplicaParts;
@@ -161,7 +166,9 @@ export class Replica {
     this.#succession = succession;
     this.#comparison = new Comparison(server, parts);
     void this.#comparison.run();
-    this.#server = server;
+    this.server = this.#server = server;
+    this.directory = parts.directory;
+    this.proposeFirst = (term, command) => service.proposeFirst(term, command);
     this.#commands = commands;
     this.#parts = parts;
     this.#submitter = new Submitter({ server, service, membership, host });
@@ -172,6 +179,7 @@ export class Replica {
     });
     const source = {
       read: (options: WaitOptions) => this.#read(() => undefined, options),
+      prepare: async (options: WaitOptions) => this.beforeBackup?.(options),
       repairCount: () => this.#comparison.repairCount,
     };
     this.snapshots = new SnapshotSource(server, source, parts);
@@ -306,6 +314,7 @@ export class Replica {
     const { signal, timeoutMs = DEFAULT_TIMEOUT_MS } = checked(options, WAIT_RULES);
     const server = this.#server;
     const { clock } = this.#parts.host;
+    const { entryClock } = this.#parts.state.storage;
     const endMs = clock.nowMs() + timeoutMs;
     let reason = 'this server is catching up';
     while (clock.nowMs() < endMs) {
@@ -322,8 +331,10 @@ export class Replica {
           if (isRaftError(error, 'DROPPED')) server.noteRead(false);
         },
       );
-      if (index !== undefined) {
-        server.noteRead(true);
+      if (index !== undefined) server.noteRead(true);
+      if (index !== undefined && entryClock.isReadable?.(raft?.status().term ?? 0) === false)
+        reason = 'the leader is asking the voters for the time';
+      else if (index !== undefined) {
         const found = await this.#comparison.read(query, endMs - clock.nowMs(), signal);
         if (found !== undefined) return await found[0];
       }

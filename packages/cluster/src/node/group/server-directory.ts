@@ -93,11 +93,15 @@ export class ServerDirectory {
 
   /** Writes happen in the order of the calls. */
   save({ expect: _, backup: __, ...server }: OwnServer): Promise<void> {
-    const { path, clusterName: cluster, host } = this.#options;
-    const saved = { format: FORMAT, cluster, ...server };
-    const bytes = Buffer.from(`${JSON.stringify(saved, undefined, 2)}\n`);
+    return this.saveFile(FILE, { format: FORMAT, cluster: this.#options.clusterName, ...server });
+  }
+
+  /** Replaces a small file of JSON as a whole. */
+  saveFile(name: string, content: object): Promise<void> {
+    const { path, host } = this.#options;
+    const bytes = Buffer.from(`${JSON.stringify(content, undefined, 2)}\n`);
     return this.#inOrder(() =>
-      writeFileAtomically(host.disk, path, FILE, bytes, { isSecret: true }),
+      writeFileAtomically(host.disk, path, name, bytes, { isSecret: true }),
     );
   }
 

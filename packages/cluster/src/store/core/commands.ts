@@ -5,6 +5,7 @@ import { type Context, DONE, type Outcome } from './outcome.js';
 import { applyToQueues, type QueueOperation } from './queue-operations.js';
 import type { Draft } from './rows.js';
 import { claimTick, type Tick } from './ticks.js';
+import { tokenAtTermStart } from './tokens.js';
 
 // Nothing here calls a program's code, decodes its values, or reads a clock. The meaning of an
 // operation, its limits included, is part of the log's format: a change needs a new version.
@@ -16,7 +17,12 @@ export type Operation = (
   | { readonly type: 'tick'; readonly schedule: string; readonly tick: Tick }
   /** Moves the time, as every command does, and removes expired rows. */
   | { readonly type: 'sweep' }
-  | { readonly type: 'clock'; readonly wallOffsetMs: number }
+  | {
+      readonly type: 'clock';
+      readonly wallOffsetMs: number;
+      /** From version 2 on, in a term's first command: the time that a majority of the clocks has reached. */
+      readonly majorityWallMs?: number | undefined;
+    }
 ) & {
   /** From version 2 on: the key of a row in `held`, without which the operation is refused. */
   readonly fence?: string | undefined;
@@ -81,6 +87,10 @@ function applyOperation(draft: Draft, operation: Operation, context: Context): O
       sweep(draft);
       return { hasWallClock: draft.wallTerm === context.term };
     case 'clock':
+      if (operation.majorityWallMs !== undefined) {
+        invariant(draft.version > 1, 'the tokens of version 1 follow no clock');
+        draft.token = tokenAtTermStart(draft, context.term, operation.majorityWallMs);
+      }
       draft.wallOffsetMs = operation.wallOffsetMs;
       draft.wallTerm = context.term;
       return DONE;

@@ -3,11 +3,10 @@ import { heldBy, nameOf, ownerOf, sortable, TABLES } from './keys.js';
 import { type Context, DONE, NOT_DONE, type Outcome } from './outcome.js';
 import { returnJob } from './queue-operations.js';
 import { type Draft, firstRow, type Row } from './rows.js';
+import { nextToken } from './tokens.js';
 
 /** The rows that one sweep removes, in a few milliseconds. */
 const SWEPT_COUNT_MAX = 500;
-/** A restore from a backup skips many terms, and so all tokens that the lost cluster gave out later. */
-const TOKENS_OF_A_TERM = 10_000_000;
 const OPEN = 'open';
 const CLOSED = 'closed';
 
@@ -38,7 +37,7 @@ export function applyToLeases(draft: Draft, operation: LeaseOperation, context: 
   if (operation.type === 'lock') {
     const { lock, ifFree } = operation;
     if (ifFree && firstRow(draft.rows, TABLES.locks + lock)) return { refusal: 'locked' };
-    draft.token = Math.max(draft.token + 1, context.term * TOKENS_OF_A_TERM);
+    draft.token = nextToken(draft, context.term);
     const key = lockKey(lock, draft.token);
     draft.put(key, lease);
     draft.put(heldBy(lease) + key, '');

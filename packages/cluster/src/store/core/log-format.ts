@@ -34,7 +34,7 @@ const FIELDS: { readonly [Name in Type]: readonly (keyof Named<Name>)[] } = {
   remove: ['queue', 'id'],
   tick: ['schedule', 'tick'],
   sweep: [],
-  clock: ['wallOffsetMs'],
+  clock: ['wallOffsetMs', 'majorityWallMs'],
 };
 
 /** The field of each outcome that is not `isDone`. */

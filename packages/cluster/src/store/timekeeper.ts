@@ -1,0 +1,60 @@
+import type { Replica } from '../node/group/replica.js';
+import type { Host } from '../node/host.js';
+import type { GroupLinks } from '../node/links.js';
+import type { StoreClient } from './client.js';
+import { dependsOnTime } from './core/downtime.js';
+import { keepTime } from './leader-duty.js';
+import type { StoreStorage } from './store-storage.js';
+import type { StoreVersion } from './store-version.js';
+import { TermStart } from './term-start.js';
+import { answerTimeCalls } from './time-calls.js';
+import { TimeRecord } from './time-record.js';
+
+const BACKUP_COMMAND_MS = 2_000;
+
+/** This server's part in the store's time: its record, and its tasks as a leader. */
+export class Timekeeper {
+  readonly record: TimeRecord;
+  readonly #links: GroupLinks;
+  readonly #host: Host;
+  readonly #storage: StoreStorage;
+  #replica: Replica | undefined;
+  #start: TermStart | undefined;
+
+  /** Answers calls at once, since a leader takes a server without the method for one of release 0.5. */
+  constructor(storage: StoreStorage, links: GroupLinks, host: Host) {
+    const record = new TimeRecord(storage.entryClock, host);
+    this.record = record;
+    this.#links = links;
+    this.#host = host;
+    this.#storage = storage;
+    answerTimeCalls(
+      links,
+      host.clock,
+      () => this.#replica && { id: this.#replica.server.status.own.id, record },
+    );
+  }
+
+  run(replica: Replica, client: StoreClient, version: StoreVersion): void {
+    const storage = this.#storage;
+    const parts = { replica, storage, version, links: this.#links, host: this.#host };
+    this.#replica = replica;
+    this.record.follow(replica);
+    // A leader that closes runs no task of `whileLeader`, but still takes the commands of the others.
+    replica.server.onChange(({ isLeading, problem, view }) => {
+      if (!isLeading || view === undefined) return;
+      if (this.#start?.term === view.log.term && !this.#start.hasFailed) this.#start.tellServers();
+      else if (problem === undefined) this.#start = new TermStart(view.log.term, parts);
+    });
+    // A restore takes the backup's date for that of its last command. A store that takes none is saved, too.
+    replica.beforeBackup = async ({ signal }) => {
+      if (!dependsOnTime(storage.state)) return;
+      const deadline = client.deadline({ timeoutMs: BACKUP_COMMAND_MS, signal });
+      await client.advanceTime(deadline).catch(() => undefined);
+    };
+    const isRecorded = (): boolean => this.#start?.isRecorded === true;
+    replica.group.whileLeader((signal, term) =>
+      keepTime(client, storage.entryClock, { signal, term, isRecorded }),
+    );
+  }
+}
