@@ -4,6 +4,12 @@ import { z } from 'zod';
 export const ACCOUNTS = ['a', 'b', 'c', 'd'];
 export const TICK_MS = 2_000;
 const REGISTERS = ['x', 'y', 'z'];
+const DOCTORS = ['ann', 'bob', 'eve'];
+const TTLS_MS = [2_000, 8_000, 20_000, 600_000, 10 * 86_400_000];
+const KINDS = [
+  ...['register', 'register', 'transfer', 'sum', 'count', 'skew'],
+  ...['lock', 'job', 'expiry', 'lasting', 'probe'],
+];
 const OLD_ACCOUNT = z.object({ balance: z.number() });
 
 /** Two versions of one program. The newer one has a field that the older one's schema drops. */
@@ -24,9 +30,14 @@ export class Callers {
   holds = [];
   ticks = [];
   finishedJobs = new Set();
-  pauseMsMax = 500;
+  /** By the job's number. */
+  firstStartsMs = new Map();
+  pauseMsMax = 400;
   isStopped = false;
   #nowMs;
+  #owns = new Map();
+  /** The acknowledged writes of keys with an expiry. */
+  #lasting = [];
 
   constructor(nowMs) {
     this.#nowMs = nowMs;
@@ -38,27 +49,53 @@ export class Callers {
     const pause = (maxMs) =>
       new Promise((wake) => clock.schedule(clock.nowMs() + randomBelow(rng, maxMs), wake));
     const own = { process, program, store, rng, pause };
+    this.#owns.set(process, own);
     const when = (usesCron && program.cron) || program.when;
     store.schedule('report', when, (at) => this.ticks.push({ at: +at, process }));
     const handler = async (number, { attempt }) => {
+      if (!this.firstStartsMs.has(number)) this.firstStartsMs.set(number, this.#nowMs());
       await pause(600);
       if (attempt === 1 && number % 4 === 0) throw new Error('the first attempt fails');
       this.finishedJobs.add(number);
     };
     store.queue('jobs').work(handler, { concurrency: 3, backoffMs: 200 });
-    const kinds = ['register', 'register', 'transfer', 'sum', 'count', 'lock', 'job', 'expiry'];
     const step = () => {
       if (this.isStopped || process.isClosing) return;
-      const call = { kind: pick(rng, kinds), process, number: this.calls.length };
       const limits = pick(rng, [{}, {}, {}, { timeoutMs: 5 }, { timeoutMs: 1_000 }]);
-      this.calls.push(Object.assign(call, { limits, calledAtMs: this.#nowMs() }));
-      this[call.kind](call, own).then(
-        (output) => Object.assign(call, { output, returnedAtMs: this.#nowMs() }),
-        (error) => Object.assign(call, { error, failedAtMs: this.#nowMs() }),
-      );
+      this.#call(own, { kind: pick(rng, KINDS), limits });
       clock.schedule(clock.nowMs() + randomBelow(rng, this.pauseMsMax), step);
     };
     step();
+  }
+
+  /** Adds keys and a job whose time ends within a coming downtime, and a key that outlives it. */
+  prepareFor(downMs, process) {
+    const call = (fields) => this.#call(this.#owns.get(process), { limits: {}, ...fields });
+    return Promise.all([
+      call({ kind: 'job', delayMs: downMs / 2 }),
+      call({ kind: 'lasting', ttlMs: downMs / 2 }),
+      call({ kind: 'lasting', ttlMs: 1.5 * downMs + 10_000 }),
+    ]);
+  }
+
+  /** Takes the lock, and leaves it to the plot when the holder writes and ends. */
+  async holdLock(process) {
+    const holder = { write: undefined, end: undefined };
+    while (holder.write === undefined)
+      await new Promise((onHeld) => {
+        const hold = (write) => new Promise((end) => onHeld(Object.assign(holder, { write, end })));
+        void this.#call(this.#owns.get(process), { kind: 'lock', limits: {}, hold }).then(onHeld);
+      });
+    return holder;
+  }
+
+  #call(own, fields) {
+    const call = { process: own.process, number: this.calls.length, calledAtMs: this.#nowMs() };
+    this.calls.push(Object.assign(call, fields));
+    return this[call.kind](call, own).then(
+      (output) => Object.assign(call, { output, returnedAtMs: this.#nowMs() }),
+      (error) => Object.assign(call, { error, failedAtMs: this.#nowMs() }),
+    );
   }
 
   register(call, { store, rng }) {
@@ -112,7 +149,32 @@ export class Callers {
     return counts.update('all', (count = 0) => count + 1, limits);
   }
 
-  lock({ limits }, { store, process, rng, pause }) {
+  /**
+   * Two transactions at once keep one or two doctors on call. Each reads all rows, and writes one that the
+   * other may not write. Gives the numbers that they have seen.
+   */
+  skew({ limits }, { store, rng, pause }) {
+    const map = store.map('on call');
+    const change = (usesList, place) => async (tx) => {
+      const present = usesList
+        ? tx.list(map).map(([name]) => name)
+        : DOCTORS.filter((name) => tx.get(map, name));
+      const absent = DOCTORS.filter((name) => !present.includes(name));
+      await pause(20);
+      if (present.length > 1) tx.delete(map, present[place]);
+      else tx.set(map, absent[place], true);
+      if (present.length > 0) return present.length;
+      const hasBegun = tx.get(store.map('counts'), 'has begun');
+      tx.set(store.map('counts'), 'has begun', true);
+      return hasBegun ? 0 : 1;
+    };
+    const run = (place) => store.transaction(change(pick(rng, [true, true, false]), place), limits);
+    return Promise.all([run(0), run(1)]);
+  }
+
+  /** A holder lists the writes of the holders before it, and adds its own with the lock's signal. */
+  lock(call, { store, process, rng, pause }) {
+    const guarded = store.map('guarded');
     const work = async (signal, token) => {
       const hold = { process, token, startMs: this.#nowMs() };
       const end = () => {
@@ -120,14 +182,40 @@ export class Callers {
       };
       this.holds.push(hold);
       signal.addEventListener('abort', end);
-      await pause(pick(rng, [50, 50, 1_500]));
+      const write = () => {
+        const writing = pick(rng, [true, false])
+          ? guarded.set(token, true, { signal })
+          : store.transaction((tx) => tx.set(guarded, token, true), { signal });
+        return writing.catch(() => undefined);
+      };
+      hold.seen = await guarded.list({ signal }).catch(() => undefined);
+      if (call.hold !== undefined) await call.hold(write);
+      else await pause(pick(rng, [50, 50, 1_500])).then(write);
       end();
+      hold.returnedAtMs = this.#nowMs();
+      return hold;
     };
-    return store.lock('order', work, limits);
+    return store.lock('order', work, call.limits);
   }
 
-  job({ number, limits }, { store, rng }) {
-    return store.queue('jobs').add(number, { delayMs: pick(rng, [0, 0, 1_500]), ...limits });
+  job(call, { store, rng }) {
+    call.delayMs ??= pick(rng, [0, 0, 1_500, 6_000]);
+    return store.queue('jobs').add(call.number, { delayMs: call.delayMs, ...call.limits });
+  }
+
+  async lasting(call, { store, rng }) {
+    call.ttlMs ??= pick(rng, TTLS_MS);
+    await store.map('lasting').set(call.number, true, { ttlMs: call.ttlMs, ...call.limits });
+    this.#lasting.push(call);
+  }
+
+  /** Gives the keys of `lasting` that live, by a list or by a transaction. */
+  async probe(call, { store, rng }) {
+    const map = store.map('lasting');
+    call.writes = [...this.#lasting];
+    if (pick(rng, [true, false])) return (await map.list(call.limits)).map(([key]) => Number(key));
+    const numbers = call.writes.map(({ number }) => number);
+    return store.transaction((tx) => numbers.filter((key) => tx.get(map, key)), call.limits);
   }
 
   /** Gives whether the key has vanished before its time. */

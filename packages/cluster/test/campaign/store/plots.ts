@@ -1,6 +1,8 @@
 import { pick, randomBelow, shuffle } from '@konsul/runtime';
 import { drawPlan, STRANGER } from '../faults.js';
 
+const DOWNTIMES_MS = [3_000, 30_000, 3_600_000, 3 * 86_400_000];
+
 async function untilReady({ sim }, names) {
   if (!(await sim.world.runUntilAsync(() => names.every(sim.isReady), 60_000)))
     throw new Error(`${names} is not ready\n${sim.describe()}`);
@@ -64,6 +66,71 @@ async function allAtOnce(parts) {
   for (const name of sim.names) sim.world.restart(name);
 }
 
+/**
+ * Stops all members, or all but one, once or several times. Either one clock is wrong, or the members
+ * come back at different times: with both, no majority might confirm the downtime.
+ */
+async function downtimes(parts) {
+  const { sim, faults, callers, clocks, rng } = parts;
+  const wrong = pick(rng, [undefined, pick(rng, sim.names)]);
+  if (wrong !== undefined && pick(rng, [true, false])) clocks.jump([wrong]);
+  for (let count = pick(rng, [1, 2, 2, 3]); count > 0; count -= 1) {
+    const names = shuffle(rng, [...sim.names]).slice(pick(rng, [0, 0, 1]));
+    // A member that stays up costs CPU time for every second.
+    const downMs = pick(rng, names.length < sim.names.length ? [3_000, 12_000] : DOWNTIMES_MS);
+    await sim.run(() => callers.prepareFor(downMs, sim.running()[0]));
+    await sim.sleep(randomBelow(rng, 1_500));
+    await stop(parts, names, pick(rng, ['close', 'power', 'power', 'process']));
+    if (names.includes(wrong) && pick(rng, [true, false])) clocks.setWhileDown(wrong);
+    await sim.sleep(downMs);
+    for (const name of names) {
+      faults.script.push(`at ${Math.round(sim.nowMs())}: start ${name}`);
+      sim.world.restart(name);
+      await sim.sleep(randomBelow(rng, wrong === undefined ? pick(rng, [1, 4_000]) : 500));
+    }
+    if (pick(rng, [true, false])) await killNextLeader(parts);
+    await sim.untilStoreWorks();
+    await sim.sleep(1_000);
+  }
+}
+
+/** Kills a leader while it counts a downtime, or just afterwards. */
+async function killNextLeader(parts) {
+  const { sim, rng } = parts;
+  await sim.world.runUntilAsync(() => sim.storeLeader() !== undefined, 60_000);
+  const { name } = sim.storeLeader();
+  await sim.sleep(randomBelow(rng, pick(rng, [10, 200])));
+  await stop(parts, [name], 'power');
+  sim.world.restart(name);
+}
+
+/**
+ * Cuts a member off while it holds the lock, and lets it write with the lock's signal. In half of the
+ * seeds, the answer to its last renewal has come seconds late.
+ */
+async function cutOffHolder({ sim, faults, callers, rng }) {
+  const process = pick(rng, sim.running());
+  const others = sim.names.filter((name) => name !== process.name);
+  const note = (text) => faults.script.push(`at ${Math.round(sim.nowMs())}: ${text}`);
+  const holder = await sim.run(() => callers.holdLock(process));
+  if (pick(rng, [true, false])) {
+    note(`the answers to the holder ${process.name} are late`);
+    const latency = { type: 'uniform', minMs: 2_600, maxMs: 2_600 };
+    const undo = sim.world.degrade({ latency }, { from: others, to: [process.name] });
+    await sim.sleep(3_000 + randomBelow(rng, 3_000));
+    undo();
+  }
+  note(`the holder ${process.name} is cut off`);
+  const heal = sim.world.partition([[process.name], others]);
+  await sim.sleep(randomBelow(rng, pick(rng, [1, 7_000])));
+  holder.write();
+  await sim.sleep(11_000 + randomBelow(rng, 3_000));
+  note('the network heals');
+  heal();
+  await sim.sleep(3_000);
+  holder.end();
+}
+
 /** The random faults take care only of the disks of one group. */
 export const PLOTS = [
   { play: randomFaults, mayReplicate: false },
@@ -71,4 +138,6 @@ export const PLOTS = [
   { play: rolling, mayReplicate: true },
   { play: blueGreen, mayReplicate: true },
   { play: allAtOnce, mayReplicate: true },
+  { play: downtimes, mayReplicate: true, setsClocks: true, countsAllTime: true },
+  { play: cutOffHolder, mayReplicate: false, countsAllTime: true },
 ];

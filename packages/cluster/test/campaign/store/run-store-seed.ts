@@ -5,20 +5,26 @@ import { Faults } from '../faults.js';
 import { Callers, PROGRAMS, TICK_MS } from './callers.js';
 import { PLOTS } from './plots.js';
 import { checkStore } from './store-checks.js';
+import { WallClocks } from './wall-clocks.js';
 
-const JUMPS_MS = [5_000, 3_600_000, 365 * 86_400_000].flatMap((byMs) => [byMs, -byMs]);
 /** A lease of a dead process ends, and its job runs again, within this time. */
 const DRAIN_MS = 30_000;
 
 /** Runs one seed of the scene `store`, and throws if a promise is broken. */
 export async function runStoreSeed(seed, { onEnd = undefined } = {}) {
   const rng = seededRng(seed);
-  const { play, mayReplicate } = PLOTS[seed % PLOTS.length];
+  const {
+    play,
+    mayReplicate,
+    countsAllTime = false,
+    setsClocks = false,
+  } = PLOTS[seed % PLOTS.length];
   const upTo = (maxMs) => ({ type: 'uniform', minMs: maxMs / 10, maxMs });
   // The parser of cron reads the machine's clock, although it does not use the result.
   const usesCron = seed % 2 === 0;
   const callers = new Callers(() => sim.nowMs());
   const parts = { rng, callers, programOf: () => 'old' };
+  const clocks = new WallClocks(parts);
   const sim = await simulatedStore({
     seed,
     count: pick(rng, [3, 3, 4]),
@@ -32,6 +38,7 @@ export async function runStoreSeed(seed, { onEnd = undefined } = {}) {
       disk: { syncLatency: upTo(pick(rng, [1, 5, 40])) },
     },
     lookupOf: (node) => faults.lookupOf(node),
+    onStart: (process) => clocks.onStart(process),
     onStore(process) {
       process.cluster.on('fault', (error) => process.node.fail(error));
       // The faults look at the group of a process, for its disk and for its start.
@@ -44,10 +51,11 @@ export async function runStoreSeed(seed, { onEnd = undefined } = {}) {
     for (const name of [...sim.names]) sim.add(name);
     await sim.untilStoreWorks();
     await sim.sleep(randomBelow(rng, 2_000));
-    const endJumps = jumpClocks(sim, faults, rng);
-    await play(Object.assign(parts, { sim, faults }));
-    endJumps();
-    await finish(sim, callers, faults);
+    Object.assign(parts, { sim, faults, clocks });
+    if (!setsClocks) clocks.planJumps();
+    await play(parts);
+    clocks.correct();
+    await finish(parts, countsAllTime);
   } catch (cause) {
     const head = `seed ${seed}, store, ${play.name}: ${cause.message.split('\n\n')[0]}`;
     throw new Error([head, '', ...faults.script].join('\n'), { cause });
@@ -56,30 +64,7 @@ export async function runStoreSeed(seed, { onEnd = undefined } = {}) {
   }
 }
 
-/** Sets the wall clock of the leader, another member or all members wrong, until the result is called. */
-function jumpClocks(sim, faults, rng) {
-  const { world } = sim;
-  const undos = [];
-  const jump = () => {
-    const names = pick(rng, [[sim.storeLeader()?.name ?? 'n1'], [pick(rng, sim.names)], sim.names]);
-    const byMs = pick(rng, JUMPS_MS);
-    faults.script.push(`at ${Math.round(sim.nowMs())}: the clock of ${names} jumps by ${byMs}`);
-    for (const name of names) {
-      world.jumpWall(name, byMs);
-      // A new process begins with the right time.
-      const process = sim.at(name);
-      undos.push(() => sim.at(name) === process && world.jumpWall(name, -byMs));
-    }
-  };
-  const timers = [0, 1, 2].map((at) =>
-    world.clock.schedule(sim.nowMs() + randomBelow(rng, 1_500 * 4 ** at), jump),
-  );
-  return () => {
-    for (const end of [...timers, ...undos]) end();
-  };
-}
-
-async function finish(sim, callers, faults) {
+async function finish({ sim, callers, faults, clocks }, countsAllTime) {
   await sim.until(() => sim.isAgreed() && sim.names.every(sim.isReady), 90_000);
   await sim.untilStoreWorks();
   await sim.sleep(1_000);
@@ -94,6 +79,7 @@ async function finish(sim, callers, faults) {
       accounts: new Map(await store.map('accounts').list()),
       count: await store.map('counts').get('all'),
       expiring: await store.map('expiring').list(),
+      guarded: await store.map('guarded').list(),
       jobs: await store.queue('jobs').counts(),
     }));
   const endMs = sim.nowMs() + DRAIN_MS;
@@ -103,7 +89,8 @@ async function finish(sim, callers, faults) {
     await sim.sleep(1_000);
     last = await read();
   }
-  checkStore(callers, last, faults.wasPaused);
+  const { isMajorityRight } = clocks;
+  checkStore(callers, last, { wasPaused: faults.wasPaused, isMajorityRight, countsAllTime });
   await sim.run(() => store.lock('order', () => undefined));
   // Ticks that a clock ahead has run early are not repeated.
   await sim.until(() => callers.ticks.length > tickCount, 20 * TICK_MS);

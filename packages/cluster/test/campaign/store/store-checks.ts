@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
 import { checkLinearizability } from '@konsul/simulation';
 
+/** Clocks of the simulated machines may run a tenth too fast. */
+const FAST_CLOCK = 0.9;
+/** Each election may lose the duration of a message and of a commit. */
+const LATE_MS = 1_000;
+
 const isAnswered = ({ returnedAtMs }) => returnedAtMs !== undefined;
 const mayHaveRun = ({ error }) => error?.mayHaveRun !== false;
 
@@ -18,8 +23,12 @@ const REGISTER = {
   },
 };
 
-/** @param last - the maps and the queue as a member reads them at the end. */
-export function checkStore({ calls, holds, ticks, finishedJobs }, last, wasPaused) {
+/**
+ * @param last - the maps and the queue as a member reads them at the end.
+ * @param truth - `isMajorityRight`: no majority of the clocks was set during a restart. `countsAllTime`:
+ * a majority could confirm every downtime.
+ */
+export function checkStore({ calls, holds, ticks, finishedJobs, firstStartsMs }, last, truth) {
   const of = (kind) => calls.filter((call) => call.kind === kind);
   for (const { kind, error } of calls) {
     const codes = kind === 'lock' ? /^(TIMEOUT|CLOSED|LEASE_LOST)$/ : /^(TIMEOUT|CLOSED)$/;
@@ -28,14 +37,22 @@ export function checkStore({ calls, holds, ticks, finishedJobs }, last, wasPause
   checkRegisters(of('register'));
   checkAccounts(of('transfer'), of('sum'), last.accounts);
   checkCount(of('count'), last.count);
-  checkLocks(holds, wasPaused);
+  for (const seen of of('skew').flatMap(({ output }) => output ?? []))
+    assert.ok(seen === 1 || seen === 2, `write skew: ${seen} doctors are on call`);
+  checkLocks(holds, truth.wasPaused);
+  checkFormerHolders(of('lock'), holds, last.guarded);
+  for (const probe of of('probe').filter(isAnswered)) checkExpiries(probe, truth);
   assert.equal(new Set(ticks.map(({ at }) => at)).size, ticks.length, 'a tick has run twice');
   for (const call of of('job')) {
     if (isAnswered(call)) assert.ok(finishedJobs.has(call.number), `job ${call.number} never ran`);
     if (!mayHaveRun(call)) assert.ok(!finishedJobs.has(call.number), 'a refused job has run');
+    const waitedMs = firstStartsMs.get(call.number) - call.calledAtMs;
+    const isEarly = truth.isMajorityRight && waitedMs < FAST_CLOCK * call.delayMs;
+    assert.ok(!isEarly, `a job with a delay of ${call.delayMs} ms ran after ${waitedMs} ms`);
   }
   assert.deepEqual(last.jobs, { waiting: 0, running: 0, failed: 0 });
-  assert.ok(!of('expiry').some(({ output }) => output), 'a key has expired early');
+  const isEarly = truth.isMajorityRight && of('expiry').some(({ output }) => output);
+  assert.ok(!isEarly, 'a key has expired early');
   assert.deepEqual(last.expiring, [], 'a key has not expired');
 }
 
@@ -67,6 +84,29 @@ function checkCount(calls, count = 0) {
   assert.equal(new Set(answers).size, answers.length, 'two callers got the same count');
   assert.ok(count >= Math.max(0, ...answers), 'an answered count is lost');
   assert.ok(count <= calls.filter(mayHaveRun).length, 'a refused or repeated count has run');
+}
+
+function checkExpiries(probe, { isMajorityRight, countsAllTime }) {
+  for (const { number, ttlMs, calledAtMs, returnedAtMs } of probe.writes) {
+    const lateMs = probe.calledAtMs - returnedAtMs - ttlMs;
+    const earlyMs = calledAtMs + FAST_CLOCK * ttlMs - probe.returnedAtMs;
+    if (probe.output.includes(number))
+      assert.ok(!countsAllTime || lateMs < LATE_MS, `a key lives ${lateMs} ms after its end`);
+    else assert.ok(!isMajorityRight || earlyMs <= 0, `a key has expired ${earlyMs} ms early`);
+  }
+}
+
+/** @param guarded - the tokens of all holders whose write has happened. */
+function checkFormerHolders(calls, holds, guarded) {
+  const tokensOf = (entries) => entries.map(([token]) => Number(token));
+  for (const { token, seen } of holds.filter((hold) => hold.seen !== undefined)) {
+    const late = tokensOf(guarded).find((one) => one < token && !tokensOf(seen).includes(one));
+    assert.equal(late, undefined, `the holder ${late} has written after ${token} got the lock`);
+  }
+  for (const { output: hold } of calls.filter(isAnswered)) {
+    const next = holds.find(({ token }) => token > hold.token);
+    assert.ok(!(next?.startMs < hold.returnedAtMs), 'lock has resolved, although another held it');
+  }
 }
 
 /** A holder that was frozen or killed has not seen its end; the token is what makes that harmless. */
