@@ -20,9 +20,10 @@ import { isError } from '@konsul/runtime';
  * - `ABORTED`: the caller's signal fired.
  * - `ANSWER_LOST`: the command has run at most once, and its answer is not known.
  * - `BACKUP_FAILED`: a backup could not be taken or written. An older file at its path stays.
- * - `STORE_FULL`: the store or a queue has reached its bound, and has refused new data.
+ * - `STORE_FULL`: the store, a map or a queue has reached its bound, and has refused new data.
  * - `LOCKED`: another caller holds the lock that was asked for with `ifFree`.
- * - `LEASE_LOST`: this process has lost its locks and jobs, and another one may have them.
+ * - `LEASE_LOST`: this process has lost its locks and jobs, and another one may have them. Also
+ *   for a write with the signal of a lock that is not held.
  * - `STOPPED`: this member's copy of the state has stopped for a fault.
  * - `CLOSED`: the cluster has been closed.
  */

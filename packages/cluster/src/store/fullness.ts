@@ -1,13 +1,14 @@
 import type { Host } from '../node/host.js';
 import { nameOf, TABLES } from './core/keys.js';
-import { boundedBytes } from './core/room.js';
+import { boundedBytes, errorRoom } from './core/room.js';
 import type { StoreState, Usage } from './core/rows.js';
 import type { Bound } from './memory-bound.js';
 
 const NEARLY_FULL_SHARE = 0.8;
 const NAMED_COUNT = 3;
-/** Finding the largest maps looks at all of them, so a flood of refusals does not repeat that. */
+/** Finding the largest maps looks at all of them, so the result serves until either of these is passed. */
 const FRESH_MS = 1_000;
+const FRESH_SHARE = 0.01;
 const WARNING_PAUSE_MS = 600_000;
 const UNITS = ['bytes', 'KiB', 'MiB', 'GiB'];
 
@@ -20,7 +21,7 @@ export interface FullnessParts {
 /** Says how full the store is, and what takes the room. */
 export class Fullness {
   readonly #parts: FullnessParts;
-  #largest = { atMs: Number.NEGATIVE_INFINITY, text: '' };
+  #largest = { atMs: Number.NEGATIVE_INFINITY, bytes: 0, text: '' };
   #quietUntilMs = 0;
   readonly #warnedMaps = new Set<string>();
 
@@ -43,10 +44,13 @@ export class Fullness {
     return `the write would make the store larger than ${this.#parts.bound().title}. ${this.#advice()}`;
   }
 
-  /** Logs the warning, if one is due. It may run inside a change, since it calls the logger later. */
+  /** Sets the gauges, and logs the warning if one is due. It may run inside a change. */
   check(): void {
-    const { clock, logger } = this.#parts.host;
+    const { state, bound, host } = this.#parts;
+    const { clock, logger, metrics } = host;
     const nowMs = clock.nowMs();
+    metrics.gauge('cluster.group.bytes', boundedBytes(state()));
+    metrics.gauge('cluster.group.bytesMax', bound().bytes);
     if (nowMs < this.#quietUntilMs) return;
     const { warning } = this;
     if (warning === undefined) return;
@@ -66,16 +70,21 @@ export class Fullness {
   #advice(): string {
     const { state, bound, host } = this.#parts;
     const atMs = host.clock.nowMs();
-    if (atMs - this.#largest.atMs >= FRESH_MS) this.#largest = { atMs, text: largestOf(state()) };
+    const { bytes } = state();
+    const last = this.#largest;
+    if (atMs - last.atMs >= FRESH_MS || Math.abs(bytes - last.bytes) > FRESH_SHARE * bytes)
+      this.#largest = { atMs, bytes, text: largestOf(state()) };
     return `${this.#largest.text}Delete keys or jobs, give a cache's map a bytesMax, or ${bound().advice}`;
   }
 }
 
-function largestOf({ usage }: StoreState): string {
+function largestOf(state: StoreState): string {
   const largest: Usage[] = [];
-  for (const { value } of usage.entries()) {
-    if (value.bytes <= (largest[NAMED_COUNT - 1]?.bytes ?? 0)) continue;
-    largest.push(value);
+  for (const { key, value } of state.usage.entries()) {
+    const isQueue = key.startsWith(TABLES.jobs);
+    const bytes = value.bytes + (isQueue ? errorRoom(state, key.slice(TABLES.jobs.length)) : 0);
+    if (bytes <= (largest[NAMED_COUNT - 1]?.bytes ?? 0)) continue;
+    largest.push({ key, bytes });
     largest.sort((one, other) => other.bytes - one.bytes).splice(NAMED_COUNT);
   }
   const names = largest.map(({ key, bytes }) => {

@@ -104,6 +104,7 @@ export async function openStore(options: StoreOptions, given: StoreParts): Promi
   });
   const locks = new Locks(client, work, storage);
   const schedules = new Schedules(client, work);
+  fullness.check();
   storage.onChange(() => fullness.check());
   if (Number(options.version) === STORE_VERSION) version.ask();
   void version.run(() => sender.send({ type: 'sweep' }));
@@ -145,7 +146,7 @@ async function openCopy(
   readonly storage: StoreStorage;
   readonly timekeeper: Timekeeper;
 }> {
-  const { clock, logger, metrics } = parts.host;
+  const { clock, logger } = parts.host;
   // Commands and answers are plain JSON, since the values in them are encoded already.
   const codec = new Codec({ name: 'json', members: () => [], voterNames: () => [], logger });
   const directory = `${options.directory}/store`;
@@ -158,9 +159,6 @@ async function openCopy(
       commands: KNOWN_COMMANDS,
       async openStorage(hash) {
         opened = new StoreStorage(hash, clock);
-        opened.onChange(() =>
-          metrics.gauge(`${GROUP_METRICS}bytes`, opened ? boundedBytes(opened.state) : 0),
-        );
         timekeeper = new Timekeeper(opened, parts.links, parts.host);
         await timekeeper.record.load(directory);
         return opened;

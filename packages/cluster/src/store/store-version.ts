@@ -33,7 +33,8 @@ export class StoreVersion {
   #waiting: (() => void)[] | undefined = [];
   #isAsked = false;
   #isNew = false;
-  #hasWarned = false;
+  /** Whether the move was asked for at the last warning. */
+  #warnedAsked: boolean | undefined;
 
   constructor(parts: VersionParts) {
     this.#parts = parts;
@@ -121,8 +122,9 @@ export class StoreVersion {
 
   #warn(waitedMs: number): void {
     const older = this.#olderServers();
-    if (this.#hasWarned || older === undefined || (this.#isAsked && waitedMs < PATIENCE_MS)) return;
-    this.#hasWarned = true;
+    if (this.#warnedAsked === this.#isAsked || older === undefined) return;
+    if (this.#isAsked && waitedMs < PATIENCE_MS) return;
+    this.#warnedAsked = this.#isAsked;
     const way = this.#isAsked
       ? `It moves once these members run this release: ${someOf(older)}`
       : `Give openStore the option version: ${STORE_VERSION} once you need no rollback to release 0.5`;

@@ -13,10 +13,14 @@ interface Counted {
 }
 
 /** The bytes that `bytesMax` bounds: all rows, and from version 2 on the room for the errors of jobs. */
-export function boundedBytes({ version, bytes, rows }: Counted): number {
-  if (version === 1) return bytes;
-  const jobCount = rows.count(TABLES.jobs);
-  return jobCount === 0 ? bytes : bytes + ERROR_BYTES * (jobCount - rows.count(TABLES.failed));
+export function boundedBytes(state: Counted): number {
+  return state.bytes + errorRoom(state, '');
+}
+
+/** @param queue - the space of a queue, or empty for all queues. */
+export function errorRoom({ version, rows }: Counted, queue: string): number {
+  const jobCount = version === 1 ? 0 : rows.count(TABLES.jobs + queue);
+  return jobCount === 0 ? 0 : ERROR_BYTES * (jobCount - rows.count(TABLES.failed + queue));
 }
 
 /** The start of a message. Escapes count with their length in JSON, and half a character is one. */

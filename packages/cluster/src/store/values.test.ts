@@ -1,0 +1,39 @@
+import { randomUUID } from 'node:crypto';
+import { expect, test } from 'vitest';
+import { z } from 'zod';
+import { storedValue, Values } from './values.js';
+
+const id = z.string().default(randomUUID);
+const stored = (schema, value) => storedValue(new Values(schema, 'a value').encode(value));
+
+test('a default that varies is stored, so that every read gives the same', () => {
+  const schema = z.object({
+    id,
+    role: z.string().default('user'),
+    at: z.date().default(() => new Date()),
+    atMs: z.number().default(Date.now),
+    day: z.string().default(() => new Date().toISOString().slice(0, 10)),
+    items: z.array(z.object({ id, count: z.number().default(1) })),
+  });
+  const values = new Values(schema, 'a value');
+  const given = { items: [{}, { id: 'own' }], newer: true };
+  const text = values.encode(given);
+  expect(values.output(text)).toEqual(values.output(text));
+  expect(storedValue(text)).toStrictEqual({
+    id: expect.any(String),
+    at: expect.any(Date),
+    atMs: expect.any(Number),
+    day: expect.any(String),
+    items: [{ id: expect.any(String) }, { id: 'own' }],
+    newer: true,
+  });
+  expect(given).toStrictEqual({ items: [{}, { id: 'own' }], newer: true });
+});
+
+test('the fields of a transform, and a default that cannot be stored, stay out', () => {
+  const addId = (value) => ({ id: randomUUID(), ...value });
+  expect(stored(z.strictObject({}).transform(addId), {})).toStrictEqual({});
+  expect(stored(z.object({}).transform(addId), {})).toStrictEqual({});
+  const link = z.instanceof(URL).default(() => new URL(`app:${randomUUID()}`));
+  expect(stored(z.object({ link }), {})).toStrictEqual({});
+});

@@ -1,0 +1,145 @@
+import { afterEach, expect, test } from 'vitest';
+import { z } from 'zod';
+import { simulatedStore } from './simulated-store.js';
+
+const MIB = 1024 * 1024;
+const { execArgv } = process;
+
+afterEach(() => {
+  process.execArgv = execArgv;
+});
+
+/** `heaps` has the MiB of some members, which count at their next start. */
+function withHeaps(heaps, options = {}) {
+  const storeOf = ({ name }) => {
+    process.execArgv = [`--max-old-space-size=${heaps[name] ?? 1_000}`];
+    return options;
+  };
+  return simulatedStore({ storeOf });
+}
+
+const boundsOf = (sim) => sim.stores().map((store) => store?.status().bytesMax / MIB);
+
+test('the default bound follows the smallest heap, also while that member is down', async () => {
+  const heaps = { n3: 3 };
+  const sim = await withHeaps(heaps);
+  await sim.until(() => boundsOf(sim).join() === '1,1,1');
+  const small = sim.at('n3').cluster.name;
+  for (const name of sim.names) sim.world.crash(name);
+  for (const name of ['n1', 'n2']) sim.world.restart(name);
+  await sim.untilStoreWorks();
+  await sim.sleep(5_000);
+  const set = (key) => sim.at('n1').store.map('files').set(key, 'x'.repeat(600_000));
+  await sim.run(() => set('a'));
+  expect((await sim.failure(() => set('b'))).message).toMatch(
+    /^\[STORE_FULL].*bytesMax of 1048576.*heap of 3 MiB/,
+  );
+  sim.world.restart('n3');
+  await sim.untilStoreWorks();
+  expect((await sim.failure(() => set('b'))).message).toContain(small);
+  heaps.n3 = 1_000;
+  await sim.close('n3');
+  sim.world.restart('n3');
+  await sim.until(() => boundsOf(sim).join() === '256,256,256');
+});
+
+test('the heap of a member that has gone for good bounds nothing, and its row goes', async () => {
+  const sim = await withHeaps({ n4: 3 });
+  sim.add('n4');
+  await sim.until(() => boundsOf(sim).join() === '1,1,1,1');
+  await sim.close('n4');
+  await sim.until(() => sim.stores().every((store) => store.status().bytes === 0), 120_000);
+  expect(boundsOf(sim)).toEqual([256, 256, 256]);
+});
+
+test('a given bound that a heap cannot hold is lowered, with a warning', async () => {
+  const sim = await withHeaps({ n1: 96, n2: 96, n3: 96 }, { bytesMax: 100 * MIB });
+  expect(boundsOf(sim)).toEqual([64, 64, 64]);
+  expect(sim.log.filter(({ message }) => message.includes('over half of the heap'))).toHaveLength(
+    3,
+  );
+});
+
+test('a burst is refused at a quarter of the heap, by bytes and by count, and the next call is taken', async () => {
+  const sim = await withHeaps({ n1: 4 }, { bytesMax: 2 * MIB });
+  const { store } = sim.at('n1');
+  const [map, queue, large] = [store.map('things'), store.queue('jobs'), 'x'.repeat(100_000)];
+  const takenOf = async (count, call) => {
+    const results = await sim.run(() =>
+      Promise.allSettled(Array.from({ length: count }, (_, at) => call(at))),
+    );
+    expect(results.at(-1).reason.message).toMatch(
+      /^\[OVERLOADED].*1048576 bytes, a quarter of the heap/,
+    );
+    return results.filter(({ status }) => status === 'fulfilled').length;
+  };
+  expect(await takenOf(5, (at) => map.set(at, large))).toBe(2);
+  expect(await takenOf(5, () => queue.add(large))).toBe(2);
+  expect(await takenOf(5, (at) => store.transaction((tx) => tx.set(map, at, large)))).toBe(2);
+  expect(await takenOf(1_100, () => map.increment('count'))).toBe(970);
+  expect(await sim.run(() => map.set(0, large.repeat(4)))).toBe(true);
+});
+
+test('a store that is nearly full names its largest parts, and failed jobs keep to the bound', async () => {
+  const sim = await simulatedStore({ options: { bytesMax: 100_000 } });
+  const { store, name } = sim.storeLeader();
+  const queue = store.queue('mails');
+  for (const [at, length] of [20_000, 10, 30_000, 1_000].entries())
+    await sim.run(() => store.map(`map-${at}`).set('k', 'x'.repeat(length)));
+  expect(store.status().warning).toBeUndefined();
+  const error = await sim.failure(async () => {
+    for (;;) await queue.add(0);
+  });
+  const parts =
+    /bytesMax of 100000\. Its largest parts: the queue "mails" \(4\d KiB\), the map "map-2" \(29 KiB\), the map "map-0" \(20 KiB\)\./;
+  expect(error.message).toMatch(parts);
+  expect(store.status()).toMatchObject({
+    problem: undefined,
+    warning: expect.stringMatching(parts),
+  });
+  const lines = sim.log.filter(({ node, level }) => node === name && level === 'warn');
+  expect(lines.map(({ message }) => message.slice(0, 20))).toEqual([
+    'the store takes 80 %',
+    'a write is refused: ',
+  ]);
+  const { waiting } = await sim.run(() => queue.counts());
+  queue.work(() => Promise.reject(new Error('<html>'.repeat(500))), {
+    attempts: 1,
+    concurrency: 4,
+  });
+  await sim.sleep(2_000);
+  expect(await sim.run(() => queue.counts())).toMatchObject({ failed: waiting });
+  expect(store.status().bytes).toBeLessThan(101_000);
+});
+
+test('a map with a bound evicts alike on all copies, by every kind of write', async () => {
+  const sim = await simulatedStore({ options: { bytesMax: 8_000 } });
+  const { store } = sim.storeFollowers()[0];
+  const cache = store.map('cache', { schema: z.number(), bytesMax: '1100' });
+  const writes = [
+    (key, ttlMs) => cache.set(key, 1, { ttlMs }),
+    (key, ttlMs) => cache.increment(key, { ttlMs }),
+    (key, ttlMs) => store.map('cache', { bytesMax: 1_100 }).increment(key, { ttlMs }),
+    (key, ttlMs) => store.transaction((tx) => tx.set(cache, key, 1, { ttlMs })),
+  ];
+  await sim.run(() => cache.set('ok', 1));
+  for (const [kind, write] of writes.entries()) {
+    for (let at = 10; at < 20; at += 1) await sim.run(() => write(10 * kind + at, 60_000));
+    expect((await sim.run(() => cache.list())).length).toBe(8);
+  }
+  for (const one of sim.stores()) {
+    const keys = (await sim.run(() => one.map('cache').list())).map(([key]) => key);
+    expect(keys.join()).toBe('43,44,45,46,47,48,49,ok');
+  }
+  const error = await sim.failure(() =>
+    store.map('cache', { bytesMax: 1_100 }).set('k', 'x'.repeat(1_100)),
+  );
+  expect(error.message).toMatch(/^\[STORE_FULL].*bytesMax of its map/);
+  expect((await sim.failure(() => cache.set('k', 'text'))).code).toBe('INVALID_VALUE');
+  expect(() => store.map('cache', { maxBytes: 1 })).toThrow('maxBytes');
+  store.map('large', { bytesMax: 8_000 });
+  expect(sim.log.at(-1)).toMatchObject({
+    map: 'large',
+    message: expect.stringContaining('no effect'),
+  });
+});

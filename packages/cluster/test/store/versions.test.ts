@@ -1,0 +1,87 @@
+import { afterEach, expect, test, vi } from 'vitest';
+import { Replica } from '../../src/node/group/replica.js';
+import { simulatedStore } from './simulated-store.js';
+
+afterEach(() => vi.restoreAllMocks());
+
+/** A store whose third member announces version 1 for as long as `old.name` is set. */
+async function mixedStore() {
+  const old = { name: undefined };
+  const options = {};
+  const viewOf = Object.getOwnPropertyDescriptor(Replica.prototype, 'view').get;
+  vi.spyOn(Replica.prototype, 'view', 'get').mockImplementation(function () {
+    const view = viewOf.call(this);
+    if (view === undefined || old.name === undefined) return view;
+    // The old member itself would never send version 2.
+    const isOld = ({ name }) =>
+      name === old.name || view.servers.get(view.own.id).name === old.name;
+    const servers = [...view.servers].map(([id, one]) => [
+      id,
+      isOld(one) ? { ...one, storeVersion: 1 } : one,
+    ]);
+    return { ...view, servers: new Map(servers) };
+  });
+  const onStart = ({ name, cluster }) => {
+    if (name === 'n3' && !('wasSet' in old))
+      Object.assign(old, { name: cluster.name, wasSet: true });
+  };
+  const sim = await simulatedStore({ options, onStart });
+  const versions = () => sim.stores().map((store) => store.status().version);
+  const warnings = () => sim.log.filter(({ message }) => message.includes('has version 1'));
+  return { sim, old, options, versions, warnings };
+}
+
+test('a new store begins at version 2, also with a write that waits for its founding', async () => {
+  const writes = [];
+  const onStore = ({ store }) =>
+    writes.push(store.map('things').increment('k', { timeoutMs: 60_000 }));
+  const sim = await simulatedStore({ onStore });
+  expect((await sim.run(() => Promise.all(writes))).sort()).toEqual([1, 2, 3]);
+  await sim.sleep(2_000);
+  expect(sim.stores().map((store) => store.status().version)).toEqual([2, 2, 2]);
+  expect(sim.log.filter(({ message }) => message.includes('version'))).toEqual([]);
+});
+
+test('an older store stays, and says once what is off, until a member asks with the option', async () => {
+  const { sim, old, options, versions, warnings } = await mixedStore();
+  await sim.sleep(2_000);
+  old.name = undefined;
+  const { store } = sim.at('n1');
+  await sim.run(() => store.lock('l', (signal) => store.map('things').set('k', 1, { signal })));
+  await sim.sleep(15_000);
+  expect(versions()).toEqual([1, 1, 1]);
+  expect(
+    warnings()
+      .map(({ node }) => node)
+      .sort(),
+  ).toEqual(['n1', 'n2', 'n3']);
+  expect(warnings()[0].message).toMatch(/not fenced.*downtime.*option version: 2/);
+  options.version = '2';
+  await sim.close('n2');
+  sim.world.restart('n2');
+  await sim.untilStoreWorks();
+  await sim.until(() => versions().join() === '2,2,2');
+  expect(await sim.run(() => sim.at('n2').store.map('things').get('k'))).toBe(1);
+});
+
+test('a map with a bound asks for the move, which waits for an old server, also one that is down', async () => {
+  const { sim, old, versions, warnings } = await mixedStore();
+  await sim.sleep(2_000);
+  const cache = sim.at('n1').store.map('cache', { bytesMax: 1_024 });
+  const fill = async () => {
+    for (let key = 0; key < 20; key += 1) await cache.set(key, 0);
+    return (await cache.list()).length;
+  };
+  sim.world.crash('n3');
+  await sim.sleep(15_000);
+  expect([await sim.run(fill), versions()]).toEqual([20, [1, 1]]);
+  expect(warnings().at(-1)).toMatchObject({
+    node: 'n1',
+    message: expect.stringContaining(old.name),
+  });
+  sim.world.restart('n3');
+  old.name = undefined;
+  await sim.untilStoreWorks();
+  await sim.until(() => versions().join() === '2,2,2');
+  expect(await sim.run(fill)).toBe(9);
+});
