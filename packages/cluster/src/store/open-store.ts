@@ -86,7 +86,7 @@ export async function openStore(options: StoreOptions, given: StoreParts): Promi
     bytesMax: () => bound().bytes,
   });
   const problem = (): string | undefined => replica.problem;
-  const openWrites = new OpenWrites(heapBytes);
+  const openWrites = new OpenWrites(heapBytes, memory.bound.bytes);
   const client = new StoreClient({
     copy,
     sender,

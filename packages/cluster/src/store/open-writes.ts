@@ -2,20 +2,23 @@ import { ClusterError } from '../errors.js';
 
 /** The characters of all open writes, whatever the heap. */
 const LENGTH_MAX = 64 * 1024 * 1024;
+/** They may take this share of the heap, or all that is left beside this many copies of a full store. */
 const HEAP_SHARE = 1 / 4;
+const STORE_COPY_COUNT = 4;
 /** On its way a text is held several times: as a value, an operation, a command and an entry. */
 const COPY_COUNT = 4;
 /** The promises and closures of a call, as measured on Node 20. */
-const CALL_BYTES = 1_024;
+const CALL_BYTES = 3_500;
 
 /** Bounds the memory of this process's writes that have no answer yet. */
 export class OpenWrites {
-  readonly #heapBytes: number;
+  readonly #bytesMax: number;
   #count = 0;
   #length = 0;
 
-  constructor(heapBytes: number) {
-    this.#heapBytes = heapBytes;
+  constructor(heapBytes: number, storeBytesMax: number) {
+    const leftBytes = heapBytes - STORE_COPY_COUNT * storeBytesMax;
+    this.#bytesMax = Math.floor(Math.max(heapBytes * HEAP_SHARE, leftBytes));
   }
 
   /**
@@ -37,12 +40,12 @@ export class OpenWrites {
   }
 
   #check(count: number, length: number): void {
-    const bytesMax = Math.floor(this.#heapBytes * HEAP_SHARE);
+    const bytesMax = this.#bytesMax;
     if (length <= LENGTH_MAX && count * CALL_BYTES + COPY_COUNT * length <= bytesMax) return;
     const bound =
       length > LENGTH_MAX
         ? `the limit is ${LENGTH_MAX} bytes`
-        : `their copies in memory may take ${bytesMax} bytes, a quarter of the heap`;
+        : `they may take ${bytesMax} bytes of the heap`;
     const open = `${this.#count} writes with ${this.#length} bytes are open, and ${bound}`;
     throw new ClusterError('OVERLOADED', `${open}; wait for some before you write more`);
   }

@@ -69,14 +69,14 @@ test('a burst is refused at a quarter of the heap, by bytes and by count, and th
       Promise.allSettled(Array.from({ length: count }, (_, at) => call(at))),
     );
     expect(results.at(-1).reason.message).toMatch(
-      /^\[OVERLOADED].*1048576 bytes, a quarter of the heap/,
+      /^\[OVERLOADED].*1048576 bytes of the heap/,
     );
     return results.filter(({ status }) => status === 'fulfilled').length;
   };
   expect(await takenOf(5, (at) => map.set(at, large))).toBe(2);
   expect(await takenOf(5, () => queue.add(large))).toBe(2);
   expect(await takenOf(5, (at) => store.transaction((tx) => tx.set(map, at, large)))).toBe(2);
-  expect(await takenOf(1_100, () => map.increment('count'))).toBe(970);
+  expect(await takenOf(400, () => map.increment('count'))).toBe(294);
   expect(await sim.run(() => map.set(0, large.repeat(4)))).toBe(true);
 });
 
