@@ -4,16 +4,22 @@ import { judgeAudit, UNREADABLE } from './audit.js';
 const FINDINGS = {
   '!': null,
   '?': { hash: 0, digest: undefined },
+  k: { hash: 0, digest: 2, isKept: true },
   u: { hash: 0, digest: UNREADABLE },
   x: { hash: 9, digest: 2 },
 };
 
 // One character for each of a, b, c and so on, of which a leads: a digest, - for no answer, ! for a
-// copy that differs already, ? for no digest, u for an unreadable state, and x for other outcomes.
+// copy that differs already, ? for no digest, u for an unreadable state, x for other outcomes,
+// and k for a kept copy with the digest 2.
 test.each([
   ['111', 3, true, 'abc', ''],
   ['112', 3, true, 'ab', 'c'],
   ['122', 3, true, 'bc', 'a'],
+  ['1kk', 3, true, 'a', 'bc'],
+  ['12k', 3, true, 'a', 'bc'],
+  ['1k-', 3, true, 'a', 'b'],
+  ['2k2', 3, true, 'abc', ''],
   ['123', 3, true, 'a', 'bc'],
   ['1uu', 3, true, 'a', 'bc'],
   ['u1u', 3, true, 'b', 'ac'],

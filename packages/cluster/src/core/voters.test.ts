@@ -54,6 +54,18 @@ describe('planVoters', () => {
     expect(plan(withSpare(facts))).toBe('');
   });
 
+  test('a copy that cannot be repaired gets no vote, and gives its own to one that agrees', () => {
+    const bad = { differs: true, unrepaired: 'a reason' };
+    const good = { differs: false, unrepaired: null };
+    const reports = { a: bad, b: bad, c: bad, d: good };
+    expect(plan(withSpare({ servers: { c: LEFT }, reports: { d: bad } }))).toBe('');
+    expect(plan(withSpare({ reports }))).toBe('promote d, demote b');
+    expect(plan(withSpare({ reports: { ...reports, c: good } }))).toBe('');
+    expect(plan(withSpare({ reports: { ...reports, d: { differs: true } } }))).toBe('');
+    const away = { servers: { d: LEFT }, progress: { d: silent(9_000) } };
+    expect([plan(viewOf(away)), plan(viewOf({ ...away, reports }))]).toEqual(['remove d', '']);
+  });
+
   test('a spare may lack a thousand entries', () => {
     const at = (matchIndex) =>
       plan(

@@ -38,8 +38,12 @@ function planVotes(view: GroupView): readonly VotersChange[] | undefined {
   const staying = voters.filter((id) => !isLost(view, id));
   // A voter that has just fallen silent may be dead, and then the next spare must have its vote.
   if (lost === undefined && !voters.every((id) => isPresent(view, id))) return undefined;
-  const spare = sparesOf(view, staying).find((id) => hasCaughtUp(view, id));
-  const outgoing = lost ?? voters.find((id) => sharesMachine(servers, id, voters));
+  // If the leader cannot be repaired, a spare may hold the copy that counts, and needs a vote to lead.
+  const needsCopy = isUnrepaired(view, own.id) && !staying.some((id) => agrees(view, id));
+  const spare = sparesOf(view, staying).find(
+    (id) => hasCaughtUp(view, id) && (!needsCopy || agrees(view, id)),
+  );
+  const outgoing = lost ?? voters.find((id) => needsCopy || sharesMachine(servers, id, voters));
   const wanted = wantedVoterCount(servers);
 
   if (voters.length > wanted) return [{ type: 'demote', id: outgoing ?? (voters[0] as string) }];
@@ -62,7 +66,7 @@ function planLearners(view: GroupView): readonly VotersChange[] {
     // The log holds no addresses: gossip says where an id is.
     ...fresh.map((id): VotersChange => ({ type: 'add-learner', id, address: id })),
     ...learners
-      .filter((id) => isGone(view, id))
+      .filter((id) => isGone(view, id) && !isUnrepaired(view, view.own.id))
       .map((id): VotersChange => ({ type: 'remove', id })),
   ];
 }
@@ -106,7 +110,17 @@ function sparesOf(view: GroupView, stayingVoters: readonly string[]): readonly s
   const { servers, log } = view;
   const isFree = (id: string): boolean =>
     !log.voters.includes(id) && !sharesMachine(servers, id, stayingVoters);
-  return [...servers.keys()].filter((id) => stays(view, id) && isFree(id));
+  return [...servers.keys()].filter(
+    (id) => stays(view, id) && isFree(id) && !isUnrepaired(view, id),
+  );
+}
+
+function isUnrepaired(view: GroupView, id: string): boolean {
+  return typeof reportOf(view, id)?.unrepaired === 'string';
+}
+
+function agrees(view: GroupView, id: string): boolean {
+  return reportOf(view, id)?.differs === false;
 }
 
 function hasCaughtUp(view: GroupView, id: string): boolean {

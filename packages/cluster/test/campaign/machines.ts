@@ -18,13 +18,22 @@ export const stateOf = ({ items, values, filler, column, tree }) => ({
   tree,
 });
 
-export function memoryMachine(program, { rng }) {
+const savedBy = ({ save }, machine, clock) => save?.(stateOf(machine), clock) ?? stateOf(machine);
+
+/** A program takes the fields that it knows, and begins the others empty. */
+function restoreBy(program, machine, saved) {
+  const known = program.load?.(saved) ?? saved;
+  for (const [field, empty] of Object.entries(emptyState(program)))
+    machine[field] = known[field] === undefined ? empty : known[field];
+}
+
+export function memoryMachine(program, { rng, clock }) {
   const machine = {
     ...emptyState(program),
     program,
     apply: (command) => applyCommand(machine, command, program, rng),
-    snapshot: () => stateOf(machine),
-    restore: (saved) => void Object.assign(machine, saved),
+    snapshot: () => savedBy(program, machine, clock),
+    restore: (saved) => restoreBy(program, machine, saved),
   };
   return machine;
 }
@@ -34,10 +43,10 @@ export function diskMachine(program, { rng, clock }, disk) {
   if (!databases.has(disk)) databases.set(disk, []);
   const commits = databases.get(disk);
   let records = new Map();
-  const image = () => JSON.stringify([stateOf(machine), [...records]]);
+  const image = () => JSON.stringify([savedBy(program, machine, clock), [...records]]);
   const load = (text) => {
     const [state, entries] = JSON.parse(text);
-    Object.assign(machine, state);
+    restoreBy(program, machine, state);
     records = new Map(entries);
   };
   const sync = () => void commits.splice(0, commits.length, image());

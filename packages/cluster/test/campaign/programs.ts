@@ -25,6 +25,24 @@ export const SAME_OUTCOMES = { ...MENDED, name: 'other values in the same rows',
 /** It creates a new table with the column, and adds that to an old table by the command `migrate`. */
 export const NEW_COLUMN = { ...FIRST, name: 'a new column', hasColumn: true };
 
+/** It renames the lists in its snapshot, and reads both forms. The others read neither of its names. */
+export const NEW_FORM = {
+  ...FIRST,
+  name: 'a new form of the snapshot',
+  save: ({ items, values, ...rest }) => ({ entries: items, amounts: values, ...rest }),
+  load: ({ entries, amounts, ...rest }) => ({ items: entries, values: amounts, ...rest }),
+};
+export const MENDED_NEW_FORM = {
+  ...NEW_FORM,
+  name: 'a mended apply and a new form',
+  compute: () => 2,
+};
+export const TIMED = {
+  ...FIRST,
+  name: 'a snapshot with the time',
+  save: (state, clock) => ({ ...state, savedAtMs: clock.wallMs() }),
+};
+
 /** Filler has its own list, which keeps it out of the history. */
 export const emptyState = ({ hasColumn }) => ({
   items: [],

@@ -5,8 +5,11 @@ import {
   damageCopy,
   failSnapshots,
   migration,
+  newForm,
+  newFormAndApply,
   randomApply,
   sameOutcomes,
+  timedSnapshot,
 } from './changes.js';
 import {
   blueGreen,
@@ -52,4 +55,7 @@ export const SCENES = {
   'damaged-follower': { play: damageCopy('follower'), spares: [0, 1], storages },
   'damaged-leader': { play: damageCopy('leader'), spares: [0, 1], storages },
   'failed-snapshots': { play: failSnapshots, spares: [0] },
+  'new-form': { play: newForm, spares: [0, 0, 1], storages: ['memory', 'memory', 'disk'] },
+  'new-form-and-apply': { play: newFormAndApply, spares: [0, 0, 1], storages },
+  'timed-snapshot': { play: timedSnapshot, spares: [0, 0, 1] },
 };

@@ -1,6 +1,14 @@
 import assert from 'node:assert/strict';
 import { saysThatCopyDiffers } from '../copies.js';
-import { MENDED, NEW_COLUMN, RANDOM, SAME_OUTCOMES } from '../programs.js';
+import {
+  MENDED,
+  MENDED_NEW_FORM,
+  NEW_COLUMN,
+  NEW_FORM,
+  RANDOM,
+  SAME_OUTCOMES,
+  TIMED,
+} from '../programs.js';
 import { blueGreen } from './deployments.js';
 
 /** Audits pass over the small states of the campaign within this time. */
@@ -92,6 +100,57 @@ export async function randomApply(operator) {
   await deploy(operator, RANDOM);
   await disturbSomeRepair(operator);
   await deploy(operator, MENDED);
+}
+
+/** In some seeds the leader dies while one old member is left, which may then lead. */
+export async function newForm(operator) {
+  const { sim } = operator;
+  let isKillDue = operator.toss();
+  await deploy(operator, NEW_FORM, async () => {
+    const old = sim.running().filter(({ machine }) => machine.program !== NEW_FORM);
+    if (old.length !== 1) return;
+    await operator.sleep(AUDIT_MS);
+    const { leader } = await operator.roles();
+    if (!isKillDue || leader === old[0].name) return;
+    isKillDue = false;
+    operator.kill([leader]);
+    await operator.sleep(0, 5_000);
+    operator.start([leader]);
+    await operator.untilReady();
+  });
+  await operator.sleep(AUDIT_MS);
+}
+
+/** No copy can be repaired by one of the other program, so the operator deploys without waiting. */
+export async function newFormAndApply(operator) {
+  const { sim, copies } = operator;
+  const { leader } = await operator.roles();
+  operator.note(`deploy ${MENDED_NEW_FORM.name}, on the leader last`);
+  copies.program = MENDED_NEW_FORM;
+  for (const name of [
+    ...operator.shuffle(operator.running().filter((one) => one !== leader)),
+    leader,
+  ]) {
+    for (const process of sim.running()) process.mayTurnUnready = true;
+    await operator.close([name]);
+    await operator.sleep(0, operator.pick([0, 5_000]));
+    operator.start([name]);
+    await operator.until(`${name} has started`, () => sim.at(name).group !== undefined);
+    sim.at(name).mayTurnUnready = true;
+    await operator.sleep(3_000, 6_000);
+  }
+  await operator.untilReady();
+  await operator.untilCommandsRun(`with ${MENDED_NEW_FORM.name}`);
+}
+
+export async function timedSnapshot(operator) {
+  const { sim } = operator;
+  await deploy(operator, TIMED);
+  await operator.sleep(AUDIT_MS);
+  const { length } = sim.log;
+  await operator.sleep(2 * AUDIT_MS);
+  const alarm = sim.log.slice(length).find(({ message }) => saysThatCopyDiffers(message));
+  assert.equal(alarm, undefined, `equal copies are repaired: ${alarm?.message}`);
 }
 
 export async function sameOutcomes(operator) {
