@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { type StoreStatus, startCluster } from '@konsul/cluster';
+import { startCluster } from '@konsul/cluster';
 import { expect, onTestFinished, test } from 'vitest';
 import { clusterPrograms, hasSignals } from '../test-support/cluster-programs.js';
 import { freePort } from '../test-support/free-port.js';
@@ -129,12 +129,14 @@ test('a job that is sent again runs if it was half stored or has failed, and oth
       WEBHOOK: `http://127.0.0.1:${port}`,
       ...common,
     });
-  const [{ url }] = await Promise.all([start(0), start(1), start(2)]);
+  const [{ url, clusterPort }] = await Promise.all([start(0), start(1), start(2)]);
   const get = async (path: string) => (await fetch(url + path)).json();
   const put = async (id: string, body: string) =>
     (await fetch(`${url}/jobs/${id}`, { method: 'PUT', body })).status;
   await expect.poll(() => get('/jobs')).toEqual([]);
 
+  const refusal = await fetch(`${url}/jobs/a`, { method: 'PUT', body: '"'.repeat(900_000) });
+  expect([refusal.status, await refusal.json()]).toEqual([413, { code: 'TOO_LARGE' }]);
   expect(await put('a', 'first')).toBe(201);
   const failed = [{ id: 'a', error: 'the webhook answered 503' }];
   await expect.poll(() => get('/failed')).toMatchObject(failed);
@@ -144,7 +146,8 @@ test('a job that is sent again runs if it was half stored or has failed, and oth
   await expect.poll(() => get('/jobs')).toEqual([done('a')]);
 
   // A fourth member leaves the map as a process does that dies between its two writes.
-  const { voters: peers } = (await get('/status')) as StoreStatus;
+  expect(JSON.stringify(await get('/status'))).not.toContain('127.0.0.1');
+  const peers = `127.0.0.1:${clusterPort}`;
   const cluster = await startCluster({ name, secret, peers, port: 0 });
   onTestFinished(() => cluster.close());
   const store = await cluster.openStore({ directory: join(folder, 'test'), expect: 3 });

@@ -39,8 +39,8 @@ async function runThroughFaults(file: string, checks: Check[]): Promise<ClusterP
     const member = await startProgram(at, { DATA: join(folder, `${at}`), ...common });
     all.push(member);
     await eventually(async () => {
-      const { status, body } = await ask<StoreStatus>(member, 'GET', '/ready');
-      expect([status, body.problem, body.missingVoters]).toEqual([200, undefined, []]);
+      const { status, body } = await ask<{ missing: number }>(member, 'GET', '/ready');
+      expect([status, body.missing]).toEqual([200, 0]);
     });
     return member;
   };

@@ -11,6 +11,7 @@ export const hasSignals = process.platform !== 'win32';
 /** A process of an example that serves HTTP and is a member of a cluster. */
 export interface ClusterProgram {
   readonly port: number;
+  readonly clusterPort: number;
   readonly url: string;
   output(): string;
   /** Gives the exit code and the signal. */
@@ -51,6 +52,12 @@ export async function clusterPrograms(
       output += bytes;
     });
     await expect.poll(() => output).toContain('listening');
-    return { port, url: `http://127.0.0.1:${port}`, output: () => output, end };
+    return {
+      port,
+      clusterPort: Number(ports[at]),
+      url: `http://127.0.0.1:${port}`,
+      output: () => output,
+      end,
+    };
   };
 }

@@ -32,6 +32,13 @@ async function post(_, { id, attempt, signal }) {
 queue.work(post, { attempts: Number(ATTEMPTS) }); // cluster
 
 const app = Fastify();
+// The cluster's messages and its whole status name the members' addresses, which clients must not get.
+app.setErrorHandler((error, _, reply) => {
+  if (error.statusCode < 500) return reply.send(error);
+  console.error(error.message);
+  const status = { INVALID_VALUE: 400, TOO_LARGE: 413 }[error.code] ?? 503;
+  return reply.code(status).send({ code: error.code });
+});
 app.put('/jobs/:id', async ({ params: { id }, body = null }, reply) => {
   if (id === '') return reply.code(404).send();
   const isNew = await jobs.set(id, { body, result: null }, { ifAbsent: true }); // cluster
@@ -45,9 +52,12 @@ app.get('/jobs', async ({ query: { after } }) => {
   return page.map(([id, { attempts, result }]) => ({ id, attempts, result }));
 });
 app.get('/failed', ({ query: { after } }) => queue.failed({ after })); // cluster
-app.get('/status', async () => store.status()); // cluster
+app.get('/status', async () => {
+  const { isReady, isLeader, bytes } = store.status(); // cluster
+  return { isReady, isLeader, bytes };
+});
 // A store that is not founded yet does not delay `isReady`, but this service is useless without it.
-const isReady = () => cluster.status().isReady && store.status().groupId !== undefined; // cluster
+const isReady = () => cluster.status().isReady && store.status().isReady; // cluster
 app.get('/ready', (_, reply) => reply.code(isReady() ? 200 : 503).send());
 app.get('/can-stop', (_, reply) => reply.code(cluster.status().canStop ? 200 : 503).send()); // cluster
 

@@ -17,7 +17,11 @@ cluster.on('fault', () => process.exit(1)); // cluster
 const store = await cluster.openStore({ directory: DATA, expect: 3 }); // cluster
 
 const app = Fastify();
-app.get('/ready', (_, res) => res.code(cluster.status().isReady ? 200 : 503).send(store.status())); // cluster
+app.get('/ready', (_, res) => {
+  const { isReady, isLeader, missingVoters } = store.status(); // cluster
+  const code = isReady && cluster.status().isReady ? 200 : 503; // cluster
+  return res.code(code).send({ isLeader, missing: missingVoters.length });
+});
 
 // Sessions. A real service checks a password.
 app.register(cookie).register(session, {

@@ -23,9 +23,11 @@ const store = await cluster.openStore({ directory: DATA, expect: 3 }); // cluste
 const app = express();
 const server = createServer(app);
 const io = new Server(server, { adapter: clusterAdapter(cluster) }); // cluster
-app.get('/ready', (_, res) =>
-  res.status(cluster.status().isReady ? 200 : 503).json(store.status()),
-); // cluster
+app.get('/ready', (_, res) => {
+  const { isReady, isLeader, missingVoters } = store.status(); // cluster
+  const code = isReady && cluster.status().isReady ? 200 : 503; // cluster
+  res.status(code).json({ isLeader, missing: missingVoters.length });
+});
 
 // Sessions. A real service checks a password.
 app.use(

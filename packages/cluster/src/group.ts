@@ -87,9 +87,9 @@ type InMemory = { readonly transaction?: undefined };
 export interface ReplicateOptions<Schema, Answer, Saved, Command = ReceivedBody<Schema>> {
   /**
    * Holds the log and the server's id. It belongs to this process alone: a copy is refused. A lock
-   * on it is waited for, up to a minute.
+   * on it is waited for, up to a minute. Undefined, as of an unset variable, is refused.
    */
-  readonly directory: string;
+  readonly directory: string | undefined;
   /**
    * The number of machines that vote, 1 to 9. Three survive the loss of one. Others keep a copy. On
    * loopback each process counts as a machine.

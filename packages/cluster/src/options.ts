@@ -65,6 +65,9 @@ const CLUSTER_RULES: OptionRules<ClusterOptions> = {
 /** The options that `replicate` and `openStore` have in common. */
 export type GroupPlace = Omit<ReplicateOptions<unknown, unknown, unknown>, 'machine' | 'commands'>;
 
+/** Options whose `directory` has been checked. */
+export type Placed<Options> = Options & { readonly directory: string };
+
 export const PLACE_RULES: OptionRules<GroupPlace> = {
   required: { directory: option.text, expect: integerOrDigits(1, 9) },
   optional: {

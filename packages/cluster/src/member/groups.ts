@@ -12,7 +12,7 @@ import type { Links } from '../node/links.js';
 import type { Membership } from '../node/membership.js';
 import type { Port } from '../node/port.js';
 import { directoryWarning } from '../option-warnings.js';
-import { checkReplicateOptions, type GroupPlace } from '../options.js';
+import { checkReplicateOptions, type GroupPlace, type Placed } from '../options.js';
 import type { Schema } from '../schema.js';
 import { withLogger } from '../store/adapter-parts.js';
 import { STORE_RULES } from '../store/limits.js';
@@ -91,11 +91,12 @@ export class Groups {
   ): Promise<Group<unknown, unknown>> {
     checkReplicateOptions(options);
     const { codec, host, rethrow } = this.#parts;
-    const { machine, directory } = options;
+    const { machine, directory } = options as Placed<typeof options>;
     const { group } = await this.#open('state', options, async (parts) => {
       this.#state = await openReplica(
         {
           ...options,
+          directory,
           openStorage: (hash) => openMachine(machine, hash, { directory, codec, host }),
         },
         { ...parts, codec },
@@ -149,7 +150,7 @@ export class Groups {
     const { membership, links, host, closing } = this.#parts;
     if (closing.aborted) throw closedError();
     this.#checkRoom(kind, place);
-    const warning = directoryWarning(place.directory);
+    const warning = directoryWarning((place as Placed<GroupPlace>).directory);
     if (warning !== undefined) host.logger.warn(warning);
     this.#notOpen.set(kind, 'the directory is being opened');
     const opening = open({

@@ -10,6 +10,7 @@ import {
 import { type ClusterError, reasonOf } from '../errors.js';
 import type { Host } from './host.js';
 import type { Membership } from './membership.js';
+import { isLoopback } from './own-address.js';
 import type { PeerResolver, ResolvedPeers } from './peer-resolver.js';
 import type { Port } from './port.js';
 import { tlsRefusalOf } from './tls-refusal.js';
@@ -41,6 +42,7 @@ export class Discovery {
   readonly #parts: DiscoveryParts;
   readonly #faults: FaultLog;
   readonly #stopping = new Cancellation();
+  #hasMetOthers = false;
   #aliases = new Map<string, Alias>();
   #resolved: ResolvedPeers = { addresses: [], unresolved: [] };
   /** Joins run one by one, since the first usually makes the others needless. */
@@ -94,7 +96,10 @@ export class Discovery {
     ];
     const distinct = new Map(places.map((place) => [formatEndpoint(place), place]));
     const refusals = await Promise.all([...distinct.values()].map((place) => this.#ask(place)));
-    if (isSilenceLogged && !this.#stopping.aborted) this.#logLoneliness();
+    if (isSilenceLogged && !this.#stopping.aborted) {
+      this.#logLoneliness();
+      this.#logOwnPeers();
+    }
     return refusals.filter((refusal) => refusal !== undefined);
   }
 
@@ -168,6 +173,26 @@ export class Discovery {
     }
     const message = 'no member answers at the peers; check peers, port and the firewall';
     this.#faults.raise('peers', 'silent', message, { peers: silent.slice(0, 10).join(', ') });
+  }
+
+  /** A machine that has a balanced address on its own interface answers its own dials to it. */
+  #logOwnPeers(): void {
+    const { membership, port } = this.#parts;
+    const { addresses } = this.#resolved;
+    this.#hasMetOthers ||= membership.all().length > 1;
+    if (this.#hasMetOthers) {
+      this.#faults.clear('own-peers', 'this member has found another one');
+      return;
+    }
+    const isOnNetwork = addresses.some(({ host }) => !isLoopback(host));
+    if (!isOnNetwork || this.silentPeers().length > 0) return;
+    const message =
+      'peers leads only to this member itself, so it is a cluster of one. If others are running, peers names a balanced virtual address; give it a name that resolves to the address of each member';
+    const peers = addresses.slice(0, 10).map(formatEndpoint).join(', ');
+    this.#faults.raise('own-peers', 'alone', message, {
+      peers,
+      member: formatEndpoint(port.endpoint),
+    });
   }
 
   #view(): PeersView {

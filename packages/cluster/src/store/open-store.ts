@@ -124,6 +124,7 @@ export async function openStore(options: StoreOptions, given: StoreParts): Promi
         bytes: boundedBytes(copy.state),
         bytesMax: bound().bytes,
         warning: fullness.warning,
+        isReady: replica.isReady,
         ...replica.group.status(),
       }),
     },

@@ -7,9 +7,9 @@ import type { WaitOptions } from '../wait-options.js';
 export interface StoreOptions {
   /**
    * Belongs to this process alone. The store lies in its folder `store`, so `replicate` may have the
-   * same directory.
+   * same directory. Undefined, as of an unset variable, is refused.
    */
-  readonly directory: string;
+  readonly directory: string | undefined;
   /** The number of machines that vote, 1 to 9. Three survive the loss of one. Others keep a copy. */
   readonly expect: number | string;
   /**
@@ -231,6 +231,11 @@ export interface Queue<Input = unknown, Output = Input> {
 
 /** The state of this member's part of the store. */
 export interface StoreStatus extends GroupStatus {
+  /**
+   * Whether this member has the data of a store that is fully founded. Unlike `isReady` of the cluster,
+   * it is false while a deployment adds the store. It stays true through elections.
+   */
+  readonly isReady: boolean;
   /** The version of the store's commands, as this member's copy shows it. */
   readonly version: number;
   /** The estimated memory of this member's copy, which `bytesMax` bounds. */

@@ -29,6 +29,7 @@ import type { CheckedBackup } from '../backup/restore.js';
 import { type GroupLinks, notHere } from '../links.js';
 import { Changes, sleep, within } from '../waiting.js';
 import { laterCopyError, requireOnlyProcess } from './copied-directory.js';
+import { damageOf } from './damaged-log.js';
 import { haveAllNoGroup, serverAnswer } from './founder-check.js';
 import { LocalServer, type LocalServerParts } from './local-server.js';
 import { Observer } from './observer.js';
@@ -357,14 +358,16 @@ export class GroupServer {
   /** Withdraws the server from gossip, so that the leader gives its vote to another one. */
   fail(error: unknown): void {
     if (this.#stopping.aborted) return;
-    this.#halt(
-      `this member's copy of the state has stopped: ${reasonOf(error)}. Mend the cause, and restart it`,
-    );
+    const damage = damageOf(error);
+    const reason = damage ?? `${reasonOf(error)}. Mend the cause, and restart it`;
+    this.#halt(`this member's copy of the state has stopped: ${reason}`);
     this.stop().catch(() => undefined);
     const { own } = this.#local;
     // Without this tag, the members that have waited for a restore would found an empty group.
     const awaitsRestore = own.group === undefined && own.backup !== undefined;
     this.#parts.membership.announce(awaitsRestore ? { ...own, backup: NO_BACKUP_FILE } : undefined);
-    this.#parts.onFault(error);
+    this.#parts.onFault(
+      damage === undefined ? error : this.#parts.directory.unusable(damage, error),
+    );
   }
 }

@@ -32,6 +32,8 @@ import { Succession } from '../copy/succession.js';
 import type { Host } from '../host.js';
 import { abortedError, within } from '../waiting.js';
 import { CommandService } from './command-service.js';
+import { damageOf } from './damaged-log.js';
+import { watchFounding } from './founding-watch.js';
 import { GroupServer, type GroupServerParts } from './group-server.js';
 import { handOverLeadership, handOverVote } from './hand-over.js';
 import { LeaderTasks } from './leader-tasks.js';
@@ -53,7 +55,8 @@ export interface ReplicaParts
 }
 
 export interface ReplicaOptions
-  extends Omit<ReplicateOptions<Schema, unknown, unknown>, 'machine'> {
+  extends Omit<ReplicateOptions<Schema, unknown, unknown>, 'machine' | 'directory'> {
+  readonly directory: string;
   /** Is called once the directory is locked. */
   readonly openStorage: (hash: OutcomeHash) => Storage | Promise<Storage>;
 }
@@ -94,7 +97,9 @@ export async function openReplica(options: ReplicaOptions, parts: ReplicaParts):
   } catch (cause) {
     await server?.stop().catch(() => undefined);
     await Promise.allSettled([state?.close(), directory.close()]);
-    throw isClusterError(cause) ? cause : directory.unusable(reasonOf(cause), cause);
+    throw isClusterError(cause)
+      ? cause
+      : directory.unusable(damageOf(cause) ?? reasonOf(cause), cause);
   }
 }
 
@@ -152,6 +157,7 @@ export class Replica {
   readonly #readiness: Readiness;
   readonly #comparison: Comparison;
   readonly #succession: Succession;
+  readonly #isFounded: () => boolean;
   #isClosed = false;
 
   constructor(server: GroupServer, commands: Schema, parts: GroupServerParts & ReplicaParts) {
@@ -173,6 +179,7 @@ export class Replica {
     this.#parts = parts;
     this.#submitter = new Submitter({ server, service, membership, host });
     this.#tasks = new LeaderTasks(server, parts);
+    this.#isFounded = watchFounding(server, parts);
     this.#readiness = new Readiness(server, this.#comparison, parts);
     server.onChange(({ state, problem = '' }) => {
       if (state === 'stopped') this.#submitter.failAll('STOPPED', problem);
@@ -202,6 +209,12 @@ export class Replica {
   /** The reason why this member is not ready. */
   get obstacle(): string | undefined {
     return this.#readiness.obstacle;
+  }
+
+  /** Whether this member holds the data of a group that is fully founded. */
+  get isReady(): boolean {
+    const { closing } = this.#parts;
+    return this.obstacle === undefined && this.#isFounded() && !closing.aborted;
   }
 
   /** Whether this member cannot serve for a fault of its own copy or disk. */
