@@ -101,6 +101,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/cluster/test/recipes.test.ts',
   'packages/cluster/test/released-data.test.ts',
   'packages/cluster/test/restore.test.ts',
+  'packages/cluster/test/snapshot-forms.test.ts',
   'packages/cluster/test/sqlite-backup.test.ts',
   'packages/cluster/test/sqlite-copies.test.ts',
   'packages/cluster/test/store/deployments.test.ts',
