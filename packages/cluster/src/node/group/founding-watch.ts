@@ -21,7 +21,7 @@ export function watchFounding(
     const nowMs = host.clock.nowMs();
     const works = (id: string): boolean => view.servers.get(id)?.server.stage === 'working';
     sinceMs = isMajority(view.log.voters, works) ? (sinceMs ?? nowMs) : undefined;
-    const hasCommands = isRestored(own.group) ? state.commandIndex > 0 : state.hasCommands();
+    const hasCommands = isRestored(view.own.group) ? state.commandIndex > 0 : state.hasCommands();
     isComplete = hasCommands || nowMs - (sinceMs ?? nowMs) >= SAVE_MS;
   });
   return () => isComplete;
