@@ -52,7 +52,7 @@ app.post('/logout', (req, res, next) =>
 app.get('/me', (req, res) => res.json({ user: req.session.user ?? null }));
 
 // A cache. The random price stands for a slow query.
-const prices = new Keyv({ store: keyvStore(store), ttl: HOUR_MS }); // cluster
+const prices = new Keyv({ store: keyvStore(store, { bytesMax: 2 ** 26 }), ttl: HOUR_MS }); // cluster
 app.get('/prices/:item', async ({ params: { item } }, res) => {
   let price = await prices.get(item);
   if (price === undefined) {

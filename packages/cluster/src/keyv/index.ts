@@ -17,11 +17,16 @@ const PAGE_LENGTH = 200;
 export interface KeyvStoreOptions extends AdapterTimeout {
   /** The name of the map. Default `keyv`. */
   readonly name?: string | undefined;
+  /**
+   * The memory of the map, at which it evicts the keys that expire first. All adapters with one `name`
+   * share that room. It moves a store of release 0.5 to version 2. Default: no eviction.
+   */
+  readonly bytesMax?: number | string | undefined;
 }
 
 const RULES: OptionRules<KeyvStoreOptions> = {
   required: {},
-  optional: { name: option.text, timeoutMs: timeoutRule },
+  optional: { name: option.text, bytesMax: option.anything, timeoutMs: timeoutRule },
 };
 
 /** The surroundings of a {@link KeyvStore}. */
@@ -145,14 +150,14 @@ export class KeyvStore extends EventEmitter {
 export function keyvStore(store: Store, options?: KeyvStoreOptions): KeyvStore {
   checkStore(store);
   const given = checked(options, RULES);
-  const { name = 'keyv' } = given;
+  const { name = 'keyv', bytesMax } = given;
   const log = logOf(store);
   let isUpgraded = false;
-  return new KeyvStore(store.map(name), {
+  return new KeyvStore(store.map(name, { bytesMax }), {
     limits: limitsOf(given),
     // Keyv hides errors from a program that has no listener for them.
     onFailure: (error) =>
       log.warn('set', 'a value could not be cached', { map: name, reason: reasonOf(error) }),
-    isUpgraded: () => (isUpgraded ||= Reflect.get(store.status(), 'version') > 1),
+    isUpgraded: () => (isUpgraded ||= store.status().version > 1),
   });
 }

@@ -147,3 +147,14 @@ test('deleteMany tells which keys existed, and a time that has passed ends a val
   await adapter.set('a', '1', -5);
   await expect.poll(() => adapter.has('a')).toBe(false);
 });
+
+test('a cache with bytesMax evicts the values that expire first', async () => {
+  const name = newName();
+  const cache = new Keyv5({ store: keyvStore(store, { name, bytesMax: '4096' }) });
+  for (const hours of [9, 1, 2, 3, 4])
+    expect(await cache.set(`k${hours}`, 'x'.repeat(1_000), hours * HOUR_MS)).toBe(true);
+  expect((await entriesOf(cache)).map(([key]) => key)).toEqual(['k3', 'k4', 'k9']);
+  expect(await cache.set('k9', 'x'.repeat(5_000))).toBe(false);
+  expect(await cache.has('k9')).toBe(false);
+  expect(() => keyvStore(store, { bytesMax: '64mb' })).toThrow('bytesMax');
+});
