@@ -1,4 +1,4 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { expect, test } from 'vitest';
 import { rootDirectory } from './checkout.js';
@@ -22,13 +22,49 @@ const MAIN_JOBS = {
   swim: ['test/node'],
 };
 
+/** For each row of the table in the cluster's README, the files that run its features. */
+const CLUSTER_FEATURES = {
+  'maps, transactions, locks, cron and job queues': [
+    'maps',
+    'watches',
+    'transactions',
+    'locks',
+    'schedules',
+    'workers',
+  ].map((name) => `test/store/${name}`),
+  'adapters for other libraries': ['session', 'keyv', 'rate-limit', 'socket-io'].map(
+    (name) => `test/adapters/${name}`,
+  ),
+  'calls and pub/sub': ['test/calls', 'test/topics'],
+  'a state machine of your own, in memory or in SQLite': [
+    'test/commands',
+    'test/sqlite-backup',
+    'src/sqlite/sqlite-machine',
+  ],
+  'readiness and graceful shutdown': ['test/calls', 'test/store/locks', 'test/store/workers'],
+  'logs and metrics': ['test/monitoring'],
+  'status and backups from a shell': ['test/cli/loopback'],
+  tests: ['test/private-cluster', 'test/main-promises'],
+};
+
+const isMissed = (path: string) => SLOW_TESTS.includes(path) || !existsSync(rootDirectory + path);
+
+test("every feature in the cluster's README has a test that is not listed as slow", () => {
+  const readme = readFileSync(`${rootDirectory}packages/cluster/README.md`, 'utf8');
+  const features = [...readme.matchAll(/^\| (.+?) \|/gm)].map(([, feature]) => feature).slice(2);
+  expect(Object.keys(CLUSTER_FEATURES)).toEqual(features);
+  const paths = Object.values(CLUSTER_FEATURES)
+    .flat()
+    .map((file) => `packages/cluster/${file}.test.ts`);
+  expect(paths.filter(isMissed)).toEqual([]);
+});
+
 test('the main job of every package has a test that is not listed as slow', () => {
   const isPackage = (name: string) => existsSync(`${rootDirectory}packages/${name}/package.json`);
   expect(Object.keys(MAIN_JOBS)).toEqual(readdirSync(`${rootDirectory}packages`).filter(isPackage));
   const paths = Object.entries(MAIN_JOBS).flatMap(([name, files]) =>
     files.map((file) => posix.join('packages', name, `${file}.test.ts`)),
   );
-  const isMissed = (path: string) => SLOW_TESTS.includes(path) || !existsSync(rootDirectory + path);
   expect(paths.filter(isMissed)).toEqual([]);
 });
 

@@ -24,3 +24,9 @@ export async function simulatedStore({ options = {}, ...settings } = {}) {
   if (settings.isFounded !== false) await sim.untilStoreWorks();
   return sim;
 }
+
+/** A store of one member, which costs a fraction of three. */
+export async function loneStore(options = {}) {
+  const sim = await simulatedStore({ count: 1, options: { expect: 1, ...options } });
+  return { sim, store: sim.stores()[0] };
+}

@@ -6,22 +6,6 @@ const YEAR_MS = 365 * 86_400_000;
 const forEver = () => new Promise(() => undefined);
 const untilAborted = (signal) => new Promise((end) => signal.addEventListener('abort', end));
 
-test('callers hold a lock one at a time, with rising tokens', async () => {
-  const sim = await simulatedStore();
-  const events = [];
-  const hold = async (_, token) => {
-    events.push(token);
-    await sim.pause(50);
-    events.push(token);
-    return 'done';
-  };
-  const all = [...sim.stores(), ...sim.stores()];
-  const results = await sim.run(() => Promise.all(all.map((store) => store.lock('l', hold))));
-  expect(results).toEqual(Array(6).fill('done'));
-  expect(events).toEqual([...events].sort((a, b) => a - b));
-  expect(new Set(events).size).toBe(6);
-});
-
 test('a caller that gives up leaves the line, and an error frees the lock', async () => {
   const sim = await simulatedStore();
   const [a, b, c] = sim.stores();
@@ -36,18 +20,6 @@ test('a caller that gives up leaves the line, and an error frees the lock', asyn
   codes.push((await sim.failure(() => b.lock('l', forEver, { ifFree: true }))).code);
   expect(codes).toEqual(['ABORTED', 'TIMEOUT', 'TIMEOUT', 'LOCKED']);
   expect(await sim.run(() => c.lock('l', () => holding, { timeoutMs: 2_500 }))).toBe('no');
-});
-
-test('a holder that is cut off is told before the lock passes on', async () => {
-  const sim = await simulatedStore();
-  const [cutOff, other] = sim.storeFollowers();
-  const events = [];
-  const hold = (signal) => untilAborted(signal).then(() => events.push('aborted'));
-  const holding = cutOff.store.lock('l', hold).catch((error) => error.code);
-  await sim.sleep(3_000);
-  sim.world.partition([[cutOff.name], sim.names.filter((name) => name !== cutOff.name)]);
-  await sim.run(() => other.store.lock('l', () => events.push('next')));
-  expect([events, await holding]).toEqual([['aborted', 'next'], 'LEASE_LOST']);
 });
 
 test('a lock lasts through the death of the leader, and a frozen holder fails afterwards', async () => {
@@ -86,25 +58,6 @@ test('jobs run in order, late if delayed, and once for each id', async () => {
     ['late', true],
   ]);
   expect(await sim.run(() => adding.counts())).toEqual({ waiting: 0, running: 0, failed: 0 });
-});
-
-test('a worker keeps to its concurrency, and its stop waits for the running jobs', async () => {
-  const sim = await simulatedStore({ options: { jobCountMax: 20 } });
-  const queue = sim.stores()[0].queue('q');
-  await sim.run(() => Promise.all(Array.from({ length: 20 }, (_, at) => queue.add(at))));
-  expect((await sim.failure(() => queue.add(1))).message).toContain('jobCountMax of 20');
-  let [count, most] = [0, 0];
-  const handler = async () => {
-    count += 1;
-    most = Math.max(most, count);
-    await sim.pause(1_000);
-    count -= 1;
-  };
-  const stop = queue.work(handler, { concurrency: 4 });
-  await sim.sleep(1_500);
-  await sim.run(stop);
-  expect([most, count]).toEqual([4, 0]);
-  expect(await sim.run(() => queue.counts())).toEqual({ waiting: 12, running: 0, failed: 0 });
 });
 
 test('a job that throws waits longer each time, then fails, and can be tried again', async () => {
