@@ -91,6 +91,8 @@ export function suite(groups: readonly TestGroup[], { isBrief = false } = {}): V
         provider: 'v8',
         include: ['packages/*/src/**/*.ts'],
         exclude: ['**/*.test.ts'],
+        reporter: ['json-summary'],
+        reportsDirectory: 'coverage/lines',
       },
     },
   });
