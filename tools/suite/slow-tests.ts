@@ -98,7 +98,6 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/cluster/test/released-data.test.ts',
   'packages/cluster/test/restore.test.ts',
   'packages/cluster/test/snapshot-forms.test.ts',
-  'packages/cluster/test/sqlite-backup.test.ts',
   'packages/cluster/test/sqlite-copies.test.ts',
   'packages/cluster/test/store/deployments.test.ts',
   'packages/cluster/test/store/own-writes.test.ts',
