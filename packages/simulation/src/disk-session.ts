@@ -13,6 +13,8 @@ const FIRST_PROCESS_ID = 1000;
 /** A virtual disk as one process sees it. */
 export class DiskSession implements Disk, FileSession {
   readonly state: DiskState;
+  /** Only a disk with `capacityBytes` has it. */
+  declare readonly freeBytes?: (directory: string) => Promise<number>;
   readonly #clock: Clock | undefined;
   readonly #incarnation: number;
 
@@ -20,6 +22,8 @@ export class DiskSession implements Disk, FileSession {
     this.state = state;
     this.#clock = clock;
     this.#incarnation = state.incarnation;
+    if (state.options.capacityBytes !== undefined)
+      this.freeBytes = () => this.perform('read', () => Math.max(0, this.#freeBytes()));
   }
 
   open(path: string, options: OpenOptions = {}): Promise<DiskFile> {
@@ -103,11 +107,7 @@ export class DiskSession implements Disk, FileSession {
 
   /** Whether the disk has no room for that many more bytes. */
   isFull(addedBytes: number): boolean {
-    const { capacityBytes } = this.state.options;
-    if (capacityBytes === undefined) return false;
-    let usedBytes = addedBytes;
-    for (const inode of this.state.names.inodes()) usedBytes += inode.sizeBytes;
-    return usedBytes > capacityBytes;
+    return addedBytes > this.#freeBytes();
   }
 
   /** Throws if a fault was injected for this operation. */
@@ -159,6 +159,15 @@ export class DiskSession implements Disk, FileSession {
 
   isDead(): boolean {
     return this.state.incarnation !== this.#incarnation;
+  }
+
+  #freeBytes(): number {
+    let bytes = this.state.options.capacityBytes;
+    if (bytes === undefined) return Number.POSITIVE_INFINITY;
+    // A removed file frees its room at once, although a crash may bring it back.
+    const { names } = this.state;
+    for (const path of names.paths()) bytes -= names.get(path)?.sizeBytes ?? 0;
+    return bytes;
   }
 
   #require(operation: string, path: string): DiskInode {

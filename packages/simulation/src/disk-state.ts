@@ -14,7 +14,10 @@ export interface VirtualDiskOptions {
   readonly writeLatency?: Latency;
   /** Time that a sync takes. Default none. */
   readonly syncLatency?: Latency;
-  /** Capacity for all files together; writes beyond it fail with ENOSPC. Default unlimited. */
+  /**
+   * Capacity for all files together; writes beyond it fail with ENOSPC, and a session's `freeBytes` gives
+   * the rest. Default unlimited.
+   */
   readonly capacityBytes?: number;
 }
 

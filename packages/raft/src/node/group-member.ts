@@ -170,7 +170,9 @@ export class GroupMember<Result> {
 
   /** Replaces the settings from the next input on. */
   configure(environment: RaftEnvironment<Result>): void {
+    const keepsFewer = environment.settings.snapshotsKept < this.#settings.snapshotsKept;
     this.#settings = environment.settings;
+    if (keepsFewer && this.#isRunning) this.snapshots.prune();
     this.schedule.rules = rulesOf(environment);
     this.input({ type: 'configure', config: this.#settings });
   }

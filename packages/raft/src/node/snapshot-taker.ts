@@ -48,6 +48,11 @@ export class SnapshotTaker {
   /** Notes that a snapshot from the leader has been installed. */
   onInstalled(metadata: SnapshotMetadata): void {
     this.#last = metadata;
+    this.prune();
+  }
+
+  /** Begins to remove the snapshots beyond `keptCount`. The next snapshot makes up for a failure. */
+  prune(): void {
     this.#prune().catch(() => undefined);
   }
 

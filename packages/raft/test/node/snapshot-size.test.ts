@@ -31,6 +31,7 @@ class LargeMachine extends KeyValueMachine {
 /** A group of one server whose state has 20 MiB. */
 class Lone extends VirtualTime {
   readonly raft: Raft<number>;
+  readonly snapshotStore = createMemorySnapshotStore();
   snapshotCount = 0;
 
   constructor(config: RaftConfigOptions) {
@@ -39,7 +40,7 @@ class Lone extends VirtualTime {
       id: 'a',
       address: 'a:1',
       logStore: createMemoryLogStore(),
-      snapshotStore: createMemorySnapshotStore(),
+      snapshotStore: this.snapshotStore,
       stateMachine: new LargeMachine(),
       transport: createMemoryRaftNetwork(this.clock).transport('a'),
       config: { trailingEntries: 1, ...config },
@@ -70,6 +71,21 @@ class Lone extends VirtualTime {
     await this.pass(1_000);
   }
 }
+
+it('a lower snapshotsKept removes the older snapshots at once', async () => {
+  const lone = new Lone({});
+  await lone.found();
+  for (const _ of [1, 2]) {
+    await lone.until(lone.raft.barrier());
+    await lone.until(lone.raft.takeSnapshot());
+  }
+  const [newest, older] = await lone.snapshotStore.list();
+  expect(older).toBeDefined();
+  lone.raft.reload({ snapshotsKept: 1 });
+  await lone.pass(10);
+  expect(await lone.snapshotStore.list()).toEqual([newest]);
+  await lone.until(lone.raft.stop());
+});
 
 describe('a snapshot for the size of the log (dissertation, section 5.1.2)', () => {
   it('is taken at 64 MiB, and then whenever the log is several times as large as the last snapshot', async () => {

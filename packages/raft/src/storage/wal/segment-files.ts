@@ -19,8 +19,8 @@ export interface SegmentFilesOptions {
   readonly disk: Disk;
   readonly directory: string;
   readonly identity: LogIdentity;
-  /** The size at which a segment is created. */
-  readonly segmentBytes: number;
+  /** The size at which the next segment is created. */
+  readonly segmentBytes: () => number;
   readonly rng: Rng;
 }
 
@@ -72,7 +72,8 @@ export class SegmentFiles {
    * file's length.
    */
   async create(sequence: number): Promise<Segment> {
-    const { disk, directory, identity, segmentBytes, rng } = this.#options;
+    const { disk, directory, identity, rng } = this.#options;
+    const segmentBytes = this.#options.segmentBytes();
     const path = this.#path(sequence);
     const tag = rng.uint32();
     this.#nextLogId ??= this.#logId ?? randomLogId(rng);

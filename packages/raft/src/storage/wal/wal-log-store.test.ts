@@ -33,6 +33,22 @@ function batch(from: number, to: number, term = 1, dataBytes = 20): LogBatch {
   return { entries, mustSync: true, hardState: { term, votedFor: 'n', commitIndex: 0 } };
 }
 
+it('fills each segment to the size that nextSegmentBytes gave it, also after a restart', async () => {
+  const sizes = [16_384, 4_096, 8_192];
+  const nextSegmentBytes = () => sizes.shift() ?? 4_096;
+  for (const from of [1, 14]) {
+    const store = connect({ segmentBytes: 65_536, nextSegmentBytes });
+    expect((await store.open()).lastIndex).toBe(from - 1);
+    for (let index = from; index < from + 13; index += 1)
+      await store.append(batch(index, index, 1, 800));
+    await store.close();
+  }
+  const names = (await readdir(directory)).filter((name) => name.endsWith('.wal')).sort();
+  const files = await Promise.all(names.map((name) => readFile(join(directory, name))));
+  expect(files.map(({ length }) => length).slice(0, 3)).toEqual([16_384, 4_096, 8_192]);
+  expect(files.length).toBeLessThanOrEqual(4);
+});
+
 /** Writes three batches and returns the segment's path, its bytes and where each batch ends. */
 async function written(): Promise<{ path: string; bytes: Buffer; ends: number[] }> {
   const store = connect();

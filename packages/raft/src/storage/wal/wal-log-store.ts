@@ -35,6 +35,11 @@ export interface WalLogStoreOptions {
   readonly nodeId: string;
   /** Size of a segment file, 4096 to 1 GiB. Default 16 MiB. Compaction frees whole segments. */
   readonly segmentBytes?: number;
+  /**
+   * Gives the size of each new segment, from 4096 to `segmentBytes`, so that a log can follow the room of
+   * its disk. A segment is then full at the size that it was made with.
+   */
+  readonly nextSegmentBytes?: () => number;
   /** The file system to use. Default: the machine's file system. */
   readonly disk?: Disk;
   /** The source of segment tags. Default: the operating system's randomness. */
@@ -52,11 +57,13 @@ export interface WalLogStoreOptions {
 }
 
 const DEFAULT_SEGMENT_BYTES = 16 * 1024 * 1024;
+const SEGMENT_BYTES_MIN = 4096;
 
 const RULES: OptionRules<WalLogStoreOptions> = {
   required: { directory: option.text, clusterId: identityText, nodeId: identityText },
   optional: {
-    segmentBytes: option.integer(4096, 1024 * 1024 * 1024),
+    segmentBytes: option.integer(SEGMENT_BYTES_MIN, 1024 * 1024 * 1024),
+    nextSegmentBytes: option.callback,
     disk: option.disk,
     rng: option.rng,
     metrics: option.metrics,
@@ -119,7 +126,10 @@ class WalLogStore implements LogStore {
       disk: this.#disk,
       directory: options.directory,
       identity: { clusterId: options.clusterId, nodeId: options.nodeId },
-      segmentBytes,
+      segmentBytes: () => {
+        const bytes = Math.floor(options.nextSegmentBytes?.() || segmentBytes);
+        return Math.min(segmentBytes, Math.max(SEGMENT_BYTES_MIN, bytes));
+      },
       rng: options.rng ?? createSystemRng(),
     });
   }
@@ -267,7 +277,7 @@ class WalLogStore implements LogStore {
     if (active === undefined) throw new RaftError('STORAGE_FAILED', 'the log is not open');
     let place = active;
     let frame = this.#encode(content, place);
-    const isFull = place.offset + frame.bytes.length > this.#segmentBytes;
+    const isFull = place.offset + frame.bytes.length > this.#sizeOf(place.segment);
     if (isFull && place.offset > segmentHeaderBytes) {
       place = await this.#nextSegment(active);
       frame = this.#encode(content, place);
@@ -284,6 +294,12 @@ class WalLogStore implements LogStore {
     this.#metrics.increment('raft.wal.frames');
     this.#metrics.increment('raft.wal.bytes', frame.bytes.length);
     this.#prepareAhead(this.#active);
+  }
+
+  #sizeOf({ header }: Segment): number {
+    // The first release did not record the size.
+    const fileBytes = (this.#options.nextSegmentBytes && header.fileBytes) || this.#segmentBytes;
+    return Math.min(fileBytes, this.#segmentBytes);
   }
 
   #encode(content: FrameContent, place: WritePosition): ReturnType<BatchEncoder['encode']> {
@@ -308,7 +324,7 @@ class WalLogStore implements LogStore {
 
   /** Starts creating the next segment in the background once the present one is half full. */
   #prepareAhead(active: WritePosition): void {
-    if (this.#prepared !== undefined || active.offset < this.#segmentBytes / 2) return;
+    if (this.#prepared !== undefined || active.offset < this.#sizeOf(active.segment) / 2) return;
     this.#prepared = this.#createAfter(active).catch(() => undefined);
   }
 
