@@ -101,6 +101,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/cluster/test/sqlite-copies.test.ts',
   'packages/cluster/test/store/deployments.test.ts',
   'packages/cluster/test/store/own-writes.test.ts',
+  'packages/cluster/test/store/short-disks-load.test.ts',
   'packages/cluster/test/store/work.test.ts',
   'packages/cluster/test/topic-faults.test.ts',
   'packages/mesh/src/core/admission.property.test.ts',

@@ -106,7 +106,8 @@ export interface ReplicateOptions<Schema, Answer, Saved, Command = ReceivedBody<
     | DiskMachine<Command, Answer>;
   /**
    * The room for the log of commands in `directory`, besides the snapshots. A state of over twice this
-   * size, and a member that is catching up, need more. Default 128 MiB; 1 MiB to 1 TiB.
+   * size, and a member that is catching up, need more. A small disk lowers it. Default 128 MiB; 1 MiB
+   * to 1 TiB.
    */
   readonly logBytesMax?: number | string | undefined;
   /**

@@ -44,6 +44,21 @@ export interface Health {
   readonly isStalled: boolean;
 }
 
+/** A server's disk that is small or full enough to set bounds. */
+export interface ShortDisk {
+  /** The server's. */
+  readonly id: string;
+  readonly path: string;
+  readonly freeBytes: number;
+  readonly logBytesMax: number;
+  /** The largest store that fits. Undefined, as is the next field, if the server has long been silent. */
+  readonly bytesMax?: number | undefined;
+  /** The new data that its log may take before it is compacted. */
+  readonly writableBytes?: number | undefined;
+  /** It has room for no new data, and compacting has made none. */
+  readonly isFull: boolean;
+}
+
 /** The facts that servers tell each other directly, since gossip is late and knows no progress. */
 export interface Report {
   readonly id: string;
@@ -68,6 +83,9 @@ export interface Report {
   /** The value of `recover` for a command that it cannot apply. */
   readonly failedAt?: string | undefined;
   readonly skipped: readonly string[];
+  readonly disk?: ShortDisk | undefined;
+  /** Those of all voters; only from a leader. */
+  readonly shortDisks?: readonly ShortDisk[] | undefined;
   /** Only from a leader. */
   readonly health?: Health | undefined;
 }

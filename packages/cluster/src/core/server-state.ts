@@ -120,7 +120,9 @@ function ownFault(view: GroupView): Condition | undefined {
   const fault = reportOf(view, view.own.id)?.fault;
   if (fault === undefined) return undefined;
   if (fault === 'disk-hangs') {
-    const problem = "this server's disk does not answer; check the volume of its directory";
+    const problem = reportOf(view, view.own.id)?.disk?.isFull
+      ? "this server's disk is full, so its log waits; make room on the volume of its directory"
+      : "this server's disk does not answer; check the volume of its directory";
     return { state: 'disk-hangs', problem };
   }
   const problem =

@@ -4,10 +4,12 @@ import type { Submission } from '../node/group/submitter.js';
 import { abortedError } from '../node/waiting.js';
 import { DEFAULT_TIMEOUT_MS } from '../options.js';
 import type { WaitOptions } from '../wait-options.js';
+import type { Operation } from './core/commands.js';
 import type { EncodedAnswer, EncodedOutcome } from './core/log-format.js';
 
 /** One operation, and its caller. */
 export interface BatchCall {
+  readonly operation: Operation;
   readonly text: string;
   readonly options: WaitOptions;
   readonly resolve: (outcome: EncodedOutcome, revision: number) => void;
@@ -51,6 +53,23 @@ export class Batch {
 
   get count(): number {
     return this.#calls.size;
+  }
+
+  /** The size of the operations in the log. */
+  get bytes(): number {
+    let bytes = 0;
+    for (const { text } of this.#calls.keys()) bytes += Buffer.byteLength(text);
+    return bytes;
+  }
+
+  some(matches: (operation: Operation) => boolean): boolean {
+    return [...this.#calls.keys()].some(({ operation }) => matches(operation));
+  }
+
+  /** Takes operations out, before `send`. */
+  refuse(matches: (operation: Operation) => boolean, errorOf: () => ClusterError): void {
+    for (const call of [...this.#calls.keys()])
+      if (matches(call.operation)) this.#leave([call], errorOf);
   }
 
   add(call: BatchCall): void {

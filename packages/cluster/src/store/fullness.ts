@@ -94,7 +94,7 @@ function largestOf(state: StoreState): string {
   return names.length === 0 ? '' : `Its largest parts: ${names.join(', ')}. `;
 }
 
-function sizeText(bytes: number): string {
+export function sizeText(bytes: number): string {
   const power = Math.min(UNITS.length - 1, Math.floor(Math.log2(Math.max(1, bytes / 10)) / 10));
   return `${Math.round(bytes / 1024 ** power)} ${UNITS[power]}`;
 }

@@ -1,5 +1,6 @@
 import type { LogFields, Logger, Metrics, StandardSchema } from '@konsul/runtime';
 import { STORE_VERSION } from '../core/group-kind.js';
+import type { ClusterError } from '../errors.js';
 import { Codec } from '../node/codec.js';
 import { openReplica, type Replica, type ReplicaParts } from '../node/group/replica.js';
 import type { Host } from '../node/host.js';
@@ -7,6 +8,7 @@ import { Changes } from '../node/waiting.js';
 import type { Schema } from '../schema.js';
 import { StoreClient } from './client.js';
 import { boundedBytes } from './core/room.js';
+import { DiskBound } from './disk-bound.js';
 import { Fences } from './fences.js';
 import { Fullness } from './fullness.js';
 import { oldHeapBytes } from './heap.js';
@@ -74,7 +76,9 @@ export async function openStore(options: StoreOptions, given: StoreParts): Promi
   const version = new StoreVersion(parts);
   const bytesMax = options.bytesMax === undefined ? undefined : Number(options.bytesMax);
   const memory = new MemoryBound({ given: bytesMax, heapBytes, ...parts });
-  const bound = (): Bound => memory.bound;
+  const fullError = (): ClusterError => client.errorOf('full');
+  const disk = new DiskBound({ replica, state: () => copy.state, clock, closing, fullError });
+  const bound = (): Bound => disk.lowered(memory.bound);
   const fullness = new Fullness({ state: () => copy.state, bound, host });
   const fences = new Fences();
   const sender = new Sender({
@@ -83,6 +87,7 @@ export async function openStore(options: StoreOptions, given: StoreParts): Promi
     clock,
     version,
     fences,
+    admit: (batch, send) => disk.admit(batch, send),
     bytesMax: () => bound().bytes,
   });
   const problem = (): string | undefined => replica.problem;

@@ -45,6 +45,8 @@ export interface SenderParts {
   readonly clock: Clock;
   readonly version: StoreVersion;
   readonly fences: Fences;
+  /** Calls `send` when the voters' disks have room for the batch. */
+  readonly admit: (batch: Batch, send: () => void) => void;
   readonly bytesMax: () => number;
 }
 
@@ -90,6 +92,7 @@ export class Sender {
     const type: Sent['type'] = operation.type;
     const result = new Promise<Result<Sent['type']>>((resolve, reject) => {
       batch.add({
+        operation,
         text,
         options,
         resolve: (outcome, revision) =>
@@ -103,13 +106,13 @@ export class Sender {
   }
 
   #open(bytesMax: number | undefined): Batch {
-    const { clock, version } = this.#parts;
+    const { clock, version, admit } = this.#parts;
     const batch = new Batch(this.#batchParts);
     const send = (): void => batch.send((texts) => this.#submit(texts, bytesMax));
     clock.defer(() => {
       batch.isOpen = false;
       if (this.#batch === batch) this.#batch = undefined;
-      version.whenKnown(send);
+      version.whenKnown(bytesMax === undefined ? () => admit(batch, send) : send);
     });
     this.#batch = batch;
     return batch;

@@ -8,8 +8,10 @@ import type { Storage } from '../node/copy/storage.js';
 import { hostPace, inTurns, pacedChunks } from '../node/turns.js';
 import { applyCommand } from './core/commands.js';
 import { decodeCommand, encodeAnswer } from './core/log-format.js';
+import { boundedBytes } from './core/room.js';
 import { countersOf, Draft, EMPTY_STATE, type StoreState } from './core/rows.js';
 import { decodeImage, encodeImage } from './snapshot-format.js';
+import { SnapshotRatio } from './snapshot-ratio.js';
 import { StoreClock } from './store-clock.js';
 
 /** An audit hashes about this much in one turn. Each row counts with a fixed part, too. */
@@ -32,12 +34,17 @@ export class StoreStorage implements Storage {
   readonly #hash: OutcomeHash;
   readonly #clock: Clock;
   readonly #listeners: ChangeListener[] = [];
+  readonly #ratio = new SnapshotRatio();
   #draft: Draft | undefined;
 
   constructor(hash: OutcomeHash, clock: Clock) {
     this.#hash = hash;
     this.#clock = clock;
     this.entryClock = new StoreClock(clock, () => this.state);
+  }
+
+  get size(): NonNullable<Storage['size']> {
+    return { bytes: boundedBytes(this.state), snapshotRatio: this.#ratio.value };
   }
 
   /** The listener runs inside the change, so it must call no code of the program. */
@@ -102,11 +109,14 @@ export class StoreStorage implements Storage {
   snapshot(): StateMachineSnapshot {
     const image = { state: this.state, hash: this.#hash.saved, records: this.table.records() };
     const { backupDateMs } = this.entryClock;
-    return { data: pacedChunks(this.#clock, encodeImage({ backupDateMs, ...image })) };
+    const chunks = pacedChunks(this.#clock, encodeImage({ backupDateMs, ...image }));
+    return { data: this.#ratio.counted(chunks, image.state) };
   }
 
   async restore(index: number, data: AsyncIterable<Uint8Array>): Promise<void> {
-    const { state, hash, records, backupDateMs } = await decodeImage(data, hostPace(this.#clock));
+    const { state, hash, records, backupDateMs } = await this.#ratio.read(data, (chunks) =>
+      decodeImage(chunks, hostPace(this.#clock)),
+    );
     this.table = await inTurns(this.#clock, AnswerTable.load(records));
     this.state = state;
     this.appliedIndex = index;

@@ -27,7 +27,10 @@ export interface StoreOptions {
    * Release 0.5 cannot open it afterwards. A new store needs no option, and no store moves back.
    */
   readonly version?: number | string | undefined;
-  /** The room for the log in `directory`, besides the snapshots. Default 128 MiB; 1 MiB to 1 TiB. */
+  /**
+   * The room for the log in `directory`, besides the snapshots. A small disk lowers it. Default 128 MiB;
+   * 1 MiB to 1 TiB.
+   */
   readonly logBytesMax?: number | string | undefined;
   /** As the option of `replicate`. Both may get one text with the values of both groups. */
   readonly recover?: string | undefined;

@@ -28,6 +28,8 @@ export interface ProgramForm {
 export interface Storage {
   /** The state outlives the process, so a start replays no command. */
   readonly isOnDisk: boolean;
+  /** For a state that knows its size: that, and the bytes of a snapshot for each of its bytes. */
+  readonly size?: { readonly bytes: number; readonly snapshotRatio: number };
   /** The state holds all entries up to here. */
   readonly appliedIndex: number;
   readonly table: AnswerTable;

@@ -30,6 +30,7 @@ import { type GroupLinks, notHere } from '../links.js';
 import { Changes, sleep, within } from '../waiting.js';
 import { laterCopyError, requireOnlyProcess } from './copied-directory.js';
 import { damageOf } from './damaged-log.js';
+import type { DiskLimits } from './disk-limits.js';
 import { haveAllNoGroup, serverAnswer } from './founder-check.js';
 import { LocalServer, type LocalServerParts } from './local-server.js';
 import { Observer } from './observer.js';
@@ -103,6 +104,10 @@ export class GroupServer {
 
   get status(): ServerStatus {
     return this.#status;
+  }
+
+  get diskLimits(): DiskLimits {
+    return this.#observer.diskLimits;
   }
 
   /** Unlike `status.own`, this shows a change at once. */

@@ -4,6 +4,7 @@ import { healthOf } from '../../core/health.js';
 import { type GroupedServer, serversWith } from '../../core/member.js';
 import { isOpenRecover } from '../../core/recovery.js';
 import { skipValue } from '../../core/skip.js';
+import { DiskLimits } from './disk-limits.js';
 import { DiskWatch } from './disk-watch.js';
 import type { LocalServer, LocalServerParts } from './local-server.js';
 import type { Reports } from './reports.js';
@@ -21,6 +22,7 @@ export interface ObserverParts extends LocalServerParts {
 
 /** Gathers the facts of Raft, gossip, the disk and the reports into the view that the rules read. */
 export class Observer {
+  readonly diskLimits: DiskLimits;
   readonly #parts: ObserverParts;
   readonly #disk: DiskWatch;
   readonly #startedAtMs: number;
@@ -31,6 +33,8 @@ export class Observer {
   constructor(parts: ObserverParts) {
     this.#parts = parts;
     this.#disk = new DiskWatch(parts.directory);
+    this.diskLimits = new DiskLimits(parts);
+    this.diskLimits.note(parts.local.own.id);
     this.#startedAtMs = parts.host.clock.wallMs();
   }
 
@@ -57,6 +61,7 @@ export class Observer {
     if (host.clock.nowMs() - (this.#failedReads?.lastMs ?? 0) > READ_GAP_MS)
       this.#failedReads = undefined;
     if (local.raft !== undefined) this.#disk.tick(local.raft.status());
+    if (local.raft?.status().isRunning === true) this.diskLimits.tick(local.raft, local.own);
     reports.forgetAllBut(membership.all());
   }
 
@@ -82,13 +87,16 @@ export class Observer {
     const lastedMs = nowMs - this.#leader.sinceMs;
     const [leaderlessMs, ledMs] = log.leaderId === undefined ? [lastedMs, 0] : [0, lastedMs];
     const readsFailingMs = nowMs - (this.#failedReads?.firstMs ?? nowMs);
-    return { own, members, servers, contacts, log, leaderlessMs, ledMs, readsFailingMs };
+    const view = { own, members, servers, contacts, log, leaderlessMs, ledMs, readsFailingMs };
+    this.diskLimits.follow(view);
+    return view;
   }
 
   report(): Report {
     const status = this.#parts.local.raft?.status();
     const view = status?.role === 'leader' ? this.view() : undefined;
-    return { health: view && healthOf(view), ...this.#reportOf(status) };
+    const shortDisks = view && this.diskLimits.short;
+    return { health: view && healthOf(view), shortDisks, ...this.#reportOf(status) };
   }
 
   #reportOf(status: RaftNodeStatus | undefined): Report {
@@ -105,6 +113,7 @@ export class Observer {
       unrepaired: state.unrepaired ?? null,
       failedAt: state.failedAt && skipValue(local.own.group ?? '', state.failedAt),
       skipped: local.own.skipped,
+      disk: this.diskLimits.own,
       ...this.identity,
     };
   }

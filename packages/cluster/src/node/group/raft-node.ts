@@ -70,7 +70,7 @@ export async function startRaftNode(
       applyBytesMax: APPLY_BYTES,
       firstReplayEntriesMax: 0,
       loneVoterDelayMs: 0,
-      logBytesMax: directory.logBytesMax,
+      logBytesMax: directory.measurement?.plan.logBytesMax ?? directory.logBytesMax,
     },
     areOutagesLogged: false,
     clock,

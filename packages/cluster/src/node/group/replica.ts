@@ -33,6 +33,7 @@ import type { Host } from '../host.js';
 import { abortedError, within } from '../waiting.js';
 import { CommandService } from './command-service.js';
 import { damageOf } from './damaged-log.js';
+import type { DiskLimits } from './disk-limits.js';
 import { watchFounding } from './founding-watch.js';
 import { GroupServer, type GroupServerParts } from './group-server.js';
 import { handOverLeadership, handOverVote } from './hand-over.js';
@@ -76,6 +77,7 @@ export async function openReplica(options: ReplicaOptions, parts: ReplicaParts):
   let server: GroupServer | undefined;
   try {
     const own = await directory.load(Number(options.expect));
+    await directory.measure(own.group);
     const recover = recoverOf(options.recover, own, host);
     const hooks = stateHooks(() => server as GroupServer, { recover, ...parts });
     const hash = new OutcomeHash();
@@ -229,6 +231,10 @@ export class Replica {
 
   get problem(): string | undefined {
     return this.#server.status.problem;
+  }
+
+  get diskLimits(): DiskLimits {
+    return this.#server.diskLimits;
   }
 
   get canStop(): boolean {

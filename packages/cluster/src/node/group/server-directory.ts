@@ -7,19 +7,20 @@ import {
   type StateMachineSnapshot,
 } from '@konsul/raft';
 import { type CancelSignal, type DiskLock, secretDisk, writeFileAtomically } from '@konsul/runtime';
+import { segmentBytesOf } from '../../core/disk-plan.js';
 import { type GroupKind, kindOf, OPENERS, serverId } from '../../core/group-kind.js';
 import { AWAITED_GROUP, type OwnServer, type Server, STAGES } from '../../core/member.js';
 import { ClusterError, closedError, failureOf, isClusterError, reasonOf } from '../../errors.js';
 import { textOfBytes } from '../../wire/json.js';
 import { type Host, randomId } from '../host.js';
 import { abortedError, sleep } from '../waiting.js';
+import { DiskRoom, freeReserveIfFull, type Measurement, type StateFacts } from './disk-room.js';
 
 const FORMAT = 1;
 const FILE = 'server.json';
 const PROBE_FILE = 'probe';
 const KEPT_FILE = 'differing-copy';
 const LOG_PREFIX = 'raft-';
-const SEGMENT_BYTES_MAX = 16 * 1024 * 1024;
 /** A process manager may start a process before it stops the one that it replaces. */
 const LOCK_WAIT_MS = 60_000;
 const LOCK_RETRY_MS = 100;
@@ -43,6 +44,11 @@ export function groupIdOf(group: string): string {
  * group that it has entered. A log stays when the server leaves its group, so no vote is forgotten.
  */
 export class ServerDirectory {
+  /** The bytes of all entries that this process has given to a log. */
+  appendedBytes = 0;
+  /** A write of the log has found no room, which a quota can cause on a disk that seems free. */
+  isLogWaiting = false;
+  readonly #room: DiskRoom;
   readonly #options: DirectoryOptions;
   readonly #lock: DiskLock;
   #lastWrite: Promise<unknown> = Promise.resolve();
@@ -50,6 +56,7 @@ export class ServerDirectory {
   constructor(options: DirectoryOptions, lock: DiskLock) {
     this.#options = options;
     this.#lock = lock;
+    this.#room = new DiskRoom({ disk: options.host.disk, ...options });
   }
 
   get logBytesMax(): number {
@@ -58,6 +65,16 @@ export class ServerDirectory {
 
   get path(): string {
     return this.#options.path;
+  }
+
+  /** The last one; undefined on a disk that does not tell its free space. */
+  get measurement(): Measurement | undefined {
+    return this.#room.last;
+  }
+
+  /** Never rejects. */
+  measure(group: string | undefined, facts: Omit<StateFacts, 'folder'> = {}): Promise<void> {
+    return this.#room.measure({ folder: group && this.#folderOf(group), ...facts });
   }
 
   /** Reads the server for a further start, or makes a new one. */
@@ -151,19 +168,27 @@ export class ServerDirectory {
   }
 
   storesOf(nodeId: string, group: string): { logStore: LogStore; snapshotStore: SnapshotStore } {
-    const { disk, rng, metrics } = this.#options.host;
+    const { disk, clock, rng, metrics, logger } = this.#options.host;
     const common = { clusterId: groupIdOf(group), nodeId, disk: secretDisk(disk) };
-    // The log frees only whole segments, so they must be small beside its bound.
-    const segmentBytes = Math.min(SEGMENT_BYTES_MAX, Math.floor(this.logBytesMax / 8));
+    const segmentBytes = segmentBytesOf(this.logBytesMax);
     const folder = this.#folderOf(group);
+    const onDiskFull = (isFull: boolean): void => {
+      this.isLogWaiting = isFull;
+      if (isFull) logger.warn('the disk is full, and the log waits for room', { path: this.path });
+    };
+    const logStore = createWalLogStore({
+      ...common,
+      directory: `${folder}/log`,
+      segmentBytes,
+      nextSegmentBytes: () => this.measurement?.plan.segmentBytes ?? segmentBytes,
+      // Without a measurement, the status could not say why the log waits.
+      ...(disk.freeBytes && { onDiskFull }),
+      clock,
+      rng,
+      metrics,
+    });
     return {
-      logStore: createWalLogStore({
-        ...common,
-        directory: `${folder}/log`,
-        segmentBytes,
-        rng,
-        metrics,
-      }),
+      logStore: this.#counted(logStore),
       snapshotStore: createFileSnapshotStore({ ...common, directory: `${folder}/snapshots` }),
     };
   }
@@ -189,8 +214,17 @@ export class ServerDirectory {
   }
 
   async close(): Promise<void> {
-    await this.#lastWrite;
+    await Promise.all([this.#lastWrite, this.#room.close()]);
     await this.#lock.release();
+  }
+
+  #counted(store: LogStore): LogStore {
+    const append = store.append.bind(store);
+    store.append = (batch) => {
+      for (const { data } of batch.entries) this.appendedBytes += data.length;
+      return append(batch);
+    };
+    return store;
   }
 
   #inOrder(work: () => Promise<void>): Promise<void> {
@@ -221,6 +255,7 @@ export async function lockDirectory(
     try {
       if (closing.aborted) throw closedError();
       if (isFirst) await disk.makeDirectory(path);
+      if (isFirst) await freeReserveIfFull(disk, path);
       return new ServerDirectory(options, await disk.lock(`${path}/lock`));
     } catch (cause) {
       if (isClusterError(cause)) throw cause;

@@ -1,0 +1,149 @@
+import type { CancelSignal, Clock } from '@konsul/runtime';
+import { nameOf, type ShortDisk } from '../core/group-view.js';
+import { ClusterError } from '../errors.js';
+import type { Replica } from '../node/group/replica.js';
+import { sleep } from '../node/waiting.js';
+import type { Batch } from './batch.js';
+import type { Operation } from './core/commands.js';
+import { boundedBytes } from './core/room.js';
+import { bytesOf, type StoreState } from './core/rows.js';
+import { sizeText } from './fullness.js';
+import type { Bound } from './memory-bound.js';
+
+const LOOK_MS = 50;
+/** The renewal of a lease may share its command with data, and must come in time. */
+const WAIT_MS_MAX = 4_000;
+
+export interface DiskBoundParts {
+  readonly replica: Replica;
+  readonly state: () => StoreState;
+  readonly clock: Clock;
+  readonly closing: CancelSignal;
+  /** The error for a write that the present bound refuses. */
+  readonly fullError: () => ClusterError;
+}
+
+interface Waiting {
+  readonly batch: Batch;
+  readonly send: () => void;
+  readonly sinceMs: number;
+}
+
+/**
+ * Keeps the store within the shortest disk of its voters. A bound on its size is not enough, since even a
+ * refused write takes room in the log. So new data waits here until the logs have room for it.
+ */
+export class DiskBound {
+  readonly #parts: DiskBoundParts;
+  readonly #line: Waiting[] = [];
+  /** The commands with data that have no answer yet. */
+  #sentBytes = 0;
+
+  constructor(parts: DiskBoundParts) {
+    this.#parts = parts;
+  }
+
+  /** The bound of a disk if that is lower, or else the given one. */
+  lowered(given: Bound): Bound {
+    const disk = this.#least(({ isFull, bytesMax }) => (isFull ? 0 : bytesMax));
+    if (disk === undefined) return given;
+    const bytes = disk.isFull ? 0 : (disk.bytesMax as number);
+    if (bytes >= given.bytes) return given;
+    const size = disk.isFull ? 'the room that is left on' : `the ${bytes} bytes that fit on`;
+    return { bytes, title: `${size} ${this.#titleOf(disk)}`, advice: 'make room on that disk' };
+  }
+
+  /** Calls `send` when the disks have room for the batch, after taking out the writes that get none. */
+  admit(batch: Batch, send: () => void): void {
+    const isFree = this.#parts.replica.diskLimits.short.length === 0 && this.#line.length === 0;
+    if (isFree || !batch.some(hasData)) send();
+    else if (this.#line.push({ batch, send, sinceMs: this.#parts.clock.nowMs() }) === 1)
+      void this.#drain();
+  }
+
+  async #drain(): Promise<void> {
+    for (let [first] = this.#line; first !== undefined; [first] = this.#line) {
+      const { batch, send } = first;
+      if (!this.#hasRoomFor(batch)) this.#refuseHopeless(first);
+      if (batch.some(hasData) && !this.#hasRoomFor(batch)) {
+        await sleep(this.#parts.clock, LOOK_MS);
+        continue;
+      }
+      const { bytes } = batch;
+      this.#line.shift();
+      this.#sentBytes += bytes;
+      void batch.ended.then(() => {
+        this.#sentBytes -= bytes;
+      });
+      send();
+    }
+  }
+
+  #hasRoomFor({ bytes }: Batch): boolean {
+    const { diskLimits, view } = this.#parts.replica;
+    const writableBytes = this.#least((disk) => disk.writableBytes)?.writableBytes ?? Infinity;
+    // Every member may be sending as much as this one.
+    const underWayBytes = this.#sentBytes * (view?.servers.size ?? 1);
+    return diskLimits.unreportedBytes + underWayBytes + bytes <= writableBytes;
+  }
+
+  #refuseHopeless({ batch, sinceMs }: Waiting): void {
+    const { state, clock, closing, fullError } = this.#parts;
+    const disk = this.#least(({ writableBytes }) => writableBytes) as ShortDisk;
+    const bytesMax = this.#least((one) => one.bytesMax)?.bytesMax ?? Infinity;
+    const isTooLarge = (operation: Operation): boolean => {
+      const growth = growthOf(operation, state());
+      return growth > 0 && boundedBytes(state()) + growth > bytesMax;
+    };
+    batch.refuse(
+      (operation) => hasData(operation) && (disk.isFull || isTooLarge(operation)),
+      fullError,
+    );
+    if (clock.nowMs() - sinceMs < WAIT_MS_MAX && !closing.aborted) return;
+    const title = this.#titleOf(disk);
+    const isTooLong = batch.bytes > (disk.writableBytes as number);
+    batch.refuse(hasData, () =>
+      isTooLong
+        ? new ClusterError(
+            'STORE_FULL',
+            `the log has no room for the write on ${title}. Delete keys or jobs, or make room on that disk`,
+          )
+        : new ClusterError(
+            'OVERLOADED',
+            `writes come faster than the log is compacted on ${title}; write more slowly, or make room on that disk`,
+          ),
+    );
+  }
+
+  #least(sizeOf: (disk: ShortDisk) => number | undefined): ShortDisk | undefined {
+    let least: ShortDisk | undefined;
+    let leastSize = Infinity;
+    for (const disk of this.#parts.replica.diskLimits.short) {
+      const size = sizeOf(disk) ?? Infinity;
+      if (size < leastSize) [least, leastSize] = [disk, size];
+    }
+    return least;
+  }
+
+  #titleOf({ id, path, freeBytes }: ShortDisk): string {
+    const { view } = this.#parts.replica;
+    const owner = view === undefined ? 'a member' : nameOf(view, id);
+    return `the disk of ${path} at ${owner}, which has ${sizeText(freeBytes)} free and must hold the log and two snapshots`;
+  }
+}
+
+function hasData(operation: Operation): boolean {
+  if (operation.type === 'commit')
+    return operation.commit.writes.some(({ value }) => value !== null);
+  return operation.type === 'set' || operation.type === 'increment' || operation.type === 'add';
+}
+
+/** The bytes that a large write adds to this version. It is 0 where only the log can tell. */
+function growthOf(operation: Operation, { rows }: StoreState): number {
+  if (operation.type === 'add') return operation.data.length;
+  if (operation.type !== 'set' || operation.mapBytesMax !== undefined) return 0;
+  const { key, value, mustExist } = operation;
+  const old = rows.get(key);
+  if (mustExist === (old === undefined)) return 0;
+  return bytesOf(key, value) - (old === undefined ? 0 : bytesOf(key, old.value));
+}

@@ -1,0 +1,100 @@
+import { expect, test } from 'vitest';
+import {
+  expectNoHarm,
+  expectUsableAgain,
+  fill,
+  MIB,
+  SEEDS,
+  storeOn,
+  takeRoom,
+  VALUE,
+} from './simulated-disks.js';
+
+test.each(SEEDS)('disks that fill together refuse data and stop nobody, seed %i', async (seed) => {
+  const sim = await storeOn(6 * MIB, { seed });
+  const queue = sim.stores()[0].queue('jobs');
+  await sim.run(() => queue.add(VALUE));
+  for (const error of await fill(sim, sim.stores())) {
+    expect(error.code).toBe('STORE_FULL');
+    expect(error.message).toMatch(/\d+ bytes that fit on the disk of \/data\/store at .*iB free/);
+  }
+  const [store] = sim.stores();
+  expect(store.status().bytes).toBeGreaterThan(1.5 * MIB);
+  expect(store.status().warning).toContain('the disk of /data/store');
+
+  // More than a disk holds passes through the log of the full store.
+  for (let count = 0; count < 130; count += 1)
+    await sim.run(() => store.map('data').set('0 0', VALUE));
+  expect(await sim.run(() => store.lock('lock', () => 'held'))).toBe('held');
+  const stop = queue.work(() => undefined);
+  await sim.sleep(500);
+  await sim.run(stop);
+  expect(await sim.run(() => queue.counts())).toMatchObject({ waiting: 0, running: 0 });
+
+  await sim.closeTogether(sim.names);
+  for (const name of sim.names) sim.world.restart(name);
+  await sim.untilStoreWorks();
+  await expectUsableAgain(sim);
+  expectNoHarm(sim);
+});
+
+test('values that double in a snapshot leave room for it', async () => {
+  const sim = await storeOn(6 * MIB);
+  const write = (store, key) => store.map('data').set(key, '"'.repeat(12_000));
+  expect(await fill(sim, [sim.storeLeader().store], write)).toMatchObject([{ code: 'STORE_FULL' }]);
+  expect(sim.storeLeader().store.status().bytes).toBeLessThan(1.2 * MIB);
+  await sim.closeTogether(sim.names);
+  expect(sim.log.filter(({ message }) => message.includes('snapshot was not taken'))).toEqual([]);
+});
+
+test.each(SEEDS)(
+  "the smallest voter's disk counts, also while it is down, seed %i",
+  async (seed) => {
+    const sim = await storeOn(24 * MIB, { seed });
+    const [small, other] = sim.storeFollowers();
+    await takeRoom(sim, small.name, 4 * MIB);
+    await sim.sleep(12_000);
+    const [error] = await fill(sim, [other.store]);
+    expect(error.message).toContain(`the disk of /data/store at ${small.cluster.name}`);
+
+    sim.world.crash(small.name);
+    await sim.sleep(5_000);
+    const more = () => other.store.map('data').set('more', VALUE);
+    expect(await sim.failure(more)).toMatchObject({ code: 'STORE_FULL' });
+    // Its disk could not take these entries, so the leader must have compacted them.
+    for (let count = 0; count < 100; count += 1)
+      await sim.run(() => other.store.map('data').set('0 0', VALUE));
+    sim.world.restart(small.name);
+    await sim.untilStoreWorks();
+    await sim.run(() => sim.at(small.name).store.map('data').get('0 0'));
+    expectNoHarm(sim);
+  },
+);
+
+test('a log without any room waits, says so, and goes on when there is room', async () => {
+  const sim = await storeOn(6 * MIB);
+  const { name, store, faults } = sim.storeFollowers()[0];
+  await sim.sleep(1_000);
+  const removeOther = await takeRoom(sim, name, 0);
+  await sim.sleep(1_500);
+  const heal = sim.world.disk(name).inject({ operation: 'grow', code: 'ENOSPC' });
+  const map = sim.storeLeader().store.map('data');
+  for (let count = 0; count < 40; count += 1) await sim.run(() => map.delete('k'.repeat(4_000)));
+  await sim.until(() => store.status().problem?.includes("this server's disk is full"));
+  heal();
+  await removeOther();
+  await sim.sleep(5_000);
+  await expectUsableAgain(sim);
+  expect(faults).toEqual([]);
+  expect(store.status().problem).toBeUndefined();
+});
+
+test('the log of a state of its own fits itself to a small disk, too', async () => {
+  const machine = () => ({ apply: () => 1, snapshot: () => 0, restore() {} });
+  const sim = await storeOn(6 * MIB, { expect: 3, machine });
+  await sim.settle();
+  for (let count = 0; count < 130; count += 1)
+    await sim.run(() => sim.leader().group.submit({ add: VALUE }));
+  await expectUsableAgain(sim);
+  expectNoHarm(sim);
+});
