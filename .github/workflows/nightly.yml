@@ -30,13 +30,16 @@ jobs:
           - npm run e2e -- soak
           - npm run e2e -- production --shared-files
           - npm run e2e -- upgrade
+          - npm run e2e -- upgrade --from 16e6b6534
           - npm run e2e -- upgrade --from d55848c4
           - npm run e2e -- upgrade --from 3eae0e35
           - npm run e2e -- upgrade --from fb859ea
           - npm run e2e -- traffic-upgrade
+          - npm run e2e -- store-upgrade
           - npm run e2e -- cut-off
           - npm run e2e -- ipv6
           - npm run e2e -- cluster
+          - FROM=16e6b6534 npm run e2e -- cluster --only upgrade
           - npm run e2e -- serving
           - npm run e2e -- election
           - npm run e2e -- envoy
@@ -74,6 +77,7 @@ jobs:
           - npm run e2e -- churn
           - npm run e2e -- demo
           - npm run e2e -- full-heap
+          - npm run e2e -- full-store
           - npm run e2e -- generated-clients
           - npm run e2e -- long-life
           - npm run e2e -- publish

@@ -1,4 +1,4 @@
-// Rolling deployments under load from the last release to this checkout, and back.
+// Rolling deployments under load to this checkout and back, from the last release or the commit in `FROM`.
 
 import { join } from 'node:path';
 import { builtRelease, LAST_RELEASE } from '../../test-support/processes/build-release.mjs';
@@ -7,8 +7,9 @@ import { step } from '../peers/peer-test.mjs';
 import { Deployment, SLOTS } from './deployment.mjs';
 import { ledgerTest } from './ledgers.mjs';
 
+const revision = process.env.FROM ?? LAST_RELEASE;
 // The build needs the registry, so it comes before the test's own network.
-const release = await builtRelease(LAST_RELEASE, console.log);
+const release = await builtRelease(revision, console.log);
 
 async function test(parts) {
   const deployment = new Deployment(parts, 4);
@@ -28,12 +29,12 @@ async function test(parts) {
   };
 
   deployment.program = older;
-  await step('three members of the last release start', () => deployment.startAll());
+  await step(`three members of ${revision} start`, () => deployment.startAll());
   await step('an upgrade on the same disks', () => rollTo(newer));
   await step('a rollback on the same disks', () => rollTo(older));
   await step('an upgrade on new machines', () => rollTo(newer, replaceMachine));
   await step('a rollback on the disks that this checkout has made', () => rollTo(older));
-  await step('beside the last release, a wrong address is reported', async () => {
+  await step(`beside ${revision}, a wrong address is reported`, async () => {
     await deployment.close(0);
     deployment.program = newer;
     deployment.machines[0].advertise = '10.92.0.250';
