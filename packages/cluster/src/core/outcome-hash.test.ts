@@ -46,3 +46,23 @@ test('only the newest indexes since a restore are known', () => {
   hash.load(40_001);
   expect([hash.index, hash.at(40_000)]).toEqual([40_001, undefined]);
 });
+
+test("an audit's result can be taken back while the outcomes agree, also after a restart", () => {
+  const [leader, own, restarted] = [hashOf([5, 6]), hashOf([5]), hashOf([])];
+  own.invalidate(42);
+  own.add(2, 6);
+  expect(own.compare(leader.checkpoint)).toBe(false);
+  restarted.load(2, own.saved);
+  restarted.revalidate();
+  expect([restarted.differs, restarted.checkpoint]).toEqual([false, leader.checkpoint]);
+});
+
+test("an audit's result stays if the outcomes differ before or after it", () => {
+  const [leader, before, after] = [hashOf([5, 6]), hashOf([5, 7]), hashOf([5])];
+  before.compare(leader.checkpoint);
+  for (const own of [before, after]) own.invalidate(42);
+  after.add(2, 7);
+  expect(after.compare(leader.checkpoint)).toBe(true);
+  for (const own of [before, after]) own.revalidate();
+  expect([before.differs, after.differs]).toEqual([true, true]);
+});

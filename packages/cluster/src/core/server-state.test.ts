@@ -123,3 +123,14 @@ test("missing voters are the leader's, or else those that gossip and reports sho
   expect(missingVoters(viewOf(facts))).toEqual(['c']);
   expect(missingVoters(viewOf({ ...facts, ...NO_LEADER }))).toEqual(['b', 'c']);
 });
+
+test.each([
+  [{}, "Run the leader's program here.*move its directory aside"],
+  [{ b: { differs: true } }, 'Start the member that has led before'],
+])('a copy whose repair has failed names the reason and the way out: %#', (others, wayOut) => {
+  const reports = { a: { differs: true, unrepaired: 'a field is missing' }, ...others };
+  expect(conditionOf(viewOf({ leaderId: 'b', reports }))).toEqual({
+    state: 'unrepaired',
+    problem: expect.stringMatching(`cannot take the leader's: a field is missing\\. ${wayOut}`),
+  });
+});

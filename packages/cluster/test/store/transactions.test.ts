@@ -24,7 +24,11 @@ test('a transaction runs again after every kind of change to what it has read, a
   for (const [name, [read, change, expected]] of Object.entries(cases)) {
     const map = store.map(name);
     // A sweep runs at most every 100 ms, so after that of `early`, the expired `a2` stays for a while.
-    const rows = [['a1', 1], ['a2', 2, { ttlMs: 300 }], ['early', 0, { ttlMs: 280 }]];
+    const rows = [
+      ['a1', 1],
+      ['a2', 2, { ttlMs: 300 }],
+      ['early', 0, { ttlMs: 280 }],
+    ];
     await sim.run(() => Promise.all(rows.map((row) => map.set(...row))));
     const seen = [];
     const changed = change(map);
@@ -89,7 +93,11 @@ test('no kind of read gives a key whose time has passed, before a sweep has remo
     () => map.update('k', (value) => value),
     () => store.transaction((tx) => tx.get(map, 'k')),
     () => store.transaction((tx) => tx.list(map)[0]),
-    () => store.map('other').set('k', 1).then(() => map.peek('k')),
+    () =>
+      store
+        .map('other')
+        .set('k', 1)
+        .then(() => map.peek('k')),
   ];
   for (const read of reads)
     await sim.run(async () => {
@@ -126,29 +134,22 @@ test('the calls of one turn each get their own answer, and clear covers many pag
   const map = store.map('m');
   const numbers = Array.from({ length: 320 }, (_, at) => at);
   await sim.run(async () => {
-    expect(await Promise.all(numbers.map((by) => map.increment(`a${by}`, { by })))).toEqual(numbers);
+    expect(await Promise.all(numbers.map((by) => map.increment(`a${by}`, { by })))).toEqual(
+      numbers,
+    );
     await map.set('b', 1);
     await map.clear({ prefix: 'a' });
     expect(await map.list()).toEqual([['b', 1]]);
   });
 });
 
-test('a member that has restarted and then leads goes on with the time of the log', async () => {
+test("each entry corrects a follower's clock that runs fast, so no key seems to end early", async () => {
   const sim = await simulatedStore();
-  const leader = sim.storeLeader();
-  await sim.sleep(8_000);
-  for (const { name } of sim.storeFollowers()) {
-    sim.world.crash(name);
-    sim.world.restart(name);
-    await sim.untilStoreWorks();
-  }
-  await sim.run(() => leader.store.map('m').set('k', 1, { ttlMs: 6_000 }));
-  const endMs = sim.nowMs() + 6_000;
+  const [follower] = sim.storeFollowers();
   await sim.sleep(500);
-  sim.world.crash(leader.name);
-  const map = sim.stores()[0].map('m');
-  await sim.sleep(endMs - 200 - sim.nowMs());
-  expect(await sim.run(() => map.get('k'))).toBe(1);
-  await sim.sleep(800);
-  expect(await sim.run(() => map.get('k'))).toBeUndefined();
+  sim.world.setClockRate(follower.name, 1.5);
+  await sim.sleep(2_000);
+  const map = follower.store.map('m');
+  await sim.run(() => map.set('k', 1, { ttlMs: 10_000 }));
+  expect(await sim.run(() => map.ttl('k'))).toBeGreaterThan(9_900);
 });
