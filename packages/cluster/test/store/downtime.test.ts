@@ -179,6 +179,19 @@ test('a single voter is trusted, and its wrong clock shortens no lease', async (
   expect([error.code, signal.aborted]).toEqual(['LOCKED', false]);
 });
 
+test('a downtime does not lengthen the lease of a holder that has died', async () => {
+  const sim = await storeWithKeys();
+  await sim.down(HOUR_MS);
+  await sim.start();
+  const [store] = sim.stores();
+  await sim.run(() => new Promise((held) => store.lock('l', () => new Promise(() => held(1)))));
+  await sim.down(HOUR_MS);
+  await sim.start();
+  await sim.untilStoreWorks();
+  const lock = () => sim.stores()[0].lock('l', () => 'free', { timeoutMs: 11_000 });
+  expect(await sim.run(lock)).toBe('free');
+});
+
 test("a restore counts the time since the backup's date, whatever one clock shows", async () => {
   const options = {};
   const sim = await storeWithKeys({ options });

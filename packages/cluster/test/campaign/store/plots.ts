@@ -1,6 +1,8 @@
+import assert from 'node:assert/strict';
 import { pick, randomBelow, shuffle } from '@konsul/runtime';
 import { drawPlan, STRANGER } from '../faults.js';
 
+const LEASE_MS = 10_000;
 const DOWNTIMES_MS = [3_000, 30_000, 3_600_000, 3 * 86_400_000];
 
 async function untilReady({ sim }, names) {
@@ -78,6 +80,7 @@ async function downtimes(parts) {
     const names = shuffle(rng, [...sim.names]).slice(pick(rng, [0, 0, 1]));
     // A member that stays up costs CPU time for every second.
     const downMs = pick(rng, names.length < sim.names.length ? [3_000, 12_000] : DOWNTIMES_MS);
+    if (count === 1) await sim.run(() => callers.holdLock(sim.at(names[0])));
     await sim.run(() => callers.prepareFor(downMs, sim.running()[0]));
     await sim.sleep(randomBelow(rng, 1_500));
     await stop(parts, names, pick(rng, ['close', 'power', 'power', 'process']));
@@ -92,6 +95,12 @@ async function downtimes(parts) {
     await sim.untilStoreWorks();
     await sim.sleep(1_000);
   }
+  // The last holder has died with the lock, and a downtime makes no lease longer than it was.
+  const holdCount = callers.holds.length;
+  const worksSinceMs = sim.nowMs() - 1_000;
+  await sim.run(() => sim.stores()[0].lock('order', () => undefined, { timeoutMs: 60_000 }));
+  const freeAfterMs = (callers.holds[holdCount]?.startMs ?? sim.nowMs()) - worksSinceMs;
+  assert.ok(freeAfterMs < LEASE_MS + 2_000, `a dead holder has kept the lock ${freeAfterMs} ms`);
 }
 
 /** Kills a leader while it counts a downtime, or just afterwards. */
