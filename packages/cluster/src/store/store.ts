@@ -53,7 +53,10 @@ export type StoreKey = string | number;
 
 /** The expiry of a write. */
 export interface ExpiryOptions {
-  /** The key expires this long after the write, and never earlier. */
+  /**
+   * The key expires this long after the write. A downtime counts. Only a wrong clock that the store must
+   * trust makes that earlier: of a single voter, of a majority, or the one that has dated a backup.
+   */
   readonly ttlMs?: number | undefined;
 }
 

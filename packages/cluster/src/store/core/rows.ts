@@ -23,7 +23,7 @@ export interface Row {
 export interface Counters {
   /** Counts the operations, of which a command has many. */
   readonly revision: number;
-  /** The store's time. It follows the leaders' monotonic clocks, and only commands move it. */
+  /** The store's time. It follows the leaders' monotonic clocks and the downtimes, and only commands move it. */
   readonly timeMs: number;
   /** A leader's wall clock less `timeMs`. */
   readonly wallOffsetMs: number;
