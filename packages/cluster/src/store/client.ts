@@ -54,6 +54,10 @@ export class StoreClient {
     this.#rethrow = parts.rethrow;
   }
 
+  get isNearlyFull(): boolean {
+    return this.#fullness.warning !== undefined;
+  }
+
   /** The same calls, with their errors passed through `rethrow`. */
   forProgram<Calls extends Record<keyof Calls, Call>>(calls: Calls): Calls {
     const entries = Object.entries<Call>(calls).map(([name, call]) => [

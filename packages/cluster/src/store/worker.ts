@@ -5,6 +5,7 @@ import { abortOn, sleep } from '../node/waiting.js';
 import type { StoreClient } from './client.js';
 import { TABLES } from './core/keys.js';
 import { claimedBy, dueAtOf, type JobRecord, type RunEnd } from './core/queue-operations.js';
+import { shortError } from './core/room.js';
 import { firstRow, type Row } from './core/rows.js';
 import type { Lease } from './lease.js';
 import type { RunningWork } from './running-work.js';
@@ -170,7 +171,10 @@ export class Worker {
     }
     host.metrics.increment('cluster.group.failedJobs');
     log.warn(`fail ${queue}`, 'a job has failed; queue.failed lists it', { queue, id, error });
-    return { error: messageOf(error).slice(0, ERROR_LENGTH_MAX) };
+    const message = messageOf(error).slice(0, ERROR_LENGTH_MAX);
+    // Version 1 keeps any error, and long ones would take the room of the next snapshot.
+    const isShort = this.#client.copy.state.version === 1 && this.#client.isNearlyFull;
+    return { error: isShort ? shortError(message) : message };
   }
 }
 

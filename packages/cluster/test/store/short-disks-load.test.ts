@@ -1,4 +1,5 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { StoreVersion } from '../../src/store/store-version.js';
 import {
   expectNoHarm,
   expectUsableAgain,
@@ -96,5 +97,28 @@ test('the log of a state of its own fits itself to a small disk, too', async () 
   for (let count = 0; count < 130; count += 1)
     await sim.run(() => sim.leader().group.submit({ add: VALUE }));
   await expectUsableAgain(sim);
+  expectNoHarm(sim);
+});
+
+test('a store at version 1 keeps to its disks, too, even with the errors of failed jobs', async () => {
+  for (const getter of ['ofCommands', 'ofFirstCommand'] as const) {
+    const version = vi.spyOn(StoreVersion.prototype, getter, 'get').mockReturnValue(1);
+    onTestFinished(() => version.mockRestore());
+  }
+  const sim = await storeOn(3 * MIB);
+  const { store } = sim.storeLeader();
+  const queue = store.queue('jobs');
+  const addSome = () => Promise.all(Array.from({ length: 50 }, () => queue.add(1)));
+  expect(await fill(sim, [store], addSome)).toMatchObject([{ code: 'STORE_FULL' }]);
+  const fail = () => Promise.reject(new Error('—'.repeat(1_000)));
+  const stop = queue.work(fail, { attempts: 1, concurrency: 50 });
+  while ((await sim.run(() => queue.counts())).waiting > 0) await sim.sleep(500);
+  await sim.run(stop);
+  const failed = await sim.run(() => queue.failed({ limit: 100_000 }));
+  expect(failed.length).toBeGreaterThan(1_000);
+  await sim.run(() => Promise.all(failed.map(({ id }) => queue.remove(id))));
+  await sim.sleep(3_000);
+  await expectUsableAgain(sim);
+  expect(store.status().version).toBe(1);
   expectNoHarm(sim);
 });
