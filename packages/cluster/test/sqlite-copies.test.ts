@@ -21,13 +21,17 @@ async function startService() {
   const peers = ports.map((port) => `127.0.0.1:${port}`);
   const members = [];
   const repairs = [];
+  const failedRepairs = [];
   onTestFinished(async () => {
     await Promise.all(members.map(({ cluster }) => cluster.close()));
     rmSync(folder, { recursive: true, force: true });
   });
   async function deploy(at, program, disk = `${at}`) {
     await members[at]?.cluster.close();
-    const increment = (name) => name.endsWith('group.repairs') && repairs.push(at);
+    const increment = (name) => {
+      if (name.endsWith('group.repairs')) repairs.push(at);
+      if (name.endsWith('group.failedRepairs')) failedRepairs.push(at);
+    };
     const metrics = { increment, gauge() {}, sample() {} };
     const options = { name: 'users', secret: 's'.repeat(32), logger: silentLogger };
     const cluster = await startCluster({ ...options, port: ports[at], peers, metrics });
@@ -54,7 +58,7 @@ async function startService() {
     await expect.poll(find).not.toBe(-1);
     return find();
   }
-  return { members, repairs, deploy, read, add, leader };
+  return { members, repairs, failedRepairs, deploy, read, add, leader };
 }
 
 const thrice = (text) => [text, text, text];
@@ -116,4 +120,15 @@ test('a row that is changed from outside is restored, at a follower and at the l
     expect(await first()).toEqual(thrice('ann'));
     expect(repairs.splice(0)).toEqual([at]);
   }
+});
+
+test("a member whose schema would change the leader's rows keeps its database", async () => {
+  const { members, deploy, read, add, repairs, failedRepairs } = await startService();
+  await add('ann');
+  do await deploy(2, withSchema('); UPDATE users SET since = since + 1'));
+  while (members[2].group.status().isLeader);
+  await expect.poll(() => failedRepairs).toContain(2);
+  await add('bob');
+  expect(await read('SELECT name FROM users ORDER BY name')).toEqual(thrice('ann bob'));
+  expect(repairs).toEqual([]);
 });

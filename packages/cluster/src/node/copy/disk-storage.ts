@@ -135,6 +135,7 @@ export class DiskStorage implements Storage {
   ): Promise<string | undefined> {
     const parts = samples.map(([part]) => part);
     const before = this.#digests(parts);
+    const { hash } = this.#hash.checkpoint;
     // A copy that cannot be read is not worth keeping.
     const isSound = parts.length > 0 && !before.includes(UNREADABLE);
     const own = isSound ? await this.snapshot().catch(() => undefined) : undefined;
@@ -156,7 +157,10 @@ export class DiskStorage implements Storage {
         return undefined;
       }
       await this.#machine.restore(streamOf(own.data));
-      if (!holds(before)) throw new Error('the machine has not restored its own snapshot');
+      await this.reload();
+      // The rows prove nothing here, since a schema may change them at each restore, as at each start.
+      if (this.#hash.checkpoint.hash !== hash)
+        throw new Error('the machine has not restored its own snapshot');
       return "after restore, the database holds other rows than the leader's did";
     } finally {
       own?.release?.();
