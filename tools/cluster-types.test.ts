@@ -213,3 +213,11 @@ test("each adapter fits its framework's option without a cast", () => {
   ];
   expectTypeOf(options).toBeFunction();
 });
+
+test('a directory may come from the environment', () => {
+  const start = async (cluster: Cluster, directory: string | undefined) => {
+    await cluster.replicate({ directory, expect: 3, machine: { ...state, apply: () => 1 } });
+    return cluster.openStore({ directory, expect: 3 });
+  };
+  expectTypeOf(start).returns.resolves.toEqualTypeOf<Store>();
+});
