@@ -90,7 +90,7 @@ export function suite(groups: readonly TestGroup[], { isBrief = false } = {}): V
       coverage: {
         provider: 'v8',
         include: ['packages/*/src/**/*.ts'],
-        exclude: ['**/*.test.ts'],
+        exclude: ['**/*.test.ts', '**/*.d.ts'],
         reporter: ['json-summary'],
         reportsDirectory: 'coverage/lines',
       },

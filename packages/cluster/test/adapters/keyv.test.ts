@@ -83,20 +83,16 @@ describe.each([
   const rows = (count) => Array(count).fill({ a: 'b', c: '"' });
   const mixed = { rows: rows(20), text: ':\'`\\"\ud83d', bytes: Buffer.of(0, 255) };
 
-  test.each([1, 2])('may have 1 MiB of JSON in a store of version %i', async (version) => {
+  test.each([1, 2])('come back unchanged from a store of version %i', async (version) => {
     const { cache } = open(version);
-    const large = Array(2_300).fill(rows(1).concat('"'.repeat(210)));
-    expect(JSON.stringify(large).length).toBeGreaterThan(1_000_000);
-    expect([await cache.set('a', large), await cache.set('b', mixed)]).toEqual([true, true]);
-    expect(JSON.stringify(await cache.get('a')) === JSON.stringify(large)).toBe(true);
-    await cache.delete('a');
+    expect(await cache.set('b', mixed)).toBe(true);
     expect([await cache.get(['b']), await entriesOf(cache)]).toEqual([[mixed], [['b', mixed]]]);
   });
 
   test('are read by release 0.5, or missed if it could not have stored them', async () => {
     const { cache, name } = open(1);
     await cache.set('small', mixed);
-    await cache.set('large', '"'.repeat(300_000));
+    await cache.set('large', `${'x'.repeat(1_000_000)}${'"'.repeat(20_000)}`);
     const older = olderKeyv(Keyv, name);
     expect([await older.get('small'), await older.get('large')]).toEqual([mixed, undefined]);
   });
@@ -157,4 +153,11 @@ test('a cache with bytesMax evicts the values that expire first', async () => {
   expect(await cache.set('k9', 'x'.repeat(5_000))).toBe(false);
   expect(await cache.has('k9')).toBe(false);
   expect(() => keyvStore(store, { bytesMax: '64mb' })).toThrow('bytesMax');
+});
+
+test.each([1, 2])('a value may have 1 MiB of JSON in a store of version %i', async (version) => {
+  const cache = new Keyv5({ store: keyvStore(atVersion(version), { name: newName() }) });
+  const large = `"a":"${'b'.repeat(90)}",`.repeat(10_350);
+  expect(JSON.stringify(large).length).toBeGreaterThan(1_040_000);
+  expect([await cache.set('a', large), (await cache.get('a')) === large]).toEqual([true, true]);
 });

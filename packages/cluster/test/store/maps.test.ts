@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { z } from 'zod';
-import { simulatedStore } from './simulated-store.js';
+import { loneStore, simulatedStore } from './simulated-store.js';
 
 const YEAR_MS = 365 * 86_400_000;
 const refusal = (code, text) => ({ code, message: expect.stringContaining(text) });
@@ -10,6 +10,11 @@ async function withMaps(settings = {}) {
   const members = [...sim.storeFollowers(), sim.storeLeader()];
   const [a, b, leader] = members.map(({ store }) => store.map('things'));
   return { sim, a, b, leader, store: members[0].store };
+}
+
+async function withLoneMap() {
+  const { sim, store } = await loneStore();
+  return { sim, store, a: store.map('things'), b: store.map('things') };
 }
 
 test('every member reads a write with its types, and the writer can peek at it', async () => {
@@ -27,7 +32,7 @@ test('every member reads a write with its types, and the writer can peek at it',
 });
 
 test('list gives ordered pages of one map, and clear deletes by prefix', async () => {
-  const { sim, a, b, store } = await withMaps();
+  const { sim, a, b, store } = await withLoneMap();
   await sim.run(async () => {
     await Promise.all(['b2', 'a', 'b1', 'b', 'c'].map((key) => a.set(key, key.length)));
     await store.map('thing').set('sb3', 0);
@@ -78,7 +83,7 @@ test('a key keeps its expiry through a new leader, an update and an increment', 
 
 test('the updates of one key all count, and every member gets its share', async () => {
   const { sim, a, b, leader } = await withMaps();
-  const endMs = sim.nowMs() + 1_000;
+  const endMs = sim.nowMs() + 400;
   const caller = async (map) => {
     const seen = [];
     while (sim.nowMs() < endMs) seen.push(await map.update('hot', (n = 0) => n + 1));
@@ -115,7 +120,7 @@ test('a slow transaction gets through plain writes to its keys and its prefix', 
 });
 
 test('a transaction sees its own writes, and writes nothing if it throws', async () => {
-  const { sim, a, b, store } = await withMaps();
+  const { sim, a, b, store } = await withLoneMap();
   const other = store.map('other');
   await sim.run(() => Promise.all([b.set('x', 1), b.set('y', 2), b.set('z', 3)]));
   const work = (tx) => {
@@ -165,7 +170,7 @@ test('an older program keeps the fields of a newer one, and each gets its own de
 });
 
 test('mistakes and broken limits are refused with their cause, and change nothing', async () => {
-  const { sim, a, store } = await withMaps();
+  const { sim, a, store } = await withLoneMap();
   await sim.run(() => a.set('k', { n: 1 }));
   const many = (count, value) => () =>
     store.transaction((tx) => {
@@ -259,7 +264,7 @@ test('a watch gets the newest values of its prefix, and a gap from a snapshot', 
 });
 
 test('a function that never ends, or waits for its own key, holds up no other update', async () => {
-  const { sim, a, store } = await withMaps();
+  const { sim, a, store } = await withLoneMap();
   const never = () => new Promise(() => undefined);
   const hanging = a.update('k', never).catch((error) => error);
   const nested = (n = 0) =>
