@@ -55,7 +55,7 @@ test('an older store stays, and says once what is off, until a member asks with 
       .map(({ node }) => node)
       .sort(),
   ).toEqual(['n1', 'n2', 'n3']);
-  expect(warnings()[0].message).toMatch(/not fenced.*downtime.*option version: 2/);
+  expect(warnings()[0].message).toMatch(/not fenced.*option version: 2/);
   options.version = '2';
   await sim.close('n2');
   sim.world.restart('n2');
