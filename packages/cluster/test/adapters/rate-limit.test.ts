@@ -21,6 +21,8 @@ test('a rate limit takes hits back, but not below zero, and forgets clients', as
   expect([totalHits, Math.round((Number(resetTime) - Date.now()) / HOUR_MS)]).toEqual([1, 1]);
   await Promise.all([limits.decrement('a'), limits.decrement('a')]);
   expect([await limits.get('a'), await hit('a')]).toEqual([undefined, 1]);
+  await limits.decrement('a');
+  expect([await limits.get('a'), await hit('a')]).toEqual([undefined, 1]);
   await limits.resetKey('a');
   expect([await hit('a'), await hit('b')]).toEqual([1, 2]);
   await limits.resetAll();
@@ -89,4 +91,13 @@ test('resetAll leaves the counts of another window', async () => {
 
 test('the method that only version 5 calls names the versions that work', () => {
   expect(() => rateLimitStore(store).incr('a')).toThrow('express-rate-limit 6 or newer');
+});
+
+test('a later hit learns the end of the running window', async () => {
+  const name = newName();
+  const limits = rateLimitStore(store, { name });
+  limits.init({ windowMs: 10 * HOUR_MS });
+  await store.map(name).set(`${10 * HOUR_MS} a`, 1, { ttlMs: HOUR_MS });
+  const { totalHits, resetTime } = await limits.increment('a');
+  expect([totalHits, Math.round((resetTime - Date.now()) / HOUR_MS)]).toEqual([2, 1]);
 });

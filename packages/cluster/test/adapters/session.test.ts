@@ -68,12 +68,13 @@ test('sessions are renewed by touch, which keeps newer data and undoes no logout
 });
 
 test('sessions are replaced by compareAndSet only in their own generation', async () => {
-  const { get, set, destroy, compareAndSet } = open();
+  const { map, get, set, destroy, compareAndSet } = open();
   await set('a', sessionAt(0));
   for (const next of [sessionAt(1000, 'bob'), sessionAt(HOUR_MS, 'bob')]) {
     await compareAndSet('a', 'first', next);
     expect(await get('a')).toEqual(next);
   }
+  expect(await map.ttl('a')).toBeGreaterThan(HOUR_MS);
   const rivals = ['second', 'third'].map((generation) => sessionAt(0, 'bob', generation));
   const ends = await Promise.allSettled(rivals.map((one) => compareAndSet('a', 'first', one)));
   const refusals = ends.filter(({ status }) => status === 'rejected');

@@ -89,3 +89,16 @@ test("all members share the ticks of a cron expression, in its zone and by the l
   }
   expect([new Date(ticks[0]).getUTCMinutes(), stepsOf(ticks)]).toEqual([30, [3_600_000]]);
 });
+
+test('a schedule goes on after its clock has jumped a day ahead and back, and repeats no tick', async () => {
+  const { sim, store } = await loneStore();
+  const ticks = [];
+  store.schedule('s', 1_000, (at) => ticks.push(+at));
+  for (const byMs of [0, 86_400_000, -86_400_000, -4_000]) {
+    sim.world.jumpWall('n1', byMs);
+    await sim.sleep(3_000);
+  }
+  await sim.sleep(3_000);
+  expect(new Set(ticks).size).toBe(ticks.length);
+  expect(Math.abs(sim.at('n1').node.clock.wallMs() - ticks.at(-1))).toBeLessThan(1_100);
+});

@@ -80,6 +80,9 @@ test("a transaction's writes keep, set and remove expiries, and its list shows t
     expect(await Promise.all(keys.map(secondsOf))).toEqual([5, 9, Infinity, 7, Infinity]);
     await map.set('kept', 2);
     expect(await map.ttl('kept')).toBe(Infinity);
+    await map.set('kept', 3, { ttlMs: 0.5 });
+    await sim.pause(5);
+    expect(await map.get('kept')).toBeUndefined();
   });
 });
 

@@ -177,20 +177,6 @@ test('an idle store writes no command', async () => {
   expect([store.status().raft.lastIndex, store.status().bytes]).toEqual([lastIndex, 0]);
 });
 
-test('a member whose disk hangs gives its jobs back', async () => {
-  const sim = await simulatedStore();
-  const [hanging, other] = sim.storeFollowers();
-  const queue = other.store.queue('q');
-  hanging.store.queue('q').work(() => sim.pause(1_000));
-  await sim.run(() => Promise.all([1, 2, 3].map((data) => queue.add(data))));
-  await sim.sleep(500);
-  sim.hangDisk(hanging.name);
-  await sim.sleep(2_000);
-  queue.work(() => undefined);
-  await sim.sleep(15_000);
-  expect(await sim.run(() => queue.counts())).toEqual({ waiting: 0, running: 0, failed: 0 });
-});
-
 test('a burst of writes that overloads a member costs it no lock', async () => {
   const sim = await simulatedStore({ count: 1, options: { expect: 1 } });
   const [store] = sim.stores();

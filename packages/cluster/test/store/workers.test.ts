@@ -175,3 +175,55 @@ test('a worker keeps to its concurrency, and its stop waits for the running jobs
   expect([most, count]).toEqual([4, 0]);
   expect(await sim.run(() => queue.counts())).toEqual({ waiting: 12, running: 0, failed: 0 });
 });
+
+test('the pause stops doubling at an hour', async () => {
+  const { sim, store } = await loneStore();
+  let runCount = 0;
+  const handler = () => {
+    runCount += 1;
+    throw new Error('no');
+  };
+  const passMinutes = async (count) => {
+    await sim.close('n1');
+    await sim.sleep(count * 60_000);
+    sim.world.restart('n1');
+    await sim.untilStoreWorks();
+    sim
+      .stores()[0]
+      .queue('q')
+      .work(handler, { backoffMs: 50 * 60_000 });
+    await sim.sleep(500);
+    return runCount;
+  };
+  await sim.run(() => store.queue('q').add('job'));
+  const counts = [];
+  for (const minutes of [0, 51, 59, 2]) counts.push(await passMinutes(minutes));
+  expect(counts).toEqual([1, 2, 2, 3]);
+});
+
+test('a member whose disk hangs gives its jobs back', async () => {
+  const sim = await simulatedStore();
+  const [hanging, other] = sim.storeFollowers();
+  const queue = other.store.queue('q');
+  hanging.store.queue('q').work(() => sim.pause(1_000));
+  await sim.run(() => Promise.all([1, 2, 3].map((data) => queue.add(data))));
+  await sim.sleep(500);
+  sim.hangDisk(hanging.name);
+  await sim.sleep(2_000);
+  queue.work(() => undefined);
+  await sim.sleep(15_000);
+  expect(await sim.run(() => queue.counts())).toEqual({ waiting: 0, running: 0, failed: 0 });
+});
+
+test('a worker that is stopped while its lease opens takes no job', async () => {
+  const { sim, store } = await loneStore();
+  const [queue, ran] = [store.queue('q'), []];
+  await sim.run(() => queue.add('job'));
+  const resume = sim.hangDisk('n1');
+  const stop = queue.work((data) => ran.push(data));
+  await sim.sleep(100);
+  const stopping = stop();
+  resume();
+  await sim.run(() => stopping);
+  expect([ran, await sim.run(() => queue.counts())]).toEqual([[], { ...NO_JOBS, waiting: 1 }]);
+});
