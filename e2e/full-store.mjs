@@ -1,6 +1,6 @@
 // Fills the store of three processes that have no option for a limit, first with small heaps and then
 // with small disks:
-//   npm run e2e -- full-store [--only heap|disk] [--heap MIB] [--disk MB]
+//   npm run e2e -- full-store [--only heap|disk] [--by keys,jobs,cache,bursts,other] [--heap MIB] [--disk MB]
 // Ends with 1 when a process ends, a refusal does not name its bound, or the store cannot be used again.
 import assert from 'node:assert/strict';
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
@@ -13,10 +13,11 @@ import { log, withMembers } from './store/members.mjs';
 const MIB = 1024 * 1024;
 const options = {
   only: { type: 'string' },
+  by: { type: 'string' },
   heap: { type: 'string', default: '256' },
   disk: { type: 'string', default: '64' },
 };
-const { only, heap, disk } = parseArgs({ options, strict: false }).values;
+const { only, by, heap, disk } = parseArgs({ options, strict: false }).values;
 
 const OPEN_WRITES = /writes with \d+ bytes are open, and .*\d+ bytes/;
 const DISK = /the disk of \S+ at \S+, which has \d+ \w+ free/;
@@ -98,24 +99,30 @@ class Scene {
   }
 }
 
-async function fillInEveryWay(scene) {
-  const { first } = scene;
+async function fillByKeys(scene) {
   const keyCount = await scene.fill('fillByKeys', 500);
   await scene.restartAll();
   await scene.recover(`${keyCount} small keys, and a kill of all`);
+}
 
+async function fillByJobs(scene) {
   const jobCount = await scene.fill('addJobs', 500);
   assert.deepEqual(await scene.all('failJobs'), [jobCount, jobCount, jobCount]);
-  const { bytes, bytesMax } = await first.run('status');
+  const { bytes, bytesMax } = await scene.first.run('status');
   assert(bytes <= 1.05 * bytesMax, `the errors have made the store take ${bytes} of ${bytesMax}`);
   await scene.recover(`${jobCount} failed jobs`);
+}
 
+async function fillByCache(scene) {
   await scene.recover(`${await scene.fill('fillCache', 50_000)} cached values`);
+  const { bytesMax } = await scene.first.run('status');
   const countMax = Math.ceil(bytesMax / 50_000 / 2);
   for (const { refusals } of await scene.all('fillCache', 50_000, bytesMax >> 2, countMax))
     assert.deepEqual(refusals, {});
   await scene.recover(`${3 * countMax} values in a cache with a bound, without a refusal`);
+}
 
+async function fillByBursts(scene) {
   for (const count of [150, 400]) {
     const takenCount = await scene.fill('burst', count, 1_000_000);
     await scene.recover(`${takenCount} of three bursts of ${count} values of 1 MB`);
@@ -138,6 +145,16 @@ async function fillByOtherProgram(scene) {
   await scene.recover('disks that another program has filled, and a kill of all');
 }
 
+const WAYS = {
+  keys: fillByKeys,
+  jobs: fillByJobs,
+  cache: fillByCache,
+  bursts: fillByBursts,
+  other: fillByOtherProgram,
+};
+const ways = by?.split(',') ?? Object.keys(WAYS);
+for (const way of ways) assert(way in WAYS, `${way} is none of ${Object.keys(WAYS)}`);
+
 if (isInOwnNetwork()) {
   ip('link set lo up');
   for (const kind of only === undefined ? ['heap', 'disk'] : [only]) {
@@ -147,8 +164,7 @@ if (isInOwnNetwork()) {
       else for (const member of members) member.nodeFlags = [`--max-old-space-size=${heap}`];
       await Promise.all(members.map((member) => member.start()));
       const scene = new Scene(members, kind);
-      await fillInEveryWay(scene);
-      if (kind === 'disk') await fillByOtherProgram(scene);
+      for (const way of ways) if (way !== 'other' || kind === 'disk') await WAYS[way](scene);
     });
   }
   process.exit(0);
