@@ -25,10 +25,15 @@ export class OpenWrites {
    * Runs a write, unless too many are open. The first one always runs.
    *
    * @param length - the characters of its keys and values.
-   * @throws ClusterError OVERLOADED
+   * @throws ClusterError OVERLOADED, at once. A caller that awaited a rejection would hold its encoded
+   * value until the end of the turn, and so would all others of a burst.
    */
-  async run<Result>(length: number, write: () => Promise<Result>): Promise<Result> {
+  run<Result>(length: number, write: () => Promise<Result>): Promise<Result> {
     if (this.#count > 0) this.#check(this.#count + 1, this.#length + length);
+    return this.#counted(length, write);
+  }
+
+  async #counted<Result>(length: number, write: () => Promise<Result>): Promise<Result> {
     this.#count += 1;
     this.#length += length;
     try {
