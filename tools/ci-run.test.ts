@@ -45,14 +45,21 @@ test('named stages run alone, the quick ones first, and the totals come last', (
 });
 
 test.each([
+  ['check-coverage', 'coverage'],
   ['run-conda', 'networks'],
   ['production', 'networks'],
   ['federations.config', 'federations'],
 ])('a failure of %s fails the run, and all stages still run', (failing, stage) => {
   const { status, ran } = runCi([], failing);
-  expect(ran).toHaveLength(9);
+  expect(ran).toHaveLength(10);
   expect(ran.filter((line) => line.endsWith('FAILED'))).toEqual([`${stage} FAILED`]);
   expect(status).toBe(1);
+});
+
+test('the tests run with coverage once, and only if that stage is wanted', () => {
+  expect(runCi(['test'], '--coverage').ran).toEqual(['test ok']);
+  expect(runCi(['test', 'coverage'], '--coverage').ran).toEqual(['test FAILED']);
+  expect(runCi(['coverage'], '--coverage').ran).toEqual(['coverage FAILED']);
 });
 
 test('after a failed quick stage, only the other quick ones run', () => {
