@@ -1,12 +1,8 @@
 import { posix } from 'node:path';
 
 /**
- * Compares the lines that the tests have run with the floors.
- *
- * @param {Record<string, { lines: { total: number, covered: number } }>} summary - Vitest's report `json-summary`.
- * @param {Record<string, { lines: number, folders?: number }>} floors - by package.
- * @returns {{ name: string, percent: number, floor: number | undefined, isMet: boolean }[]} a row for
- *   each package, and for each folder that has a floor. A package without a floor or without lines fails.
+ * Compares the lines that the tests have run with the floors. It gives a row for each package, and for
+ * each folder that has a floor. A package without a floor or without lines fails.
  */
 export function compareCoverage(summary, floors) {
   const rows = new Map(
