@@ -34,6 +34,8 @@ export { startCluster } from './member/start-cluster.js';
 export type { SqliteDatabase, SqliteStatement } from './sqlite/driver.js';
 export type { SqliteMachine, SqliteMachineOptions } from './sqlite/sqlite-machine.js';
 export { sqliteMachine } from './sqlite/sqlite-machine.js';
+export { connectStore } from './store/clients/connect-store.js';
+export type { ClientStatus, ConnectOptions, StoreClient } from './store/clients/store-client.js';
 export type {
   AddOptions,
   ExpiryOptions,
@@ -43,12 +45,15 @@ export type {
   JobCounts,
   ListOptions,
   LockOptions,
+  MapCalls,
   MapOptions,
   MapWatchOptions,
   Queue,
+  QueueCalls,
   ScheduleOptions,
   SetOptions,
   Store,
+  StoreCalls,
   StoreKey,
   StoreMap,
   StoreOptions,

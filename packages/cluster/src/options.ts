@@ -12,6 +12,7 @@ import {
 import type { ClusterCallOptions, ClusterOptions, TextOrBytes } from './cluster.js';
 import { refuseOption } from './errors.js';
 import type { DiskMachine, MemoryMachine, ReplicateOptions, SubmitOptions } from './group.js';
+import type { ConnectOptions } from './store/clients/store-client.js';
 import type { WaitOptions } from './wait-options.js';
 
 export const DEFAULT_PORT = 7950;
@@ -59,6 +60,25 @@ const CLUSTER_RULES: OptionRules<ClusterOptions> = {
     disk: option.disk,
     network: option.network,
     lookup: option.callback,
+  },
+};
+
+const { peers, secret, tls, port, logger, metrics, clock, rng, network, lookup } =
+  CLUSTER_RULES.optional;
+const CLIENT_RULES: OptionRules<ConnectOptions> = {
+  required: CLUSTER_RULES.required,
+  optional: {
+    peers,
+    secret,
+    tls,
+    port,
+    logger,
+    metrics,
+    clock,
+    rng,
+    network,
+    lookup,
+    drainMs: integerOrDigits(0, 2 ** 31 - 1),
   },
 };
 
@@ -117,9 +137,7 @@ export function checkArgument(name: string, value: unknown, rule: OptionRule): v
 
 /** Checks the options of a cluster. An empty text, as of an unset variable, counts as left out. */
 export function checkedClusterOptions(given: ClusterOptions): ClusterOptions {
-  checkArgument('options', given, option.dictionary);
-  const entries = Object.entries(given).filter(([key, value]) => value !== '' || key === 'name');
-  const options = Object.fromEntries(entries) as unknown as ClusterOptions;
+  const options = withoutEmptyTexts(given);
   checkOptions(options, CLUSTER_RULES, refuseOption);
   if (options.network !== undefined && options.host === undefined)
     refuseOption("network needs host, this member's address in that network");
@@ -131,6 +149,19 @@ export function checkedClusterOptions(given: ClusterOptions): ClusterOptions {
     names.add(name);
   }
   return options;
+}
+
+/** Checks the options of a client, with empty texts as for a cluster. */
+export function checkedClientOptions(given: ConnectOptions): ConnectOptions {
+  const options = withoutEmptyTexts(given);
+  checkOptions(options, CLIENT_RULES, refuseOption);
+  return options;
+}
+
+function withoutEmptyTexts<Options extends object>(given: Options): Options {
+  checkArgument('options', given, option.dictionary);
+  const entries = Object.entries(given).filter(([key, value]) => value !== '' || key === 'name');
+  return Object.fromEntries(entries) as Options;
 }
 
 export function checkReplicateOptions(

@@ -109,3 +109,22 @@ describe('a table that is a tenth too large is cut back', () => {
     expect(keys('id')).toEqual(['id "newer"', 'id "newest"']);
   });
 });
+
+test.each([
+  ['number', 110_001, ''],
+  ['size', 40, 'x'.repeat(1_000_000)],
+])(
+  'a table knows from where on it has all ids, once their %s has made it forget some',
+  (_, count, answer) => {
+    const table = new AnswerTable();
+    const run = (index, onRun) =>
+      table.once({ sender: 's', number: index, floor: index, id: `${index % 1e6}` }, index, onRun);
+    run(1, () => answer);
+    expect(table.knowsIdsAfter(-1)).toBe(true);
+    for (let index = 2; index <= count; index += 1) run(index, () => answer);
+    let last = 0;
+    while (!table.knowsIdsAfter(last)) last += 1;
+    expect(run(1e6 + last + 1, () => 'again')).toBe(answer);
+    expect(run(2e6 + last, () => 'again')).toBe('again');
+  },
+);

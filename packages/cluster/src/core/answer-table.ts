@@ -106,6 +106,14 @@ export class AnswerTable {
     return row.answer;
   }
 
+  /** Whether no id of a later entry than `index` was forgotten. Equal tables give equal answers. */
+  knowsIdsAfter(index: number): boolean {
+    // A table that was ever cut stays above one of these sizes.
+    if (this.#ids.size < ID_COUNT_MAX && this.#idSize < SIZE_MAX / 2) return true;
+    const [oldest] = this.#ids.values();
+    return (oldest?.index ?? 0) <= index + 1;
+  }
+
   /** The whole table as it is at the call, in the form that `load` takes. It may be read later. */
   records(): Iterable<[string, string]> {
     // Rows never change, and copying the lists is far cheaper than making their texts.

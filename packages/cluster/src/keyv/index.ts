@@ -7,7 +7,7 @@ import { checked } from '../options.js';
 import { type AdapterTimeout, limitsOf, logOf, timeoutRule } from '../store/adapter-parts.js';
 import { spaceOf } from '../store/core/keys.js';
 import { checkStore } from '../store/limits.js';
-import type { Store, StoreMap } from '../store/store.js';
+import type { MapCalls, StoreCalls } from '../store/store.js';
 import type { WaitOptions } from '../wait-options.js';
 import { fitsUnchanged, originalOf, shortFormOf } from './stored-text.js';
 
@@ -47,14 +47,14 @@ export class KeyvStore extends EventEmitter {
   namespace: string | undefined = undefined;
   /** Keyv 4 and 5 offer `iterator` only for the dialects that they know. */
   readonly opts: Record<string, unknown> = { dialect: 'sqlite', url: '' };
-  readonly #map: StoreMap;
+  readonly #map: MapCalls;
   readonly #parts: KeyvStoreParts;
   readonly #limits: WaitOptions;
   /** The newest open `set` of each key. */
   readonly #writes = new Map<string, Promise<boolean>>();
 
   /** Use {@link keyvStore}. */
-  constructor(map: StoreMap, parts: KeyvStoreParts = {}) {
+  constructor(map: MapCalls, parts: KeyvStoreParts = {}) {
     super();
     this.#map = map;
     this.#parts = parts;
@@ -147,7 +147,7 @@ export class KeyvStore extends EventEmitter {
  * const cache = new Keyv({ store: keyvStore(store), ttl: 60_000 });
  * ```
  */
-export function keyvStore(store: Store, options?: KeyvStoreOptions): KeyvStore {
+export function keyvStore(store: StoreCalls, options?: KeyvStoreOptions): KeyvStore {
   checkStore(store);
   const given = checked(options, RULES);
   const { name = 'keyv', bytesMax } = given;
@@ -158,6 +158,6 @@ export function keyvStore(store: Store, options?: KeyvStoreOptions): KeyvStore {
     // Keyv hides errors from a program that has no listener for them.
     onFailure: (error) =>
       log.warn('set', 'a value could not be cached', { map: name, reason: reasonOf(error) }),
-    isUpgraded: () => (isUpgraded ||= store.status().version > 1),
+    isUpgraded: () => (isUpgraded ||= (store.status().version ?? 1) > 1),
   });
 }

@@ -16,6 +16,9 @@ import { type Host, randomId } from './host.js';
 import type { OwnAddress } from './own-address.js';
 
 export const DIAL_TIMEOUT_MS = 3_000;
+/** The highest `clientCountMax`. The port has room for the members' connections besides. */
+export const CLIENT_COUNT_MAX = 16_384;
+const MEMBER_CONNECTION_COUNT_MAX = 4_096;
 /** Gives only the hello, which names the cluster and the member. It alone works without TLS. */
 export const NAME_PROTOCOL = 'cluster-name';
 
@@ -184,6 +187,7 @@ async function listenAt(
     isTlsRequired: false,
     // The workers of a machine share an address.
     connectionCountPerSourceMax: 1024,
+    connectionCountMax: MEMBER_CONNECTION_COUNT_MAX + CLIENT_COUNT_MAX,
     network: options.network,
     clock,
     logger,

@@ -6,7 +6,7 @@ import { checked } from '../options.js';
 import { type AdapterTimeout, limitsOf, logOf, timeoutRule } from '../store/adapter-parts.js';
 import { Deadline } from '../store/deadline.js';
 import { checkStore } from '../store/limits.js';
-import type { Store } from '../store/store.js';
+import type { StoreCalls } from '../store/store.js';
 
 /** The options of {@link rateLimitStore}. */
 export interface RateLimitStoreOptions extends AdapterTimeout {
@@ -48,7 +48,7 @@ const RULES: OptionRules<RateLimitStoreOptions> = {
  * app.use(rateLimit({ windowMs: 60_000, limit: 100, store: rateLimitStore(store) }));
  * ```
  */
-export function rateLimitStore(store: Store, options?: RateLimitStoreOptions): RateLimitStore {
+export function rateLimitStore(store: StoreCalls, options?: RateLimitStoreOptions): RateLimitStore {
   checkStore(store);
   const given = checked(options, RULES);
   const { name = 'limits' } = given;

@@ -6,7 +6,7 @@ import { reasonOf, refuseOption } from '../errors.js';
 import { checked } from '../options.js';
 import { type AdapterTimeout, limitsOf, logOf, timeoutRule } from '../store/adapter-parts.js';
 import { checkStore } from '../store/limits.js';
-import type { Store, StoreMap } from '../store/store.js';
+import type { MapCalls, StoreCalls, StoreMap } from '../store/store.js';
 import type { WaitOptions } from '../wait-options.js';
 
 const DAY_MS = 86_400_000;
@@ -88,7 +88,7 @@ class WithoutBase extends EventEmitter {
  * ```
  */
 export function sessionStore<Base extends object = object>(
-  store: Store,
+  store: StoreCalls,
   options?: SessionStoreOptions<Base>,
 ): Base & SessionStore {
   checkStore(store);
@@ -134,14 +134,16 @@ export function sessionStore<Base extends object = object>(
 }
 
 class Sessions {
-  readonly map: StoreMap<Stored>;
-  readonly #store: Store;
+  readonly map: MapCalls<Stored>;
+  readonly #store: StoreCalls;
+  readonly #hasCopy: boolean;
   readonly #ttlMs: number;
   readonly #limits: WaitOptions;
 
-  constructor(store: Store, name: string, ttlMs: number, limits: WaitOptions) {
+  constructor(store: StoreCalls, name: string, ttlMs: number, limits: WaitOptions) {
     this.map = store.map<Stored>(name);
     this.#store = store;
+    this.#hasCopy = store.status().role !== 'client';
     this.#ttlMs = ttlMs;
     this.#limits = limits;
   }
@@ -170,7 +172,10 @@ class Sessions {
 
   async touch(id: string, session: Session): Promise<void> {
     const ttlMs = this.#ttlOf(session);
-    if (isFresh(this.map.peek(id), ttlMs)) return;
+    const stored = this.#hasCopy
+      ? (this.map as StoreMap<Stored>).peek(id)
+      : await this.map.get(id, this.#limits);
+    if (isFresh(stored, ttlMs)) return;
     // Another request may have changed the data since this one read it.
     const renewed = (stored: Stored | undefined): Stored | undefined => {
       const present = livingSession(stored);

@@ -10,7 +10,7 @@ import {
 import { standardErrorLogger } from '../node/host.js';
 import { integerOrDigits, WAIT_RULES } from '../options.js';
 import type { WaitOptions } from '../wait-options.js';
-import type { Store } from './store.js';
+import type { StoreCalls } from './store.js';
 
 /** A registered symbol, since a program may load the store as an ES module and an adapter as CommonJS. */
 const LOGGER = Symbol.for('@konsul/cluster logger');
@@ -31,12 +31,12 @@ export function limitsOf({ timeoutMs }: AdapterTimeout): WaitOptions {
 }
 
 /** Lets adapters write to the cluster's logger. */
-export function withLogger(store: Store, logger: Logger): Store {
+export function withLogger<Store extends StoreCalls>(store: Store, logger: Logger): Store {
   return Object.assign(store, { [LOGGER]: () => logger });
 }
 
 /** A log for the errors that an adapter's framework would hide. */
-export function logOf(store: Store): OccasionalLog {
+export function logOf(store: StoreCalls): OccasionalLog {
   const logger: Logger = Reflect.get(store, LOGGER)?.() ?? standardErrorLogger;
   return createOccasionalLog({ logger, clock: systemClock });
 }

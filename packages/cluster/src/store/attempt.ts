@@ -1,16 +1,10 @@
 import { ClusterError, refuseOption } from '../errors.js';
 import { checked } from '../options.js';
-import { rowsOf, type StoreClient } from './client.js';
 import { KEEP_EXPIRY, NO_EXPIRY, type Reads, type Write } from './core/map-operations.js';
-import { living, type Row, type StoreState } from './core/rows.js';
-import {
-  checkedKey,
-  DEFAULT_PAGE_LENGTH,
-  DURATION_MS_MAX,
-  EXPIRY_RULES,
-  PAGE_RULES,
-} from './limits.js';
+import { checkedKey, checkedKeys, DURATION_MS_MAX, EXPIRY_RULES, PAGE_RULES } from './limits.js';
+import { pageOf } from './pages.js';
 import type { ListOptions, Transaction } from './store.js';
+import type { TransactionView } from './store-access.js';
 import { storedValue, type Values } from './values.js';
 
 /** The keys and values of one map. */
@@ -40,30 +34,21 @@ export function encodeForMap({ values }: MapSpace, value: unknown): string {
 /** One run of a transaction's function, on one version of the store. It notes what the function reads. */
 export class Attempt {
   readonly writes: Map<string, Write> = new Map();
-  /** It has read a row whose time seems to have passed. */
-  hasDueRow = false;
   isOpen = true;
   /** An earlier attempt has lost and reserved its keys, so other writes may be waiting for this one. */
   readonly hasReservations: boolean;
-  readonly #client: StoreClient;
-  readonly #state: StoreState;
+  readonly #view: TransactionView;
   readonly #keys = new Map<string, number>();
   readonly #prefixes = new Set<string>();
   #untilMs: number | null = null;
 
-  constructor(client: StoreClient, hasReservations: boolean) {
+  constructor(view: TransactionView, hasReservations: boolean) {
     this.hasReservations = hasReservations;
-    this.#client = client;
-    this.#state = client.copy.state;
+    this.#view = view;
   }
 
   get reads(): Reads {
-    const { rows } = this.#state;
-    const ranges = [...this.#prefixes].map((prefix) => ({
-      prefix,
-      newest: rows.newestIndex(prefix),
-      count: rows.count(prefix),
-    }));
+    const ranges = [...this.#prefixes].map((prefix) => this.#view.range(prefix));
     const keys = [...this.#keys].map(([key, revision]) => ({ key, revision }));
     return { keys, ranges, untilMs: this.#untilMs };
   }
@@ -75,7 +60,7 @@ export class Attempt {
   get(key: string): string | undefined {
     const own = this.writes.get(key);
     if (own !== undefined) return own.value ?? undefined;
-    const row = this.#see(this.#state.rows.get(key));
+    const row = this.#view.row(key);
     this.#keys.set(key, row?.index ?? 0);
     return row?.value;
   }
@@ -100,6 +85,13 @@ export class Attempt {
     };
     return {
       get: (map, key) => storedValue(this.get(open(map).space + checkedKey(key))) as never,
+      load: async (map, keys) => {
+        const { space } = open(map);
+        const all = checkedKeys(keys).map((key) => space + key);
+        await this.#view.load(all);
+        open(map);
+        return all.map((key) => storedValue(this.get(key))) as never;
+      },
       list: (map, options) => this.#list(open(map).space, checked(options, PAGE_RULES)) as never,
       set: (map, key, value, options) => {
         const own = open(map);
@@ -111,28 +103,21 @@ export class Attempt {
   }
 
   #list(space: string, options: ListOptions): [string, unknown][] {
-    const { prefix = '', after, limit = DEFAULT_PAGE_LENGTH } = options;
+    const { prefix, after, limit } = pageOf(space, options);
     const found = new Map<string, string>();
-    this.#prefixes.add(space + prefix);
-    for (const row of rowsOf(this.#state, space, options)) {
-      if (found.size === limit) break;
-      if (this.writes.has(row.key) || this.#see(row) === undefined) continue;
+    this.#prefixes.add(prefix);
+    // Each of the transaction's own writes may hide a row.
+    for (const row of this.#view.rows({ prefix, after, limit: limit + this.writes.size })) {
+      if (this.writes.has(row.key)) continue;
       found.set(row.key, row.value);
       if (row.endsAt !== undefined) this.#untilMs = Math.min(this.#untilMs ?? Infinity, row.endsAt);
+      if (found.size === limit) break;
     }
-    for (const { key, value } of this.writes.values()) {
-      const isInPage =
-        key.startsWith(space + prefix) && (after === undefined || key > space + after);
-      if (value !== null && isInPage) found.set(key, value);
-    }
+    for (const { key, value } of this.writes.values())
+      if (value !== null && key.startsWith(prefix) && key > after) found.set(key, value);
     return [...found.keys()]
       .sort()
       .slice(0, limit)
       .map((key) => [key.slice(space.length), storedValue(found.get(key))]);
-  }
-
-  #see(row: Row | undefined): Row | undefined {
-    this.hasDueRow ||= this.#client.isDue(row, this.#state);
-    return living(row, this.#state.timeMs);
   }
 }

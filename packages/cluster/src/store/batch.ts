@@ -18,9 +18,9 @@ export interface BatchCall {
 
 export interface BatchParts {
   readonly clock: Clock;
-  readonly problem: () => string | undefined;
+  problem(): string | undefined;
   /** Resolves once this member's copy holds a revision, unless that takes long. */
-  readonly awaitCopy: (revision: number) => Promise<void>;
+  awaitCopy(revision: number): Promise<void>;
 }
 
 /**

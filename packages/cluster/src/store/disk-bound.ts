@@ -23,8 +23,11 @@ export interface DiskBoundParts {
   readonly fullError: () => ClusterError;
 }
 
+/** The operations of a command that asks for room. */
+export type Admission = Pick<Batch, 'bytes' | 'some' | 'refuse' | 'ended'>;
+
 interface Waiting {
-  readonly batch: Batch;
+  readonly batch: Admission;
   readonly send: () => void;
   readonly sinceMs: number;
 }
@@ -54,7 +57,7 @@ export class DiskBound {
   }
 
   /** Calls `send` when the disks have room for the batch, after taking out the writes that get none. */
-  admit(batch: Batch, send: () => void): void {
+  admit(batch: Admission, send: () => void): void {
     const isFree = this.#parts.replica.diskLimits.short.length === 0 && this.#line.length === 0;
     if (isFree || !batch.some(hasData)) send();
     else if (this.#line.push({ batch, send, sinceMs: this.#parts.clock.nowMs() }) === 1)
@@ -79,7 +82,7 @@ export class DiskBound {
     }
   }
 
-  #hasRoomFor({ bytes }: Batch): boolean {
+  #hasRoomFor({ bytes }: Admission): boolean {
     const { diskLimits, view } = this.#parts.replica;
     const writableBytes = this.#least((disk) => disk.writableBytes)?.writableBytes ?? Infinity;
     // Every member may be sending as much as this one.

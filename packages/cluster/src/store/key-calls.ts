@@ -1,5 +1,4 @@
 import type { WaitOptions } from '../wait-options.js';
-import type { StoreClient } from './client.js';
 import type { OutcomeOf } from './core/log-format.js';
 import type { MapOperation } from './core/map-operations.js';
 import type { Refusal } from './core/outcome.js';
@@ -7,6 +6,7 @@ import type { Row } from './core/rows.js';
 import type { Deadline } from './deadline.js';
 import { AGAIN, KeyOrder, type Turn } from './key-order.js';
 import type { Nesting } from './nesting.js';
+import type { StoreAccess } from './store-access.js';
 import { sharesCommit, type Update, Updates } from './updates.js';
 
 type KeyOperation = Exclude<MapOperation, { readonly type: 'commit' }>;
@@ -19,12 +19,12 @@ const NEVER = (): boolean => false;
  * since its connection keeps their order.
  */
 export class KeyCalls {
-  readonly #client: StoreClient;
+  readonly #client: StoreAccess;
   readonly #nesting: Nesting;
   readonly #order: KeyOrder;
   readonly #updates: Updates;
 
-  constructor(client: StoreClient, nesting: Nesting) {
+  constructor(client: StoreAccess, nesting: Nesting) {
     this.#client = client;
     this.#nesting = nesting;
     this.#order = new KeyOrder(client.problem);

@@ -1,7 +1,7 @@
 import { sleep } from '../node/waiting.js';
-import type { StoreClient } from './client.js';
 import { dependsOnTime } from './core/downtime.js';
 import { firstRow } from './core/rows.js';
+import type { MemberAccess } from './member-access.js';
 import type { StoreClock } from './store-clock.js';
 
 const LOOK_MS = 250;
@@ -25,7 +25,7 @@ export interface Leadership {
 
 /** The leader's task: it removes expired rows, and tells the store of changes of the wall clock. */
 export async function keepTime(
-  { copy, sender, host }: StoreClient,
+  { copy, sender, host }: MemberAccess,
   storeClock: StoreClock,
   { signal, term, isRecorded }: Leadership,
 ): Promise<void> {

@@ -1,9 +1,9 @@
 import { type Cancel, Cancellation } from '@konsul/runtime';
 import { ClusterError, closedError, isClusterError, reasonOf } from '../errors.js';
 import { sleep } from '../node/waiting.js';
-import type { StoreClient } from './client.js';
 import type { Operation } from './core/commands.js';
 import type { Result } from './sender.js';
+import type { StoreAccess } from './store-access.js';
 
 const LEASE_MS = 10_000;
 /** The holder gives up this long after it sent its last renewal, and so before the store does. */
@@ -21,13 +21,13 @@ export class Lease {
   readonly lost: Cancellation = new Cancellation();
   /** Never rejects: a lease that cannot be opened is lost. */
   readonly opened: Promise<void>;
-  readonly #client: StoreClient;
+  readonly #client: StoreAccess;
   #trustedUntilMs = Number.POSITIVE_INFINITY;
   #cancelTimer: Cancel | undefined;
   #userCount = 0;
   #usedAtMs: number;
 
-  constructor(client: StoreClient, id: string) {
+  constructor(client: StoreAccess, id: string) {
     this.#client = client;
     this.id = id;
     this.#usedAtMs = client.host.clock.nowMs();
@@ -114,15 +114,15 @@ export class Lease {
   }
 
   async #renew(type: 'open' | 'renew'): Promise<void> {
-    const { copy, host } = this.#client;
-    const { clock } = host;
+    const client = this.#client;
+    const { clock } = client.host;
     const sentMs = clock.nowMs();
     const result = await this.send({ type, lease: this.id, ttlMs: LEASE_MS });
     if (result === undefined) return;
     // Commands go on at a member whose disk hangs, but it would never see the jobs and locks that it gets.
-    const isSeen = (): boolean => copy.state.revision >= result.revision;
-    await copy.until(isSeen, sentMs + TRUSTED_MS - clock.nowMs(), this.lost);
-    if (!isSeen()) this.#lose(this.#client.problem() ?? "this member's copy has fallen behind");
+    const waitMs = sentMs + TRUSTED_MS - clock.nowMs();
+    if (!(await client.awaitRevision(result.revision, waitMs, this.lost)))
+      this.#lose(client.problem() ?? "this member's copy has fallen behind");
     if (this.isLost()) return;
     this.#trustedUntilMs = sentMs + TRUSTED_MS;
     this.#cancelTimer?.();

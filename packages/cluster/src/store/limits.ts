@@ -1,6 +1,7 @@
 import { type OptionRule, type OptionRules, option } from '@konsul/runtime';
 import { STORE_VERSION } from '../core/group-kind.js';
 import { ClusterError, refuseOption } from '../errors.js';
+import { CLIENT_COUNT_MAX } from '../node/port.js';
 import {
   checkArgument,
   checked,
@@ -24,13 +25,14 @@ import type {
   MapWatchOptions,
   ScheduleOptions,
   SetOptions,
-  Store,
+  StoreCalls,
   StoreOptions,
   WorkOptions,
 } from './store.js';
 
 export const DEFAULT_BYTES_MAX: number = 256 * 1024 * 1024;
 export const DEFAULT_JOB_COUNT_MAX = 100_000;
+export const DEFAULT_CLIENT_COUNT_MAX = 4_096;
 export const DEFAULT_DRAIN_MS = 5_000;
 export const DEFAULT_PAGE_LENGTH = 1_000;
 /** The largest operation, in bytes of JSON. Any one value fits, although its text is escaped again. */
@@ -57,6 +59,7 @@ export const STORE_RULES: OptionRules<StoreOptions> = {
     ...PLACE_RULES.optional,
     bytesMax,
     jobCountMax: integerOrDigits(1, 1_000_000_000),
+    clientCountMax: integerOrDigits(0, CLIENT_COUNT_MAX),
     drainMs: integerOrDigits(0, 2 ** 31 - 1),
     version: (value, key) =>
       value === '' ? undefined : integerOrDigits(1, STORE_VERSION)(value, key),
@@ -159,8 +162,15 @@ export function checkedKey(
   throw new ClusterError('TOO_LARGE', `the ${subject} has ${key.length} characters; ${limit}`);
 }
 
+/** @throws ClusterError INVALID_CONFIG, TOO_LARGE */
+export function checkedKeys(keys: unknown): string[] {
+  const isList = typeof keys === 'object' && keys !== null && Symbol.iterator in keys;
+  if (!isList) return refuseOption('load takes a list of keys');
+  return Array.from(keys as Iterable<unknown>, (key) => checkedKey(key));
+}
+
 /** Checks the first argument of an adapter. */
 export function checkStore(store: unknown): void {
   if (store instanceof Promise) refuseOption('store is a promise; await cluster.openStore');
-  checkArgument('store', store, option.methods<Store>('map', 'transaction'));
+  checkArgument('store', store, option.methods<StoreCalls>('map', 'transaction'));
 }

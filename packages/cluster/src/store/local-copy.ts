@@ -3,7 +3,7 @@ import type { Replica } from '../node/group/replica.js';
 import { within } from '../node/waiting.js';
 import type { WaitOptions } from '../wait-options.js';
 import type { StoreState } from './core/rows.js';
-import type { StoreStorage } from './store-storage.js';
+import type { ChangeListener, StoreStorage } from './store-storage.js';
 import type { TimeRecord } from './time-record.js';
 
 /** A write waits this long for this member's copy, which may be cut off or far behind. */
@@ -33,6 +33,11 @@ export class LocalCopy {
 
   get state(): StoreState {
     return this.#storage.state;
+  }
+
+  /** The listener runs inside the change, so it must call no code of the program. */
+  onChange(listener: ChangeListener): void {
+    this.#storage.onChange(listener);
   }
 
   /** The store's time as this member estimates it. Only the time in `state` decides an expiry. */

@@ -2,16 +2,14 @@ import { Cancellation, describeValue, option } from '@konsul/runtime';
 import { ClusterError, closedError, isClusterError, reasonOf } from '../errors.js';
 import { abortOn, sleep } from '../node/waiting.js';
 import { checkArgument, checked } from '../options.js';
-import type { StoreClient } from './client.js';
-import { heldBy, spaceOf, TABLES } from './core/keys.js';
+import { heldBy, spaceOf } from './core/keys.js';
 import { lockKey } from './core/lease-operations.js';
-import { firstRow } from './core/rows.js';
 import type { Deadline } from './deadline.js';
 import type { Lease } from './lease.js';
 import { checkedKey, LOCK_RULES } from './limits.js';
 import type { RunningWork } from './running-work.js';
 import type { LockOptions } from './store.js';
-import type { StoreStorage } from './store-storage.js';
+import type { StoreAccess } from './store-access.js';
 
 /** The pause before a waiter whose lease was lost joins the line again. */
 const RETRY_MS = 100;
@@ -26,19 +24,12 @@ interface Request {
 
 /** The locks that this process holds or waits for. */
 export class Locks {
-  readonly #client: StoreClient;
+  readonly #client: StoreAccess;
   readonly #work: RunningWork;
-  /** By the lock and then by the key of the waiter's row, so a change looks at each lock once. */
-  readonly #waiters = new Map<string, Map<string, Cancellation>>();
 
-  constructor(client: StoreClient, work: RunningWork, storage: StoreStorage) {
+  constructor(client: StoreAccess, work: RunningWork) {
     this.#client = client;
     this.#work = work;
-    storage.onChange((keys) => {
-      if (this.#waiters.size === 0 || keys?.some((key) => key[0] === TABLES.locks) === false)
-        return;
-      for (const [lock, waiters] of this.#waiters) waiters.get(this.#holderOf(lock))?.abort();
-    });
   }
 
   async run<Result>(
@@ -77,7 +68,10 @@ export class Locks {
     if (deadline.signal?.aborted === true) return undefined;
     const wake = new Cancellation();
     const stopListening = abortOn(wake, [lease.lost, deadline.signal]);
-    const woken = sleep(this.#client.host.clock, deadline.leftMs, wake).then(() => undefined);
+    const woken = sleep(this.#client.host.clock, deadline.leftMs, wake).then(() => {
+      wake.abort();
+      return undefined;
+    });
     // The caller's limits do not end the command, since its token is needed to leave the line.
     const joining = lease.opened.then(() =>
       lease.isLost() ? undefined : lease.send({ type: 'lock', lease: lease.id, lock, ifFree }),
@@ -88,8 +82,8 @@ export class Locks {
         throw new ClusterError('LOCKED', `another caller holds ${title}`);
       if (outcome !== undefined) {
         const { token } = outcome;
-        await this.#awaitTurn(lock, token, wake, woken);
-        if (this.#holderOf(lock) === lockKey(lock, token) && !lease.isLost()) return token;
+        const isHolder = await this.#client.awaitLock(lock, lockKey(lock, token), wake);
+        if (isHolder && !lease.isLost()) return token;
       }
     } finally {
       stopListening();
@@ -101,23 +95,6 @@ export class Locks {
         await unlock(lease, lock, outcome.token);
     });
     return undefined;
-  }
-
-  async #awaitTurn(
-    lock: string,
-    token: number,
-    wake: Cancellation,
-    woken: Promise<void>,
-  ): Promise<void> {
-    const key = lockKey(lock, token);
-    if (this.#holderOf(lock) === key) return;
-    const waiters = this.#waiters.get(lock) ?? new Map<string, Cancellation>();
-    const release = this.#client.copy.holdNotices();
-    this.#waiters.set(lock, waiters.set(key, wake));
-    await woken;
-    release();
-    waiters.delete(key);
-    if (waiters.size === 0) this.#waiters.delete(lock);
   }
 
   async #hold<Result>(
@@ -164,10 +141,6 @@ export class Locks {
     check();
     await sleep(client.host.clock, Math.min(RETRY_MS, deadline.leftMs), deadline.signal);
     check();
-  }
-
-  #holderOf(lock: string): string {
-    return firstRow(this.#client.copy.state.rows, TABLES.locks + lock)?.key ?? '';
   }
 }
 

@@ -1,13 +1,10 @@
-import { AsyncResource } from 'node:async_hooks';
 import { option } from '@konsul/runtime';
 import { ClusterError, isClusterError, refuseOption } from '../errors.js';
 import { checkArgument, checked, WAIT_RULES } from '../options.js';
 import type { WaitOptions } from '../wait-options.js';
 import { type Attempt, encodeForMap, type MapSpace, ttlOf } from './attempt.js';
-import type { StoreClient } from './client.js';
 import { TABLES } from './core/keys.js';
 import { KEEP_EXPIRY, NO_EXPIRY } from './core/map-operations.js';
-import { living } from './core/rows.js';
 import { KeyCalls } from './key-calls.js';
 import {
   CLEAR_RULES,
@@ -18,36 +15,46 @@ import {
   LIST_RULES,
   SET_RULES,
   UPDATE_RULES,
-  WATCH_RULES,
 } from './limits.js';
 import { checkWrite, Nesting } from './nesting.js';
-import type { IncrementOptions, ListOptions, StoreKey, StoreMap, Transaction } from './store.js';
+import { pageOf } from './pages.js';
+import type {
+  IncrementOptions,
+  ListOptions,
+  MapCalls,
+  StoreKey,
+  StoreMap,
+  Transaction,
+} from './store.js';
+import type { StoreAccess } from './store-access.js';
 import { runTransaction } from './transactions.js';
 import { callersContext } from './updates.js';
 import { Values } from './values.js';
-import type { Watches } from './watches.js';
 
 /** The keys that one command of `clear` deletes. The longest ones fit into it. */
 const CLEARED_COUNT = 150;
 
+/** The parts of a map in which members and clients differ. */
+export interface MapParts {
+  /** The calls that need a copy. */
+  localCalls(map: MapSpace): Pick<StoreMap, 'peek' | 'watch'>;
+  /** Is called for each map that is opened with a bound. The result gives the bound of each write. */
+  boundOf(name: string, bytesMax: number): MapSpace['bytesMax'];
+}
+
+const UNBOUNDED = (): undefined => undefined;
+
 /** Makes the maps of a store, and runs transactions over them. */
 export class Maps {
-  readonly #client: StoreClient;
-  readonly #watches: Watches;
-  readonly #onBound: (name: string, bytesMax: number) => void;
+  readonly #client: StoreAccess;
+  readonly #parts: MapParts;
   readonly #nesting = new Nesting();
   readonly #calls: KeyCalls;
   readonly #spaces = new WeakMap<object, MapSpace>();
 
-  /** @param onBound - is called for each map that is opened with a bound. */
-  constructor(
-    client: StoreClient,
-    watches: Watches,
-    onBound: (name: string, bytesMax: number) => void,
-  ) {
+  constructor(client: StoreAccess, parts: MapParts) {
     this.#client = client;
-    this.#watches = watches;
-    this.#onBound = onBound;
+    this.#parts = parts;
     this.#calls = new KeyCalls(client, this.#nesting);
   }
 
@@ -57,14 +64,13 @@ export class Maps {
   }
 
   open(name: string, schemaOrOptions: unknown): StoreMap {
-    const { copy } = this.#client;
     const space = TABLES.values + checkedSpace(name);
     const { schema, bytesMax } = checkedMapOptions(schemaOrOptions);
     const values = new Values(schema, `a value of the map ${JSON.stringify(name)}`);
-    const own = { space, values, bytesMax: () => (copy.state.version > 1 ? bytesMax : undefined) };
-    if (bytesMax !== undefined) this.#onBound(name, bytesMax);
-    const { peek, watch, ...reads } = this.#readers(own);
-    const map = { peek, watch, ...this.#client.forProgram({ ...reads, ...this.#writers(own) }) };
+    const bound = bytesMax === undefined ? UNBOUNDED : this.#parts.boundOf(name, bytesMax);
+    const own = { space, values, bytesMax: bound };
+    const calls = this.#client.forProgram({ ...this.#readers(own), ...this.#writers(own) });
+    const map = { ...this.#parts.localCalls(own), ...calls };
     this.#spaces.set(map, own);
     return map;
   }
@@ -90,43 +96,27 @@ export class Maps {
     return this.#client.fences.track(deadline.signal, running) as Promise<Awaited<Result>>;
   }
 
-  #readers(map: MapSpace): Pick<StoreMap, 'get' | 'peek' | 'ttl' | 'list' | 'watch'> {
+  #readers({ space, values }: MapSpace): Pick<MapCalls, 'get' | 'ttl' | 'list'> {
     const client = this.#client;
-    const { copy } = client;
-    const { space, values } = map;
     return {
       get: async (key, options) => {
         const row = await this.#calls.read(space + checkedKey(key), checked(options, WAIT_RULES));
         return values.output(row?.value);
       },
-      peek: (key) =>
-        values.output(
-          living(copy.state.rows.get(space + checkedKey(key)), copy.peekTimeMs())?.value,
-        ),
       ttl: async (key, options) => {
         const row = await this.#calls.read(space + checkedKey(key), checked(options, WAIT_RULES));
-        return row && Math.max(0, (row.endsAt ?? Infinity) - copy.nowMs());
+        return row && Math.max(0, (row.endsAt ?? Infinity) - client.nowMs());
       },
-      list: async (options) =>
-        client.readPage(space, checked(options, LIST_RULES), ({ key, value }) => [
-          key.slice(space.length),
-          values.output(value),
-        ]),
-      watch: (listener, options) => {
-        checkArgument('listener', listener, option.callback);
-        const { prefix = '', onGap } = checked(options, WATCH_RULES);
-        // A change may be applied in the context of any request.
-        return this.#watches.add({
-          map,
-          prefix: space + prefix,
-          listener: AsyncResource.bind(listener),
-          onGap: onGap && AsyncResource.bind(onGap),
+      list: async (options) => {
+        const given = checked(options, LIST_RULES);
+        return client.readPage(pageOf(space, given), given, {
+          convert: ({ key, value }) => [key.slice(space.length), values.output(value)],
         });
       },
     };
   }
 
-  #writers(map: MapSpace): Pick<StoreMap, 'set' | 'delete' | 'increment' | 'update' | 'clear'> {
+  #writers(map: MapSpace): Pick<MapCalls, 'set' | 'delete' | 'increment' | 'update' | 'clear'> {
     return {
       set: async (key, value, options) => {
         const given = checked(options, SET_RULES);
@@ -177,8 +167,8 @@ export class Maps {
     let after: string | undefined;
     try {
       for (;;) {
-        const page = { prefix, after, limit: CLEARED_COUNT, ...limits };
-        const keys = await client.readPage(space, page, ({ key }) => key);
+        const page = pageOf(space, { prefix, after, limit: CLEARED_COUNT });
+        const keys = await client.readPage(page, limits, { convert: ({ key }) => key });
         if (keys.length === 0) return;
         const work = (attempt: Attempt): void => {
           for (const key of keys) attempt.put(key, null, NO_EXPIRY);

@@ -1,35 +1,35 @@
-import type { LogFields, Logger, Metrics, StandardSchema } from '@konsul/runtime';
+import type { StandardSchema } from '@konsul/runtime';
 import { STORE_VERSION } from '../core/group-kind.js';
 import type { ClusterError } from '../errors.js';
 import { Codec } from '../node/codec.js';
 import { openReplica, type Replica, type ReplicaParts } from '../node/group/replica.js';
-import type { Host } from '../node/host.js';
 import { Changes } from '../node/waiting.js';
-import type { Schema } from '../schema.js';
-import { StoreClient } from './client.js';
+import { serveClients } from './clients/client-service.js';
 import { boundedBytes } from './core/room.js';
 import { DiskBound } from './disk-bound.js';
 import { Fences } from './fences.js';
 import { Fullness } from './fullness.js';
 import { oldHeapBytes } from './heap.js';
-import { DEFAULT_DRAIN_MS, DEFAULT_JOB_COUNT_MAX } from './limits.js';
+import { DEFAULT_CLIENT_COUNT_MAX, DEFAULT_DRAIN_MS, DEFAULT_JOB_COUNT_MAX } from './limits.js';
 import { LocalCopy } from './local-copy.js';
-import { Locks } from './locks.js';
 import { Maps } from './maps.js';
+import { MemberAccess } from './member-access.js';
+import { MemberRoute } from './member-route.js';
 import { type Bound, MemoryBound } from './memory-bound.js';
-import { OpenWrites } from './open-writes.js';
-import { openQueue } from './queues.js';
+import { OpenWrites, writeLimits } from './open-writes.js';
 import { RunningWork } from './running-work.js';
 import { Schedules } from './schedules.js';
 import { Sender } from './sender.js';
 import type { Store, StoreOptions } from './store.js';
+import { storeCalls } from './store-calls.js';
+import { storeHost } from './store-host.js';
 import { StoreReadiness } from './store-readiness.js';
 import { StoreStorage } from './store-storage.js';
 import { StoreVersion } from './store-version.js';
 import { Timekeeper } from './timekeeper.js';
 import { Watches } from './watches.js';
+import { workOf } from './worker.js';
 
-const GROUP_METRICS = 'cluster.group.';
 /** `close` gives the calls that wait for an earlier one of their key this long. */
 const WAITING_CALLS_MS = 3_000;
 const POLL_MS = 20;
@@ -65,10 +65,9 @@ export interface OpenStore {
 
 /** @throws ClusterError DIRECTORY_UNUSABLE, INVALID_CONFIG, CLOSED */
 export async function openStore(options: StoreOptions, given: StoreParts): Promise<OpenStore> {
-  const { membership, silentPeers, closing, rethrow } = given;
+  const { port, membership, silentPeers, closing, rethrow } = given;
   const host = storeHost(given.host);
   const { clock } = host;
-  const jobCountMax = Number(options.jobCountMax ?? DEFAULT_JOB_COUNT_MAX);
   const heapBytes = oldHeapBytes();
   const { replica, storage, timekeeper } = await openCopy(options, { ...given, host });
   const copy = new LocalCopy(storage, replica, clock, timekeeper.record);
@@ -81,33 +80,38 @@ export async function openStore(options: StoreOptions, given: StoreParts): Promi
   const bound = (): Bound => disk.lowered(memory.bound);
   const fullness = new Fullness({ state: () => copy.state, bound, host });
   const fences = new Fences();
-  const sender = new Sender({
+  const route = new MemberRoute({
     replica,
     copy,
     clock,
     version,
-    fences,
-    admit: (batch, send) => disk.admit(batch, send),
+    disk,
     bytesMax: () => bound().bytes,
   });
-  const problem = (): string | undefined => replica.problem;
-  const openWrites = new OpenWrites(heapBytes, memory.bound.bytes);
-  const client = new StoreClient({
+  const sender = new Sender(route, fences);
+  const client = new MemberAccess({
     copy,
     sender,
     host,
     fences,
     fullness,
-    openWrites,
-    problem,
-    rethrow,
+    jobCountMax: Number(options.jobCountMax ?? DEFAULT_JOB_COUNT_MAX),
+    openWrites: new OpenWrites(writeLimits(heapBytes, memory.bound.bytes)),
+    problem: () => replica.problem,
+    onCall: (call) => call.catch(rethrow),
   });
   const work = new RunningWork(client, membership.run);
-  const maps = new Maps(client, new Watches(client, storage, work.ended), (name, mapBytesMax) => {
-    version.ask();
-    fullness.checkMap(name, mapBytesMax);
+  const maps = mapsOf(client, work, version, fullness);
+  const clients = serveClients({
+    port,
+    replica,
+    access: client,
+    route,
+    member: membership,
+    appliedIndex: () => storage.appliedIndex,
+    clientCountMax: Number(options.clientCountMax ?? DEFAULT_CLIENT_COUNT_MAX),
+    heapBytes,
   });
-  const locks = new Locks(client, work, storage);
   const schedules = new Schedules(client, work);
   fullness.check();
   storage.onChange(() => fullness.check());
@@ -117,12 +121,7 @@ export async function openStore(options: StoreOptions, given: StoreParts): Promi
   timekeeper.run(replica, client, version);
   return {
     api: {
-      // The parts below take any value, and check it against the schema that gives these types.
-      map: ((name: string, more: unknown) => maps.open(name, more)) as Store['map'],
-      queue: ((name: string, schema: Schema) =>
-        openQueue(name, schema, { client, work, jobCountMax })) as Store['queue'],
-      transaction: (run, limits) => maps.transaction(run, limits).catch(rethrow),
-      lock: (name, run, limits) => locks.run(name, run, limits).catch(rethrow),
+      ...storeCalls({ access: client, maps, work, workOf: (queue) => workOf(client, work, queue) }),
       schedule: (name, when, task, more) => schedules.add(name, when, task, more),
       status: () => ({
         version: copy.state.version,
@@ -137,11 +136,28 @@ export async function openStore(options: StoreOptions, given: StoreParts): Promi
     readiness: new StoreReadiness(replica, { membership, silentPeers, clock }),
     beginClosing: () => work.beginClosing(Number(options.drainMs ?? DEFAULT_DRAIN_MS)),
     async drain() {
-      await work.close();
+      await Promise.all([work.close(), clients.close()]);
       const isDone = (): boolean => maps.isIdle || replica.problem !== undefined;
       await new Changes(clock, POLL_MS).until(isDone, WAITING_CALLS_MS);
     },
   };
+}
+
+function mapsOf(
+  client: MemberAccess,
+  work: RunningWork,
+  version: StoreVersion,
+  fullness: Fullness,
+): Maps {
+  const watches = new Watches(client, work.ended);
+  return new Maps(client, {
+    localCalls: (map) => watches.localCalls(map),
+    boundOf(name, bytesMax) {
+      version.ask();
+      fullness.checkMap(name, bytesMax);
+      return () => (client.copy.state.version > 1 ? bytesMax : undefined);
+    },
+  });
 }
 
 async function openCopy(
@@ -173,29 +189,4 @@ async function openCopy(
     { ...parts, codec },
   );
   return { replica, storage: opened as StoreStorage, timekeeper: timekeeper as Timekeeper };
-}
-
-/** Marks the store's log lines, and gives its metrics names of their own, beside those of `replicate`. */
-function storeHost(host: Host): Host {
-  const names = new Map<string, string>();
-  const named = (name: string): string => {
-    if (!names.has(name)) names.set(name, `cluster.store.${name.replace(GROUP_METRICS, '')}`);
-    return names.get(name) as string;
-  };
-  const metrics: Metrics = {
-    increment: (name, by, labels) => host.metrics.increment(named(name), by, labels),
-    gauge: (name, value, labels) => host.metrics.gauge(named(name), value, labels),
-    sample: (name, value, labels) => host.metrics.sample(named(name), value, labels),
-  };
-  const write =
-    (level: keyof Logger) =>
-    (message: string, fields?: LogFields): void =>
-      host.logger[level](message, { group: 'store', ...fields });
-  const logger = {
-    debug: write('debug'),
-    info: write('info'),
-    warn: write('warn'),
-    error: write('error'),
-  };
-  return { ...host, logger, metrics };
 }

@@ -10,15 +10,28 @@ const COPY_COUNT = 4;
 /** The promises and closures of a call, as measured on Node 20. */
 const CALL_BYTES = 3_500;
 
-/** Bounds the memory of this process's writes that have no answer yet. */
+export interface OpenLimits {
+  /** Names the calls in messages. */
+  readonly subject: string;
+  readonly lengthMax: number;
+  readonly bytesMax: number;
+}
+
+/** The limits for a process's own writes. */
+export function writeLimits(heapBytes: number, storeBytesMax: number): OpenLimits {
+  const leftBytes = heapBytes - STORE_COPY_COUNT * storeBytesMax;
+  const bytesMax = Math.floor(Math.max(heapBytes * HEAP_SHARE, leftBytes));
+  return { subject: 'writes', lengthMax: LENGTH_MAX, bytesMax };
+}
+
+/** Bounds the memory of the writes that have no answer yet. */
 export class OpenWrites {
-  readonly #bytesMax: number;
+  readonly #limits: OpenLimits;
   #count = 0;
   #length = 0;
 
-  constructor(heapBytes: number, storeBytesMax: number) {
-    const leftBytes = heapBytes - STORE_COPY_COUNT * storeBytesMax;
-    this.#bytesMax = Math.floor(Math.max(heapBytes * HEAP_SHARE, leftBytes));
+  constructor(limits: OpenLimits) {
+    this.#limits = limits;
   }
 
   /**
@@ -45,13 +58,13 @@ export class OpenWrites {
   }
 
   #check(count: number, length: number): void {
-    const bytesMax = this.#bytesMax;
-    if (length <= LENGTH_MAX && count * CALL_BYTES + COPY_COUNT * length <= bytesMax) return;
+    const { subject, lengthMax, bytesMax } = this.#limits;
+    if (length <= lengthMax && count * CALL_BYTES + COPY_COUNT * length <= bytesMax) return;
     const bound =
-      length > LENGTH_MAX
-        ? `the limit is ${LENGTH_MAX} bytes`
+      length > lengthMax
+        ? `the limit is ${lengthMax} bytes`
         : `they may take ${bytesMax} bytes of the heap`;
-    const open = `${this.#count} writes with ${this.#length} bytes are open, and ${bound}`;
+    const open = `${this.#count} ${subject} with ${this.#length} bytes are open, and ${bound}`;
     throw new ClusterError('OVERLOADED', `${open}; wait for some before you write more`);
   }
 }

@@ -1,39 +1,32 @@
-import { option } from '@konsul/runtime';
-import { ClusterError, closedError, refuseOption } from '../errors.js';
+import { ClusterError, refuseOption } from '../errors.js';
 import { randomId } from '../node/host.js';
 import { checkArgument, checked, schemaRule, WAIT_RULES } from '../options.js';
 import type { Schema } from '../schema.js';
 import type { WaitOptions } from '../wait-options.js';
-import type { StoreClient } from './client.js';
 import { TABLES } from './core/keys.js';
 import type { JobRecord, QueueOperation } from './core/queue-operations.js';
-import {
-  ADD_RULES,
-  checkedKey,
-  checkedSpace,
-  JOB_ID_LENGTH_MAX,
-  LIST_RULES,
-  WORK_RULES,
-} from './limits.js';
-import type { RunningWork } from './running-work.js';
+import { ADD_RULES, checkedKey, checkedSpace, JOB_ID_LENGTH_MAX, LIST_RULES } from './limits.js';
+import { pageOf } from './pages.js';
 import type { Result } from './sender.js';
-import type { Queue, StoreKey } from './store.js';
+import type { Queue, QueueCalls, StoreKey } from './store.js';
+import type { StoreAccess } from './store-access.js';
 import { storedValue, Values } from './values.js';
-import { Worker } from './worker.js';
+import type { WorkerOptions } from './worker.js';
 
-export interface QueueParts {
-  readonly client: StoreClient;
-  readonly work: RunningWork;
-  readonly jobCountMax: number;
-}
+/** Makes the call `work` of a queue. */
+export type WorkOf = (queue: Pick<WorkerOptions, 'name' | 'queue' | 'values'>) => Queue['work'];
 
 function isUnknownOption(name: string): boolean {
   return !Object.hasOwn(ADD_RULES.optional, name);
 }
 
-export function openQueue(name: string, schema: Schema, parts: QueueParts): Queue {
-  const { client, work, jobCountMax } = parts;
-  const { copy, sender, host } = client;
+export function openQueue(
+  name: string,
+  schema: Schema,
+  client: StoreAccess,
+  workOf: WorkOf,
+): Queue {
+  const { sender, host } = client;
   const queue = checkedSpace(name);
   if (schema !== undefined) checkArgument('schema', schema, schemaRule);
   const values = new Values(schema, `a job of the queue ${JSON.stringify(name)}`);
@@ -54,7 +47,7 @@ export function openQueue(name: string, schema: Schema, parts: QueueParts): Queu
     const { outcome } = await send({ type, queue, id: idOf(id) }, checked(options, WAIT_RULES));
     return client.accepted(outcome).isDone;
   };
-  const methods: Queue = {
+  const calls: QueueCalls = {
     async add(data, options) {
       if (typeof data === 'string' && Object.keys(options ?? {}).some(isUnknownOption))
         refuseOption('add takes the data of a job, and then delayMs or id; a job has no name');
@@ -69,40 +62,35 @@ export function openQueue(name: string, schema: Schema, parts: QueueParts): Queu
         id,
         data: values.encode(data),
         delayMs,
-        jobCountMax,
+        jobCountMax: client.jobCountMax,
       } as const;
       const { outcome } = await send(add, given);
       if (outcome.refusal === 'queue-full') {
-        const detail = `the queue ${JSON.stringify(name)} has reached its jobCountMax of ${jobCountMax}. Add workers, remove failed jobs, or raise the option`;
+        const detail = `the queue ${JSON.stringify(name)} has reached its jobCountMax of ${client.jobCountMax}. Add workers, remove failed jobs, or raise the option`;
         throw new ClusterError('STORE_FULL', detail);
       }
       client.accepted(outcome);
       return id;
     },
-    work(handler, options) {
-      checkArgument('handler', handler, option.callback);
-      const { concurrency = 1, attempts = 3, backoffMs = 1_000 } = checked(options, WORK_RULES);
-      if (work.ended.aborted) throw closedError();
-      const settings = { name, queue, values, handler, concurrency, attempts, backoffMs };
-      const worker = new Worker(client, work, settings);
-      return () => worker.stop();
-    },
     async failed(options) {
-      return client.readPage(TABLES.failed + queue, checked(options, LIST_RULES), (row, state) => {
-        const { id, startCount: attempt, error = '' } = JSON.parse(row.value) as JobRecord;
-        const data = storedValue(state.rows.get(TABLES.jobs + queue + id)?.value);
-        return { id, data, attempt, error };
+      const given = checked(options, LIST_RULES);
+      const space = TABLES.failed + queue;
+      return client.readPage(pageOf(space, given), given, {
+        relatedKey: ({ key }) => TABLES.jobs + queue + key.slice(space.length),
+        convert(row, job) {
+          const { id, startCount: attempt, error = '' } = JSON.parse(row.value) as JobRecord;
+          return { id, data: storedValue(job?.value), attempt, error };
+        },
       });
     },
     retry: (id, options) => change('retry', id, options),
     remove: (id, options) => change('remove', id, options),
     async counts(options) {
-      await copy.refresh(checked(options, WAIT_RULES));
-      const count = (table: string): number => copy.state.rows.count(table + queue);
-      const [waiting, failed] = [count(TABLES.waiting), count(TABLES.failed)];
-      return { waiting, running: count(TABLES.jobs) - waiting - failed, failed };
+      const prefixes = [TABLES.jobs, TABLES.waiting, TABLES.failed].map((table) => table + queue);
+      const counts = await client.count(prefixes, checked(options, WAIT_RULES));
+      const [all = 0, waiting = 0, failed = 0] = counts;
+      return { waiting, running: all - waiting - failed, failed };
     },
   };
-  const { work: startWorker, ...calls } = methods;
-  return { work: startWorker, ...client.forProgram(calls) };
+  return { work: workOf({ name, queue, values }), ...client.forProgram(calls) };
 }

@@ -1,8 +1,8 @@
 import { Cancellation } from '@konsul/runtime';
 import { closedError } from '../errors.js';
 import { Changes } from '../node/waiting.js';
-import type { StoreClient } from './client.js';
 import { Lease } from './lease.js';
+import type { StoreAccess } from './store-access.js';
 
 /** Work whose signal has fired gets this long to stop, before its locks and jobs pass on. */
 const ABORT_MS = 500;
@@ -14,7 +14,7 @@ export class RunningWork {
   readonly closing: Cancellation = new Cancellation();
   /** Fires when the time for running work is over. */
   readonly ended: Cancellation = new Cancellation();
-  readonly #client: StoreClient;
+  readonly #client: StoreAccess;
   readonly #run: string;
   #lease: Lease | undefined;
   #leaseCount = 0;
@@ -22,7 +22,7 @@ export class RunningWork {
   #drainEndMs = 0;
 
   /** @param run - names this process. */
-  constructor(client: StoreClient, run: string) {
+  constructor(client: StoreAccess, run: string) {
     this.#client = client;
     this.#run = run;
   }

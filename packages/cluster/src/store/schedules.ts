@@ -3,9 +3,9 @@ import { closedError, refuseOption } from '../errors.js';
 import { randomId } from '../node/host.js';
 import { abortOn, sleep } from '../node/waiting.js';
 import { checkArgument, checked } from '../options.js';
-import type { StoreClient } from './client.js';
 import { hasRun, historyOf, type Tick } from './core/ticks.js';
 import { checkedSpace, SCHEDULE_RULES } from './limits.js';
+import type { MemberAccess } from './member-access.js';
 import type { RunningWork } from './running-work.js';
 import type { ScheduleOptions } from './store.js';
 import { lastTick, type Timetable, timetableOf } from './timetable.js';
@@ -30,11 +30,11 @@ interface Schedule {
 
 /** Runs ticks by the leader's wall clock, which the store holds, so a member's own clock has no effect. */
 export class Schedules {
-  readonly #client: StoreClient;
+  readonly #client: MemberAccess;
   readonly #work: RunningWork;
   readonly #names = new Set<string>();
 
-  constructor(client: StoreClient, work: RunningWork) {
+  constructor(client: MemberAccess, work: RunningWork) {
     this.#client = client;
     this.#work = work;
   }

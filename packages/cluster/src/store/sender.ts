@@ -1,21 +1,13 @@
-import type { Clock } from '@konsul/runtime';
 import { ClusterError } from '../errors.js';
-import type { Replica } from '../node/group/replica.js';
 import type { Submission } from '../node/group/submitter.js';
 import { abortedError } from '../node/waiting.js';
 import type { WaitOptions } from '../wait-options.js';
 import { Batch, type BatchParts } from './batch.js';
 import type { Operation } from './core/commands.js';
-import {
-  decodeOutcome,
-  encodeCommand,
-  encodeOperation,
-  type OutcomeOf,
-} from './core/log-format.js';
+import { decodeOutcome, encodeOperation, type OutcomeOf } from './core/log-format.js';
+import type { Admission } from './disk-bound.js';
 import type { Fences } from './fences.js';
 import { OPERATION_BYTES_MAX } from './limits.js';
-import type { LocalCopy } from './local-copy.js';
-import type { StoreVersion } from './store-version.js';
 
 /** A command is applied in one turn of the event loop, so it ends at either of these. */
 const BATCH_COUNT_MAX = 128;
@@ -39,31 +31,29 @@ export interface SendOptions extends WaitOptions {
   readonly bytesMax?: number | undefined;
 }
 
-export interface SenderParts {
-  readonly replica: Replica;
-  readonly copy: LocalCopy;
-  readonly clock: Clock;
-  readonly version: StoreVersion;
-  readonly fences: Fences;
-  /** Calls `send` when the voters' disks have room for the batch. */
-  readonly admit: (batch: Batch, send: () => void) => void;
-  readonly bytesMax: () => number;
+/** The way of a process's commands into the log. */
+export interface CommandRoute extends BatchParts {
+  /** False if the store is known to have no fences. */
+  readonly hasFences: boolean;
+  /**
+   * Calls `send` as soon as a command may be submitted.
+   *
+   * @param operations - may lose those that the disks have no room for. Undefined if no bound counts.
+   */
+  admit(operations: Admission | undefined, send: () => void): void;
+  /** @param bytesMax - counts instead of the member's bound. */
+  submit(texts: readonly string[], bytesMax?: number): Submission;
 }
 
 /** Submits operations. Those of one turn of the event loop share a command, and so an entry of the log. */
 export class Sender {
-  readonly #parts: SenderParts;
-  readonly #batchParts: BatchParts;
+  readonly #route: CommandRoute;
+  readonly #fences: Fences;
   #batch: Batch | undefined;
 
-  constructor(parts: SenderParts) {
-    const { replica, copy, clock } = parts;
-    this.#parts = parts;
-    this.#batchParts = {
-      clock,
-      problem: () => replica.problem,
-      awaitCopy: (revision) => copy.awaitOwnWrite(revision),
-    };
+  constructor(route: CommandRoute, fences: Fences) {
+    this.#route = route;
+    this.#fences = fences;
   }
 
   /**
@@ -82,10 +72,9 @@ export class Sender {
   /** As `send`, but it throws at once if the operation is not taken. */
   begin<Sent extends Operation>(operation: Sent, options: SendOptions): Sending<Sent['type']> {
     const { signal, bytesMax } = options;
-    const { fences, copy } = this.#parts;
     if (signal?.aborted === true) throw abortedError(signal);
-    const isFenced = copy.state.version > 1 && operation.type !== 'sweep';
-    const text = encodeOperation(operation, isFenced ? fences.of(signal) : undefined);
+    const isFenced = this.#route.hasFences && operation.type !== 'sweep';
+    const text = encodeOperation(operation, isFenced ? this.#fences.of(signal) : undefined);
     if (3 * text.length > OPERATION_BYTES_MAX) checkSize(text);
     if (bytesMax !== undefined && this.#batch !== undefined) this.#batch.isOpen = false;
     const batch = this.#batch?.isOpen === true ? this.#batch : this.#open(bytesMax);
@@ -106,22 +95,16 @@ export class Sender {
   }
 
   #open(bytesMax: number | undefined): Batch {
-    const { clock, version, admit } = this.#parts;
-    const batch = new Batch(this.#batchParts);
-    const send = (): void => batch.send((texts) => this.#submit(texts, bytesMax));
-    clock.defer(() => {
+    const route = this.#route;
+    const batch = new Batch(route);
+    const send = (): void => batch.send((texts) => route.submit(texts, bytesMax));
+    route.clock.defer(() => {
       batch.isOpen = false;
       if (this.#batch === batch) this.#batch = undefined;
-      version.whenKnown(bytesMax === undefined ? () => admit(batch, send) : send);
+      route.admit(bytesMax === undefined ? batch : undefined, send);
     });
     this.#batch = batch;
     return batch;
-  }
-
-  #submit(texts: readonly string[], bytesMax: number = this.#parts.bytesMax()): Submission {
-    const { replica, version } = this.#parts;
-    const text = `[${encodeCommand(version.ofCommands, bytesMax, texts)}]`;
-    return replica.beginCommand({ text, hasMarks: false, bytes: text.length });
   }
 }
 

@@ -70,6 +70,9 @@ export class StoreStorage implements Storage {
 
   apply(parsed: unknown, { nowMs }: CommandContext, term: number): unknown {
     const command = decodeCommand(parsed);
+    // A frozen member may pass on an attempt of a command that has long run through another.
+    if (command.sinceIndex !== undefined && !this.table.knowsIdsAfter(command.sinceIndex))
+      return null;
     this.#draft ??= new Draft(this.state);
     this.entryClock.noteCommand(term);
     return encodeAnswer(command, applyCommand(this.#draft, command, { timeMs: nowMs, term }));

@@ -20,6 +20,8 @@ export interface StoreOptions {
   readonly bytesMax?: number | string | undefined;
   /** This member adds no job to a queue with this many, failed ones included. Default 100,000. */
   readonly jobCountMax?: number | string | undefined;
+  /** The clients of `connectStore` that this member serves at once. Default 4,096; at most 16,384. */
+  readonly clientCountMax?: number | string | undefined;
   /** The time that `close` gives running jobs, ticks and holders of locks. Default 5 s. */
   readonly drainMs?: number | string | undefined;
   /**
@@ -104,14 +106,12 @@ export interface MapWatchOptions {
  * A write with the signal of a lock commits only while that lock is held, and else fails with `LEASE_LOST`
  * or `ABORTED`.
  */
-export interface StoreMap<Input = unknown, Output = Input> {
+export interface MapCalls<Input = unknown, Output = Input> {
   /**
    * Sees every write that was answered anywhere before. Inside a function that runs again after a
    * conflict, it does not wait for this process's open writes.
    */
   get(key: StoreKey, options?: WaitOptions): Promise<Output | undefined>;
-  /** Reads this member's copy, also without a majority. It may lack the newest writes. */
-  peek(key: StoreKey): Output | undefined;
   /** The milliseconds until a key expires: `Infinity` if it never does, and undefined if it is absent. */
   ttl(key: StoreKey, options?: WaitOptions): Promise<number | undefined>;
   /** Without `ttlMs` the key does not expire. Gives false if a condition has kept it from writing. */
@@ -134,6 +134,12 @@ export interface StoreMap<Input = unknown, Output = Input> {
   list(options?: ListOptions & WaitOptions): Promise<[key: string, value: Output][]>;
   /** Deletes all keys, or those with a prefix, page by page. `timeoutMs` counts for each step. */
   clear(options?: Pick<ListOptions, 'prefix'> & WaitOptions): Promise<void>;
+}
+
+/** A map of a member, which can also read its own copy. */
+export interface StoreMap<Input = unknown, Output = Input> extends MapCalls<Input, Output> {
+  /** Reads this member's copy, also without a majority. It may lack the newest writes. */
+  peek(key: StoreKey): Output | undefined;
   /**
    * Calls `listener` with the newest value of each key that has changed in this member's copy, and
    * with undefined if it was deleted or has expired. Errors of the listener are logged.
@@ -148,17 +154,25 @@ export interface StoreMap<Input = unknown, Output = Input> {
 
 /** One version of the store, and the transaction's own writes. Values are given as they are stored. */
 export interface Transaction {
-  get<Input>(map: StoreMap<Input, unknown>, key: StoreKey): Input | undefined;
+  get<Input>(map: MapCalls<Input, unknown>, key: StoreKey): Input | undefined;
+  /**
+   * Gives the values of many keys, as `get` would. A client fetches them at once, where each `get` of a
+   * key that it lacks costs a round trip and another run.
+   */
+  load<Input>(
+    map: MapCalls<Input, unknown>,
+    keys: Iterable<StoreKey>,
+  ): Promise<(Input | undefined)[]>;
   /** Any change of a key with the prefix makes the transaction run again. */
-  list<Input>(map: StoreMap<Input, unknown>, options?: ListOptions): [key: string, value: Input][];
+  list<Input>(map: MapCalls<Input, unknown>, options?: ListOptions): [key: string, value: Input][];
   /** Without `ttlMs` a key keeps its expiry, and `Infinity` removes that. */
   set<Input>(
-    map: StoreMap<Input, unknown>,
+    map: MapCalls<Input, unknown>,
     key: StoreKey,
     value: NoInfer<Input>,
     options?: ExpiryOptions,
   ): void;
-  delete<Input>(map: StoreMap<Input, unknown>, key: StoreKey): void;
+  delete<Input>(map: MapCalls<Input, unknown>, key: StoreKey): void;
 }
 
 /** The options of {@link Store.lock}. `timeoutMs` and `signal` end only the wait for the lock. */
@@ -217,15 +231,9 @@ export interface JobCounts {
 }
 
 /** Jobs that each run at least once, on any member, in the order in which they are due. */
-export interface Queue<Input = unknown, Output = Input> {
+export interface QueueCalls<Input = unknown> {
   /** Gives the job's id. */
   add(data: Input, options?: AddOptions): Promise<string>;
-  /**
-   * Runs jobs in this process. A job whose handler returns is removed.
-   *
-   * @returns a function that stops taking jobs, and resolves when the running ones have ended.
-   */
-  work(handler: (data: Output, job: Job) => unknown, options?: WorkOptions): () => Promise<void>;
   /** Lists failed jobs by their ids. They stay until they are tried again or removed. */
   failed(options?: ListOptions & WaitOptions): Promise<FailedJob<Input>[]>;
   /** Gives a failed job all its attempts again. Gives false if no job with this id has failed. */
@@ -233,6 +241,16 @@ export interface Queue<Input = unknown, Output = Input> {
   /** Removes a waiting or failed job. Gives false if there is none, or if it runs. */
   remove(id: StoreKey, options?: WaitOptions): Promise<boolean>;
   counts(options?: WaitOptions): Promise<JobCounts>;
+}
+
+/** A queue of a member, which can also run its jobs. */
+export interface Queue<Input = unknown, Output = Input> extends QueueCalls<Input> {
+  /**
+   * Runs jobs in this process. A job whose handler returns is removed.
+   *
+   * @returns a function that stops taking jobs, and resolves when the running ones have ended.
+   */
+  work(handler: (data: Output, job: Job) => unknown, options?: WorkOptions): () => Promise<void>;
 }
 
 /** The state of this member's part of the store. */
@@ -252,23 +270,20 @@ export interface StoreStatus extends GroupStatus {
   readonly warning: string | undefined;
 }
 
-/**
- * Maps, locks, schedules and queues that all members share. A program's functions run at the caller,
- * and only their writes are replicated, so members may run different programs.
- */
-export interface Store {
+/** The calls that a member and a client have in common. The adapters take either. */
+export interface StoreCalls {
   /** A map. Its name has at most 128 characters. The schema checks writes and reads. */
   map<Schema extends StandardSchema<unknown> | undefined = undefined>(
     name: string,
     schema?: Schema,
-  ): StoreMap<SentBody<Schema>, ReceivedBody<Schema>>;
+  ): MapCalls<SentBody<Schema>, ReceivedBody<Schema>>;
   /** A map with a bound of its own, such as a cache. */
   map<Schema extends StandardSchema<unknown> | undefined = undefined>(
     name: string,
     options: MapOptions<Schema>,
-  ): StoreMap<SentBody<Schema>, ReceivedBody<Schema>>;
+  ): MapCalls<SentBody<Schema>, ReceivedBody<Schema>>;
   /** A map whose values have a type, which nothing checks while the program runs. */
-  map<Value>(name: string, options?: MapOptions<undefined>): StoreMap<Value>;
+  map<Value>(name: string, options?: MapOptions<undefined>): MapCalls<Value>;
   /**
    * Runs `work` as if nothing else ran meanwhile, and writes all its changes or none. After a conflict
    * `work` runs again, so it should have no other effect. A transaction that writes may read 1,000 keys
@@ -293,6 +308,33 @@ export interface Store {
     work: (signal: AbortSignal, fencingToken: number) => Result,
     options?: LockOptions,
   ): Promise<Awaited<Result>>;
+  /** A queue. The schema checks a job when it is added, and before it runs. */
+  queue<Schema extends StandardSchema<unknown> | undefined = undefined>(
+    name: string,
+    schema?: Schema,
+  ): QueueCalls<SentBody<Schema>>;
+  /** A queue whose jobs have a type, which nothing checks while the program runs. */
+  queue<Data>(name: string): QueueCalls<Data>;
+  status(): { readonly role?: string; readonly version: number | undefined };
+}
+
+/**
+ * Maps, locks, schedules and queues that all members share. A program's functions run at the caller,
+ * and only their writes are replicated, so members may run different programs.
+ */
+export interface Store extends StoreCalls {
+  /** A map. Its name has at most 128 characters. The schema checks writes and reads. */
+  map<Schema extends StandardSchema<unknown> | undefined = undefined>(
+    name: string,
+    schema?: Schema,
+  ): StoreMap<SentBody<Schema>, ReceivedBody<Schema>>;
+  /** A map with a bound of its own, such as a cache. */
+  map<Schema extends StandardSchema<unknown> | undefined = undefined>(
+    name: string,
+    options: MapOptions<Schema>,
+  ): StoreMap<SentBody<Schema>, ReceivedBody<Schema>>;
+  /** A map whose values have a type, which nothing checks while the program runs. */
+  map<Value>(name: string, options?: MapOptions<undefined>): StoreMap<Value>;
   /**
    * Runs `task` at most once for each tick, on one of the members that have called this. Of ticks that
    * were missed after the first one, the last one runs late. A tick does not wait for the task of the

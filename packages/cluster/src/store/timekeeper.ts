@@ -1,9 +1,9 @@
 import type { Replica } from '../node/group/replica.js';
 import type { Host } from '../node/host.js';
 import type { GroupLinks } from '../node/links.js';
-import type { StoreClient } from './client.js';
 import { dependsOnTime } from './core/downtime.js';
 import { keepTime } from './leader-duty.js';
+import type { MemberAccess } from './member-access.js';
 import type { StoreStorage } from './store-storage.js';
 import type { StoreVersion } from './store-version.js';
 import { TermStart } from './term-start.js';
@@ -35,7 +35,7 @@ export class Timekeeper {
     );
   }
 
-  run(replica: Replica, client: StoreClient, version: StoreVersion): void {
+  run(replica: Replica, client: MemberAccess, version: StoreVersion): void {
     const storage = this.#storage;
     const parts = { replica, storage, version, links: this.#links, host: this.#host };
     this.#replica = replica;

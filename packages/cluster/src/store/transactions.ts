@@ -1,9 +1,9 @@
 import { ClusterError } from '../errors.js';
 import { Attempt } from './attempt.js';
-import type { StoreClient } from './client.js';
-import { type Commit, isUnchanged, type Reads, reservationsOf } from './core/map-operations.js';
+import { type Commit, type Reads, reservationsOf } from './core/map-operations.js';
 import type { Deadline } from './deadline.js';
 import { TRANSACTION_KEY_COUNT_MAX } from './limits.js';
+import type { StoreAccess } from './store-access.js';
 
 /** A loser reserves its keys for a few times its own duration, so a process that dies delays others briefly. */
 const RESERVE_MS_MIN = 250;
@@ -12,24 +12,29 @@ const RESERVE_MS_MAX = 5_000;
 const FUTILE_COUNT_MAX = 20;
 
 /**
- * Runs `work` on this member's copy until the log confirms what it has read. An error or a result
+ * Runs `work` on a version of the store until the log confirms what it has read. An error or a result
  * without writes may rest on stale data, too, and is confirmed by a read.
+ *
+ * @param knownKeys - `work` will read these.
  */
 export async function runTransaction<Result>(
-  client: StoreClient,
+  client: StoreAccess,
   work: (attempt: Attempt) => Result,
   deadline: Deadline,
+  knownKeys: readonly string[] = [],
 ): Promise<Awaited<Result>> {
-  const { copy, sender, host } = client;
+  const { sender, host } = client;
+  const view = client.view(deadline, knownKeys);
   let ticket = 0;
   let reserved: readonly string[] = [];
-  // The version is at least as new as the call, so a reader needs no further confirmation.
-  let isFresh = false;
+  let hasLost = false;
   let waitedMs = 0;
   let futileCount = 0;
-  for (;;) {
-    const startMs = host.clock.nowMs();
-    const attempt = new Attempt(client, reserved.length > 0);
+  for (let startMs = host.clock.nowMs(); ; ) {
+    const beginning = view.begin(hasLost);
+    if (beginning !== undefined) await beginning;
+    hasLost = false;
+    const attempt = new Attempt(view, reserved.length > 0);
     const result = (async () => work(attempt))() as Promise<Awaited<Result>>;
     await deadline.awaitEnd(result.catch(() => attempt.writes.clear()));
     attempt.isOpen = false;
@@ -37,13 +42,11 @@ export async function runTransaction<Result>(
       'the transaction is not done',
       client.problem() ?? 'its function has taken the time',
     );
+    if (view.isIncomplete) continue;
     const { reads } = attempt;
     if (attempt.writes.size === 0 && ticket === 0) {
-      if (isFresh) return result;
-      await copy.refresh(deadline.rest);
-      if (hasDueRow(client, attempt, reads)) await client.advanceTime(deadline);
-      if (isUnchanged(reads, copy.state.rows, copy.state.timeMs)) return result;
-      isFresh = true;
+      if (await view.confirm(reads)) return result;
+      startMs = host.clock.nowMs();
       continue;
     }
     checkCounts(attempt, reads);
@@ -66,7 +69,9 @@ export async function runTransaction<Result>(
     futileCount = ticket > 0 && outcome.rival === undefined ? futileCount + 1 : 0;
     ticket = outcome.ticket;
     reserved = reservationsOf(reads);
+    hasLost = true;
     await client.giveWay(outcome, revision, deadline);
+    startMs = host.clock.nowMs();
   }
 }
 
@@ -80,12 +85,6 @@ function lengthOf({ writes, keys }: Commit): number {
 
 function reserveMsOf(attemptMs: number): number {
   return Math.ceil(Math.min(RESERVE_MS_MAX, RESERVE_MS_MIN + 2 * attemptMs));
-}
-
-/** The copy may have been stale, so the newest rows of the keys count, too. */
-function hasDueRow(client: StoreClient, attempt: Attempt, { keys }: Reads): boolean {
-  const { state } = client.copy;
-  return attempt.hasDueRow || keys.some(({ key }) => client.isDue(state.rows.get(key), state));
 }
 
 function checkCounts({ writes }: Attempt, { keys, ranges }: Reads): void {

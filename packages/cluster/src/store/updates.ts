@@ -2,10 +2,10 @@ import { AsyncResource } from 'node:async_hooks';
 import { ClusterError } from '../errors.js';
 import { isAsync } from '../options.js';
 import type { Attempt, MapSpace } from './attempt.js';
-import type { StoreClient } from './client.js';
 import { KEEP_EXPIRY } from './core/map-operations.js';
 import type { Deadline } from './deadline.js';
 import { isThenable, type Nesting } from './nesting.js';
+import type { StoreAccess } from './store-access.js';
 import { runTransaction } from './transactions.js';
 import { storedValue } from './values.js';
 
@@ -52,12 +52,12 @@ export function sharesCommit({ change }: Update, deadline: Deadline): boolean {
  * callers of one member would make each other fail.
  */
 export class Updates {
-  readonly #client: StoreClient;
+  readonly #client: StoreAccess;
   readonly #nesting: Nesting;
   /** The calls of each line are sorted by their deadlines, and so by the time when they were made. */
   readonly #lines = new Map<string, Waiting[]>();
 
-  constructor(client: StoreClient, nesting: Nesting) {
+  constructor(client: StoreAccess, nesting: Nesting) {
     this.#client = client;
     this.#nesting = nesting;
   }
@@ -68,7 +68,7 @@ export class Updates {
         const { result, write } = this.#call(attempt, key, update);
         return write(isThenable(result) ? await result : result);
       };
-      return runTransaction(this.#client, work, deadline);
+      return runTransaction(this.#client, work, deadline, [key]);
     }
     return new Promise((resolve, reject) => {
       const line = this.#lines.get(key) ?? [];
@@ -88,7 +88,7 @@ export class Updates {
       await new Promise<void>((resolve) => client.host.clock.defer(resolve));
       const [first] = line;
       if (first === undefined) break;
-      const length = client.copy.state.rows.get(key)?.value.length ?? 1;
+      const length = client.lengthOf(key);
       const count = Math.min(SHARED_COUNT_MAX, Math.ceil(SHARED_LENGTH_MAX / length));
       const isLater = ({ deadline }: Waiting, at: number): boolean =>
         at >= count || deadline.endMs > first.deadline.endMs + SHARED_MS_MAX;
@@ -134,7 +134,7 @@ export class Updates {
       return answers;
     };
     try {
-      for (const answer of await runTransaction(this.#client, work, deadline)) answer();
+      for (const answer of await runTransaction(this.#client, work, deadline, [key])) answer();
     } catch (error) {
       for (const { reject } of calls) reject(error);
     }

@@ -1,14 +1,17 @@
-import type { CancelSignal } from '@konsul/runtime';
+import { AsyncResource } from 'node:async_hooks';
+import { type CancelSignal, option } from '@konsul/runtime';
 import { hostPace } from '../node/turns.js';
+import { checkArgument, checked } from '../options.js';
 import type { MapSpace } from './attempt.js';
-import type { StoreClient } from './client.js';
 import { living } from './core/rows.js';
-import type { StoreStorage } from './store-storage.js';
+import { checkedKey, WATCH_RULES } from './limits.js';
+import type { MemberAccess } from './member-access.js';
+import type { StoreMap } from './store.js';
 
 /** Listeners that fall further behind get a gap. */
 const PENDING_COUNT_MAX = 100_000;
 
-export interface Watch {
+interface Watch {
   readonly map: MapSpace;
   /** The start of the watched keys in the tree. */
   readonly prefix: string;
@@ -18,7 +21,7 @@ export interface Watch {
 
 /** Calls the listeners of changed keys, outside of the change and in turns of the event loop. */
 export class Watches {
-  readonly #client: StoreClient;
+  readonly #client: MemberAccess;
   readonly #closed: CancelSignal;
   /** By the length of the prefix and then by the prefix, so a change costs little with many watches. */
   readonly #watches = new Map<number, Map<string, Set<Watch>>>();
@@ -26,13 +29,36 @@ export class Watches {
   #hasGap = false;
   #isRunning = false;
 
-  constructor(client: StoreClient, storage: StoreStorage, closed: CancelSignal) {
+  constructor(client: MemberAccess, closed: CancelSignal) {
     this.#client = client;
     this.#closed = closed;
-    storage.onChange((keys) => this.#note(keys));
+    client.copy.onChange((keys) => this.#note(keys));
   }
 
-  add(watch: Watch): () => void {
+  /** The calls of a map that read this member's copy as it is. */
+  localCalls(map: MapSpace): Pick<StoreMap, 'peek' | 'watch'> {
+    const { copy } = this.#client;
+    const { space, values } = map;
+    return {
+      peek: (key) =>
+        values.output(
+          living(copy.state.rows.get(space + checkedKey(key)), copy.peekTimeMs())?.value,
+        ),
+      watch: (listener, options) => {
+        checkArgument('listener', listener, option.callback);
+        const { prefix = '', onGap } = checked(options, WATCH_RULES);
+        // A change may be applied in the context of any request.
+        return this.#add({
+          map,
+          prefix: space + prefix,
+          listener: AsyncResource.bind(listener),
+          onGap: onGap && AsyncResource.bind(onGap),
+        });
+      },
+    };
+  }
+
+  #add(watch: Watch): () => void {
     const { prefix } = watch;
     const byPrefix = this.#watches.get(prefix.length) ?? new Map<string, Set<Watch>>();
     const watches = byPrefix.get(prefix) ?? new Set();

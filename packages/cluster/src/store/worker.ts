@@ -1,15 +1,17 @@
-import { Cancellation } from '@konsul/runtime';
-import { reasonOf } from '../errors.js';
+import { Cancellation, option } from '@konsul/runtime';
+import { closedError, reasonOf } from '../errors.js';
 import { hostPace } from '../node/turns.js';
 import { abortOn, sleep } from '../node/waiting.js';
-import type { StoreClient } from './client.js';
+import { checkArgument, checked } from '../options.js';
 import { TABLES } from './core/keys.js';
 import { claimedBy, dueAtOf, type JobRecord, type RunEnd } from './core/queue-operations.js';
 import { shortError } from './core/room.js';
 import { firstRow, type Row } from './core/rows.js';
 import type { Lease } from './lease.js';
+import { WORK_RULES } from './limits.js';
+import type { MemberAccess } from './member-access.js';
 import type { RunningWork } from './running-work.js';
-import type { Job } from './store.js';
+import type { Job, Queue } from './store.js';
 import type { Values } from './values.js';
 
 /** The jobs that one operation claims or ends. */
@@ -31,12 +33,33 @@ export interface WorkerOptions {
   readonly backoffMs: number;
 }
 
+/** The call `work` of a member's queue. */
+export function workOf(
+  client: MemberAccess,
+  work: RunningWork,
+  queue: Pick<WorkerOptions, 'name' | 'queue' | 'values'>,
+): Queue['work'] {
+  return (handler, options) => {
+    checkArgument('handler', handler, option.callback);
+    const { concurrency = 1, attempts = 3, backoffMs = 1_000 } = checked(options, WORK_RULES);
+    if (work.ended.aborted) throw closedError();
+    const worker = new Worker(client, work, {
+      handler,
+      concurrency,
+      attempts,
+      backoffMs,
+      ...queue,
+    });
+    return () => worker.stop();
+  };
+}
+
 /**
  * Runs the jobs of one queue in this process. One operation reports the runs that have ended and claims
  * jobs for the free places, so a busy worker needs far fewer commands than jobs.
  */
-export class Worker {
-  readonly #client: StoreClient;
+class Worker {
+  readonly #client: MemberAccess;
   readonly #work: RunningWork;
   readonly #options: WorkerOptions;
   readonly #stopping = new Cancellation();
@@ -45,7 +68,7 @@ export class Worker {
   #runningCount = 0;
   #wake = new Cancellation();
 
-  constructor(client: StoreClient, work: RunningWork, options: WorkerOptions) {
+  constructor(client: MemberAccess, work: RunningWork, options: WorkerOptions) {
     this.#client = client;
     this.#work = work;
     this.#options = options;

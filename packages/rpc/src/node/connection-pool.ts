@@ -218,7 +218,7 @@ class Pool implements TypedConnectionPool {
     this.#assertOpen();
     const peer = this.#paths.addressed(to);
     const { area = '', dialTimeoutMs: timeoutMs = this.#limits.dialTimeoutMs } = options;
-    const { tls, localHost, network } = this.#options;
+    const { tls, localHost, network, keepsProcessAlive } = this.#options;
     const startedAtMs = this.#clock.nowMs();
     this.#metrics.increment('rpc.pool.dials', 1, { protocol });
     const giveUp = new AbortController();
@@ -227,7 +227,7 @@ class Pool implements TypedConnectionPool {
       const { signal } = giveUp;
       const { identity } = this;
       const clock = this.#clock;
-      const how = { tls, localHost, network, timeoutMs, signal, clock };
+      const how = { tls, localHost, network, keepsProcessAlive, timeoutMs, signal, clock };
       const dialled = await this.#paths.dial({ peer, protocol, area, identity, ...how });
       if (this.#isClosed) dialled.stream.destroy();
       this.#assertOpen();

@@ -74,6 +74,8 @@ export interface DialOptions {
    * IPv6) as the peer's address. Default: the system's choice.
    */
   readonly localHost?: string | undefined;
+  /** If false, the process may end while the connection is open. Default true. */
+  readonly keepsProcessAlive?: boolean | undefined;
   /** The server name in the TLS hello. It does not change which certificate is accepted. */
   readonly serverName?: string;
   /** The time limit for opening the connection, in milliseconds. */
@@ -326,11 +328,14 @@ class Dial {
   }
 }
 
-function connect({ peer: { host, port }, network, localHost, timeoutMs }: DialOptions): Socket {
+function connect(options: DialOptions): Socket {
+  const { peer, network, localHost, timeoutMs, keepsProcessAlive = true } = options;
+  const { host, port } = peer;
   // The dial's own timer must be the one that reports a timeout, so the network's ends later.
   if (network !== undefined)
     return streamSocket(network.stream(0).connect({ host, port }, { timeoutMs: 2 * timeoutMs }));
   const localAddress = sourceAddress(localHost, host);
   const from = localAddress === undefined ? {} : { localAddress };
-  return connectTcp({ host, port, allowHalfOpen: true, ...from });
+  const socket = connectTcp({ host, port, allowHalfOpen: true, ...from });
+  return keepsProcessAlive ? socket : socket.unref();
 }

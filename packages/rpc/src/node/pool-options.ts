@@ -39,6 +39,8 @@ export interface PoolOptions {
    * chooses.
    */
   readonly localHost?: string;
+  /** If false, the process may end while connections are open, and even during a call. Default true. */
+  readonly keepsProcessAlive?: boolean;
   /** The time limit for opening a connection, in milliseconds. Default 10 s. */
   readonly dialTimeoutMs?: number;
   /** The time after which an unused connection is closed, in milliseconds. Default 2 min. */
@@ -102,6 +104,7 @@ export const POOL_RULES: OptionRules<PoolOptions> = {
     tls: tlsRule,
     callProtocol: option.text,
     localHost: option.text,
+    keepsProcessAlive: option.flag,
     dialTimeoutMs: option.anything,
     idleTimeoutMs: option.anything,
     keepAliveIntervalMs: option.anything,

@@ -242,14 +242,21 @@ export class Replica {
     return view !== undefined && canStop(view);
   }
 
+  /** Undefined until the group has taken commands here, and once this server has stopped. */
+  get workingGroupId(): string | undefined {
+    const { own, state } = this.#server.status;
+    const works = own.stage === 'working' && STATES[state].takesPart && !this.#isClosed;
+    return works && own.group !== undefined ? groupIdOf(own.group) : undefined;
+  }
+
   get view(): GroupView | undefined {
     return this.#server.status.view;
   }
 
   /** Submits a command that the caller has encoded and bounded. */
-  beginCommand(command: EncodedCommand): Submission {
+  beginCommand(command: EncodedCommand, id: string | undefined): Submission {
     this.#requireRunning();
-    return this.#submitter.begin(command);
+    return this.#submitter.begin(command, id);
   }
 
   /** Tells the other servers, ends the leader's tasks, and makes a voter that stays the leader. */

@@ -94,13 +94,18 @@ export class Submitter {
   }
 
   /** As `submit`, without a timeout. Its refusals are thrown at once. */
-  begin(encoded: EncodedCommand): Submission {
+  begin(encoded: EncodedCommand, id: string | undefined): Submission {
     let settle: Pick<OpenCommand, 'resolve' | 'reject'> | undefined;
     const answer = new Promise((resolve, reject) => {
       settle = { resolve, reject };
     });
     const { resolve, reject } = settle as NonNullable<typeof settle>;
-    const command = this.#add(encoded, { timeoutMs: Number.POSITIVE_INFINITY }, resolve, reject);
+    const command = this.#add(
+      encoded,
+      { id, timeoutMs: Number.POSITIVE_INFINITY },
+      resolve,
+      reject,
+    );
     return {
       answer,
       mayHaveRun: () => mayHaveRun(command),

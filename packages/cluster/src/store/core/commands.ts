@@ -33,6 +33,8 @@ export interface Command {
   /** The first command of a newer version moves the store to it, for good. */
   readonly version: number;
   readonly bytesMax: number;
+  /** Of a client's command: it runs only if the log remembers all ids after this entry. */
+  readonly sinceIndex?: number | undefined;
   readonly operations: readonly Operation[];
 }
 

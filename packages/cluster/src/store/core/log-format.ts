@@ -1,3 +1,4 @@
+import { invariant } from '@konsul/runtime/core';
 import type { Answer, Command, Operation } from './commands.js';
 import type { Commit } from './map-operations.js';
 import type { Outcome, OutcomeFields, Refusal } from './outcome.js';
@@ -16,6 +17,7 @@ export type EncodedOutcome = number | Refusal;
 export type EncodedAnswer = readonly [revision: number, ...outcomes: EncodedOutcome[]];
 
 const FENCED = 'fenced';
+const SINCE = 'since';
 
 /** The fields of each operation in their order. A later version may append some. */
 const FIELDS: { readonly [Name in Type]: readonly (keyof Named<Name>)[] } = {
@@ -106,6 +108,11 @@ export function encodeOperation(operation: Operation, fence?: string): string {
   return JSON.stringify(fence === undefined ? trimmed(list) : [FENCED, fence, trimmed(list)]);
 }
 
+/** From version 2 on, the first text of a command whose id was first sent after the entry `index`. */
+export function encodeSince(index: number): string {
+  return JSON.stringify([SINCE, index]);
+}
+
 export function encodeCommand(version: number, bytesMax: number, texts: readonly string[]): string {
   return `[${version},${bytesMax},${texts.join(',')}]`;
 }
@@ -113,7 +120,13 @@ export function encodeCommand(version: number, bytesMax: number, texts: readonly
 /** @param parsed - the parsed text of `encodeCommand`. */
 export function decodeCommand(parsed: unknown): Command {
   const [version, bytesMax, ...lists] = parsed as readonly [number, number, ...List[]];
-  return { version, bytesMax, operations: lists.map(decodeOperation) };
+  const sinceIndex = lists[0]?.[0] === SINCE ? (lists.shift()?.[1] as number) : undefined;
+  const operations = lists.map((list) => {
+    const operation = decodeOperation(list);
+    invariant(operation !== undefined, 'the command has an operation that its version lacks');
+    return operation;
+  });
+  return { version, bytesMax, sinceIndex, operations };
 }
 
 export function encodeAnswer({ operations }: Command, answer: Answer): EncodedAnswer {
@@ -135,8 +148,14 @@ export function decodeOutcome<Name extends Type>(
   return { [field]: isFlag ? encoded === 1 : encoded } as OutcomeOf<Name>;
 }
 
-function decodeOperation(list: List): Operation {
-  if (list[0] === FENCED) return { fence: list[1] as string, ...decodeOperation(list[2] as List) };
+/** Undefined for a type that this release does not know. */
+export function decodeOperation(parsed: unknown): Operation | undefined {
+  const list = parsed as List;
+  if (list[0] === FENCED) {
+    const fenced = decodeOperation(list[2]);
+    return fenced && { fence: list[1] as string, ...fenced };
+  }
+  if (!Object.hasOwn(FIELDS, list[0] as string)) return undefined;
   const operation: Record<string, unknown> = { type: list[0] };
   let at = 1;
   for (const name of FIELDS[list[0] as Type]) {

@@ -1,0 +1,136 @@
+import type { Cancellation } from '@konsul/runtime';
+import { hostPace } from '../../node/turns.js';
+import { sleep } from '../../node/waiting.js';
+import type { WaitOptions } from '../../wait-options.js';
+import { TABLES } from '../core/keys.js';
+import type { Conflict } from '../core/outcome.js';
+import type { Row } from '../core/rows.js';
+import type { Deadline } from '../deadline.js';
+import { DEFAULT_JOB_COUNT_MAX } from '../limits.js';
+import type { Page } from '../pages.js';
+import {
+  type AccessParts,
+  type PageReader,
+  StoreAccess,
+  type TransactionView,
+} from '../store-access.js';
+import { type ClientReads, rowFrom } from './client-reads.js';
+import type { ClientRoute } from './client-route.js';
+import type { Connection } from './connection.js';
+import { FetchedVersion } from './fetched-version.js';
+import { FetchedView } from './fetched-view.js';
+import type { PageResult, WireRow } from './protocol.js';
+
+/** A client that waits for a lock or a reservation asks again after a pause, which doubles. */
+const POLL_MS_MIN = 2;
+const POLL_MS_MAX = 100;
+const GUESSED_LENGTH = 4_096;
+
+export interface ClientAccessParts extends AccessParts {
+  readonly connection: Connection;
+  readonly route: ClientRoute;
+  readonly reads: ClientReads;
+}
+
+/** Reads the store by asking a member. */
+export class ClientAccess extends StoreAccess {
+  readonly #parts: ClientAccessParts;
+
+  constructor(parts: ClientAccessParts) {
+    super(parts);
+    this.#parts = parts;
+  }
+
+  get fullRefusal(): string {
+    return this.#parts.route.fullRefusal;
+  }
+
+  get jobCountMax(): number {
+    return this.#parts.connection.hello?.jobCountMax ?? DEFAULT_JOB_COUNT_MAX;
+  }
+
+  nowMs(): number {
+    return this.#parts.reads.nowMs();
+  }
+
+  lengthOf(): number {
+    return GUESSED_LENGTH;
+  }
+
+  async readRow(key: string, options: WaitOptions): Promise<Row | undefined> {
+    const found = await this.#parts.reads.one(key, options);
+    return found === null ? undefined : rowFrom(key, found as WireRow);
+  }
+
+  async readPage<Item>(
+    page: Page,
+    options: WaitOptions,
+    { convert, relatedKey }: PageReader<Item>,
+  ): Promise<Item[]> {
+    const version = await this.#fetch(this.deadline(options), async (one) => {
+      if (!(await one.fetch([page]))) return false;
+      return relatedKey === undefined || one.fetch(one.page(page)?.map(relatedKey) ?? []);
+    });
+    const pace = hostPace(this.host.clock);
+    const items: Item[] = [];
+    for (const row of version.page(page) ?? []) {
+      items.push(convert(row, relatedKey && version.rows.get(relatedKey(row))));
+      if (pace.isDue(row.value.length)) await pace.next();
+    }
+    return items;
+  }
+
+  async count(prefixes: readonly string[], options: WaitOptions): Promise<number[]> {
+    const pages = prefixes.map((prefix) => ({ prefix, after: '', limit: 0 }));
+    const { ranges } = await this.#fetch(this.deadline(options), (one) => one.fetch(pages));
+    return prefixes.map((prefix) => ranges.get(prefix)?.count ?? 0);
+  }
+
+  view(deadline: Deadline, knownKeys: readonly string[]): TransactionView {
+    return new FetchedView(() => new FetchedVersion(this.#parts.reads, deadline), knownKeys);
+  }
+
+  /** Each read of a client sees all that was answered before. */
+  async awaitRevision(): Promise<boolean> {
+    return true;
+  }
+
+  async awaitLock(lock: string, key: string, wake: Cancellation): Promise<boolean> {
+    const head = { prefix: TABLES.locks + lock, after: '', limit: 1 };
+    const woken = new Promise<undefined>((resolve) =>
+      wake.addEventListener('abort', () => resolve(undefined)),
+    );
+    for (let pauseMs = POLL_MS_MIN; !wake.aborted; pauseMs = Math.min(2 * pauseMs, POLL_MS_MAX)) {
+      // The waiters of a process share their reads. The lease ends the wait if no member answers.
+      const reading = this.#parts.reads.one(head, {}).catch(() => undefined);
+      const found = (await Promise.race([reading, woken])) as PageResult | undefined;
+      if (found?.rows[0]?.[0] === key) return true;
+      await sleep(this.host.clock, pauseMs, wake);
+    }
+    return false;
+  }
+
+  protected async awaitRival(
+    { rival, ticket }: Conflict,
+    _: number,
+    deadline: Deadline,
+  ): Promise<void> {
+    if (rival === undefined) return;
+    for (let pauseMs = POLL_MS_MIN; ; pauseMs = Math.min(2 * pauseMs, POLL_MS_MAX)) {
+      await sleep(this.host.clock, Math.min(pauseMs, deadline.leftMs), deadline.signal);
+      if (deadline.leftMs <= 0 || deadline.signal?.aborted === true) return;
+      if (!(Number((await this.readRow(rival, deadline.rest))?.value) < ticket)) return;
+    }
+  }
+
+  /** Begins anew whenever the member has dropped the version. */
+  async #fetch(
+    deadline: Deadline,
+    fetch: (version: FetchedVersion) => Promise<boolean>,
+  ): Promise<FetchedVersion> {
+    for (;;) {
+      const version = new FetchedVersion(this.#parts.reads, deadline);
+      if (await fetch(version)) return version;
+    }
+  }
+}

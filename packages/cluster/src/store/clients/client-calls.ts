@@ -1,0 +1,161 @@
+import { methodError } from '@konsul/rpc';
+import type { CancelSignal } from '@konsul/runtime';
+import type { Replica } from '../../node/group/replica.js';
+import { notHere } from '../../node/links.js';
+import { within } from '../../node/waiting.js';
+import type { EncodedAnswer } from '../core/log-format.js';
+import type { MemberAccess } from '../member-access.js';
+import type { MemberRoute } from '../member-route.js';
+import { answerQueries } from './answer-queries.js';
+import { ClientCommand } from './client-command.js';
+import type { HeldVersions } from './held-versions.js';
+import {
+  type Hello,
+  OTHER_STORE,
+  type Progress,
+  type ReadAnswer,
+  type ReadRequest,
+  type WriteAnswer,
+  type WriteRequest,
+} from './protocol.js';
+
+export interface ClientCallsParts {
+  readonly replica: Replica;
+  readonly access: MemberAccess;
+  readonly route: MemberRoute;
+  readonly versions: HeldVersions;
+  readonly member: { readonly name: string; readonly run: string };
+  readonly appliedIndex: () => number;
+}
+
+/** The limits of one call of a client. */
+export interface Serving {
+  readonly endMs: number;
+  readonly cancellation: CancelSignal | undefined;
+}
+
+/** Answers the calls of clients from this member's copy. Raft and gossip know nothing of them. */
+export class ClientCalls {
+  readonly #parts: ClientCallsParts;
+
+  constructor(parts: ClientCallsParts) {
+    this.#parts = parts;
+  }
+
+  hello(): Hello {
+    const { member, access } = this.#parts;
+    const groupId = this.#groupId();
+    return { member: member.name, groupId, jobCountMax: access.jobCountMax, ...this.#progress() };
+  }
+
+  async read({ groupId, queries, holds, at }: ReadRequest, serving: Serving): Promise<ReadAnswer> {
+    const { access, versions, member } = this.#parts;
+    const { copy } = access;
+    this.#checkStore(groupId);
+    const held = at?.run === member.run ? versions.get(at.number) : undefined;
+    const same = held && answerQueries(held, queries);
+    if (at !== undefined && same !== undefined && same.firstEndMs >= at.dueMs)
+      return {
+        results: same.results,
+        nowMs: copy.nowMs(),
+        held: at,
+        isSame: true,
+        ...this.#progress(),
+      };
+    await this.#inTime(copy.refresh(), serving);
+    let dueMs = copy.nowMs();
+    let found = answerQueries(copy.state, queries);
+    if (same !== undefined || found.firstEndMs < dueMs) {
+      // Afterwards the store's own time is later than the call's start, and decides alone.
+      await this.#inTime(access.advanceTime(access.deadline({})), serving);
+      [dueMs, found] = [0, answerQueries(copy.state, queries)];
+    }
+    this.#checkStore(groupId);
+    return {
+      results: found.results,
+      nowMs: copy.nowMs(),
+      held: holds === true ? { run: member.run, number: versions.holdNewest(), dueMs } : undefined,
+      isSame: false,
+      ...this.#progress(),
+    };
+  }
+
+  /**
+   * Submits under this member's name, with the client's id. The log remembers only 1,000 senders, so clients
+   * with names of their own would push members out, whose writes could then run twice.
+   */
+  async write(request: WriteRequest, bytes: number, serving: Serving): Promise<WriteAnswer> {
+    const command = new ClientCommand(request, bytes);
+    try {
+      return await this.#write(request, command, serving);
+    } finally {
+      command.end();
+    }
+  }
+
+  async #write(
+    { groupId, id }: WriteRequest,
+    command: ClientCommand,
+    serving: Serving,
+  ): Promise<WriteAnswer> {
+    const { access, route } = this.#parts;
+    const { copy } = access;
+    this.#checkStore(groupId);
+    // A copy that is behind shows version 1, too, and must not drop a fence for that.
+    if (copy.state.version === 1) await this.#inTime(copy.refresh(), serving);
+    await this.#inTime(new Promise<void>((resolve) => route.admit(command, resolve)), serving);
+    this.#checkStore(groupId);
+    const [refusal] = command.refusals.values();
+    if (refusal?.code === 'OVERLOADED') throw refusal;
+    if (refusal !== undefined) {
+      const refused = [...command.refusals.keys()];
+      return { answer: null, refused, fullRefusal: refusal.detail, ...this.#progress() };
+    }
+    const texts = command.texts(copy.state.version, access.jobCountMax);
+    const answer = await this.#submit(texts, id, serving);
+    const isFull = answer?.some((one) => typeof one === 'object' && one.refusal === 'full');
+    return { answer, fullRefusal: isFull ? access.fullRefusal : undefined, ...this.#progress() };
+  }
+
+  async #submit(texts: string[], id: string, serving: Serving): Promise<EncodedAnswer | null> {
+    const { access, route } = this.#parts;
+    const { clock } = access.host;
+    const { cancellation, endMs } = serving;
+    if (cancellation?.aborted === true) throw notHere('the client has given up');
+    const submission = route.submit(texts, undefined, id);
+    const cancelTimer = clock.schedule(endMs, submission.cancel);
+    cancellation?.addEventListener('abort', submission.cancel);
+    const answer = await submission.answer.finally(cancelTimer);
+    if (answer !== undefined) return answer as EncodedAnswer | null;
+    throw methodError('TIMEOUT', submission.reason(), { isNotRun: !submission.mayHaveRun() });
+  }
+
+  /** The calls of many clients share each step, so a step has no limits of their own. */
+  async #inTime(step: Promise<void>, { endMs }: Serving): Promise<void> {
+    const { access, replica } = this.#parts;
+    const { clock } = access.host;
+    const isDone = await within(
+      clock,
+      endMs - clock.nowMs(),
+      step.then(() => true),
+    ).catch(() => false);
+    if (isDone !== true) throw notHere(replica.problem ?? 'it has not reached the leader in time');
+  }
+
+  #checkStore(groupId: string): void {
+    if (groupId !== this.#groupId())
+      throw methodError(OTHER_STORE, 'the store was founded anew', { isNotRun: true });
+  }
+
+  #groupId(): string {
+    const { replica } = this.#parts;
+    const { workingGroupId } = replica;
+    if (workingGroupId !== undefined) return workingGroupId;
+    throw notHere(replica.problem ?? 'it has not entered the store yet');
+  }
+
+  #progress(): Progress {
+    const { access, appliedIndex } = this.#parts;
+    return { index: appliedIndex(), version: access.copy.state.version };
+  }
+}

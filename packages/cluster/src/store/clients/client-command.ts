@@ -1,0 +1,91 @@
+import { methodError } from '@konsul/rpc';
+import type { ClusterError } from '../../errors.js';
+import type { Operation } from '../core/commands.js';
+import { decodeOperation, encodeOperation, encodeSince } from '../core/log-format.js';
+import type { Admission } from '../disk-bound.js';
+import type { WriteRequest } from './protocol.js';
+
+const CLIENT_OPERATIONS: ReadonlySet<unknown> = new Set<Operation['type']>([
+  'set',
+  'delete',
+  'increment',
+  'commit',
+  'add',
+  'retry',
+  'remove',
+  'open',
+  'renew',
+  'close',
+  'lock',
+  'unlock',
+]);
+
+/**
+ * One attempt of a client's command, at a member. All attempts of an id must have the same operations, so
+ * the member takes none out: it tells the client which ones the disks refuse.
+ */
+export class ClientCommand implements Admission {
+  readonly bytes: number;
+  readonly ended: Promise<void>;
+  /** By the operation's place. */
+  readonly refusals: Map<number, ClusterError> = new Map();
+  readonly #sinceIndex: number;
+  readonly #operations: readonly Operation[];
+  #onEnd: (() => void) | undefined;
+
+  /** @throws RpcError INVALID_VALUE for the client */
+  constructor({ operations, sinceIndex }: WriteRequest, bytes: number) {
+    this.bytes = bytes;
+    this.#sinceIndex = sinceIndex;
+    this.#operations = operations.map(operationOf);
+    this.ended = new Promise((resolve) => {
+      this.#onEnd = resolve;
+    });
+  }
+
+  /** False once the attempt will not be submitted. */
+  some(isChosen: (operation: Operation) => boolean): boolean {
+    return this.#onEnd !== undefined && this.refusals.size === 0 && this.#operations.some(isChosen);
+  }
+
+  refuse(isRefused: (operation: Operation) => boolean, errorOf: () => ClusterError): void {
+    let error: ClusterError | undefined;
+    for (const [place, operation] of this.#operations.entries()) {
+      if (this.refusals.has(place) || !isRefused(operation)) continue;
+      error ??= errorOf();
+      this.refusals.set(place, error);
+    }
+  }
+
+  /** The operations for a store of some version, with the member's bound of queues. */
+  texts(version: number, jobCountMax: number): string[] {
+    const bounded = this.#operations.map((one) =>
+      one.type === 'add' ? { ...one, jobCountMax } : one,
+    );
+    if (version === 1) return bounded.map((one) => encodeOperation(withoutMapBounds(one)));
+    return [
+      encodeSince(this.#sinceIndex),
+      ...bounded.map((one) => encodeOperation(one, one.fence)),
+    ];
+  }
+
+  end(): void {
+    this.#onEnd?.();
+    this.#onEnd = undefined;
+  }
+}
+
+function operationOf(list: unknown): Operation {
+  const operation = decodeOperation(list);
+  if (operation !== undefined && CLIENT_OPERATIONS.has(operation.type)) return operation;
+  const detail = 'the member runs an older release than the client, and does not know the call';
+  throw methodError('INVALID_VALUE', detail, { isNotRun: true });
+}
+
+function withoutMapBounds(operation: Operation): Operation {
+  if (operation.type === 'set' || operation.type === 'increment')
+    return { ...operation, mapBytesMax: undefined };
+  if (operation.type !== 'commit') return operation;
+  const writes = operation.commit.writes.map(({ key, value, ttlMs }) => ({ key, value, ttlMs }));
+  return { ...operation, commit: { ...operation.commit, writes } };
+}

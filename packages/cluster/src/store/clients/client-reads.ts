@@ -1,0 +1,120 @@
+import { Cancellation, type Clock } from '@konsul/runtime';
+import { abortOn } from '../../node/waiting.js';
+import type { WaitOptions } from '../../wait-options.js';
+import { type Row, rowOf } from '../core/rows.js';
+import { Deadline } from '../deadline.js';
+import type { Connection } from './connection.js';
+import {
+  type Query,
+  READ_METHOD,
+  type ReadAnswer,
+  type ReadRequest,
+  type WireRow,
+} from './protocol.js';
+
+/** A request ends at either of these. */
+const QUERY_COUNT_MAX = 1_000;
+const REQUEST_LENGTH = 64 * 1024;
+
+type Result = ReadAnswer['results'][number];
+
+interface Waiting {
+  readonly query: Query;
+  readonly resolve: (result: Result) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+/** Sends the reads of a client. Those of one turn of the event loop share a request. */
+export class ClientReads {
+  readonly #connection: Connection;
+  readonly #clock: Clock;
+  /** The open batch for each `timeoutMs`. */
+  readonly #batches = new Map<number | undefined, Waiting[]>();
+  /** The store's time less this process's. */
+  #offsetMs = 0;
+
+  constructor(connection: Connection, clock: Clock) {
+    this.#connection = connection;
+    this.#clock = clock;
+  }
+
+  nowMs(): number {
+    return Math.floor(this.#clock.nowMs() + this.#offsetMs);
+  }
+
+  /** Reads the newest version. A page must be short, since its answer may be cut. */
+  one(query: Query, options: WaitOptions): Promise<Result> {
+    const { timeoutMs, signal } = options;
+    return new Promise((resolve, reject) => {
+      const waiting = { query, resolve, reject };
+      if (signal !== undefined) return void this.#send([waiting], options);
+      const open = this.#batches.get(timeoutMs);
+      if (open !== undefined) return void open.push(waiting);
+      const batch = [waiting];
+      this.#batches.set(timeoutMs, batch);
+      this.#clock.defer(() => {
+        this.#batches.delete(timeoutMs);
+        void this.#send(batch, { timeoutMs });
+      });
+    });
+  }
+
+  /**
+   * Answers the first queries, from `from` on.
+   *
+   * @throws ClusterError
+   */
+  async request(
+    queries: readonly Query[],
+    from: number,
+    version: Pick<ReadRequest, 'holds' | 'at'>,
+    deadline: Deadline,
+  ): Promise<ReadAnswer> {
+    const connection = this.#connection;
+    const asked: Query[] = [];
+    let length = 0;
+    for (let at = from; at < queries.length && length < REQUEST_LENGTH; at += 1) {
+      const query = queries[at] as Query;
+      length += typeof query === 'string' ? query.length : query.prefix.length + query.after.length;
+      if (asked.push(query) === QUERY_COUNT_MAX) break;
+    }
+    const end = new Cancellation();
+    const stopListening = abortOn(end, [deadline.signal]);
+    const cancelTimer = this.#clock.schedule(deadline.endMs, () => end.abort());
+    try {
+      const answer = await connection.call<ReadAnswer>({
+        method: READ_METHOD,
+        length,
+        body: ({ groupId }) => JSON.stringify({ groupId, queries: asked, ...version }),
+        end,
+      });
+      if (answer === undefined)
+        return deadline.fail(
+          'the read has no answer',
+          connection.problem ?? 'no member has answered',
+        );
+      this.#offsetMs = answer.nowMs - this.#clock.nowMs();
+      return answer;
+    } finally {
+      cancelTimer();
+      stopListening();
+    }
+  }
+
+  async #send(batch: readonly Waiting[], options: WaitOptions): Promise<void> {
+    const deadline = new Deadline(this.#clock, options);
+    const queries = batch.map(({ query }) => query);
+    let next = 0;
+    try {
+      while (next < batch.length)
+        for (const result of (await this.request(queries, next, {}, deadline)).results)
+          batch[next++]?.resolve(result);
+    } catch (error) {
+      for (const { reject } of batch.slice(next)) reject(error);
+    }
+  }
+}
+
+export function rowFrom(key: string, [value, index, endsAt]: WireRow): Row {
+  return rowOf(key, value, index, endsAt);
+}

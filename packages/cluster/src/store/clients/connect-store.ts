@@ -1,0 +1,121 @@
+import type { TlsCredentials } from '@konsul/rpc';
+import { disposable } from '@konsul/runtime';
+import { systemLookup } from '@konsul/swim';
+import { refuseOption } from '../../errors.js';
+import { type Host, hostOf, randomId } from '../../node/host.js';
+import { PeerResolver } from '../../node/peer-resolver.js';
+import { credentialsOf } from '../../node/tls.js';
+import { Changes } from '../../node/waiting.js';
+import { checkedClientOptions, DEFAULT_PORT, peersOf } from '../../options.js';
+import { withLogger } from '../adapter-parts.js';
+import { Fences } from '../fences.js';
+import { oldHeapBytes } from '../heap.js';
+import { DEFAULT_BYTES_MAX, DEFAULT_DRAIN_MS } from '../limits.js';
+import { type MapParts, Maps } from '../maps.js';
+import { OpenWrites, writeLimits } from '../open-writes.js';
+import { RunningWork } from '../running-work.js';
+import { Sender } from '../sender.js';
+import { storeCalls } from '../store-calls.js';
+import { storeHost } from '../store-host.js';
+import { ClientAccess } from './client-access.js';
+import { ClientReads } from './client-reads.js';
+import { ClientRoute } from './client-route.js';
+import { Connection } from './connection.js';
+import type { ConnectOptions, StoreClient } from './store-client.js';
+
+const POLL_MS = 10;
+
+/**
+ * Uses the store of a cluster without being a member: it needs no port, no disk and no copy of the data. The
+ * first call dials, and only open calls keep the process running.
+ *
+ * @example
+ * ```ts
+ * const store = connectStore({ name: 'shop', peers: 'shop.internal', secret });
+ * await store.queue('mails').add({ to: 'ann' });
+ * ```
+ * @throws ClusterError INVALID_CONFIG. A missing secret fails the first call instead, so that a build can
+ * load the module.
+ */
+export function connectStore(given: ConnectOptions): StoreClient {
+  const options = checkedClientOptions(given);
+  const host = storeHost(hostOf(options, () => 0));
+  const { clock, rng } = host;
+  const run = randomId(rng) + randomId(rng).slice(0, 4);
+  const connection = connectionOf(options, host, run);
+  const { hold } = connection;
+  const route = new ClientRoute(connection, clock, run);
+  const fences = new Fences();
+  const access = new ClientAccess({
+    connection,
+    route,
+    reads: new ClientReads(connection, clock),
+    sender: new Sender(route, fences),
+    host,
+    fences,
+    openWrites: new OpenWrites(writeLimits(oldHeapBytes(), DEFAULT_BYTES_MAX)),
+    problem: () => connection.problem,
+    onCall: (call) => call.finally(hold.take()),
+  });
+  const work = new RunningWork(access, run);
+  const maps = new Maps(access, mapParts(access, connection));
+  const close = async (): Promise<void> => {
+    const release = hold.take();
+    const drainMs = Number(options.drainMs ?? DEFAULT_DRAIN_MS);
+    work.beginClosing(drainMs);
+    await new Changes(clock, POLL_MS).until(() => hold.count === 1, drainMs);
+    await work.close();
+    await connection.close().finally(release);
+  };
+  let closed: Promise<void> | undefined;
+  const client = {
+    ...storeCalls({ access, maps, work, workOf: () => () => needsCopy('work') }),
+    schedule: () => needsCopy('schedule'),
+    backup: async () => refuseOption('a client takes no backup; use konsul-cluster backup'),
+    status: () => ({
+      role: 'client' as const,
+      member: connection.member,
+      problem: connection.problem,
+      version: connection.progress?.version,
+    }),
+    close: () => (closed ??= close()),
+  };
+  return disposable(withLogger(client, host.logger));
+}
+
+function connectionOf(options: ConnectOptions, host: Host, run: string): Connection {
+  const { name: clusterName, network, lookup = systemLookup } = options;
+  const firstPort = Number(options.port ?? DEFAULT_PORT);
+  const named = peersOf(options, firstPort);
+  const peers = named.length > 0 ? named : [{ host: '127.0.0.1', port: firstPort }];
+  let credentials: TlsCredentials | undefined;
+  return new Connection({
+    clusterName,
+    ownName: `client-${run}`,
+    resolver: new PeerResolver(peers, lookup, host.clock),
+    firstPort,
+    credentials: () => (credentials ??= credentialsOf(options)),
+    network,
+    host,
+  });
+}
+
+function mapParts({ log }: ClientAccess, connection: Connection): MapParts {
+  return {
+    localCalls: () => ({ peek: () => needsCopy('peek'), watch: () => needsCopy('watch') }),
+    boundOf: (map, bytesMax) => () => {
+      if (connection.progress?.version === 1) {
+        const message =
+          'the bytesMax of a map has no effect until a member moves the store with the option version: 2';
+        log.warn(`bound ${map}`, message, { map });
+      }
+      return bytesMax;
+    },
+  };
+}
+
+function needsCopy(call: string): never {
+  return refuseOption(
+    `${call} needs a copy of the store, which a client lacks. Use startCluster, and openStore({ role: 'copy' })`,
+  );
+}

@@ -1,0 +1,171 @@
+import { isRpcError } from '@konsul/rpc';
+import type { Cancellation } from '@konsul/runtime';
+import {
+  ClusterError,
+  type ClusterErrorCode,
+  closedError,
+  failureOf,
+  isClusterError,
+} from '../../errors.js';
+import type { Host } from '../../node/host.js';
+import { isNotHere } from '../../node/links.js';
+import { sleep } from '../../node/waiting.js';
+import { CallWindow } from './call-window.js';
+import type { DialParts, Link } from './dial-member.js';
+import { MemberLink } from './member-link.js';
+import { ProcessHold } from './process-hold.js';
+import { decodeBody, type Hello, type Progress } from './protocol.js';
+
+/** The first attempt of a call. Each further one gets twice the time, for a slow link or a slow store. */
+const ATTEMPT_MS = 3_000;
+const ATTEMPT_MS_MAX = 12_000;
+const RETRY_MS = 100;
+/** While no member can serve, a client stays this long at most with each, or all would dial all the time. */
+const STAY_MS_MAX = 30_000;
+/** No other attempt would get another answer. */
+const FINAL_CODES: readonly string[] = [
+  'INVALID_VALUE',
+  'TOO_LARGE',
+  'ANSWER_LOST',
+  'REMOTE',
+  'INTERNAL',
+];
+
+/** One call, over all its attempts. */
+export interface Call {
+  readonly method: string;
+  /** About the characters of the body. */
+  readonly length: number;
+  /** Gives the body of an attempt. An error ends the call. */
+  body(hello: Hello): string;
+  /** Fires when the caller gives up. */
+  readonly end: Cancellation;
+  /** Only for a write. The connection keeps it true. */
+  readonly effect?: Effect;
+}
+
+export interface Effect {
+  isInFlight: boolean;
+  /** An attempt has ended without an answer, and may have run or may still run. */
+  isUnknown: boolean;
+}
+
+/** Repeats the calls of a client, at one member after the other, until each has an answer. */
+export class Connection {
+  readonly hold: ProcessHold;
+  /** From the last member that has accepted this client. */
+  hello: Hello | undefined;
+  /** From the last answer. */
+  progress: (Progress & { readonly atMs: number }) | undefined;
+  readonly #host: Host;
+  readonly #link: MemberLink;
+  readonly #window = new CallWindow();
+  #stayMs = 0;
+  #linkedAtMs = 0;
+
+  constructor(parts: DialParts) {
+    this.hold = new ProcessHold(parts.network === undefined);
+    this.#host = parts.host;
+    this.#link = new MemberLink(parts, ({ hello }) => {
+      this.#linkedAtMs = parts.host.clock.nowMs();
+      this.noteHello(hello);
+    });
+  }
+
+  get problem(): string | undefined {
+    return this.#link.closed.aborted ? closedError().detail : this.#link.problem;
+  }
+
+  /** The name of the member at the other end. */
+  get member(): string | undefined {
+    return this.#link.current && this.hello?.member;
+  }
+
+  noteHello(hello: Hello): void {
+    const { groupId, member } = hello;
+    if (groupId !== (this.hello?.groupId ?? groupId)) {
+      const message = 'this client has reached another store than before, as after a restore';
+      this.#host.logger.warn(message, { groupId, member });
+    }
+    this.hello = hello;
+    this.#noteProgress(hello);
+  }
+
+  /**
+   * @returns undefined once `end` has fired.
+   * @throws ClusterError
+   */
+  async call<Answer extends Progress>(call: Call): Promise<Answer | undefined> {
+    const { length, end, effect } = call;
+    const window = this.#window;
+    if (!window.tryEnter(length) && !(await window.enter(length, end))) return undefined;
+    const release = this.hold.take();
+    try {
+      return await this.#repeat<Answer>(call);
+    } catch (cause) {
+      if (!isClusterError(cause) || effect?.isUnknown !== true) throw cause;
+      throw new ClusterError(cause.code, cause.detail, { mayHaveRun: true });
+    } finally {
+      window.leave(length);
+      release();
+    }
+  }
+
+  close(): Promise<void> {
+    return this.#link.close();
+  }
+
+  async #repeat<Answer extends Progress>(call: Call): Promise<Answer | undefined> {
+    const { method, end, effect = { isInFlight: false, isUnknown: false } } = call;
+    for (let timeoutMs = ATTEMPT_MS; !end.aborted; ) {
+      const link = this.#link.current ?? (await this.#link.get(end));
+      if (link === undefined) break;
+      const body = Buffer.from(call.body(this.hello ?? link.hello));
+      effect.isInFlight = true;
+      try {
+        const bytes = await link.pool.call(link.peer, method, body, {
+          timeoutMs,
+          cancellation: end,
+        });
+        const answer = decodeBody<Answer>(bytes);
+        this.#link.problem = undefined;
+        this.#stayMs = 0;
+        this.#noteProgress(answer);
+        return answer;
+      } catch (error) {
+        effect.isUnknown ||= !isRpcError(error) || error.mayHaveRun;
+        effect.isInFlight = false;
+        if (end.aborted) break;
+        if (isSlow(error)) timeoutMs = Math.min(2 * timeoutMs, ATTEMPT_MS_MAX);
+        this.#onFailure(error, link, call.effect?.isUnknown === true);
+      }
+      await sleep(this.#host.clock, this.#link.current === link ? RETRY_MS : 0, end);
+    }
+    return undefined;
+  }
+
+  /** Throws if the call must not be repeated. */
+  #onFailure(error: unknown, link: Link, mayHaveRun: boolean): void {
+    const { code, message } = failureOf(error);
+    const isAnswer = isRpcError(error) && error.remote !== undefined;
+    const reason = `at the member ${link.hello.member}: ${message}`;
+    // After an attempt that may have run, only the answer helps the caller.
+    if (isAnswer && code === 'OVERLOADED' && mayHaveRun) return;
+    if (isAnswer && (code === 'OVERLOADED' || FINAL_CODES.includes(code)))
+      throw new ClusterError((code === 'INTERNAL' ? 'REMOTE' : code) as ClusterErrorCode, reason);
+    if (this.#link.current !== link) return;
+    this.#link.problem = reason;
+    const isStuck = isAnswer && isSlow(error);
+    if (isStuck && this.#host.clock.nowMs() - this.#linkedAtMs < this.#stayMs) return;
+    if (isStuck) this.#stayMs = Math.min(Math.max(2 * this.#stayMs, ATTEMPT_MS / 2), STAY_MS_MAX);
+    this.#link.drop(link);
+  }
+
+  #noteProgress({ index, version }: Progress): void {
+    this.progress = { index, version, atMs: this.#host.clock.nowMs() };
+  }
+}
+
+function isSlow(error: unknown): boolean {
+  return isNotHere(error) || ['TIMEOUT', 'DEADLINE_EXCEEDED'].includes(failureOf(error).code);
+}

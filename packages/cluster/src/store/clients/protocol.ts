@@ -1,0 +1,96 @@
+import { textOfBytes } from '../../wire/json.js';
+import type { EncodedAnswer } from '../core/log-format.js';
+import type { Page } from '../pages.js';
+
+// The calls of a client to a member. They have a protocol of their own on the member's port, so clients
+// have limits of their own. All bodies are JSON. Later releases may add fields and methods.
+
+export const CLIENT_PROTOCOL = 'store-client';
+/** The request is empty, and the answer a {@link Hello}. */
+export const HELLO_METHOD = 'hello';
+/** A {@link ReadRequest} and a {@link ReadAnswer}. */
+export const READ_METHOD = 'read';
+/** A {@link WriteRequest} and a {@link WriteAnswer}. */
+export const WRITE_METHOD = 'write';
+
+/** The code of the error for a request that names another store than the member's. */
+export const OTHER_STORE = 'OTHER_STORE';
+/** A member gives up this long before the call's deadline, so that its reason reaches the client. */
+export const ANSWER_MS = 500;
+
+/** Every answer has these fields. */
+export interface Progress {
+  /** An entry of the log that is committed. */
+  readonly index: number;
+  /** The version of the store's commands. */
+  readonly version: number;
+}
+
+export interface Hello extends Progress {
+  readonly member: string;
+  readonly groupId: string;
+  readonly jobCountMax: number;
+}
+
+/** A key, or a page. A page with the limit 0 asks only for the facts of its prefix. */
+export type Query = string | Page;
+
+/** Names a version of the store that a member holds for further reads. Only that member reads its fields. */
+export interface HeldVersion {
+  readonly run: string;
+  readonly number: number;
+  /** A row that ends before this time should have expired when the version was taken. */
+  readonly dueMs: number;
+}
+
+export interface ReadRequest {
+  readonly groupId: string;
+  readonly queries: readonly Query[];
+  /** The member holds the version that it has read. */
+  readonly holds?: boolean | undefined;
+  /** Reads this version, or the newest one if the member holds it no longer. */
+  readonly at?: HeldVersion | undefined;
+}
+
+export type WireRow = readonly [value: string, index: number, endsAt?: number];
+
+export interface PageResult {
+  readonly rows: readonly (readonly [key: string, row: WireRow])[];
+  readonly newest: number;
+  readonly count: number;
+  /** The answer was full, and the page goes on after this key. */
+  readonly cutAfter?: string | undefined;
+}
+
+export interface ReadAnswer extends Progress {
+  /** For the first queries, and for all if they fit. Null stands for an absent key. */
+  readonly results: readonly (WireRow | null | PageResult)[];
+  /** The store's time, as the member estimates it. */
+  readonly nowMs: number;
+  readonly held?: HeldVersion | undefined;
+  /** The results are of the version `at`. */
+  readonly isSame: boolean;
+}
+
+export interface WriteRequest {
+  readonly groupId: string;
+  /** The same in each attempt, at whichever member. */
+  readonly id: string;
+  /** An entry that was committed before the first attempt. */
+  readonly sinceIndex: number;
+  /** As in the log. The member fits them to the store's version, and adds its own bounds. */
+  readonly operations: readonly unknown[];
+}
+
+export interface WriteAnswer extends Progress {
+  /** Null if this attempt has not run: it has `refused`, or the log may have forgotten an earlier one. */
+  readonly answer: EncodedAnswer | null;
+  /** The places of the operations that the disks have no room for. */
+  readonly refused?: readonly number[] | undefined;
+  /** The message for the operations that the store's bound has refused. */
+  readonly fullRefusal?: string | undefined;
+}
+
+export function decodeBody<Body>(bytes: Uint8Array): Body {
+  return JSON.parse(textOfBytes(bytes)) as Body;
+}

@@ -1,0 +1,151 @@
+import type { Cancellation, CancelSignal } from '@konsul/runtime';
+import { hostPace } from '../node/turns.js';
+import type { WaitOptions } from '../wait-options.js';
+import { CopyView } from './copy-view.js';
+import type { Conflict } from './core/outcome.js';
+import { living, type Row, type StoreState } from './core/rows.js';
+import type { Deadline } from './deadline.js';
+import type { Fullness } from './fullness.js';
+import type { LocalCopy } from './local-copy.js';
+import { LockWaiters } from './lock-waiters.js';
+import { type Page, rowsOf } from './pages.js';
+import {
+  type AccessParts,
+  type PageReader,
+  StoreAccess,
+  type TransactionView,
+} from './store-access.js';
+
+export interface MemberAccessParts extends AccessParts {
+  readonly copy: LocalCopy;
+  readonly fullness: Fullness;
+  readonly jobCountMax: number;
+}
+
+/** Reads the store from this member's own copy. */
+export class MemberAccess extends StoreAccess {
+  readonly copy: LocalCopy;
+  readonly jobCountMax: number;
+  readonly #fullness: Fullness;
+  readonly #lockWaiters: LockWaiters;
+  #nextSweep: Promise<unknown> | undefined;
+
+  constructor(parts: MemberAccessParts) {
+    super(parts);
+    this.copy = parts.copy;
+    this.jobCountMax = parts.jobCountMax;
+    this.#fullness = parts.fullness;
+    this.#lockWaiters = new LockWaiters(parts.copy);
+  }
+
+  get fullRefusal(): string {
+    return this.#fullness.refusal;
+  }
+
+  get isNearlyFull(): boolean {
+    return this.#fullness.warning !== undefined;
+  }
+
+  nowMs(): number {
+    return this.copy.nowMs();
+  }
+
+  lengthOf(key: string): number {
+    return this.copy.state.rows.get(key)?.value.length ?? 1;
+  }
+
+  /** Whether a row lives in this version, although its time seems to have passed. */
+  isDue(row: Row | undefined, state: StoreState): boolean {
+    if (row?.endsAt === undefined) return false;
+    return row.endsAt >= state.timeMs && row.endsAt < this.copy.nowMs();
+  }
+
+  /** Only a command lets a row expire, so a reader that finds one due sends a command. */
+  async advanceTime(deadline: Deadline): Promise<void> {
+    const { rest } = deadline;
+    if (rest.timeoutMs !== undefined || rest.signal !== undefined)
+      await this.sender.send({ type: 'sweep' }, rest);
+    else {
+      if (this.#nextSweep === undefined) {
+        this.#nextSweep = this.sender.send({ type: 'sweep' });
+        this.host.clock.defer(() => {
+          this.#nextSweep = undefined;
+        });
+      }
+      await this.#nextSweep;
+    }
+    await this.copy.refresh(deadline.rest);
+  }
+
+  async readRow(key: string, options: WaitOptions): Promise<Row | undefined> {
+    const { copy } = this;
+    const deadline = this.deadline(options);
+    await copy.refresh(options);
+    const row = copy.state.rows.get(key);
+    if (row?.endsAt === undefined) return row;
+    if (this.isDue(row, copy.state)) await this.advanceTime(deadline);
+    return living(copy.state.rows.get(key), copy.state.timeMs);
+  }
+
+  /** Reads in turns of the event loop. */
+  async readPage<Item>(
+    page: Page,
+    options: WaitOptions,
+    { convert, relatedKey }: PageReader<Item>,
+  ): Promise<Item[]> {
+    const deadline = this.deadline(options);
+    const pace = hostPace(this.host.clock);
+    await this.copy.refresh(options);
+    for (let isTimeFresh = false; ; isTimeFresh = true) {
+      const { state } = this.copy;
+      const items: Item[] = [];
+      let isDue = false;
+      for (const row of rowsOf(state, page)) {
+        isDue = !isTimeFresh && this.isDue(row, state);
+        if (living(row, state.timeMs) !== undefined && !isDue)
+          items.push(convert(row, relatedKey && state.rows.get(relatedKey(row))));
+        if (isDue || items.length === page.limit) break;
+        if (pace.isDue(row.value.length)) await pace.next();
+      }
+      if (!isDue) return items;
+      await this.advanceTime(deadline);
+    }
+  }
+
+  async count(prefixes: readonly string[], options: WaitOptions): Promise<number[]> {
+    await this.copy.refresh(options);
+    return prefixes.map((prefix) => this.copy.state.rows.count(prefix));
+  }
+
+  view(deadline: Deadline): TransactionView {
+    return new CopyView(this, deadline);
+  }
+
+  async awaitRevision(revision: number, durationMs: number, end: CancelSignal): Promise<boolean> {
+    const isSeen = (): boolean => this.copy.state.revision >= revision;
+    await this.copy.until(isSeen, durationMs, end);
+    return isSeen();
+  }
+
+  awaitLock(lock: string, key: string, wake: Cancellation): Promise<boolean> {
+    return this.#lockWaiters.wait(lock, key, wake);
+  }
+
+  protected async awaitRival(
+    { rival, ticket }: Conflict,
+    revision: number,
+    deadline: Deadline,
+  ): Promise<void> {
+    const { copy } = this;
+    if (copy.state.revision < revision) await copy.refresh(deadline.rest);
+    const reservation = (): Row | undefined => {
+      const row = rival === undefined ? undefined : copy.state.rows.get(rival);
+      return Number(row?.value) < ticket ? row : undefined;
+    };
+    const waitMs = (reservation()?.endsAt ?? 0) + 1 - copy.nowMs();
+    if (waitMs > 0) {
+      const isFree = (): boolean => reservation() === undefined;
+      await copy.until(isFree, Math.min(waitMs, deadline.leftMs), deadline.signal);
+    }
+  }
+}

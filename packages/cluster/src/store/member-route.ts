@@ -1,0 +1,56 @@
+import type { Clock } from '@konsul/runtime';
+import type { Replica } from '../node/group/replica.js';
+import type { Submission } from '../node/group/submitter.js';
+import { encodeCommand } from './core/log-format.js';
+import type { Admission, DiskBound } from './disk-bound.js';
+import type { LocalCopy } from './local-copy.js';
+import type { CommandRoute } from './sender.js';
+import type { StoreVersion } from './store-version.js';
+
+export interface MemberRouteParts {
+  readonly replica: Replica;
+  readonly copy: LocalCopy;
+  readonly clock: Clock;
+  readonly version: StoreVersion;
+  readonly disk: DiskBound;
+  readonly bytesMax: () => number;
+}
+
+/** Gives operations this member's version and bound, and submits them under its name. */
+export class MemberRoute implements CommandRoute {
+  readonly clock: Clock;
+  readonly #parts: MemberRouteParts;
+
+  constructor(parts: MemberRouteParts) {
+    this.clock = parts.clock;
+    this.#parts = parts;
+  }
+
+  get hasFences(): boolean {
+    return this.#parts.copy.state.version > 1;
+  }
+
+  problem(): string | undefined {
+    return this.#parts.replica.problem;
+  }
+
+  awaitCopy(revision: number): Promise<void> {
+    return this.#parts.copy.awaitOwnWrite(revision);
+  }
+
+  admit(operations: Admission | undefined, send: () => void): void {
+    const { version, disk } = this.#parts;
+    version.whenKnown(operations === undefined ? send : () => disk.admit(operations, send));
+  }
+
+  /** @param id - lets another member submit the same command, which then runs once. */
+  submit(
+    texts: readonly string[],
+    bytesMax: number = this.#parts.bytesMax(),
+    id?: string,
+  ): Submission {
+    const { replica, version } = this.#parts;
+    const text = `[${encodeCommand(version.ofCommands, bytesMax, texts)}]`;
+    return replica.beginCommand({ text, hasMarks: false, bytes: text.length }, id);
+  }
+}

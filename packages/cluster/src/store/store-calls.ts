@@ -1,0 +1,32 @@
+import type { Schema } from '../schema.js';
+import { Locks } from './locks.js';
+import type { Maps } from './maps.js';
+import { openQueue, type WorkOf } from './queues.js';
+import type { RunningWork } from './running-work.js';
+import type { Store, StoreCalls } from './store.js';
+import type { StoreAccess } from './store-access.js';
+
+export interface CallParts {
+  readonly access: StoreAccess;
+  readonly maps: Maps;
+  readonly work: RunningWork;
+  readonly workOf: WorkOf;
+}
+
+/** The calls that members and clients have in common. */
+export function storeCalls({
+  access,
+  maps,
+  work,
+  workOf,
+}: CallParts): Pick<Store, Exclude<keyof StoreCalls, 'status'>> {
+  const locks = new Locks(access, work);
+  return {
+    // The parts below take any value, and check it against the schema that gives these types.
+    map: ((name: string, more: unknown) => maps.open(name, more)) as Store['map'],
+    queue: ((name: string, schema: Schema) =>
+      openQueue(name, schema, access, workOf)) as Store['queue'],
+    transaction: (run, limits) => access.onCall(maps.transaction(run, limits)),
+    lock: (name, run, limits) => access.onCall(locks.run(name, run, limits)),
+  };
+}
