@@ -2,6 +2,7 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { AnswerTable } from '../../src/core/answer-table.js';
 import { addClient, memberOf } from './simulated-clients.js';
+import { expectNoHarm, fill, MIB, storeOn, takeRoom, VALUE } from './simulated-disks.js';
 import { simulatedStore } from './simulated-store.js';
 
 const { execArgv } = process;
@@ -131,4 +132,20 @@ test('a transaction whose version is dropped reads all again from a newer one', 
     return [a, ...(await tx.load(own, ['b']))];
   };
   expect([await sim.run(() => client.transaction(read)), runCount]).toEqual([[2, 2], 2]);
+});
+
+test('a full disk refuses the data of a client, but not the delete that shares its command', async () => {
+  const sim = await storeOn(6 * MIB);
+  const client = await addClient(sim, 'script');
+  const map = client.map('data');
+  await takeRoom(sim, sim.storeLeader().name, 2 * MIB);
+  await sim.sleep(2_000);
+  const [error] = await fill(sim, [client]);
+  expect(error.message).toMatch(/^\[STORE_FULL].*the disk of/);
+  await takeRoom(sim, sim.storeFollowers()[0].name, MIB / 4);
+  await sim.sleep(3_000);
+  const calls = [map.set('a', VALUE), map.delete('0 0'), map.set('b', VALUE), map.delete('b0')];
+  const results = await sim.run(() => Promise.all(calls.map((call) => call.catch(({ code }) => code))));
+  expect(results).toEqual(['STORE_FULL', true, 'STORE_FULL', false]);
+  expectNoHarm(sim);
 });
