@@ -3,6 +3,8 @@ import { runProgram } from '@konsul/runtime/command-line';
 import { reasonOf } from '../errors.js';
 import { backupCommand } from './backup-command.js';
 import { CommandError, type Context, type Surroundings } from './context.js';
+import { deleteCommand, getCommand, setCommand } from './key-commands.js';
+import { listCommand, mapsCommand } from './list-commands.js';
 import { statusCommand } from './status-command.js';
 
 /** Runs a command line. @returns the exit code. */
@@ -18,11 +20,21 @@ export function runCli(argv: readonly string[], surroundings: Surroundings): Pro
         synopsis: 'Saves the replicated state to a file',
         load: async () => backupCommand,
       },
+      maps: {
+        synopsis: "Lists the store's maps and queues, with their sizes",
+        load: async () => mapsCommand,
+      },
+      list: { synopsis: 'Lists the keys of a map', load: async () => listCommand },
+      get: { synopsis: "Prints a key's value", load: async () => getCommand },
+      set: { synopsis: 'Writes a key', load: async () => setCommand },
+      delete: { synopsis: 'Deletes a key', load: async () => deleteCommand },
     },
     examples: [
       'konsul-cluster status -name jobs -peers jobs.internal',
       'konsul-cluster status -name jobs -json',
       'konsul-cluster backup -name jobs -peers jobs.internal jobs.backup',
+      'konsul-cluster list -name shop -prefix a users',
+      'konsul-cluster set -name shop -json flags beta true',
     ],
     areFlagsMixed: true,
     stdout: surroundings.stdout,

@@ -1,6 +1,6 @@
 import type { Host } from '../node/host.js';
 import { nameOf, TABLES } from './core/keys.js';
-import { boundedBytes, errorRoom } from './core/room.js';
+import { boundedBytes, boundedBytesOf } from './core/room.js';
 import type { StoreState, Usage } from './core/rows.js';
 import type { Bound } from './memory-bound.js';
 
@@ -81,8 +81,7 @@ export class Fullness {
 function largestOf(state: StoreState): string {
   const largest: Usage[] = [];
   for (const { key, value } of state.usage.entries()) {
-    const isQueue = key.startsWith(TABLES.jobs);
-    const bytes = value.bytes + (isQueue ? errorRoom(state, key.slice(TABLES.jobs.length)) : 0);
+    const bytes = boundedBytesOf(state, value);
     if (bytes <= (largest[NAMED_COUNT - 1]?.bytes ?? 0)) continue;
     largest.push({ key, bytes });
     largest.sort((one, other) => other.bytes - one.bytes).splice(NAMED_COUNT);

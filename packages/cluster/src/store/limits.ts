@@ -35,6 +35,7 @@ export const DEFAULT_JOB_COUNT_MAX = 100_000;
 export const DEFAULT_CLIENT_COUNT_MAX = 4_096;
 export const DEFAULT_DRAIN_MS = 5_000;
 export const DEFAULT_PAGE_LENGTH = 1_000;
+export const PAGE_LENGTH_MAX = 100_000;
 /** The largest operation, in bytes of JSON. Any one value fits, although its text is escaped again. */
 export const OPERATION_BYTES_MAX: number = 4 * 1024 * 1024;
 export const TRANSACTION_KEY_COUNT_MAX = 1_000;
@@ -51,7 +52,7 @@ const ttlMs: OptionRule = option.rule(
   (value) => typeof value === 'number' && value > 0,
 );
 const bytesMax = integerOrDigits(1024, 2 ** 40);
-const LIST = { prefix: anyText, after: option.anything, limit: option.integer(1, 100_000) };
+const LIST = { prefix: anyText, after: option.anything, limit: option.integer(1, PAGE_LENGTH_MAX) };
 
 export const STORE_RULES: OptionRules<StoreOptions> = {
   required: PLACE_RULES.required,

@@ -3,7 +3,9 @@ import type { CancelSignal } from '@konsul/runtime';
 import type { Replica } from '../../node/group/replica.js';
 import { notHere } from '../../node/links.js';
 import { within } from '../../node/waiting.js';
+import { nameOf, TABLES } from '../core/keys.js';
 import type { EncodedAnswer } from '../core/log-format.js';
+import { boundedBytesOf } from '../core/room.js';
 import type { MemberAccess } from '../member-access.js';
 import type { MemberRoute } from '../member-route.js';
 import { answerQueries } from './answer-queries.js';
@@ -12,12 +14,17 @@ import type { HeldVersions } from './held-versions.js';
 import {
   type Hello,
   OTHER_STORE,
+  type Part,
+  type PartsAnswer,
+  type PartsRequest,
   type Progress,
   type ReadAnswer,
   type ReadRequest,
   type WriteAnswer,
   type WriteRequest,
 } from './protocol.js';
+
+const PART_COUNT_MAX = 500;
 
 export interface ClientCallsParts {
   readonly replica: Replica;
@@ -78,6 +85,24 @@ export class ClientCalls {
       isSame: false,
       ...this.#progress(),
     };
+  }
+
+  async parts({ groupId, from }: PartsRequest, serving: Serving): Promise<PartsAnswer> {
+    const { copy } = this.#parts.access;
+    await this.#inTime(copy.refresh(), serving);
+    this.#checkStore(groupId);
+    const { state } = copy;
+    const parts: Part[] = [];
+    for (const { key, value } of state.usage.entriesFrom(from)) {
+      if (parts.length === PART_COUNT_MAX) return { parts, next: key, ...this.#progress() };
+      parts.push({
+        kind: key.startsWith(TABLES.values) ? 'map' : 'queue',
+        name: nameOf(key),
+        count: state.rows.count(key),
+        bytes: boundedBytesOf(state, value),
+      });
+    }
+    return { parts, ...this.#progress() };
   }
 
   /**

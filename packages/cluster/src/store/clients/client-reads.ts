@@ -5,6 +5,11 @@ import { type Row, rowOf } from '../core/rows.js';
 import { Deadline } from '../deadline.js';
 import type { Connection } from './connection.js';
 import {
+  type Hello,
+  PARTS_METHOD,
+  type Part,
+  type PartsAnswer,
+  type Progress,
   type Query,
   READ_METHOD,
   type ReadAnswer,
@@ -70,7 +75,6 @@ export class ClientReads {
     version: Pick<ReadRequest, 'holds' | 'at'>,
     deadline: Deadline,
   ): Promise<ReadAnswer> {
-    const connection = this.#connection;
     const asked: Query[] = [];
     let length = 0;
     for (let at = from; at < queries.length && length < REQUEST_LENGTH; at += 1) {
@@ -78,23 +82,41 @@ export class ClientReads {
       length += typeof query === 'string' ? query.length : query.prefix.length + query.after.length;
       if (asked.push(query) === QUERY_COUNT_MAX) break;
     }
+    const request = { queries: asked, ...version };
+    const answer = await this.#call<ReadAnswer>(READ_METHOD, request, length, deadline);
+    this.#offsetMs = answer.nowMs - this.#clock.nowMs();
+    return answer;
+  }
+
+  /** All maps and queues that hold data. The limits count for each step. */
+  async parts(options: WaitOptions): Promise<Part[]> {
+    const parts: Part[] = [];
+    for (let from: string | undefined = ''; from !== undefined; ) {
+      const deadline = new Deadline(this.#clock, options);
+      const answer: PartsAnswer = await this.#call(PARTS_METHOD, { from }, from.length, deadline);
+      parts.push(...answer.parts);
+      from = answer.next;
+    }
+    return parts;
+  }
+
+  async #call<Answer extends Progress>(
+    method: string,
+    request: object,
+    length: number,
+    deadline: Deadline,
+  ): Promise<Answer> {
+    const connection = this.#connection;
     const end = new Cancellation();
     const stopListening = abortOn(end, [deadline.signal]);
     const cancelTimer = this.#clock.schedule(deadline.endMs, () => end.abort());
+    const body = ({ groupId }: Hello): string => JSON.stringify({ groupId, ...request });
     try {
-      const answer = await connection.call<ReadAnswer>({
-        method: READ_METHOD,
-        length,
-        body: ({ groupId }) => JSON.stringify({ groupId, queries: asked, ...version }),
-        end,
-      });
-      if (answer === undefined)
-        return deadline.fail(
-          'the read has no answer',
-          connection.problem ?? 'no member has answered',
-        );
-      this.#offsetMs = answer.nowMs - this.#clock.nowMs();
-      return answer;
+      const answer = await connection.call<Answer>({ method, length, body, end });
+      return (
+        answer ??
+        deadline.fail('the read has no answer', connection.problem ?? 'no member has answered')
+      );
     } finally {
       cancelTimer();
       stopListening();

@@ -24,6 +24,7 @@ import {
   CLIENT_PROTOCOL,
   decodeBody,
   HELLO_METHOD,
+  PARTS_METHOD,
   READ_METHOD,
   WRITE_METHOD,
 } from './protocol.js';
@@ -87,22 +88,19 @@ class ClientService {
       lengthMax: OPEN_LENGTH_MAX,
       bytesMax: Math.min(OPEN_BYTES_MAX, Math.floor(heapBytes * OPEN_HEAP_SHARE)),
     });
+    const serve =
+      (answer: (body: Uint8Array, serving: Serving) => Promise<unknown>): MethodHandler =>
+      (context, body) =>
+        this.#serve(context, body, async (serving) => JSON.stringify(await answer(body, serving)));
+    const read = serve((body, serving) => calls.read(decodeBody(body), serving));
     const methods = new Map<string, MethodHandler>([
       [HELLO_METHOD, () => JSON.stringify(calls.hello())],
       [
         READ_METHOD,
-        (context, body) =>
-          this.#serve(context, body, async (serving) =>
-            this.#admitted(context, JSON.stringify(await calls.read(decodeBody(body), serving))),
-          ),
+        async (context, body) => this.#admitted(context, (await read(context, body)) as string),
       ],
-      [
-        WRITE_METHOD,
-        (context, body) =>
-          this.#serve(context, body, async (serving) =>
-            JSON.stringify(await calls.write(decodeBody(body), body.length, serving)),
-          ),
-      ],
+      [WRITE_METHOD, serve((body, serving) => calls.write(decodeBody(body), body.length, serving))],
+      [PARTS_METHOD, serve((body, serving) => calls.parts(decodeBody(body), serving))],
     ]);
     this.#server = createRpcServer({
       methods,

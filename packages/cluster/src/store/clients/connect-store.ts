@@ -7,6 +7,7 @@ import { PeerResolver } from '../../node/peer-resolver.js';
 import { credentialsOf } from '../../node/tls.js';
 import { Changes } from '../../node/waiting.js';
 import { checkedClientOptions, DEFAULT_PORT, peersOf } from '../../options.js';
+import type { WaitOptions } from '../../wait-options.js';
 import { withLogger } from '../adapter-parts.js';
 import { Fences } from '../fences.js';
 import { oldHeapBytes } from '../heap.js';
@@ -21,6 +22,7 @@ import { ClientAccess } from './client-access.js';
 import { ClientReads } from './client-reads.js';
 import { ClientRoute } from './client-route.js';
 import { Connection } from './connection.js';
+import type { Part } from './protocol.js';
 import type { ConnectOptions, StoreClient } from './store-client.js';
 
 const POLL_MS = 10;
@@ -37,7 +39,17 @@ const POLL_MS = 10;
  * @throws ClusterError INVALID_CONFIG. A missing secret fails the first call instead, so that a build can
  * load the module.
  */
-export function connectStore(given: ConnectOptions): StoreClient {
+export function connectStore(options: ConnectOptions): StoreClient {
+  return openClient(options).store;
+}
+
+/** A client, with the calls that only the command line has. */
+export interface OpenClient {
+  readonly store: StoreClient;
+  parts(options: WaitOptions): Promise<Part[]>;
+}
+
+export function openClient(given: ConnectOptions): OpenClient {
   const options = checkedClientOptions(given);
   const host = storeHost(hostOf(options, () => 0));
   const { clock, rng } = host;
@@ -46,10 +58,11 @@ export function connectStore(given: ConnectOptions): StoreClient {
   const { hold } = connection;
   const route = new ClientRoute(connection, clock, run);
   const fences = new Fences();
+  const reads = new ClientReads(connection, clock);
   const access = new ClientAccess({
     connection,
     route,
-    reads: new ClientReads(connection, clock),
+    reads,
     sender: new Sender(route, fences),
     host,
     fences,
@@ -80,7 +93,10 @@ export function connectStore(given: ConnectOptions): StoreClient {
     }),
     close: () => (closed ??= close()),
   };
-  return disposable(withLogger(client, host.logger));
+  return {
+    store: disposable(withLogger(client, host.logger)),
+    parts: (limits) => reads.parts(limits),
+  };
 }
 
 function connectionOf(options: ConnectOptions, host: Host, run: string): Connection {

@@ -12,6 +12,8 @@ export const HELLO_METHOD = 'hello';
 export const READ_METHOD = 'read';
 /** A {@link WriteRequest} and a {@link WriteAnswer}. */
 export const WRITE_METHOD = 'write';
+/** A {@link PartsRequest} and a {@link PartsAnswer}. */
+export const PARTS_METHOD = 'parts';
 
 /** The code of the error for a request that names another store than the member's. */
 export const OTHER_STORE = 'OTHER_STORE';
@@ -89,6 +91,26 @@ export interface WriteAnswer extends Progress {
   readonly refused?: readonly number[] | undefined;
   /** The message for the operations that the store's bound has refused. */
   readonly fullRefusal?: string | undefined;
+}
+
+export interface PartsRequest {
+  readonly groupId: string;
+  /** From the previous answer; empty at first. */
+  readonly from: string;
+}
+
+/** A map or a queue that holds data. */
+export interface Part {
+  readonly kind: 'map' | 'queue';
+  readonly name: string;
+  readonly count: number;
+  readonly bytes: number;
+}
+
+export interface PartsAnswer extends Progress {
+  readonly parts: readonly Part[];
+  /** Is set if more parts follow. */
+  readonly next?: string | undefined;
 }
 
 export function decodeBody<Body>(bytes: Uint8Array): Body {

@@ -1,5 +1,5 @@
 import { TABLES } from './keys.js';
-import type { Rows } from './rows.js';
+import type { Rows, Usage } from './rows.js';
 
 /** The characters of an error that a full store keeps. */
 const ERROR_LENGTH = 100;
@@ -17,8 +17,15 @@ export function boundedBytes(state: Counted): number {
   return state.bytes + errorRoom(state, '');
 }
 
+/** The share of one map or queue in `boundedBytes`. */
+export function boundedBytesOf(state: Counted, { key, bytes }: Usage): number {
+  return (
+    bytes + (key.startsWith(TABLES.jobs) ? errorRoom(state, key.slice(TABLES.jobs.length)) : 0)
+  );
+}
+
 /** @param queue - the space of a queue, or empty for all queues. */
-export function errorRoom({ version, rows }: Counted, queue: string): number {
+function errorRoom({ version, rows }: Counted, queue: string): number {
   const jobCount = version === 1 ? 0 : rows.count(TABLES.jobs + queue);
   return jobCount === 0 ? 0 : ERROR_BYTES * (jobCount - rows.count(TABLES.failed + queue));
 }

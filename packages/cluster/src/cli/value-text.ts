@@ -1,0 +1,32 @@
+import { inspect } from 'node:util';
+import { escapeControls } from '@konsul/runtime';
+import { decodeValue, encodeTyped } from '../wire/json.js';
+import { CommandError } from './context.js';
+
+const WHOLE = { depth: null, maxArrayLength: null, maxStringLength: null, breakLength: Infinity };
+
+/** A value for a person: a text as it is, and any other value on one line. Controls are escaped. */
+export function valueText(value: unknown, keptControls = ''): string {
+  if (typeof value === 'string') return escapeControls(value, keptControls);
+  const { text, hasMarks } = encodeTyped(value);
+  return escapeControls(hasMarks ? inspect(value, { compact: true, ...WHOLE }) : text);
+}
+
+/** A value as plain data. One that JSON lacks, such as a date, is `{"$": [kind, content]}`. */
+export function jsonOf(value: unknown): unknown {
+  return JSON.parse(encodeTyped(value).text);
+}
+
+/** The reverse of `jsonOf`. No message shows the text, since it may be a secret. */
+export function valueOfJson(text: string): unknown {
+  try {
+    if (text.trim() !== '') return decodeValue({ text, hasMarks: true });
+  } catch {
+    // The parser's message quotes the text.
+  }
+  throw new CommandError('with -json, VALUE must be JSON; a text needs its double quotes');
+}
+
+export function looksLikeJson(text: string): boolean {
+  return /^\s*(-?\d+(\.\d+)?|true|false|null|[[{].*[\]}])\s*$/s.test(text);
+}
