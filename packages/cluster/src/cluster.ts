@@ -19,7 +19,8 @@ import type {
 import type { HostLookup } from '@konsul/swim';
 import type { ClusterError } from './errors.js';
 import type { Group, ReplicateOptions } from './group.js';
-import type { Store, StoreOptions } from './store/store.js';
+import type { Store } from './store/store.js';
+import type { CopyOptions, StoreOptions } from './store/store-options.js';
 import type { UncheckedGroup } from './unchecked-group.js';
 import type { WaitOptions } from './wait-options.js';
 
@@ -226,9 +227,9 @@ export interface Cluster extends EventSource<ClusterEvents>, AsyncDisposable {
    * resolves when the directory is open. Calls wait, up to their timeout, until the store is founded;
    * that needs `expect` machines, and every member must have opened it. Until then it does not delay `ready`.
    *
-   * @throws ClusterError INVALID_CONFIG, DIRECTORY_UNUSABLE, CLOSED
+   * @throws ClusterError INVALID_CONFIG, DIRECTORY_UNUSABLE, CLOSED; STORE_FULL if a copy's heap is too small
    */
-  openStore(options: StoreOptions): Promise<Store>;
+  openStore(options: StoreOptions | CopyOptions): Promise<Store>;
   /**
    * Keeps a state equal on all members. Every member calls it, once. It resolves when the directory
    * is open, and does not wait for other members.

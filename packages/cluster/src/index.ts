@@ -56,10 +56,10 @@ export type {
   StoreCalls,
   StoreKey,
   StoreMap,
-  StoreOptions,
   StoreStatus,
   Transaction,
   WorkOptions,
 } from './store/store.js';
+export type { CopyOptions, StoreOptions } from './store/store-options.js';
 export type { UncheckedGroup } from './unchecked-group.js';
 export type { WaitOptions } from './wait-options.js';

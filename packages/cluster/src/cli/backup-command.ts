@@ -1,6 +1,7 @@
 import { lstat } from 'node:fs/promises';
 import { Cancellation, type Endpoint, escapeControls, parseEndpoint } from '@konsul/runtime';
 import { booleanFlags, type Command, valueFlags } from '@konsul/runtime/command-line';
+import { COPY_EXPECT } from '../core/member.js';
 import { isClusterError } from '../errors.js';
 import type { BackupInfo } from '../group.js';
 import { saveBackup } from '../node/backup/backup-file.js';
@@ -74,7 +75,7 @@ async function save(
   if (sources.length === 0) {
     const { problems } = reportOf({ ...settings, members, wantedCount: undefined });
     throw new CommandError(
-      'found no member that has called replicate or openStore, and can answer',
+      'found no member that has called replicate or openStore, has a directory, and can answer',
       ...problems,
     );
   }
@@ -92,7 +93,7 @@ async function save(
 }
 
 /**
- * The members with a copy of every group, the best first: without a problem, then known to be reachable from here,
+ * The members with a directory for every group, the best first: without a problem, then known to be reachable from here,
  * then not the leader, since a snapshot takes time from the commands.
  */
 function sourcesOf(
@@ -107,6 +108,7 @@ function sourcesOf(
     const at = reached ?? parseEndpoint(name, 0);
     const servers = serversOf(member);
     if (servers.length === 0 || servers.length < groupCount || at === undefined) return [];
+    if (status.store?.expect === COPY_EXPECT) return [];
     const isLeader = servers.some((server) => server.isLeader);
     const drawbacks = [status.problem !== undefined, reached === undefined, isLeader];
     return [{ name, at, rank: drawbacks.reduce((rank, has) => 2 * rank + Number(has), 0) }];

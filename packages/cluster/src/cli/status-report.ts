@@ -1,4 +1,4 @@
-import { someOf } from '../core/member.js';
+import { COPY_EXPECT, someOf } from '../core/member.js';
 import type { ListedMember, MemberStatus, ServerSummary } from '../node/status-service.js';
 
 /** The output of `status -json`. Null stands for "not known", or for a group that no member has opened. */
@@ -25,7 +25,7 @@ export interface GroupReport {
 
 /** A member's part in one group. */
 export interface ServerReport {
-  readonly role: 'leader' | 'voter' | 'spare' | null;
+  readonly role: 'leader' | 'voter' | 'spare' | 'copy' | null;
   readonly appliedIndex: number | null;
   readonly commitIndex: number | null;
   /** The entries that the group has committed, and this member has not applied. */
@@ -153,7 +153,8 @@ function serverReport(
 ): ServerReport {
   const { appliedIndex = null, commitIndex = null, groupId } = server ?? {};
   const isInGroup = groupId !== undefined && groupId === newest?.groupId;
-  const otherRole = isInGroup ? 'spare' : null;
+  const spareRole = isInGroup ? 'spare' : null;
+  const otherRole = server?.expect === COPY_EXPECT ? 'copy' : spareRole;
   const voterRole = newest?.leader === name ? 'leader' : 'voter';
   const groupIndex = Math.max(newest?.commitIndex ?? 0, commitIndex ?? 0);
   return {

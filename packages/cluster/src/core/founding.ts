@@ -25,7 +25,7 @@ const RESTORED = '+';
 /** The facts by which a server chooses its group. */
 export interface FoundingView {
   readonly own: Server;
-  /** Members of every status, this one included. */
+  /** Members of every status, this one included, but without copies. */
   readonly members: readonly Member[];
   /** The entries of `peers` at which no member is known. */
   readonly silentPeers: readonly string[];
@@ -130,6 +130,14 @@ export function isRestored(group: string): boolean {
 /** Whether gossip shows a group, so that a server without one will found none. */
 export function showsGroup(members: readonly Member[]): boolean {
   return members.some(({ server }) => server?.group !== undefined);
+}
+
+/** The group that has taken commands and has a living server. Undefined if two are equally far. */
+export function workingGroupOf(members: readonly Member[]): string | undefined {
+  const [best, second] = rankedGroups(members.filter(isAlive));
+  return best !== undefined && best.rank >= WORKING && second?.rank !== best.rank
+    ? best.group
+    : undefined;
 }
 
 function found({ own, members, silentPeers, stillForMs }: FoundingView): GroupChoice {

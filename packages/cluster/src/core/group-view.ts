@@ -102,9 +102,9 @@ export interface Contact {
 /** All that a server of a group knows at one instant. The rules read nothing else. */
 export interface GroupView {
   readonly own: GroupedServer;
-  /** Members of every status, this one included. */
+  /** Members of every status, this one included, but without copies. */
   readonly members: readonly Member[];
-  /** The servers with which this one shares a log, by their ids. */
+  /** The servers with which this one shares a log, by their ids. Copies are among them. */
   readonly servers: ReadonlyMap<string, ServerMember>;
   /** By the server's id, this one's included. */
   readonly contacts: ReadonlyMap<string, Contact>;

@@ -9,7 +9,7 @@ import {
   nameOf,
   reportOf,
 } from './group-view.js';
-import { machineOf, someOf } from './member.js';
+import { isCopy, machineOf, someOf } from './member.js';
 
 /** A server is present if it has answered the leader, and kept up with it, within this time. */
 export const PRESENT_MS = 1_000;
@@ -84,6 +84,7 @@ export function canStop(view: GroupView): boolean {
  * restarted server replaces nobody, and gets no vote while its machine has one.
  */
 export function isReadyWithoutAllVoters({ own, log, servers }: GroupView): boolean {
+  if (isCopy(own)) return true;
   if (!isSettled(log)) return false;
   const ownMember = servers.get(own.id);
   const isBeside = (id: string): boolean => {

@@ -27,6 +27,9 @@ export interface Server {
   readonly backup?: string | undefined;
 }
 
+/** The `expect` of a server with the role `copy`. */
+export const COPY_EXPECT = 0;
+
 /** The `backup` of a server that has the option, but not the file. */
 export const NO_BACKUP_FILE = 'none';
 
@@ -89,6 +92,8 @@ export interface Member {
   readonly failedAt?: string | undefined;
   /** It has opened the store, and its copy has stopped for a fault. */
   readonly hasStopped?: boolean;
+  /** It has opened the store with the role `copy`. This outlives `server`. */
+  readonly isCopy?: boolean | undefined;
   /** With a server in the store: the newest version of its commands that it applies. */
   readonly storeVersion?: number | undefined;
   /** Its program has turned the typed codec on. */
@@ -102,6 +107,15 @@ export type ServerMember = Member & { readonly server: Server };
 
 export function isServer(member: Member): member is ServerMember {
   return member.server !== undefined;
+}
+
+/** A copy has no directory, so no rule of founding, votes or recovery counts it. */
+export function isCopy({ expect }: Server): boolean {
+  return expect === COPY_EXPECT;
+}
+
+export function withoutCopies(members: readonly Member[]): readonly Member[] {
+  return members.filter((member) => member.isCopy !== true);
 }
 
 export function isAlive(member: Member): boolean {

@@ -1,6 +1,13 @@
 import { abandonValue } from './founding.js';
 import { FIRST_LED_INDEX, type GroupView, isQuorum, nameOf, reportOf } from './group-view.js';
-import { compareLogs, isAlive, type LogPosition, type OwnServer, someOf } from './member.js';
+import {
+  compareLogs,
+  isAlive,
+  isCopy,
+  type LogPosition,
+  type OwnServer,
+  someOf,
+} from './member.js';
 import { stoppedElsewhere } from './skip.js';
 
 /** Members that restart together have met within this time, so nobody is given up before. */
@@ -59,6 +66,7 @@ export function chooseRecovery(view: GroupView, value: string): RecoveryChoice {
  * server from which that loses no command that a running member holds.
  */
 export function lastResort(view: GroupView): string | undefined {
+  if (isCopy(view.own)) return undefined;
   const stopped = stoppedElsewhere(view);
   if (stopped === undefined) return adviceFromLogs(view);
   // A member also stops at a command when its disk dies.
@@ -109,7 +117,8 @@ interface Survey {
 
 function surveyOf(view: GroupView): Survey {
   const { own, log, servers, members } = view;
-  const heard = [...servers.keys()].sort().flatMap((id) => {
+  const withLogs = [...servers].filter(([, { server }]) => !isCopy(server)).map(([id]) => id);
+  const heard = withLogs.sort().flatMap((id) => {
     const report = reportOf(view, id);
     return id === own.id || report === undefined ? [] : [{ ...report, id }];
   });

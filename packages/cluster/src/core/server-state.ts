@@ -1,9 +1,11 @@
+import { olderVotersProblem } from './copy-role.js';
 import { rivalProblem } from './founding.js';
 import { allVoters, type GroupView, isMajority, nameOf, reportOf } from './group-view.js';
 import { healthOf, isUnheard } from './health.js';
 import {
   compareLogs,
   isAlive,
+  isCopy,
   isRivalRecovery,
   type Recovery,
   START_ANEW,
@@ -68,6 +70,7 @@ export function conditionOf(view: GroupView): Condition {
     otherRecovery(view) ??
     ownFault(view) ??
     commandFails(view) ??
+    underOlderVoters(view) ??
     notAdded(view) ??
     noLeader(view) ??
     fewVoters(view) ??
@@ -138,6 +141,12 @@ function commandFails(view: GroupView): Condition | undefined {
   const problem =
     'this server cannot apply a command, and asks the others whether to skip it; see its log';
   return { state: 'command-fails', problem };
+}
+
+function underOlderVoters(view: GroupView): Condition | undefined {
+  if (!isCopy(view.own) || reportOf(view, view.own.id)?.hasLeader === true) return undefined;
+  const problem = olderVotersProblem(view.members);
+  return problem === undefined ? undefined : { state: 'not-added', problem };
 }
 
 /** A log that does not name its server may end at voters that were replaced long ago. */

@@ -1,7 +1,7 @@
 import { isRestored } from './founding.js';
 import { FIRST_LED_INDEX, type GroupView, isClosing, isSettled, reportOf } from './group-view.js';
 import { isPresent, isStalled } from './health.js';
-import { isAlive, machineOf, type ServerMember } from './member.js';
+import { isAlive, isCopy, machineOf, type ServerMember } from './member.js';
 
 /** A server that gossip has given up is lost after this much silence towards the leader. */
 const GONE_AFTER_MS = 2_000;
@@ -73,7 +73,7 @@ function planLearners(view: GroupView): readonly VotersChange[] {
 
 /** The largest `expect` of the living servers, so that a deployment can raise or lower it. */
 export function wantedVoterCount(servers: ReadonlyMap<string, ServerMember>): number {
-  const all = [...servers.values()];
+  const all = [...servers.values()].filter(({ server }) => !isCopy(server));
   const counted = all.some(isAlive) ? all.filter(isAlive) : all;
   return Math.max(1, ...counted.map(({ server }) => server.expect));
 }
@@ -98,9 +98,9 @@ export function successorOf(
  * vote, or a change of the voters may need it. A moment without a leader changes neither.
  */
 export function isStillNeeded(view: GroupView): boolean {
-  const { own, log, servers } = view;
-  if (own.stage !== 'working') return false;
-  if (!isSettled(log)) return [...servers.keys()].some((id) => stays(view, id));
+  const { own, log } = view;
+  if (own.stage !== 'working' || isCopy(own)) return false;
+  if (!isSettled(log)) return possibleVoters(view).some((id) => stays(view, id));
   const staying = log.voters.filter((id) => stays(view, id));
   return log.voters.includes(own.id) && sparesOf(view, staying).length > 0;
 }
@@ -110,9 +110,13 @@ function sparesOf(view: GroupView, stayingVoters: readonly string[]): readonly s
   const { servers, log } = view;
   const isFree = (id: string): boolean =>
     !log.voters.includes(id) && !sharesMachine(servers, id, stayingVoters);
-  return [...servers.keys()].filter(
+  return possibleVoters(view).filter(
     (id) => stays(view, id) && isFree(id) && !isUnrepaired(view, id),
   );
+}
+
+function possibleVoters({ servers }: GroupView): string[] {
+  return [...servers].filter(([, { server }]) => !isCopy(server)).map(([id]) => id);
 }
 
 function isUnrepaired(view: GroupView, id: string): boolean {

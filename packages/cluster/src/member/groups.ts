@@ -1,12 +1,14 @@
-import { type CancelSignal, checkOptions } from '@konsul/runtime';
+import type { CancelSignal } from '@konsul/runtime';
 import { type GroupKind, OPENERS, VOTER_COUNT_MAX } from '../core/group-kind.js';
+import { COPY_EXPECT } from '../core/member.js';
 import { ClusterError, closedError, reasonOf, refuseOption } from '../errors.js';
 import type { Group, GroupStatus, ReplicateOptions } from '../group.js';
 import { Backups } from '../node/backup/backups.js';
 import type { SnapshotSource } from '../node/backup/snapshot-source.js';
 import type { Codec } from '../node/codec.js';
 import { openMachine } from '../node/copy/machine-storage.js';
-import { openReplica, type Replica, type ReplicaParts } from '../node/group/replica.js';
+import { openReplica } from '../node/group/open-replica.js';
+import type { Replica, ReplicaParts } from '../node/group/replica.js';
 import type { Host } from '../node/host.js';
 import type { Links } from '../node/links.js';
 import type { Membership } from '../node/membership.js';
@@ -15,9 +17,10 @@ import { directoryWarning } from '../option-warnings.js';
 import { checkReplicateOptions, type GroupPlace, type Placed } from '../options.js';
 import type { Schema } from '../schema.js';
 import { withLogger } from '../store/adapter-parts.js';
-import { STORE_RULES } from '../store/limits.js';
+import { checkedStoreOptions } from '../store/check-store-options.js';
 import { type OpenStore, openStore } from '../store/open-store.js';
-import type { Store, StoreOptions } from '../store/store.js';
+import type { Store } from '../store/store.js';
+import type { CopyOptions, StoreOptions } from '../store/store-options.js';
 
 export interface GroupsParts {
   readonly port: Port;
@@ -32,6 +35,13 @@ export interface GroupsParts {
   /** Throws an error of a call, at the moment when the program may get it. */
   readonly rethrow: (error: unknown) => Promise<never>;
 }
+
+/** A copy keeps its log in memory, so it keeps little. */
+const COPY_PLACE: GroupPlace = {
+  directory: undefined,
+  expect: COPY_EXPECT,
+  logBytesMax: 8 * 1024 * 1024,
+};
 
 /** A call of `replicate` or `openStore` that has not failed. */
 interface Opening {
@@ -111,15 +121,19 @@ export class Groups {
     };
   }
 
-  async openStore(options: StoreOptions): Promise<Store> {
-    checkOptions(options, STORE_RULES, refuseOption);
+  async openStore(given: StoreOptions | CopyOptions): Promise<Store> {
+    const options = checkedStoreOptions(given);
+    const place = options.role === 'copy' ? COPY_PLACE : options;
     const { rethrow } = this.#parts;
-    const { api } = await this.#open('store', options, async (parts) => {
-      this.#store = await openStore(options, { ...parts, rethrow });
+    const { api } = await this.#open('store', place, async (parts) => {
+      this.#store = await openStore(
+        { ...options, ...place, role: undefined },
+        { ...parts, rethrow },
+      );
       return this.#store;
     });
-    const backup: Store['backup'] = (file, given) =>
-      this.#backups.save('store', file, given).catch(rethrow);
+    const backup: Store['backup'] = (file, limits) =>
+      this.#backups.save('store', file, limits).catch(rethrow);
     return withLogger({ ...api, backup }, this.#parts.host.logger);
   }
 
@@ -150,8 +164,8 @@ export class Groups {
     const { membership, links, host, closing } = this.#parts;
     if (closing.aborted) throw closedError();
     this.#checkRoom(kind, place);
-    const warning = directoryWarning((place as Placed<GroupPlace>).directory);
-    if (warning !== undefined) host.logger.warn(warning);
+    const warning = place.directory && directoryWarning(place.directory);
+    if (warning) host.logger.warn(warning);
     this.#notOpen.set(kind, 'the directory is being opened');
     const opening = open({
       ...this.#parts,
@@ -192,6 +206,10 @@ export class Groups {
         'BACKUP_FAILED',
         `it would lack the data of ${OPENERS[kind]}: ${reason}`,
       );
+    if (this.#openings.get('store')?.place === COPY_PLACE) {
+      const ways = 'Call it at a member with a directory, or use konsul-cluster backup';
+      throw new ClusterError('BACKUP_FAILED', `a copy keeps no snapshot of the store. ${ways}`);
+    }
     const state = this.#state?.snapshots ?? [];
     const isWanted = asked === 'store' || this.#store?.readiness.isFounded === true;
     const store = (isWanted ? this.#store?.replica.snapshots : undefined) ?? [];

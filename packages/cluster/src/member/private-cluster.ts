@@ -7,6 +7,7 @@ import type { Cluster, ClusterOptions } from '../cluster.js';
 import { ClusterError, closedError, reasonOf, refuseOption } from '../errors.js';
 import type { ReplicateOptions } from '../group.js';
 import { checkArgument, type GroupPlace } from '../options.js';
+import type { StoreOptions } from '../store/store-options.js';
 import { startMember } from './start-cluster.js';
 
 /** A log begins with a file of an eighth of this size. */
@@ -17,7 +18,7 @@ const LOG_BYTES_MAX = 8 * 1024 * 1024;
  * other member, whatever its name.
  *
  * It takes the options of `startCluster`, and ignores `peers`, `secret`, `tls`, `host`, `port` and
- * `advertise`. Its `replicate` and `openStore` ignore `directory` and `expect`: the data begins empty, in a temporary
+ * `advertise`. Its `replicate` and `openStore` ignore `directory`, `expect` and `role`: the data begins empty, in a temporary
  * directory that `close` deletes.
  *
  * @example
@@ -62,7 +63,9 @@ export async function startPrivateCluster(options: Partial<ClusterOptions> = {})
   return disposable<Omit<Cluster, keyof AsyncDisposable>>({
     ...cluster,
     replicate: replicate as Cluster['replicate'],
-    openStore: async (given) => cluster.openStore(await placed(given)),
+    // No other member could hold the store of a copy.
+    openStore: async (given) =>
+      cluster.openStore(await placed({ ...given, role: undefined } as StoreOptions)),
     close: () => (closed ??= close()),
   });
 }

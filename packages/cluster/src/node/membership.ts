@@ -34,6 +34,8 @@ export interface GroupMembers {
   /** Tells the others of a command at which this member has failed. Gossip keeps it after its end. */
   announceFailure(failedAt: string | undefined): void;
   announceWatchers(hasWatchers: boolean): void;
+  /** Tells a founder that it need not wait for this member's server. */
+  announceCopy(isCopy: boolean): void;
 }
 
 const NO_PART: GroupPart = { server: undefined, failedAt: undefined, hasWatchers: false };
@@ -167,6 +169,9 @@ export class Membership {
       all: () => (kind === 'store' ? this.#allOfStore() : this.all()),
       onChange: (listener) => this.onChange(listener),
       announce: (server) => announce({ server, hasStopped: server === undefined }),
+      announceCopy: (isCopy) => {
+        if (isCopy !== (this.#own[kind].isCopy === true)) announce({ isCopy });
+      },
       announceFailure: (failedAt) => announce({ failedAt }),
       announceWatchers: (hasWatchers) => {
         if (hasWatchers !== this.#own[kind].hasWatchers) announce({ hasWatchers });
@@ -251,7 +256,11 @@ export class Membership {
     const members = kind === 'store' ? this.#storeMembers : this.#members;
     const factsOf = (member: Member | undefined): string =>
       JSON.stringify([member?.run, member?.status, member?.server]);
-    if (factsOf(now) !== factsOf(members.get(name)))
+    // A member without a server holds a founder up anyway, and in the store it may turn out to be a copy.
+    const counts = (member: Member | undefined): boolean =>
+      kind === 'state' || (member?.server !== undefined && member.isCopy !== true);
+    const before = members.get(name);
+    if (factsOf(now) !== factsOf(before) && (counts(now) || counts(before)))
       this.#changedAtMs[kind] = this.#host.clock.nowMs();
     if (now === undefined) members.delete(name);
     else members.set(name, now);

@@ -15,6 +15,8 @@ const UNITS = ['bytes', 'KiB', 'MiB', 'GiB'];
 export interface FullnessParts {
   readonly state: () => StoreState;
   readonly bound: () => Bound;
+  /** The size at which this member stops, if it is a copy. */
+  readonly ownBytesMax: number;
   readonly host: Host;
 }
 
@@ -31,8 +33,10 @@ export class Fullness {
 
   /** Undefined while the store has room. */
   get warning(): string | undefined {
-    const { state, bound } = this.#parts;
+    const { state, bound, ownBytesMax } = this.#parts;
     const { bytes, title } = bound();
+    if (ownBytesMax < bytes && state().bytes >= NEARLY_FULL_SHARE * ownBytesMax)
+      return `the store has ${sizeText(state().bytes)}, and this copy stops at ${sizeText(ownBytesMax)}, half of its heap. Raise that with Node's flag --max-old-space-size`;
     const share = boundedBytes(state()) / bytes;
     if (!(share >= NEARLY_FULL_SHARE)) return undefined;
     const amount = share > 1 ? 'more than' : `${Math.floor(100 * share)} % of`;

@@ -1,12 +1,9 @@
 import { type OptionRule, type OptionRules, option } from '@konsul/runtime';
-import { STORE_VERSION } from '../core/group-kind.js';
 import { ClusterError, refuseOption } from '../errors.js';
-import { CLIENT_COUNT_MAX } from '../node/port.js';
 import {
   checkArgument,
   checked,
   integerOrDigits,
-  PLACE_RULES,
   schemaRule,
   shortText,
   WAIT_RULES,
@@ -26,7 +23,6 @@ import type {
   ScheduleOptions,
   SetOptions,
   StoreCalls,
-  StoreOptions,
   WorkOptions,
 } from './store.js';
 
@@ -51,24 +47,12 @@ const ttlMs: OptionRule = option.rule(
   'a number of milliseconds above 0',
   (value) => typeof value === 'number' && value > 0,
 );
-const bytesMax = integerOrDigits(1024, 2 ** 40);
+export const BYTES_MAX_RULE: OptionRule = integerOrDigits(1024, 2 ** 40);
 const LIST = { prefix: anyText, after: option.anything, limit: option.integer(1, PAGE_LENGTH_MAX) };
 
-export const STORE_RULES: OptionRules<StoreOptions> = {
-  required: PLACE_RULES.required,
-  optional: {
-    ...PLACE_RULES.optional,
-    bytesMax,
-    jobCountMax: integerOrDigits(1, 1_000_000_000),
-    clientCountMax: integerOrDigits(0, CLIENT_COUNT_MAX),
-    drainMs: integerOrDigits(0, 2 ** 31 - 1),
-    version: (value, key) =>
-      value === '' ? undefined : integerOrDigits(1, STORE_VERSION)(value, key),
-  },
-};
 const MAP_RULES: OptionRules<MapOptions<Schema>> = {
   required: {},
-  optional: { schema: schemaRule, bytesMax },
+  optional: { schema: schemaRule, bytesMax: BYTES_MAX_RULE },
 };
 export const EXPIRY_RULES: OptionRules<ExpiryOptions> = { required: {}, optional: { ttlMs } };
 export const UPDATE_RULES: OptionRules<ExpiryOptions & WaitOptions> = {

@@ -33,6 +33,7 @@ export interface MemoryBoundParts {
   readonly closing: CancelSignal;
   /** The option `bytesMax`. */
   readonly given: number | undefined;
+  /** Infinite for a copy, which bounds nobody. */
   readonly heapBytes: number;
 }
 

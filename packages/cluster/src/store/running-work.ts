@@ -41,6 +41,11 @@ export class RunningWork {
     return this.#lease;
   }
 
+  /** The store has forgotten the lease, or what it holds. */
+  loseLease(): void {
+    this.#lease?.noteExpiry();
+  }
+
   /** Makes `close` wait for some work. */
   async track<Result>(work: () => Promise<Result>): Promise<Result> {
     this.#openCount += 1;

@@ -64,6 +64,7 @@ function* linesOf<Item>(
 export async function decodeImage(
   data: AsyncIterable<Uint8Array>,
   pace: Pace,
+  checkSize?: (bytes: number) => void,
 ): Promise<StoreImage> {
   const loader = new StateLoader();
   const records: StoredRecord[] = [];
@@ -73,6 +74,7 @@ export async function decodeImage(
     if (head === undefined) {
       head = JSON.parse(text) as Head;
       if (!(head.format <= STORE_VERSION)) throw new Error('a newer release wrote the snapshot');
+      checkSize?.(head.counters.bytes);
       continue;
     }
     if (text.startsWith('{')) {

@@ -94,6 +94,12 @@ export class StoreClock implements EntryClock {
     };
   }
 
+  /** Forgets all that entries and leaders have told. */
+  clear(): void {
+    [this.#told, this.#commandTerm, this.backupDateMs] = [undefined, 0, undefined];
+    this.note(this.#state().timeMs);
+  }
+
   hasBegun(term: number): boolean {
     return this.#begun?.term === term;
   }

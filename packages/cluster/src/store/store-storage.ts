@@ -31,6 +31,8 @@ export class StoreStorage implements Storage {
   appliedIndex = 0;
   table: AnswerTable = new AnswerTable();
   state: StoreState = EMPTY_STATE;
+  /** Gets the bytes of a snapshot's state before that is loaded, and may throw. */
+  checkSize: ((bytes: number) => void) | undefined;
   readonly #hash: OutcomeHash;
   readonly #clock: Clock;
   readonly #listeners: ChangeListener[] = [];
@@ -118,7 +120,7 @@ export class StoreStorage implements Storage {
 
   async restore(index: number, data: AsyncIterable<Uint8Array>): Promise<void> {
     const { state, hash, records, backupDateMs } = await this.#ratio.read(data, (chunks) =>
-      decodeImage(chunks, hostPace(this.#clock)),
+      decodeImage(chunks, hostPace(this.#clock), this.checkSize),
     );
     this.table = await inTurns(this.#clock, AnswerTable.load(records));
     this.state = state;
@@ -126,6 +128,13 @@ export class StoreStorage implements Storage {
     this.#hash.load(index, hash);
     this.entryClock.note(state.timeMs);
     this.entryClock.backupDateMs = backupDateMs;
+    for (const listener of this.#listeners) listener(undefined);
+  }
+
+  clear(): void {
+    [this.state, this.table, this.appliedIndex] = [EMPTY_STATE, new AnswerTable(), 0];
+    this.#hash.load(0);
+    this.entryClock.clear();
     for (const listener of this.#listeners) listener(undefined);
   }
 

@@ -3,43 +3,6 @@ import type { StandardSchema } from '@konsul/runtime';
 import type { BackupInfo, GroupStatus } from '../group.js';
 import type { WaitOptions } from '../wait-options.js';
 
-/** The options of {@link Cluster.openStore}. */
-export interface StoreOptions {
-  /**
-   * Belongs to this process alone. The store lies in its folder `store`, so `replicate` may have the
-   * same directory. Undefined, as of an unset variable, is refused.
-   */
-  readonly directory: string | undefined;
-  /** The number of machines that vote, 1 to 9. Three survive the loss of one. Others keep a copy. */
-  readonly expect: number | string;
-  /**
-   * This member's writes are refused if they would make the store's keys, values and jobs take more
-   * memory than this. Deletes and locks go on. The default is 256 MiB, or a third of the smallest heap
-   * among the members if that is less. No value lets the store pass two thirds of that heap.
-   */
-  readonly bytesMax?: number | string | undefined;
-  /** This member adds no job to a queue with this many, failed ones included. Default 100,000. */
-  readonly jobCountMax?: number | string | undefined;
-  /** The clients of `connectStore` that this member serves at once. Default 4,096; at most 16,384. */
-  readonly clientCountMax?: number | string | undefined;
-  /** The time that `close` gives running jobs, ticks and holders of locks. Default 5 s. */
-  readonly drainMs?: number | string | undefined;
-  /**
-   * With 2, a store of release 0.5 moves to that version of the commands once all its members know it.
-   * Release 0.5 cannot open it afterwards. A new store needs no option, and no store moves back.
-   */
-  readonly version?: number | string | undefined;
-  /**
-   * The room for the log in `directory`, besides the snapshots. A small disk lowers it. Default 128 MiB;
-   * 1 MiB to 1 TiB.
-   */
-  readonly logBytesMax?: number | string | undefined;
-  /** As the option of `replicate`. Both may get one text with the values of both groups. */
-  readonly recover?: string | undefined;
-  /** The path of a backup from which a new store is founded, as with the option of `replicate`. */
-  readonly restoreFrom?: string | undefined;
-}
-
 /** The options of {@link Store.map}. */
 export interface MapOptions<Schema> {
   readonly schema?: Schema;
@@ -255,6 +218,8 @@ export interface Queue<Input = unknown, Output = Input> extends QueueCalls<Input
 
 /** The state of this member's part of the store. */
 export interface StoreStatus extends GroupStatus {
+  /** A spare has a directory, and takes the vote of a voter that is lost. */
+  readonly role: 'voter' | 'spare' | 'copy';
   /**
    * Whether this member has the data of a store that is fully founded. Unlike `isReady` of the cluster,
    * it is false while a deployment adds the store. It stays true through elections.
@@ -315,7 +280,7 @@ export interface StoreCalls {
   ): QueueCalls<SentBody<Schema>>;
   /** A queue whose jobs have a type, which nothing checks while the program runs. */
   queue<Data>(name: string): QueueCalls<Data>;
-  status(): { readonly role?: string; readonly version: number | undefined };
+  status(): { readonly role: StoreStatus['role'] | 'client'; readonly version: number | undefined };
 }
 
 /**
@@ -357,7 +322,7 @@ export interface Store extends StoreCalls {
   ): Queue<SentBody<Schema>, ReceivedBody<Schema>>;
   /** A queue whose jobs have a type, which nothing checks while the program runs. */
   queue<Data>(name: string): Queue<Data>;
-  /** As `group.backup`. The file also holds the state of `replicate`, if there is one. */
+  /** As `group.backup`. The file also holds the state of `replicate`, if there is one. A copy takes none. */
   backup(file: string, options?: WaitOptions): Promise<BackupInfo>;
   status(): StoreStatus;
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { serverId, VOTER_COUNT_MAX } from '../core/group-kind.js';
-import { decodeStoreTag, encodeStoreTag } from './store-tag.js';
+import { decodeStoreTag, decodeStoreVersion, encodeStoreTag } from './store-tag.js';
 import { encodeTags } from './tags.js';
 
 /** A server of a group that was restored and recovered after years of work. */
@@ -32,6 +32,24 @@ test('a tag gives its server back, also with the fields of a later release', () 
   }
 });
 
+test('release 0.5 reads the tags of a copy as a server that has stopped', () => {
+  const part = {
+    server: { ...oldServer('store', 3), expect: 0 },
+    hasWatchers: false,
+    isCopy: true,
+  };
+  const tags = encodeStoreTag(part, 2);
+  expect([decodeStoreTag(tags), decodeStoreVersion(tags)]).toEqual([part, 2]);
+  expect(decodeStoreTag({ store: tags.store })).toMatchObject({
+    server: undefined,
+    hasStopped: true,
+  });
+  expect(decodeStoreTag(encodeStoreTag({ isCopy: true }, 2))).toMatchObject({
+    server: undefined,
+    isCopy: true,
+  });
+});
+
 test.each([3, 5, 7, 9])('the tags of both groups fit into gossip: %i voters', (count) => {
   const failedAt = 'skip-+abcde-t3000001-i90000000001';
   const tags = {
@@ -41,7 +59,7 @@ test.each([3, 5, 7, 9])('the tags of both groups fit into gossip: %i voters', (c
       failedAt,
       server: oldServer('state', count),
     }),
-    ...encodeStoreTag({ server: oldServer('store', VOTER_COUNT_MAX - count) }, 10),
+    ...encodeStoreTag({ server: oldServer('store', VOTER_COUNT_MAX - count), isCopy: true }, 10),
   };
   // MessagePack in its old form, after one byte that marks it.
   const bytesOf = ({ length }) => length + (length < 32 ? 1 : 3);

@@ -5,13 +5,21 @@ import type { GroupPart } from './tags.js';
 // The store's server has one tag, since tags have little room. Its fields are separated by commas,
 // and later releases may append some. The first is the newest version of commands that the server
 // can apply, so that members can hold newer commands back until all servers know them.
-// The tag is empty once the server has stopped.
+// The tag is empty once the server has stopped. A copy has its fields in a tag `copy`, beside an empty
+// one: release 0.5 then sees a server that has stopped, and has no id that it could promote.
 
-export function encodeStoreTag(
-  { server, hasWatchers, hasStopped }: GroupPart,
-  version: number,
-): Tags {
-  if (server === undefined) return hasStopped === true ? { store: '' } : {};
+export function encodeStoreTag(part: GroupPart, version: number): Tags {
+  const text = encodeFields(part, version);
+  if (part.isCopy === true) return { store: '', copy: text };
+  return text === '' && part.hasStopped !== true ? {} : { store: text };
+}
+
+export function decodeStoreTag({ store, copy }: Tags): GroupPart {
+  return copy === undefined ? decodeFields(store) : { isCopy: true, ...decodeFields(copy) };
+}
+
+function encodeFields({ server, hasWatchers }: GroupPart, version: number): string {
+  if (server === undefined) return '';
   const { id, startCount, expect, stage, group, backup, recovery } = server;
   const fields = [
     version,
@@ -24,10 +32,10 @@ export function encodeStoreTag(
     group === undefined ? backup : undefined,
     recovery && encodeRecovery(recovery),
   ];
-  return { store: fields.join(',') };
+  return fields.join(',');
 }
 
-export function decodeStoreTag({ store }: Tags): GroupPart {
+function decodeFields(store: string | undefined): GroupPart {
   if (!store)
     return { server: undefined, failedAt: undefined, hasWatchers: false, hasStopped: store === '' };
   const [, id = '', starts, expect, stage, watchers, group, backup, recovery] = store.split(',');
@@ -45,8 +53,8 @@ export function decodeStoreTag({ store }: Tags): GroupPart {
 }
 
 /** Undefined for a member without a server in the store. */
-export function decodeStoreVersion({ store }: Tags): number | undefined {
-  return store ? Number.parseInt(store, 10) : undefined;
+export function decodeStoreVersion({ store, copy = store }: Tags): number | undefined {
+  return copy ? Number.parseInt(copy, 10) : undefined;
 }
 
 function encodeRecovery({ id, count, term, from, isComplete }: Recovery): string {

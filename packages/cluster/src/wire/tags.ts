@@ -9,7 +9,10 @@ import {
 } from '../core/member.js';
 
 /** The part that a member has in one group. */
-export type GroupPart = Pick<Member, 'server' | 'failedAt' | 'hasWatchers' | 'hasStopped'>;
+export type GroupPart = Pick<
+  Member,
+  'server' | 'failedAt' | 'hasWatchers' | 'hasStopped' | 'isCopy'
+>;
 
 /** The gossip tags of a member, without those of its store. */
 export function encodeTags(own: Pick<Member, 'run' | 'isTyped'> & GroupPart): Tags {

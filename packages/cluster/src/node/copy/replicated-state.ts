@@ -215,6 +215,13 @@ export class ReplicatedState {
     }
   }
 
+  clear(): Promise<void> {
+    return this.hold(async () => {
+      this.#storage.clear?.();
+      [this.#aheadIndex, this.#commandIndex, this.#lastAudit] = [0, 0, undefined];
+    });
+  }
+
   compare(leader: Checkpoint): void {
     if (this.#hash.compare(leader)) this.#saveHash();
   }

@@ -63,6 +63,8 @@ export interface Storage {
     data: AsyncIterable<Uint8Array>,
     samples: Samples,
   ): Promise<string | undefined>;
+  /** Goes back to the state before the first entry. A storage needs it for the role `copy`. */
+  clear?(): void;
   close(): void | Promise<void>;
 }
 

@@ -1,5 +1,5 @@
 import type { RaftNodeStatus } from '@konsul/raft';
-import type { ServerDirectory } from './server-directory.js';
+import type { Directory } from './server-directory.js';
 
 /** These count ticks of 250 ms and not time, so that a pause of the process blames no disk. */
 const IDLE_TICKS = 20;
@@ -8,14 +8,14 @@ const STALLED_TICKS = 2;
 
 /** Finds a disk that hangs. An idle log shows nothing, so then one byte is written every 5 s. */
 export class DiskWatch {
-  readonly #directory: ServerDirectory;
+  readonly #directory: Directory;
   #lastIndex = 0;
   #idleTicks = 0;
   #stalledTicks = 0;
   /** Undefined while no probe is open. */
   #probeTicks: number | undefined;
 
-  constructor(directory: ServerDirectory) {
+  constructor(directory: Directory) {
     this.#directory = directory;
   }
 

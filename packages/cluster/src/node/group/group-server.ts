@@ -1,5 +1,6 @@
 import type { Raft } from '@konsul/raft';
 import { Cancellation, type CancelSignal } from '@konsul/runtime';
+import { chooseGroupOfCopy, reasonToStartAnew } from '../../core/copy-role.js';
 import {
   ABANDON_PREFIX,
   abandonValue,
@@ -13,12 +14,14 @@ import { type GroupKind, OPENERS } from '../../core/group-kind.js';
 import { FIRST_LED_INDEX, type GroupView, reportOf } from '../../core/group-view.js';
 import {
   isAlive,
+  isCopy,
   isOnLoopback,
   type Member,
   NO_BACKUP_FILE,
   type OwnServer,
   type ServerMember,
   serversOf,
+  withoutCopies,
 } from '../../core/member.js';
 import { chooseRecovery, isOpenRecover, MEETING_MS, spendRecover } from '../../core/recovery.js';
 import { type Condition, conditionOf } from '../../core/server-state.js';
@@ -235,6 +238,7 @@ export class GroupServer {
   /** @returns undefined if the server stays in its group. */
   #chooseGroup(view: GroupView | undefined): Condition | undefined {
     const { membership, host, recover } = this.#parts;
+    if (view !== undefined && isCopy(view.own)) return this.#chooseNewStart(view);
     // The holders of an abandoned group's log get time to show up.
     const delayMs = recover?.startsWith(ABANDON_PREFIX) === true ? MEETING_MS : 0;
     const stillForMs = host.clock.nowMs() - membership.changedAtMs() - delayMs;
@@ -245,8 +249,16 @@ export class GroupServer {
     return this.#take(() => (type === 'found' ? this.#found(group) : this.#enter(group)));
   }
 
+  #chooseNewStart(view: GroupView): Condition | undefined {
+    const reason = reasonToStartAnew(view);
+    if (reason === undefined) return undefined;
+    this.#parts.host.logger.warn(`this copy drops its data and starts anew, since ${reason}`);
+    return this.#take(() => this.#local.startAnew());
+  }
+
   #choice(view: GroupView | undefined, stillForMs: number): GroupChoice {
     const { own } = this.#local;
+    if (isCopy(own)) return chooseGroupOfCopy(this.#members());
     return chooseGroup({
       own,
       members: this.#members(),
@@ -260,7 +272,7 @@ export class GroupServer {
     const { membership, recover } = this.#parts;
     // A server that has entered the group again has seen its data.
     const isAbandoning = recover !== abandonValue(this.#local.own.group ?? '');
-    return withoutAbandoned(membership.all(), isAbandoning ? recover : undefined);
+    return withoutAbandoned(withoutCopies(membership.all()), isAbandoning ? recover : undefined);
   }
 
   /** @returns undefined unless a recovery has begun. */

@@ -116,6 +116,15 @@ export class LocalServer {
     await this.#startRaft();
   }
 
+  /** Drops the log and the state of a copy, which then is a new server without a group. */
+  async startAnew(): Promise<void> {
+    const { directory, state } = this.#parts;
+    await this.#raft?.stop();
+    this.#raft = undefined;
+    await state.clear();
+    this.#own = await directory.load(this.#own.expect);
+  }
+
   async #dropPrepared(): Promise<void> {
     const { preparedGroup } = this.#own;
     if (preparedGroup === undefined) return;

@@ -1,7 +1,7 @@
 import type { RaftNodeStatus } from '@konsul/raft';
 import type { Contact, GroupView, LogView, Report } from '../../core/group-view.js';
 import { healthOf } from '../../core/health.js';
-import { type GroupedServer, serversWith } from '../../core/member.js';
+import { type GroupedServer, serversWith, withoutCopies } from '../../core/member.js';
 import { isOpenRecover } from '../../core/recovery.js';
 import { skipValue } from '../../core/skip.js';
 import { DiskLimits } from './disk-limits.js';
@@ -72,8 +72,8 @@ export class Observer {
     if (status?.isRunning !== true) return undefined;
     const nowMs = host.clock.nowMs();
     const own = local.own as GroupedServer;
-    const members = membership.all();
-    const servers = serversWith(members, own);
+    const members = withoutCopies(membership.all());
+    const servers = serversWith(membership.all(), own);
     const contacts = new Map<string, Contact>();
     for (const [id, member] of servers) {
       const contact = reports.contactOf(member);

@@ -10,11 +10,11 @@ import {
 import { createProtocolStreamTransport } from '@konsul/rpc';
 import { firstVotersOf, isRestored } from '../../core/founding.js';
 import type { GroupKind } from '../../core/group-kind.js';
-import { type GroupedServer, type LogPosition, serversWith } from '../../core/member.js';
+import { type GroupedServer, isCopy, type LogPosition, serversWith } from '../../core/member.js';
 import type { Host } from '../host.js';
 import type { GroupMembers } from '../membership.js';
 import { DIAL_TIMEOUT_MS, type Port } from '../port.js';
-import { groupIdOf, type ServerDirectory } from './server-directory.js';
+import { type Directory, groupIdOf } from './server-directory.js';
 
 /** Elections begin after 0.5 to 1 s, so that a pause of the program's own code starts none. */
 const TIME_MULTIPLIER = 2;
@@ -24,7 +24,7 @@ const APPLY_BYTES = 64 * 1024;
 /** The parts that every piece of a replicated state works with. */
 export interface ServerParts {
   readonly kind: GroupKind;
-  readonly directory: ServerDirectory;
+  readonly directory: Directory;
   readonly port: Port;
   readonly membership: GroupMembers;
   readonly host: Host;
@@ -62,7 +62,10 @@ export async function startRaftNode(
   const raft = createRaft({
     id,
     address: id,
-    stateMachine,
+    // Nobody reads the snapshots of a copy. They only let it cut its log.
+    stateMachine: isCopy(ownServer())
+      ? { ...stateMachine, snapshot: () => ({ data: [] }) }
+      : stateMachine,
     transport,
     ...directory.storesOf(id, group),
     config: {

@@ -1,14 +1,11 @@
 import { isRaftError } from '@konsul/raft';
 import { option } from '@konsul/runtime';
-import { abandonValue, showsGroup, withoutAbandoned } from '../../core/founding.js';
-import { kindOf, recoverValues } from '../../core/group-kind.js';
 import { type GroupView, nameOf } from '../../core/group-view.js';
 import { canStop } from '../../core/health.js';
-import { type OwnServer, serversWith } from '../../core/member.js';
-import { OutcomeHash } from '../../core/outcome-hash.js';
+import { isCopy, serversWith } from '../../core/member.js';
 import { missingVoters, STATES } from '../../core/server-state.js';
-import { ClusterError, closedError, isClusterError, reasonOf } from '../../errors.js';
-import type { Group, GroupStatus, ReplicateOptions, SubmitOptions } from '../../group.js';
+import { ClusterError, closedError, reasonOf } from '../../errors.js';
+import type { Group, GroupStatus, SubmitOptions } from '../../group.js';
 import {
   checkArgument,
   checked,
@@ -19,33 +16,26 @@ import {
 import type { Schema } from '../../schema.js';
 import type { WaitOptions } from '../../wait-options.js';
 import { type EncodedCommand, encodeCommand } from '../../wire/command-codec.js';
-import { announcedBackup, type CheckedBackup, checkBackup } from '../backup/restore.js';
 import { SnapshotSource } from '../backup/snapshot-source.js';
 import type { Codec } from '../codec.js';
 import { Auditor } from '../copy/auditor.js';
 import { Comparison } from '../copy/comparison.js';
 import { takeFreshSnapshot } from '../copy/fresh-snapshot.js';
-import { ReplicatedState } from '../copy/replicated-state.js';
-import { stateHooks } from '../copy/state-hooks.js';
-import type { Storage } from '../copy/storage.js';
 import { Succession } from '../copy/succession.js';
-import type { Host } from '../host.js';
 import { abortedError, within } from '../waiting.js';
 import { CommandService } from './command-service.js';
-import { damageOf } from './damaged-log.js';
 import type { DiskLimits } from './disk-limits.js';
 import { watchFounding } from './founding-watch.js';
-import { GroupServer, type GroupServerParts } from './group-server.js';
+import type { GroupServer, GroupServerParts } from './group-server.js';
 import { handOverLeadership, handOverVote } from './hand-over.js';
 import { LeaderTasks } from './leader-tasks.js';
 import { Readiness } from './readiness.js';
-import { groupIdOf, lockDirectory, type ServerDirectory } from './server-directory.js';
+import { type Directory, groupIdOf } from './server-directory.js';
 import { Signals } from './signals.js';
 import { type Submission, Submitter } from './submitter.js';
 import { VoterChanges } from './voter-changes.js';
 import { Watchers } from './watchers.js';
 
-const LOG_BYTES_MAX = 128 * 1024 * 1024;
 /** `close` waits this long for open commands, and for a disk that may hang. */
 const COMMANDS_MS = 3_000;
 const DISK_MS = 10_000;
@@ -55,92 +45,6 @@ export interface ReplicaParts
   readonly codec: Codec;
 }
 
-export interface ReplicaOptions
-  extends Omit<ReplicateOptions<Schema, unknown, unknown>, 'machine' | 'directory'> {
-  readonly directory: string;
-  /** Is called once the directory is locked. */
-  readonly openStorage: (hash: OutcomeHash) => Storage | Promise<Storage>;
-}
-
-/**
- * Opens this member's copy of a replicated state.
- *
- * @throws ClusterError DIRECTORY_UNUSABLE, INVALID_CONFIG, CLOSED
- */
-export async function openReplica(options: ReplicaOptions, parts: ReplicaParts): Promise<Replica> {
-  const { directory: path, commands } = options;
-  const { kind, host, port, closing, codec } = parts;
-  const clusterName = port.pool.identity.datacenter;
-  const logBytesMax = Number(options.logBytesMax ?? LOG_BYTES_MAX);
-  const directory = await lockDirectory({ kind, path, clusterName, host, logBytesMax }, closing);
-  let state: ReplicatedState | undefined;
-  let server: GroupServer | undefined;
-  try {
-    const own = await directory.load(Number(options.expect));
-    await directory.measure(own.group);
-    const recover = recoverOf(options.recover, own, host);
-    const hooks = stateHooks(() => server as GroupServer, { recover, ...parts });
-    const hash = new OutcomeHash();
-    state = new ReplicatedState(await options.openStorage(hash), hash, {
-      commands,
-      codec,
-      host,
-      hooks,
-    });
-    if (own.group === undefined && state.hasCommands()) throw directory.foreignState();
-    const file = options.restoreFrom?.trim() || undefined;
-    const { isOnDisk } = state.storage;
-    const backup = await neededBackup(file, { own, recover, isOnDisk, ...parts });
-    const all = { ...parts, directory, state, recover, backup };
-    server = new GroupServer({ ...own, backup: file && announcedBackup(backup) }, all);
-    const replica = new Replica(server, commands, all);
-    await server.start();
-    return replica;
-  } catch (cause) {
-    await server?.stop().catch(() => undefined);
-    await Promise.allSettled([state?.close(), directory.close()]);
-    throw isClusterError(cause)
-      ? cause
-      : directory.unusable(damageOf(cause) ?? reasonOf(cause), cause);
-  }
-}
-
-/** Checks the file of `restoreFrom`. A member that finds a group joins it, whatever the file holds. */
-async function neededBackup(
-  file: string | undefined,
-  facts: ReplicaParts & { own: OwnServer; recover: string | undefined; isOnDisk: boolean },
-): Promise<CheckedBackup | undefined> {
-  const { kind, own, recover, isOnDisk, membership, host, closing } = facts;
-  const mayLeave = own.stage === 'new' && recover === abandonValue(own.group ?? '');
-  const findsGroup = (): boolean => showsGroup(withoutAbandoned(membership.all(), recover));
-  if (file === undefined || (own.group !== undefined && !mayLeave) || findsGroup())
-    return undefined;
-  try {
-    return await checkBackup(
-      host.disk,
-      file,
-      { kind, machine: isOnDisk ? 'disk' : 'memory' },
-      closing,
-    );
-  } catch (error) {
-    if (closing.aborted || !findsGroup()) throw error;
-    return undefined;
-  }
-}
-
-/** The value for this server's group. It warns if that can have no effect. */
-function recoverOf(given: string | undefined, own: OwnServer, host: Host): string | undefined {
-  const [value, second] = recoverValues(kindOf(own.id), given);
-  if (value === undefined) return undefined;
-  if (second !== undefined)
-    host.logger.warn('recover takes one value for each group, so only the first one counts');
-  if (own.spentRecovers.includes(value) || own.skipped.includes(value))
-    host.logger.warn('recover has no effect, since each value counts once; remove it');
-  else if (!/^(empty-|skip-|([\da-f]{12}|s[\da-f]{8})(-|$))/.test(value))
-    host.logger.warn('recover has no effect, since it is no value that status().problem prints');
-  return value;
-}
-
 /** This member's copy of a replicated state, and the steps that close it. */
 export class Replica {
   /** A backup holds all groups of a member, so `Backups` makes it. */
@@ -148,8 +52,8 @@ export class Replica {
   readonly snapshots: SnapshotSource;
   /** Runs before the snapshot of each backup. */
   beforeBackup: ((options: WaitOptions) => Promise<unknown>) | undefined;
-  readonly server: Pick<GroupServer, 'status' | 'onChange' | 'isCurrentLeader'>;
-  readonly directory: Pick<ServerDirectory, 'saveFile'>;
+  readonly server: Pick<GroupServer, 'status' | 'onChange' | 'isCurrentLeader' | 'fail'>;
+  readonly directory: Pick<Directory, 'saveFile'>;
   readonly proposeFirst: CommandService['proposeFirst'];
   readonly #server: GroupServer;
   readonly #commands: Schema;
@@ -239,7 +143,7 @@ export class Replica {
 
   get canStop(): boolean {
     const view = this.#server.look();
-    return view !== undefined && canStop(view);
+    return isCopy(this.#server.own) || (view !== undefined && canStop(view));
   }
 
   /** Undefined until the group has taken commands here, and once this server has stopped. */

@@ -24,7 +24,7 @@ const LOG_PREFIX = 'raft-';
 /** A process manager may start a process before it stops the one that it replaces. */
 const LOCK_WAIT_MS = 60_000;
 const LOCK_RETRY_MS = 100;
-const START_EMPTY = 'Move the directory aside to start this member as a new server';
+export const START_EMPTY = 'Move the directory aside to start this member as a new server';
 
 export interface DirectoryOptions {
   readonly kind: GroupKind;
@@ -33,6 +33,9 @@ export interface DirectoryOptions {
   readonly logBytesMax: number;
   readonly host: Host;
 }
+
+/** The place of a server's id, log and snapshots. */
+export type Directory = Pick<ServerDirectory, keyof ServerDirectory>;
 
 /** The short name of a group, which is Raft's `clusterId`. */
 export function groupIdOf(group: string): string {
@@ -84,11 +87,7 @@ export class ServerDirectory {
     if (!names.includes(FILE)) {
       if (names.some((name) => name.startsWith(LOG_PREFIX)))
         throw this.unusable(`it has a log but no ${FILE}. ${START_EMPTY}`);
-      const id = serverId(kind, randomId(host.rng));
-      return nextStart(
-        { id, startCount: 0, group: undefined, stage: 'new', recovery: undefined },
-        expect,
-      );
+      return newServer(serverId(kind, randomId(host.rng)), expect);
     }
     const saved = parse(await host.disk.readFile(`${path}/${FILE}`));
     if (saved === undefined) throw this.unusable(`${FILE} is damaged. ${START_EMPTY}`);
@@ -204,11 +203,6 @@ export class ServerDirectory {
     }
   }
 
-  /** The error for a state on disk that is further than this directory. */
-  foreignState(): ClusterError {
-    return this.unusable(`the machine holds a state, but there is no log of it. ${START_EMPTY}`);
-  }
-
   unusable(reason: string, cause?: unknown): ClusterError {
     return unusable(this.path, reason, cause);
   }
@@ -272,13 +266,20 @@ export async function lockDirectory(
   }
 }
 
-function unusable(path: string, reason: string, cause: unknown): ClusterError {
+export function unusable(path: string, reason: string, cause: unknown): ClusterError {
   return new ClusterError('DIRECTORY_UNUSABLE', `cannot use ${path}: ${reason}`, { cause });
 }
 
 /** Release 0.4 writes only the fields of `Server`, and ignores the others. */
 type SavedServer = Omit<Server, 'expect'> & Partial<OwnServer>;
 type Saved = SavedServer & { readonly format: number; readonly cluster: string };
+
+export function newServer(id: string, expect: number): OwnServer {
+  return nextStart(
+    { id, startCount: 0, group: undefined, stage: 'new', recovery: undefined },
+    expect,
+  );
+}
 
 function nextStart(saved: SavedServer, expect: number): OwnServer {
   return {

@@ -45,7 +45,9 @@ export class VoterChanges {
     const changes = planVoters(view);
     const idsOf = (wanted: string): string[] =>
       changes.filter(({ type }) => type === wanted).map(({ id }) => id);
-    if (changes.length === 0 || !this.#hasSnapshotFor(raft, idsOf('add-learner'))) return undefined;
+    // The store's old commands keep their meaning, so a copy, which may live briefly, costs no snapshot.
+    const added = idsOf('add-learner').filter((id) => view.servers.get(id)?.isCopy !== true);
+    if (changes.length === 0 || !this.#hasSnapshotFor(raft, added)) return undefined;
     const change = async (): Promise<void> => {
       await raft.changeMembership(changes, {
         expectedConfigurationIndex: view.log.configurationIndex,

@@ -1,0 +1,41 @@
+import { type GroupChoice, rivalProblem, workingGroupOf } from './founding.js';
+import { type GroupView, reportOf } from './group-view.js';
+import { isAlive, type Member, serversOf, someOf } from './member.js';
+
+// The rules for a member with the role `copy`: a learner of Raft that keeps its log in memory. Nothing counts
+// on what it holds, so it has a new id at each start, and may drop its data at any time. The `members` below
+// are those with directories.
+
+/** The first version of the store's commands whose release takes copies. */
+const FIRST_VERSION = 2;
+
+/** A copy enters a group only once that works, and so has no part in a founding. */
+export function chooseGroupOfCopy(members: readonly Member[]): GroupChoice {
+  const group = workingGroupOf(members);
+  if (group !== undefined) return { type: 'enter', group };
+  const reason = 'this copy waits for the members with directories, which found and hold the store';
+  return { type: 'wait', reason: olderVotersProblem(members) ?? reason };
+}
+
+/** Says why a copy must drop its data and join again; undefined if it need not. */
+export function reasonToStartAnew(view: GroupView): string | undefined {
+  const { own, members } = view;
+  if (rivalProblem(members, own.group)?.state === 'other-history')
+    return 'another store runs, as after a restore';
+  const servers = [...serversOf(members, own.group).values()].filter(isAlive);
+  const count = own.recovery?.count ?? 0;
+  if (servers.some(({ server }) => (server.recovery?.count ?? 0) > count))
+    return 'the store was recovered';
+  const isDiverged = reportOf(view, own.id)?.fault === 'diverged';
+  return isDiverged ? "it holds writes that the store's leader lacks" : undefined;
+}
+
+/** A leader of release 0.5 adds no copy, and a founder of that release waits for it. */
+export function olderVotersProblem(members: readonly Member[]): string | undefined {
+  const older = members.filter(
+    (member) => isAlive(member) && (member.storeVersion ?? FIRST_VERSION) < FIRST_VERSION,
+  );
+  if (older.length === 0) return undefined;
+  const names = someOf(older.map(({ name }) => name));
+  return `release 0.5 takes no copies, and runs at ${names}. Upgrade the voters first`;
+}

@@ -1,0 +1,58 @@
+import { checkOptions, type OptionRules, option } from '@konsul/runtime';
+import { STORE_VERSION } from '../core/group-kind.js';
+import { refuseOption } from '../errors.js';
+import { CLIENT_COUNT_MAX } from '../node/port.js';
+import { checkArgument, integerOrDigits, PLACE_RULES } from '../options.js';
+import { BYTES_MAX_RULE } from './limits.js';
+import type { CopyOptions, StoreOptions } from './store-options.js';
+
+const COMMON_RULES = {
+  bytesMax: BYTES_MAX_RULE,
+  jobCountMax: integerOrDigits(1, 1_000_000_000),
+  clientCountMax: integerOrDigits(0, CLIENT_COUNT_MAX),
+  drainMs: integerOrDigits(0, 2 ** 31 - 1),
+  version: (value: unknown, key: string) =>
+    value === '' ? undefined : integerOrDigits(1, STORE_VERSION)(value, key),
+};
+const STORE_RULES: OptionRules<StoreOptions> = {
+  required: PLACE_RULES.required,
+  optional: { role: option.anything, ...PLACE_RULES.optional, ...COMMON_RULES },
+};
+const COPY_RULES: OptionRules<CopyOptions> = {
+  required: {
+    role: option.rule(
+      "'copy', or left out for a member with a directory",
+      (value) => value === 'copy',
+    ),
+  },
+  optional: COMMON_RULES,
+};
+const DIRECTORY_OPTIONS = Object.keys({ ...PLACE_RULES.required, ...PLACE_RULES.optional });
+
+/**
+ * An empty text, as of an unset variable, counts as no role, and for a copy as no directory.
+ *
+ * @throws ClusterError INVALID_CONFIG
+ */
+export function checkedStoreOptions(given: StoreOptions | CopyOptions): StoreOptions | CopyOptions {
+  checkArgument('options', given, option.dictionary);
+  const isSet = (value: unknown): boolean => value !== undefined && value !== '';
+  if (!isSet(given.role)) {
+    const options = { ...given, role: undefined } as StoreOptions;
+    const ways = "A process without a disk takes role: 'copy' instead, or connectStore";
+    checkOptions(options, STORE_RULES, (problem) =>
+      refuseOption(
+        problem.includes('directory') && !isSet(options.directory)
+          ? `${problem}. ${ways}`
+          : problem,
+      ),
+    );
+    return options;
+  }
+  const options = Object.fromEntries(Object.entries(given).filter(([, value]) => isSet(value)));
+  const unusable = DIRECTORY_OPTIONS.find((name) => name in options);
+  if (unusable !== undefined && given.role === 'copy')
+    refuseOption(`a copy has no directory and no vote, so it takes no option ${unusable}`);
+  checkOptions(options as unknown as CopyOptions, COPY_RULES, refuseOption);
+  return options as unknown as CopyOptions;
+}

@@ -1,0 +1,50 @@
+/** The options of {@link Cluster.openStore} for a member with a directory. */
+export interface StoreOptions {
+  readonly role?: undefined;
+  /**
+   * Belongs to this process alone. The store lies in its folder `store`, so `replicate` may have the
+   * same directory. Undefined, as of an unset variable, is refused.
+   */
+  readonly directory: string | undefined;
+  /** The number of machines that vote, 1 to 9. Three survive the loss of one. Others are spares. */
+  readonly expect: number | string;
+  /**
+   * This member's writes are refused if they would make the store's keys, values and jobs take more
+   * memory than this. Deletes and locks go on. The default is 256 MiB, or a third of the smallest heap
+   * among the members with directories if that is less. No value lets the store pass two thirds of that heap.
+   */
+  readonly bytesMax?: number | string | undefined;
+  /** This member adds no job to a queue with this many, failed ones included. Default 100,000. */
+  readonly jobCountMax?: number | string | undefined;
+  /** The clients of `connectStore` that this member serves at once. Default 4,096; at most 16,384. */
+  readonly clientCountMax?: number | string | undefined;
+  /** The time that `close` gives running jobs, ticks and holders of locks. Default 5 s. */
+  readonly drainMs?: number | string | undefined;
+  /**
+   * With 2, a store of release 0.5 moves to that version of the commands once all its members know it.
+   * Release 0.5 cannot open it afterwards. A new store needs no option, and no store moves back.
+   */
+  readonly version?: number | string | undefined;
+  /**
+   * The room for the log in `directory`, besides the snapshots. A small disk lowers it. Default 128 MiB;
+   * 1 MiB to 1 TiB.
+   */
+  readonly logBytesMax?: number | string | undefined;
+  /** As the option of `replicate`. Both may get one text with the values of both groups. */
+  readonly recover?: string | undefined;
+  /** The path of a backup from which a new store is founded, as with the option of `replicate`. */
+  readonly restoreFrom?: string | undefined;
+}
+
+/** The options of {@link Cluster.openStore} for a member without a directory. */
+export interface CopyOptions
+  extends Pick<
+    StoreOptions,
+    'bytesMax' | 'jobCountMax' | 'clientCountMax' | 'drainMs' | 'version'
+  > {
+  /**
+   * A copy holds the data in memory, and has the whole store but `backup`. It never votes or founds the
+   * store, and needs a heap of twice the store's size.
+   */
+  readonly role: 'copy';
+}
