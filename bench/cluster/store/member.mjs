@@ -59,6 +59,6 @@ serveCommands({
     emit({ ev: 'turns', ...longest });
     longest = { wallMs: 0, cpuMs: 0 };
   },
-  role: () => emit({ ev: 'role', isLeader: store.status().isLeader }),
+  role: () => emit({ ev: 'role', isLeader: store.status().isLeader, name: cluster.name }),
 });
 emit({ ev: 'up' });
