@@ -1,4 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { OutcomeHash } from '../src/core/outcome-hash.js';
+import { MemoryStorage } from '../src/node/copy/memory-storage.js';
 import { simulatedCluster } from './simulated-cluster.js';
 
 const SEEDS = Array.from({ length: Number(process.env['SIM_SEEDS'] ?? 1) }, (_, at) => at + 1);
@@ -105,6 +107,52 @@ describe('a renamed field', () => {
     await app.until(() => app.at('n4').faults.length > 0);
     await expect(app.read('n4')).rejects.toThrow('ignored most of the state');
     expect(app.isReady('n4')).toBe(false);
+  });
+});
+
+describe('a program that ignores most of a snapshot, and keeps the rest', () => {
+  const cache = [...'abcdefghij'];
+  const caching = { ...OLD, save: (users) => ({ users, cache }) };
+  const dropping = { ...OLD, save: (users) => ({ users, tags: [] }) };
+
+  test('starts, joins, and repairs the copies of its own kind', async () => {
+    const app = await service(caching);
+    await app.closeTogether(app.names);
+    await app.deploy(dropping, app.names);
+    expect(app.running().flatMap(({ refusal }) => refusal ?? [])).toEqual([]);
+    await app.settle();
+    app.add('n4');
+    await app.until(() => app.isReady('n4'));
+    app.followers()[0].machine.users.push(...cache);
+    await app.submit('bob');
+    expect(await app.readAll()).toEqual(['ann,bob']);
+  });
+
+  test('does not pass its loss on to a member that still has the data', async () => {
+    const keep = (name) => (list) => ({ [name]: list, total: list.slice(0, 1) });
+    const old = { save: keep('users'), load: OLD.load };
+    const state = (program, users) => {
+      const machine = { users, total: users.slice(0, 1) };
+      machine.snapshot = () => ({ ...program.save(machine.users), total: machine.total });
+      machine.restore = (saved) =>
+        Object.assign(machine, { users: program.load(saved), total: saved.total });
+      return machine;
+    };
+    const sim = simulatedCluster({ count: 1 });
+    const host = { clock: sim.world.clock, rng: sim.world.rng('marks'), logger: { warn() {} } };
+    const storageOf = (program, users) => {
+      const machine = state(program, []);
+      const storage = new MemoryStorage(machine, new OutcomeHash(), { host, codec: {} });
+      Object.assign(machine, { users, total: users.slice(0, 1) });
+      return { machine, storage };
+    };
+    const pass = (from, to, method) =>
+      sim.run(() => to.storage[method](1, from.storage.snapshot().data));
+    const [joined, restarted, whole] = [[], [], cache].map((users) => storageOf(old, users));
+    await pass(storageOf({ ...RENAMED, save: keep('accounts') }, cache), joined, 'restore');
+    await pass(joined, restarted, 'restore');
+    expect(await pass(restarted, whole, 'replace')).toContain('has ignored most');
+    expect(whole.machine.users).toEqual(cache);
   });
 });
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { formOf, misreadingOf } from './snapshot-form.js';
+import { formOf, holdsCollection, misreadingOf } from './snapshot-form.js';
 
 const users = { ann: 1, bob: 2 };
 
@@ -104,3 +104,12 @@ test.each([
     expect(misreadingOf(formOf(empty), given, restored)).toEqual({ reason, losesMost });
   },
 );
+
+test.each([
+  [{ users, lastId: 0 }, true],
+  [{ users: {}, lastId: 7, savedAt: new Date(1) }, false],
+  [{ users: {}, limits: { size: 1 } }, false],
+  [{ users: {}, limits: { size: 2 } }, true],
+])('only data beyond that of the empty state counts as a collection: %o', (state, expected) => {
+  expect(holdsCollection(formOf({ users: {}, limits: { size: 1 } }), state)).toBe(expected);
+});

@@ -70,8 +70,18 @@ export function misreadingOf(own: Form, given: unknown, restored: unknown): Misr
   };
 }
 
+/** Whether a field holds a collection with data. A counter beside a lost collection does not count. */
+export function holdsCollection(own: Form, state: unknown): boolean {
+  return Object.entries(fieldsOf(state)).some(
+    ([name, value]) =>
+      kindOf(value) !== 'a single value' &&
+      valueCount(value) > 0 &&
+      digestOf(value) !== own.fields.get(name),
+  );
+}
+
 /** The number of values that an empty state would not hold. The keys of a Map count, too. */
-function valueCount(value: unknown): number {
+export function valueCount(value: unknown): number {
   const data = dataOf(value);
   if (typeof data !== 'object' || data === null) return data ? 1 : 0;
   if (ArrayBuffer.isView(data)) return Math.min(data.byteLength, 1);

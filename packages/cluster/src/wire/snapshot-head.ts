@@ -19,12 +19,20 @@ type StoredRecord = readonly [key: string, value: string];
 export interface SnapshotHead {
   readonly mark: string | undefined;
   readonly hash: SavedHash | undefined;
+  /** Releases 0.4 and 0.5 ignore it. */
+  readonly hasDroppedMost?: true | undefined;
   /** Can be read once. */
   readonly records: Iterable<StoredRecord>;
 }
 
-export function* encodeHead({ mark, hash, records }: SnapshotHead): Generator<string> {
-  let text = JSON.stringify({ format: FORMAT, mark, hash, records: [] }).slice(0, -LIST_END.length);
+export function* encodeHead({
+  mark,
+  hash,
+  hasDroppedMost,
+  records,
+}: SnapshotHead): Generator<string> {
+  const fields = { format: FORMAT, mark, hash, hasDroppedMost, records: [] };
+  let text = JSON.stringify(fields).slice(0, -LIST_END.length);
   let comma = '';
   for (const record of records) {
     text += comma + JSON.stringify(record);
@@ -41,9 +49,11 @@ export function decodeHead(line: Buffer): SnapshotHead {
   const listAt = line.indexOf(LIST_START);
   const start = listAt < 0 ? line.length : listAt + LIST_START.length;
   const fields = line.toString('utf8', 0, start) + (listAt < 0 ? '' : LIST_END);
-  const { format, mark, hash } = JSON.parse(fields) as SnapshotHead & { readonly format: number };
+  const { format, mark, hash, hasDroppedMost } = JSON.parse(fields) as SnapshotHead & {
+    readonly format: number;
+  };
   if (format !== FORMAT) throw new Error('a newer release wrote the snapshot');
-  return { mark, hash, records: recordsOf(line.subarray(start, -LIST_END.length)) };
+  return { mark, hash, hasDroppedMost, records: recordsOf(line.subarray(start, -LIST_END.length)) };
 }
 
 function* recordsOf(list: Buffer): Generator<StoredRecord> {

@@ -1,5 +1,12 @@
 import { digestOf } from '../../core/digest.js';
-import { type Form, formOf, type Misreading, misreadingOf } from '../../core/snapshot-form.js';
+import {
+  type Form,
+  formOf,
+  holdsCollection,
+  type Misreading,
+  misreadingOf,
+  valueCount,
+} from '../../core/snapshot-form.js';
 import { reasonOf, refuseOption } from '../../errors.js';
 import type { MemoryMachine } from '../../group.js';
 import { decodeState, type EncodedState, encodeState } from '../../wire/state-json.js';
@@ -10,6 +17,11 @@ import { sleep } from '../waiting.js';
 /** A time in a snapshot changes within the first pause if it counts milliseconds, or else seconds. */
 const PAUSE_MS = { short: 5, long: 1_050 };
 
+export interface Image extends EncodedState {
+  /** It stems from a `restore` that has ignored most of a snapshot, on purpose or not. */
+  readonly hasDroppedMost?: true | undefined;
+}
+
 /** The state of a program in memory, which is reached only through its `snapshot` and `restore`. */
 export class MemoryState {
   readonly #machine: MemoryMachine<unknown, unknown, unknown>;
@@ -19,6 +31,7 @@ export class MemoryState {
   #differsFromItself = false;
   #hasPausedLong = false;
   #hasMetOtherForm = false;
+  #hasDroppedMost: Image['hasDroppedMost'];
 
   /** @throws ClusterError INVALID_CONFIG */
   constructor(
@@ -45,8 +58,8 @@ export class MemoryState {
     return this.#hasMetOtherForm;
   }
 
-  encode(): EncodedState {
-    return this.#encode(this.#machine.snapshot());
+  encode(): Image {
+    return { ...this.#encode(this.#machine.snapshot()), hasDroppedMost: this.#hasDroppedMost };
   }
 
   /** Undefined if the state has no hash, or one that means nothing. */
@@ -76,15 +89,16 @@ export class MemoryState {
    * Takes a snapshot for which there is no alternative: at a start, from a backup, or in place of a
    * log that is gone. A new program may convert it, so it need not hash alike afterwards.
    *
-   * @throws Error if the program has ignored most of it.
+   * @throws Error if the program has ignored most of it, and kept none of its collections.
    */
-  load(image: EncodedState): void {
+  load(image: Image): void {
     const { isExact, misreading } = this.#restore(image);
+    this.#hasDroppedMost = misreading?.losesMost ? true : image.hasDroppedMost;
     this.#hasMetOtherForm ||= !isExact;
     if (misreading === undefined) return;
     const advice =
       'Run a program whose restore reads this form. To drop a field on purpose, let restore delete it from its argument';
-    if (misreading.losesMost)
+    if (misreading.losesMost && !holdsCollection(this.#form, this.#machine.snapshot()))
       throw new Error(
         `machine.restore has ignored most of the state: ${misreading.reason}. ${advice}`,
       );
@@ -99,7 +113,9 @@ export class MemoryState {
    * @param onTaken - runs in the turn in which the state changes.
    * @returns the reason for going back.
    */
-  async replace(image: EncodedState, onTaken: () => void): Promise<string | undefined> {
+  async replace(image: Image, onTaken: () => void): Promise<string | undefined> {
+    if (this.#wouldSpreadLoss(image))
+      return "the leader's copy stems from a restore that has ignored most of a snapshot, and lacks most of this one";
     let reason = this.#tryReplace(image);
     if (reason !== undefined && !this.#differsFromItself) {
       const pauseMs = this.#hasPausedLong ? PAUSE_MS.short : PAUSE_MS.long;
@@ -107,13 +123,22 @@ export class MemoryState {
       if ((await this.differsFromItself()) || (await this.differsFromItself(pauseMs)))
         reason = this.#tryReplace(image);
     }
-    if (reason === undefined) onTaken();
-    else this.#hasMetOtherForm = true;
+    if (reason === undefined) {
+      this.#hasDroppedMost = image.hasDroppedMost;
+      onTaken();
+    } else this.#hasMetOtherForm = true;
     return reason;
   }
 
+  /** A field that is dropped on purpose looks like one that is missed, until a copy still has the data. */
+  #wouldSpreadLoss(image: Image): boolean {
+    if (!image.hasDroppedMost || this.#hasDroppedMost) return false;
+    const ownCount = attempt(() => valueCount(this.#machine.snapshot())) ?? 0;
+    return ownCount > 2 * valueCount(decodeState(image));
+  }
+
   /** Runs in one turn, so that the program never sees a state that is taken back. */
-  #tryReplace(image: EncodedState): string | undefined {
+  #tryReplace(image: Image): string | undefined {
     const own = attempt(() => this.encode());
     // A state with a cycle has no way back.
     if (own === undefined) return void this.load(image);

@@ -5,12 +5,11 @@ import { digestOf } from '../../core/digest.js';
 import type { OutcomeHash } from '../../core/outcome-hash.js';
 import type { AuditPart, CommandContext, MemoryMachine } from '../../group.js';
 import { decodeHead, encodeHead } from '../../wire/snapshot-head.js';
-import type { EncodedState } from '../../wire/state-json.js';
 import type { Codec } from '../codec.js';
 import type { Host } from '../host.js';
 import { inTurns, pacedChunks } from '../turns.js';
 import { LeaderClock } from './leader-clock.js';
-import { attempt, MemoryState } from './memory-state.js';
+import { attempt, type Image, MemoryState } from './memory-state.js';
 import { type Storage, WHOLE_STATE } from './storage.js';
 
 const CHUNK_BYTES = 1024 * 1024;
@@ -75,8 +74,8 @@ export class MemoryStorage implements Storage {
   snapshot(): StateMachineSnapshot {
     const { clock, logger } = this.#host;
     const startMs = clock.nowMs();
-    const { text, mark } = this.form.encode();
-    const head = encodeHead({ mark, hash: this.#hash.saved, records: this.table.records() });
+    const { text, ...fields } = this.form.encode();
+    const head = encodeHead({ ...fields, hash: this.#hash.saved, records: this.table.records() });
     const data = chunksOf(head, text, clock);
     const durationMs = Math.round(clock.nowMs() - startMs);
     if (durationMs > SLOW_SNAPSHOT_MS)
@@ -104,15 +103,15 @@ export class MemoryStorage implements Storage {
   async #receive(
     index: number,
     data: AsyncIterable<Uint8Array>,
-  ): Promise<{ state: EncodedState; takeRecords: () => void }> {
+  ): Promise<{ state: Image; takeRecords: () => void }> {
     const chunks: Uint8Array[] = [];
     for await (const chunk of data) chunks.push(chunk);
     const bytes = Buffer.concat(chunks);
     const lineEnd = bytes.indexOf('\n');
-    const { mark, hash, records } = decodeHead(bytes.subarray(0, lineEnd));
+    const { mark, hasDroppedMost, hash, records } = decodeHead(bytes.subarray(0, lineEnd));
     const table = await inTurns(this.#host.clock, AnswerTable.load(records));
     return {
-      state: { text: bytes.toString('utf8', lineEnd + 1), mark },
+      state: { text: bytes.toString('utf8', lineEnd + 1), mark, hasDroppedMost },
       takeRecords: () => {
         this.table = table;
         this.appliedIndex = index;
