@@ -106,13 +106,14 @@ export class Sender {
   }
 
   #open(bytesMax: number | undefined): Batch {
-    const { clock, version, admit } = this.#parts;
+    const { clock, admit } = this.#parts;
     const batch = new Batch(this.#batchParts);
     const send = (): void => batch.send((texts) => this.#submit(texts, bytesMax));
     clock.defer(() => {
       batch.isOpen = false;
       if (this.#batch === batch) this.#batch = undefined;
-      version.whenKnown(bytesMax === undefined ? () => admit(batch, send) : send);
+      if (bytesMax === undefined) admit(batch, send);
+      else send();
     });
     this.#batch = batch;
     return batch;

@@ -1,6 +1,5 @@
 import type { CancelSignal } from '@konsul/runtime';
 import { STORE_VERSION } from '../core/group-kind.js';
-import { reportOf } from '../core/group-view.js';
 import { someOf } from '../core/member.js';
 import { olderServers } from '../core/store-versions.js';
 import { isClusterError } from '../errors.js';
@@ -29,10 +28,7 @@ export interface VersionParts {
  */
 export class StoreVersion {
   readonly #parts: VersionParts;
-  /** The commands that wait until it is known whether the store is new. */
-  #waiting: (() => void)[] | undefined = [];
   #isAsked = false;
-  #isNew = false;
   /** Whether the move was asked for at the last warning. */
   #warnedAsked: boolean | undefined;
 
@@ -43,8 +39,7 @@ export class StoreVersion {
   /** The version of a command that is submitted at this moment. */
   get ofCommands(): number {
     const { copy } = this.#parts;
-    if (copy.state.version === STORE_VERSION || !(this.#isAsked || this.#isNew))
-      return copy.state.version;
+    if (copy.state.version === STORE_VERSION || !this.#isAsked) return copy.state.version;
     return this.#olderServers()?.length === 0 ? STORE_VERSION : copy.state.version;
   }
 
@@ -59,27 +54,20 @@ export class StoreVersion {
     this.#isAsked = true;
   }
 
-  whenKnown(send: () => void): void {
-    if (this.#parts.copy.state.revision > 0) this.#release();
-    if (this.#waiting === undefined) send();
-    else this.#waiting.push(send);
-  }
-
   /** @param sendCommand - sends any command, which then has the version of `ofCommands`. */
   async run(sendCommand: () => Promise<unknown>): Promise<void> {
     const { copy, host, closing } = this.#parts;
-    void this.#limitWait();
     const isCurrent = await this.#catchUp();
-    this.#isNew = isCurrent && copy.state.revision === 0 && this.#olderServers()?.length === 0;
-    this.#release();
+    // A new store gets its version from its first leader.
+    while (isCurrent && !closing.aborted && copy.state.revision === 0)
+      await sleep(host.clock, LOOK_MS, closing);
     const startMs = host.clock.nowMs();
     while (isCurrent && !closing.aborted && copy.state.version < STORE_VERSION) {
       if (this.ofCommands > copy.state.version) await sendCommand().catch(() => undefined);
       else this.#warn(host.clock.nowMs() - startMs);
       if (copy.state.version < STORE_VERSION) await sleep(host.clock, LOOK_MS, closing);
-      else if (!this.#isNew) host.logger.info(`the store has moved to version ${STORE_VERSION}`);
+      else host.logger.info(`the store has moved to version ${STORE_VERSION}`);
     }
-    this.#isNew = false;
   }
 
   /** @returns false if this member has stopped or closes. */
@@ -94,24 +82,6 @@ export class StoreVersion {
       }
     }
     return false;
-  }
-
-  /** A member that copies a large store may write meanwhile. */
-  async #limitWait(): Promise<void> {
-    const { replica, host, closing } = this.#parts;
-    const leaderHasCommands = (): boolean => {
-      const { view } = replica;
-      return ((view && reportOf(view, view.log.leaderId ?? ''))?.appliedIndex ?? 0) > 0;
-    };
-    while (this.#waiting !== undefined && !closing.aborted && !leaderHasCommands())
-      await sleep(host.clock, LOOK_MS, closing);
-    this.#release();
-  }
-
-  #release(): void {
-    const waiting = this.#waiting ?? [];
-    this.#waiting = undefined;
-    for (const send of waiting) send();
   }
 
   /** Undefined until this member knows the group's servers. */

@@ -1,5 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { Replica } from '../../src/node/group/replica.js';
+import { Batch } from '../../src/store/batch.js';
 import { simulatedStore } from './simulated-store.js';
 
 afterEach(() => vi.restoreAllMocks());
@@ -40,6 +41,16 @@ test('a new store begins at version 2, also with a write that waits for its foun
   await sim.sleep(2_000);
   expect(sim.stores().map((store) => store.status().version)).toEqual([2, 2, 2]);
   expect(sim.log.filter(({ message }) => message.includes('version'))).toEqual([]);
+});
+
+test('a member that waits for the founding holds no write whose caller has left', async () => {
+  const sim = await simulatedStore({ count: 1, isFounded: false });
+  await sim.until(() => sim.stores()[0] !== undefined);
+  // A batch that is still to be sent stays in memory.
+  const send = vi.spyOn(Batch.prototype, 'send');
+  const write = () => sim.stores()[0].map('things').set('k', 1, { timeoutMs: 100 });
+  expect(await sim.failure(write)).toMatchObject({ code: 'TIMEOUT', mayHaveRun: false });
+  expect(send).toHaveBeenCalled();
 });
 
 test('an older store stays, and says once what is off, until a member asks with the option', async () => {
