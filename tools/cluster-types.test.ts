@@ -5,6 +5,7 @@ import {
   type Group,
   type MemoryMachine,
   type Queue,
+  type ReplicateOptions,
   type Store,
   type StoreMap,
   sqliteMachine,
@@ -212,6 +213,10 @@ test("each adapter fits its framework's option without a cast", () => {
     { adapter: clusterAdapter(cluster) } satisfies Partial<ServerOptions>,
   ];
   expectTypeOf(options).toBeFunction();
+});
+
+test('the options of replicate give their directory as a text, as in release 0.5', () => {
+  expectTypeOf<ReplicateOptions<undefined, number, null>['directory']>().toEqualTypeOf<string>();
 });
 
 test('a directory may come from the environment', () => {

@@ -18,7 +18,7 @@ import type {
 } from '@konsul/runtime';
 import type { HostLookup } from '@konsul/swim';
 import type { ClusterError } from './errors.js';
-import type { Group, ReplicateOptions } from './group.js';
+import type { GivenReplicateOptions, Group } from './group.js';
 import type { Store, StoreOptions } from './store/store.js';
 import type { UncheckedGroup } from './unchecked-group.js';
 import type { WaitOptions } from './wait-options.js';
@@ -236,11 +236,11 @@ export interface Cluster extends EventSource<ClusterEvents>, AsyncDisposable {
    * @throws ClusterError INVALID_CONFIG, DIRECTORY_UNUSABLE, CLOSED
    */
   replicate<Answer, Schema extends undefined = undefined, Saved = never, Command = unknown>(
-    options: ReplicateOptions<Schema, Answer, Saved, Command>,
+    options: GivenReplicateOptions<Schema, Answer, Saved, Command>,
   ): Promise<UnlessAsync<Answer, UncheckedGroup<Command, Answer>>>;
   /** The same, with a schema that gives commands their type. */
   replicate<Answer, Schema extends StandardSchema<unknown> | undefined = undefined, Saved = never>(
-    options: ReplicateOptions<Schema, Answer, Saved>,
+    options: GivenReplicateOptions<Schema, Answer, Saved>,
   ): Promise<UnlessAsync<Answer, Group<SentBody<Schema>, Answer>>>;
   /**
    * Resolves when this member can serve. In the group of `replicate` and in a founded store it must have

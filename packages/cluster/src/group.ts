@@ -84,7 +84,13 @@ export interface AuditPart {
 type InMemory = { readonly transaction?: undefined };
 
 /** The options of {@link Cluster.replicate}. */
-export interface ReplicateOptions<Schema, Answer, Saved, Command = ReceivedBody<Schema>> {
+export interface ReplicateOptions<Schema, Answer, Saved, Command = ReceivedBody<Schema>>
+  extends GivenReplicateOptions<Schema, Answer, Saved, Command> {
+  readonly directory: string;
+}
+
+/** As {@link ReplicateOptions}, with a `directory` that may come from the environment. */
+export interface GivenReplicateOptions<Schema, Answer, Saved, Command = ReceivedBody<Schema>> {
   /**
    * Holds the log and the server's id. It belongs to this process alone: a copy is refused. A lock
    * on it is waited for, up to a minute. Undefined, as of an unset variable, is refused.

@@ -21,6 +21,7 @@ export type {
   BackupInfo,
   CommandContext,
   DiskMachine,
+  GivenReplicateOptions,
   Group,
   GroupStatus,
   LeaderTask,

@@ -11,7 +11,7 @@ import {
 } from '@konsul/runtime';
 import type { ClusterCallOptions, ClusterOptions, TextOrBytes } from './cluster.js';
 import { refuseOption } from './errors.js';
-import type { DiskMachine, MemoryMachine, ReplicateOptions, SubmitOptions } from './group.js';
+import type { DiskMachine, GivenReplicateOptions, MemoryMachine, SubmitOptions } from './group.js';
 import type { WaitOptions } from './wait-options.js';
 
 export const DEFAULT_PORT = 7950;
@@ -63,7 +63,10 @@ const CLUSTER_RULES: OptionRules<ClusterOptions> = {
 };
 
 /** The options that `replicate` and `openStore` have in common. */
-export type GroupPlace = Omit<ReplicateOptions<unknown, unknown, unknown>, 'machine' | 'commands'>;
+export type GroupPlace = Omit<
+  GivenReplicateOptions<unknown, unknown, unknown>,
+  'machine' | 'commands'
+>;
 
 /** Options whose `directory` has been checked. */
 export type Placed<Options> = Options & { readonly directory: string };
@@ -77,7 +80,7 @@ export const PLACE_RULES: OptionRules<GroupPlace> = {
   },
 };
 
-const REPLICATE_RULES: OptionRules<ReplicateOptions<unknown, unknown, unknown>> = {
+const REPLICATE_RULES: OptionRules<GivenReplicateOptions<unknown, unknown, unknown>> = {
   required: { ...PLACE_RULES.required, machine: machineProblem },
   optional: { commands: schemaRule, ...PLACE_RULES.optional },
 };
@@ -134,9 +137,13 @@ export function checkedClusterOptions(given: ClusterOptions): ClusterOptions {
 }
 
 export function checkReplicateOptions(
-  options: ReplicateOptions<StandardSchema<unknown> | undefined, unknown, unknown>,
+  options: GivenReplicateOptions<StandardSchema<unknown> | undefined, unknown, unknown>,
 ): void {
-  checkOptions<ReplicateOptions<unknown, unknown, unknown>>(options, REPLICATE_RULES, refuseOption);
+  checkOptions<GivenReplicateOptions<unknown, unknown, unknown>>(
+    options,
+    REPLICATE_RULES,
+    refuseOption,
+  );
 }
 
 /** The entries of `peers`, not yet resolved. */

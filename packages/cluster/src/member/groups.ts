@@ -1,7 +1,7 @@
 import { type CancelSignal, checkOptions } from '@konsul/runtime';
 import { type GroupKind, OPENERS, VOTER_COUNT_MAX } from '../core/group-kind.js';
 import { ClusterError, closedError, reasonOf, refuseOption } from '../errors.js';
-import type { Group, GroupStatus, ReplicateOptions } from '../group.js';
+import type { GivenReplicateOptions, Group, GroupStatus } from '../group.js';
 import { Backups } from '../node/backup/backups.js';
 import type { SnapshotSource } from '../node/backup/snapshot-source.js';
 import type { Codec } from '../node/codec.js';
@@ -87,7 +87,7 @@ export class Groups {
   }
 
   async replicate(
-    options: ReplicateOptions<Schema, unknown, unknown>,
+    options: GivenReplicateOptions<Schema, unknown, unknown>,
   ): Promise<Group<unknown, unknown>> {
     checkReplicateOptions(options);
     const { codec, host, rethrow } = this.#parts;

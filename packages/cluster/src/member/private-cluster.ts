@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { disposable, option } from '@konsul/runtime';
 import type { Cluster, ClusterOptions } from '../cluster.js';
 import { ClusterError, closedError, reasonOf, refuseOption } from '../errors.js';
-import type { ReplicateOptions } from '../group.js';
+import type { GivenReplicateOptions } from '../group.js';
 import { checkArgument, type GroupPlace } from '../options.js';
 import { startMember } from './start-cluster.js';
 
@@ -53,7 +53,7 @@ export async function startPrivateCluster(options: Partial<ClusterOptions> = {})
     const logBytesMax = given?.logBytesMax ?? LOG_BYTES_MAX;
     return { ...given, logBytesMax, directory: await directory, expect: 1 };
   };
-  const replicate = async (given: ReplicateOptions<undefined, unknown, unknown>) =>
+  const replicate = async (given: GivenReplicateOptions<undefined, unknown, unknown>) =>
     cluster.replicate(await placed(given));
   const close = async (): Promise<void> => {
     await cluster.close();

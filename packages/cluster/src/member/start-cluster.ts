@@ -15,7 +15,7 @@ import type {
 } from '../cluster.js';
 import type { Member } from '../core/member.js';
 import { ClusterError, closedError, isClusterError, reasonOf } from '../errors.js';
-import type { ReplicateOptions } from '../group.js';
+import type { GivenReplicateOptions } from '../group.js';
 import { AddressCheck, type AddressCheckParts } from '../node/address-check.js';
 import { Calls } from '../node/calls.js';
 import { Codec } from '../node/codec.js';
@@ -200,7 +200,7 @@ class RunningMember {
       // The parts below take any value, and check it against the schema that gives these types.
       topic: ((name: string, schema: Schema) =>
         this.#topics.topic(name, schema)) as Cluster['topic'],
-      replicate: ((options: ReplicateOptions<Schema, unknown, unknown>) =>
+      replicate: ((options: GivenReplicateOptions<Schema, unknown, unknown>) =>
         this.#groups.replicate(options).catch(this.#throwWhenClosed)) as Cluster['replicate'],
       openStore: (options) => this.#groups.openStore(options).catch(this.#throwWhenClosed),
       ready: (options) => this.#ready(options).catch(this.#throwWhenClosed),

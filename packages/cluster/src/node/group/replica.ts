@@ -56,8 +56,7 @@ export interface ReplicaParts
 }
 
 export interface ReplicaOptions
-  extends Omit<ReplicateOptions<Schema, unknown, unknown>, 'machine' | 'directory'> {
-  readonly directory: string;
+  extends Omit<ReplicateOptions<Schema, unknown, unknown>, 'machine'> {
   /** Is called once the directory is locked. */
   readonly openStorage: (hash: OutcomeHash) => Storage | Promise<Storage>;
 }
