@@ -77,10 +77,12 @@ export class MemoryBound {
 
   /** Keeps this server's row true. The leader also deletes those of servers that have gone. */
   async run(sender: Sender): Promise<void> {
-    const { copy, host, closing, heapBytes, replica } = this.#parts;
+    const { copy, host, closing, heapBytes, replica, given = 0 } = this.#parts;
     const { id } = replica.group.status();
     const key = TABLES.heaps + id;
-    const value = heapBytes * DEFAULT_SHARE < DEFAULT_BYTES_MAX ? String(heapBytes) : undefined;
+    const isSmall =
+      heapBytes * DEFAULT_SHARE < DEFAULT_BYTES_MAX || heapBytes * GIVEN_SHARE < given;
+    const value = isSmall ? String(heapBytes) : undefined;
     const limits = { bytesMax: Number.MAX_SAFE_INTEGER };
     for (; !closing.aborted; await sleep(host.clock, LOOK_MS, closing)) {
       const stale = copy.state.rows.get(key)?.value === value ? this.#rowOfFormerServer() : key;

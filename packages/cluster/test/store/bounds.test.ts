@@ -60,6 +60,12 @@ test('a given bound that a heap cannot hold is lowered, with a warning', async (
   );
 });
 
+test('a given bound follows the smallest heap, also one that holds the default', async () => {
+  const sim = await withHeaps({ n1: 3_000, n2: 3_000, n3: 900 }, { bytesMax: 1_000 * MIB });
+  await sim.sleep(3_000);
+  expect(boundsOf(sim)).toEqual([600, 600, 600]);
+});
+
 test('a burst is refused at a quarter of the heap, by bytes and by count, and the next call is taken', async () => {
   const sim = await withHeaps({ n1: 4 }, { bytesMax: 2 * MIB });
   const { store } = sim.at('n1');
@@ -68,9 +74,7 @@ test('a burst is refused at a quarter of the heap, by bytes and by count, and th
     const results = await sim.run(() =>
       Promise.allSettled(Array.from({ length: count }, (_, at) => call(at))),
     );
-    expect(results.at(-1).reason.message).toMatch(
-      /^\[OVERLOADED].*1048576 bytes of the heap/,
-    );
+    expect(results.at(-1).reason.message).toMatch(/^\[OVERLOADED].*1048576 bytes of the heap/);
     return results.filter(({ status }) => status === 'fulfilled').length;
   };
   expect(await takenOf(5, (at) => map.set(at, large))).toBe(2);
