@@ -11,7 +11,7 @@ import {
 } from '@konsul/runtime';
 import type { ClusterCallOptions, ClusterOptions, TextOrBytes } from './cluster.js';
 import { refuseOption } from './errors.js';
-import type { DiskMachine, MemoryMachine, ReplicateOptions, SubmitOptions } from './group.js';
+import type { DiskMachine, GivenReplicateOptions, MemoryMachine, SubmitOptions } from './group.js';
 import type { ConnectOptions } from './store/clients/store-client.js';
 import type { WaitOptions } from './wait-options.js';
 
@@ -83,7 +83,10 @@ const CLIENT_RULES: OptionRules<ConnectOptions> = {
 };
 
 /** The options that `replicate` and `openStore` have in common. */
-export type GroupPlace = Omit<ReplicateOptions<unknown, unknown, unknown>, 'machine' | 'commands'>;
+export type GroupPlace = Omit<
+  GivenReplicateOptions<unknown, unknown, unknown>,
+  'machine' | 'commands'
+>;
 
 /** Options whose `directory` has been checked. */
 export type Placed<Options> = Options & { readonly directory: string };
@@ -97,7 +100,7 @@ export const PLACE_RULES: OptionRules<GroupPlace> = {
   },
 };
 
-const REPLICATE_RULES: OptionRules<ReplicateOptions<unknown, unknown, unknown>> = {
+const REPLICATE_RULES: OptionRules<GivenReplicateOptions<unknown, unknown, unknown>> = {
   required: { ...PLACE_RULES.required, machine: machineProblem },
   optional: { commands: schemaRule, ...PLACE_RULES.optional },
 };
@@ -165,9 +168,13 @@ function withoutEmptyTexts<Options extends object>(given: Options): Options {
 }
 
 export function checkReplicateOptions(
-  options: ReplicateOptions<StandardSchema<unknown> | undefined, unknown, unknown>,
+  options: GivenReplicateOptions<StandardSchema<unknown> | undefined, unknown, unknown>,
 ): void {
-  checkOptions<ReplicateOptions<unknown, unknown, unknown>>(options, REPLICATE_RULES, refuseOption);
+  checkOptions<GivenReplicateOptions<unknown, unknown, unknown>>(
+    options,
+    REPLICATE_RULES,
+    refuseOption,
+  );
 }
 
 /** The entries of `peers`, not yet resolved. */

@@ -39,8 +39,8 @@ export class MemberRoute implements CommandRoute {
   }
 
   admit(operations: Admission | undefined, send: () => void): void {
-    const { version, disk } = this.#parts;
-    version.whenKnown(operations === undefined ? send : () => disk.admit(operations, send));
+    if (operations === undefined) send();
+    else this.#parts.disk.admit(operations, send);
   }
 
   /** @param id - lets another member submit the same command, which then runs once. */
