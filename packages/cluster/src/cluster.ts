@@ -20,7 +20,7 @@ import type { HostLookup } from '@konsul/swim';
 import type { ClusterError } from './errors.js';
 import type { GivenReplicateOptions, Group } from './group.js';
 import type { Store } from './store/store.js';
-import type { CopyOptions, StoreOptions } from './store/store-options.js';
+import type { CopyOptions, GivenStoreOptions } from './store/store-options.js';
 import type { UncheckedGroup } from './unchecked-group.js';
 import type { WaitOptions } from './wait-options.js';
 
@@ -229,7 +229,7 @@ export interface Cluster extends EventSource<ClusterEvents>, AsyncDisposable {
    *
    * @throws ClusterError INVALID_CONFIG, DIRECTORY_UNUSABLE, CLOSED; STORE_FULL if a copy's heap is too small
    */
-  openStore(options: StoreOptions | CopyOptions): Promise<Store>;
+  openStore(options: GivenStoreOptions | CopyOptions): Promise<Store>;
   /**
    * Keeps a state equal on all members. Every member calls it, once. It resolves when the directory
    * is open, and does not wait for other members.

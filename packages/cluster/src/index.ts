@@ -61,6 +61,6 @@ export type {
   Transaction,
   WorkOptions,
 } from './store/store.js';
-export type { CopyOptions, StoreOptions } from './store/store-options.js';
+export type { CopyOptions, GivenStoreOptions, StoreOptions } from './store/store-options.js';
 export type { UncheckedGroup } from './unchecked-group.js';
 export type { WaitOptions } from './wait-options.js';

@@ -20,7 +20,7 @@ import { withLogger } from '../store/adapter-parts.js';
 import { checkedStoreOptions } from '../store/check-store-options.js';
 import { type OpenStore, openStore } from '../store/open-store.js';
 import type { Store } from '../store/store.js';
-import type { CopyOptions, StoreOptions } from '../store/store-options.js';
+import type { CopyOptions, GivenStoreOptions } from '../store/store-options.js';
 
 export interface GroupsParts {
   readonly port: Port;
@@ -121,7 +121,7 @@ export class Groups {
     };
   }
 
-  async openStore(given: StoreOptions | CopyOptions): Promise<Store> {
+  async openStore(given: GivenStoreOptions | CopyOptions): Promise<Store> {
     const options = checkedStoreOptions(given);
     const place = options.role === 'copy' ? COPY_PLACE : options;
     const { rethrow } = this.#parts;

@@ -7,7 +7,7 @@ import type { Cluster, ClusterOptions } from '../cluster.js';
 import { ClusterError, closedError, reasonOf, refuseOption } from '../errors.js';
 import type { GivenReplicateOptions } from '../group.js';
 import { checkArgument, type GroupPlace } from '../options.js';
-import type { StoreOptions } from '../store/store-options.js';
+import type { GivenStoreOptions } from '../store/store-options.js';
 import { startMember } from './start-cluster.js';
 
 /** A log begins with a file of an eighth of this size. */
@@ -65,7 +65,7 @@ export async function startPrivateCluster(options: Partial<ClusterOptions> = {})
     replicate: replicate as Cluster['replicate'],
     // No other member could hold the store of a copy.
     openStore: async (given) =>
-      cluster.openStore(await placed({ ...given, role: undefined } as StoreOptions)),
+      cluster.openStore(await placed({ ...given, role: undefined } as GivenStoreOptions)),
     close: () => (closed ??= close()),
   });
 }

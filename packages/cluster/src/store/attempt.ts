@@ -2,6 +2,7 @@ import { ClusterError, refuseOption } from '../errors.js';
 import { checked } from '../options.js';
 import { KEEP_EXPIRY, NO_EXPIRY, type Reads, type Write } from './core/map-operations.js';
 import { checkedKey, checkedKeys, DURATION_MS_MAX, EXPIRY_RULES, PAGE_RULES } from './limits.js';
+import type { WriteRoom } from './open-writes.js';
 import { pageOf } from './pages.js';
 import type { ListOptions, Transaction } from './store.js';
 import type { TransactionView } from './store-access.js';
@@ -38,13 +39,15 @@ export class Attempt {
   /** An earlier attempt has lost and reserved its keys, so other writes may be waiting for this one. */
   readonly hasReservations: boolean;
   readonly #view: TransactionView;
+  readonly #room: WriteRoom;
   readonly #keys = new Map<string, number>();
   readonly #prefixes = new Set<string>();
   #untilMs: number | null = null;
 
-  constructor(view: TransactionView, hasReservations: boolean) {
+  constructor(view: TransactionView, room: WriteRoom, hasReservations: boolean) {
     this.hasReservations = hasReservations;
     this.#view = view;
+    this.#room = room;
   }
 
   get reads(): Reads {
@@ -65,9 +68,15 @@ export class Attempt {
     return row?.value;
   }
 
-  /** @param value - null deletes the key. */
+  /**
+   * @param value - null deletes the key.
+   * @throws ClusterError OVERLOADED: a burst of transactions would hold all its values before one is sent.
+   */
   put(key: string, value: string | null, ttlMs: number, mapBytesMax?: number): void {
     const own = this.writes.get(key);
+    const growth = (value?.length ?? 0) + (own ? -(own.value?.length ?? 0) : key.length);
+    // The function of an update may end after its deadline, when nobody releases the room again.
+    if (this.isOpen) this.#room.add(growth);
     const keptMs = own?.value === null ? NO_EXPIRY : (own?.ttlMs ?? KEEP_EXPIRY);
     this.writes.set(key, {
       key,

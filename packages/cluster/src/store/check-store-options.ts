@@ -4,7 +4,7 @@ import { refuseOption } from '../errors.js';
 import { CLIENT_COUNT_MAX } from '../node/port.js';
 import { checkArgument, integerOrDigits, PLACE_RULES } from '../options.js';
 import { BYTES_MAX_RULE } from './limits.js';
-import type { CopyOptions, StoreOptions } from './store-options.js';
+import type { CopyOptions, GivenStoreOptions } from './store-options.js';
 
 const COMMON_RULES = {
   bytesMax: BYTES_MAX_RULE,
@@ -14,7 +14,7 @@ const COMMON_RULES = {
   version: (value: unknown, key: string) =>
     value === '' ? undefined : integerOrDigits(1, STORE_VERSION)(value, key),
 };
-const STORE_RULES: OptionRules<StoreOptions> = {
+const STORE_RULES: OptionRules<GivenStoreOptions> = {
   required: PLACE_RULES.required,
   optional: { role: option.anything, ...PLACE_RULES.optional, ...COMMON_RULES },
 };
@@ -34,11 +34,13 @@ const DIRECTORY_OPTIONS = Object.keys({ ...PLACE_RULES.required, ...PLACE_RULES.
  *
  * @throws ClusterError INVALID_CONFIG
  */
-export function checkedStoreOptions(given: StoreOptions | CopyOptions): StoreOptions | CopyOptions {
+export function checkedStoreOptions(
+  given: GivenStoreOptions | CopyOptions,
+): GivenStoreOptions | CopyOptions {
   checkArgument('options', given, option.dictionary);
   const isSet = (value: unknown): boolean => value !== undefined && value !== '';
   if (!isSet(given.role)) {
-    const options = { ...given, role: undefined } as StoreOptions;
+    const options = { ...given, role: undefined } as GivenStoreOptions;
     const ways = "A process without a disk takes role: 'copy' instead, or connectStore";
     checkOptions(options, STORE_RULES, (problem) =>
       refuseOption(

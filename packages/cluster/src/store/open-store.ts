@@ -22,7 +22,7 @@ import { Sender } from './sender.js';
 import type { Store, StoreStatus } from './store.js';
 import { storeCalls } from './store-calls.js';
 import { storeHost } from './store-host.js';
-import type { StoreOptions } from './store-options.js';
+import type { GivenStoreOptions } from './store-options.js';
 import { StoreReadiness } from './store-readiness.js';
 import { openStoreServer, type StoreServer } from './store-server.js';
 import { StoreVersion } from './store-version.js';
@@ -62,7 +62,7 @@ interface Connected {
  * @param options - without a `directory` for the role `copy`.
  * @throws ClusterError DIRECTORY_UNUSABLE, INVALID_CONFIG, STORE_FULL, CLOSED
  */
-export async function openStore(options: StoreOptions, given: StoreParts): Promise<OpenStore> {
+export async function openStore(options: GivenStoreOptions, given: StoreParts): Promise<OpenStore> {
   const { port, membership, silentPeers } = given;
   const host = storeHost(given.host);
   const { clock } = host;
@@ -109,7 +109,7 @@ export async function openStore(options: StoreOptions, given: StoreParts): Promi
 /** Also starts the tasks that keep the store's version, bounds and time. */
 function connect(
   { replica, storage, timekeeper }: StoreServer,
-  options: StoreOptions,
+  options: GivenStoreOptions,
   { host, closing, rethrow }: StoreParts,
   heapBytes: number,
 ): Connected {

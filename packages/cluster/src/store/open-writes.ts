@@ -24,6 +24,16 @@ export function writeLimits(heapBytes: number, storeBytesMax: number): OpenLimit
   return { subject: 'writes', lengthMax: LENGTH_MAX, bytesMax };
 }
 
+/** The room that one write holds, which may grow until it is sent. */
+export interface WriteRoom {
+  /**
+   * @param length - characters of keys and values; negative to give some back.
+   * @throws ClusterError OVERLOADED, unless this is the only open write.
+   */
+  add(length: number): void;
+  release(): void;
+}
+
 /** Bounds the memory of the writes that have no answer yet. */
 export class OpenWrites {
   readonly #limits: OpenLimits;
@@ -42,19 +52,29 @@ export class OpenWrites {
    * value until the end of the turn, and so would all others of a burst.
    */
   run<Result>(length: number, write: () => Promise<Result>): Promise<Result> {
-    if (this.#count > 0) this.#check(this.#count + 1, this.#length + length);
-    return this.#counted(length, write);
+    const room = this.room();
+    room.add(length);
+    return runIn(room, write);
   }
 
-  async #counted<Result>(length: number, write: () => Promise<Result>): Promise<Result> {
-    this.#count += 1;
-    this.#length += length;
-    try {
-      return await write();
-    } finally {
-      this.#count -= 1;
-      this.#length -= length;
-    }
+  /** The write counts as open from its first `add`. */
+  room(): WriteRoom {
+    let heldLength: number | undefined;
+    return {
+      add: (length) => {
+        const count = this.#count + (heldLength === undefined ? 1 : 0);
+        if (count > 1 && length >= 0) this.#check(count, this.#length + length);
+        this.#count = count;
+        this.#length += length;
+        heldLength = (heldLength ?? 0) + length;
+      },
+      release: () => {
+        if (heldLength === undefined) return;
+        this.#count -= 1;
+        this.#length -= heldLength;
+        heldLength = undefined;
+      },
+    };
   }
 
   #check(count: number, length: number): void {
@@ -66,5 +86,13 @@ export class OpenWrites {
         : `they may take ${bytesMax} bytes of the heap`;
     const open = `${this.#count} ${subject} with ${this.#length} bytes are open, and ${bound}`;
     throw new ClusterError('OVERLOADED', `${open}; wait for some before you write more`);
+  }
+}
+
+async function runIn<Result>(room: WriteRoom, write: () => Promise<Result>): Promise<Result> {
+  try {
+    return await write();
+  } finally {
+    room.release();
   }
 }

@@ -1,5 +1,10 @@
 /** The options of {@link Cluster.openStore} for a member with a directory. */
-export interface StoreOptions {
+export interface StoreOptions extends GivenStoreOptions {
+  readonly directory: string;
+}
+
+/** As {@link StoreOptions}, with a `directory` that may come from the environment. */
+export interface GivenStoreOptions {
   readonly role?: undefined;
   /**
    * Belongs to this process alone. The store lies in its folder `store`, so `replicate` may have the

@@ -4,7 +4,7 @@ import { Codec } from '../node/codec.js';
 import { openReplica } from '../node/group/open-replica.js';
 import type { Replica, ReplicaParts } from '../node/group/replica.js';
 import { answerSize, askSize, checkCopyRoom, copyBytesMax } from './copy-room.js';
-import type { StoreOptions } from './store-options.js';
+import type { GivenStoreOptions } from './store-options.js';
 import { StoreStorage } from './store-storage.js';
 import { Timekeeper } from './timekeeper.js';
 
@@ -33,7 +33,7 @@ export interface StoreServer {
  * @throws ClusterError DIRECTORY_UNUSABLE, INVALID_CONFIG, STORE_FULL, CLOSED
  */
 export async function openStoreServer(
-  options: StoreOptions,
+  options: GivenStoreOptions,
   parts: Omit<ReplicaParts, 'codec'>,
   heapBytes: number,
 ): Promise<StoreServer> {

@@ -1,8 +1,9 @@
 import { ClusterError } from '../errors.js';
 import { Attempt } from './attempt.js';
-import { type Commit, type Reads, reservationsOf } from './core/map-operations.js';
+import { type Reads, reservationsOf } from './core/map-operations.js';
 import type { Deadline } from './deadline.js';
 import { TRANSACTION_KEY_COUNT_MAX } from './limits.js';
+import type { WriteRoom } from './open-writes.js';
 import type { StoreAccess } from './store-access.js';
 
 /** A loser reserves its keys for a few times its own duration, so a process that dies delays others briefly. */
@@ -18,10 +19,25 @@ const FUTILE_COUNT_MAX = 20;
  * @param knownKeys - `work` will read these.
  */
 export async function runTransaction<Result>(
-  client: StoreAccess,
+  access: StoreAccess,
   work: (attempt: Attempt) => Result,
   deadline: Deadline,
   knownKeys: readonly string[] = [],
+): Promise<Awaited<Result>> {
+  const room = access.openWrites.room();
+  try {
+    return await runAttempts(access, room, work, deadline, knownKeys);
+  } finally {
+    room.release();
+  }
+}
+
+async function runAttempts<Result>(
+  client: StoreAccess,
+  room: WriteRoom,
+  work: (attempt: Attempt) => Result,
+  deadline: Deadline,
+  knownKeys: readonly string[],
 ): Promise<Awaited<Result>> {
   const { sender, host } = client;
   const view = client.view(deadline, knownKeys);
@@ -31,10 +47,11 @@ export async function runTransaction<Result>(
   let waitedMs = 0;
   let futileCount = 0;
   for (let startMs = host.clock.nowMs(); ; ) {
+    room.release();
     const beginning = view.begin(hasLost);
     if (beginning !== undefined) await beginning;
     hasLost = false;
-    const attempt = new Attempt(view, reserved.length > 0);
+    const attempt = new Attempt(view, room, reserved.length > 0);
     const result = (async () => work(attempt))() as Promise<Awaited<Result>>;
     await deadline.awaitEnd(result.catch(() => attempt.writes.clear()));
     attempt.isOpen = false;
@@ -58,9 +75,9 @@ export async function runTransaction<Result>(
       reserveMs: futileCount < FUTILE_COUNT_MAX ? reserveMsOf(sentMs - startMs + waitedMs) : 0,
       ...reads,
     };
-    const { outcome, revision } = await client.openWrites.run(lengthOf(commit), () =>
-      sender.send({ type: 'commit', ticket, commit }, deadline.rest),
-    );
+    room.add(reads.keys.reduce((sum, { key }) => sum + key.length, 0));
+    const sending = sender.send({ type: 'commit', ticket, commit }, deadline.rest);
+    const { outcome, revision } = await sending;
     if (outcome.refusal !== 'conflict') {
       client.accepted(outcome);
       return result;
@@ -73,14 +90,6 @@ export async function runTransaction<Result>(
     await client.giveWay(outcome, revision, deadline);
     startMs = host.clock.nowMs();
   }
-}
-
-function lengthOf({ writes, keys }: Commit): number {
-  const written = writes.reduce(
-    (sum, { key, value }) => sum + key.length + (value?.length ?? 0),
-    0,
-  );
-  return keys.reduce((sum, { key }) => sum + key.length, written);
 }
 
 function reserveMsOf(attemptMs: number): number {

@@ -84,6 +84,30 @@ test('a burst is refused at a quarter of the heap, by bytes and by count, and th
   expect(await sim.run(() => map.set(0, large.repeat(4)))).toBe(true);
 });
 
+test('a transaction of a burst is refused at the write that has no room, and holds none afterwards', async () => {
+  const sim = await withHeaps({ n1: 4 }, { bytesMax: 2 * MIB });
+  const { store } = sim.at('n1');
+  const [map, large] = [store.map('things'), 'x'.repeat(100_000)];
+  let writtenCount = 0;
+  const write = (at) =>
+    store.transaction((tx) => {
+      for (const value of [large, 0, large]) tx.set(map, at, value);
+      writtenCount += 1;
+    });
+  const burst = () => sim.run(() => Promise.allSettled([1, 2, 3, 4, 5].map(write)));
+  await burst();
+  expect(writtenCount).toBe(2);
+  let answer = (_value) => {};
+  const late = new Promise((resolve) => {
+    answer = resolve;
+  });
+  await sim.failure(() => map.update('late', async () => late, { timeoutMs: 100 }));
+  answer(large);
+  await sim.sleep(1);
+  await burst();
+  expect(writtenCount).toBe(4);
+});
+
 test('a store that is nearly full names its largest parts, and failed jobs keep to the bound', async () => {
   const sim = await simulatedStore({ options: { bytesMax: 100_000 } });
   const { store, name } = sim.storeLeader();
