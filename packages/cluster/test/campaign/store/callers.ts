@@ -8,7 +8,7 @@ const DOCTORS = ['ann', 'bob', 'eve'];
 const TTLS_MS = [2_000, 8_000, 20_000, 600_000, 10 * 86_400_000];
 const KINDS = [
   ...['register', 'register', 'transfer', 'sum', 'count', 'skew'],
-  ...['lock', 'job', 'expiry', 'lasting', 'probe'],
+  ...['lock', 'job', 'expiry', 'lasting', 'probe', 'once', 'once'],
 ];
 const OLD_ACCOUNT = z.object({ balance: z.number() });
 
@@ -23,7 +23,7 @@ export const PROGRAMS = {
   },
 };
 
-/** Callers, a worker and a schedule at every member, and the record of all that they saw. */
+/** Callers in every process, a worker and a schedule at every member, and the record of all that they saw. */
 export class Callers {
   /** All calls, each with its `kind`. */
   calls = [];
@@ -32,7 +32,7 @@ export class Callers {
   finishedJobs = new Set();
   /** By the job's number. */
   firstStartsMs = new Map();
-  pauseMsMax = 400;
+  pauseMsMax = 800;
   isStopped = false;
   #nowMs;
   #owns = new Map();
@@ -50,6 +50,17 @@ export class Callers {
       new Promise((wake) => clock.schedule(clock.nowMs() + randomBelow(rng, maxMs), wake));
     const own = { process, program, store, rng, pause };
     this.#owns.set(process, own);
+    if (!process.isClient) this.#work(own, usesCron);
+    const step = () => {
+      if (this.isStopped || process.isClosing) return;
+      const limits = pick(rng, [{}, {}, {}, { timeoutMs: 5 }, { timeoutMs: 1_000 }]);
+      this.#call(own, { kind: pick(rng, KINDS), limits });
+      clock.schedule(clock.nowMs() + randomBelow(rng, this.pauseMsMax), step);
+    };
+    step();
+  }
+
+  #work({ process, program, store, pause }, usesCron) {
     const when = (usesCron && program.cron) || program.when;
     store.schedule('report', when, (at) => this.ticks.push({ at: +at, process }));
     const handler = async (number, { attempt }) => {
@@ -59,13 +70,12 @@ export class Callers {
       this.finishedJobs.add(number);
     };
     store.queue('jobs').work(handler, { concurrency: 3, backoffMs: 200 });
-    const step = () => {
-      if (this.isStopped || process.isClosing) return;
-      const limits = pick(rng, [{}, {}, {}, { timeoutMs: 5 }, { timeoutMs: 1_000 }]);
-      this.#call(own, { kind: pick(rng, KINDS), limits });
-      clock.schedule(clock.nowMs() + randomBelow(rng, this.pauseMsMax), step);
-    };
-    step();
+  }
+
+  /** Gives the call once it has ended. The process needs no `start`. */
+  writeOnce(process, limits) {
+    const fields = { kind: 'once', limits, usesIncrement: true };
+    return this.#call({ process, store: process.store }, fields);
   }
 
   /** Adds keys and a job whose time ends within a coming downtime, and a key that outlives it. */
@@ -123,7 +133,9 @@ export class Callers {
       tx.set(accounts, key, { ...account, ...program.fields, balance: account.balance + amount });
     };
     call.marks = program.fields.plan === undefined ? [] : [from, to];
+    const loads = pick(rng, [[], [from], [from, to]]);
     return store.transaction(async (tx) => {
+      if (loads.length > 0) await tx.load(accounts, loads);
       add(tx, from, -call.number);
       await pause(20);
       add(tx, to, call.number);
@@ -137,8 +149,14 @@ export class Callers {
       await pause(20);
       return [first, ...ACCOUNTS.slice(1).map((key) => tx.get(accounts, key))];
     };
-    const all = pick(rng, [true, false])
-      ? await store.transaction(slowly, limits)
+    const inTwoLoads = async (tx) => {
+      const first = await tx.load(accounts, ACCOUNTS.slice(0, 2));
+      await pause(200);
+      return [...first, ...(await tx.load(accounts, ACCOUNTS.slice(2)))];
+    };
+    const read = pick(rng, [slowly, inTwoLoads, undefined]);
+    const all = read
+      ? await store.transaction(read, limits)
       : (await accounts.list(limits)).map(([, account]) => account);
     return all.reduce((total, account) => total + (account?.balance ?? 0), 0);
   }
@@ -147,6 +165,15 @@ export class Callers {
     const counts = store.map('counts');
     if (pick(rng, [true, false])) return counts.increment('all', limits);
     return counts.update('all', (count = 0) => count + 1, limits);
+  }
+
+  /** Counts its own runs, in a key that no other call writes. */
+  once(call, { store, rng }) {
+    const { number, limits } = call;
+    const runs = store.map('runs');
+    call.usesIncrement ??= pick(rng, [true, true, false]);
+    if (call.usesIncrement) return runs.increment(number, limits);
+    return runs.update(number, (count = 0) => count + 1, limits);
   }
 
   /**

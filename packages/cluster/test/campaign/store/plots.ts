@@ -4,6 +4,8 @@ import { drawPlan, STRANGER } from '../faults.js';
 
 const LEASE_MS = 10_000;
 const DOWNTIMES_MS = [3_000, 30_000, 3_600_000, 3 * 86_400_000];
+/** The copy and the clients run through a downtime up to this length. */
+const OUTLIVED_MS = 30_000;
 
 async function untilReady({ sim }, names) {
   if (!(await sim.world.runUntilAsync(() => names.every(sim.isReady), 60_000)))
@@ -27,7 +29,7 @@ async function randomFaults(parts) {
   const startMs = sim.nowMs();
   for (const planned of plan) faults.schedule({ ...planned, atMs: startMs + planned.atMs });
   sim.world.clock.schedule(startMs + 25_000, () => {
-    callers.pauseMsMax = 2_000;
+    callers.pauseMsMax = 3_000;
   });
   await sim.world.runUntilAsync(() => faults.openCount === 0, 3_600_000);
 }
@@ -73,19 +75,23 @@ async function allAtOnce(parts) {
  * come back at different times: with both, no majority might confirm the downtime.
  */
 async function downtimes(parts) {
-  const { sim, faults, callers, clocks, rng } = parts;
+  const { sim, faults, callers, clocks, diskless, rng } = parts;
   const wrong = pick(rng, [undefined, pick(rng, sim.names)]);
   if (wrong !== undefined && pick(rng, [true, false])) clocks.jump([wrong]);
   for (let count = pick(rng, [1, 2, 2, 3]); count > 0; count -= 1) {
     const names = shuffle(rng, [...sim.names]).slice(pick(rng, [0, 0, 1]));
     // A member that stays up costs CPU time for every second.
     const downMs = pick(rng, names.length < sim.names.length ? [3_000, 12_000] : DOWNTIMES_MS);
+    // A client that dies later, while it waits for the lock, would hold up the check below.
+    if (count === 1) diskless.calm();
     if (count === 1) await sim.run(() => callers.holdLock(sim.at(names[0])));
     await sim.run(() => callers.prepareFor(downMs, sim.running()[0]));
     await sim.sleep(randomBelow(rng, 1_500));
     await stop(parts, names, pick(rng, ['close', 'power', 'power', 'process']));
     if (names.includes(wrong) && pick(rng, [true, false])) clocks.setWhileDown(wrong);
+    if (downMs > OUTLIVED_MS) diskless.stop();
     await sim.sleep(downMs);
+    if (downMs > OUTLIVED_MS) diskless.start();
     for (const name of names) {
       faults.script.push(`at ${Math.round(sim.nowMs())}: start ${name}`);
       sim.world.restart(name);

@@ -30,10 +30,13 @@ const REGISTER = {
  */
 export function checkStore({ calls, holds, ticks, finishedJobs, firstStartsMs }, last, truth) {
   const of = (kind) => calls.filter((call) => call.kind === kind);
-  for (const { kind, error } of calls) {
+  for (const { kind, error, process } of calls) {
+    // A client that has never had a link gives up early.
+    if (process.isClient && error?.code === 'UNREACHABLE' && !error.mayHaveRun) continue;
     const codes = kind === 'lock' ? /^(TIMEOUT|CLOSED|LEASE_LOST)$/ : /^(TIMEOUT|CLOSED)$/;
     if (error !== undefined) assert.match(String(error.code), codes, `${kind}: ${error.message}`);
   }
+  checkRuns(of('once'), last.runs);
   checkRegisters(of('register'));
   checkAccounts(of('transfer'), of('sum'), last.accounts);
   checkCount(of('count'), last.count);
@@ -54,6 +57,15 @@ export function checkStore({ calls, holds, ticks, finishedJobs, firstStartsMs },
   const isEarly = truth.isMajorityRight && of('expiry').some(({ output }) => output);
   assert.ok(!isEarly, 'a key has expired early');
   assert.deepEqual(last.expiring, [], 'a key has not expired');
+}
+
+function checkRuns(calls, runs) {
+  for (const call of calls) {
+    const count = runs.get(String(call.number)) ?? 0;
+    const subject = `the write ${call.number} of ${call.process.name}`;
+    assert.ok(count <= (mayHaveRun(call) ? 1 : 0), `${subject} has run ${count} times`);
+    if (isAnswered(call)) assert.deepEqual([call.output, count], [1, 1], `${subject} is lost`);
+  }
 }
 
 function checkRegisters(calls) {
