@@ -19,16 +19,16 @@ const NEVER = (): boolean => false;
  * since its connection keeps their order.
  */
 export class KeyCalls {
-  readonly #client: StoreAccess;
+  readonly #access: StoreAccess;
   readonly #nesting: Nesting;
   readonly #order: KeyOrder;
   readonly #updates: Updates;
 
-  constructor(client: StoreAccess, nesting: Nesting) {
-    this.#client = client;
+  constructor(access: StoreAccess, nesting: Nesting) {
+    this.#access = access;
     this.#nesting = nesting;
-    this.#order = new KeyOrder(client.problem);
-    this.#updates = new Updates(client, nesting);
+    this.#order = new KeyOrder(access.problem);
+    this.#updates = new Updates(access, nesting);
   }
 
   get isIdle(): boolean {
@@ -36,46 +36,46 @@ export class KeyCalls {
   }
 
   read(key: string, options: WaitOptions): Promise<Row | undefined> {
-    const client = this.#client;
-    if (this.#mayBlockWrites()) return client.readRow(key, options);
-    const deadline = client.deadline(options);
-    return this.#order.run(key, 'read', deadline, () => client.readRow(key, deadline.rest));
+    const access = this.#access;
+    if (this.#mayBlockWrites()) return access.readRow(key, options);
+    const deadline = access.deadline(options);
+    return this.#order.run(key, 'read', deadline, () => access.readRow(key, deadline.rest));
   }
 
   /** Sends a write again while an older transaction has reserved its key. */
   write<Sent extends KeyOperation>(first: Sent, options: WaitOptions): Promise<Accepted<Sent>> {
-    const client = this.#client;
-    const deadline = client.deadline(options);
+    const access = this.#access;
+    const deadline = access.deadline(options);
     let operation = first;
     const send = async (turn: Turn): Promise<Accepted<Sent> | typeof AGAIN> => {
       // Commands can pass each other, so the writes of a turn are those of one command.
-      const { result, batch } = client.sender.begin(operation, deadline.rest);
+      const { result, batch } = access.sender.begin(operation, deadline.rest);
       turn.mayJoin = () => batch.isOpen;
       turn.lasts = batch.ended;
       const { outcome, revision } = await result;
       turn.lasts = undefined;
-      if (outcome.refusal !== 'conflict') return client.accepted(outcome) as Accepted<Sent>;
+      if (outcome.refusal !== 'conflict') return access.accepted(outcome) as Accepted<Sent>;
       operation = { ...operation, ticket: outcome.ticket };
-      await client.giveWay(outcome, revision, deadline);
+      await access.giveWay(outcome, revision, deadline);
       return AGAIN;
     };
     const length = first.key.length + (first.type === 'set' ? first.value.length : 0);
-    const writing = client.openWrites.run(length, () =>
+    const writing = access.openWrites.run(length, () =>
       this.#order.run(first.key, 'write', deadline, send),
     );
-    return client.fences.track(options.signal, writing);
+    return access.fences.track(options.signal, writing);
   }
 
   /** An increment that runs as an update, since its map has a schema. */
   increment(key: string, update: Update, options: WaitOptions): Promise<unknown> {
-    const deadline = this.#client.deadline(options);
+    const deadline = this.#access.deadline(options);
     const run = (): Promise<unknown> => this.#updates.run(key, update, deadline);
     return this.#inTurn(key, update, deadline, run, (running) => running);
   }
 
   /** Begins after the earlier calls. Later ones do not wait for it, since its function may wait for them. */
   update(key: string, update: Update, options: WaitOptions): Promise<unknown> {
-    const deadline = this.#client.deadline(options);
+    const deadline = this.#access.deadline(options);
     const begin = async (): Promise<[Promise<unknown>]> => {
       const running = this.#updates.run(key, update, deadline);
       running.catch(() => undefined);
@@ -91,7 +91,7 @@ export class KeyCalls {
     begin: () => Promise<Begun>,
     finish: (begun: Promise<Begun>) => Promise<unknown>,
   ): Promise<unknown> {
-    const { openWrites, fences } = this.#client;
+    const { openWrites, fences } = this.#access;
     // Updates that share commits keep their order among themselves.
     const isShared = sharesCommit(update, deadline);
     const work = (turn: Turn): Promise<Begun> => {

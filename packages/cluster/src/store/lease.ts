@@ -2,7 +2,7 @@ import { type Cancel, Cancellation } from '@konsul/runtime';
 import { ClusterError, closedError, isClusterError, reasonOf } from '../errors.js';
 import { sleep } from '../node/waiting.js';
 import type { Operation } from './core/commands.js';
-import type { Result } from './sender.js';
+import type { Result } from './sending/sender.js';
 import type { StoreAccess } from './store-access.js';
 
 const LEASE_MS = 10_000;
@@ -21,24 +21,24 @@ export class Lease {
   readonly lost: Cancellation = new Cancellation();
   /** Never rejects: a lease that cannot be opened is lost. */
   readonly opened: Promise<void>;
-  readonly #client: StoreAccess;
+  readonly #access: StoreAccess;
   #trustedUntilMs = Number.POSITIVE_INFINITY;
   #cancelTimer: Cancel | undefined;
   #userCount = 0;
   #usedAtMs: number;
 
-  constructor(client: StoreAccess, id: string) {
-    this.#client = client;
+  constructor(access: StoreAccess, id: string) {
+    this.#access = access;
     this.id = id;
-    this.#usedAtMs = client.host.clock.nowMs();
+    this.#usedAtMs = access.host.clock.nowMs();
     this.opened = this.#renew('open');
     void this.opened.then(() => this.#keep());
   }
 
   /** Also looks at the clock, since a process that was blocked has run no timer. */
   isLost(): boolean {
-    if (this.#client.host.clock.nowMs() >= this.#trustedUntilMs)
-      this.#lose(this.#client.problem() ?? `it was not renewed for ${TRUSTED_MS} ms`);
+    if (this.#access.host.clock.nowMs() >= this.#trustedUntilMs)
+      this.#lose(this.#access.problem() ?? `it was not renewed for ${TRUSTED_MS} ms`);
     return this.lost.aborted;
   }
 
@@ -47,7 +47,7 @@ export class Lease {
     this.#userCount += 1;
     return () => {
       this.#userCount -= 1;
-      this.#usedAtMs = this.#client.host.clock.nowMs();
+      this.#usedAtMs = this.#access.host.clock.nowMs();
     };
   }
 
@@ -82,7 +82,7 @@ export class Lease {
   /** Frees all that the lease holds. If that fails, it expires. */
   async close(): Promise<void> {
     this.abandon();
-    const closing = this.#client.sender.send(
+    const closing = this.#access.sender.send(
       { type: 'close', lease: this.id },
       { timeoutMs: CLOSE_MS },
     );
@@ -91,7 +91,7 @@ export class Lease {
 
   /** A burst of the program's own writes must not cost it the lease. */
   async #submit<Sent extends Operation>(operation: Sent): Promise<Result<Sent['type']>> {
-    const { sender, host } = this.#client;
+    const { sender, host } = this.#access;
     const endMs = host.clock.nowMs() + TRUSTED_MS;
     for (;;) {
       try {
@@ -104,7 +104,7 @@ export class Lease {
   }
 
   async #keep(): Promise<void> {
-    const { clock } = this.#client.host;
+    const { clock } = this.#access.host;
     for (;;) {
       await sleep(clock, RENEW_MS, this.lost);
       if (this.#userCount === 0 && clock.nowMs() - this.#usedAtMs >= IDLE_MS) this.abandon();
@@ -114,15 +114,15 @@ export class Lease {
   }
 
   async #renew(type: 'open' | 'renew'): Promise<void> {
-    const client = this.#client;
-    const { clock } = client.host;
+    const access = this.#access;
+    const { clock } = access.host;
     const sentMs = clock.nowMs();
     const result = await this.send({ type, lease: this.id, ttlMs: LEASE_MS });
     if (result === undefined) return;
     // Commands go on at a member whose disk hangs, but it would never see the jobs and locks that it gets.
     const waitMs = sentMs + TRUSTED_MS - clock.nowMs();
-    if (!(await client.awaitRevision(result.revision, waitMs, this.lost)))
-      this.#lose(client.problem() ?? "this member's copy has fallen behind");
+    if (!(await access.awaitRevision(result.revision, waitMs, this.lost)))
+      this.#lose(access.problem() ?? "this member's copy has fallen behind");
     if (this.isLost()) return;
     this.#trustedUntilMs = sentMs + TRUSTED_MS;
     this.#cancelTimer?.();
@@ -135,7 +135,7 @@ export class Lease {
     this.#cancelTimer?.();
     this.lost.abort(new ClusterError('LEASE_LOST', detail, { cause, mayHaveRun: true }));
     if (this.#trustedUntilMs === Number.POSITIVE_INFINITY || this.#userCount === 0) return;
-    this.#client.host.metrics.increment('cluster.group.lostLeases');
-    this.#client.log.warn('lease', 'this process has lost its locks and jobs', { reason });
+    this.#access.host.metrics.increment('cluster.group.lostLeases');
+    this.#access.log.warn('lease', 'this process has lost its locks and jobs', { reason });
   }
 }

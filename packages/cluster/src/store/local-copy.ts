@@ -4,7 +4,7 @@ import { within } from '../node/waiting.js';
 import type { WaitOptions } from '../wait-options.js';
 import type { StoreState } from './core/rows.js';
 import type { ChangeListener, StoreStorage } from './store-storage.js';
-import type { TimeRecord } from './time-record.js';
+import type { TimeRecord } from './time/time-record.js';
 
 /** A write waits this long for this member's copy, which may be cut off or far behind. */
 const OWN_WRITE_MS = 250;

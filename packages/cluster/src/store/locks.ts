@@ -24,11 +24,11 @@ interface Request {
 
 /** The locks that this process holds or waits for. */
 export class Locks {
-  readonly #client: StoreAccess;
+  readonly #access: StoreAccess;
   readonly #work: RunningWork;
 
-  constructor(client: StoreAccess, work: RunningWork) {
-    this.#client = client;
+  constructor(access: StoreAccess, work: RunningWork) {
+    this.#access = access;
     this.#work = work;
   }
 
@@ -45,7 +45,7 @@ export class Locks {
       title,
       lock,
       ifFree: given.ifFree === true,
-      deadline: this.#client.deadline(given),
+      deadline: this.#access.deadline(given),
     };
     return this.#work.track(async (): Promise<Awaited<Result>> => {
       for (;;) {
@@ -68,7 +68,7 @@ export class Locks {
     if (deadline.signal?.aborted === true) return undefined;
     const wake = new Cancellation();
     const stopListening = abortOn(wake, [lease.lost, deadline.signal]);
-    const woken = sleep(this.#client.host.clock, deadline.leftMs, wake).then(() => {
+    const woken = sleep(this.#access.host.clock, deadline.leftMs, wake).then(() => {
       wake.abort();
       return undefined;
     });
@@ -82,7 +82,7 @@ export class Locks {
         throw new ClusterError('LOCKED', `another caller holds ${title}`);
       if (outcome !== undefined) {
         const { token } = outcome;
-        const isHolder = await this.#client.awaitLock(lock, lockKey(lock, token), wake);
+        const isHolder = await this.#access.awaitLock(lock, lockKey(lock, token), wake);
         if (isHolder && !lease.isLost()) return token;
       }
     } finally {
@@ -106,7 +106,7 @@ export class Locks {
     // The program's listeners must not pile up on the lease.
     const lost = new Cancellation();
     const stopListening = abortOn(lost, [lease.lost]);
-    const { fences } = this.#client;
+    const { fences } = this.#access;
     const signal = lost.abortSignal;
     fences.add(signal, heldBy(lease.id) + lockKey(lock, token));
     /** @returns false if the lock was lost before the work and its writes had ended. */
@@ -130,16 +130,16 @@ export class Locks {
 
   /** @throws ClusterError unless the call may try again. */
   async #pause(lease: Lease, { title, deadline }: Request): Promise<void> {
-    const client = this.#client;
+    const access = this.#access;
     if (this.#work.ended.aborted) throw closedError();
     const { cause } = (lease.lost.reason ?? {}) as ErrorOptions;
     if (isClusterError(cause, 'STOPPED')) throw new ClusterError('STOPPED', cause.detail);
     const reason = lease.isLost()
       ? reasonOf(lease.lost.reason)
       : 'another caller holds it, or this one, which cannot take it twice';
-    const check = (): void => deadline.check(`${title} is not free`, client.problem() ?? reason);
+    const check = (): void => deadline.check(`${title} is not free`, access.problem() ?? reason);
     check();
-    await sleep(client.host.clock, Math.min(RETRY_MS, deadline.leftMs), deadline.signal);
+    await sleep(access.host.clock, Math.min(RETRY_MS, deadline.leftMs), deadline.signal);
     check();
   }
 }

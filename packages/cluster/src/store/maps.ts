@@ -46,16 +46,16 @@ const UNBOUNDED = (): undefined => undefined;
 
 /** Makes the maps of a store, and runs transactions over them. */
 export class Maps {
-  readonly #client: StoreAccess;
+  readonly #access: StoreAccess;
   readonly #parts: MapParts;
   readonly #nesting = new Nesting();
   readonly #calls: KeyCalls;
   readonly #spaces = new WeakMap<object, MapSpace>();
 
-  constructor(client: StoreAccess, parts: MapParts) {
-    this.#client = client;
+  constructor(access: StoreAccess, parts: MapParts) {
+    this.#access = access;
     this.#parts = parts;
-    this.#calls = new KeyCalls(client, this.#nesting);
+    this.#calls = new KeyCalls(access, this.#nesting);
   }
 
   /** No call waits for an earlier one of its key. */
@@ -69,7 +69,7 @@ export class Maps {
     const values = new Values(schema, `a value of the map ${JSON.stringify(name)}`);
     const bound = bytesMax === undefined ? UNBOUNDED : this.#parts.boundOf(name, bytesMax);
     const own = { space, values, bytesMax: bound };
-    const calls = this.#client.forProgram({ ...this.#readers(own), ...this.#writers(own) });
+    const calls = this.#access.forProgram({ ...this.#readers(own), ...this.#writers(own) });
     const map = { ...this.#parts.localCalls(own), ...calls };
     this.#spaces.set(map, own);
     return map;
@@ -83,9 +83,9 @@ export class Maps {
     const spaceOf = (map: unknown): MapSpace =>
       this.#spaces.get(map as object) ?? refuseOption('tx takes a result of store.map first');
     const around = this.#nesting.attempts();
-    const deadline = this.#client.deadline(checked(options, WAIT_RULES));
+    const deadline = this.#access.deadline(checked(options, WAIT_RULES));
     const running = runTransaction(
-      this.#client,
+      this.#access,
       async (attempt) => {
         const result = await this.#nesting.call(attempt, work, attempt.transaction(spaceOf));
         for (const key of attempt.writes.keys()) checkWrite(key, around);
@@ -93,11 +93,11 @@ export class Maps {
       },
       deadline,
     );
-    return this.#client.fences.track(deadline.signal, running) as Promise<Awaited<Result>>;
+    return this.#access.fences.track(deadline.signal, running) as Promise<Awaited<Result>>;
   }
 
   #readers({ space, values }: MapSpace): Pick<MapCalls, 'get' | 'ttl' | 'list'> {
-    const client = this.#client;
+    const access = this.#access;
     return {
       get: async (key, options) => {
         const row = await this.#calls.read(space + checkedKey(key), checked(options, WAIT_RULES));
@@ -105,11 +105,11 @@ export class Maps {
       },
       ttl: async (key, options) => {
         const row = await this.#calls.read(space + checkedKey(key), checked(options, WAIT_RULES));
-        return row && Math.max(0, (row.endsAt ?? Infinity) - client.nowMs());
+        return row && Math.max(0, (row.endsAt ?? Infinity) - access.nowMs());
       },
       list: async (options) => {
         const given = checked(options, LIST_RULES);
-        return client.readPage(pageOf(space, given), given, {
+        return access.readPage(pageOf(space, given), given, {
           convert: ({ key, value }) => [key.slice(space.length), values.output(value)],
         });
       },
@@ -148,7 +148,7 @@ export class Maps {
       },
       clear: async (options) => {
         const given = checked(options, CLEAR_RULES);
-        return this.#client.fences.track(given.signal, this.#clear(map, given));
+        return this.#access.fences.track(given.signal, this.#clear(map, given));
       },
     };
   }
@@ -163,17 +163,17 @@ export class Maps {
     { space }: MapSpace,
     { prefix, ...limits }: Pick<ListOptions, 'prefix'> & WaitOptions,
   ): Promise<void> {
-    const client = this.#client;
+    const access = this.#access;
     let after: string | undefined;
     try {
       for (;;) {
         const page = pageOf(space, { prefix, after, limit: CLEARED_COUNT });
-        const keys = await client.readPage(page, limits, { convert: ({ key }) => key });
+        const keys = await access.readPage(page, limits, { convert: ({ key }) => key });
         if (keys.length === 0) return;
         const work = (attempt: Attempt): void => {
           for (const key of keys) attempt.put(key, null, NO_EXPIRY);
         };
-        await runTransaction(client, work, client.deadline(limits));
+        await runTransaction(access, work, access.deadline(limits));
         after = keys.at(-1)?.slice(space.length);
       }
     } catch (cause) {
@@ -194,7 +194,7 @@ export class Maps {
     const change = (value: unknown = 0): number => {
       const sum = typeof value === 'number' ? value + by : Number.NaN;
       if (Math.abs(sum) <= Number.MAX_SAFE_INTEGER) return sum;
-      throw this.#client.errorOf('no-number');
+      throw this.#access.errorOf('no-number');
     };
     const update = {
       map,

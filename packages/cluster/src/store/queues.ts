@@ -7,7 +7,7 @@ import { TABLES } from './core/keys.js';
 import type { JobRecord, QueueOperation } from './core/queue-operations.js';
 import { ADD_RULES, checkedKey, checkedSpace, JOB_ID_LENGTH_MAX, LIST_RULES } from './limits.js';
 import { pageOf } from './pages.js';
-import type { Result } from './sender.js';
+import type { Result } from './sending/sender.js';
 import type { Queue, QueueCalls, StoreKey } from './store.js';
 import type { StoreAccess } from './store-access.js';
 import { storedValue, Values } from './values.js';
@@ -23,10 +23,10 @@ function isUnknownOption(name: string): boolean {
 export function openQueue(
   name: string,
   schema: Schema,
-  client: StoreAccess,
+  access: StoreAccess,
   workOf: WorkOf,
 ): Queue {
-  const { sender, host } = client;
+  const { sender, host } = access;
   const queue = checkedSpace(name);
   if (schema !== undefined) checkArgument('schema', schema, schemaRule);
   const values = new Values(schema, `a job of the queue ${JSON.stringify(name)}`);
@@ -36,8 +36,8 @@ export function openQueue(
     options: WaitOptions,
   ): Promise<Result<Sent['type']>> => {
     const length = operation.type === 'add' ? operation.data.length : 0;
-    const sending = client.openWrites.run(length, () => sender.send(operation, options));
-    return client.fences.track(options.signal, sending);
+    const sending = access.openWrites.run(length, () => sender.send(operation, options));
+    return access.fences.track(options.signal, sending);
   };
   const change = async (
     type: 'retry' | 'remove',
@@ -45,7 +45,7 @@ export function openQueue(
     options: WaitOptions | undefined,
   ): Promise<boolean> => {
     const { outcome } = await send({ type, queue, id: idOf(id) }, checked(options, WAIT_RULES));
-    return client.accepted(outcome).isDone;
+    return access.accepted(outcome).isDone;
   };
   const calls: QueueCalls = {
     async add(data, options) {
@@ -62,20 +62,20 @@ export function openQueue(
         id,
         data: values.encode(data),
         delayMs,
-        jobCountMax: client.jobCountMax,
+        jobCountMax: access.jobCountMax,
       } as const;
       const { outcome } = await send(add, given);
       if (outcome.refusal === 'queue-full') {
-        const detail = `the queue ${JSON.stringify(name)} has reached its jobCountMax of ${client.jobCountMax}. Add workers, remove failed jobs, or raise the option`;
+        const detail = `the queue ${JSON.stringify(name)} has reached its jobCountMax of ${access.jobCountMax}. Add workers, remove failed jobs, or raise the option`;
         throw new ClusterError('STORE_FULL', detail);
       }
-      client.accepted(outcome);
+      access.accepted(outcome);
       return id;
     },
     async failed(options) {
       const given = checked(options, LIST_RULES);
       const space = TABLES.failed + queue;
-      return client.readPage(pageOf(space, given), given, {
+      return access.readPage(pageOf(space, given), given, {
         relatedKey: ({ key }) => TABLES.jobs + queue + key.slice(space.length),
         convert(row, job) {
           const { id, startCount: attempt, error = '' } = JSON.parse(row.value) as JobRecord;
@@ -87,10 +87,10 @@ export function openQueue(
     remove: (id, options) => change('remove', id, options),
     async counts(options) {
       const prefixes = [TABLES.jobs, TABLES.waiting, TABLES.failed].map((table) => table + queue);
-      const counts = await client.count(prefixes, checked(options, WAIT_RULES));
+      const counts = await access.count(prefixes, checked(options, WAIT_RULES));
       const [all = 0, waiting = 0, failed = 0] = counts;
       return { waiting, running: all - waiting - failed, failed };
     },
   };
-  return { work: workOf({ name, queue, values }), ...client.forProgram(calls) };
+  return { work: workOf({ name, queue, values }), ...access.forProgram(calls) };
 }

@@ -14,7 +14,7 @@ export class RunningWork {
   readonly closing: Cancellation = new Cancellation();
   /** Fires when the time for running work is over. */
   readonly ended: Cancellation = new Cancellation();
-  readonly #client: StoreAccess;
+  readonly #access: StoreAccess;
   readonly #run: string;
   #lease: Lease | undefined;
   #leaseCount = 0;
@@ -22,8 +22,8 @@ export class RunningWork {
   #drainEndMs = 0;
 
   /** @param run - names this process. */
-  constructor(client: StoreAccess, run: string) {
-    this.#client = client;
+  constructor(access: StoreAccess, run: string) {
+    this.#access = access;
     this.#run = run;
   }
 
@@ -36,7 +36,7 @@ export class RunningWork {
     if (this.ended.aborted) throw closedError();
     if (this.#lease === undefined || this.#lease.isLost()) {
       this.#leaseCount += 1;
-      this.#lease = new Lease(this.#client, `${this.#run}.${this.#leaseCount}`);
+      this.#lease = new Lease(this.#access, `${this.#run}.${this.#leaseCount}`);
     }
     return this.#lease;
   }
@@ -57,13 +57,13 @@ export class RunningWork {
   }
 
   beginClosing(drainMs: number): void {
-    this.#drainEndMs = this.#client.host.clock.nowMs() + drainMs;
+    this.#drainEndMs = this.#access.host.clock.nowMs() + drainMs;
     this.closing.abort();
   }
 
   /** Lets running work end, and returns the locks and jobs of the rest. */
   async close(): Promise<void> {
-    const { clock, logger } = this.#client.host;
+    const { clock, logger } = this.#access.host;
     const changes = new Changes(clock, POLL_MS);
     const isIdle = (): boolean => this.#openCount === 0;
     await changes.until(isIdle, this.#drainEndMs - clock.nowMs());

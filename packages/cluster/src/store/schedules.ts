@@ -30,12 +30,12 @@ interface Schedule {
 
 /** Runs ticks by the leader's wall clock, which the store holds, so a member's own clock has no effect. */
 export class Schedules {
-  readonly #client: MemberAccess;
+  readonly #access: MemberAccess;
   readonly #work: RunningWork;
   readonly #names = new Set<string>();
 
-  constructor(client: MemberAccess, work: RunningWork) {
-    this.#client = client;
+  constructor(access: MemberAccess, work: RunningWork) {
+    this.#access = access;
     this.#work = work;
   }
 
@@ -43,7 +43,7 @@ export class Schedules {
     const space = checkedSpace(name);
     checkArgument('task', task, option.callback);
     const { timeZone } = checked(options, SCHEDULE_RULES);
-    const timetable = timetableOf(when, timeZone, this.#client.host.clock.wallMs());
+    const timetable = timetableOf(when, timeZone, this.#access.host.clock.wallMs());
     if (this.#work.ended.aborted) throw closedError();
     if (this.#names.has(name))
       refuseOption(`this process has a schedule ${JSON.stringify(name)} already`);
@@ -57,7 +57,7 @@ export class Schedules {
 
   async #follow(schedule: Schedule): Promise<void> {
     const { timetable, stopping } = schedule;
-    const { clock, rng } = this.#client.host;
+    const { clock, rng } = this.#access.host;
     // Every tick up to here is done with.
     let doneMs = await this.#begin(schedule);
     let nextMs = timetable.after(doneMs);
@@ -79,11 +79,11 @@ export class Schedules {
 
   /** Waits for the present time. A schedule goes on from its last tick, and a new or changed one from its call. */
   async #begin({ space, timetable, stopping }: Schedule): Promise<number> {
-    const { copy, sender, host } = this.#client;
+    const { copy, sender, host } = this.#access;
     const calledAtMs = host.clock.nowMs();
     while (!stopping.aborted) {
       const result = await sender.send({ type: 'sweep' }).catch(() => undefined);
-      const hasWallClock = result && this.#client.accepted(result.outcome).hasWallClock;
+      const hasWallClock = result && this.#access.accepted(result.outcome).hasWallClock;
       if (hasWallClock && copy.state.revision >= result.revision) break;
       await sleep(host.clock, hasWallClock === false ? RETRY_MS : LOOK_MS, stopping);
     }
@@ -94,7 +94,7 @@ export class Schedules {
 
   /** @returns false if the store has not decided who runs the tick. */
   async #claim(schedule: Schedule, given: Tick): Promise<boolean> {
-    const { copy, sender } = this.#client;
+    const { copy, sender } = this.#access;
     const tick = schedule.unanswered?.atMs === given.atMs ? schedule.unanswered : given;
     if (tick === given && hasRun(historyOf(copy.state.rows, schedule.space), tick.atMs))
       return true;
@@ -113,13 +113,13 @@ export class Schedules {
     try {
       await task(new Date(atMs), ended.abortSignal);
     } catch (error) {
-      this.#client.log.warn(`tick ${name}`, 'the task of a schedule threw', { name, error });
+      this.#access.log.warn(`tick ${name}`, 'the task of a schedule threw', { name, error });
     }
     stopListening();
   }
 
   #wallMs(): number {
-    const { copy } = this.#client;
+    const { copy } = this.#access;
     return copy.nowMs() + copy.state.wallOffsetMs;
   }
 }

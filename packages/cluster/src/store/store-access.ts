@@ -12,10 +12,10 @@ import type { Reads } from './core/map-operations.js';
 import type { Conflict, Refusal } from './core/outcome.js';
 import type { Row } from './core/rows.js';
 import { Deadline } from './deadline.js';
-import type { Fences } from './fences.js';
-import type { OpenWrites } from './open-writes.js';
+import type { Fences } from './sending/fences.js';
+import type { OpenWrites } from './bounds/open-writes.js';
 import type { Page } from './pages.js';
-import type { Sender } from './sender.js';
+import type { Sender } from './sending/sender.js';
 
 export interface AccessParts {
   readonly sender: Sender;

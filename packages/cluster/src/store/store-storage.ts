@@ -11,8 +11,8 @@ import { decodeCommand, encodeAnswer } from './core/log-format.js';
 import { boundedBytes } from './core/room.js';
 import { countersOf, Draft, EMPTY_STATE, type StoreState } from './core/rows.js';
 import { decodeImage, encodeImage } from './snapshot-format.js';
-import { SnapshotRatio } from './snapshot-ratio.js';
-import { StoreClock } from './store-clock.js';
+import { SnapshotRatio } from './bounds/snapshot-ratio.js';
+import { StoreClock } from './time/store-clock.js';
 
 /** An audit hashes about this much in one turn. Each row counts with a fixed part, too. */
 const PART_LENGTH = 400_000;

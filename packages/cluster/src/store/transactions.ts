@@ -3,7 +3,7 @@ import { Attempt } from './attempt.js';
 import { type Reads, reservationsOf } from './core/map-operations.js';
 import type { Deadline } from './deadline.js';
 import { TRANSACTION_KEY_COUNT_MAX } from './limits.js';
-import type { WriteRoom } from './open-writes.js';
+import type { WriteRoom } from './bounds/open-writes.js';
 import type { StoreAccess } from './store-access.js';
 
 /** A loser reserves its keys for a few times its own duration, so a process that dies delays others briefly. */
@@ -33,14 +33,14 @@ export async function runTransaction<Result>(
 }
 
 async function runAttempts<Result>(
-  client: StoreAccess,
+  access: StoreAccess,
   room: WriteRoom,
   work: (attempt: Attempt) => Result,
   deadline: Deadline,
   knownKeys: readonly string[],
 ): Promise<Awaited<Result>> {
-  const { sender, host } = client;
-  const view = client.view(deadline, knownKeys);
+  const { sender, host } = access;
+  const view = access.view(deadline, knownKeys);
   let ticket = 0;
   let reserved: readonly string[] = [];
   let hasLost = false;
@@ -57,7 +57,7 @@ async function runAttempts<Result>(
     attempt.isOpen = false;
     deadline.check(
       'the transaction is not done',
-      client.problem() ?? 'its function has taken the time',
+      access.problem() ?? 'its function has taken the time',
     );
     if (view.isIncomplete) continue;
     const { reads } = attempt;
@@ -79,7 +79,7 @@ async function runAttempts<Result>(
     const sending = sender.send({ type: 'commit', ticket, commit }, deadline.rest);
     const { outcome, revision } = await sending;
     if (outcome.refusal !== 'conflict') {
-      client.accepted(outcome);
+      access.accepted(outcome);
       return result;
     }
     waitedMs = host.clock.nowMs() - sentMs;
@@ -87,7 +87,7 @@ async function runAttempts<Result>(
     ticket = outcome.ticket;
     reserved = reservationsOf(reads);
     hasLost = true;
-    await client.giveWay(outcome, revision, deadline);
+    await access.giveWay(outcome, revision, deadline);
     startMs = host.clock.nowMs();
   }
 }

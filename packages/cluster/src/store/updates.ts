@@ -52,13 +52,13 @@ export function sharesCommit({ change }: Update, deadline: Deadline): boolean {
  * callers of one member would make each other fail.
  */
 export class Updates {
-  readonly #client: StoreAccess;
+  readonly #access: StoreAccess;
   readonly #nesting: Nesting;
   /** The calls of each line are sorted by their deadlines, and so by the time when they were made. */
   readonly #lines = new Map<string, Waiting[]>();
 
-  constructor(client: StoreAccess, nesting: Nesting) {
-    this.#client = client;
+  constructor(access: StoreAccess, nesting: Nesting) {
+    this.#access = access;
     this.#nesting = nesting;
   }
 
@@ -68,7 +68,7 @@ export class Updates {
         const { result, write } = this.#call(attempt, key, update);
         return write(isThenable(result) ? await result : result);
       };
-      return runTransaction(this.#client, work, deadline, [key]);
+      return runTransaction(this.#access, work, deadline, [key]);
     }
     return new Promise((resolve, reject) => {
       const line = this.#lines.get(key) ?? [];
@@ -82,13 +82,13 @@ export class Updates {
   }
 
   async #drain(key: string, line: Waiting[]): Promise<void> {
-    const client = this.#client;
+    const access = this.#access;
     for (;;) {
       // The callers that the last commit has answered join the next one.
-      await new Promise<void>((resolve) => client.host.clock.defer(resolve));
+      await new Promise<void>((resolve) => access.host.clock.defer(resolve));
       const [first] = line;
       if (first === undefined) break;
-      const length = client.lengthOf(key);
+      const length = access.lengthOf(key);
       const count = Math.min(SHARED_COUNT_MAX, Math.ceil(SHARED_LENGTH_MAX / length));
       const isLater = ({ deadline }: Waiting, at: number): boolean =>
         at >= count || deadline.endMs > first.deadline.endMs + SHARED_MS_MAX;
@@ -134,7 +134,7 @@ export class Updates {
       return answers;
     };
     try {
-      for (const answer of await runTransaction(this.#client, work, deadline, [key])) answer();
+      for (const answer of await runTransaction(this.#access, work, deadline, [key])) answer();
     } catch (error) {
       for (const { reject } of calls) reject(error);
     }

@@ -21,7 +21,7 @@ interface Watch {
 
 /** Calls the listeners of changed keys, outside of the change and in turns of the event loop. */
 export class Watches {
-  readonly #client: MemberAccess;
+  readonly #access: MemberAccess;
   readonly #closed: CancelSignal;
   /** By the length of the prefix and then by the prefix, so a change costs little with many watches. */
   readonly #watches = new Map<number, Map<string, Set<Watch>>>();
@@ -29,15 +29,15 @@ export class Watches {
   #hasGap = false;
   #isRunning = false;
 
-  constructor(client: MemberAccess, closed: CancelSignal) {
-    this.#client = client;
+  constructor(access: MemberAccess, closed: CancelSignal) {
+    this.#access = access;
     this.#closed = closed;
-    client.copy.onChange((keys) => this.#note(keys));
+    access.copy.onChange((keys) => this.#note(keys));
   }
 
   /** The calls of a map that read this member's copy as it is. */
   localCalls(map: MapSpace): Pick<StoreMap, 'peek' | 'watch'> {
-    const { copy } = this.#client;
+    const { copy } = this.#access;
     const { space, values } = map;
     return {
       peek: (key) =>
@@ -62,7 +62,7 @@ export class Watches {
     const { prefix } = watch;
     const byPrefix = this.#watches.get(prefix.length) ?? new Map<string, Set<Watch>>();
     const watches = byPrefix.get(prefix) ?? new Set();
-    const release = this.#client.copy.holdNotices();
+    const release = this.#access.copy.holdNotices();
     this.#watches.set(prefix.length, byPrefix.set(prefix, watches.add(watch)));
     return () => {
       if (!watches.delete(watch)) return;
@@ -81,7 +81,7 @@ export class Watches {
     }
     if (this.#isRunning || (this.#pending.size === 0 && !this.#hasGap)) return;
     this.#isRunning = true;
-    this.#client.host.clock.defer(() => void this.#run());
+    this.#access.host.clock.defer(() => void this.#run());
   }
 
   #isWatched(key: string): boolean {
@@ -91,7 +91,7 @@ export class Watches {
   }
 
   async #run(): Promise<void> {
-    const pace = hostPace(this.#client.host.clock);
+    const pace = hostPace(this.#access.host.clock);
     while ((this.#hasGap || this.#pending.size > 0) && !this.#closed.aborted) {
       if (this.#hasGap) this.#reportGap();
       for (const key of this.#pending) {
@@ -105,7 +105,7 @@ export class Watches {
   }
 
   #report(key: string): void {
-    const { rows, timeMs } = this.#client.copy.state;
+    const { rows, timeMs } = this.#access.copy.state;
     // A listener may add or end watches.
     for (const [length, byPrefix] of [...this.#watches]) {
       const watches = byPrefix.get(key.slice(0, length));
@@ -133,7 +133,7 @@ export class Watches {
     const all = [...this.#watches.values()].flatMap((byPrefix) => [...byPrefix.values()]);
     for (const { onGap } of all.flatMap((watches) => [...watches])) {
       if (onGap !== undefined) void this.#call(onGap);
-      else this.#client.log.warn('gap', 'a watch without onGap has missed changes');
+      else this.#access.log.warn('gap', 'a watch without onGap has missed changes');
     }
   }
 
@@ -141,7 +141,7 @@ export class Watches {
     try {
       await listener();
     } catch (error) {
-      this.#client.log.warn('watch', 'a listener of watch has failed', { error });
+      this.#access.log.warn('watch', 'a listener of watch has failed', { error });
     }
   }
 }

@@ -35,7 +35,7 @@ export interface WorkerOptions {
 
 /** The call `work` of a member's queue. */
 export function workOf(
-  client: MemberAccess,
+  access: MemberAccess,
   work: RunningWork,
   queue: Pick<WorkerOptions, 'name' | 'queue' | 'values'>,
 ): Queue['work'] {
@@ -43,7 +43,7 @@ export function workOf(
     checkArgument('handler', handler, option.callback);
     const { concurrency = 1, attempts = 3, backoffMs = 1_000 } = checked(options, WORK_RULES);
     if (work.ended.aborted) throw closedError();
-    const worker = new Worker(client, work, {
+    const worker = new Worker(access, work, {
       handler,
       concurrency,
       attempts,
@@ -59,7 +59,7 @@ export function workOf(
  * jobs for the free places, so a busy worker needs far fewer commands than jobs.
  */
 class Worker {
-  readonly #client: MemberAccess;
+  readonly #access: MemberAccess;
   readonly #work: RunningWork;
   readonly #options: WorkerOptions;
   readonly #stopping = new Cancellation();
@@ -68,8 +68,8 @@ class Worker {
   #runningCount = 0;
   #wake = new Cancellation();
 
-  constructor(client: MemberAccess, work: RunningWork, options: WorkerOptions) {
-    this.#client = client;
+  constructor(access: MemberAccess, work: RunningWork, options: WorkerOptions) {
+    this.#access = access;
     this.#work = work;
     this.#options = options;
     this.#stopping.addEventListener('abort', () => this.#wake.abort());
@@ -83,7 +83,7 @@ class Worker {
   }
 
   async #run(): Promise<void> {
-    const { copy, host } = this.#client;
+    const { copy, host } = this.#access;
     const { ended } = this.#work;
     while (!this.#stopping.aborted || this.#runningCount + this.#ends.length > 0) {
       // Runs that end in one turn share an operation.
@@ -103,12 +103,12 @@ class Worker {
 
   #firstDueAtMs(): number {
     const { queue } = this.#options;
-    const row = firstRow(this.#client.copy.state.rows, TABLES.waiting + queue);
+    const row = firstRow(this.#access.copy.state.rows, TABLES.waiting + queue);
     return row === undefined ? Infinity : dueAtOf(row, queue);
   }
 
   async #step(freeCount: number): Promise<void> {
-    const { copy, host } = this.#client;
+    const { copy, host } = this.#access;
     const lease = this.#work.lease();
     const release = lease.use();
     await lease.opened;
@@ -133,8 +133,8 @@ class Worker {
   }
 
   async #startAll(lease: Lease, revision: number): Promise<void> {
-    const { rows } = this.#client.copy.state;
-    const pace = hostPace(this.#client.host.clock);
+    const { rows } = this.#access.copy.state;
+    const pace = hostPace(this.#access.host.clock);
     for (const { value: held } of rows.entries(claimedBy(lease.id, revision))) {
       if (lease.isLost()) return;
       const record = JSON.parse(held.value) as JobRecord;
@@ -181,12 +181,12 @@ class Worker {
   #warnOfLoss({ id, lossCount }: JobRecord): void {
     const { name: queue } = this.#options;
     const message = 'a job runs again, because its worker was lost';
-    this.#client.log.warn(`loss ${queue}`, message, { queue, id, lossCount });
+    this.#access.log.warn(`loss ${queue}`, message, { queue, id, lossCount });
   }
 
   #afterError({ id, errorCount }: JobRecord, error: unknown): Omit<RunEnd, 'heldKey'> {
     const { name: queue, attempts, backoffMs } = this.#options;
-    const { host, log } = this.#client;
+    const { host, log } = this.#access;
     if (errorCount + 1 < attempts) {
       log.warn(`retry ${queue}`, 'a job threw, and will run again', { queue, id, error });
       const pauseMs = backoffMs * 2 ** Math.min(errorCount, 64);
@@ -196,7 +196,7 @@ class Worker {
     log.warn(`fail ${queue}`, 'a job has failed; queue.failed lists it', { queue, id, error });
     const message = messageOf(error).slice(0, ERROR_LENGTH_MAX);
     // Version 1 keeps any error, and long ones would take the room of the next snapshot.
-    const isShort = this.#client.copy.state.version === 1 && this.#client.isNearlyFull;
+    const isShort = this.#access.copy.state.version === 1 && this.#access.isNearlyFull;
     return { error: isShort ? shortError(message) : message };
   }
 }

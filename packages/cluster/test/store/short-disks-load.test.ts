@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { StoreVersion } from '../../src/store/store-version.js';
+import { StoreVersion } from '../../src/store/sending/store-version.js';
 import {
   expectNoHarm,
   expectUsableAgain,

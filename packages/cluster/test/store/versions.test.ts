@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { Replica } from '../../src/node/group/replica.js';
-import { Batch } from '../../src/store/batch.js';
+import { Batch } from '../../src/store/sending/batch.js';
 import { simulatedStore } from './simulated-store.js';
 
 afterEach(() => vi.restoreAllMocks());

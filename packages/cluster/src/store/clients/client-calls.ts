@@ -7,7 +7,7 @@ import { nameOf, TABLES } from '../core/keys.js';
 import type { EncodedAnswer } from '../core/log-format.js';
 import { boundedBytesOf } from '../core/room.js';
 import type { MemberAccess } from '../member-access.js';
-import type { MemberRoute } from '../member-route.js';
+import type { MemberRoute } from '../sending/member-route.js';
 import { answerQueries } from './answer-queries.js';
 import { ClientCommand } from './client-command.js';
 import type { HeldVersions } from './held-versions.js';

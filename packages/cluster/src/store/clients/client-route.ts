@@ -2,7 +2,7 @@ import { Cancellation, type Clock } from '@konsul/runtime';
 import { ClusterError } from '../../errors.js';
 import type { Submission } from '../../node/group/submitter.js';
 import type { EncodedAnswer } from '../core/log-format.js';
-import type { CommandRoute } from '../sender.js';
+import type { CommandRoute } from '../sending/sender.js';
 import type { Connection, Effect } from './connection.js';
 import {
   HELLO_METHOD,

@@ -1,7 +1,7 @@
-import { sleep } from '../node/waiting.js';
-import { dependsOnTime } from './core/downtime.js';
-import { firstRow } from './core/rows.js';
-import type { MemberAccess } from './member-access.js';
+import { sleep } from '../../node/waiting.js';
+import { dependsOnTime } from '../core/downtime.js';
+import { firstRow } from '../core/rows.js';
+import type { MemberAccess } from '../member-access.js';
 import type { StoreClock } from './store-clock.js';
 
 const LOOK_MS = 250;

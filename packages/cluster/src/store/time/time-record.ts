@@ -1,9 +1,9 @@
 import { createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
-import { reasonOf } from '../errors.js';
-import type { Replica } from '../node/group/replica.js';
-import type { Host } from '../node/host.js';
-import { textOfBytes } from '../wire/json.js';
-import type { Reading, TimeSource } from './core/downtime.js';
+import { reasonOf } from '../../errors.js';
+import type { Replica } from '../../node/group/replica.js';
+import type { Host } from '../../node/host.js';
+import { textOfBytes } from '../../wire/json.js';
+import type { Reading, TimeSource } from '../core/downtime.js';
 import type { StoreClock } from './store-clock.js';
 
 const FILE = 'time.json';

@@ -1,11 +1,11 @@
 import type { Cancel, Clock } from '@konsul/runtime';
-import { ClusterError } from '../errors.js';
-import type { Submission } from '../node/group/submitter.js';
-import { abortedError } from '../node/waiting.js';
-import { DEFAULT_TIMEOUT_MS } from '../options.js';
-import type { WaitOptions } from '../wait-options.js';
-import type { Operation } from './core/commands.js';
-import type { EncodedAnswer, EncodedOutcome } from './core/log-format.js';
+import { ClusterError } from '../../errors.js';
+import type { Submission } from '../../node/group/submitter.js';
+import { abortedError } from '../../node/waiting.js';
+import { DEFAULT_TIMEOUT_MS } from '../../options.js';
+import type { WaitOptions } from '../../wait-options.js';
+import type { Operation } from '../core/commands.js';
+import type { EncodedAnswer, EncodedOutcome } from '../core/log-format.js';
 
 /** One operation, and its caller. */
 export interface BatchCall {

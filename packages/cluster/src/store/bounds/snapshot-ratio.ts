@@ -1,4 +1,4 @@
-import type { StoreState } from './core/rows.js';
+import type { StoreState } from '../core/rows.js';
 
 /** JSON escapes a character of a value with at most one more, and UTF-8 takes no more than that. */
 const RATIO_MAX = 2;

@@ -1,14 +1,14 @@
 import type { CancelSignal } from '@konsul/runtime';
-import { allVoters, nameOf } from '../core/group-view.js';
-import { isAlive } from '../core/member.js';
-import type { Replica } from '../node/group/replica.js';
-import type { Host } from '../node/host.js';
-import { sleep } from '../node/waiting.js';
-import { TABLES } from './core/keys.js';
-import { NO_EXPIRY } from './core/map-operations.js';
-import { DEFAULT_BYTES_MAX } from './limits.js';
-import type { LocalCopy } from './local-copy.js';
-import type { Sender } from './sender.js';
+import { allVoters, nameOf } from '../../core/group-view.js';
+import { isAlive } from '../../core/member.js';
+import type { Replica } from '../../node/group/replica.js';
+import type { Host } from '../../node/host.js';
+import { sleep } from '../../node/waiting.js';
+import { TABLES } from '../core/keys.js';
+import { NO_EXPIRY } from '../core/map-operations.js';
+import { DEFAULT_BYTES_MAX } from '../limits.js';
+import type { LocalCopy } from '../local-copy.js';
+import type { Sender } from '../sending/sender.js';
 
 /** A repair, and a snapshot beside new writes, hold the data twice. The last third is the program's. */
 const DEFAULT_SHARE = 1 / 3;

@@ -1,7 +1,7 @@
-import type { Host } from '../node/host.js';
-import { nameOf, TABLES } from './core/keys.js';
-import { boundedBytes, boundedBytesOf } from './core/room.js';
-import type { StoreState, Usage } from './core/rows.js';
+import type { Host } from '../../node/host.js';
+import { nameOf, TABLES } from '../core/keys.js';
+import { boundedBytes, boundedBytesOf } from '../core/room.js';
+import type { StoreState, Usage } from '../core/rows.js';
 import type { Bound } from './memory-bound.js';
 
 const NEARLY_FULL_SHARE = 0.8;

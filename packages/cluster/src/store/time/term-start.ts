@@ -1,10 +1,10 @@
-import { allVoters, isQuorum } from '../core/group-view.js';
-import { isAlive, type ServerMember } from '../core/member.js';
-import type { Replica } from '../node/group/replica.js';
-import type { Host } from '../node/host.js';
-import type { GroupLinks } from '../node/links.js';
-import { Changes, sleep } from '../node/waiting.js';
-import type { Operation } from './core/commands.js';
+import { allVoters, isQuorum } from '../../core/group-view.js';
+import { isAlive, type ServerMember } from '../../core/member.js';
+import type { Replica } from '../../node/group/replica.js';
+import type { Host } from '../../node/host.js';
+import type { GroupLinks } from '../../node/links.js';
+import { Changes, sleep } from '../../node/waiting.js';
+import type { Operation } from '../core/commands.js';
 import {
   AGREEMENT_MS,
   dependsOnTime,
@@ -12,11 +12,11 @@ import {
   type TimeSource,
   type Verdict,
   type VoterAnswer,
-} from './core/downtime.js';
-import { TABLES } from './core/keys.js';
-import { encodeCommand, encodeOperation } from './core/log-format.js';
-import type { StoreStorage } from './store-storage.js';
-import type { StoreVersion } from './store-version.js';
+} from '../core/downtime.js';
+import { TABLES } from '../core/keys.js';
+import { encodeCommand, encodeOperation } from '../core/log-format.js';
+import type { StoreStorage } from '../store-storage.js';
+import type { StoreVersion } from '../sending/store-version.js';
 import { callTime } from './time-calls.js';
 
 /** A gap cannot count once the store has taken writes, so a voter that could confirm it gets this long. */

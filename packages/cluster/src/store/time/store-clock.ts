@@ -1,7 +1,7 @@
 import type { Clock } from '@konsul/runtime';
-import type { EntryClock } from '../node/copy/storage.js';
-import { dependsOnTime, type Reading, type TimeSource } from './core/downtime.js';
-import type { StoreState } from './core/rows.js';
+import type { EntryClock } from '../../node/copy/storage.js';
+import { dependsOnTime, type Reading, type TimeSource } from '../core/downtime.js';
+import type { StoreState } from '../core/rows.js';
 
 /** A leader's word on the time. Its later entries keep `offsetMs` up to date. */
 interface Told extends Reading {

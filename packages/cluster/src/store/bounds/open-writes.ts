@@ -1,4 +1,4 @@
-import { ClusterError } from '../errors.js';
+import { ClusterError } from '../../errors.js';
 
 /** The characters of all open writes, whatever the heap. */
 const LENGTH_MAX = 64 * 1024 * 1024;

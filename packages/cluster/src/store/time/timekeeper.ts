@@ -1,11 +1,11 @@
-import type { Replica } from '../node/group/replica.js';
-import type { Host } from '../node/host.js';
-import type { GroupLinks } from '../node/links.js';
-import { dependsOnTime } from './core/downtime.js';
+import type { Replica } from '../../node/group/replica.js';
+import type { Host } from '../../node/host.js';
+import type { GroupLinks } from '../../node/links.js';
+import { dependsOnTime } from '../core/downtime.js';
 import { keepTime } from './leader-duty.js';
-import type { MemberAccess } from './member-access.js';
-import type { StoreStorage } from './store-storage.js';
-import type { StoreVersion } from './store-version.js';
+import type { MemberAccess } from '../member-access.js';
+import type { StoreStorage } from '../store-storage.js';
+import type { StoreVersion } from '../sending/store-version.js';
 import { TermStart } from './term-start.js';
 import { answerTimeCalls } from './time-calls.js';
 import { TimeRecord } from './time-record.js';
@@ -35,7 +35,7 @@ export class Timekeeper {
     );
   }
 
-  run(replica: Replica, client: MemberAccess, version: StoreVersion): void {
+  run(replica: Replica, access: MemberAccess, version: StoreVersion): void {
     const storage = this.#storage;
     const parts = { replica, storage, version, links: this.#links, host: this.#host };
     this.#replica = replica;
@@ -49,12 +49,12 @@ export class Timekeeper {
     // A restore takes the backup's date for that of its last command. A store that takes none is saved, too.
     replica.beforeBackup = async ({ signal }) => {
       if (!dependsOnTime(storage.state)) return;
-      const deadline = client.deadline({ timeoutMs: BACKUP_COMMAND_MS, signal });
-      await client.advanceTime(deadline).catch(() => undefined);
+      const deadline = access.deadline({ timeoutMs: BACKUP_COMMAND_MS, signal });
+      await access.advanceTime(deadline).catch(() => undefined);
     };
     const isRecorded = (): boolean => this.#start?.isRecorded === true;
     replica.group.whileLeader((signal, term) =>
-      keepTime(client, storage.entryClock, { signal, term, isRecorded }),
+      keepTime(access, storage.entryClock, { signal, term, isRecorded }),
     );
   }
 }

@@ -1,8 +1,8 @@
-import { isAlive, type Member } from '../core/member.js';
-import { ClusterError } from '../errors.js';
-import type { GroupLinks } from '../node/links.js';
-import { OWN_PREFIX } from '../options.js';
-import { textOfBytes } from '../wire/json.js';
+import { isAlive, type Member } from '../../core/member.js';
+import { ClusterError } from '../../errors.js';
+import type { GroupLinks } from '../../node/links.js';
+import { OWN_PREFIX } from '../../options.js';
+import { textOfBytes } from '../../wire/json.js';
 import { sizeText } from './fullness.js';
 
 /** The answer is the bytes of the member's data, as digits. */

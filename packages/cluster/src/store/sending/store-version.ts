@@ -1,12 +1,12 @@
 import type { CancelSignal } from '@konsul/runtime';
-import { STORE_VERSION } from '../core/group-kind.js';
-import { someOf } from '../core/member.js';
-import { olderServers } from '../core/store-versions.js';
-import { isClusterError } from '../errors.js';
-import type { Replica } from '../node/group/replica.js';
-import type { Host } from '../node/host.js';
-import { sleep } from '../node/waiting.js';
-import type { LocalCopy } from './local-copy.js';
+import { STORE_VERSION } from '../../core/group-kind.js';
+import { someOf } from '../../core/member.js';
+import { olderServers } from '../../core/store-versions.js';
+import { isClusterError } from '../../errors.js';
+import type { Replica } from '../../node/group/replica.js';
+import type { Host } from '../../node/host.js';
+import { sleep } from '../../node/waiting.js';
+import type { LocalCopy } from '../local-copy.js';
 
 const LOOK_MS = 500;
 /** A rolling deployment is mostly over by then, so its old members are no news before. */

@@ -1,10 +1,10 @@
 import { isRpcError } from '@konsul/rpc';
 import type { Clock } from '@konsul/runtime';
-import type { ServerMember } from '../core/member.js';
-import { type GroupLinks, notHere } from '../node/links.js';
-import { OWN_PREFIX } from '../options.js';
-import { textOfBytes } from '../wire/json.js';
-import type { Reading, VoterAnswer } from './core/downtime.js';
+import type { ServerMember } from '../../core/member.js';
+import { type GroupLinks, notHere } from '../../node/links.js';
+import { OWN_PREFIX } from '../../options.js';
+import { textOfBytes } from '../../wire/json.js';
+import type { Reading, VoterAnswer } from '../core/downtime.js';
 import type { TimeRecord } from './time-record.js';
 
 const METHOD = `${OWN_PREFIX}time`;
