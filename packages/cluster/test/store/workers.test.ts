@@ -227,3 +227,24 @@ test('a worker that is stopped while its lease opens takes no job', async () => 
   await sim.run(() => stopping);
   expect([ran, await sim.run(() => queue.counts())]).toEqual([[], { ...NO_JOBS, waiting: 1 }]);
 });
+
+test('a run that ends with its member uses none of the attempts', async () => {
+  const { sim, store } = await loneStore({ drainMs: 100 });
+  store.queue('q').work(() => new Promise(() => undefined));
+  await sim.run(() => store.queue('q').add('job'));
+  await sim.sleep(200);
+  await sim.close('n1');
+  sim.world.restart('n1');
+  await sim.untilStoreWorks();
+  const [queue, runs] = [sim.stores()[0].queue('q'), []];
+  const handler = (_, { attempt }) => {
+    runs.push(attempt);
+    throw new Error('no');
+  };
+  queue.work(handler, { attempts: 3, backoffMs: 100 });
+  await sim.sleep(1_500);
+  expect([runs, await sim.run(() => queue.counts())]).toEqual([
+    [2, 3, 4],
+    { ...NO_JOBS, failed: 1 },
+  ]);
+});
