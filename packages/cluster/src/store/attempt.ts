@@ -1,8 +1,8 @@
 import { ClusterError, refuseOption } from '../errors.js';
 import { checked } from '../options.js';
+import type { WriteRoom } from './bounds/open-writes.js';
 import { KEEP_EXPIRY, NO_EXPIRY, type Reads, type Write } from './core/map-operations.js';
 import { checkedKey, checkedKeys, DURATION_MS_MAX, EXPIRY_RULES, PAGE_RULES } from './limits.js';
-import type { WriteRoom } from './bounds/open-writes.js';
 import { pageOf } from './pages.js';
 import type { ListOptions, Transaction } from './store.js';
 import type { TransactionView } from './store-access.js';

@@ -1,11 +1,11 @@
 import type { Cancellation, CancelSignal } from '@konsul/runtime';
 import { hostPace } from '../node/turns.js';
 import type { WaitOptions } from '../wait-options.js';
+import type { Fullness } from './bounds/fullness.js';
 import { CopyView } from './copy-view.js';
 import type { Conflict } from './core/outcome.js';
 import { living, type Row, type StoreState } from './core/rows.js';
 import type { Deadline } from './deadline.js';
-import type { Fullness } from './bounds/fullness.js';
 import type { LocalCopy } from './local-copy.js';
 import { LockWaiters } from './lock-waiters.js';
 import { type Page, rowsOf } from './pages.js';

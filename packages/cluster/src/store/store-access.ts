@@ -8,13 +8,13 @@ import {
 import { ClusterError } from '../errors.js';
 import type { Host } from '../node/host.js';
 import type { WaitOptions } from '../wait-options.js';
+import type { OpenWrites } from './bounds/open-writes.js';
 import type { Reads } from './core/map-operations.js';
 import type { Conflict, Refusal } from './core/outcome.js';
 import type { Row } from './core/rows.js';
 import { Deadline } from './deadline.js';
-import type { Fences } from './sending/fences.js';
-import type { OpenWrites } from './bounds/open-writes.js';
 import type { Page } from './pages.js';
+import type { Fences } from './sending/fences.js';
 import type { Sender } from './sending/sender.js';
 
 export interface AccessParts {

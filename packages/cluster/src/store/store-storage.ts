@@ -6,12 +6,12 @@ import type { OutcomeHash } from '../core/outcome-hash.js';
 import type { AuditPart, CommandContext } from '../group.js';
 import type { Storage } from '../node/copy/storage.js';
 import { hostPace, inTurns, pacedChunks } from '../node/turns.js';
+import { SnapshotRatio } from './bounds/snapshot-ratio.js';
 import { applyCommand } from './core/commands.js';
 import { decodeCommand, encodeAnswer } from './core/log-format.js';
 import { boundedBytes } from './core/room.js';
 import { countersOf, Draft, EMPTY_STATE, type StoreState } from './core/rows.js';
 import { decodeImage, encodeImage } from './snapshot-format.js';
-import { SnapshotRatio } from './bounds/snapshot-ratio.js';
 import { StoreClock } from './time/store-clock.js';
 
 /** An audit hashes about this much in one turn. Each row counts with a fixed part, too. */

@@ -1,9 +1,9 @@
 import { ClusterError } from '../errors.js';
 import { Attempt } from './attempt.js';
+import type { WriteRoom } from './bounds/open-writes.js';
 import { type Reads, reservationsOf } from './core/map-operations.js';
 import type { Deadline } from './deadline.js';
 import { TRANSACTION_KEY_COUNT_MAX } from './limits.js';
-import type { WriteRoom } from './bounds/open-writes.js';
 import type { StoreAccess } from './store-access.js';
 
 /** A loser reserves its keys for a few times its own duration, so a process that dies delays others briefly. */

@@ -3,10 +3,10 @@ import { nameOf, type ShortDisk } from '../../core/group-view.js';
 import { ClusterError } from '../../errors.js';
 import type { Replica } from '../../node/group/replica.js';
 import { sleep } from '../../node/waiting.js';
-import type { Batch } from '../sending/batch.js';
 import type { Operation } from '../core/commands.js';
 import { boundedBytes } from '../core/room.js';
 import { bytesOf, type StoreState } from '../core/rows.js';
+import type { Batch } from '../sending/batch.js';
 import { sizeText } from './fullness.js';
 import type { Bound } from './memory-bound.js';
 
