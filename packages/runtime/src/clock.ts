@@ -1,4 +1,5 @@
 import { performance } from 'node:perf_hooks';
+import { realTimers } from './real-timers.js';
 
 /** Cancels a scheduled call; has no effect after the call has run. */
 export type Cancel = () => void;
@@ -21,7 +22,10 @@ export interface Clock {
 /** The longest delay of a timer in Node. Node changes a longer one to 1 ms. */
 const LONGEST_DELAY_MS = 0x7fffffff;
 
-/** The machine's clock. Its timers do not keep the process running; open sockets do. */
+/**
+ * The machine's clock. Its timers do not keep the process running; open sockets do. Fake timers of a
+ * test do not stop them.
+ */
 export const systemClock: Clock = {
   nowMs: () => performance.now(),
   wallMs: () => Date.now(),
@@ -29,7 +33,7 @@ export const systemClock: Clock = {
     let timer: NodeJS.Timeout;
     const arm = (): void => {
       const delayMs = Math.max(1, Math.ceil(atMs - performance.now()));
-      timer = setTimeout(fire, Math.min(delayMs, LONGEST_DELAY_MS)).unref();
+      timer = realTimers.setTimeout(fire, Math.min(delayMs, LONGEST_DELAY_MS)).unref();
     };
     const fire = (): void => {
       // Node measures a delay from the start of the event loop's turn, so a timer may fire up to 1
@@ -38,10 +42,10 @@ export const systemClock: Clock = {
       else callback();
     };
     arm();
-    return () => clearTimeout(timer);
+    return () => realTimers.clearTimeout(timer);
   },
   defer(callback) {
-    setImmediate(callback);
+    realTimers.setImmediate(callback);
   },
 };
 

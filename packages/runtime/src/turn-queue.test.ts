@@ -1,5 +1,4 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { systemClock } from './clock.js';
 import { TurnQueue, turnsOf } from './turn-queue.js';
 
 /** A clock whose event loop the test turns. */
@@ -99,7 +98,7 @@ test('a slice that throws does not stop the queue', async () => {
 });
 
 test('the queue goes on after fake timers have dropped its callbacks', async () => {
-  const turns = turnsOf(systemClock);
+  const turns = turnsOf({ defer: (callback) => void setImmediate(callback) });
   onTestFinished(() => void vi.useRealTimers());
   vi.useFakeTimers({ toFake: ['setImmediate'] });
   const earlier = [turns.next(), ...Array.from({ length: 20 }, () => turns.admit())];

@@ -1,4 +1,5 @@
 import process from 'node:process';
+import { systemClock } from '@konsul/runtime';
 
 /**
  * The real sources of time and randomness. They differ from run to run, so a simulated event must
@@ -8,6 +9,8 @@ const chance = Math as { random: unknown };
 const monotonicClock = Object.getPrototypeOf(performance) as { now: unknown };
 const globals = globalThis as { Date: DateConstructor };
 const timers = globalThis as { setTimeout: unknown; setInterval: unknown; setImmediate: unknown };
+/** It does not use the global timers. Its other methods read the time, and so are trapped. */
+const machineClock = systemClock as { defer: unknown };
 
 /** The original functions, kept while the trap is set. */
 interface Ambience {
@@ -17,6 +20,7 @@ interface Ambience {
   readonly setTimeout: unknown;
   readonly setInterval: unknown;
   readonly setImmediate: unknown;
+  readonly defer: unknown;
 }
 
 /**
@@ -55,6 +59,7 @@ export class AmbientTrap {
   readonly #setTimeout = thrower('setTimeout');
   readonly #setInterval = thrower('setInterval');
   readonly #setImmediate = thrower('setImmediate');
+  readonly #defer = thrower('systemClock.defer');
 
   /** Runs the callback with the trap set. */
   run(callback: () => void): void {
@@ -93,6 +98,7 @@ export class AmbientTrap {
       setTimeout,
       setInterval,
       setImmediate,
+      defer: machineClock.defer,
     };
     chance.random = this.#random;
     globals.Date = this.#date;
@@ -100,6 +106,7 @@ export class AmbientTrap {
     timers.setTimeout = this.#setTimeout;
     timers.setInterval = this.#setInterval;
     timers.setImmediate = this.#setImmediate;
+    machineClock.defer = this.#defer;
   }
 }
 
@@ -112,6 +119,7 @@ function release(): void {
   timers.setTimeout = ambience.setTimeout;
   timers.setInterval = ambience.setInterval;
   timers.setImmediate = ambience.setImmediate;
+  machineClock.defer = ambience.defer;
 }
 
 const newDate = thrower('new Date()');

@@ -1,5 +1,5 @@
 import type { EventEmitter } from 'node:events';
-import type { Endpoint, ProtocolCore } from '@konsul/runtime';
+import { type Endpoint, type ProtocolCore, systemClock } from '@konsul/runtime';
 import { describe, expect, it, vi } from 'vitest';
 import type { SimulatedCore } from './simulated-core.js';
 import { World } from './world.js';
@@ -227,6 +227,8 @@ describe('a world of cores', () => {
       () => new Date(),
       () => Date(),
       () => void setTimeout(ignore, 1),
+      () => void systemClock.schedule(1, ignore),
+      () => systemClock.defer(ignore),
     ];
     for (const use of uses) {
       const world = new World({ seed: 6 });

@@ -1,4 +1,4 @@
-import type { DatagramTransport, StreamTransport } from '@konsul/runtime';
+import { ASYNC_DISPOSE, type DatagramTransport, type StreamTransport } from '@konsul/runtime';
 
 /**
  * The network of a member: datagrams for probes and gossip, streams for full state. Both must have
@@ -21,7 +21,7 @@ export interface SwimTransport {
 export function disposableTransport(transport: SwimTransport): SwimTransport & AsyncDisposable {
   return {
     ...transport,
-    async [Symbol.asyncDispose](): Promise<void> {
+    async [ASYNC_DISPOSE](): Promise<void> {
       await Promise.all([transport.datagrams.close(), transport.streams.close()]);
     },
   };

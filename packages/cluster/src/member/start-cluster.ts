@@ -4,6 +4,7 @@ import {
   disposable,
   type EventHub,
   HubSource,
+  realTimers,
 } from '@konsul/runtime';
 import { systemLookup } from '@konsul/swim';
 import type {
@@ -68,9 +69,11 @@ export async function startMember(given: ClusterOptions, isPrivate: boolean): Pr
   for (const warning of optionWarnings(options)) host.logger.warn(warning);
   const resolver = new PeerResolver(peers, lookup, host.clock);
   // No port is open yet, and the clock's timers would let the process end while it waits for a name.
-  const hold = network === undefined ? setInterval(() => undefined, 60_000) : undefined;
+  const hold = network === undefined ? realTimers.setInterval(() => undefined, 60_000) : undefined;
   const choosing = chooseOwnAddress(options, resolver, host.clock);
-  const { viewMachine, ...address } = await choosing.finally(() => hold && clearInterval(hold));
+  const { viewMachine, ...address } = await choosing.finally(
+    () => hold && realTimers.clearInterval(hold),
+  );
   const port = await openPort({ ...address, clusterName, firstPort, tls, network, host });
   member = new RunningMember({ resolver, firstPort, viewMachine, port, host, isPrivate }, options);
   await member.start();

@@ -1,7 +1,7 @@
 // Sessions of express-session and @fastify/session in the store.
 
 import { EventEmitter } from 'node:events';
-import { type OptionRules, option, systemClock } from '@konsul/runtime';
+import { type OptionRules, option, realTimers, systemClock } from '@konsul/runtime';
 import { reasonOf, refuseOption } from '../errors.js';
 import { checked } from '../options.js';
 import { type AdapterTimeout, limitsOf, logOf, timeoutRule } from '../store/adapter-parts.js';
@@ -240,7 +240,7 @@ function withoutExpiry({ json }: Stored): string {
 /** The callback runs outside of the promise, so that its own errors are not swallowed. */
 function reply(work: Promise<unknown>, done: SessionCallback | undefined): void {
   work.then(
-    (result) => queueMicrotask(() => done?.(null, result)),
-    (error: unknown) => queueMicrotask(() => done?.(error)),
+    (result) => realTimers.queueMicrotask(() => done?.(null, result)),
+    (error: unknown) => realTimers.queueMicrotask(() => done?.(error)),
   );
 }

@@ -46,7 +46,9 @@ export class Schedules {
     const timetable = timetableOf(when, timeZone, this.#client.host.clock.wallMs());
     if (this.#work.ended.aborted) throw closedError();
     if (this.#names.has(name))
-      refuseOption(`this process has a schedule ${JSON.stringify(name)} already`);
+      refuseOption(
+        `this process has a schedule ${JSON.stringify(name)} already. Stop it first, by the function that schedule has returned; the guide "Reloads and restarts" shows that`,
+      );
     const stopping = new Cancellation();
     this.#names.add(name);
     stopping.addEventListener('abort', () => this.#names.delete(name));

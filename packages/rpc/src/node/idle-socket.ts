@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { realTimers } from '@konsul/runtime';
 
 /**
  * Watches an idle connection by reading from it, because a socket that is not read does not notice
@@ -35,7 +36,7 @@ export function watchIdle(
   socket.on('end', onEnd);
   socket.on('close', onClose);
   // A socket that is already closed emits no further `close` event.
-  if (socket.closed) process.nextTick(onClose);
+  if (socket.closed) realTimers.nextTick(onClose);
   socket.resume();
   return stop;
 }

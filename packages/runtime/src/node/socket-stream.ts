@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import type { Endpoint } from '../core/endpoint.js';
+import { realTimers } from '../real-timers.js';
 import type { ByteStream, ByteStreamHandlers } from '../transport.js';
 
 /**
@@ -30,7 +31,7 @@ export function socketStream(socket: Socket, remote: Endpoint): ByteStream {
       if (!isCorked) {
         isCorked = true;
         socket.cork();
-        process.nextTick(uncork);
+        realTimers.nextTick(uncork);
       }
       return socket.write(bytes);
     },
@@ -51,6 +52,6 @@ function attachHandlers(socket: Socket, handlers: ByteStreamHandlers): void {
   });
   // If the socket failed before the handlers were set, the error is in `socket.errored`.
   const close = (): void => handlers.close?.(failure ?? socket.errored ?? undefined);
-  if (socket.destroyed) process.nextTick(close);
+  if (socket.destroyed) realTimers.nextTick(close);
   else socket.once('close', close);
 }

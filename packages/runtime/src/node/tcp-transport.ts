@@ -4,6 +4,7 @@ import { dialReason } from '../dial-reason.js';
 import { disposable } from '../disposable.js';
 import { hostOutputs } from '../host-outputs.js';
 import type { Metrics } from '../metrics.js';
+import { realTimers } from '../real-timers.js';
 import { plainAddress } from '../source-limits.js';
 import type { ByteStream, StreamTransport } from '../transport.js';
 import { hasDescriptorFor } from './descriptors.js';
@@ -136,14 +137,14 @@ function dial(to: Endpoint, { timeoutMs, localHost, track }: DialOptions): Promi
     };
     // Let the event loop poll once more: after a pause of this process, timers run before the news
     // that the connection is open.
-    const timer = setTimeout(() => setImmediate(giveUp), timeoutMs);
+    const timer = realTimers.setTimeout(() => realTimers.setImmediate(giveUp), timeoutMs);
     socket.once('connect', () => {
-      clearTimeout(timer);
+      realTimers.clearTimeout(timer);
       resolve(socketStream(socket, to));
     });
     socket.once('error', (error) => reject(dialError(to, error)));
     socket.once('close', () => {
-      clearTimeout(timer);
+      realTimers.clearTimeout(timer);
       reject(new Error(`dial tcp ${formatEndpoint(to)}: closed`));
     });
   });

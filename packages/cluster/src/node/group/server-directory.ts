@@ -15,6 +15,7 @@ import { textOfBytes } from '../../wire/json.js';
 import { type Host, randomId } from '../host.js';
 import { abortedError, sleep } from '../waiting.js';
 import { DiskRoom, freeReserveIfFull, type Measurement, type StateFacts } from './disk-room.js';
+import { staysLocked, takeLock } from './own-locks.js';
 
 const FORMAT = 1;
 const FILE = 'server.json';
@@ -24,6 +25,8 @@ const LOG_PREFIX = 'raft-';
 /** A process manager may start a process before it stops the one that it replaces. */
 const LOCK_WAIT_MS = 60_000;
 const LOCK_RETRY_MS = 100;
+const OPENED_TWICE =
+  'this process has opened it already. Close that cluster first. If a reload has run your module again, keep the store on globalThis, as the guide "Reloads and restarts" shows; in Next.js, use connectStore';
 export const START_EMPTY = 'Move the directory aside to start this member as a new server';
 
 export interface DirectoryOptions {
@@ -233,7 +236,7 @@ export class ServerDirectory {
 }
 
 /**
- * Makes and locks a directory, and waits a while for another process to release it.
+ * Makes and locks a directory, and waits a while for another process or a closing cluster to release it.
  *
  * @throws ClusterError DIRECTORY_UNUSABLE, CLOSED
  */
@@ -250,11 +253,12 @@ export async function lockDirectory(
       if (closing.aborted) throw closedError();
       if (isFirst) await disk.makeDirectory(path);
       if (isFirst) await freeReserveIfFull(disk, path);
-      return new ServerDirectory(options, await disk.lock(`${path}/lock`));
+      return new ServerDirectory(options, await takeLock(disk, path, closing));
     } catch (cause) {
       if (isClusterError(cause)) throw cause;
       const reason = reasonOf(cause);
       if (failureOf(cause).code !== 'LOCKED') throw unusable(path, reason, cause);
+      if (await staysLocked(disk, path)) throw unusable(path, OPENED_TWICE, cause);
       if (clock.nowMs() >= endMs) throw unusable(path, `${reason}; ${cure}`, cause);
       if (isFirst)
         logger.warn(

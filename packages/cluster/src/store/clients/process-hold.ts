@@ -1,3 +1,5 @@
+import { realTimers } from '@konsul/runtime';
+
 /** Keeps the process running while calls are open, which neither a client's socket nor its timers do. */
 export class ProcessHold {
   readonly #isReal: boolean;
@@ -15,13 +17,14 @@ export class ProcessHold {
 
   /** Call the result once. */
   take(): () => void {
-    if (this.#count === 0 && this.#isReal) this.#timer = setInterval(() => undefined, 60_000);
+    if (this.#count === 0 && this.#isReal)
+      this.#timer = realTimers.setInterval(() => undefined, 60_000);
     this.#count += 1;
     return this.#release;
   }
 
   readonly #release = (): void => {
     this.#count -= 1;
-    if (this.#count === 0 && this.#timer !== undefined) clearInterval(this.#timer);
+    if (this.#count === 0 && this.#timer !== undefined) realTimers.clearInterval(this.#timer);
   };
 }
