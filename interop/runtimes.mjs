@@ -1,9 +1,9 @@
 // Runs an application with the packed libraries on each runtime, and follows the install guide with
 // npm 11 and 12.
-//   npm run e2e -- runtimes [--only libraries,npm12,npm11]
+//   npm run e2e -- runtimes [--only libraries,store-client,npm12,npm11]
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -18,7 +18,8 @@ import { followInstallGuide } from './runtimes/install-guide.mjs';
 const root = fileURLToPath(new URL('..', import.meta.url));
 const RUNTIMES = ['bun@1.5.0', 'deno@2.9.6', 'jest@30.5.2'];
 const PARTS = {
-  libraries: runLibraries,
+  libraries: () => runApp('libraries'),
+  'store-client': () => runApp('store-client'),
   npm12: () => followInstallGuide('12.2.3', nodes.node24, folder),
   npm11: () => followInstallGuide('11.19.1', nodes.node20, folder),
 };
@@ -32,11 +33,14 @@ const folder = mkdtempSync(join(tmpdir(), 'runtimes-'));
 const nodes = findPrograms('node20', 'node24', 'node26');
 if (nodes !== undefined) for (const name of parts) await PARTS[name]();
 
-async function runLibraries() {
+async function runApp(part) {
   const project = join(folder, 'app');
-  await step('The packages are built', async () => void (await run(['npm', 'run', 'build'], root)));
-  await step('A project installs their tarballs', () => install(project));
-  const settings = JSON.stringify({ project, nodes, modules: installPackages(RUNTIMES) });
+  if (!existsSync(project)) {
+    const build = async () => void (await run(['npm', 'run', 'build'], root));
+    await step('The packages are built', build);
+    await step('A project installs their tarballs', () => install(project));
+  }
+  const settings = JSON.stringify({ part, project, nodes, modules: installPackages(RUNTIMES) });
   const program = `${root}interop/runtimes/run-app.mjs`;
   const { status } = spawnSync(process.execPath, [program, settings], { stdio: 'inherit' });
   if (status !== 0) process.exitCode = 1;

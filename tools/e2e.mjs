@@ -75,6 +75,7 @@ const TESTS = [
     4,
     'a federation with a tenant replaces roots, keys and secrets, with one side late',
   ],
+  ['frameworks', 2, "the store's guides under Next.js, Vite, nodemon, tsx watch and Jest 29"],
   ['runtimes', 6, 'the packed libraries on Node, Bun, Deno, Jest and esbuild; npm 11 and 12'],
   [
     'secure-federation',

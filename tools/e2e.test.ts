@@ -15,6 +15,7 @@ const withOtherPrograms = [
   'backup-store',
   'cluster',
   'envoy',
+  'frameworks',
   'generated-clients',
   'move-federation',
   'move-from-consul',

@@ -83,6 +83,7 @@ jobs:
           - npm run e2e -- publish
           # sudo looks for a program in its own path, which lacks this Node. So `env` looks for it.
           - sudo env "PATH=$PATH" npm run e2e -- runtimes
+          - sudo env "PATH=$PATH" npm run e2e -- frameworks
           - sudo env "PATH=$PATH" npm run peers-test
           - sudo env "PATH=$PATH" node interop/kubernetes-sync.mjs
           - sudo env "PATH=$PATH" node interop/consul-dashboard.mjs

@@ -12,8 +12,9 @@ import { build } from 'esbuild';
 import { ip, isInOwnNetwork } from '../../test-support/processes/separate-network.mjs';
 import { run } from '../publish/programs.mjs';
 import { runMixedCluster } from './mixed-cluster.mjs';
+import { runStoreClients } from './store-clients.mjs';
 
-const { project, nodes, modules } = JSON.parse(process.argv[2]);
+const { part, project, nodes, modules } = JSON.parse(process.argv[2]);
 /** axios and grpc-js contain CommonJS, which needs this line in a bundle in ESM format. */
 const REQUIRE =
   "const require = process.getBuiltinModule('module').createRequire(import.meta.url);";
@@ -99,26 +100,22 @@ async function startServices({ client }) {
   }
 }
 
-if (isInOwnNetwork()) {
-  ip('link set lo up');
+const QUIET = { DENO_NO_UPDATE_CHECK: '1', DO_NOT_TRACK: '1', NO_PROXY: '*' };
+let hasFailed = false;
+
+async function report(title, outcome) {
+  const said = await outcome.catch(({ message }) => {
+    hasFailed = true;
+    return `FAILED: ${message}`;
+  });
+  console.log(`${title}: ${said.trim()}`);
+}
+
+async function runLibraries() {
   const agent = await startTestAgent({ acl: true });
   await startServices(agent);
   await writeCertificates();
-  const env = {
-    ...agent.env,
-    TLS_FOLDER: project,
-    DENO_NO_UPDATE_CHECK: '1',
-    DO_NOT_TRACK: '1',
-    NO_PROXY: '*',
-  };
-  let hasFailed = false;
-  const report = async (title, outcome) => {
-    const said = await outcome.catch(({ message }) => {
-      hasFailed = true;
-      return `FAILED: ${message}`;
-    });
-    console.log(`${title}: ${said.trim()}`);
-  };
+  const env = { ...agent.env, TLS_FOLDER: project, ...QUIET };
   const mixed = [[nodes.node20], [nodes.node24], bun, deno];
   await report('A cluster of Node 20 and 24, Bun and Deno', runMixedCluster(mixed, project, env));
   for (const [title, command] of await commands()) {
@@ -126,5 +123,18 @@ if (isInOwnNetwork()) {
     await report(title, run(['timeout', '120', ...command], project, env));
   }
   await agent.stop();
+}
+
+if (isInOwnNetwork()) {
+  ip('link set lo up');
+  const runtimes = {
+    'Node 20': [nodes.node20],
+    'Node 24': [nodes.node24],
+    'Node 26': [nodes.node26],
+    Bun: bun,
+    Deno: deno,
+  };
+  if (part === 'libraries') await runLibraries();
+  else await report("The store's client", runStoreClients(runtimes, project, QUIET));
   process.exit(hasFailed ? 1 : 0);
 }
