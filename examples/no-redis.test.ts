@@ -1,7 +1,10 @@
+import { execFile } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import type { StoreStatus } from '@konsul/cluster';
 import { io } from 'socket.io-client';
 import { expect, onTestFinished, test } from 'vitest';
@@ -137,6 +140,32 @@ function orders(): Check {
   };
 }
 
+/** One process of the web tier lives through all faults, and a script ends its session after each. */
+function clients(): Check {
+  let web: ClusterProgram | undefined;
+  return async (living) => {
+    const [shop] = living as [ClusterProgram];
+    const { PORT: _port, ...shared } = shop.variables;
+    web ??= await (await clusterPrograms(new URL('no-redis/web.js', import.meta.url)))(0, shared);
+    const { cookie } = await ask(shop, 'POST', '/login/visitor');
+    expect((await ask(web, 'GET', '/me', cookie)).body).toEqual({ user: 'visitor' });
+
+    const socket = io(shop.url, { transports: ['websocket'], forceNew: true, reconnection: false });
+    onTestFinished(() => void socket.close());
+    const numbers: number[] = [];
+    socket.on('confirmed', ({ number }: Order) => numbers.push(number));
+    await new Promise<void>((resolve) => socket.once('connect', resolve));
+    expect((await ask(web, 'POST', '/confirmations/1000')).status).toBe(202);
+    await expect.poll(() => numbers).toContain(1000);
+
+    const script = fileURLToPath(new URL('no-redis/log-out.js', import.meta.url));
+    const env = { ...process.env, ...shared };
+    const { stdout } = await promisify(execFile)(process.execPath, [script, 'visitor'], { env });
+    expect(stdout).toBe('ended sessions of visitor: 1\n');
+    expect((await ask(web, 'GET', '/me', cookie)).body).toEqual({ user: null });
+  };
+}
+
 const ticksOf = (members: ClusterProgram[]) =>
   members.flatMap(({ output }) => output().match(/offers of .*\n/g) ?? []);
 
@@ -148,7 +177,7 @@ const cron: Check = async (living) => {
 test.runIf(hasSignals)('every use outlasts a kill of the leader and a deployment', async () => {
   // Both services mostly wait, so they run together. Both must end before the test removes their processes.
   const runs = [
-    runThroughFaults('shop.js', [sessions(), cache(), limit(), orders(), cron]),
+    runThroughFaults('shop.js', [sessions(), cache(), limit(), orders(), cron, clients()]),
     runThroughFaults('shop-on-fastify.js', [sessions(), cache()]),
   ];
   await Promise.allSettled(runs);

@@ -13,6 +13,8 @@ export interface ClusterProgram {
   readonly port: number;
   readonly clusterPort: number;
   readonly url: string;
+  /** The variables that it has beyond those of this process. */
+  readonly variables: NodeJS.ProcessEnv;
   output(): string;
   /** Gives the exit code and the signal. */
   end(signal: NodeJS.Signals): Promise<unknown[]>;
@@ -56,6 +58,7 @@ export async function clusterPrograms(
       port,
       clusterPort: Number(ports[at]),
       url: `http://127.0.0.1:${port}`,
+      variables: { ...common, ...own, ...variables },
       output: () => output,
       end,
     };
