@@ -86,6 +86,7 @@ type InMemory = { readonly transaction?: undefined };
 /** The options of {@link Cluster.replicate}. */
 export interface ReplicateOptions<Schema, Answer, Saved, Command = ReceivedBody<Schema>>
   extends GivenReplicateOptions<Schema, Answer, Saved, Command> {
+  /** Holds the log and the server's id, and belongs to this process alone. */
   readonly directory: string;
 }
 

@@ -1,7 +1,7 @@
 import { isRpcError, type RpcError } from '@konsul/rpc';
 import { ClusterError, type ClusterErrorCode, failureOf, reasonOf } from '../errors.js';
 
-const SAME_SECRET =
+export const SAME_SECRET: string =
   'Give all members the same secret, or certificates of one authority. ' +
   'To change a secret, deploy [new, old] first';
 /** OpenSSL's codes for a chain that ends at no trusted authority. */

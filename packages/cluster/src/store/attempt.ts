@@ -94,12 +94,11 @@ export class Attempt {
     };
     return {
       get: (map, key) => storedValue(this.get(open(map).space + checkedKey(key))) as never,
-      load: async (map, keys) => {
-        const { space } = open(map);
-        const all = checkedKeys(keys).map((key) => space + key);
-        await this.#view.load(all);
-        open(map);
-        return all.map((key) => storedValue(this.get(key))) as never;
+      load: (map, keys) => {
+        const loading = this.#load(() => open(map).space, keys);
+        // A client voids a run by rejecting all its loads, and the function ends at the first.
+        loading.catch(() => undefined);
+        return loading as never;
       },
       list: (map, options) => this.#list(open(map).space, checked(options, PAGE_RULES)) as never,
       set: (map, key, value, options) => {
@@ -109,6 +108,15 @@ export class Attempt {
       },
       delete: (map, key) => this.put(open(map).space + checkedKey(key), null, NO_EXPIRY),
     };
+  }
+
+  /** @param spaceOf - throws once the attempt has ended. */
+  async #load(spaceOf: () => string, keys: unknown): Promise<unknown[]> {
+    const space = spaceOf();
+    const all = checkedKeys(keys).map((key) => space + key);
+    await this.#view.load(all);
+    spaceOf();
+    return all.map((key) => storedValue(this.get(key)));
   }
 
   #list(space: string, options: ListOptions): [string, unknown][] {

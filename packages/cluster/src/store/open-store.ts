@@ -81,7 +81,7 @@ export async function openStore(options: GivenStoreOptions, given: StoreParts): 
     access,
     route,
     member: membership,
-    appliedIndex: () => storage.appliedIndex,
+    storage,
     clientCountMax: Number(options.clientCountMax ?? DEFAULT_CLIENT_COUNT_MAX),
     heapBytes,
   });

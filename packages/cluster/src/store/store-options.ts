@@ -1,5 +1,6 @@
 /** The options of {@link Cluster.openStore} for a member with a directory. */
 export interface StoreOptions extends GivenStoreOptions {
+  /** Belongs to this process alone. */
   readonly directory: string;
 }
 

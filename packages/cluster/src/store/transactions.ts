@@ -11,6 +11,10 @@ const RESERVE_MS_MIN = 250;
 const RESERVE_MS_MAX = 5_000;
 /** No reservation helps against keys that expire, so a transaction that keeps losing stops blocking others. */
 const FUTILE_COUNT_MAX = 20;
+/** After this many runs that lacked a key, a client's transaction is told about `tx.load`. */
+const FETCH_COUNT_USUAL = 20;
+const NOT_DONE = 'the transaction is not done';
+const USE_LOAD = 'its function reads one new key in each run; fetch them all at once with tx.load';
 
 /**
  * Runs `work` on a version of the store until the log confirms what it has read. An error or a result
@@ -46,19 +50,24 @@ async function runAttempts<Result>(
   let hasLost = false;
   let waitedMs = 0;
   let futileCount = 0;
+  let fetchCount = 0;
+  const checkFetches = (): void => {
+    if (fetchCount >= FETCH_COUNT_USUAL) deadline.check(NOT_DONE, access.problem() ?? USE_LOAD);
+  };
   for (let startMs = host.clock.nowMs(); ; ) {
     room.release();
     const beginning = view.begin(hasLost);
-    if (beginning !== undefined) await beginning;
+    if (beginning !== undefined) await beginning.finally(checkFetches);
     hasLost = false;
     const attempt = new Attempt(view, room, reserved.length > 0);
     const result = (async () => work(attempt))() as Promise<Awaited<Result>>;
     await deadline.awaitEnd(result.catch(() => attempt.writes.clear()));
     attempt.isOpen = false;
-    deadline.check(
-      'the transaction is not done',
-      access.problem() ?? 'its function has taken the time',
-    );
+    checkFetches();
+    deadline.check(NOT_DONE, access.problem() ?? 'its function has taken the time');
+    fetchCount = view.isIncomplete ? fetchCount + 1 : 0;
+    if (fetchCount === FETCH_COUNT_USUAL)
+      access.log.warn('fetches', `a transaction is slow, since ${USE_LOAD}`, {});
     if (view.isIncomplete) continue;
     const { reads } = attempt;
     if (attempt.writes.size === 0 && ticket === 0) {

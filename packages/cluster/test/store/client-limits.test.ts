@@ -1,11 +1,13 @@
 // Tests the bounds of a member's clients, and of the ids by which their writes run once.
 import { afterEach, expect, test, vi } from 'vitest';
 import { AnswerTable } from '../../src/core/answer-table.js';
+import { ClientCommand } from '../../src/store/clients/client-command.js';
 import { addClient, memberOf } from './simulated-clients.js';
 import { expectNoHarm, fill, MIB, storeOn, takeRoom, VALUE } from './simulated-disks.js';
 import { simulatedStore } from './simulated-store.js';
 
 const { execArgv } = process;
+const { texts } = ClientCommand.prototype;
 
 afterEach(() => {
   process.execArgv = execArgv;
@@ -72,6 +74,70 @@ test('a repeat after the ids are forgotten fails, and a first attempt does not',
   heal();
   expect(await sim.run(() => repeated)).toMatchObject({ code: 'ANSWER_LOST', mayHaveRun: true });
   expect(await count()).toBe(3);
+});
+
+test('a member refuses such a repeat by itself, since the log of version 1 does not', async () => {
+  const { sim, map, count } = await withClient(1);
+  vi.spyOn(ClientCommand.prototype, 'texts').mockImplementation(function (_, jobCountMax) {
+    return texts.call(this, 1, jobCountMax);
+  });
+  await sim.run(() => map.increment('k'));
+  const latency = { type: 'uniform', minMs: 5_000, maxMs: 5_000 };
+  const heal = sim.world.degrade({ latency }, { to: ['script'] });
+  const repeated = map.increment('k').catch((error) => error);
+  await sim.sleep(1_000);
+  forgetIds(sim);
+  heal();
+  expect(await sim.run(() => repeated)).toMatchObject({ code: 'ANSWER_LOST' });
+  expect(await count()).toBe(2);
+});
+
+test.each(['frozen', 'cut off'])(
+  'calls with a short timeout leave a member that is %s',
+  async (fault) => {
+    const sim = await simulatedStore();
+    const [{ name }] = sim.storeFollowers();
+    const others = sim.names.filter((one) => one !== name);
+    const client = await addClient(sim, 'script');
+    const call = () => client.map('counts').increment('k', { timeoutMs: 500 });
+    const unblock = sim.world.block(['script'], others);
+    await sim.run(() => client.map('counts').get('k'));
+    unblock();
+    if (fault === 'frozen') sim.world.pause(name);
+    else sim.world.block([name], others);
+    let failedCount = 0;
+    while (failedCount < 20 && (await sim.run(() => call().catch(() => 0))) === 0) failedCount += 1;
+    expect(failedCount).toBeGreaterThan(0);
+    expect(failedCount).toBeLessThan(9);
+  },
+);
+
+test('a load that the function never awaits is no unhandled rejection', async () => {
+  const { sim, map } = await withClient(1);
+  const client = await addClient(sim, 'other');
+  const counts = client.map('counts');
+  await sim.run(() => map.set('a', 1));
+  const read = async (tx) => {
+    tx.list(counts, { limit: 1 });
+    const [first, second] = [tx.load(counts, ['a']), tx.load(counts, ['b'])];
+    return [await first, await second];
+  };
+  expect(await sim.run(() => client.transaction(read))).toEqual([[1], [undefined]]);
+});
+
+test('a transaction that fetches key after key is told about tx.load', async () => {
+  const sim = await simulatedStore();
+  const client = await addClient(sim, 'script');
+  const items = client.map('items');
+  const keys = Array.from({ length: 300 }, (_, at) => `k${at}`);
+  await sim.run(() => Promise.all(keys.map((key) => items.set(key, { count: 1 }))));
+  const latency = { type: 'uniform', minMs: 10, maxMs: 10 };
+  sim.world.degrade({ latency }, { to: ['script'] });
+  const counts = (tx) => keys.map((key) => tx.get(items, key).count);
+  const error = await sim.failure(() => client.transaction(counts, { timeoutMs: 1_000 }));
+  expect(error.message).toMatch(/^\[TIMEOUT].*tx\.load/);
+  const lines = sim.log.filter(({ message }) => message.includes('tx.load'));
+  expect(lines).toMatchObject([{ node: 'script', level: 'warn' }]);
 });
 
 test('a write after a long silence finds a dead member before it is sent', async () => {
@@ -145,7 +211,9 @@ test('a full disk refuses the data of a client, but not the delete that shares i
   await takeRoom(sim, sim.storeFollowers()[0].name, MIB / 4);
   await sim.sleep(3_000);
   const calls = [map.set('a', VALUE), map.delete('0 0'), map.set('b', VALUE), map.delete('b0')];
-  const results = await sim.run(() => Promise.all(calls.map((call) => call.catch(({ code }) => code))));
+  const results = await sim.run(() =>
+    Promise.all(calls.map((call) => call.catch(({ code }) => code))),
+  );
   expect(results).toEqual(['STORE_FULL', true, 'STORE_FULL', false]);
   expectNoHarm(sim);
 });

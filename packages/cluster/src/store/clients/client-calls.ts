@@ -8,6 +8,7 @@ import type { EncodedAnswer } from '../core/log-format.js';
 import { boundedBytesOf } from '../core/room.js';
 import type { MemberAccess } from '../member-access.js';
 import type { MemberRoute } from '../sending/member-route.js';
+import type { StoreStorage } from '../store-storage.js';
 import { answerQueries } from './answer-queries.js';
 import { ClientCommand } from './client-command.js';
 import type { HeldVersions } from './held-versions.js';
@@ -32,7 +33,7 @@ export interface ClientCallsParts {
   readonly route: MemberRoute;
   readonly versions: HeldVersions;
   readonly member: { readonly name: string; readonly run: string };
-  readonly appliedIndex: () => number;
+  readonly storage: Pick<StoreStorage, 'appliedIndex' | 'table'>;
 }
 
 /** The limits of one call of a client. */
@@ -119,11 +120,11 @@ export class ClientCalls {
   }
 
   async #write(
-    { groupId, id }: WriteRequest,
+    { groupId, id, sinceIndex }: WriteRequest,
     command: ClientCommand,
     serving: Serving,
   ): Promise<WriteAnswer> {
-    const { access, route } = this.#parts;
+    const { access, route, storage } = this.#parts;
     const { copy } = access;
     this.#checkStore(groupId);
     // A copy that is behind shows version 1, too, and must not drop a fence for that.
@@ -136,6 +137,8 @@ export class ClientCalls {
       const refused = [...command.refusals.keys()];
       return { answer: null, refused, fullRefusal: refusal.detail, ...this.#progress() };
     }
+    // The log checks this, too, but only from version 2 on.
+    if (!storage.table.knowsIdsAfter(sinceIndex)) return { answer: null, ...this.#progress() };
     const texts = command.texts(copy.state.version, access.jobCountMax);
     const answer = await this.#submit(texts, id, serving);
     const isFull = answer?.some((one) => typeof one === 'object' && one.refusal === 'full');
@@ -180,7 +183,7 @@ export class ClientCalls {
   }
 
   #progress(): Progress {
-    const { access, appliedIndex } = this.#parts;
-    return { index: appliedIndex(), version: access.copy.state.version };
+    const { access, storage } = this.#parts;
+    return { index: storage.appliedIndex, version: access.copy.state.version };
   }
 }

@@ -141,6 +141,7 @@ class ClientService {
     this.#server.accept(connection);
     count();
     void connection.closed?.then(() => {
+      this.#streams.delete(connection.hello);
       this.#answered.delete(connection.stream);
       this.#parts.host.clock.defer(count);
     });

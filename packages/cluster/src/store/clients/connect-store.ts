@@ -110,10 +110,17 @@ function connectionOf(options: ConnectOptions, host: Host, run: string): Connect
     ownName: `client-${run}`,
     resolver: new PeerResolver(peers, lookup, host.clock),
     firstPort,
-    credentials: () => (credentials ??= credentialsOf(options)),
+    credentials: () => (credentials ??= clientCredentials(options)),
     network,
     host,
   });
+}
+
+function clientCredentials(options: ConnectOptions): TlsCredentials | undefined {
+  const { secret, tls, network } = options;
+  if ((secret ?? '') === '' && tls === undefined && network === undefined)
+    refuseOption("secret is missing or empty; give this client the members' secret");
+  return credentialsOf(options);
 }
 
 function mapParts({ log }: ClientAccess, connection: Connection): MapParts {

@@ -1,20 +1,14 @@
 import { isRpcError } from '@konsul/rpc';
 import type { Cancellation } from '@konsul/runtime';
-import {
-  ClusterError,
-  type ClusterErrorCode,
-  closedError,
-  failureOf,
-  isClusterError,
-} from '../../errors.js';
+import { ClusterError, type ClusterErrorCode, failureOf, isClusterError } from '../../errors.js';
 import type { Host } from '../../node/host.js';
 import { isNotHere } from '../../node/links.js';
 import { sleep } from '../../node/waiting.js';
 import { CallWindow } from './call-window.js';
 import type { DialParts, Link } from './dial-member.js';
-import { MemberLink } from './member-link.js';
+import { clientClosed, MemberLink } from './member-link.js';
 import { ProcessHold } from './process-hold.js';
-import { decodeBody, type Hello, type Progress } from './protocol.js';
+import { decodeBody, type Hello, type Progress, READ_METHOD } from './protocol.js';
 
 /** The first attempt of a call. Each further one gets twice the time, for a slow link or a slow store. */
 const ATTEMPT_MS = 3_000;
@@ -60,6 +54,7 @@ export class Connection {
   readonly #host: Host;
   readonly #link: MemberLink;
   readonly #window = new CallWindow();
+  #probed: Link | undefined;
   #stayMs = 0;
   #linkedAtMs = 0;
 
@@ -73,7 +68,7 @@ export class Connection {
   }
 
   get problem(): string | undefined {
-    return this.#link.closed.aborted ? closedError().detail : this.#link.problem;
+    return this.#link.closed.aborted ? clientClosed().detail : this.#link.problem;
   }
 
   /** The name of the member at the other end. */
@@ -135,7 +130,7 @@ export class Connection {
       } catch (error) {
         effect.isUnknown ||= !isRpcError(error) || error.mayHaveRun;
         effect.isInFlight = false;
-        if (end.aborted) break;
+        if (end.aborted) return void this.#probe(link);
         if (isSlow(error)) timeoutMs = Math.min(2 * timeoutMs, ATTEMPT_MS_MAX);
         this.#onFailure(error, link, call.effect?.isUnknown === true);
       }
@@ -144,18 +139,42 @@ export class Connection {
     return undefined;
   }
 
+  /**
+   * Gives a member the time of a whole attempt, after a caller has given up. Otherwise calls with a short
+   * `timeoutMs` would stay with a member that is frozen or cut off. It does not keep the process running.
+   */
+  async #probe(link: Link): Promise<void> {
+    if (this.#probed === link || this.#link.current !== link) return;
+    this.#probed = link;
+    const { groupId } = this.hello ?? link.hello;
+    const body = Buffer.from(JSON.stringify({ groupId, queries: [] }));
+    try {
+      await link.pool.call(link.peer, READ_METHOD, body, { timeoutMs: ATTEMPT_MS });
+      this.#stayMs = 0;
+    } catch (error) {
+      if (failureOf(error).code !== 'OVERLOADED') this.#leave(link, error);
+    } finally {
+      if (this.#probed === link) this.#probed = undefined;
+    }
+  }
+
   /** Throws if the call must not be repeated. */
   #onFailure(error: unknown, link: Link, mayHaveRun: boolean): void {
-    const { code, message } = failureOf(error);
-    const isAnswer = isRpcError(error) && error.remote !== undefined;
-    const reason = `at the member ${link.hello.member}: ${message}`;
+    const { code } = failureOf(error);
     // After an attempt that may have run, only the answer helps the caller.
-    if (isAnswer && code === 'OVERLOADED' && mayHaveRun) return;
-    if (isAnswer && (code === 'OVERLOADED' || FINAL_CODES.includes(code)))
-      throw new ClusterError((code === 'INTERNAL' ? 'REMOTE' : code) as ClusterErrorCode, reason);
+    if (isAnswer(error) && code === 'OVERLOADED' && mayHaveRun) return;
+    if (isAnswer(error) && (code === 'OVERLOADED' || FINAL_CODES.includes(code))) {
+      const ownCode = (code === 'INTERNAL' ? 'REMOTE' : code) as ClusterErrorCode;
+      throw new ClusterError(ownCode, reasonAt(link, error));
+    }
+    this.#leave(link, error);
+  }
+
+  /** Drops a link that has failed, unless the members before it could not serve either. */
+  #leave(link: Link, error: unknown): void {
     if (this.#link.current !== link) return;
-    this.#link.problem = reason;
-    const isStuck = isAnswer && isSlow(error);
+    this.#link.problem = reasonAt(link, error);
+    const isStuck = isAnswer(error) && isSlow(error);
     if (isStuck && this.#host.clock.nowMs() - this.#linkedAtMs < this.#stayMs) return;
     if (isStuck) this.#stayMs = Math.min(Math.max(2 * this.#stayMs, ATTEMPT_MS / 2), STAY_MS_MAX);
     this.#link.drop(link);
@@ -164,6 +183,14 @@ export class Connection {
   #noteProgress({ index, version }: Progress): void {
     this.progress = { index, version, atMs: this.#host.clock.nowMs() };
   }
+}
+
+function reasonAt({ hello }: Link, error: unknown): string {
+  return `at the member ${hello.member}: ${failureOf(error).message}`;
+}
+
+function isAnswer(error: unknown): boolean {
+  return isRpcError(error) && error.remote !== undefined;
 }
 
 function isSlow(error: unknown): boolean {

@@ -26,7 +26,7 @@ import type { Host } from '../../node/host.js';
 import { isNotHere } from '../../node/links.js';
 import type { PeerResolver } from '../../node/peer-resolver.js';
 import { NAME_PROTOCOL } from '../../node/port.js';
-import { tlsRefusalOf } from '../../node/tls-refusal.js';
+import { SAME_SECRET, tlsRefusalOf } from '../../node/tls-refusal.js';
 import { abortOn, sleep } from '../../node/waiting.js';
 import { CLIENT_PROTOCOL, decodeBody, HELLO_METHOD, type Hello } from './protocol.js';
 
@@ -177,7 +177,14 @@ async function causeOf(
   const { tls, host } = parts;
   const refusal = tlsRefusalOf('', error, tls && chainFault(chainIn(tls), host.clock.wallMs()));
   if (refusal === undefined) return unreachable(reasonOf(error));
-  return { code: refusal.code, text: refusal.detail.replace('the member at  ', 'the member ') };
+  const text = refusal.detail
+    .replace('the member at  ', 'the member ')
+    .replaceAll('this member', 'this client')
+    .replace(
+      SAME_SECRET,
+      "Give this client the members' secret, or a certificate of their authority",
+    );
+  return { code: refusal.code, text };
 }
 
 /** Asks without TLS, as members do. */

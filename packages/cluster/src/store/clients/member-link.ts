@@ -1,5 +1,5 @@
 import { Cancellation, type CancelSignal, type Endpoint } from '@konsul/runtime';
-import { ClusterError, closedError, isClusterError, reasonOf } from '../../errors.js';
+import { ClusterError, isClusterError, reasonOf } from '../../errors.js';
 import { sleep, unlessEnded } from '../../node/waiting.js';
 import { type DialParts, dialMember, type Link } from './dial-member.js';
 
@@ -9,6 +9,10 @@ const FIRST_LINK_MS = 2_000;
 const FOUNDING_MS = 5_000;
 const PAUSE_MS_MIN = 50;
 const PAUSE_MS_MAX = 1_000;
+
+export function clientClosed(): ClusterError {
+  return new ClusterError('CLOSED', 'the client has been closed');
+}
 
 /** Keeps one link to one member while calls need it. Behind one address, each dial may reach another. */
 export class MemberLink {
@@ -43,7 +47,7 @@ export class MemberLink {
     this.#waiterCount += 1;
     try {
       while (this.#link === undefined && !end.aborted) {
-        if (this.#closed.aborted) throw closedError();
+        if (this.#closed.aborted) throw clientClosed();
         this.#dialling ??= this.#dial().finally(() => {
           this.#dialling = undefined;
         });
