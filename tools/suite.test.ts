@@ -32,6 +32,7 @@ const CLUSTER_FEATURES = {
     'schedules',
     'workers',
   ].map((name) => `test/store/${name}`),
+  'web tiers without disks, and scripts': ['test/store/clients', 'test/store/copies'],
   'adapters for other libraries': ['session', 'keyv', 'rate-limit', 'socket-io'].map(
     (name) => `test/adapters/${name}`,
   ),
@@ -43,7 +44,7 @@ const CLUSTER_FEATURES = {
   ],
   'readiness and graceful shutdown': ['test/calls', 'test/store/locks', 'test/store/workers'],
   'logs and metrics': ['test/monitoring'],
-  'status and backups from a shell': ['test/cli/loopback'],
+  'status, backups and keys from a shell': ['test/cli/loopback', 'test/cli/keys'],
   tests: ['test/private-cluster', 'test/main-promises'],
 };
 

@@ -7,6 +7,9 @@ import type { WaitOptions } from '../wait-options.js';
 import type { Operation } from './core/commands.js';
 import type { EncodedAnswer, EncodedOutcome } from './core/log-format.js';
 
+/** The operations of a command that asks for room. */
+export type Admission = Pick<Batch, 'bytes' | 'some' | 'refuse' | 'ended'>;
+
 /** One operation, and its caller. */
 export interface BatchCall {
   readonly operation: Operation;

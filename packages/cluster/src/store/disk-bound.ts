@@ -3,7 +3,7 @@ import { nameOf, type ShortDisk } from '../core/group-view.js';
 import { ClusterError } from '../errors.js';
 import type { Replica } from '../node/group/replica.js';
 import { sleep } from '../node/waiting.js';
-import type { Batch } from './batch.js';
+import type { Admission } from './batch.js';
 import type { Operation } from './core/commands.js';
 import { boundedBytes } from './core/room.js';
 import { bytesOf, type StoreState } from './core/rows.js';
@@ -22,9 +22,6 @@ export interface DiskBoundParts {
   /** The error for a write that the present bound refuses. */
   readonly fullError: () => ClusterError;
 }
-
-/** The operations of a command that asks for room. */
-export type Admission = Pick<Batch, 'bytes' | 'some' | 'refuse' | 'ended'>;
 
 interface Waiting {
   readonly batch: Admission;

@@ -1,8 +1,9 @@
 import type { Clock } from '@konsul/runtime';
 import type { Replica } from '../node/group/replica.js';
 import type { Submission } from '../node/group/submitter.js';
+import type { Admission } from './batch.js';
 import { encodeCommand } from './core/log-format.js';
-import type { Admission, DiskBound } from './disk-bound.js';
+import type { DiskBound } from './disk-bound.js';
 import type { LocalCopy } from './local-copy.js';
 import type { CommandRoute } from './sender.js';
 import type { StoreVersion } from './store-version.js';

@@ -1,8 +1,8 @@
 import { methodError } from '@konsul/rpc';
 import type { ClusterError } from '../../errors.js';
+import type { Admission } from '../batch.js';
 import type { Operation } from '../core/commands.js';
 import { decodeOperation, encodeOperation, encodeSince } from '../core/log-format.js';
-import type { Admission } from '../disk-bound.js';
 import type { WriteRequest } from './protocol.js';
 
 const CLIENT_OPERATIONS: ReadonlySet<unknown> = new Set<Operation['type']>([
