@@ -90,7 +90,14 @@ export async function copyOf(machine = sumMachine(), { commands = undefined, ...
   });
   const entry = (index, json) => ({ index, term: 1, data: Buffer.from(json) });
   const copy = {
-    ...{ machine, state, storage, hash, host, log, counted, run },
+    machine,
+    state,
+    storage,
+    hash,
+    host,
+    log,
+    counted,
+    run,
     index: 0,
     sleep: (durationMs) => world.runAsync(clock.nowMs() + durationMs),
     logged: (part) => log.filter(({ message }) => message.includes(part)),

@@ -6,6 +6,7 @@ export interface StoreOptions extends GivenStoreOptions {
 
 /** As {@link StoreOptions}, with a `directory` that may come from the environment. */
 export interface GivenStoreOptions {
+  /** Only a copy states a role. */
   readonly role?: undefined;
   /**
    * Belongs to this process alone. The store lies in its folder `store`, so `replicate` may have the

@@ -6,7 +6,7 @@ import { sleep } from '../../node/waiting.js';
 import type { Operation } from '../core/commands.js';
 import { boundedBytes } from '../core/room.js';
 import { bytesOf, type StoreState } from '../core/rows.js';
-import type { Batch } from '../sending/batch.js';
+import type { Admission } from '../sending/batch.js';
 import { sizeText } from './fullness.js';
 import type { Bound } from './memory-bound.js';
 
@@ -22,9 +22,6 @@ export interface DiskBoundParts {
   /** The error for a write that the present bound refuses. */
   readonly fullError: () => ClusterError;
 }
-
-/** The operations of a command that asks for room. */
-export type Admission = Pick<Batch, 'bytes' | 'some' | 'refuse' | 'ended'>;
 
 interface Waiting {
   readonly batch: Admission;
