@@ -69,9 +69,13 @@ export class TermStart {
 
   /** Tells the time to the servers that have come or restarted. */
   tellServers(): void {
-    if (this.#source === undefined) return;
-    for (const [id, member] of this.#servers())
-      if (isAlive(member) && this.#told.get(id) !== member.run) void this.#tell(member);
+    const { view } = this.#parts.replica.server.status;
+    if (this.#source === undefined || view === undefined) return;
+    // A voter that closes has left gossip, but may still elect a leader and commit its commands.
+    const voters = new Set(allVoters(view.log));
+    for (const [id, member] of view.servers)
+      if ((isAlive(member) || voters.has(id)) && this.#told.get(id) !== member.run)
+        void this.#tell(member);
   }
 
   async #run(): Promise<void> {
@@ -186,10 +190,6 @@ export class TermStart {
     const text = `[${encodeCommand(version, 0, texts)}]`;
     await replica.proposeFirst(this.term, { text, hasMarks: false, bytes: text.length });
     if (!entryClock.isWritable(this.term)) undo();
-  }
-
-  #servers(): ReadonlyMap<string, ServerMember> {
-    return this.#parts.replica.server.status.view?.servers ?? new Map();
   }
 
   #isLeading(): boolean {

@@ -30,6 +30,28 @@ test('two voters confirm a gap, also if one has stayed up or has missed an elect
   expect(await sim.lostSeconds()).toBe(0);
 });
 
+test.each([1, 2, 3])(
+  'a gap counts after closing voters have elected a leader: seed %i',
+  async (seed) => {
+    const sim = await storeWithKeys({ seed });
+    const { term } = sim.storeLeader().store.status().raft;
+    const followers = sim.storeFollowers();
+    for (const { name, store } of followers)
+      await sim.run(
+        () =>
+          new Promise((held) => {
+            store.lock(name, () => new Promise(() => held(1))).catch(() => undefined);
+          }),
+      );
+    await sim.closeTogether(sim.names);
+    const elections = sim.log.filter((line) => line.term > term && /elected/.test(line.message));
+    expect(elections).not.toEqual([]);
+    await sim.down(HOUR_MS);
+    await sim.start();
+    expect(await sim.lostSeconds()).toBe(0);
+  },
+);
+
 test('the records follow clocks that are set while the store runs', async () => {
   const sim = await storeWithKeys();
   for (const name of sim.names) {
