@@ -112,7 +112,7 @@ export async function copyOf(machine = sumMachine(), { commands = undefined, ...
     },
     append: (json) => state.stateMachine.apply([entry(++copy.index, String(json))]),
     audit(checkpoint = hash.checkpoint) {
-      copy.append(encodeAudit({ checkpoint, part: null, isLast: true }, 7));
+      void copy.append(encodeAudit({ checkpoint, part: null, isLast: true }, 7));
       return state.lastAudit.finding;
     },
     /** Makes the copy's outcomes differ from the leader's. */

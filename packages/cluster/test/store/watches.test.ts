@@ -6,8 +6,14 @@ test('each watch hears its own map and prefix, until it is ended', async () => {
   const { sim, store } = await loneStore();
   const map = store.map('m');
   const heard = [];
-  const watch = (name, prefix) => map.watch((key, value) => heard.push(`${name} ${key}=${value}`), { prefix });
-  const [endFirst, , endB] = [watch('first', 'a'), watch('second', 'a'), watch('b', 'b'), watch('long', 'ab')];
+  const watch = (name, prefix) =>
+    map.watch((key, value) => heard.push(`${name} ${key}=${value}`), { prefix });
+  const [endFirst, , endB] = [
+    watch('first', 'a'),
+    watch('second', 'a'),
+    watch('b', 'b'),
+    watch('long', 'ab'),
+  ];
   const after = async (write) => {
     await sim.run(write);
     await sim.sleep(50);
@@ -19,7 +25,11 @@ test('each watch hears its own map and prefix, until it is ended', async () => {
   const both = (tx) => ['a', 'b'].map((key) => tx.set(map, key, 2));
   expect(await after(() => store.transaction(both))).toEqual(['second a=2']);
   expect(await after(() => map.set('a', 3, { ifAbsent: true }))).toEqual([]);
-  expect(await after(() => map.clear())).toEqual(['second a=undefined', 'second ab=undefined', 'long ab=undefined']);
+  expect(await after(() => map.clear())).toEqual([
+    'second a=undefined',
+    'second ab=undefined',
+    'long ab=undefined',
+  ]);
 });
 
 test('a watch that a listener ends is not called again, and a listener may write', async () => {
