@@ -87,6 +87,7 @@ const TESTS = [
   ['secure-move', 3, 'a federation of release 0.3 moves to new security files under writes'],
   ['serving', 3, 'one of three servers is cut off or its disk stalls, and its callers move'],
   ['soak', 12, 'thirty members, each in its own process, are killed, stopped and started'],
+  ['store-clients', 6, 'copies, a client behind a balancer and killed scripts beside a store'],
   ['store-upgrade', 2, 'a store of release 0.5 is upgraded, rolled back and moved under load'],
   ['topology', 3, 'five datacenters that reach each other through relays, while links fail'],
   ['traffic-upgrade', 1, 'an upgrade while services call each other through proxies'],

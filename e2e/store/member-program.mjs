@@ -1,10 +1,16 @@
 // A member with a store, from the packages of any checkout. It runs the tasks that its parent sends.
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { countingTasks } from './counting-tasks.mjs';
 import { fillingTasks } from './filling-tasks.mjs';
 import { loadTasks } from './load-tasks.mjs';
 
 const { checkout, directory, options, ...settings } = JSON.parse(process.env.MEMBER);
+
+/** A task may end only with the member's close. */
+function send(message) {
+  if (process.connected) process.send(message);
+}
 
 async function start() {
   const library = pathToFileURL(join(checkout, 'packages/cluster/dist/index.js'));
@@ -12,15 +18,22 @@ async function start() {
   cluster.on('fault', (error) => {
     throw error;
   });
-  const store = await cluster.openStore({ directory, expect: 3, ...options });
+  const place = options.role === 'copy' ? {} : { directory, expect: 3 };
+  const store = await cluster.openStore({ ...place, ...options });
+  const sendNote = (note) => send({ note });
   const tasks = {
     async ready() {
       await store.map('ready').get('founded', { timeoutMs: 60_000 });
       await cluster.ready();
     },
     status: () => ({ ...store.status(), raft: undefined }),
+    voterIds() {
+      const { voters, votersOutgoing = [] } = store.status().raft.configuration;
+      return [...new Set([...voters, ...votersOutgoing].map(({ id }) => id))].sort();
+    },
+    ...countingTasks(store, sendNote),
     ...fillingTasks(store),
-    ...loadTasks(store, (note) => process.send({ note })),
+    ...loadTasks(store, sendNote),
   };
   process.once('SIGTERM', async () => {
     await tasks.stopLoad();
@@ -33,8 +46,8 @@ async function start() {
 const started = start();
 process.on('message', async ({ id, task, input }) => {
   try {
-    process.send({ id, result: await (await started)[task](...input) });
+    send({ id, result: await (await started)[task](...input) });
   } catch (error) {
-    process.send({ id, error: error.stack });
+    send({ id, error: error.stack });
   }
 });

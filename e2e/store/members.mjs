@@ -1,4 +1,4 @@
-// Three processes with a store, on the loopback of the test's own network.
+// Processes with a store, on the loopback of the test's own network.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -30,14 +30,18 @@ class Member {
   #calls = new Map();
   #callCount = 0;
 
-  constructor(folder, port, secret) {
+  constructor(folder, port, secret, peerPorts) {
     this.name = `127.0.0.1:${port}`;
+    this.port = port;
     this.directory = join(folder, String(port));
     this.#logPath = `${this.directory}.log`;
-    const peers = PORTS.map((one) => `127.0.0.1:${one}`);
+    const peers = peerPorts.map((one) => `127.0.0.1:${one}`);
     this.#settings = { cluster: { name: 'store', secret, port, peers }, directory: this.directory };
     mkdirSync(this.directory);
-    process.once('exit', () => this.#child?.kill('SIGKILL'));
+  }
+
+  get wasStarted() {
+    return this.#child !== undefined;
   }
 
   get logText() {
@@ -90,14 +94,28 @@ class Member {
   }
 }
 
-/** Runs a test with three members that are not started yet. A failure ends this process, and keeps their logs. */
+/**
+ * Runs a test with three members that are not started yet; `addMember` makes further ones. A failure ends
+ * this process, and keeps their logs.
+ */
 export async function withMembers(test) {
   const folder = mkdtempSync(join(tmpdir(), 'konsul-store-'));
   const secret = randomBytes(32).toString('hex');
-  const members = PORTS.map((port) => new Member(folder, port, secret));
+  const members = [];
+  const addMember = (port, peerPorts = PORTS) => {
+    members.push(new Member(folder, port, secret, peerPorts));
+    return members.at(-1);
+  };
+  const started = () => members.filter(({ wasStarted }) => wasStarted);
+  process.once('exit', () => {
+    for (const member of started()) void member.kill();
+  });
   try {
-    await test(members);
-    await Promise.all(members.map((member) => member.close()));
+    await test(
+      PORTS.map((port) => addMember(port)),
+      { addMember, folder, secret },
+    );
+    await Promise.all(started().map((member) => member.close()));
   } catch (error) {
     console.error(`FAILED: ${error.stack}\nThe logs are in ${folder}`);
     process.exit(1);
