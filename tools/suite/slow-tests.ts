@@ -100,6 +100,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/cluster/test/restore.test.ts',
   'packages/cluster/test/snapshot-forms.test.ts',
   'packages/cluster/test/sqlite-copies.test.ts',
+  'packages/cluster/test/store/client-limits.test.ts',
   'packages/cluster/test/store/deployments.test.ts',
   'packages/cluster/test/store/downtime-faults.test.ts',
   'packages/cluster/test/store/own-writes.test.ts',
