@@ -146,11 +146,12 @@ async function fillByOtherProgram(scene) {
 }
 
 const WAYS = {
+  // Later the members hold old snapshots, whose removal would give them room again.
+  other: fillByOtherProgram,
   keys: fillByKeys,
   jobs: fillByJobs,
   cache: fillByCache,
   bursts: fillByBursts,
-  other: fillByOtherProgram,
 };
 const ways = by?.split(',') ?? Object.keys(WAYS);
 for (const way of ways) assert(way in WAYS, `${way} is none of ${Object.keys(WAYS)}`);
