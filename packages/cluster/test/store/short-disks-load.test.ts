@@ -1,4 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { DiskRoom } from '../../src/node/group/disk-room.js';
 import { StoreVersion } from '../../src/store/sending/store-version.js';
 import {
   expectNoHarm,
@@ -39,6 +40,27 @@ test.each(SEEDS)('disks that fill together refuse data and stop nobody, seed %i'
   expectNoHarm(sim);
 });
 
+test('the log takes no more than its last measurement allows, however late the next one is', async () => {
+  const sim = await storeOn(6 * MIB);
+  await sim.sleep(2_000);
+  const late = vi.spyOn(DiskRoom.prototype, 'measure').mockReturnValue(new Promise(() => {}));
+  onTestFinished(() => late.mockRestore());
+  const map = sim.storeLeader().store.map('data');
+  let count = 0;
+  const isTaken = () =>
+    map.set('k', VALUE).then(
+      () => true,
+      () => false,
+    );
+  for (; count < 130 && (await sim.run(isTaken)); count += 1) await sim.sleep(200);
+  expect(count * VALUE.length).toBeGreaterThan(MIB / 2);
+  expect(count * VALUE.length).toBeLessThan(3 * MIB);
+  late.mockRestore();
+  await sim.sleep(3_000);
+  await expectUsableAgain(sim);
+  expectNoHarm(sim);
+});
+
 test('values that double in a snapshot leave room for it', async () => {
   const sim = await storeOn(6 * MIB);
   const write = (store, key) => store.map('data').set(key, '"'.repeat(12_000));
@@ -68,6 +90,8 @@ test.each(SEEDS)(
     sim.world.restart(small.name);
     await sim.untilStoreWorks();
     await sim.run(() => sim.at(small.name).store.map('data').get('0 0'));
+    // The leader's last report may still call the member silent.
+    await sim.sleep(2_000);
     expectNoHarm(sim);
   },
 );

@@ -29,6 +29,8 @@ export class DiskLimits {
   #heard: readonly HeardDisk[] = [];
   /** The directory's `appendedBytes` at the last ticks, oldest first. */
   #appended: number[] = [0];
+  /** The log had grown by `appendedBytes` when the disk had room for `writableBytes` more. */
+  #measured = { appendedBytes: 0, writableBytes: 0 };
   #idleTicks = MEASURE_TICKS;
   #fullSinceMs: number | undefined;
   #configured: { readonly raft: Raft<string>; readonly text: string } | undefined;
@@ -54,6 +56,9 @@ export class DiskLimits {
     const { directory, state } = this.#parts;
     const { appendedBytes } = directory;
     this.#appended = [...this.#appended, appendedBytes].slice(-REPORT_TICKS);
+    // In a busy process a measurement takes far longer than the ticks that `unreportedBytes` covers.
+    const grownBytes = appendedBytes - this.#measured.appendedBytes;
+    this.own &&= { ...this.own, writableBytes: this.#measured.writableBytes - grownBytes };
     this.#configure(raft);
     this.#idleTicks += 1;
     const isUrgent = this.own !== undefined && this.unreportedBytes > 0;
@@ -78,6 +83,7 @@ export class DiskLimits {
     const { use, plan } = directory.measurement;
     const { logBytesMax } = plan;
     const writableBytes = directory.isLogWaiting ? 0 : plan.writableBytes;
+    this.#measured = { appendedBytes: directory.appendedBytes, writableBytes };
     const nowMs = host.clock.nowMs();
     this.#fullSinceMs = writableBytes > 0 ? undefined : (this.#fullSinceMs ?? nowMs);
     const isFull = nowMs - (this.#fullSinceMs ?? nowMs) >= FULL_MS;
