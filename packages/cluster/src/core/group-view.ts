@@ -55,6 +55,8 @@ export interface ShortDisk {
   readonly bytesMax?: number | undefined;
   /** The new data that its log may take before it is compacted. */
   readonly writableBytes?: number | undefined;
+  /** `writableBytes` at the last measurement, before the log's growth since then. */
+  readonly measuredBytes?: number | undefined;
   /** It has room for no new data, and compacting has made none. */
   readonly isFull: boolean;
 }

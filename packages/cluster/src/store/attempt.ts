@@ -36,6 +36,8 @@ export function encodeForMap({ values }: MapSpace, value: unknown): string {
 export class Attempt {
   readonly writes: Map<string, Write> = new Map();
   isOpen = true;
+  /** A write had no room. That fails the transaction, also if its function catches the error. */
+  refusal: unknown;
   /** An earlier attempt has lost and reserved its keys, so other writes may be waiting for this one. */
   readonly hasReservations: boolean;
   readonly #view: TransactionView;
@@ -76,7 +78,7 @@ export class Attempt {
     const own = this.writes.get(key);
     const growth = (value?.length ?? 0) + (own ? -(own.value?.length ?? 0) : key.length);
     // The function of an update may end after its deadline, when nobody releases the room again.
-    if (this.isOpen) this.#room.add(growth);
+    if (this.isOpen) this.#hold(growth);
     const keptMs = own?.value === null ? NO_EXPIRY : (own?.ttlMs ?? KEEP_EXPIRY);
     this.writes.set(key, {
       key,
@@ -108,6 +110,19 @@ export class Attempt {
       },
       delete: (map, key) => this.put(open(map).space + checkedKey(key), null, NO_EXPIRY),
     };
+  }
+
+  #hold(length: number): void {
+    if (this.refusal !== undefined) throw this.refusal;
+    try {
+      this.#room.add(length);
+    } catch (error) {
+      // The others of a burst need this room before their functions end.
+      this.refusal = error;
+      this.writes.clear();
+      this.#room.release();
+      throw error;
+    }
   }
 
   /** @param spaceOf - throws once the attempt has ended. */

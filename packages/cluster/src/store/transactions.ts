@@ -63,6 +63,7 @@ async function runAttempts<Result>(
     const result = (async () => work(attempt))() as Promise<Awaited<Result>>;
     await deadline.awaitEnd(result.catch(() => attempt.writes.clear()));
     attempt.isOpen = false;
+    if (attempt.refusal !== undefined) throw attempt.refusal;
     checkFetches();
     deadline.check(NOT_DONE, access.problem() ?? 'its function has taken the time');
     fetchCount = view.isIncomplete ? fetchCount + 1 : 0;
@@ -84,7 +85,6 @@ async function runAttempts<Result>(
       reserveMs: futileCount < FUTILE_COUNT_MAX ? reserveMsOf(sentMs - startMs + waitedMs) : 0,
       ...reads,
     };
-    room.add(reads.keys.reduce((sum, { key }) => sum + key.length, 0));
     const sending = sender.send({ type: 'commit', ticket, commit }, deadline.rest);
     const { outcome, revision } = await sending;
     if (outcome.refusal !== 'conflict') {

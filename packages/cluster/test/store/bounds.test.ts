@@ -108,6 +108,28 @@ test('a transaction of a burst is refused at the write that has no room, and hol
   expect(writtenCount).toBe(4);
 });
 
+test('a refused write fails its whole transaction, and leaves its room to the others', async () => {
+  const sim = await withHeaps({ n1: 4 }, { bytesMax: 2 * MIB });
+  const { store } = sim.at('n1');
+  const [map, value] = [store.map('things'), 'x'.repeat(10_000)];
+  const write = (_, at) =>
+    store.transaction(async (tx) => {
+      tx.get(map, `${at}`.padEnd(1_000));
+      tx.set(map, `${at} first`, value);
+      await undefined;
+      try {
+        tx.set(map, `${at} second`, value);
+      } catch {
+        // A program may skip invalid rows like this.
+      }
+    });
+  const results = await sim.run(() => Promise.allSettled(Array.from({ length: 30 }, write)));
+  const takenCount = results.filter(({ status }) => status === 'fulfilled').length;
+  expect(takenCount).toBeGreaterThanOrEqual(11);
+  expect(takenCount).toBeLessThan(30);
+  expect(await sim.run(() => map.list())).toHaveLength(2 * takenCount);
+});
+
 test('a store that is nearly full names its largest parts, and failed jobs keep to the bound', async () => {
   const sim = await simulatedStore({ options: { bytesMax: 100_000 } });
   const { store, name } = sim.storeLeader();

@@ -55,9 +55,25 @@ test('the log takes no more than its last measurement allows, however late the n
   for (; count < 130 && (await sim.run(isTaken)); count += 1) await sim.sleep(200);
   expect(count * VALUE.length).toBeGreaterThan(MIB / 2);
   expect(count * VALUE.length).toBeLessThan(3 * MIB);
+  expect(await sim.failure(() => map.set('k', VALUE))).toMatchObject({ code: 'OVERLOADED' });
   late.mockRestore();
   await sim.sleep(3_000);
   await expectUsableAgain(sim);
+  expectNoHarm(sim);
+});
+
+test('a copy allows for its own writes until the voters report them', async () => {
+  const copy = { role: 'copy', directory: undefined, expect: undefined };
+  const sim = await storeOn(6 * MIB, { storeOf: ({ name }) => (name === 'web' ? copy : {}) });
+  sim.add('web');
+  await sim.until(() => sim.at('web')?.store?.status().isReady, 120_000);
+  await sim.sleep(3_000);
+  const map = sim.at('web').store.map('data');
+  const startMs = sim.nowMs();
+  let count = 0;
+  for (; sim.nowMs() - startMs < 250; count += 1)
+    await sim.run(() => map.set('k', VALUE.repeat(4)));
+  expect(count * 4 * VALUE.length).toBeLessThan(3 * MIB);
   expectNoHarm(sim);
 });
 

@@ -58,7 +58,8 @@ export class DiskLimits {
     this.#appended = [...this.#appended, appendedBytes].slice(-REPORT_TICKS);
     // In a busy process a measurement takes far longer than the ticks that `unreportedBytes` covers.
     const grownBytes = appendedBytes - this.#measured.appendedBytes;
-    this.own &&= { ...this.own, writableBytes: this.#measured.writableBytes - grownBytes };
+    const measuredBytes = this.#measured.writableBytes;
+    this.own &&= { ...this.own, measuredBytes, writableBytes: measuredBytes - grownBytes };
     this.#configure(raft);
     this.#idleTicks += 1;
     const isUrgent = this.own !== undefined && this.unreportedBytes > 0;

@@ -2,11 +2,18 @@ import { createMemoryLogStore, createMemorySnapshotStore, type SnapshotStore } f
 import { serverId } from '../../core/group-kind.js';
 import { COPY_EXPECT, type OwnServer } from '../../core/member.js';
 import { randomId } from '../host.js';
-import { type Directory, type DirectoryOptions, newServer, unusable } from './server-directory.js';
+import {
+  countAppends,
+  type Directory,
+  type DirectoryOptions,
+  newServer,
+  unusable,
+} from './server-directory.js';
 
 /** Stands in for the directory of a copy. It touches no disk, and each `load` gives a new server. */
 export class MemoryDirectory implements Directory {
-  readonly appendedBytes = 0;
+  /** The voters' logs grow by as much, which a copy's writes must allow for. */
+  appendedBytes = 0;
   readonly isLogWaiting = false;
   readonly measurement: undefined;
   readonly path = 'the memory of this copy';
@@ -26,7 +33,7 @@ export class MemoryDirectory implements Directory {
   /** A copy starts one Raft node for each id, so each call gives new stores. */
   storesOf(): ReturnType<Directory['storesOf']> {
     return {
-      logStore: createMemoryLogStore(),
+      logStore: countAppends(this, createMemoryLogStore()),
       snapshotStore: readOnce(createMemorySnapshotStore()),
     };
   }

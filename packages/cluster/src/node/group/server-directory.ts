@@ -190,7 +190,7 @@ export class ServerDirectory {
       metrics,
     });
     return {
-      logStore: this.#counted(logStore),
+      logStore: countAppends(this, logStore),
       snapshotStore: createFileSnapshotStore({ ...common, directory: `${folder}/snapshots` }),
     };
   }
@@ -213,15 +213,6 @@ export class ServerDirectory {
   async close(): Promise<void> {
     await Promise.all([this.#lastWrite, this.#room.close()]);
     await this.#lock.release();
-  }
-
-  #counted(store: LogStore): LogStore {
-    const append = store.append.bind(store);
-    store.append = (batch) => {
-      for (const { data } of batch.entries) this.appendedBytes += data.length;
-      return append(batch);
-    };
-    return store;
   }
 
   #inOrder(work: () => Promise<void>): Promise<void> {
@@ -311,4 +302,14 @@ function parse(bytes: Uint8Array): Saved | undefined {
   } catch {
     return undefined;
   }
+}
+
+/** Adds the entries that a log takes to the directory's `appendedBytes`. */
+export function countAppends(directory: { appendedBytes: number }, store: LogStore): LogStore {
+  const append = store.append.bind(store);
+  store.append = (batch) => {
+    for (const { data } of batch.entries) directory.appendedBytes += data.length;
+    return append(batch);
+  };
+  return store;
 }

@@ -101,7 +101,7 @@ export class DiskBound {
     );
     if (clock.nowMs() - sinceMs < WAIT_MS_MAX && !closing.aborted) return;
     const title = this.#titleOf(disk);
-    const isTooLong = batch.bytes > (disk.writableBytes as number);
+    const isTooLong = batch.bytes > ((disk.measuredBytes ?? disk.writableBytes) as number);
     batch.refuse(hasData, () =>
       isTooLong
         ? new ClusterError(

@@ -55,6 +55,8 @@ export class Connection {
   readonly #link: MemberLink;
   readonly #window = new CallWindow();
   #probed: Link | undefined;
+  /** The open attempts that have more than the usual time. A probe might wait behind one. */
+  #slowCount = 0;
   #stayMs = 0;
   #linkedAtMs = 0;
 
@@ -116,6 +118,8 @@ export class Connection {
       const link = this.#link.current ?? (await this.#link.get(end));
       if (link === undefined) break;
       const body = Buffer.from(call.body(this.hello ?? link.hello));
+      const slowCount = Number(timeoutMs > ATTEMPT_MS);
+      this.#slowCount += slowCount;
       effect.isInFlight = true;
       try {
         const bytes = await link.pool.call(link.peer, method, body, {
@@ -130,9 +134,12 @@ export class Connection {
       } catch (error) {
         effect.isUnknown ||= !isRpcError(error) || error.mayHaveRun;
         effect.isInFlight = false;
-        if (end.aborted) return void this.#probe(link);
+        if (end.aborted && this.#slowCount === slowCount) void this.#probe(link);
+        if (end.aborted) break;
         if (isSlow(error)) timeoutMs = Math.min(2 * timeoutMs, ATTEMPT_MS_MAX);
         this.#onFailure(error, link, call.effect?.isUnknown === true);
+      } finally {
+        this.#slowCount -= slowCount;
       }
       await sleep(this.#host.clock, this.#link.current === link ? RETRY_MS : 0, end);
     }
