@@ -1,4 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { CommandService } from '../../src/node/group/command-service.js';
 import { DiskRoom } from '../../src/node/group/disk-room.js';
 import { StoreVersion } from '../../src/store/sending/store-version.js';
 import {
@@ -74,6 +75,28 @@ test('a copy allows for its own writes until the voters report them', async () =
   for (; sim.nowMs() - startMs < 250; count += 1)
     await sim.run(() => map.set('k', VALUE.repeat(4)));
   expect(count * 4 * VALUE.length).toBeLessThan(3 * MIB);
+  expectNoHarm(sim);
+});
+
+test('a large write whose answers are lost is repeated only as the log has room', async () => {
+  const sim = await storeOn(6 * MIB);
+  await sim.sleep(2_000);
+  const { send } = CommandService.prototype;
+  let sentBytes = 0;
+  const late = vi.spyOn(DiskRoom.prototype, 'measure').mockReturnValue(new Promise(() => {}));
+  const lost = vi.spyOn(CommandService.prototype, 'send');
+  lost.mockImplementation(async function* (batch, ...rest) {
+    const { length } = batch.lines.join();
+    sentBytes += length;
+    for await (const part of send.call(this, batch, ...rest)) if (length < VALUE.length) yield part;
+  });
+  onTestFinished(() => void vi.restoreAllMocks());
+  const writing = sim.storeFollowers()[0].store.map('data').set('k', VALUE.repeat(6));
+  await sim.sleep(8_000);
+  expect(sentBytes).toBeGreaterThan(12 * VALUE.length);
+  expect(sentBytes).toBeLessThan(3 * MIB);
+  for (const spy of [late, lost]) spy.mockRestore();
+  expect(await sim.run(() => writing)).toBe(true);
   expectNoHarm(sim);
 });
 

@@ -42,8 +42,18 @@ export class DiskLimits {
   }
 
   /** The growth of the log that the reports of `short` may not show yet. */
-  get unreportedBytes(): number {
+  get #unreportedBytes(): number {
     return this.#parts.directory.appendedBytes - (this.#appended[0] ?? 0);
+  }
+
+  /**
+   * Whether the voters' logs can take a command before they are compacted.
+   *
+   * @param underWayBytes - the commands of all members that may not be in this server's log yet.
+   */
+  hasRoomFor(bytes: number, underWayBytes: number): boolean {
+    const wantedBytes = this.#unreportedBytes + underWayBytes + bytes;
+    return this.short.every(({ writableBytes = Infinity }) => wantedBytes <= writableBytes);
   }
 
   /** The reports of `view` may have changed. */
@@ -56,13 +66,13 @@ export class DiskLimits {
     const { directory, state } = this.#parts;
     const { appendedBytes } = directory;
     this.#appended = [...this.#appended, appendedBytes].slice(-REPORT_TICKS);
-    // In a busy process a measurement takes far longer than the ticks that `unreportedBytes` covers.
+    // In a busy process a measurement takes far longer than the ticks that `hasRoomFor` allows for.
     const grownBytes = appendedBytes - this.#measured.appendedBytes;
     const measuredBytes = this.#measured.writableBytes;
     this.own &&= { ...this.own, measuredBytes, writableBytes: measuredBytes - grownBytes };
     this.#configure(raft);
     this.#idleTicks += 1;
-    const isUrgent = this.own !== undefined && this.unreportedBytes > 0;
+    const isUrgent = this.own !== undefined && this.#unreportedBytes > 0;
     if (!isUrgent && this.#idleTicks < MEASURE_TICKS) return;
     this.#idleTicks = 0;
     const { size } = state.storage;

@@ -24,6 +24,8 @@ const OPEN_BYTES_MAX = 64 * 1024 * 1024;
 const BATCH_COUNT_MAX = 512;
 const BATCH_BYTES = 256 * 1024;
 const IN_FLIGHT_BATCH_COUNT_MAX = 8;
+/** Smaller commands, such as the renewal of a lease, are repeated whatever the room on the disks. */
+const LARGE_BYTES = 32 * 1024;
 const ATTEMPT_TIMEOUT_MS = 5_000;
 /** The open commands are searched for timeouts at most this often. */
 const EXPIRY_STEP_MS = 20;
@@ -74,6 +76,8 @@ export class Submitter {
   #nextNumber = 0;
   #floor = 0;
   #inFlightCount = 0;
+  /** The large commands in flight that the log may hold already. */
+  #repeatedBytes = 0;
   #isSendDue = false;
   #isRelayed = false;
   #leaderId: string | undefined;
@@ -209,12 +213,29 @@ export class Submitter {
     // The batch keeps its place while it waits, so an outage costs the same for any number of commands.
     for (let rest = commands.filter(isOpen); rest.length > 0; rest = rest.filter(isOpen)) {
       const leaderChange = this.#leaderChange;
-      if (STATES[this.#parts.server.status.state].takesPart) await this.#attempt(rest);
+      if (STATES[this.#parts.server.status.state].takesPart) await this.#attemptFitting(rest);
       if (rest.some(isOpen) && leaderChange === this.#leaderChange)
         await this.#parts.server.changes.next();
     }
     this.#inFlightCount -= 1;
     if (this.#unsent.length > 0) this.#sendSoon();
+  }
+
+  /** Each repeat takes room in the log, so a few elections during a burst could fill a small disk for good. */
+  async #attemptFitting(commands: readonly OpenCommand[]): Promise<void> {
+    const { diskLimits, status } = this.#parts.server;
+    const serverCount = status.view?.servers.size ?? 1;
+    let ownBytes = 0;
+    const fitting = commands.filter(({ mayHaveRun, bytes }) => {
+      if (!mayHaveRun || bytes < LARGE_BYTES) return true;
+      if (!diskLimits.hasRoomFor(bytes, (this.#repeatedBytes + ownBytes) * serverCount))
+        return false;
+      ownBytes += bytes;
+      return true;
+    });
+    this.#repeatedBytes += ownBytes;
+    if (fitting.length > 0) await this.#attempt(fitting);
+    this.#repeatedBytes -= ownBytes;
   }
 
   async #attempt(commands: readonly OpenCommand[]): Promise<void> {

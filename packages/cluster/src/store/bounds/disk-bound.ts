@@ -81,10 +81,8 @@ export class DiskBound {
 
   #hasRoomFor({ bytes }: Admission): boolean {
     const { diskLimits, view } = this.#parts.replica;
-    const writableBytes = this.#least((disk) => disk.writableBytes)?.writableBytes ?? Infinity;
     // Every member may be sending as much as this one.
-    const underWayBytes = this.#sentBytes * (view?.servers.size ?? 1);
-    return diskLimits.unreportedBytes + underWayBytes + bytes <= writableBytes;
+    return diskLimits.hasRoomFor(bytes, this.#sentBytes * (view?.servers.size ?? 1));
   }
 
   #refuseHopeless({ batch, sinceMs }: Waiting): void {
