@@ -65,6 +65,18 @@ describe('exports', () => {
     expect(found).toEqual(['lib is removed']);
   });
 
+  test("a parameter may take the base of one of Konsul's objects, and a result may not give it", () => {
+    const codeWith = (parameter: string, result: string) =>
+      packageOf(`
+        export interface Calls { get(): number }
+        export interface Store extends Calls { watch(): void }
+        export declare function use(store: ${parameter}): ${result};`);
+    const breaksOf = (next: Declarations) =>
+      exportBreaks(codeWith('Store', 'Store'), next, rootDirectory);
+    expect(breaksOf(codeWith('Calls', 'Store'))).toEqual([]);
+    expect(breaksOf(codeWith('Store', 'Calls'))).toEqual(['Store.watch is removed']);
+  });
+
   test('additions pass', () => {
     const found = breaksAfter([
       ['export type Unused', 'export declare const more: 1; export type Unused'],

@@ -20,7 +20,7 @@ const NESTING_MAX = 2;
  * required members, since no program builds one from nothing.
  */
 const MADE_BY_KONSUL =
-  /^(Agent|Client|ConnectionPool|FederationRouter|PortListener|Raft|Replicator|RpcServer|Serf|Swim|TlsCredentials|\w+Config)$/;
+  /^(Agent|Client|Cluster|ConnectionPool|FederationRouter|PortListener|Raft|Replicator|RpcServer|Serf|Store|StoreMap|Swim|TlsCredentials|\w+Config)$/;
 
 /**
  * The inside of the agent's store. No package exports these types: they only occur in those of the
@@ -112,6 +112,7 @@ export class TypeComparison {
     const isType = isNamed && (symbol.flags & ts.SymbolFlags.Type) !== 0;
     const isMade =
       isType && (symbol.flags & ts.SymbolFlags.Class || MADE_BY_KONSUL.test(symbol.name));
+    if (isMade && outer.direction !== 'output' && this.#isExtendedBy(next, symbol.name)) return [];
     const direction = isMade && outer.direction === 'input' ? 'unknown' : outer.direction;
     const place = { path: isType ? symbol.name : outer.path, direction };
     const partners = this.#known.get(old) ?? new Map<ts.Type, { [D in Direction]?: string[] }>();
@@ -126,6 +127,16 @@ export class TypeComparison {
     this.#open.pop();
     results[direction] = [...new Set(found)];
     return results[direction];
+  }
+
+  /** Whether the present interface `name` extends a type, so that a parameter of that type takes it, too. */
+  #isExtendedBy({ symbol }: ts.Type, name: string): boolean {
+    const checker = this.#checker;
+    const file = symbol?.declarations?.[0]?.getSourceFile();
+    const module = file && checker.getSymbolAtLocation(file);
+    const present = module && checker.tryGetMemberInModuleExports(name, module);
+    const bases = present && checker.getDeclaredTypeOfSymbol(present).getBaseTypes();
+    return bases?.some((base) => base.symbol === symbol) === true;
   }
 
   /** Whether both are the same generic type of a library, so that only their arguments can differ. */
