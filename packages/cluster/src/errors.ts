@@ -95,7 +95,9 @@ export function closedError(mayHaveRun = false): ClusterError {
 /** The message of a thrown value, without the code that this project's errors put before it. */
 export function reasonOf(thrown: unknown): string {
   if (!isError(thrown)) return String(thrown);
-  return 'detail' in thrown && typeof thrown.detail === 'string' ? thrown.detail : thrown.message;
+  const { code, detail, message } = thrown as ClusterError;
+  // Errors of other libraries have a `detail`, too. That of PostgreSQL holds the values of a row.
+  return typeof detail === 'string' && `${message}`.startsWith(`[${code}] `) ? detail : message;
 }
 
 /** The code and the message of a thrown value, as a caller gets them. */
