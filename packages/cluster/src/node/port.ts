@@ -11,6 +11,7 @@ import {
 import { type Endpoint, formatEndpoint, type Network } from '@konsul/runtime';
 import { PORT_COUNT } from '../core/peer-addresses.js';
 import { ClusterError, failureOf } from '../errors.js';
+import { type Probe, probeBlocked } from './blocked-probe.js';
 import { CertificateWatch } from './certificate-watch.js';
 import { type Host, randomId } from './host.js';
 import type { OwnAddress } from './own-address.js';
@@ -58,6 +59,7 @@ export interface Port {
    * secret, but proves nothing. Rejects with an RpcError.
    */
   ask(at: Endpoint, useTls: boolean): Promise<Listening>;
+  probeBlocked(probe: Probe): Promise<void>;
   /** The reason for which others refuse this member's certificate, if it can tell. */
   certificateFault(): string | undefined;
   close(): Promise<void>;
@@ -117,6 +119,7 @@ export async function openPort(options: PortOptions): Promise<Port> {
       stream.destroy();
       return { clusterName: other.datacenter, memberName: other.nodeName, run: other.nodeId };
     },
+    probeBlocked: (probe) => probeBlocked({ clock, network, localHost: listenHost }, probe),
     certificateFault: () => certificate?.fault(),
     async close() {
       certificate?.stop();

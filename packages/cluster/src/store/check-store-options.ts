@@ -3,6 +3,7 @@ import { STORE_VERSION } from '../core/group-kind.js';
 import { refuseOption } from '../errors.js';
 import { CLIENT_COUNT_MAX } from '../node/port.js';
 import { checkArgument, integerOrDigits, PLACE_RULES } from '../options.js';
+import { LEASE_MS } from './lease.js';
 import { BYTES_MAX_RULE } from './limits.js';
 import type { CopyOptions, GivenStoreOptions } from './store-options.js';
 
@@ -11,6 +12,8 @@ const COMMON_RULES = {
   jobCountMax: integerOrDigits(1, 1_000_000_000),
   clientCountMax: integerOrDigits(0, CLIENT_COUNT_MAX),
   drainMs: integerOrDigits(0, 2 ** 31 - 1),
+  stallMs: (value: unknown, key: string) =>
+    value === '' ? undefined : integerOrDigits(LEASE_MS, 2 ** 31 - 1)(value, key),
   version: (value: unknown, key: string) =>
     value === '' ? undefined : integerOrDigits(1, STORE_VERSION)(value, key),
 };

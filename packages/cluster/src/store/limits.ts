@@ -30,6 +30,7 @@ export const DEFAULT_BYTES_MAX: number = 256 * 1024 * 1024;
 export const DEFAULT_JOB_COUNT_MAX = 100_000;
 export const DEFAULT_CLIENT_COUNT_MAX = 4_096;
 export const DEFAULT_DRAIN_MS = 5_000;
+export const DEFAULT_STALL_MS = 300_000;
 export const DEFAULT_PAGE_LENGTH = 1_000;
 export const PAGE_LENGTH_MAX = 100_000;
 /** The largest operation, in bytes of JSON. Any one value fits, although its text is escaped again. */

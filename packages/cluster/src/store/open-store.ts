@@ -10,10 +10,18 @@ import { type Bound, MemoryBound } from './bounds/memory-bound.js';
 import { OpenWrites, writeLimits } from './bounds/open-writes.js';
 import { serveClients } from './clients/client-service.js';
 import { boundedBytes } from './core/room.js';
-import { DEFAULT_CLIENT_COUNT_MAX, DEFAULT_DRAIN_MS, DEFAULT_JOB_COUNT_MAX } from './limits.js';
+import { WorkerLease } from './jobs/worker-lease.js';
+import { WorkerWatch } from './jobs/worker-watch.js';
+import {
+  DEFAULT_CLIENT_COUNT_MAX,
+  DEFAULT_DRAIN_MS,
+  DEFAULT_JOB_COUNT_MAX,
+  DEFAULT_STALL_MS,
+} from './limits.js';
 import { LocalCopy } from './local-copy.js';
 import { Maps } from './maps.js';
 import { MemberAccess } from './member-access.js';
+import { awaitOthersWork } from './others-work.js';
 import { RunningWork } from './running-work.js';
 import { Schedules } from './schedules.js';
 import { Fences } from './sending/fences.js';
@@ -75,6 +83,9 @@ export async function openStore(options: GivenStoreOptions, given: StoreParts): 
   const work = new RunningWork(access, membership.run);
   const maps = mapsOf(connected, work);
   const schedules = new Schedules(access, work);
+  const stallMs = Number(options.stallMs || DEFAULT_STALL_MS);
+  const lease = new WorkerLease({ access, work, replica, member: membership, stallMs });
+  const workerWatch = new WorkerWatch({ access, replica, port, membership });
   const clients = serveClients({
     port,
     replica,
@@ -91,7 +102,12 @@ export async function openStore(options: GivenStoreOptions, given: StoreParts): 
   });
   return {
     api: {
-      ...storeCalls({ access, maps, work, workOf: (queue) => workOf(access, work, queue) }),
+      ...storeCalls({
+        access,
+        maps,
+        work,
+        workOf: (queue) => workOf(access, work, { lease, ...queue }),
+      }),
       schedule: (name, when, task, more) => schedules.add(name, when, task, more),
       status: () => statusOf(replica, connected, options.directory === undefined),
     },
@@ -99,7 +115,9 @@ export async function openStore(options: GivenStoreOptions, given: StoreParts): 
     readiness: new StoreReadiness(replica, { membership, silentPeers, clock }),
     beginClosing: () => work.beginClosing(Number(options.drainMs ?? DEFAULT_DRAIN_MS)),
     async drain() {
-      await Promise.all([work.close(), clients.close()]);
+      const others = awaitOthersWork(access, replica, work.drainEndMs);
+      await Promise.all([work.close(), others.then(() => clients.close())]);
+      workerWatch.stop();
       const isDone = (): boolean => maps.isIdle || replica.problem !== undefined;
       await new Changes(clock, POLL_MS).until(isDone, WAITING_CALLS_MS);
     },
@@ -142,7 +160,7 @@ function connect(
   });
   fullness.check();
   storage.onChange(() => fullness.check());
-  if (Number(options.version) === STORE_VERSION) version.ask();
+  if (Number(options.version) === STORE_VERSION || options.stallMs) version.ask();
   void version.run(() => sender.send({ type: 'sweep' }));
   if (!isCopy) void memory.run(sender);
   timekeeper.run(replica, access, version);

@@ -1,7 +1,7 @@
 import { Cancellation } from '@konsul/runtime';
 import { closedError } from '../errors.js';
 import { Changes } from '../node/waiting.js';
-import { Lease } from './lease.js';
+import { Lease, type Stalling } from './lease.js';
 import type { StoreAccess } from './store-access.js';
 
 /** Work whose signal has fired gets this long to stop, before its locks and jobs pass on. */
@@ -14,12 +14,14 @@ export class RunningWork {
   readonly closing: Cancellation = new Cancellation();
   /** Fires when the time for running work is over. */
   readonly ended: Cancellation = new Cancellation();
+  /** Is set when `closing` fires. */
+  drainEndMs = 0;
   readonly #access: StoreAccess;
   readonly #run: string;
-  #lease: Lease | undefined;
+  /** By their names. */
+  readonly #leases = new Map<string, Lease>();
   #leaseCount = 0;
   #openCount = 0;
-  #drainEndMs = 0;
 
   /** @param run - names this process. */
   constructor(access: StoreAccess, run: string) {
@@ -28,22 +30,23 @@ export class RunningWork {
   }
 
   /**
-   * The one lease of this process. It may not be open yet.
+   * A lease of this process, by default that of its locks. It may not be open yet.
    *
    * @throws ClusterError CLOSED
    */
-  lease(): Lease {
+  lease(name: string = this.#run, stalling?: Stalling): Lease {
     if (this.ended.aborted) throw closedError();
-    if (this.#lease === undefined || this.#lease.isLost()) {
-      this.#leaseCount += 1;
-      this.#lease = new Lease(this.#access, `${this.#run}.${this.#leaseCount}`);
-    }
-    return this.#lease;
+    const present = this.#leases.get(name);
+    if (present?.isLost() === false) return present;
+    this.#leaseCount += 1;
+    const lease = new Lease(this.#access, `${name}.${this.#leaseCount}`, stalling);
+    this.#leases.set(name, lease);
+    return lease;
   }
 
-  /** The store has forgotten the lease, or what it holds. */
+  /** The store has forgotten the leases, or what they hold. */
   loseLease(): void {
-    this.#lease?.noteExpiry();
+    for (const lease of this.#leases.values()) lease.noteExpiry();
   }
 
   /** Makes `close` wait for some work. */
@@ -57,7 +60,7 @@ export class RunningWork {
   }
 
   beginClosing(drainMs: number): void {
-    this.#drainEndMs = this.#access.host.clock.nowMs() + drainMs;
+    this.drainEndMs = this.#access.host.clock.nowMs() + drainMs;
     this.closing.abort();
   }
 
@@ -66,16 +69,16 @@ export class RunningWork {
     const { clock, logger } = this.#access.host;
     const changes = new Changes(clock, POLL_MS);
     const isIdle = (): boolean => this.#openCount === 0;
-    await changes.until(isIdle, this.#drainEndMs - clock.nowMs());
+    await changes.until(isIdle, this.drainEndMs - clock.nowMs());
     const count = this.#openCount;
-    const lease = count > 0 && this.#lease?.isLost() === false ? this.#lease : undefined;
+    const leases = [...this.#leases.values()].filter((lease) => !lease.isLost());
     this.ended.abort(closedError(true));
-    this.#lease?.abandon();
+    for (const lease of leases) lease.abandon();
     if (count === 0) return;
     logger.warn('jobs, ticks or holders of locks are aborted; drainMs gives them more time', {
       count,
     });
     await changes.until(isIdle, ABORT_MS);
-    await lease?.close();
+    await Promise.all(leases.map((lease) => lease.close()));
   }
 }

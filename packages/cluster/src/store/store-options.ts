@@ -25,8 +25,17 @@ export interface GivenStoreOptions {
   readonly jobCountMax?: number | string | undefined;
   /** The clients of `connectStore` that this member serves at once. Default 4,096; at most 16,384. */
   readonly clientCountMax?: number | string | undefined;
-  /** The time that `close` gives running jobs, ticks and holders of locks. Default 5 s. */
+  /**
+   * The time that `close` gives running jobs, ticks and holders of locks. A voter that the majority needs
+   * also waits for the jobs and locks of other processes. Default 5 s.
+   */
   readonly drainMs?: number | string | undefined;
+  /**
+   * The time for which this process keeps its jobs while its event loop is blocked. Default 5 minutes; at
+   * least 10 s. A process that is dead or cut off loses them after about 10 s. The option moves a store of
+   * release 0.5 to version 2.
+   */
+  readonly stallMs?: number | string | undefined;
   /**
    * With 2, a store of release 0.5 moves to that version of the commands once all its members know it.
    * Release 0.5 cannot open it afterwards. A new store needs no option, and no store moves back.
@@ -47,7 +56,7 @@ export interface GivenStoreOptions {
 export interface CopyOptions
   extends Pick<
     StoreOptions,
-    'bytesMax' | 'jobCountMax' | 'clientCountMax' | 'drainMs' | 'version'
+    'bytesMax' | 'jobCountMax' | 'clientCountMax' | 'drainMs' | 'stallMs' | 'version'
   > {
   /**
    * A copy holds the data in memory, and has the whole store but `backup`. It never votes or founds the

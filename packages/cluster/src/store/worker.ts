@@ -1,5 +1,5 @@
 import { Cancellation, option } from '@konsul/runtime';
-import { closedError, reasonOf } from '../errors.js';
+import { closedError } from '../errors.js';
 import { hostPace } from '../node/turns.js';
 import { abortOn, sleep } from '../node/waiting.js';
 import { checkArgument, checked } from '../options.js';
@@ -7,6 +7,8 @@ import { TABLES } from './core/keys.js';
 import { claimedBy, dueAtOf, type JobRecord, type RunEnd } from './core/queue-operations.js';
 import { shortError } from './core/room.js';
 import { firstRow, type Row } from './core/rows.js';
+import { jobErrorOf } from './jobs/job-error.js';
+import type { WorkerLease } from './jobs/worker-lease.js';
 import type { Lease } from './lease.js';
 import { WORK_RULES } from './limits.js';
 import type { MemberAccess } from './member-access.js';
@@ -17,7 +19,6 @@ import type { Values } from './values.js';
 /** The jobs that one operation claims or ends. */
 const STEP_COUNT_MAX = 128;
 const BACKOFF_MS_MAX = 3_600_000;
-const ERROR_LENGTH_MAX = 1_000;
 const RETRY_MS = 500;
 /** A worker looks at the queue this often, although changes and ends of runs wake it. */
 const IDLE_MS = 1_000;
@@ -27,6 +28,7 @@ export interface WorkerOptions {
   /** The space of the queue. */
   readonly queue: string;
   readonly values: Values;
+  readonly lease: WorkerLease;
   readonly handler: (data: unknown, job: Job) => unknown;
   readonly concurrency: number;
   readonly attempts: number;
@@ -37,7 +39,7 @@ export interface WorkerOptions {
 export function workOf(
   access: MemberAccess,
   work: RunningWork,
-  queue: Pick<WorkerOptions, 'name' | 'queue' | 'values'>,
+  queue: Pick<WorkerOptions, 'name' | 'queue' | 'values' | 'lease'>,
 ): Queue['work'] {
   return (handler, options) => {
     checkArgument('handler', handler, option.callback);
@@ -109,7 +111,7 @@ class Worker {
 
   async #step(freeCount: number): Promise<void> {
     const { copy, host } = this.#access;
-    const lease = this.#work.lease();
+    const lease = this.#options.lease.get();
     const release = lease.use();
     await lease.opened;
     const ends = this.#ends.splice(0, STEP_COUNT_MAX);
@@ -153,11 +155,13 @@ class Worker {
     const { values, handler } = this.#options;
     const lost = new Cancellation();
     const stopListening = abortOn(lost, [lease.lost]);
-    const release = lease.use();
+    const release = this.#options.lease.useForRun(lease);
+    let hasSignal = false;
     const job = {
       id: record.id,
       attempt: record.startCount,
       get signal(): AbortSignal {
+        hasSignal = true;
         return lost.abortSignal;
       },
     };
@@ -165,7 +169,7 @@ class Worker {
     this.#runningCount += 1;
     try {
       await handler(values.output(data), job);
-      this.#ends.push({ heldKey: held.key });
+      if (!(hasSignal && lost.aborted)) this.#ends.push({ heldKey: held.key });
     } catch (error) {
       // The signal may have caused the error, and the end of the lease returns the job.
       if (!lease.isLost())
@@ -194,18 +198,9 @@ class Worker {
     }
     host.metrics.increment('cluster.group.failedJobs');
     log.warn(`fail ${queue}`, 'a job has failed; queue.failed lists it', { queue, id, error });
-    const message = messageOf(error).slice(0, ERROR_LENGTH_MAX);
+    const message = jobErrorOf(error).error;
     // Version 1 keeps any error, and long ones would take the room of the next snapshot.
     const isShort = this.#access.copy.state.version === 1 && this.#access.isNearlyFull;
     return { error: isShort ? shortError(message) : message };
-  }
-}
-
-/** A program can throw anything, even a value without a text. */
-function messageOf(error: unknown): string {
-  try {
-    return String(reasonOf(error));
-  } catch {
-    return 'the handler threw a value that is no error';
   }
 }

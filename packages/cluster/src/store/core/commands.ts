@@ -80,6 +80,7 @@ function applyOperation(draft: Draft, operation: Operation, context: Context): O
     case 'open':
     case 'renew':
     case 'close':
+    case 'expire':
     case 'lock':
     case 'unlock':
       return applyToLeases(draft, operation, context);

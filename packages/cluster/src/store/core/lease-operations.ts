@@ -16,6 +16,8 @@ export type LeaseOperation = { readonly lease: string } & (
   | { readonly type: 'renew'; readonly ttlMs: number }
   /** Ends a lease at once, because its process closes. */
   | { readonly type: 'close' }
+  /** From version 2 on: ends the lease of a lost worker, unless it was renewed after the revision `index`. */
+  | { readonly type: 'expire'; readonly index: number }
   /** Joins the line of a lock. */
   | { readonly type: 'lock'; readonly lock: string; readonly ifFree: boolean }
   /** Leaves the line. It is not done if the place was lost before. */
@@ -43,8 +45,10 @@ export function applyToLeases(draft: Draft, operation: LeaseOperation, context: 
     draft.put(heldBy(lease) + key, '');
     return { token: draft.token };
   }
-  if (operation.type === 'close') {
-    draft.put(leaseKey, CLOSED, draft.timeMs - 1);
+  if (operation.type === 'expire' && draft.get(leaseKey)?.index !== operation.index)
+    return NOT_DONE;
+  if (operation.type === 'close' || operation.type === 'expire') {
+    draft.put(leaseKey, operation.type === 'close' ? CLOSED : OPEN, draft.timeMs - 1);
     sweep(draft);
   } else draft.put(leaseKey, OPEN, draft.timeMs + operation.ttlMs);
   return DONE;

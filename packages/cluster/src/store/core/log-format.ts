@@ -28,6 +28,7 @@ const FIELDS: { readonly [Name in Type]: readonly (keyof Named<Name>)[] } = {
   open: ['lease', 'ttlMs'],
   renew: ['lease', 'ttlMs'],
   close: ['lease'],
+  expire: ['lease', 'index'],
   lock: ['lease', 'lock', 'ifFree'],
   unlock: ['lease', 'lock', 'token'],
   add: ['queue', 'id', 'data', 'delayMs', 'jobCountMax'],

@@ -13,7 +13,7 @@ const LOOK_MS = 500;
 const PATIENCE_MS = 10_000;
 
 const OFF =
-  "these protections are off: writes with a lock's signal are not fenced, the errors of failed jobs can pass bytesMax, and no map evicts";
+  'these protections are off: writes with the signal of a lock or a job are not fenced, a blocked worker loses its jobs after 10 s, the errors of failed jobs can pass bytesMax, and no map evicts';
 
 export interface VersionParts {
   readonly replica: Replica;

@@ -1,0 +1,63 @@
+import type { Replica } from '../../node/group/replica.js';
+import type { Lease, Stalling } from '../lease.js';
+import type { MemberAccess } from '../member-access.js';
+import type { RunningWork } from '../running-work.js';
+import { workerLeaseName } from './worker-watch.js';
+
+/** A leader that is blocked for this long has lost its place. */
+const HARMFUL_BLOCK_MS = 2_000;
+const BLOCKED_VOTER =
+  "the event loop of this voter was blocked while it ran jobs. The store stands still while most voters are blocked, so compute in worker threads, or run such jobs in processes with the role 'copy'";
+
+export interface WorkerLeaseParts {
+  readonly access: MemberAccess;
+  readonly work: RunningWork;
+  readonly replica: Replica;
+  readonly member: { readonly name: string; readonly run: string };
+  readonly stallMs: number;
+}
+
+/** The lease that all workers of this process share. Unlike that of its locks, it outlives a blocked event loop. */
+export class WorkerLease {
+  /** The id of the last lease. */
+  id = '';
+  readonly #parts: WorkerLeaseParts;
+  readonly #stalling: Stalling;
+  #runCount = 0;
+  #ranAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(parts: WorkerLeaseParts) {
+    this.#parts = parts;
+    this.#stalling = {
+      stallMs: () => (parts.access.copy.state.version > 1 ? parts.stallMs : undefined),
+      onBlock: (durationMs) => this.#warnOfBlock(durationMs),
+    };
+  }
+
+  /** @throws ClusterError CLOSED */
+  get(): Lease {
+    const { work, member } = this.#parts;
+    const lease = work.lease(workerLeaseName(member), this.#stalling);
+    this.id = lease.id;
+    return lease;
+  }
+
+  /** As `lease.use`, for the time of a handler. */
+  useForRun(lease: Lease): () => void {
+    const release = lease.use();
+    this.#runCount += 1;
+    return () => {
+      this.#runCount -= 1;
+      this.#ranAtMs = this.#parts.access.host.clock.nowMs();
+      release();
+    };
+  }
+
+  #warnOfBlock(durationMs: number): void {
+    const { access, replica } = this.#parts;
+    const { view } = replica;
+    const hasRun = this.#runCount > 0 || this.#ranAtMs > access.host.clock.nowMs() - durationMs;
+    if (durationMs >= HARMFUL_BLOCK_MS && hasRun && view?.log.voters.includes(view.own.id))
+      access.log.warn('blocked', BLOCKED_VOTER, { blockedMs: Math.round(durationMs) });
+  }
+}

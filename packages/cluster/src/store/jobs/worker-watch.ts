@@ -1,0 +1,144 @@
+import { Cancellation, type CancelSignal, parseEndpoint } from '@konsul/runtime';
+import type { Replica, ReplicaParts } from '../../node/group/replica.js';
+import { sleep } from '../../node/waiting.js';
+import { heldBy, TABLES } from '../core/keys.js';
+import { firstRow } from '../core/rows.js';
+import { FreeTime, LOOK_MS } from '../free-time.js';
+import { LEASE_MS } from '../lease.js';
+import type { MemberAccess } from '../member-access.js';
+
+/** The id of a worker's lease is this, the member's address, and its run, each after a space. */
+const MARK = 'jobs';
+const WORKER_LEASES = `${TABLES.leases}${MARK} `;
+/** A worker has missed two renewals by then. */
+const PROBE_AFTER_MS = 5_000;
+const PROBE_PAUSE_MS = 1_000;
+
+export interface WorkerWatchParts extends Pick<ReplicaParts, 'port' | 'membership'> {
+  readonly access: MemberAccess;
+  readonly replica: Replica;
+}
+
+/** The leader's knowledge of one lease since its last renewal. Times are of a {@link FreeTime}. */
+interface Watched {
+  /** The revision of that renewal. */
+  readonly index: number;
+  /** The time of the renewal, or the last one at which the worker was blocked. */
+  heardMs: number;
+  isBlocked: boolean;
+  isProbed: boolean;
+  /** The worker is silent, and is being checked. */
+  isBusy: boolean;
+}
+
+/** The start of the ids of a member's leases for jobs. A leader finds the member's port by it. */
+export function workerLeaseName(member: { readonly name: string; readonly run: string }): string {
+  return `${MARK} ${member.name} ${member.run}`;
+}
+
+/**
+ * The log keeps a worker's lease for `stallMs`. As the leader, this member ends it after 10 s without a
+ * renewal, unless the worker is only blocked. That goes on while it closes, unlike a task of `whileLeader`.
+ */
+export class WorkerWatch {
+  readonly #parts: WorkerWatchParts;
+  #isRunning = false;
+  #isStopped = false;
+
+  constructor(parts: WorkerWatchParts) {
+    this.#parts = parts;
+    const start = (): void => {
+      if (!this.#isRunning && this.#isNeeded()) void this.#run();
+    };
+    parts.access.copy.onChange(start);
+    parts.replica.server.onChange(start);
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  #isNeeded(): boolean {
+    const { version, rows } = this.#parts.access.copy.state;
+    if (this.#isStopped || version === 1 || !this.#parts.replica.server.status.isLeading)
+      return false;
+    return firstRow(rows, WORKER_LEASES) !== undefined;
+  }
+
+  async #run(): Promise<void> {
+    const { copy, host } = this.#parts.access;
+    const time = new FreeTime(host.clock);
+    const ended = new Cancellation();
+    let known = new Map<string, Watched>();
+    this.#isRunning = true;
+    while (this.#isNeeded()) {
+      const nowMs = time.nowMs();
+      const before = known;
+      known = new Map();
+      for (const { key, value: row } of copy.state.rows.entries(WORKER_LEASES)) {
+        const old = before.get(key);
+        const fresh = {
+          index: row.index,
+          heardMs: nowMs,
+          isBlocked: false,
+          isProbed: false,
+          isBusy: false,
+        };
+        const watched = old?.index === row.index ? old : fresh;
+        known.set(key, watched);
+        if (watched.isBlocked) watched.heardMs = nowMs;
+        if (!watched.isBusy && nowMs - watched.heardMs >= PROBE_AFTER_MS)
+          void this.#check(key.slice(TABLES.leases.length), watched, time, ended);
+      }
+      await sleep(host.clock, LOOK_MS);
+    }
+    this.#isRunning = false;
+    ended.abort();
+  }
+
+  /** Probes a silent worker until it is seen to be blocked, or its time is over. */
+  async #check(
+    lease: string,
+    watched: Watched,
+    time: FreeTime,
+    ended: CancelSignal,
+  ): Promise<void> {
+    const { copy, sender, host } = this.#parts.access;
+    const { index, heardMs } = watched;
+    const leftMs = (): number => heardMs + LEASE_MS - time.nowMs();
+    const isSilent = (): boolean =>
+      !ended.aborted &&
+      watched.heardMs === heardMs &&
+      copy.state.rows.get(TABLES.leases + lease)?.index === index;
+    watched.isBusy = true;
+    while (isSilent() && leftMs() > 0) {
+      if (!watched.isProbed) void this.#probe(lease, watched, time, ended);
+      await sleep(host.clock, Math.min(PROBE_PAUSE_MS, Math.ceil(leftMs())), ended);
+    }
+    // The next look repeats an end that has failed.
+    if (isSilent()) await sender.send({ type: 'expire', lease, index }).catch(() => undefined);
+    watched.isBusy = false;
+  }
+
+  async #probe(
+    lease: string,
+    watched: Watched,
+    time: FreeTime,
+    signal: CancelSignal,
+  ): Promise<void> {
+    const { access, port, membership } = this.#parts;
+    const [, name = ''] = lease.split(' ');
+    const member = membership.all().find((one) => one.name === name);
+    const isReplaced = member?.status === 'alive' && !lease.startsWith(workerLeaseName(member));
+    const at = parseEndpoint(name, 0);
+    if (isReplaced || at === undefined || !firstRow(access.copy.state.rows, heldBy(lease))) return;
+    const onBlocked = (): void => {
+      watched.isBlocked = true;
+      watched.heardMs = time.nowMs();
+    };
+    watched.isProbed = true;
+    await port.probeBlocked({ at, onBlocked, signal });
+    watched.isProbed = false;
+    watched.isBlocked = false;
+  }
+}
