@@ -95,6 +95,20 @@ export function findValue<Value>(
   return item !== undefined && format.compare(item, key) === EQUAL ? format.rowOf(item) : undefined;
 }
 
+/** The value of the last key with this prefix. */
+export function lastValue<Value>(
+  format: LeafFormat<Value>,
+  root: Page,
+  prefix: string,
+): Value | undefined {
+  let page = root;
+  while (!page.isLeaf)
+    page = page.items[lastChildFor(page, prefix, childFor(page, prefix))] as Page;
+  const from = format.search(page.items, prefix);
+  const end = endFor(format, page, prefix, from);
+  return end > from ? format.rowOf(page.items[end - 1]) : undefined;
+}
+
 /** Receives the rows of a range: as whole pages, and at both ends as parts of leaves. */
 export interface RangeVisitor {
   page(page: Page): void;

@@ -55,6 +55,16 @@ function applyToModel(model: Model, step: Change): Set<string> {
 }
 
 describe('a tree', () => {
+  test.prop([fc.array(anyKey, { size: 'medium' }), anyKey], { numRuns: 300 })(
+    'gives the last value below a prefix',
+    (keys, prefix) => {
+      const changes = emptyTree<string>('tree', undefined, 4).begin();
+      for (const key of keys) changes.put(key, key);
+      const below = keys.filter((key) => key.startsWith(prefix)).sort();
+      expect(changes.last(prefix)).toBe(below.at(-1));
+    },
+  );
+
   test.prop([fc.array(change, { maxLength: 60 }), anyKey], { numRuns: 500 })(
     'has the same content and order as a sorted map, and old versions stay unchanged',
     (changes, probe) => {

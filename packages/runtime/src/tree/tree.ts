@@ -1,7 +1,7 @@
 import { Cursor } from './cursor.js';
 import { type DroppedKeys, droppedKeys } from './dropped-keys.js';
 import { type LeafFormat, StoredKeys, type TreeEntry } from './leaf-format.js';
-import { countOf, EMPTY_PAGE, findValue, newestIndexOf, type Page } from './page.js';
+import { countOf, EMPTY_PAGE, findValue, lastValue, newestIndexOf, type Page } from './page.js';
 import { PageEditor, type TreeShape } from './page-editor.js';
 
 /** The most items in a leaf. Larger leaves take less memory for each row, and longer to copy. */
@@ -164,6 +164,11 @@ export class TreeTransaction<Value> {
   /** The number of keys that begin with `prefix`, including this transaction's own changes. */
   count(prefix: string): number {
     return countOf(this.#format, this.#editor.root, prefix);
+  }
+
+  /** The value of the last key that begins with `prefix`, including this transaction's own changes. */
+  last(prefix: string): Value | undefined {
+    return lastValue(this.#format, this.#editor.root, prefix);
   }
 
   /** Like {@link Tree.newestIndex}, including this transaction's own changes. */
