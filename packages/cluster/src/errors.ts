@@ -18,12 +18,16 @@ import { isError } from '@konsul/runtime';
  * - `REMOTE`: the handler, or `apply`, threw; see {@link ClusterError.remote}.
  * - `TIMEOUT`: no answer came in time. The message gives the reason, if one is known.
  * - `ABORTED`: the caller's signal fired.
- * - `ANSWER_LOST`: the command has run at most once, and its answer is not known.
+ * - `ANSWER_LOST`: the command has run at most once, and its answer is not known. Also for a job that
+ *   is done, but whose result could not be stored.
  * - `BACKUP_FAILED`: a backup could not be taken or written. An older file at its path stays.
  * - `STORE_FULL`: the store, a map or a queue has reached its bound, and has refused new data.
  * - `LOCKED`: another caller holds the lock that was asked for with `ifFree`.
- * - `LEASE_LOST`: this process has lost its locks and jobs, and another one may have them. Also
- *   for a write with the signal of a lock that is not held.
+ * - `LEASE_LOST`: this process has lost its locks or jobs, and another one may have them. Also
+ *   for a write with the signal of a lock or a job that is not held.
+ * - `EXISTS`: a job with this id is in the queue, and `ifExists` is `throw`.
+ * - `JOB_FAILED`: the job whose result was awaited has failed, or was cancelled.
+ * - `NO_JOB`: that job does not exist, or has ended and was not kept.
  * - `STOPPED`: this member's copy of the state has stopped for a fault.
  * - `CLOSED`: the cluster has been closed.
  */
@@ -46,6 +50,9 @@ export type ClusterErrorCode =
   | 'STORE_FULL'
   | 'LOCKED'
   | 'LEASE_LOST'
+  | 'EXISTS'
+  | 'JOB_FAILED'
+  | 'NO_JOB'
   | 'STOPPED'
   | 'CLOSED';
 

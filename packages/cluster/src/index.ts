@@ -39,18 +39,30 @@ export { connectStore } from './store/clients/connect-store.js';
 export type { ClientStatus, ConnectOptions, StoreClient } from './store/clients/store-client.js';
 export type {
   AddOptions,
-  ExpiryOptions,
   FailedJob,
-  IncrementOptions,
   Job,
+  JobClearOptions,
   JobCounts,
+  JobInfo,
+  JobListOptions,
+  JobOptions,
+  JobState,
+  Queue,
+  QueueCalls,
+  QueueStatus,
+  Retention,
+  RunningJob,
+  RunOptions,
+  WorkOptions,
+} from './store/jobs/queue.js';
+export type {
+  ExpiryOptions,
+  IncrementOptions,
   ListOptions,
   LockOptions,
   MapCalls,
   MapOptions,
   MapWatchOptions,
-  Queue,
-  QueueCalls,
   ScheduleOptions,
   SetOptions,
   Store,
@@ -59,7 +71,6 @@ export type {
   StoreMap,
   StoreStatus,
   Transaction,
-  WorkOptions,
 } from './store/store.js';
 export type { CopyOptions, GivenStoreOptions, StoreOptions } from './store/store-options.js';
 export type { UncheckedGroup } from './unchecked-group.js';

@@ -1,6 +1,7 @@
 import { ClusterError, refuseOption } from '../errors.js';
 import { checked } from '../options.js';
 import type { WriteRoom } from './bounds/open-writes.js';
+import type { Finish, JobChanges, NewJob } from './core/jobs/operations.js';
 import { KEEP_EXPIRY, NO_EXPIRY, type Reads, type Write } from './core/map-operations.js';
 import { checkedKey, checkedKeys, DURATION_MS_MAX, EXPIRY_RULES, PAGE_RULES } from './limits.js';
 import { pageOf } from './pages.js';
@@ -44,6 +45,7 @@ export class Attempt {
   readonly #room: WriteRoom;
   readonly #keys = new Map<string, number>();
   readonly #prefixes = new Set<string>();
+  #jobs: { finishes: Finish[]; readonly adds: NewJob[] } | undefined;
   #untilMs: number | null = null;
 
   constructor(view: TransactionView, room: WriteRoom, hasReservations: boolean) {
@@ -56,6 +58,14 @@ export class Attempt {
     const ranges = [...this.#prefixes].map((prefix) => this.#view.range(prefix));
     const keys = [...this.#keys].map(([key, revision]) => ({ key, revision }));
     return { keys, ranges, untilMs: this.#untilMs };
+  }
+
+  get jobs(): JobChanges | undefined {
+    return this.#jobs;
+  }
+
+  get writeCount(): number {
+    return this.writes.size + (this.#jobs?.adds.length ?? 0) + (this.#jobs?.finishes.length ?? 0);
   }
 
   hasRead(key: string): boolean {
@@ -88,11 +98,35 @@ export class Attempt {
     });
   }
 
+  addJob(job: NewJob): void {
+    this.#checkOpen();
+    this.#hold(job.id.length + job.data.length);
+    this.#jobs ??= { finishes: [], adds: [] };
+    this.#jobs.adds.push(job);
+  }
+
+  /** The last finish of a run counts. */
+  finishJob(finish: Finish): void {
+    this.#checkOpen();
+    this.#hold(finish.result?.length ?? 0);
+    this.#jobs ??= { finishes: [], adds: [] };
+    const others = this.#jobs.finishes.filter(({ heldKey }) => heldKey !== finish.heldKey);
+    this.#jobs.finishes = [...others, finish];
+  }
+
+  dropWrites(): void {
+    this.writes.clear();
+    this.#jobs = undefined;
+  }
+
   /** The view for the program's function. */
-  transaction(spaceOf: (map: unknown) => MapSpace): Transaction {
+  transaction(
+    spaceOf: (map: unknown) => MapSpace,
+    { add, finish }: Pick<Transaction, 'add' | 'finish'>,
+  ): Transaction {
     const open = (map: unknown): MapSpace => {
-      if (this.isOpen) return spaceOf(map);
-      return refuseOption('the transaction has ended; its function must await all that uses tx');
+      this.#checkOpen();
+      return spaceOf(map);
     };
     return {
       get: (map, key) => storedValue(this.get(open(map).space + checkedKey(key))) as never,
@@ -109,7 +143,14 @@ export class Attempt {
         this.put(own.space + checkedKey(key), encodeForMap(own, value), ttlMs, own.bytesMax());
       },
       delete: (map, key) => this.put(open(map).space + checkedKey(key), null, NO_EXPIRY),
+      add,
+      finish,
     };
+  }
+
+  #checkOpen(): void {
+    if (!this.isOpen)
+      refuseOption('the transaction has ended; its function must await all that uses tx');
   }
 
   #hold(length: number): void {
@@ -119,7 +160,7 @@ export class Attempt {
     } catch (error) {
       // The others of a burst need this room before their functions end.
       this.refusal = error;
-      this.writes.clear();
+      this.dropWrites();
       this.#room.release();
       throw error;
     }

@@ -53,6 +53,10 @@ export class Lease {
     if (stalling !== undefined) void this.#look();
   }
 
+  get hasOpened(): boolean {
+    return this.#trustedUntilMs < Number.POSITIVE_INFINITY;
+  }
+
   /** Also looks at the clock, since a process that was blocked has run no timer. */
   isLost(): boolean {
     if (this.lost.aborted) return true;
@@ -174,7 +178,7 @@ export class Lease {
     const detail = `this process has lost the lease of its ${held}: ${reason}`;
     this.#cancelTimer?.();
     this.lost.abort(new ClusterError('LEASE_LOST', detail, { cause, mayHaveRun: true }));
-    if (this.#trustedUntilMs === Number.POSITIVE_INFINITY || this.#userCount === 0) return;
+    if (!this.hasOpened || this.#userCount === 0) return;
     this.#access.host.metrics.increment('cluster.group.lostLeases');
     this.#access.log.warn(`lease ${held}`, `this process has lost its ${held}`, { reason });
   }

@@ -13,7 +13,6 @@ import type { WaitOptions } from '../wait-options.js';
 import { kindOf } from '../wire/typed-json.js';
 import { spaceOf } from './core/keys.js';
 import type {
-  AddOptions,
   ExpiryOptions,
   IncrementOptions,
   ListOptions,
@@ -23,7 +22,6 @@ import type {
   ScheduleOptions,
   SetOptions,
   StoreCalls,
-  WorkOptions,
 } from './store.js';
 
 export const DEFAULT_BYTES_MAX: number = 256 * 1024 * 1024;
@@ -36,7 +34,6 @@ export const PAGE_LENGTH_MAX = 100_000;
 /** The largest operation, in bytes of JSON. Any one value fits, although its text is escaped again. */
 export const OPERATION_BYTES_MAX: number = 4 * 1024 * 1024;
 export const TRANSACTION_KEY_COUNT_MAX = 1_000;
-export const JOB_ID_LENGTH_MAX = 256;
 const KEY_LENGTH_MAX = 4_096;
 /** A hundred years, so that every time of the store is a safe integer. A longer life has no end. */
 export const DURATION_MS_MAX: number = 100 * 366 * 86_400_000;
@@ -88,26 +85,6 @@ export const LOCK_RULES: OptionRules<LockOptions> = {
 export const SCHEDULE_RULES: OptionRules<ScheduleOptions> = {
   required: {},
   optional: { timeZone: option.text },
-};
-export const ADD_RULES: OptionRules<AddOptions> = {
-  required: {},
-  // A delay is often a date less the present time, which may have passed.
-  optional: {
-    delayMs: option.rule(
-      'a number of milliseconds, below a hundred years',
-      (value) => typeof value === 'number' && value <= DURATION_MS_MAX,
-    ),
-    id: option.anything,
-    ...WAIT,
-  },
-};
-export const WORK_RULES: OptionRules<WorkOptions> = {
-  required: {},
-  optional: {
-    concurrency: option.integer(1, 10_000),
-    attempts: option.integer(1, 1_000_000),
-    backoffMs: option.number(0, DURATION_MS_MAX),
-  },
 };
 
 /** The start of the keys of a map, a queue or a schedule. */

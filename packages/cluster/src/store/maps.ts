@@ -5,6 +5,7 @@ import type { WaitOptions } from '../wait-options.js';
 import { type Attempt, encodeForMap, type MapSpace, ttlOf } from './attempt.js';
 import { TABLES } from './core/keys.js';
 import { KEEP_EXPIRY, NO_EXPIRY } from './core/map-operations.js';
+import type { TransactionJobs } from './jobs/transaction-jobs.js';
 import { KeyCalls } from './key-calls.js';
 import {
   CLEAR_RULES,
@@ -78,6 +79,7 @@ export class Maps {
   async transaction<Result>(
     work: (tx: Transaction) => Result,
     options: WaitOptions | undefined,
+    jobs: TransactionJobs,
   ): Promise<Awaited<Result>> {
     checkArgument('work', work, option.callback);
     const spaceOf = (map: unknown): MapSpace =>
@@ -87,12 +89,14 @@ export class Maps {
     const running = runTransaction(
       this.#access,
       async (attempt) => {
-        const result = await this.#nesting.call(attempt, work, attempt.transaction(spaceOf));
+        const tx = attempt.transaction(spaceOf, jobs.callsOf(attempt));
+        const result = await this.#nesting.call(attempt, work, tx);
         for (const key of attempt.writes.keys()) checkWrite(key, around);
         return result;
       },
       deadline,
     );
+    jobs.follow(running);
     return this.#access.fences.track(deadline.signal, running) as Promise<Awaited<Result>>;
   }
 

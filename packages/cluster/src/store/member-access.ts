@@ -3,12 +3,21 @@ import { hostPace } from '../node/turns.js';
 import type { WaitOptions } from '../wait-options.js';
 import type { Fullness } from './bounds/fullness.js';
 import { CopyView } from './copy-view.js';
+import {
+  answerJobQuery,
+  type JobAnswer,
+  type JobQuery,
+  type OutcomeQuery,
+} from './core/jobs/queries.js';
+import type { JobOutcome } from './core/jobs/retention.js';
 import type { Conflict } from './core/outcome.js';
 import { living, type Row, type StoreState } from './core/rows.js';
 import type { Deadline } from './deadline.js';
+import { LocalQueues } from './jobs/local-queues.js';
 import type { LocalCopy } from './local-copy.js';
 import { LockWaiters } from './lock-waiters.js';
 import { type Page, rowsOf } from './pages.js';
+import type { StoreVersion } from './sending/store-version.js';
 import {
   type AccessParts,
   type PageReader,
@@ -19,6 +28,7 @@ import {
 export interface MemberAccessParts extends AccessParts {
   readonly copy: LocalCopy;
   readonly fullness: Fullness;
+  readonly version: StoreVersion;
   readonly jobCountMax: number;
 }
 
@@ -26,6 +36,8 @@ export interface MemberAccessParts extends AccessParts {
 export class MemberAccess extends StoreAccess {
   readonly copy: LocalCopy;
   readonly jobCountMax: number;
+  readonly queues: LocalQueues;
+  readonly #version: StoreVersion;
   readonly #fullness: Fullness;
   readonly #lockWaiters: LockWaiters;
   #nextSweep: Promise<unknown> | undefined;
@@ -34,6 +46,8 @@ export class MemberAccess extends StoreAccess {
     super(parts);
     this.copy = parts.copy;
     this.jobCountMax = parts.jobCountMax;
+    this.queues = new LocalQueues(parts.copy, parts.sender, parts.host.clock);
+    this.#version = parts.version;
     this.#fullness = parts.fullness;
     this.#lockWaiters = new LockWaiters(parts.copy);
   }
@@ -44,6 +58,28 @@ export class MemberAccess extends StoreAccess {
 
   get isNearlyFull(): boolean {
     return this.#fullness.warning !== undefined;
+  }
+
+  get hasVersion2(): boolean {
+    return this.copy.state.version > 1;
+  }
+
+  awaitVersion2(deadline: Deadline): Promise<void> {
+    return this.#version.require(deadline);
+  }
+
+  async queryJobs<Query extends JobQuery>(
+    query: Query,
+    deadline: Deadline,
+  ): Promise<JobAnswer<Query>> {
+    await this.copy.refresh(deadline.rest);
+    if (!this.hasVersion2) await this.awaitVersion2(deadline);
+    await this.queues.catchUp(query, deadline);
+    return answerJobQuery(this.copy.state, query);
+  }
+
+  awaitOutcome(query: OutcomeQuery, end: CancelSignal): Promise<JobOutcome | null> {
+    return this.queues.awaitOutcome(query, end);
   }
 
   nowMs(): number {

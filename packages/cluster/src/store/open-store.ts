@@ -10,6 +10,8 @@ import { type Bound, MemoryBound } from './bounds/memory-bound.js';
 import { OpenWrites, writeLimits } from './bounds/open-writes.js';
 import { serveClients } from './clients/client-service.js';
 import { boundedBytes } from './core/room.js';
+import { QueueMetrics } from './jobs/queue-metrics.js';
+import { workOf } from './jobs/worker.js';
 import { WorkerLease } from './jobs/worker-lease.js';
 import { WorkerWatch } from './jobs/worker-watch.js';
 import {
@@ -35,7 +37,6 @@ import type { GivenStoreOptions } from './store-options.js';
 import { StoreReadiness } from './store-readiness.js';
 import { openStoreServer, type StoreServer } from './store-server.js';
 import { Watches } from './watches.js';
-import { workOf } from './worker.js';
 
 /** `close` gives the calls that wait for an earlier one of their key this long. */
 const WAITING_CALLS_MS = 3_000;
@@ -63,6 +64,7 @@ interface Connected {
   readonly route: MemberRoute;
   readonly version: StoreVersion;
   readonly fullness: Fullness;
+  readonly disk: DiskBound;
   readonly bound: () => Bound;
 }
 
@@ -79,7 +81,7 @@ export async function openStore(options: GivenStoreOptions, given: StoreParts): 
   const server = await openStoreServer(options, parts, heapBytes);
   const { replica, storage } = server;
   const connected = connect(server, options, parts, heapBytes);
-  const { access, route } = connected;
+  const { access, route, disk } = connected;
   const work = new RunningWork(access, membership.run);
   const maps = mapsOf(connected, work);
   const schedules = new Schedules(access, work);
@@ -106,7 +108,7 @@ export async function openStore(options: GivenStoreOptions, given: StoreParts): 
         access,
         maps,
         work,
-        workOf: (queue) => workOf(access, work, { lease, ...queue }),
+        workOf: workOf({ access, work, lease, disk }),
       }),
       schedule: (name, when, task, more) => schedules.add(name, when, task, more),
       status: () => statusOf(replica, connected, options.directory === undefined),
@@ -153,6 +155,7 @@ function connect(
     host,
     fences,
     fullness,
+    version,
     jobCountMax: Number(options.jobCountMax ?? DEFAULT_JOB_COUNT_MAX),
     openWrites: new OpenWrites(writeLimits(heapBytes, memory.bound.bytes)),
     problem: () => replica.problem,
@@ -164,7 +167,8 @@ function connect(
   void version.run(() => sender.send({ type: 'sweep' }));
   if (!isCopy) void memory.run(sender);
   timekeeper.run(replica, access, version);
-  return { access, route, version, fullness, bound };
+  new QueueMetrics({ access, closing, isLeading: () => replica.server.status.isLeading }).start();
+  return { access, route, version, fullness, disk, bound };
 }
 
 function mapsOf({ access, version, fullness }: Connected, work: RunningWork): Maps {

@@ -9,6 +9,9 @@ import { ClusterError } from '../errors.js';
 import type { Host } from '../node/host.js';
 import type { WaitOptions } from '../wait-options.js';
 import type { OpenWrites } from './bounds/open-writes.js';
+import type { JobAnswer, JobQuery, OutcomeQuery } from './core/jobs/queries.js';
+import type { JobOutcome } from './core/jobs/retention.js';
+import { nameOf } from './core/keys.js';
 import type { Reads } from './core/map-operations.js';
 import type { Conflict, Refusal } from './core/outcome.js';
 import type { Row } from './core/rows.js';
@@ -85,6 +88,25 @@ export abstract class StoreAccess {
   /** The bound that the next job gets, and that the last one has got. */
   abstract get jobCountMax(): number;
 
+  /** False also while this process does not know the store's version. */
+  abstract get hasVersion2(): boolean;
+
+  /** A member moves the store to that version, and a client fails without it. */
+  abstract awaitVersion2(deadline: Deadline): Promise<void>;
+
+  /** Needs version 2, as `awaitVersion2` does. */
+  abstract queryJobs<Query extends JobQuery>(
+    query: Query,
+    deadline: Deadline,
+  ): Promise<JobAnswer<Query>>;
+
+  /** Gives a job's outcome if this process learns of it, and null when it is time to ask again. */
+  abstract awaitOutcome(
+    query: OutcomeQuery,
+    end: CancelSignal,
+    waitedMs: number,
+  ): Promise<JobOutcome | null>;
+
   /** The store's time as this process estimates it. */
   abstract nowMs(): number;
 
@@ -149,20 +171,30 @@ export abstract class StoreAccess {
   /**
    * The outcome of a program's write.
    *
+   * @param queue - the space of the queue, since a refusal of version 1 does not name it.
    * @throws ClusterError for a refusal
    */
   accepted<Given extends { readonly refusal?: Refusal['refusal'] | undefined }>(
     outcome: Given,
+    queue?: string,
   ): Exclude<Given, Refusal> {
     if (outcome.refusal === undefined) return outcome as Exclude<Given, Refusal>;
-    throw this.errorOf(outcome.refusal);
+    throw this.errorOf(outcome.refusal, 'queue' in outcome ? (outcome.queue as string) : queue);
   }
 
-  errorOf(refusal: Refusal['refusal']): ClusterError {
+  errorOf(refusal: Refusal['refusal'], queue = ''): ClusterError {
+    const title = `the queue ${JSON.stringify(nameOf(queue))}`;
+    if (refusal === 'exists')
+      return new ClusterError('EXISTS', `${title} has a job with this id that is not done`);
+    if (refusal === 'queue-full')
+      return new ClusterError(
+        'STORE_FULL',
+        `${title} has reached its jobCountMax of ${this.jobCountMax}. Add workers, remove failed jobs, or raise the option`,
+      );
     if (refusal === 'not-held')
       return new ClusterError(
         'LEASE_LOST',
-        'the write is refused, since the lock whose signal it has got is lost or released',
+        'the write is refused, since its lock is lost or released, or its job is lost, cancelled or finished',
       );
     if (refusal === 'no-number')
       return new ClusterError(

@@ -1,7 +1,8 @@
 import type { Schema } from '../schema.js';
+import { Queues, type WorkOf } from './jobs/queues.js';
+import { TransactionJobs } from './jobs/transaction-jobs.js';
 import { Locks } from './locks.js';
 import type { Maps } from './maps.js';
-import { openQueue, type WorkOf } from './queues.js';
 import type { RunningWork } from './running-work.js';
 import type { Store, StoreCalls } from './store.js';
 import type { StoreAccess } from './store-access.js';
@@ -21,12 +22,13 @@ export function storeCalls({
   workOf,
 }: CallParts): Pick<Store, Exclude<keyof StoreCalls, 'status'>> {
   const locks = new Locks(access, work);
+  const queues = new Queues(access, workOf, work.ended);
   return {
     // The parts below take any value, and check it against the schema that gives these types.
     map: ((name: string, more: unknown) => maps.open(name, more)) as Store['map'],
-    queue: ((name: string, schema: Schema) =>
-      openQueue(name, schema, access, workOf)) as Store['queue'],
-    transaction: (run, limits) => access.onCall(maps.transaction(run, limits)),
+    queue: ((name: string, schema: Schema) => queues.open(name, schema)) as Store['queue'],
+    transaction: (run, limits) =>
+      access.onCall(maps.transaction(run, limits, new TransactionJobs(queues))),
     lock: (name, run, limits) => access.onCall(locks.run(name, run, limits)),
   };
 }

@@ -2,6 +2,10 @@ import type { ReceivedBody, SentBody } from '@konsul/rpc';
 import type { StandardSchema } from '@konsul/runtime';
 import type { BackupInfo, GroupStatus } from '../group.js';
 import type { WaitOptions } from '../wait-options.js';
+import type { Job, JobOptions, Queue, QueueCalls } from './jobs/queue.js';
+import type { ListOptions, StoreKey } from './key-types.js';
+
+export type { ListOptions, StoreKey };
 
 /** The options of {@link Store.map}. */
 export interface MapOptions<Schema> {
@@ -12,9 +16,6 @@ export interface MapOptions<Schema> {
    */
   readonly bytesMax?: number | string | undefined;
 }
-
-/** A text of at most 4,096 characters. A number stands for its text. */
-export type StoreKey = string | number;
 
 /** The expiry of a write. */
 export interface ExpiryOptions {
@@ -41,15 +42,6 @@ export interface IncrementOptions extends WaitOptions {
   readonly ttlMs?: number | undefined;
 }
 
-/** A page of keys, which are ordered as JavaScript compares texts. */
-export interface ListOptions {
-  readonly prefix?: string | undefined;
-  /** The last key of the previous page. */
-  readonly after?: StoreKey | undefined;
-  /** Default 1,000; at most 100,000. */
-  readonly limit?: number | undefined;
-}
-
 /** The options of {@link StoreMap.watch}. */
 export interface MapWatchOptions {
   readonly prefix?: string | undefined;
@@ -66,7 +58,7 @@ export interface MapWatchOptions {
  *
  * One process's calls of `get`, `ttl`, `set`, `delete` and `increment` for a key take effect in their
  * order, awaited or not. Calls fail with the errors of `group.submit`, and writes also with `STORE_FULL`.
- * A write with the signal of a lock commits only while that lock is held, and else fails with `LEASE_LOST`
+ * A write with the signal of a lock or a job commits only while that is held, and else fails with `LEASE_LOST`
  * or `ABORTED`.
  */
 export interface MapCalls<Input = unknown, Output = Input> {
@@ -136,6 +128,14 @@ export interface Transaction {
     options?: ExpiryOptions,
   ): void;
   delete<Input>(map: MapCalls<Input, unknown>, key: StoreKey): void;
+  /** Adds a job together with the writes, and gives its id. A refusal of the job fails the whole transaction. */
+  add<Input>(queue: QueueCalls<Input>, data: NoInfer<Input>, options?: JobOptions): string;
+  /**
+   * Ends a handler's job as done together with the writes, which so happen exactly once. The transaction
+   * fails with `LEASE_LOST` if this run has lost the job, or if that was cancelled. After the commit, the
+   * handler's own outcome is ignored.
+   */
+  finish(job: Job, result?: unknown): void;
 }
 
 /** The options of {@link Store.lock}. `timeoutMs` and `signal` end only the wait for the lock. */
@@ -148,72 +148,6 @@ export interface LockOptions extends WaitOptions {
 export interface ScheduleOptions {
   /** For a cron expression: a name such as `Europe/Berlin`. Default UTC. */
   readonly timeZone?: string | undefined;
-}
-
-/** The options of {@link Queue.add}. */
-export interface AddOptions extends WaitOptions {
-  readonly delayMs?: number | undefined;
-  /** At most 256 characters. While a job with this id waits, runs or has failed, no other is added. */
-  readonly id?: StoreKey | undefined;
-}
-
-/** The options of {@link Queue.work}. */
-export interface WorkOptions {
-  /** The jobs that run at once in this worker. Default 1. */
-  readonly concurrency?: number | undefined;
-  /** A job fails when its handler has thrown this often. Default 3. */
-  readonly attempts?: number | undefined;
-  /** The pause after the first error. It doubles with each further one, up to an hour. Default 1 s. */
-  readonly backoffMs?: number | undefined;
-}
-
-/** One run of a job. */
-export interface Job {
-  readonly id: string;
-  /** 1 for the first run. Runs that were lost with their worker count, too. */
-  readonly attempt: number;
-  /** Fires when another worker may get the job: this process has lost its lease, or `drainMs` is over. */
-  readonly signal: AbortSignal;
-}
-
-/** A job that has used up its attempts. */
-export interface FailedJob<Data> {
-  readonly id: string;
-  /** As it was added. */
-  readonly data: Data;
-  readonly attempt: number;
-  /** The message of the last error. */
-  readonly error: string;
-}
-
-/** The numbers of a queue's jobs. `waiting` includes the delayed ones. */
-export interface JobCounts {
-  readonly waiting: number;
-  readonly running: number;
-  readonly failed: number;
-}
-
-/** Jobs that each run at least once, on any member, in the order in which they are due. */
-export interface QueueCalls<Input = unknown> {
-  /** Gives the job's id. */
-  add(data: Input, options?: AddOptions): Promise<string>;
-  /** Lists failed jobs by their ids. They stay until they are tried again or removed. */
-  failed(options?: ListOptions & WaitOptions): Promise<FailedJob<Input>[]>;
-  /** Gives a failed job all its attempts again. Gives false if no job with this id has failed. */
-  retry(id: StoreKey, options?: WaitOptions): Promise<boolean>;
-  /** Removes a waiting or failed job. Gives false if there is none, or if it runs. */
-  remove(id: StoreKey, options?: WaitOptions): Promise<boolean>;
-  counts(options?: WaitOptions): Promise<JobCounts>;
-}
-
-/** A queue of a member, which can also run its jobs. */
-export interface Queue<Input = unknown, Output = Input> extends QueueCalls<Input> {
-  /**
-   * Runs jobs in this process. A job whose handler returns is removed.
-   *
-   * @returns a function that stops taking jobs, and resolves when the running ones have ended.
-   */
-  work(handler: (data: Output, job: Job) => unknown, options?: WorkOptions): () => Promise<void>;
 }
 
 /** The state of this member's part of the store. */
@@ -252,7 +186,7 @@ export interface StoreCalls {
   /**
    * Runs `work` as if nothing else ran meanwhile, and writes all its changes or none. After a conflict
    * `work` runs again, so it should have no other effect. A transaction that writes may read 1,000 keys
-   * or lists, and write 1,000 keys, with 4 MiB of JSON in all.
+   * or lists, and write 1,000 keys or jobs, with 4 MiB of JSON in all.
    *
    * @throws the error of `work`; ClusterError TIMEOUT, STORE_FULL, TOO_LARGE and others
    */

@@ -3,6 +3,7 @@ import { Attempt } from './attempt.js';
 import type { WriteRoom } from './bounds/open-writes.js';
 import { type Reads, reservationsOf } from './core/map-operations.js';
 import type { Deadline } from './deadline.js';
+import { warnOfSkip } from './jobs/queue-space.js';
 import { TRANSACTION_KEY_COUNT_MAX } from './limits.js';
 import type { StoreAccess } from './store-access.js';
 
@@ -61,7 +62,7 @@ async function runAttempts<Result>(
     hasLost = false;
     const attempt = new Attempt(view, room, reserved.length > 0);
     const result = (async () => work(attempt))() as Promise<Awaited<Result>>;
-    await deadline.awaitEnd(result.catch(() => attempt.writes.clear()));
+    await deadline.awaitEnd(result.catch(() => attempt.dropWrites()));
     attempt.isOpen = false;
     if (attempt.refusal !== undefined) throw attempt.refusal;
     checkFetches();
@@ -70,25 +71,27 @@ async function runAttempts<Result>(
     if (fetchCount === FETCH_COUNT_USUAL)
       access.log.warn('fetches', `a transaction is slow, since ${USE_LOAD}`, {});
     if (view.isIncomplete) continue;
-    const { reads } = attempt;
-    if (attempt.writes.size === 0 && ticket === 0) {
+    const { reads, jobs } = attempt;
+    if (attempt.writeCount === 0 && ticket === 0) {
       if (await view.confirm(reads)) return result;
       startMs = host.clock.nowMs();
       continue;
     }
     checkCounts(attempt, reads);
+    if (jobs !== undefined && !access.hasVersion2) await access.awaitVersion2(deadline);
     const sentMs = host.clock.nowMs();
     const wanted = new Set(reserved.length === 0 ? [] : reservationsOf(reads));
     const commit = {
       writes: [...attempt.writes.values()],
       dropped: reserved.filter((one) => !wanted.has(one)),
       reserveMs: futileCount < FUTILE_COUNT_MAX ? reserveMsOf(sentMs - startMs + waitedMs) : 0,
+      jobs,
       ...reads,
     };
     const sending = sender.send({ type: 'commit', ticket, commit }, deadline.rest);
     const { outcome, revision } = await sending;
     if (outcome.refusal !== 'conflict') {
-      access.accepted(outcome);
+      if (!access.accepted(outcome).isDone) warnOfSkip(access, jobs?.adds ?? []);
       return result;
     }
     waitedMs = host.clock.nowMs() - sentMs;
@@ -105,10 +108,10 @@ function reserveMsOf(attemptMs: number): number {
   return Math.ceil(Math.min(RESERVE_MS_MAX, RESERVE_MS_MIN + 2 * attemptMs));
 }
 
-function checkCounts({ writes }: Attempt, { keys, ranges }: Reads): void {
+function checkCounts({ writeCount }: Attempt, { keys, ranges }: Reads): void {
   const readCount = keys.length + ranges.length;
-  if (Math.max(readCount, writes.size) <= TRANSACTION_KEY_COUNT_MAX) return;
-  const counts = `reads ${readCount} keys or lists, and writes ${writes.size} keys`;
+  if (Math.max(readCount, writeCount) <= TRANSACTION_KEY_COUNT_MAX) return;
+  const counts = `reads ${readCount} keys or lists, and writes ${writeCount} keys or jobs`;
   const detail = `the transaction ${counts}; the limit is ${TRANSACTION_KEY_COUNT_MAX} of each`;
   throw new ClusterError('TOO_LARGE', detail);
 }

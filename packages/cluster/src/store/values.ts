@@ -1,6 +1,13 @@
 import { ClusterError, reasonOf } from '../errors.js';
 import { type Schema, validated } from '../schema.js';
-import { checkedSize, decodeValue, encodeTyped, type Json, TYPED_PREFIX } from '../wire/json.js';
+import {
+  checkedSize,
+  decodeValue,
+  encodeTyped,
+  encodeWithToJson,
+  type Json,
+  TYPED_PREFIX,
+} from '../wire/json.js';
 import { withVaryingDefaults } from './defaults.js';
 
 /** The values of one map or queue. They always keep their types, whatever the cluster's `codec` is. */
@@ -8,19 +15,28 @@ export class Values {
   readonly hasSchema: boolean;
   readonly #schema: Schema;
   readonly #subject: string;
+  readonly #onToJson: ((kind: string) => void) | undefined;
 
-  /** @param subject - names a value in messages. */
-  constructor(schema: Schema, subject: string) {
+  /**
+   * @param subject - names a value in messages.
+   * @param onToJson - lets an object with `toJSON` pass as JSON does, and is told of its kind.
+   */
+  constructor(schema: Schema, subject: string, onToJson?: (kind: string) => void) {
+    this.#onToJson = onToJson;
     this.hasSchema = schema !== undefined;
     this.#schema = schema;
     this.#subject = subject;
   }
 
   /** @throws ClusterError INVALID_VALUE, TOO_LARGE */
-  encode(value: unknown): string {
-    let json = this.#toJson(value);
+  encode(given: unknown): string {
+    let converted: string | undefined;
+    let json = this.#toJson(given, this.#onToJson && ((kind) => (converted ??= kind)));
     checkedSize(json, this.#subject);
+    if (converted !== undefined) this.#onToJson?.(converted);
     if (!this.hasSchema) return textOf(json);
+    // The schema must fit the value that a reader gets.
+    const value = converted === undefined ? given : decodeValue(json);
     const validate = (input: unknown): unknown =>
       validated(this.#schema, input, this.#subject, true);
     const whole = withVaryingDefaults(value, validate(value), validate);
@@ -50,9 +66,9 @@ export class Values {
     return textOf(this.#toJson(value)) !== text;
   }
 
-  #toJson(value: unknown): Json {
+  #toJson(value: unknown, onToJson?: (kind: string) => void): Json {
     try {
-      return encodeTyped(value);
+      return onToJson === undefined ? encodeTyped(value) : encodeWithToJson(value, onToJson);
     } catch (cause) {
       const detail = `${this.#subject} cannot be encoded: ${reasonOf(cause)}`;
       throw new ClusterError('INVALID_VALUE', detail, { cause });

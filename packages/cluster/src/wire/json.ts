@@ -32,6 +32,18 @@ export function encodePlain(value: unknown): Json {
   return { text: JSON.stringify(value) ?? '', hasMarks: false };
 }
 
+/** As `encodeTyped`, but an object with `toJSON` stands for that method's result, and is reported. */
+export function encodeWithToJson(value: unknown, report: (kind: string) => void): Json {
+  const convert = (part: unknown, key: string): unknown => {
+    if (!hasToJson(part)) return MARKER_OPTIONS.convert(part);
+    report(describeKind(part));
+    return part.toJSON(key);
+  };
+  const marker = new Marker({ mark: VALUE_MARK, depthMax: DEPTH_MAX, convert });
+  const data = value === undefined ? value : marker.encode(value);
+  return { text: JSON.stringify(data) ?? '', hasMarks: marker.isMarked };
+}
+
 /**
  * Encodes a value with its types. One that needs no mark stays plain JSON.
  *

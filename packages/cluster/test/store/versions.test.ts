@@ -1,6 +1,7 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { Replica } from '../../src/node/group/replica.js';
 import { Batch } from '../../src/store/sending/batch.js';
+import { addClient } from './simulated-clients.js';
 import { simulatedStore } from './simulated-store.js';
 
 afterEach(() => vi.restoreAllMocks());
@@ -95,4 +96,27 @@ test('a map with a bound asks for the move, which waits for an old server, also 
   await sim.untilStoreWorks();
   await sim.until(() => versions().join() === '2,2,2');
   expect(await sim.run(fill)).toBe(9);
+});
+
+test('a new call of a queue names the old members, and moves the store with its jobs', async () => {
+  const { sim, old, versions } = await mixedStore();
+  const [queue, script] = [sim.at('n1').store.queue('q'), await addClient(sim, 'script')];
+  const ran = [];
+  queue.work((data) => sim.pause(6_000).then(() => ran.push(data)));
+  await sim.run(async () => {
+    for (const id of 'abc') await script.queue('q').add(id, { id });
+    for (const call of [(own) => own.add(0, { priority: 1 }), (own) => own.get('a')])
+      await expect(call(script.queue('q'))).rejects.toThrow(/INVALID_CONFIG.*version: 2/);
+    queue.work((data) => ran.push(data), { keepDone: { count: 9 } });
+    await expect(queue.pause({ timeoutMs: 2_500 })).rejects.toThrow(old.name);
+    expect([ran, versions()]).toEqual([[], [1, 1, 1]]);
+    old.name = undefined;
+    expect(await queue.result('c')).toBe(2);
+    expect(await script.queue('q').get('a')).toMatchObject({ state: 'running', attempt: 1 });
+    await sim.pause(4_000);
+    expect([ran, await queue.counts()]).toEqual([
+      [...'bca'],
+      { waiting: 0, running: 0, failed: 0 },
+    ]);
+  });
 });

@@ -61,6 +61,18 @@ export class DiskBound {
       void this.#drain();
   }
 
+  /** Whether the logs get room for data in time, for an operation that can do without that data. */
+  async awaitRoom(bytes: number): Promise<boolean> {
+    const { replica, clock } = this.#parts;
+    const endMs = clock.nowMs() + WAIT_MS_MAX;
+    while (!this.#hasRoomFor({ bytes })) {
+      if (clock.nowMs() >= endMs || replica.diskLimits.short.some((one) => one.isFull))
+        return false;
+      await sleep(clock, LOOK_MS);
+    }
+    return true;
+  }
+
   async #drain(): Promise<void> {
     for (let [first] = this.#line; first !== undefined; [first] = this.#line) {
       const { batch, send } = first;
@@ -79,7 +91,7 @@ export class DiskBound {
     }
   }
 
-  #hasRoomFor({ bytes }: Admission): boolean {
+  #hasRoomFor({ bytes }: Pick<Admission, 'bytes'>): boolean {
     const { diskLimits, view } = this.#parts.replica;
     // Every member may be sending as much as this one.
     return diskLimits.hasRoomFor(bytes, this.#sentBytes * (view?.servers.size ?? 1));
@@ -131,9 +143,12 @@ export class DiskBound {
 }
 
 function hasData(operation: Operation): boolean {
-  if (operation.type === 'commit')
-    return operation.commit.writes.some(({ value }) => value !== null);
-  return operation.type === 'set' || operation.type === 'increment' || operation.type === 'add';
+  const { type } = operation;
+  if (type !== 'commit')
+    return type === 'set' || type === 'increment' || type === 'add' || type === 'progress';
+  const { writes, jobs } = operation.commit;
+  if (jobs?.adds.length || jobs?.finishes.some(({ result }) => result)) return true;
+  return writes.some(({ value }) => value !== null);
 }
 
 /** The bytes that a large write adds to this version. It is 0 where only the log can tell. */

@@ -1,6 +1,13 @@
+import { answerJobQuery, type JobQuery } from '../core/jobs/queries.js';
 import { living, type Row, type StoreState } from '../core/rows.js';
 import { type Page, rowsOf } from '../pages.js';
-import type { PageResult, Query, ReadAnswer, WireRow } from './protocol.js';
+import {
+  type AnyQuery,
+  isJobQuery,
+  type PageResult,
+  type ReadAnswer,
+  type WireRow,
+} from './protocol.js';
 
 /** An answer is made in one turn of the event loop, so it ends after this much, and one more row. */
 const ANSWER_LENGTH = 256 * 1024;
@@ -14,8 +21,8 @@ export interface Found {
 }
 
 /** Answers the first queries from one version, with living rows only. It always makes progress. */
-export function answerQueries(state: StoreState, queries: readonly Query[]): Found {
-  const results: (WireRow | null | PageResult)[] = [];
+export function answerQueries(state: StoreState, queries: readonly AnyQuery[]): Found {
+  const results: ReadAnswer['results'][number][] = [];
   let length = 0;
   let firstEndMs = Number.POSITIVE_INFINITY;
   const take = (found: Row | undefined): WireRow | null => {
@@ -44,9 +51,15 @@ export function answerQueries(state: StoreState, queries: readonly Query[]): Fou
       cutAfter,
     };
   };
+  const jobsOf = (query: JobQuery): string | null => {
+    const text = state.version > 1 ? JSON.stringify(answerJobQuery(state, query)) : null;
+    length += ROW_LENGTH + (text?.length ?? 0);
+    return text;
+  };
   for (const query of queries) {
     if (length >= ANSWER_LENGTH) break;
-    results.push(typeof query === 'string' ? take(state.rows.get(query)) : pageOf(query));
+    if (typeof query === 'string') results.push(take(state.rows.get(query)));
+    else results.push(isJobQuery(query) ? jobsOf(query) : pageOf(query));
   }
   return { results, firstEndMs };
 }

@@ -1,8 +1,10 @@
-import type { Cancellation } from '@konsul/runtime';
+import type { Cancellation, CancelSignal } from '@konsul/runtime';
+import { refuseOption } from '../../errors.js';
 import { hostPace } from '../../node/turns.js';
 import { sleep } from '../../node/waiting.js';
 import type { WaitOptions } from '../../wait-options.js';
-import { TABLES } from '../core/keys.js';
+import type { JobAnswer, JobQuery, OutcomeQuery } from '../core/jobs/queries.js';
+import { spaceOf, TABLES } from '../core/keys.js';
 import type { Conflict } from '../core/outcome.js';
 import type { Row } from '../core/rows.js';
 import type { Deadline } from '../deadline.js';
@@ -19,11 +21,13 @@ import type { ClientRoute } from './client-route.js';
 import type { Connection } from './connection.js';
 import { FetchedVersion } from './fetched-version.js';
 import { FetchedView } from './fetched-view.js';
-import type { PageResult, WireRow } from './protocol.js';
+import { NEEDS_VERSION_2, type PageResult, type WireRow } from './protocol.js';
 
 /** A client that waits for a lock or a reservation asks again after a pause, which doubles. */
 const POLL_MS_MIN = 2;
 const POLL_MS_MAX = 100;
+/** A client that waits for a job asks again after about an eighth of its wait so far, and after this at most. */
+const OUTCOME_POLL_MS_MAX = 512;
 const GUESSED_LENGTH = 4_096;
 
 export interface ClientAccessParts extends AccessParts {
@@ -47,6 +51,31 @@ export class ClientAccess extends StoreAccess {
 
   get jobCountMax(): number {
     return this.#parts.connection.hello?.jobCountMax ?? DEFAULT_JOB_COUNT_MAX;
+  }
+
+  get hasVersion2(): boolean {
+    return (this.#parts.connection.progress?.version ?? 1) > 1;
+  }
+
+  async awaitVersion2(deadline: Deadline): Promise<void> {
+    if (!this.hasVersion2) await this.queryJobs({ type: 'status', queue: spaceOf('') }, deadline);
+  }
+
+  async queryJobs<Query extends JobQuery>(
+    query: Query,
+    deadline: Deadline,
+  ): Promise<JobAnswer<Query>> {
+    const found = await this.#parts.reads.one(query, deadline.rest);
+    return found === null ? refuseOption(NEEDS_VERSION_2) : JSON.parse(found as string);
+  }
+
+  /** Wakes at a multiple of a power of two, so that the waiters of a process ask together. */
+  async awaitOutcome(_: OutcomeQuery, end: CancelSignal, waitedMs: number): Promise<null> {
+    const { clock } = this.host;
+    const wantedMs = Math.min(Math.max(POLL_MS_MIN, waitedMs / 8), OUTCOME_POLL_MS_MAX);
+    const pauseMs = 2 ** Math.round(Math.log2(wantedMs));
+    await sleep(clock, pauseMs - (Math.floor(clock.nowMs()) % pauseMs), end);
+    return null;
   }
 
   nowMs(): number {

@@ -14,6 +14,7 @@ import { ClientCommand } from './client-command.js';
 import type { HeldVersions } from './held-versions.js';
 import {
   type Hello,
+  isJobQuery,
   OTHER_STORE,
   type Part,
   type PartsAnswer,
@@ -71,6 +72,8 @@ export class ClientCalls {
         ...this.#progress(),
       };
     await this.#inTime(copy.refresh(), serving);
+    if (access.hasVersion2 && queries.some(isJobQuery))
+      await this.#inTime(this.#catchUp(queries), serving);
     let dueMs = copy.nowMs();
     let found = answerQueries(copy.state, queries);
     if (same !== undefined || found.firstEndMs < dueMs) {
@@ -117,6 +120,12 @@ export class ClientCalls {
     } finally {
       command.end();
     }
+  }
+
+  async #catchUp(queries: ReadRequest['queries']): Promise<void> {
+    const { access } = this.#parts;
+    const deadline = access.deadline({});
+    for (const query of queries.filter(isJobQuery)) await access.queues.catchUp(query, deadline);
   }
 
   async #write(

@@ -1,9 +1,9 @@
 import { methodError } from '@konsul/rpc';
 import type { ClusterError } from '../../errors.js';
-import type { Operation } from '../core/commands.js';
+import { needsVersion2, type Operation } from '../core/commands.js';
 import { decodeOperation, encodeOperation, encodeSince } from '../core/log-format.js';
 import type { Admission } from '../sending/batch.js';
-import type { WriteRequest } from './protocol.js';
+import { NEEDS_VERSION_2, type WriteRequest } from './protocol.js';
 
 const CLIENT_OPERATIONS: ReadonlySet<unknown> = new Set<Operation['type']>([
   'set',
@@ -13,6 +13,9 @@ const CLIENT_OPERATIONS: ReadonlySet<unknown> = new Set<Operation['type']>([
   'add',
   'retry',
   'remove',
+  'cancel',
+  'pause',
+  'clear',
   'open',
   'renew',
   'close',
@@ -59,9 +62,10 @@ export class ClientCommand implements Admission {
 
   /** The operations for a store of some version, with the member's bound of queues. */
   texts(version: number, jobCountMax: number): string[] {
-    const bounded = this.#operations.map((one) =>
-      one.type === 'add' ? { ...one, jobCountMax } : one,
-    );
+    const bounded = this.#operations.map((one) => withJobCountMax(one, jobCountMax));
+    // The client has asked for the version, but perhaps another store, before a restore.
+    if (version === 1 && bounded.some(needsVersion2))
+      throw methodError('INVALID_VALUE', NEEDS_VERSION_2, { isNotRun: true });
     if (version === 1) return bounded.map((one) => encodeOperation(withoutMapBounds(one)));
     return [
       encodeSince(this.#sinceIndex),
@@ -80,6 +84,14 @@ function operationOf(list: unknown): Operation {
   if (operation !== undefined && CLIENT_OPERATIONS.has(operation.type)) return operation;
   const detail = 'the member runs an older release than the client, and does not know the call';
   throw methodError('INVALID_VALUE', detail, { isNotRun: true });
+}
+
+function withJobCountMax(operation: Operation, jobCountMax: number): Operation {
+  if (operation.type === 'add') return { ...operation, jobCountMax };
+  if (operation.type !== 'commit' || operation.commit.jobs === undefined) return operation;
+  const { finishes, adds } = operation.commit.jobs;
+  const jobs = { finishes, adds: adds.map((add) => ({ ...add, jobCountMax })) };
+  return { ...operation, commit: { ...operation.commit, jobs } };
 }
 
 function withoutMapBounds(operation: Operation): Operation {

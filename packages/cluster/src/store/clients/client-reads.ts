@@ -5,12 +5,13 @@ import { type Row, rowOf } from '../core/rows.js';
 import { Deadline } from '../deadline.js';
 import type { Connection } from './connection.js';
 import {
+  type AnyQuery,
   type Hello,
+  isJobQuery,
   PARTS_METHOD,
   type Part,
   type PartsAnswer,
   type Progress,
-  type Query,
   READ_METHOD,
   type ReadAnswer,
   type ReadRequest,
@@ -24,7 +25,7 @@ const REQUEST_LENGTH = 64 * 1024;
 type Result = ReadAnswer['results'][number];
 
 interface Waiting {
-  readonly query: Query;
+  readonly query: AnyQuery;
   readonly resolve: (result: Result) => void;
   readonly reject: (error: unknown) => void;
 }
@@ -48,7 +49,7 @@ export class ClientReads {
   }
 
   /** Reads the newest version. A page must be short, since its answer may be cut. */
-  one(query: Query, options: WaitOptions): Promise<Result> {
+  one(query: AnyQuery, options: WaitOptions): Promise<Result> {
     const { timeoutMs, signal } = options;
     return new Promise((resolve, reject) => {
       const waiting = { query, resolve, reject };
@@ -70,16 +71,16 @@ export class ClientReads {
    * @throws ClusterError
    */
   async request(
-    queries: readonly Query[],
+    queries: readonly AnyQuery[],
     from: number,
     version: Pick<ReadRequest, 'holds' | 'at'>,
     deadline: Deadline,
   ): Promise<ReadAnswer> {
-    const asked: Query[] = [];
+    const asked: AnyQuery[] = [];
     let length = 0;
     for (let at = from; at < queries.length && length < REQUEST_LENGTH; at += 1) {
-      const query = queries[at] as Query;
-      length += typeof query === 'string' ? query.length : query.prefix.length + query.after.length;
+      const query = queries[at] as AnyQuery;
+      length += lengthOf(query);
       if (asked.push(query) === QUERY_COUNT_MAX) break;
     }
     const request = { queries: asked, ...version };
@@ -135,6 +136,13 @@ export class ClientReads {
       for (const { reject } of batch.slice(next)) reject(error);
     }
   }
+}
+
+function lengthOf(query: AnyQuery): number {
+  if (typeof query === 'string') return query.length;
+  return isJobQuery(query)
+    ? JSON.stringify(query).length
+    : query.prefix.length + query.after.length;
 }
 
 export function rowFrom(key: string, [value, index, endsAt]: WireRow): Row {

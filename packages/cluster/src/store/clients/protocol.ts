@@ -1,4 +1,5 @@
 import { textOfBytes } from '../../wire/json.js';
+import type { JobQuery } from '../core/jobs/queries.js';
 import type { EncodedAnswer } from '../core/log-format.js';
 import type { Page } from '../pages.js';
 
@@ -17,6 +18,8 @@ export const PARTS_METHOD = 'parts';
 
 /** The code of the error for a request that names another store than the member's. */
 export const OTHER_STORE = 'OTHER_STORE';
+export const NEEDS_VERSION_2 =
+  'the call needs version 2 of the store, which a client does not move. Give openStore the option version: 2 at a member';
 /** A member gives up this long before the call's deadline, so that its reason reaches the client. */
 export const ANSWER_MS = 500;
 
@@ -36,6 +39,8 @@ export interface Hello extends Progress {
 
 /** A key, or a page. A page with the limit 0 asks only for the facts of its prefix. */
 export type Query = string | Page;
+/** The result of a query of jobs is its answer as a text of JSON, and null at version 1. */
+export type AnyQuery = Query | JobQuery;
 
 /** Names a version of the store that a member holds for further reads. Only that member reads its fields. */
 export interface HeldVersion {
@@ -47,7 +52,7 @@ export interface HeldVersion {
 
 export interface ReadRequest {
   readonly groupId: string;
-  readonly queries: readonly Query[];
+  readonly queries: readonly AnyQuery[];
   /** The member holds the version that it has read. */
   readonly holds?: boolean | undefined;
   /** Reads this version, or the newest one if the member holds it no longer. */
@@ -66,7 +71,7 @@ export interface PageResult {
 
 export interface ReadAnswer extends Progress {
   /** For the first queries, and for all if they fit. Null stands for an absent key. */
-  readonly results: readonly (WireRow | null | PageResult)[];
+  readonly results: readonly (WireRow | null | PageResult | string)[];
   /** The store's time, as the member estimates it. */
   readonly nowMs: number;
   readonly held?: HeldVersion | undefined;
@@ -111,6 +116,10 @@ export interface PartsAnswer extends Progress {
   readonly parts: readonly Part[];
   /** Is set if more parts follow. */
   readonly next?: string | undefined;
+}
+
+export function isJobQuery(query: AnyQuery): query is JobQuery {
+  return typeof query !== 'string' && 'queue' in query;
 }
 
 export function decodeBody<Body>(bytes: Uint8Array): Body {

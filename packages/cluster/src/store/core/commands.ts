@@ -1,8 +1,10 @@
 import { invariant } from '@konsul/runtime/core';
+import { applyToQueues } from './jobs/apply.js';
+import type { QueueOperation } from './jobs/operations.js';
+import { upgradeRuns } from './jobs/upgrade.js';
 import { applyToLeases, isHeld, type LeaseOperation, sweep } from './lease-operations.js';
 import { applyToMaps, type MapOperation } from './map-operations.js';
 import { type Context, DONE, type Outcome } from './outcome.js';
-import { applyToQueues, type QueueOperation } from './queue-operations.js';
 import type { Draft } from './rows.js';
 import { claimTick, type Tick } from './ticks.js';
 import { tokenAtTermStart } from './tokens.js';
@@ -52,13 +54,23 @@ export function applyCommand(
 ): Answer {
   const context = { bytesMax, term: entry.term };
   const revision = draft.revision + 1;
-  draft.version = Math.max(draft.version, version);
   draft.timeMs = Math.max(draft.timeMs, entry.timeMs);
+  draft.step = 0;
+  if (draft.version === 1 && version > 1) upgradeRuns(draft);
+  draft.version = Math.max(draft.version, version);
   const outcomes = operations.map((operation) => {
     draft.revision += 1;
+    draft.step = 0;
     return applyOperation(draft, operation, context);
   });
   return { revision, outcomes };
+}
+
+/** Whether a program's operation has no form in version 1. */
+export function needsVersion2(operation: Operation): boolean {
+  if (operation.type === 'add') return operation.details !== undefined;
+  if (operation.type === 'commit') return operation.commit.jobs !== undefined;
+  return operation.type === 'cancel' || operation.type === 'pause' || operation.type === 'clear';
 }
 
 function applyOperation(draft: Draft, operation: Operation, context: Context): Outcome {
@@ -76,6 +88,11 @@ function applyOperation(draft: Draft, operation: Operation, context: Context): O
     case 'work':
     case 'retry':
     case 'remove':
+    case 'progress':
+    case 'cancel':
+    case 'pause':
+    case 'clear':
+    case 'advance':
       return applyToQueues(draft, operation, context);
     case 'open':
     case 'renew':

@@ -96,7 +96,8 @@ export function judgeDowntime(poll: Poll): Verdict {
 
 /** Whether a row expires, or a job may be delayed. */
 export function dependsOnTime({ rows, ends }: StoreState): boolean {
-  return ends.size > 0 || firstRow(rows, TABLES.waiting) !== undefined;
+  if (ends.size > 0) return true;
+  return (firstRow(rows, TABLES.pending) ?? firstRow(rows, TABLES.waiting)) !== undefined;
 }
 
 /** The highest value that a majority of each list has reached. */

@@ -14,12 +14,29 @@ export const TABLES = {
   locks: 'l',
   /** Queue and id: the job's data. */
   jobs: 'j',
-  /** Queue and id: the key of the job's row in `waiting` or `failed`. A running job has none. */
+  /** Version 1. Queue and id: the key of the job's row in `waiting` or `failed`. A running job has none. */
   places: 'p',
-  /** Queue, time at which it is due, revision and id: the job's record. */
+  /** Version 1. Queue, time at which it is due, revision and id: the job's record. */
   waiting: 'r',
-  /** Queue and id: the job's record. */
+  /** Queue and id: the record of a failed job. */
   failed: 'f',
+  /** Queue and id: the record of any other job. This and the further tables of jobs are of version 2. */
+  records: 'k',
+  /** These four hold the lines of `jobs/lines.ts`. */
+  pending: 'w',
+  running: 'u',
+  done: 'd',
+  failures: 'g',
+  /** Queue and id: the result of a job that is done. */
+  results: 'o',
+  /** Queue and id: the data of the job that replaces a running one. */
+  successors: 'n',
+  /** Queue, id and revision: the end of a job for which a caller waits. */
+  outcomes: 'x',
+  /** Queue: empty, while it is paused. */
+  paused: 'q',
+  /** Lease: empty, while it runs a job that has lost two workers. */
+  suspects: 'v',
   /** Schedule: the ticks that have run. */
   schedules: 'c',
   /** Server: the bytes of its heap, if that is small. Plain writes keep these rows, in every version. */

@@ -1,7 +1,8 @@
 import { invariant } from '@konsul/runtime/core';
+import { removeExpiredJob } from './jobs/retention.js';
+import { returnJob } from './jobs/runs.js';
 import { heldBy, nameOf, ownerOf, sortable, TABLES } from './keys.js';
 import { type Context, DONE, NOT_DONE, type Outcome } from './outcome.js';
-import { returnJob } from './queue-operations.js';
 import { type Draft, firstRow, type Row } from './rows.js';
 import { nextToken } from './tokens.js';
 
@@ -69,7 +70,8 @@ export function sweep(draft: Draft): void {
   for (let count = 0; count < SWEPT_COUNT_MAX; count += 1) {
     const row = draft.firstExpired();
     if (row === undefined) return;
-    if (!row.key.startsWith(TABLES.leases) || !freeOne(draft, row)) draft.delete(row.key);
+    if (row.key[0] === TABLES.done || row.key[0] === TABLES.failures) removeExpiredJob(draft, row);
+    else if (!row.key.startsWith(TABLES.leases) || !freeOne(draft, row)) draft.delete(row.key);
   }
 }
 
@@ -79,9 +81,9 @@ function freeOne(draft: Draft, lease: Row): boolean {
   const held = firstRow(draft.rows, prefix);
   if (held === undefined) return false;
   const key = held.key.slice(prefix.length);
-  draft.delete(held.key);
   if (key.startsWith(TABLES.locks)) {
     invariant(draft.get(key) !== undefined, 'a lease holds a place that no lock has');
+    draft.delete(held.key);
     draft.delete(key);
   } else returnJob(draft, held, lease.value === CLOSED);
   return true;

@@ -1,8 +1,8 @@
 import { invariant } from '@konsul/runtime/core';
 import type { Answer, Command, Operation } from './commands.js';
+import type { EndDetails, RunEnd } from './jobs/operations.js';
 import type { Commit } from './map-operations.js';
 import type { Outcome, OutcomeFields, Refusal } from './outcome.js';
-import type { RunEnd } from './queue-operations.js';
 
 // In the log a command is a list: its version, its bound, and its operations. An operation is a list
 // too: its type and its fields, without the absent ones at the end. A fence wraps it in a further
@@ -31,10 +31,15 @@ const FIELDS: { readonly [Name in Type]: readonly (keyof Named<Name>)[] } = {
   expire: ['lease', 'index'],
   lock: ['lease', 'lock', 'ifFree'],
   unlock: ['lease', 'lock', 'token'],
-  add: ['queue', 'id', 'data', 'delayMs', 'jobCountMax'],
-  work: ['queue', 'lease', 'ends', 'count'],
+  add: ['queue', 'id', 'data', 'delayMs', 'jobCountMax', 'details'],
+  work: ['queue', 'lease', 'ends', 'count', 'details'],
   retry: ['queue', 'id'],
   remove: ['queue', 'id'],
+  progress: ['heldKey', 'progress'],
+  cancel: ['queue', 'id'],
+  pause: ['queue', 'isPaused'],
+  clear: ['queue', 'state'],
+  advance: ['queue'],
   tick: ['schedule', 'tick'],
   sweep: [],
   clock: ['wallOffsetMs', 'majorityWallMs'],
@@ -45,6 +50,7 @@ const OUTCOME_FIELDS = {
   increment: 'sum',
   lock: 'token',
   work: 'claimedCount',
+  clear: 'removedCount',
   sweep: 'hasWallClock',
 } as const;
 
@@ -64,18 +70,29 @@ interface EncodedCommit extends Omit<Commit, 'writes' | 'keys' | 'ranges'> {
   readonly ranges: readonly (readonly [string, number, number])[];
 }
 
+type EncodedEnd = readonly [string, (number | string | null)?, EndDetails?];
+
 /** The fields that hold further lists. */
 const CODECS: Readonly<Record<string, FieldCodec | undefined>> = {
   commit: {
-    encode: ({ writes, dropped, reserveMs, keys, ranges, untilMs }: Commit) => ({
+    encode: ({ writes, dropped, reserveMs, keys, ranges, untilMs, jobs }: Commit) => ({
       writes: writes.map((one) => trimmed([one.key, one.value, one.ttlMs, one.mapBytesMax])),
       dropped,
       reserveMs,
       keys: keys.map(({ key, revision }) => [key, revision]),
       ranges: ranges.map(({ prefix, newest, count }) => [prefix, newest, count]),
       untilMs,
+      jobs,
     }),
-    decode: ({ writes, dropped, reserveMs, keys, ranges, untilMs }: EncodedCommit): Commit => ({
+    decode: ({
+      writes,
+      dropped,
+      reserveMs,
+      keys,
+      ranges,
+      untilMs,
+      jobs,
+    }: EncodedCommit): Commit => ({
       writes: writes.map(([key, value, ttlMs, mapBytesMax]) => ({
         key,
         value,
@@ -87,14 +104,19 @@ const CODECS: Readonly<Record<string, FieldCodec | undefined>> = {
       keys: keys.map(([key, revision]) => ({ key, revision })),
       ranges: ranges.map(([prefix, newest, count]) => ({ prefix, newest, count })),
       untilMs,
+      jobs,
     }),
   },
   ends: {
     encode: (ends: readonly RunEnd[]) =>
-      ends.map(({ heldKey, pauseMs, error }) => trimmed([heldKey, pauseMs ?? error])),
-    decode: (ends: readonly (readonly [string, (number | string)?])[]): RunEnd[] =>
-      ends.map(([heldKey, result]) =>
-        typeof result === 'string' ? { heldKey, error: result } : { heldKey, pauseMs: result },
+      ends.map(({ heldKey, pauseMs, error, details }) =>
+        trimmed([heldKey, pauseMs ?? error, details]),
+      ),
+    decode: (ends: readonly EncodedEnd[]): RunEnd[] =>
+      ends.map(([heldKey, result, details]) =>
+        typeof result === 'string'
+          ? { heldKey, error: result, details }
+          : { heldKey, pauseMs: result ?? undefined, details },
       ),
   },
 };

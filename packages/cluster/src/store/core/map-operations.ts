@@ -1,5 +1,7 @@
 import { invariant } from '@konsul/runtime/core';
 import { type MapGrowth, rowsToEvict } from './eviction.js';
+import { planJobs } from './jobs/adds.js';
+import type { JobChanges } from './jobs/operations.js';
 import { ownerOf } from './keys.js';
 import { type Context, DONE, NOT_DONE, type Outcome, type Refusal } from './outcome.js';
 import { keyReservation, rangeReservation, release, reserve, rivalAt } from './reservations.js';
@@ -41,6 +43,8 @@ export interface Commit extends Reads {
   readonly dropped: readonly string[];
   /** The time for which a loser reserves its reads. */
   readonly reserveMs: number;
+  /** From version 2 on. */
+  readonly jobs?: JobChanges | undefined;
 }
 
 /** The ticket is 0 at the first attempt. */
@@ -99,7 +103,7 @@ export function reservationsOf({ keys, ranges }: Reads): string[] {
 }
 
 function commit(draft: Draft, ticket: number, changes: Commit, context: Context): Outcome {
-  const { writes, dropped, reserveMs } = changes;
+  const { writes, dropped, reserveMs, jobs } = changes;
   for (const reservation of dropped) release(draft, reservation, ticket);
   let rival: string | undefined;
   for (const { key } of writes) rival ??= rivalAt(draft, key, ticket);
@@ -109,7 +113,12 @@ function commit(draft: Draft, ticket: number, changes: Commit, context: Context)
   }
   if (ticket < draft.revision)
     for (const one of reservationsOf(changes)) release(draft, one, ticket);
-  return write(draft, writes, context) ?? DONE;
+  if (jobs === undefined) return write(draft, writes, context) ?? DONE;
+  invariant(draft.version > 1, 'the transactions of version 1 have no jobs');
+  const plan = planJobs(draft, jobs, context);
+  if (plan.refusal !== undefined) return plan;
+  const bytesMax = context.bytesMax - plan.bytes;
+  return write(draft, writes, { bytesMax, term: context.term }) ?? plan.apply();
 }
 
 /** Writes all, or nothing if the store or a map would grow past its bound. */

@@ -23,11 +23,14 @@ export type Refusal =
         | 'full'
         | 'map-full'
         | 'queue-full'
+        | 'exists'
         | 'no-number'
         | 'no-lease'
         | 'not-held'
         | 'locked'
         | 'early';
+      /** From version 2 on, with `queue-full` and `exists`: the space of the queue. */
+      readonly queue?: string | undefined;
     };
 
 /** Each operation that is not refused gives one of these fields. */
@@ -38,6 +41,7 @@ export interface OutcomeFields {
   /** The fencing token of a place in the line of a lock. */
   readonly token: number;
   readonly claimedCount: number;
+  readonly removedCount: number;
   /** The present leader has told its wall clock. */
   readonly hasWallClock: boolean;
 }

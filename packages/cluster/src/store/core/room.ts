@@ -4,7 +4,7 @@ import type { Rows, Usage } from './rows.js';
 /** The characters of an error that a full store keeps. */
 const ERROR_LENGTH = 100;
 /** The room that each job keeps for its error. One wide character doubles the size of the whole record. */
-export const ERROR_BYTES = 256;
+export const ERROR_BYTES = 384;
 
 interface Counted {
   readonly version: number;
@@ -27,7 +27,9 @@ export function boundedBytesOf(state: Counted, { key, bytes }: Usage): number {
 /** @param queue - the space of a queue, or empty for all queues. */
 function errorRoom({ version, rows }: Counted, queue: string): number {
   const jobCount = version === 1 ? 0 : rows.count(TABLES.jobs + queue);
-  return jobCount === 0 ? 0 : ERROR_BYTES * (jobCount - rows.count(TABLES.failed + queue));
+  if (jobCount === 0) return 0;
+  const endedCount = rows.count(TABLES.failed + queue) + rows.count(TABLES.done + queue);
+  return ERROR_BYTES * (jobCount - endedCount);
 }
 
 /** The start of a message. Escapes count with their length in JSON, and half a character is one. */

@@ -64,7 +64,21 @@ const WIDE = /[\u0100-\uffff]/;
 
 const BY_END = new EndOrder<Row>(() => '');
 const BY_MAP_AND_END = new EndOrder<Row>(ownerOf);
-const JOB_TABLES = TABLES.jobs + TABLES.places + TABLES.waiting + TABLES.failed;
+const JOB_TABLES = [
+  TABLES.jobs,
+  TABLES.places,
+  TABLES.waiting,
+  TABLES.failed,
+  TABLES.records,
+  TABLES.pending,
+  TABLES.running,
+  TABLES.done,
+  TABLES.failures,
+  TABLES.results,
+  TABLES.successors,
+  TABLES.outcomes,
+  TABLES.paused,
+].join('');
 
 export const EMPTY_STATE: StoreState = {
   rows: emptyTree<Row>('rows', new OwnKeys<Row>()),
@@ -164,6 +178,8 @@ export class Draft {
   wallTerm: number;
   bytes: number;
   token: number;
+  /** Orders the jobs that one operation places. */
+  step = 0;
   readonly #rows: TreeTransaction<Row>;
   readonly #ends: TreeTransaction<Row>;
   readonly #mapEnds: TreeTransaction<Row>;
@@ -196,6 +212,10 @@ export class Draft {
   /** As `rows`, from a key on. */
   rowsFrom(key: string): Iterable<TreeEntry<Row>> {
     return this.#rows.scanFrom(key);
+  }
+
+  lastRow(prefix: string): Row | undefined {
+    return this.#rows.last(prefix);
   }
 
   /** The rows of a map that expire, by their end. Change nothing during the scan. */

@@ -1,96 +1,175 @@
-import { ClusterError, refuseOption } from '../errors.js';
-import { randomId } from '../node/host.js';
-import { checkArgument, checked, schemaRule, WAIT_RULES } from '../options.js';
-import type { Schema } from '../schema.js';
-import type { WaitOptions } from '../wait-options.js';
-import { TABLES } from './core/keys.js';
-import type { JobRecord, QueueOperation } from './core/queue-operations.js';
-import { ADD_RULES, checkedKey, checkedSpace, JOB_ID_LENGTH_MAX, LIST_RULES } from './limits.js';
-import { pageOf } from './pages.js';
-import type { Result } from './sending/sender.js';
-import type { Queue, QueueCalls, StoreKey } from './store.js';
-import type { StoreAccess } from './store-access.js';
-import { storedValue, Values } from './values.js';
-import type { WorkerOptions } from './worker.js';
+import type { CancelSignal } from '@konsul/runtime';
+import { ClusterError, isClusterError, refuseOption } from '../../errors.js';
+import { checked, WAIT_RULES } from '../../options.js';
+import type { Schema } from '../../schema.js';
+import type { WaitOptions } from '../../wait-options.js';
+import { needsVersion2 } from '../core/commands.js';
+import type { NewJob, QueueOperation } from '../core/jobs/operations.js';
+import type { StoreKey } from '../key-types.js';
+import type { Result } from '../sending/sender.js';
+import type { StoreAccess } from '../store-access.js';
+import { ADD_RULES, checkedJobId, JOB_CLEAR_RULES } from './job-options.js';
+import { jobReads } from './job-reads.js';
+import { awaitResult } from './job-result.js';
+import type { AddOptions, JobClearOptions, Queue, QueueCalls } from './queue.js';
+import { QueueSpace, warnOfSkip } from './queue-space.js';
 
 /** Makes the call `work` of a queue. */
-export type WorkOf = (queue: Pick<WorkerOptions, 'name' | 'queue' | 'values'>) => Queue['work'];
+export type WorkOf = (queue: QueueSpace) => Queue['work'];
 
-function isUnknownOption(name: string): boolean {
-  return !Object.hasOwn(ADD_RULES.optional, name);
-}
+/** A program may have a queue for each of its customers. */
+const WARNED_COUNT_MAX = 1_000;
 
-export function openQueue(
-  name: string,
-  schema: Schema,
-  access: StoreAccess,
-  workOf: WorkOf,
-): Queue {
-  const { sender, host } = access;
-  const queue = checkedSpace(name);
-  if (schema !== undefined) checkArgument('schema', schema, schemaRule);
-  const values = new Values(schema, `a job of the queue ${JSON.stringify(name)}`);
-  const idOf = (id: StoreKey): string => checkedKey(id, 'id of the job', JOB_ID_LENGTH_MAX);
-  const send = <Sent extends Exclude<QueueOperation, { readonly type: 'work' }>>(
+/** Makes the queues of a store. */
+export class Queues {
+  readonly #access: StoreAccess;
+  readonly #workOf: WorkOf;
+  readonly #ended: CancelSignal;
+  readonly #spaces = new WeakMap<object, QueueSpace>();
+  readonly #warned = new Set<string>();
+
+  /** @param ended - ends the waits for results. */
+  constructor(access: StoreAccess, workOf: WorkOf, ended: CancelSignal) {
+    this.#access = access;
+    this.#workOf = workOf;
+    this.#ended = ended;
+  }
+
+  open(name: string, schema: Schema): Queue {
+    const access = this.#access;
+    const own = new QueueSpace(name, schema, access, (kind) => this.#warnOfToJson(name, kind));
+    const calls = { ...jobReads(access, own.space), ...this.#adders(own), ...this.#controls(own) };
+    const queue = { work: this.#workOf(own), ...access.forProgram(calls) };
+    this.#spaces.set(queue, own);
+    return queue;
+  }
+
+  spaceOf(queue: unknown): QueueSpace {
+    return (
+      this.#spaces.get(queue as object) ??
+      refuseOption('tx.add takes a result of store.queue first')
+    );
+  }
+
+  #adders(own: QueueSpace): Pick<QueueCalls, 'add' | 'run' | 'result'> {
+    const access = this.#access;
+    const { clock } = access.host;
+    const waiter = { access, queue: own, ended: this.#ended };
+    return {
+      add: async (data, options) => {
+        const given = checkedAdd(data, options);
+        const job = own.newJob(data, given);
+        const { outcome } = await this.#send({ type: 'add', ...job }, given);
+        // Version 1 does not tell the state of the job that has the id.
+        if (!access.accepted(outcome, own.space).isDone && access.hasVersion2)
+          warnOfSkip(access, [job]);
+        return job.id;
+      },
+      run: async (data, options) => {
+        const startMs = clock.nowMs();
+        const given = checkedAdd(data, options);
+        const { id, since } = await this.#addAwaited(own.newJob(data, given), given);
+        return awaitResult(waiter, { id, since, startMs }, given).catch(afterEffect) as never;
+      },
+      result: async (id, options) => {
+        const wait = { id: checkedJobId(id), startMs: clock.nowMs() };
+        return awaitResult(waiter, wait, checked(options, WAIT_RULES)) as never;
+      },
+    };
+  }
+
+  #controls({
+    space: queue,
+  }: QueueSpace): Pick<QueueCalls, 'retry' | 'remove' | 'cancel' | 'pause' | 'resume' | 'clear'> {
+    const access = this.#access;
+    const change =
+      (type: 'retry' | 'remove' | 'cancel') =>
+      async (id: StoreKey, options?: WaitOptions): Promise<boolean> => {
+        const operation = { type, queue, id: checkedJobId(id) };
+        const { outcome } = await this.#send(operation, checked(options, WAIT_RULES));
+        return access.accepted(outcome).isDone;
+      };
+    const pause =
+      (isPaused: boolean) =>
+      async (options?: WaitOptions): Promise<void> => {
+        const operation = { type: 'pause', queue, isPaused } as const;
+        access.accepted((await this.#send(operation, checked(options, WAIT_RULES))).outcome);
+      };
+    return {
+      retry: change('retry'),
+      remove: change('remove'),
+      cancel: change('cancel'),
+      pause: pause(true),
+      resume: pause(false),
+      clear: async (options) => {
+        const given = checked(options ?? {}, JOB_CLEAR_RULES) as JobClearOptions;
+        return access.fences.track(given.signal, this.#clear(queue, given));
+      },
+    };
+  }
+
+  async #addAwaited(job: NewJob, options: WaitOptions): Promise<{ id: string; since: number }> {
+    const details = { isAwaited: true, ...job.details };
+    const { outcome, revision } = await this.#send({ type: 'add', ...job, details }, options);
+    this.#access.accepted(outcome);
+    return { id: job.id, since: revision };
+  }
+
+  /** Ends at the number of jobs that it has found, since others may add jobs faster than it removes them. */
+  async #clear(queue: string, { state, ...limits }: JobClearOptions): Promise<number> {
+    const access = this.#access;
+    const found = await access.queryJobs({ type: 'status', queue }, access.deadline(limits));
+    let count = 0;
+    try {
+      while (count < found[state]) {
+        const { outcome } = await this.#send({ type: 'clear', queue, state }, limits);
+        if (outcome.refusal === 'early') continue;
+        const { removedCount } = access.accepted(outcome);
+        if (removedCount === 0) break;
+        count += removedCount;
+      }
+    } catch (error) {
+      if (count === 0) throw error;
+      afterEffect(error);
+    }
+    return count;
+  }
+
+  #send<Sent extends QueueOperation>(
     operation: Sent,
     options: WaitOptions,
-  ): Promise<Result<Sent['type']>> => {
+  ): Promise<Result<Sent['type']>> {
+    const access = this.#access;
     const length = operation.type === 'add' ? operation.data.length : 0;
-    const sending = access.openWrites.run(length, () => sender.send(operation, options));
+    const sending = access.openWrites.run(length, async () => {
+      if (access.hasVersion2 || !needsVersion2(operation))
+        return access.sender.send(operation, options);
+      const deadline = access.deadline(options);
+      await access.awaitVersion2(deadline);
+      return access.sender.send(operation, deadline.rest);
+    });
     return access.fences.track(options.signal, sending);
-  };
-  const change = async (
-    type: 'retry' | 'remove',
-    id: StoreKey,
-    options: WaitOptions | undefined,
-  ): Promise<boolean> => {
-    const { outcome } = await send({ type, queue, id: idOf(id) }, checked(options, WAIT_RULES));
-    return access.accepted(outcome).isDone;
-  };
-  const calls: QueueCalls = {
-    async add(data, options) {
-      if (typeof data === 'string' && Object.keys(options ?? {}).some(isUnknownOption))
-        refuseOption('add takes the data of a job, and then delayMs or id; a job has no name');
-      const given = checked(options, ADD_RULES);
-      // An empty id is mostly an unset value, and would make all such jobs one.
-      if (given.id === '') refuseOption('the id of the job is empty');
-      const id = given.id === undefined ? randomId(host.rng) + randomId(host.rng) : idOf(given.id);
-      const delayMs = Math.max(0, Math.ceil(given.delayMs ?? 0));
-      const add = {
-        type: 'add',
-        queue,
-        id,
-        data: values.encode(data),
-        delayMs,
-        jobCountMax: access.jobCountMax,
-      } as const;
-      const { outcome } = await send(add, given);
-      if (outcome.refusal === 'queue-full') {
-        const detail = `the queue ${JSON.stringify(name)} has reached its jobCountMax of ${access.jobCountMax}. Add workers, remove failed jobs, or raise the option`;
-        throw new ClusterError('STORE_FULL', detail);
-      }
-      access.accepted(outcome);
-      return id;
-    },
-    async failed(options) {
-      const given = checked(options, LIST_RULES);
-      const space = TABLES.failed + queue;
-      return access.readPage(pageOf(space, given), given, {
-        relatedKey: ({ key }) => TABLES.jobs + queue + key.slice(space.length),
-        convert(row, job) {
-          const { id, startCount: attempt, error = '' } = JSON.parse(row.value) as JobRecord;
-          return { id, data: storedValue(job?.value), attempt, error };
-        },
-      });
-    },
-    retry: (id, options) => change('retry', id, options),
-    remove: (id, options) => change('remove', id, options),
-    async counts(options) {
-      const prefixes = [TABLES.jobs, TABLES.waiting, TABLES.failed].map((table) => table + queue);
-      const counts = await access.count(prefixes, checked(options, WAIT_RULES));
-      const [all = 0, waiting = 0, failed = 0] = counts;
-      return { waiting, running: all - waiting - failed, failed };
-    },
-  };
-  return { work: workOf({ name, queue, values }), ...access.forProgram(calls) };
+  }
+
+  #warnOfToJson(queue: string, kind: string): void {
+    if (this.#warned.has(queue) || this.#warned.size >= WARNED_COUNT_MAX) return;
+    this.#warned.add(queue);
+    const message = `a job holds ${kind}, of which only the result of toJSON is stored`;
+    this.#access.host.logger.warn(message, { queue });
+  }
+}
+
+function checkedAdd(data: unknown, options: AddOptions | undefined): AddOptions {
+  const isUnknown = (name: string): boolean => !Object.hasOwn(ADD_RULES.optional, name);
+  if (typeof data === 'string' && Object.keys(options ?? {}).some(isUnknown))
+    refuseOption(
+      'add takes the data of a job, and then options such as delayMs or id; a job has no name',
+    );
+  return checked(options, ADD_RULES);
+}
+
+/** Throws the error of a call whose earlier steps have had their effect. */
+function afterEffect(error: unknown): never {
+  if (!isClusterError(error) || error.mayHaveRun) throw error;
+  throw new ClusterError(error.code, error.detail, { mayHaveRun: true, cause: error.cause });
 }

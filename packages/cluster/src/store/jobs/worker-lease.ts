@@ -1,7 +1,9 @@
 import type { Replica } from '../../node/group/replica.js';
+import { TABLES } from '../core/keys.js';
 import type { Lease, Stalling } from '../lease.js';
 import type { MemberAccess } from '../member-access.js';
 import type { RunningWork } from '../running-work.js';
+import type { Claim, JobRun } from './job-run.js';
 import { workerLeaseName } from './worker-watch.js';
 
 /** A leader that is blocked for this long has lost its place. */
@@ -23,15 +25,17 @@ export class WorkerLease {
   id = '';
   readonly #parts: WorkerLeaseParts;
   readonly #stalling: Stalling;
-  #runCount = 0;
+  /** By the key of their row in `held`. */
+  readonly #runs = new Map<string, JobRun>();
   #ranAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(parts: WorkerLeaseParts) {
     this.#parts = parts;
     this.#stalling = {
-      stallMs: () => (parts.access.copy.state.version > 1 ? parts.stallMs : undefined),
+      stallMs: () => (parts.access.hasVersion2 ? parts.stallMs : undefined),
       onBlock: (durationMs) => this.#warnOfBlock(durationMs),
     };
+    parts.access.copy.onChange((keys) => this.#tellRuns(keys));
   }
 
   /** @throws ClusterError CLOSED */
@@ -42,21 +46,30 @@ export class WorkerLease {
     return lease;
   }
 
-  /** As `lease.use`, for the time of a handler. */
-  useForRun(lease: Lease): () => void {
+  /** Keeps the lease renewed, and tells a run of changes of its row, until the result is called. */
+  hold({ lease, heldKey }: Claim, run: JobRun): () => void {
     const release = lease.use();
-    this.#runCount += 1;
+    this.#runs.set(heldKey, run);
     return () => {
-      this.#runCount -= 1;
+      this.#runs.delete(heldKey);
       this.#ranAtMs = this.#parts.access.host.clock.nowMs();
       release();
     };
   }
 
+  #tellRuns(keys: readonly string[] | undefined): void {
+    if (this.#runs.size === 0) return;
+    for (const key of keys ?? this.#runs.keys()) {
+      const run = key[0] === TABLES.held ? this.#runs.get(key) : undefined;
+      // A signal calls the program, which must not happen inside a change.
+      if (run !== undefined) this.#parts.access.host.clock.defer(() => run.check());
+    }
+  }
+
   #warnOfBlock(durationMs: number): void {
     const { access, replica } = this.#parts;
     const { view } = replica;
-    const hasRun = this.#runCount > 0 || this.#ranAtMs > access.host.clock.nowMs() - durationMs;
+    const hasRun = this.#runs.size > 0 || this.#ranAtMs > access.host.clock.nowMs() - durationMs;
     if (durationMs >= HARMFUL_BLOCK_MS && hasRun && view?.log.voters.includes(view.own.id))
       access.log.warn('blocked', BLOCKED_VOTER, { blockedMs: Math.round(durationMs) });
   }

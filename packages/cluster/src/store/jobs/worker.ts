@@ -1,57 +1,54 @@
 import { Cancellation, option } from '@konsul/runtime';
-import { closedError } from '../errors.js';
-import { hostPace } from '../node/turns.js';
-import { abortOn, sleep } from '../node/waiting.js';
-import { checkArgument, checked } from '../options.js';
-import { TABLES } from './core/keys.js';
-import { claimedBy, dueAtOf, type JobRecord, type RunEnd } from './core/queue-operations.js';
-import { shortError } from './core/room.js';
-import { firstRow, type Row } from './core/rows.js';
-import { jobErrorOf } from './jobs/job-error.js';
-import type { WorkerLease } from './jobs/worker-lease.js';
-import type { Lease } from './lease.js';
-import { WORK_RULES } from './limits.js';
-import type { MemberAccess } from './member-access.js';
-import type { RunningWork } from './running-work.js';
-import type { Job, Queue } from './store.js';
-import type { Values } from './values.js';
+import { closedError, reasonOf } from '../../errors.js';
+import { hostPace } from '../../node/turns.js';
+import { abortOn, sleep } from '../../node/waiting.js';
+import { checkArgument, checked } from '../../options.js';
+import type { DiskBound } from '../bounds/disk-bound.js';
+import { claimableAtMs } from '../core/jobs/claims.js';
+import type { RunEnd, WorkDetails } from '../core/jobs/operations.js';
+import { heldJob } from '../core/jobs/records.js';
+import { claimedBy, type OldRecord } from '../core/jobs/version-1.js';
+import { TABLES } from '../core/keys.js';
+import type { Row } from '../core/rows.js';
+import type { Lease } from '../lease.js';
+import type { MemberAccess } from '../member-access.js';
+import type { RunningWork } from '../running-work.js';
+import { ownOptionsOf, unlessEmpty, WORK_RULES } from './job-options.js';
+import { type Claim, JobRun, type RunParts } from './job-run.js';
+import type { WorkOf } from './queues.js';
+import { takeEnds, withoutTexts } from './run-ends.js';
+import type { WorkerLease } from './worker-lease.js';
 
 /** The jobs that one operation claims or ends. */
 const STEP_COUNT_MAX = 128;
-const BACKOFF_MS_MAX = 3_600_000;
 const RETRY_MS = 500;
 /** A worker looks at the queue this often, although changes and ends of runs wake it. */
 const IDLE_MS = 1_000;
 
-export interface WorkerOptions {
-  readonly name: string;
-  /** The space of the queue. */
-  readonly queue: string;
-  readonly values: Values;
+/** The parts that all workers of a member share. */
+export interface WorkParts {
+  readonly access: MemberAccess;
+  readonly work: RunningWork;
   readonly lease: WorkerLease;
-  readonly handler: (data: unknown, job: Job) => unknown;
-  readonly concurrency: number;
-  readonly attempts: number;
-  readonly backoffMs: number;
+  readonly disk: DiskBound;
 }
 
-/** The call `work` of a member's queue. */
-export function workOf(
-  access: MemberAccess,
-  work: RunningWork,
-  queue: Pick<WorkerOptions, 'name' | 'queue' | 'values' | 'lease'>,
-): Queue['work'] {
-  return (handler, options) => {
+interface WorkerParts extends WorkParts, RunParts {
+  readonly concurrency: number;
+  /** Undefined if the worker has no option that the log must know. */
+  readonly details: WorkDetails | undefined;
+}
+
+/** The call `work` of a member's queues. */
+export function workOf(parts: WorkParts): WorkOf {
+  return (queue) => (handler, given) => {
     checkArgument('handler', handler, option.callback);
-    const { concurrency = 1, attempts = 3, backoffMs = 1_000 } = checked(options, WORK_RULES);
-    if (work.ended.aborted) throw closedError();
-    const worker = new Worker(access, work, {
-      handler,
-      concurrency,
-      attempts,
-      backoffMs,
-      ...queue,
-    });
+    const { concurrency = 1, totalConcurrency, ...rest } = checked(given, WORK_RULES);
+    const options = ownOptionsOf(rest) ?? {};
+    const { keepDone, keepFailed } = options;
+    const details = unlessEmpty({ totalConcurrency, keepDone, keepFailed });
+    if (parts.work.ended.aborted) throw closedError();
+    const worker = new Worker({ queue, handler, options, concurrency, details, ...parts });
     return () => worker.stop();
   };
 }
@@ -61,19 +58,16 @@ export function workOf(
  * jobs for the free places, so a busy worker needs far fewer commands than jobs.
  */
 class Worker {
-  readonly #access: MemberAccess;
-  readonly #work: RunningWork;
-  readonly #options: WorkerOptions;
+  readonly #parts: WorkerParts;
   readonly #stopping = new Cancellation();
   readonly #ends: RunEnd[] = [];
   readonly #done: Promise<void>;
   #runningCount = 0;
   #wake = new Cancellation();
 
-  constructor(access: MemberAccess, work: RunningWork, options: WorkerOptions) {
-    this.#access = access;
-    this.#work = work;
-    this.#options = options;
+  constructor(parts: WorkerParts) {
+    const { work } = parts;
+    this.#parts = parts;
     this.#stopping.addEventListener('abort', () => this.#wake.abort());
     const stopListening = abortOn(this.#stopping, [work.closing]);
     this.#done = work.track(() => this.#run()).finally(stopListening);
@@ -85,47 +79,65 @@ class Worker {
   }
 
   async #run(): Promise<void> {
-    const { copy, host } = this.#access;
-    const { ended } = this.#work;
+    const { access, work, concurrency, details } = this.#parts;
+    const { copy, host } = access;
     while (!this.#stopping.aborted || this.#runningCount + this.#ends.length > 0) {
       // Runs that end in one turn share an operation.
       await new Promise<void>((resolve) => host.clock.defer(resolve));
-      if (ended.aborted) break;
-      const freeCount = this.#stopping.aborted ? 0 : this.#options.concurrency - this.#runningCount;
-      const dueAtMs = freeCount > 0 ? this.#firstDueAtMs() : Infinity;
+      while (details !== undefined && !access.hasVersion2 && !this.#stopping.aborted)
+        await this.#awaitVersion();
+      if (work.ended.aborted) break;
+      const freeCount = this.#stopping.aborted ? 0 : concurrency - this.#runningCount;
+      const dueAtMs = freeCount > 0 ? this.#claimableAtMs() : Infinity;
       const waitMs = dueAtMs - copy.nowMs();
       if (waitMs <= 0 || this.#ends.length > 0) await this.#step(freeCount);
       else if (!this.#stopping.aborted || this.#runningCount > 0) {
-        const isEarlier = (): boolean => freeCount > 0 && this.#firstDueAtMs() < dueAtMs;
+        const isEarlier = (): boolean => freeCount > 0 && this.#claimableAtMs() < dueAtMs;
         this.#wake = new Cancellation();
         await copy.until(isEarlier, Math.min(waitMs, IDLE_MS), this.#wake);
       }
     }
   }
 
-  #firstDueAtMs(): number {
-    const { queue } = this.#options;
-    const row = firstRow(this.#access.copy.state.rows, TABLES.waiting + queue);
-    return row === undefined ? Infinity : dueAtOf(row, queue);
+  async #awaitVersion(): Promise<void> {
+    const { access, queue } = this.#parts;
+    try {
+      await access.awaitVersion2(access.deadline({ signal: this.#stopping.abortSignal }));
+    } catch (error) {
+      const fields = { queue: queue.name, reason: reasonOf(error) };
+      if (!this.#stopping.aborted && access.problem() === undefined)
+        access.log.warn(`wait ${queue.name}`, 'a worker takes no jobs yet', fields);
+      await sleep(access.host.clock, RETRY_MS, this.#stopping);
+    }
+  }
+
+  #claimableAtMs(): number {
+    const { access, queue, lease, details } = this.#parts;
+    return claimableAtMs(access.copy.state, { queue: queue.space, lease: lease.id, details });
   }
 
   async #step(freeCount: number): Promise<void> {
-    const { copy, host } = this.#access;
-    const lease = this.#options.lease.get();
+    const { access, queue, disk, details } = this.#parts;
+    const { copy, host } = access;
+    const lease = this.#parts.lease.get();
     const release = lease.use();
     await lease.opened;
-    const ends = this.#ends.splice(0, STEP_COUNT_MAX);
-    const count = this.#stopping.aborted ? 0 : Math.min(freeCount, STEP_COUNT_MAX);
+    const { ends, length } = takeEnds(this.#ends, STEP_COUNT_MAX);
+    const hasRoom = length === 0 || (await disk.awaitRoom(length));
     const operation = {
       type: 'work',
-      queue: this.#options.queue,
+      queue: queue.space,
       lease: lease.id,
-      ends,
-      count,
+      ends: hasRoom ? ends : ends.map(withoutTexts),
+      count: this.#stopping.aborted ? 0 : Math.min(freeCount, STEP_COUNT_MAX),
+      details,
     } as const;
     const result = lease.isLost() ? undefined : await lease.send(operation);
-    if (result === undefined) await sleep(host.clock, RETRY_MS, this.#stopping);
-    else {
+    if (result === undefined) {
+      // A success counts without its lease, too. A worker that stops tries that for as long as leases open.
+      if (!this.#stopping.aborted || lease.hasOpened) this.#ends.unshift(...ends);
+      await sleep(host.clock, RETRY_MS, this.#stopping);
+    } else {
       // The data of the claimed jobs comes from this member's copy.
       while (copy.state.revision < result.revision && !lease.isLost())
         await copy.until(() => copy.state.revision >= result.revision, IDLE_MS, lease.lost);
@@ -135,72 +147,34 @@ class Worker {
   }
 
   async #startAll(lease: Lease, revision: number): Promise<void> {
-    const { rows } = this.#access.copy.state;
-    const pace = hostPace(this.#access.host.clock);
-    for (const { value: held } of rows.entries(claimedBy(lease.id, revision))) {
-      if (lease.isLost()) return;
-      const record = JSON.parse(held.value) as JobRecord;
-      const data = rows.get(TABLES.jobs + record.queue + record.id)?.value;
-      void this.#runJob(lease, held, record, data);
-      if (pace.isDue(data?.length)) await pace.next();
+    const { access, queue } = this.#parts;
+    const { copy, host, log } = access;
+    const pace = hostPace(host.clock);
+    for (const { key: heldKey } of copy.state.rows.entries(claimedBy(lease.id, revision))) {
+      const { rows } = copy.state;
+      const held = rows.get(heldKey);
+      if (lease.isLost() || held === undefined) continue;
+      const record = heldJob(rows, heldKey) ?? (JSON.parse(held.value) as OldRecord);
+      const { id, lossCount } = record;
+      const data = rows.get(TABLES.jobs + queue.space + id) as Row;
+      // The warning comes before the run, because the job may be what ends its workers' processes.
+      if (lossCount > 0) {
+        const message = 'a job runs again, because its worker was lost';
+        log.warn(`loss ${queue.name}`, message, { queue: queue.name, id, lossCount });
+      }
+      void this.#runJob({ lease, heldKey, record, data });
+      if (pace.isDue(data.value.length)) await pace.next();
     }
   }
 
-  async #runJob(
-    lease: Lease,
-    held: Row,
-    record: JobRecord,
-    data: string | undefined,
-  ): Promise<void> {
-    const { values, handler } = this.#options;
-    const lost = new Cancellation();
-    const stopListening = abortOn(lost, [lease.lost]);
-    const release = this.#options.lease.useForRun(lease);
-    let hasSignal = false;
-    const job = {
-      id: record.id,
-      attempt: record.startCount,
-      get signal(): AbortSignal {
-        hasSignal = true;
-        return lost.abortSignal;
-      },
-    };
-    if (record.lossCount > 0) this.#warnOfLoss(record);
+  async #runJob(claim: Claim): Promise<void> {
+    const run = new JobRun(this.#parts, claim);
+    const release = this.#parts.lease.hold(claim, run);
     this.#runningCount += 1;
-    try {
-      await handler(values.output(data), job);
-      if (!(hasSignal && lost.aborted)) this.#ends.push({ heldKey: held.key });
-    } catch (error) {
-      // The signal may have caused the error, and the end of the lease returns the job.
-      if (!lease.isLost())
-        this.#ends.push({ heldKey: held.key, ...this.#afterError(record, error) });
-    }
+    const end = await run.run();
+    if (end !== undefined) this.#ends.push(end);
     this.#runningCount -= 1;
-    stopListening();
     release();
     this.#wake.abort();
-  }
-
-  /** The warning comes before the run, because the job may be what ends its workers' processes. */
-  #warnOfLoss({ id, lossCount }: JobRecord): void {
-    const { name: queue } = this.#options;
-    const message = 'a job runs again, because its worker was lost';
-    this.#access.log.warn(`loss ${queue}`, message, { queue, id, lossCount });
-  }
-
-  #afterError({ id, errorCount }: JobRecord, error: unknown): Omit<RunEnd, 'heldKey'> {
-    const { name: queue, attempts, backoffMs } = this.#options;
-    const { host, log } = this.#access;
-    if (errorCount + 1 < attempts) {
-      log.warn(`retry ${queue}`, 'a job threw, and will run again', { queue, id, error });
-      const pauseMs = backoffMs * 2 ** Math.min(errorCount, 64);
-      return { pauseMs: Math.ceil(Math.min(pauseMs, Math.max(BACKOFF_MS_MAX, backoffMs))) };
-    }
-    host.metrics.increment('cluster.group.failedJobs');
-    log.warn(`fail ${queue}`, 'a job has failed; queue.failed lists it', { queue, id, error });
-    const message = jobErrorOf(error).error;
-    // Version 1 keeps any error, and long ones would take the room of the next snapshot.
-    const isShort = this.#access.copy.state.version === 1 && this.#access.isNearlyFull;
-    return { error: isShort ? shortError(message) : message };
   }
 }

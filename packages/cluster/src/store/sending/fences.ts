@@ -3,22 +3,28 @@ import { setMaxListeners } from 'node:events';
 interface Fence {
   readonly heldKey: string;
   readonly writes: Set<Promise<unknown>>;
+  readonly onRefused: (() => void) | undefined;
 }
 
-/** Knows the signals of this process's locks, and the writes that have got one. */
+/** Knows the signals of this process's locks and jobs, and the writes that have got one. */
 export class Fences {
   /** A signal keeps its fence after the lock's end, so that a late write is refused. */
   readonly #fences = new WeakMap<AbortSignal, Fence>();
 
   /** @param heldKey - the holder's row in the table `held`. */
-  add(signal: AbortSignal, heldKey: string): void {
+  add(signal: AbortSignal, heldKey: string, onRefused?: () => void): void {
     // Each open write listens to the signal.
     setMaxListeners(0, signal);
-    this.#fences.set(signal, { heldKey, writes: new Set() });
+    this.#fences.set(signal, { heldKey, writes: new Set(), onRefused });
   }
 
   of(signal: AbortSignal | undefined): string | undefined {
     return signal && this.#fences.get(signal)?.heldKey;
+  }
+
+  /** The log has refused a write with this signal, so its holder is a former one. */
+  noteRefusal(signal: AbortSignal): void {
+    this.#fences.get(signal)?.onRefused?.();
   }
 
   /** Returns `write`, and lets `writesEnded` wait for it. */

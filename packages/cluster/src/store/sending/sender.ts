@@ -57,7 +57,7 @@ export class Sender {
 
   /**
    * Resolves once this member's copy holds the operation, too, unless that takes long. With the signal of
-   * a lock, the operation is fenced.
+   * a lock or a job, the operation is fenced.
    *
    * @throws ClusterError TOO_LARGE, and the errors of `submit`
    */
@@ -83,8 +83,11 @@ export class Sender {
         operation,
         text,
         options,
-        resolve: (outcome, revision) =>
-          resolve({ outcome: decodeOutcome(type, outcome), revision }),
+        resolve: (encoded, revision) => {
+          const outcome = decodeOutcome(type, encoded);
+          if (signal && outcome.refusal === 'not-held') this.#fences.noteRefusal(signal);
+          resolve({ outcome, revision });
+        },
         reject,
       });
     });
@@ -113,7 +116,8 @@ export class Sender {
  */
 function endsBatch(operation: Operation): boolean {
   const { type } = operation;
-  return type === 'sweep' || type === 'work' || (type === 'commit' && operation.ticket > 0);
+  if (type === 'commit') return operation.ticket > 0;
+  return type === 'sweep' || type === 'work' || type === 'advance' || type === 'clear';
 }
 
 function checkSize(text: string): void {

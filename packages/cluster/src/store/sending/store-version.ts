@@ -6,6 +6,7 @@ import { isClusterError } from '../../errors.js';
 import type { Replica } from '../../node/group/replica.js';
 import type { Host } from '../../node/host.js';
 import { sleep } from '../../node/waiting.js';
+import type { Deadline } from '../deadline.js';
 import type { LocalCopy } from '../local-copy.js';
 
 const LOOK_MS = 500;
@@ -52,6 +53,30 @@ export class StoreVersion {
   /** Moves the store to the newest version as soon as all its servers know that. */
   ask(): void {
     this.#isAsked = true;
+  }
+
+  /**
+   * Asks for the newest version, and waits until this member's copy has it.
+   *
+   * @throws ClusterError TIMEOUT, which names the older members, and the errors of a read.
+   */
+  async require(deadline: Deadline): Promise<void> {
+    const { copy, replica } = this.#parts;
+    const hasMoved = (): boolean => copy.state.version === STORE_VERSION;
+    this.ask();
+    while (!hasMoved()) {
+      await copy.refresh(deadline.rest);
+      // The rest of the time is too short for another read.
+      const waitMs = deadline.leftMs < 4 * LOOK_MS ? deadline.leftMs + 1 : 2 * LOOK_MS;
+      await copy.until(hasMoved, waitMs, deadline.signal);
+      if (hasMoved()) return;
+      const older = this.#olderServers() ?? [];
+      const reason =
+        older.length > 0
+          ? `these members run an older release: ${someOf(older)}`
+          : (replica.problem ?? 'it is moving');
+      deadline.check(`the call needs version ${STORE_VERSION}, which the store lacks`, reason);
+    }
   }
 
   /** @param sendCommand - sends any command, which then has the version of `ofCommands`. */

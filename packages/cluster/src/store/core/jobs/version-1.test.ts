@@ -1,14 +1,13 @@
-import { fc, test } from '@fast-check/vitest';
-import { expect } from 'vitest';
-import { pureStore } from '../../../test/store/pure-store.js';
-import { claimedBy, dueAtOf } from './queue-operations.js';
-import { boundedBytes } from './room.js';
+import { expect, test } from 'vitest';
+import { pureStore } from '../../../../test/store/pure-store.js';
+import { boundedBytes } from '../room.js';
+import { claimedBy, dueAtOfOld } from './version-1.js';
 
 const queue = '1:q';
 const [DONE, NOT_DONE] = [{ isDone: true }, { isDone: false }];
 
 function withQueue(settings?) {
-  const store = pureStore(settings);
+  const store = pureStore({ version: 1, ...settings });
   store.run('open', { lease: 'x', ttlMs: 1e6 });
   const work = (count, ends = [], lease = 'x') => store.run('work', { queue, lease, ends, count });
   return Object.assign(store, {
@@ -29,7 +28,7 @@ test('a claim takes the jobs that are due in their order, and no other queue’s
   store.add('late', { delayMs: 10 });
   for (const id of 'cab') store.add(id);
   store.add('other', { queue: '1:r' });
-  expect(dueAtOf(store.row(store.keys('r').at(-2)), queue)).toBe(1_011);
+  expect(dueAtOfOld(store.row(store.keys('r').at(-2)), queue)).toBe(1_011);
   expect(store.work(2)).toEqual({ claimedCount: 2 });
   expect(store.records(claimedBy('x', 7))).toEqual(
     ['c', 'a'].map((id) => ({ queue, id, startCount: 1, errorCount: 0, lossCount: 0 })),
@@ -93,40 +92,11 @@ test('a job fails when it has lost ten workers, and one that closes does not cou
   expect(store.records('f')).toMatchObject([{ error: 'its worker was lost 10 times' }]);
 });
 
-test.each([1, 2])('a job is taken if it fits exactly, by the rule of version %i', (version) => {
-  const roomy = withQueue({ version });
-  const bytes = roomy.state.bytes;
-  roomy.add('a');
-  const bytesMax = version === 1 ? bytes + 96 + 'j1:qa0'.length : roomy.state.bytes + 256;
-  expect(boundedBytes(roomy.state)).toBe(version === 1 ? roomy.state.bytes : bytesMax);
-  expect(withQueue({ version, bytesMax }).add('a')).toEqual(DONE);
-  expect(withQueue({ version, bytesMax: bytesMax - 1 }).add('a')).toEqual({ refusal: 'full' });
+test('a job is taken if its data fits exactly, and a full store keeps its whole error', () => {
+  const bytesMax = withQueue().state.bytes + 96 + 'j1:qa0'.length;
+  expect(withQueue({ bytesMax: bytesMax - 1 }).add('a')).toEqual({ refusal: 'full' });
+  const store = withQueue({ bytesMax });
+  expect([store.add('a'), boundedBytes(store.state)]).toEqual([DONE, store.state.bytes]);
+  store.runOne({ error: 'x'.repeat(1_000) });
+  expect(store.records('f')[0].error).toHaveLength(1_000);
 });
-
-test.each([
-  [2, 0, 'x'.repeat(1_000), 'x'.repeat(1_000)],
-  [2, 1, 'x'.repeat(1_000), 'x'.repeat(100)],
-  [2, 1, '\n'.repeat(1_000), '\n'.repeat(50)],
-  [2, 1, `x${'\u{1f600}'.repeat(400)}`, `x${'\u{1f600}'.repeat(49)}`],
-  [1, 1, 'x'.repeat(1_000), 'x'.repeat(1_000)],
-])('version %i cuts an error that lacks %i bytes: case %#', (version, lacking, error, kept) => {
-  const [roomy, store] = [withQueue({ version }), withQueue({ version })];
-  for (const one of [roomy, store]) one.add('a');
-  roomy.runOne({ error });
-  expect(boundedBytes(roomy.state)).toBe(roomy.state.bytes);
-  store.bytesMax = roomy.state.bytes - lacking;
-  store.runOne({ error });
-  expect(store.records('f')[0].error).toBe(kept);
-});
-
-test.prop([fc.string({ unit: 'binary', size: 'large' })])(
-  'the jobs of a full store fail within its bound',
-  (error) => {
-    const store = withQueue({ bytesMax: 5_000 });
-    let count = 0;
-    while (store.add(`job-${count}`).isDone) count += 1;
-    for (let at = 0; at < count; at += 1) store.runOne({ error });
-    expect([count, store.keys('f').length]).toEqual([6, 6]);
-    expect(store.state.bytes).toBeLessThanOrEqual(5_000);
-  },
-);

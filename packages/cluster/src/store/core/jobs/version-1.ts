@@ -1,14 +1,16 @@
 import { invariant } from '@konsul/runtime/core';
-import { heldBy, SORTABLE_LENGTH, sortable, TABLES } from './keys.js';
-import { type Context, DONE, NOT_DONE, type Outcome } from './outcome.js';
-import { boundedBytes, ERROR_BYTES, shortError } from './room.js';
-import { bytesOf, type Draft, firstRow, type Row } from './rows.js';
+import { heldBy, SORTABLE_LENGTH, sortable, TABLES } from '../keys.js';
+import { type Context, DONE, NOT_DONE, type Outcome } from '../outcome.js';
+import { bytesOf, type Draft, firstRow, type Row } from '../rows.js';
+import type { NewJob, QueueOperation, RunEnd, Work } from './operations.js';
+
+// The queues of version 1. They must write the same rows as release 0.5, which may run beside this one.
 
 /** A job that ends the process of its worker must not do so for ever. */
-const LOSS_COUNT_MAX = 10;
+export const LOSS_COUNT_MAX = 10;
 
 /** The history of a job. It moves between the tables, while the job's data stays in one row. */
-export interface JobRecord {
+export interface OldRecord {
   /** The space of its queue. */
   readonly queue: string;
   readonly id: string;
@@ -19,52 +21,26 @@ export interface JobRecord {
   readonly error?: string;
 }
 
-/** The end of a run. Without a pause and an error, the job is done. */
-export interface RunEnd {
-  /** The key of the run's row in `held`. */
-  readonly heldKey: string;
-  /** The job runs again after this time. */
-  readonly pauseMs?: number | undefined;
-  /** The job fails with this message. */
-  readonly error?: string | undefined;
-}
-
-interface Add {
-  readonly type: 'add';
-  readonly queue: string;
-  readonly id: string;
-  readonly data: string;
-  readonly delayMs: number;
-  readonly jobCountMax: number;
-}
-
-/** Ends runs, and claims up to `count` jobs that are due. */
-interface Work {
-  readonly type: 'work';
-  readonly queue: string;
-  readonly lease: string;
-  readonly ends: readonly RunEnd[];
-  readonly count: number;
-}
-
-export type QueueOperation =
-  | Add
-  | Work
-  | { readonly type: 'retry'; readonly queue: string; readonly id: string }
-  | { readonly type: 'remove'; readonly queue: string; readonly id: string };
-
 /** A job that does not run: its row in `waiting` or `failed`. */
 interface Place {
   readonly key: string;
-  readonly record: JobRecord;
+  readonly record: OldRecord;
 }
 
-export function applyToQueues(draft: Draft, operation: QueueOperation, context: Context): Outcome {
+export function applyToOldQueues(
+  draft: Draft,
+  operation: QueueOperation,
+  context: Context,
+): Outcome {
   if (operation.type === 'add') return add(draft, operation, context);
   if (operation.type === 'work') {
-    for (const end of operation.ends) endRun(draft, end, context);
+    for (const end of operation.ends) endRun(draft, end);
     return operation.count === 0 ? { claimedCount: 0 } : claim(draft, operation);
   }
+  invariant(
+    operation.type === 'retry' || operation.type === 'remove',
+    'the command has an operation that its version lacks',
+  );
   const { type, queue, id } = operation;
   const place = draft.get(TABLES.places + queue + id);
   if (place === undefined || (type === 'retry' && !place.value.startsWith(TABLES.failed)))
@@ -78,7 +54,7 @@ export function applyToQueues(draft: Draft, operation: QueueOperation, context: 
 }
 
 /** The store's time from which a row of `waiting` may be claimed. */
-export function dueAtOf({ key }: Row, queue: string): number {
+export function dueAtOfOld({ key }: Row, queue: string): number {
   const start = TABLES.waiting.length + queue.length;
   return Number(key.slice(start, start + SORTABLE_LENGTH));
 }
@@ -88,25 +64,22 @@ export function claimedBy(lease: string, revision: number): string {
   return heldBy(lease) + TABLES.jobs + sortable(revision);
 }
 
-/** Puts a running job back when its lease ends. That uses none of its attempts. */
-export function returnJob(draft: Draft, held: Row, hasClosed: boolean): void {
-  const record = JSON.parse(held.value) as JobRecord;
+export function returnOldJob(draft: Draft, held: Row, hasClosed: boolean): void {
+  const record = JSON.parse(held.value) as OldRecord;
   const lossCount = record.lossCount + Number(!hasClosed);
+  draft.delete(held.key);
   if (lossCount < LOSS_COUNT_MAX) put(draft, waiting(draft, { ...record, lossCount }, 0));
   else put(draft, failed(record, `its worker was lost ${lossCount} times`));
 }
 
-function add(draft: Draft, job: Add, { bytesMax }: Context): Outcome {
+function add(draft: Draft, job: NewJob, { bytesMax }: Context): Outcome {
   const { queue, id, data } = job;
   const key = TABLES.jobs + queue + id;
   if (draft.get(key) !== undefined) return NOT_DONE;
   if (draft.rows.count(TABLES.jobs + queue) >= job.jobCountMax) return { refusal: 'queue-full' };
-  const place = waiting(draft, newRecord(queue, id), job.delayMs);
-  // Version 1 weighs only the data.
-  const bytes = bytesOf(key, data) + (draft.version > 1 ? bytesOfPlace(place) + ERROR_BYTES : 0);
-  if (boundedBytes(draft) + bytes > bytesMax) return { refusal: 'full' };
+  if (draft.bytes + bytesOf(key, data) > bytesMax) return { refusal: 'full' };
   draft.put(key, data);
-  put(draft, place);
+  put(draft, waiting(draft, newRecord(queue, id), job.delayMs));
   return DONE;
 }
 
@@ -115,8 +88,8 @@ function claim(draft: Draft, { queue, lease, count }: Work): Outcome {
   const prefix = claimedBy(lease, draft.revision);
   for (let claimedCount = 0; claimedCount < count; claimedCount += 1) {
     const row = firstRow(draft.rows, TABLES.waiting + queue);
-    if (row === undefined || dueAtOf(row, queue) > draft.timeMs) return { claimedCount };
-    const record = JSON.parse(row.value) as JobRecord;
+    if (row === undefined || dueAtOfOld(row, queue) > draft.timeMs) return { claimedCount };
+    const record = JSON.parse(row.value) as OldRecord;
     invariant(draft.get(TABLES.jobs + queue + record.id) !== undefined, 'a job has no data');
     draft.delete(row.key);
     draft.delete(TABLES.places + queue + record.id);
@@ -126,37 +99,29 @@ function claim(draft: Draft, { queue, lease, count }: Work): Outcome {
   return { claimedCount: count };
 }
 
-/** No end is refused: a job's error is cut to the room that `add` has kept for it. */
-function endRun(draft: Draft, { heldKey, pauseMs, error }: RunEnd, { bytesMax }: Context): void {
+function endRun(draft: Draft, { heldKey, pauseMs, error }: RunEnd): void {
   const held = draft.get(heldKey);
   if (held === undefined) return;
-  const record = JSON.parse(held.value) as JobRecord;
+  const record = JSON.parse(held.value) as OldRecord;
   draft.delete(heldKey);
-  if (error !== undefined) {
-    const place = failed(record, error);
-    const bytes = boundedBytes(draft) - ERROR_BYTES + bytesOfPlace(place);
-    put(draft, draft.version > 1 && bytes > bytesMax ? failed(record, shortError(error)) : place);
-  } else if (pauseMs === undefined) draft.delete(TABLES.jobs + record.queue + record.id);
+  if (error !== undefined) put(draft, failed(record, error));
+  else if (pauseMs === undefined) draft.delete(TABLES.jobs + record.queue + record.id);
   else put(draft, waiting(draft, { ...record, errorCount: record.errorCount + 1 }, pauseMs));
 }
 
-function newRecord(queue: string, id: string): JobRecord {
+function newRecord(queue: string, id: string): OldRecord {
   return { queue, id, startCount: 0, errorCount: 0, lossCount: 0 };
 }
 
-function waiting(draft: Draft, record: JobRecord, delayMs: number): Place {
+function waiting(draft: Draft, record: OldRecord, delayMs: number): Place {
   // The store's time is rounded down, so a delay needs one more millisecond to be complete.
   const dueAtMs = draft.timeMs + (delayMs > 0 ? delayMs + 1 : 0);
   const order = sortable(dueAtMs) + sortable(draft.revision) + record.id;
   return { key: TABLES.waiting + record.queue + order, record };
 }
 
-function failed(record: JobRecord, error: string): Place {
+function failed(record: OldRecord, error: string): Place {
   return { key: TABLES.failed + record.queue + record.id, record: { error, ...record } };
-}
-
-function bytesOfPlace({ key, record }: Place): number {
-  return bytesOf(key, JSON.stringify(record)) + bytesOf(placeKey(record), key);
 }
 
 function put(draft: Draft, { key, record }: Place): void {
@@ -164,6 +129,6 @@ function put(draft: Draft, { key, record }: Place): void {
   draft.put(placeKey(record), key);
 }
 
-function placeKey({ queue, id }: JobRecord): string {
+function placeKey({ queue, id }: OldRecord): string {
   return TABLES.places + queue + id;
 }

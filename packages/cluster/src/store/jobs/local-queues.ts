@@ -1,0 +1,89 @@
+import { Cancellation, type CancelSignal, type Clock } from '@konsul/runtime';
+import { abortOn, sleep } from '../../node/waiting.js';
+import { behindAtMs } from '../core/jobs/claims.js';
+import { answerJobQuery, type JobQuery, type OutcomeQuery } from '../core/jobs/queries.js';
+import type { JobOutcome } from '../core/jobs/retention.js';
+import { TABLES } from '../core/keys.js';
+import type { Deadline } from '../deadline.js';
+import type { LocalCopy } from '../local-copy.js';
+import type { Sender } from '../sending/sender.js';
+
+/** A waiter asks the leader this often, and so learns if this member has stopped. */
+const WAIT_MS = 15_000;
+
+/** The queues in a member's own copy. */
+export class LocalQueues {
+  readonly #copy: LocalCopy;
+  readonly #sender: Sender;
+  readonly #clock: Clock;
+  /** By queue. All readers share a step. */
+  readonly #steps = new Map<string, Promise<void>>();
+  /** By the key of the job's record, which every end changes. */
+  readonly #waiters = new Map<string, Set<() => void>>();
+
+  constructor(copy: LocalCopy, sender: Sender, clock: Clock) {
+    this.#copy = copy;
+    this.#sender = sender;
+    this.#clock = clock;
+    copy.onChange((keys) => {
+      if (this.#waiters.size === 0) return;
+      for (const key of keys ?? this.#waiters.keys())
+        if (key[0] === TABLES.records) for (const look of this.#waiters.get(key) ?? []) look();
+    });
+  }
+
+  /**
+   * Only a command lets a delayed job wait, so a reader that finds one due sends commands.
+   *
+   * @throws ClusterError
+   */
+  async catchUp(
+    { type, queue }: Pick<JobQuery, 'type' | 'queue'>,
+    deadline: Deadline,
+  ): Promise<void> {
+    const copy = this.#copy;
+    // An outcome does not depend on delays.
+    const nowMs = type === 'outcome' ? 0 : copy.nowMs();
+    while (behindAtMs(copy.state, queue) <= nowMs) {
+      const step = this.#steps.get(queue) ?? this.#advance(queue);
+      await deadline.awaitEnd(step);
+      deadline.check('the read has no answer', 'the jobs that have become due are being moved');
+      await step;
+    }
+  }
+
+  /** Null if this copy does not show the job's end for some time, or the signal fires. */
+  async awaitOutcome(query: OutcomeQuery, signal: CancelSignal): Promise<JobOutcome | null> {
+    const copy = this.#copy;
+    const key = TABLES.records + query.queue + query.id;
+    const wake = new Cancellation();
+    let outcome: JobOutcome | null = null;
+    const look = (): void => {
+      const { version, revision } = copy.state;
+      if (version > 1 && revision >= (query.since ?? 0))
+        outcome ??= answerJobQuery(copy.state, query);
+      if (outcome !== null) wake.abort();
+    };
+    const waiters = this.#waiters.get(key) ?? new Set();
+    const release = copy.holdNotices();
+    const stopListening = abortOn(wake, [signal]);
+    this.#waiters.set(key, waiters.add(look));
+    look();
+    await sleep(this.#clock, WAIT_MS, wake);
+    stopListening();
+    release();
+    waiters.delete(look);
+    if (waiters.size === 0) this.#waiters.delete(key);
+    return outcome;
+  }
+
+  #advance(queue: string): Promise<void> {
+    const copy = this.#copy;
+    const step = this.#sender
+      .send({ type: 'advance', queue })
+      .then(({ revision }) => (copy.state.revision < revision ? copy.refresh() : undefined))
+      .finally(() => this.#steps.delete(queue));
+    this.#steps.set(queue, step);
+    return step;
+  }
+}

@@ -1,0 +1,47 @@
+import { checked } from '../../options.js';
+import type { Attempt } from '../attempt.js';
+import type { Transaction } from '../store.js';
+import { JOB_RULES } from './job-options.js';
+import { type JobRun, runOf } from './job-run.js';
+import type { Queues } from './queues.js';
+
+/** The calls `add` and `finish` of one transaction, over all its attempts. */
+export class TransactionJobs {
+  readonly #queues: Queues;
+  /** Each run that an attempt has finished, with the last such attempt. */
+  readonly #finished = new Map<JobRun, Attempt>();
+  #last: Attempt | undefined;
+  #running: Promise<unknown> | undefined;
+
+  constructor(queues: Queues) {
+    this.#queues = queues;
+  }
+
+  callsOf(attempt: Attempt): Pick<Transaction, 'add' | 'finish'> {
+    this.#last = attempt;
+    return {
+      add: (queue, data, options) => {
+        const job = this.#queues.spaceOf(queue).newJob(data, checked(options, JOB_RULES));
+        attempt.addJob(job);
+        return job.id;
+      },
+      finish: (job, result) => {
+        const run = runOf(job);
+        attempt.finishJob(run.finishOf(result));
+        if (!this.#finished.has(run)) this.#tell(run);
+        this.#finished.set(run, attempt);
+      },
+    };
+  }
+
+  /** Gets the transaction's promise, which does not exist yet during the first attempt. */
+  follow(running: Promise<unknown>): void {
+    this.#running = running;
+    for (const run of this.#finished.keys()) this.#tell(run);
+  }
+
+  #tell(run: JobRun): void {
+    const finishing = this.#running?.then(() => this.#finished.get(run) === this.#last);
+    if (finishing !== undefined) run.awaitFinish(finishing);
+  }
+}
