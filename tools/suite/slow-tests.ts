@@ -88,6 +88,8 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/cluster/test/cli/status.test.ts',
   'packages/cluster/test/codec.test.ts',
   'packages/cluster/test/copies.test.ts',
+  'packages/cluster/test/cron/all-zones.test.ts',
+  'packages/cluster/test/cron/memory.test.ts',
   'packages/cluster/test/deployments.test.ts',
   'packages/cluster/test/directory-size.test.ts',
   'packages/cluster/test/disk-machine.test.ts',

@@ -43,7 +43,7 @@ export class Schedules {
     const space = checkedSpace(name);
     checkArgument('task', task, option.callback);
     const { timeZone } = checked(options, SCHEDULE_RULES);
-    const timetable = timetableOf(when, timeZone, this.#access.host.clock.wallMs());
+    const timetable = timetableOf(when, timeZone, this.#access.host.clock.wallMs(), name);
     if (this.#work.ended.aborted) throw closedError();
     if (this.#names.has(name))
       refuseOption(

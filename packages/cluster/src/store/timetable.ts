@@ -1,5 +1,6 @@
-import { Cron } from 'croner';
 import { reasonOf, refuseOption } from '../errors.js';
+import { offsetAt } from './cron/clock-changes.js';
+import { cronTicks } from './cron/cron-ticks.js';
 import { DURATION_MS_MAX } from './limits.js';
 
 const INTERVAL_MS_MIN = 100;
@@ -13,10 +14,15 @@ export interface Timetable {
 }
 
 /** @throws ClusterError INVALID_CONFIG */
-export function timetableOf(when: unknown, timeZone: string | undefined, nowMs: number): Timetable {
+export function timetableOf(
+  when: unknown,
+  timeZone: string | undefined,
+  nowMs: number,
+  name: string,
+): Timetable {
   // An interval often comes from the environment, as a text.
   const given = typeof when === 'string' && /^\s*\d+\s*$/.test(when) ? Number(when) : when;
-  if (typeof given === 'string') return cronTimetable(given.trim(), timeZone ?? 'UTC', nowMs);
+  if (typeof given === 'string') return cronTimetable(given.trim(), timeZone ?? 'UTC', nowMs, name);
   if (timeZone !== undefined) refuseOption('timeZone has no effect on an interval');
   const stepMs = given as number;
   if (!Number.isInteger(stepMs) || stepMs < INTERVAL_MS_MIN || stepMs > DURATION_MS_MAX) {
@@ -26,10 +32,15 @@ export function timetableOf(when: unknown, timeZone: string | undefined, nowMs: 
   return { rule: String(stepMs), after: (timeMs) => (Math.floor(timeMs / stepMs) + 1) * stepMs };
 }
 
-function cronTimetable(expression: string, timezone: string, nowMs: number): Timetable {
+function cronTimetable(
+  expression: string,
+  timezone: string,
+  nowMs: number,
+  name: string,
+): Timetable {
   const rule = `${expression} ${timezone}`;
   try {
-    new Intl.DateTimeFormat('en', { timeZone: timezone });
+    offsetAt(timezone, 0);
   } catch {
     refuseOption(
       `timeZone must be a name such as Europe/Berlin; it is ${JSON.stringify(timezone)}`,
@@ -37,8 +48,7 @@ function cronTimetable(expression: string, timezone: string, nowMs: number): Tim
   }
   let reason = 'it has no tick in the future';
   try {
-    const cron = new Cron(expression, { timezone });
-    const after = (timeMs: number): number => cron.nextRun(new Date(timeMs))?.getTime() ?? Infinity;
+    const after = cronTicks(expression, timezone, name);
     if (after(nowMs) < Infinity) return { rule, after };
   } catch (error) {
     reason = reasonOf(error);

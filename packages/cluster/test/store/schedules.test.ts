@@ -73,8 +73,7 @@ test('close gives a task drainMs, aborts its signal, and begins no tick', async 
 });
 
 test("all members share the ticks of a cron expression, in its zone and by the leader's clock", async () => {
-  // The parser of cron reads the machine's clock, although it does not use the result.
-  const sim = await simulatedStore({ world: { trapsAmbient: false } });
+  const sim = await simulatedStore();
   const ticks = [];
   const options = { timeZone: 'Asia/Kolkata' };
   for (const store of sim.stores())

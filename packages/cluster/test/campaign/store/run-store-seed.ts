@@ -24,7 +24,6 @@ export async function runStoreSeed(seed, { onEnd = undefined } = {}) {
     setsClocks = false,
   } = PLOTS[seed % PLOTS.length];
   const upTo = (maxMs) => ({ type: 'uniform', minMs: maxMs / 10, maxMs });
-  // The parser of cron reads the machine's clock, although it does not use the result.
   const usesCron = seed % 2 === 0;
   const callers = new Callers(() => sim.nowMs());
   const parts = { rng, callers, programOf: () => 'old' };
@@ -38,7 +37,6 @@ export async function runStoreSeed(seed, { onEnd = undefined } = {}) {
     isFounded: false,
     options: { drainMs: pick(rng, [0, 5_000]) },
     world: {
-      trapsAmbient: !usesCron,
       link: { latency: upTo(pick(rng, [0.2, 2, 10])) },
       disk: { syncLatency: upTo(pick(rng, [1, 5, 40])) },
     },
