@@ -43,8 +43,10 @@ export class QueueMetrics {
     const { copy, host, log } = this.#parts.access;
     for (const { key } of copy.state.usage.entries(TABLES.jobs)) {
       const queue = key.slice(TABLES.jobs.length);
-      if (this.#seenAtMs.size >= QUEUE_COUNT_MAX && !this.#seenAtMs.has(queue))
-        return log.warn('queue metrics', `only ${QUEUE_COUNT_MAX} queues have metrics`);
+      if (this.#seenAtMs.size >= QUEUE_COUNT_MAX && !this.#seenAtMs.has(queue)) {
+        log.warn('queue metrics', `only ${QUEUE_COUNT_MAX} queues have metrics`);
+        return;
+      }
       this.#seenAtMs.set(queue, host.clock.nowMs());
     }
   }
