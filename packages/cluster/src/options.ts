@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import { isIP } from 'node:net';
 import {
   checkOptions,
@@ -130,7 +131,17 @@ export function checked<Options extends object>(
 ): Partial<Options> {
   if (options === undefined) return {};
   checkOptions(options, rules, refuseOption);
+  if ('signal' in options && options.signal !== undefined) allowListeners(options.signal);
   return options;
+}
+
+/** Each open call listens to its signal, and Node 20 takes more than ten listeners for a leak. */
+function allowListeners(signal: unknown): void {
+  try {
+    if (signal instanceof AbortSignal) setMaxListeners(0, signal);
+  } catch {
+    // The signal of a simulated browser has no such limit.
+  }
 }
 
 export function checkArgument(name: string, value: unknown, rule: OptionRule): void {

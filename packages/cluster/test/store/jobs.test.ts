@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { z } from 'zod';
 import { addClient } from './simulated-clients.js';
 import { loneStore, simulatedStore } from './simulated-store.js';
@@ -160,6 +160,23 @@ test('a cancelled job runs until its handler ends, and one past runMs frees its 
     await expect(queue.result(id)).rejects.toThrow('the job was cancelled');
   });
   expect(reasons).toEqual(['TIMEOUT', 'TIMEOUT', 'ABORTED']);
+});
+
+test("an idle worker's retention removes the jobs that have failed without it", async () => {
+  const { sim, store } = await loneStore();
+  const queue = store.queue('q');
+  const warn = vi.spyOn(process, 'emitWarning');
+  onTestFinished(() => warn.mockRestore());
+  const { signal } = new AbortController();
+  const fail = async () => queue.cancel(await queue.add(0, { signal }));
+  await sim.run(() => Promise.all(Array.from({ length: 300 }, fail)));
+  queue.work(forEver, { keepFailed: { count: 10, ms: 1_500 } });
+  const countAfter = (passedMs) => sim.run(() => sim.pause(passedMs).then(() => queue.counts()));
+  expect([await countAfter(500), await countAfter(2_000)]).toMatchObject([
+    { failed: 10 },
+    { failed: 0 },
+  ]);
+  expect(warn).not.toHaveBeenCalled();
 });
 
 test('the newest progress is sent once a second, and with the end', async () => {

@@ -62,6 +62,7 @@ describe('a tree', () => {
       for (const key of keys) changes.put(key, key);
       const below = keys.filter((key) => key.startsWith(prefix)).sort();
       expect(changes.last(prefix)).toBe(below.at(-1));
+      expect(changes.commit().tree.last(prefix)).toBe(below.at(-1));
     },
   );
 

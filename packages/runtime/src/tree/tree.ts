@@ -96,6 +96,11 @@ export class Tree<Value> {
     return countOf(this.#shape.format, this.#root, prefix);
   }
 
+  /** The value of the last key that begins with `prefix`. */
+  last(prefix: string): Value | undefined {
+    return lastValue(this.#shape.format, this.#root, prefix);
+  }
+
   /** The entries whose keys are `from` or above, in order. */
   entriesFrom(from: string): Iterable<TreeEntry<Value>> {
     return new Cursor(this.#shape.format, this.#root, from, '');
@@ -166,7 +171,7 @@ export class TreeTransaction<Value> {
     return countOf(this.#format, this.#editor.root, prefix);
   }
 
-  /** The value of the last key that begins with `prefix`, including this transaction's own changes. */
+  /** Like {@link Tree.last}, including this transaction's own changes. */
   last(prefix: string): Value | undefined {
     return lastValue(this.#format, this.#editor.root, prefix);
   }

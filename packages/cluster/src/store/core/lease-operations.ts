@@ -1,5 +1,5 @@
 import { invariant } from '@konsul/runtime/core';
-import { removeExpiredJob } from './jobs/retention.js';
+import { removeEndedJob } from './jobs/retention.js';
 import { returnJob } from './jobs/runs.js';
 import { heldBy, nameOf, ownerOf, sortable, TABLES } from './keys.js';
 import { type Context, DONE, NOT_DONE, type Outcome } from './outcome.js';
@@ -70,7 +70,7 @@ export function sweep(draft: Draft): void {
   for (let count = 0; count < SWEPT_COUNT_MAX; count += 1) {
     const row = draft.firstExpired();
     if (row === undefined) return;
-    if (row.key[0] === TABLES.done || row.key[0] === TABLES.failures) removeExpiredJob(draft, row);
+    if (row.key[0] === TABLES.done || row.key[0] === TABLES.failures) removeEndedJob(draft, row);
     else if (!row.key.startsWith(TABLES.leases) || !freeOne(draft, row)) draft.delete(row.key);
   }
 }

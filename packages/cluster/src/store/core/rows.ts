@@ -55,7 +55,7 @@ export interface StoreState extends Counters {
 }
 
 /** A version of the rows, or a draft of the next one. */
-export type Rows = Pick<Tree<Row>, 'get' | 'scan' | 'count' | 'newestIndex'>;
+export type Rows = Pick<Tree<Row>, 'get' | 'scan' | 'last' | 'count' | 'newestIndex'>;
 
 /** The heap of a row besides its characters, as measured on Node 20. It decides refusals, so it is fixed. */
 const ROW_BYTES = 96;
@@ -212,10 +212,6 @@ export class Draft {
   /** As `rows`, from a key on. */
   rowsFrom(key: string): Iterable<TreeEntry<Row>> {
     return this.#rows.scanFrom(key);
-  }
-
-  lastRow(prefix: string): Row | undefined {
-    return this.#rows.last(prefix);
   }
 
   /** The rows of a map that expire, by their end. Change nothing during the scan. */

@@ -19,10 +19,11 @@ test.each([
   [new Error('no', { cause: { password: 'secret' } }), 'no'],
   [circular, 'a: b'],
   [{ message: 'plain', detail: 'secret' }, 'plain'],
+  [{ status: 502 }, expect.stringMatching(/^the handler threw .*status/)],
   [undefined, 'undefined'],
   [Object.create(null), 'the handler threw a value that is no error'],
 ])('a job keeps the message with its causes: case %#', (thrown, error) => {
-  expect(jobErrorOf(thrown).error).toBe(error);
+  expect(jobErrorOf(thrown).error).toEqual(error);
 });
 
 test('a long message is cut, and leaves the calls in the stack', () => {

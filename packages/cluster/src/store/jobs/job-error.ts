@@ -1,4 +1,4 @@
-import { isError } from '@konsul/runtime';
+import { describeValue, isError } from '@konsul/runtime';
 import { reasonOf } from '../../errors.js';
 
 const LENGTH_MAX = 1_000;
@@ -37,7 +37,9 @@ function withCauses(thrown: unknown, seen: Set<unknown>): string {
 
 function messageOf(thrown: object): string {
   if (isError(thrown)) return String(reasonOf(thrown) || thrown.name);
-  return 'message' in thrown && typeof thrown.message === 'string' ? thrown.message : `${thrown}`;
+  if ('message' in thrown && typeof thrown.message === 'string') return thrown.message;
+  const text = `${thrown}`;
+  return text === '[object Object]' ? `the handler threw ${describeValue(thrown)}` : text;
 }
 
 function stackOf(thrown: unknown): string | undefined {

@@ -6,7 +6,7 @@ export type JobState = 'delayed' | 'waiting' | 'running' | 'done' | 'failed';
 
 /** The jobs that stay in the queue after their end. The oldest go first. */
 export interface Retention {
-  /** The end of a job removes the queue's oldest jobs of that state beyond this number. 0 removes only the job itself. */
+  /** The queue keeps this many of that state. The count of one job applies at its end, and 0 then removes only that job. */
   readonly count?: number | undefined;
   /** A job is removed this long after its end. */
   readonly ms?: number | undefined;

@@ -7,6 +7,7 @@ import type { DiskBound } from '../bounds/disk-bound.js';
 import { claimableAtMs } from '../core/jobs/claims.js';
 import type { RunEnd, WorkDetails } from '../core/jobs/operations.js';
 import { heldJob } from '../core/jobs/records.js';
+import { excessJob } from '../core/jobs/retention.js';
 import { claimedBy, type OldRecord } from '../core/jobs/version-1.js';
 import { TABLES } from '../core/keys.js';
 import type { Row } from '../core/rows.js';
@@ -90,7 +91,7 @@ class Worker {
       const freeCount = this.#stopping.aborted ? 0 : concurrency - this.#runningCount;
       const dueAtMs = freeCount > 0 ? this.#claimableAtMs() : Infinity;
       const waitMs = dueAtMs - copy.nowMs();
-      if (waitMs <= 0 || this.#ends.length > 0) await this.#step(freeCount);
+      if (waitMs <= 0 || this.#ends.length > 0 || this.#hasExcess()) await this.#step(freeCount);
       else if (!this.#stopping.aborted || this.#runningCount > 0) {
         const isEarlier = (): boolean => freeCount > 0 && this.#claimableAtMs() < dueAtMs;
         this.#wake = new Cancellation();
@@ -114,6 +115,14 @@ class Worker {
   #claimableAtMs(): number {
     const { access, queue, lease, details } = this.#parts;
     return claimableAtMs(access.copy.state, { queue: queue.space, lease: lease.id, details });
+  }
+
+  #hasExcess(): boolean {
+    const { access, queue, details } = this.#parts;
+    const { rows, wallOffsetMs } = access.copy.state;
+    if (details === undefined || this.#stopping.aborted) return false;
+    const state = { rows, wallOffsetMs, timeMs: access.copy.nowMs() };
+    return excessJob(state, queue.space, details) !== undefined;
   }
 
   async #step(freeCount: number): Promise<void> {

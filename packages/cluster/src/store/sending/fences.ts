@@ -1,5 +1,3 @@
-import { setMaxListeners } from 'node:events';
-
 interface Fence {
   readonly heldKey: string;
   readonly writes: Set<Promise<unknown>>;
@@ -13,8 +11,6 @@ export class Fences {
 
   /** @param heldKey - the holder's row in the table `held`. */
   add(signal: AbortSignal, heldKey: string, onRefused?: () => void): void {
-    // Each open write listens to the signal.
-    setMaxListeners(0, signal);
     this.#fences.set(signal, { heldKey, writes: new Set(), onRefused });
   }
 

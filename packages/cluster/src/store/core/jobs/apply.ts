@@ -6,7 +6,7 @@ import { advance, claim, MOVED_COUNT_MAX } from './claims.js';
 import { headOf, LINES_OF } from './lines.js';
 import type { QueueOperation, State, Work } from './operations.js';
 import { hasEnded, type JobRecord, namedJob } from './records.js';
-import { removeJob, trimFailed } from './retention.js';
+import { excessJob, removeJob } from './retention.js';
 import { cancelJob, endRun, setProgress } from './runs.js';
 import { loadJob } from './upgrade.js';
 import { applyToOldQueues } from './version-1.js';
@@ -52,7 +52,11 @@ function work(draft: Draft, operation: Work, { bytesMax }: Context): Outcome {
   const { queue, ends, count, details } = operation;
   const keeping = { bytesMax, ...details };
   for (const end of ends) endRun(draft, queue, end, keeping);
-  if (details?.keepFailed !== undefined) trimFailed(draft, queue, details.keepFailed);
+  for (let removedCount = 0; removedCount < MOVED_COUNT_MAX; removedCount += 1) {
+    const job = excessJob(draft, queue, keeping);
+    if (job === undefined) break;
+    removeJob(draft, job);
+  }
   return count === 0 ? { claimedCount: 0 } : claim(draft, operation);
 }
 

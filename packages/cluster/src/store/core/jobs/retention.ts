@@ -1,7 +1,7 @@
 import { ownerOf, sortable, spaceOf, TABLES } from '../keys.js';
 import { boundedBytes, shortError } from '../room.js';
 import { bytesOf, type Draft, type Row } from '../rows.js';
-import { lineStart, reverseOrder, wallMsOf } from './lines.js';
+import { lineStart, type QueueState, reverseOrder, wallMsOf } from './lines.js';
 import type { Keep, Retentions, RunTexts } from './operations.js';
 import {
   enterLine,
@@ -18,6 +18,7 @@ const OUTCOME_MS = 60_000;
 const DEFAULT_DONE_COUNT = 1_000;
 /** One end removes at most this many older jobs, so a queue shrinks to a lowered count step by step. */
 const TRIMMED_COUNT_MAX = 16;
+const OPTIONS = { done: 'keepDone', failed: 'keepFailed' } as const;
 const NOT_SENT = 'its worker did not know that the result was wanted';
 const NO_ROOM = 'the store had no room for the result';
 
@@ -54,7 +55,7 @@ export function endJob(
   keeping: Keeping,
 ): void {
   const { state, result } = end;
-  const option = state === 'done' ? 'keepDone' : 'keepFailed';
+  const option = OPTIONS[state];
   const keep = job.options?.[option] ?? keeping[option];
   const count = keptCount(state, keep);
   const error = end.error ?? (result === undefined ? NOT_SENT : undefined);
@@ -65,7 +66,7 @@ export function endJob(
   };
   if (count === 0) eraseJob(draft, job);
   else {
-    trim(draft, job.queue, state, (_, length) => length >= count);
+    trim(draft, job.queue, state, count - 1);
     Object.assign(job, { error, stack: end.stack, endedAtMs: wallMsOf(draft) });
     const endsAt = keep?.ms === undefined ? undefined : draft.timeMs + keep.ms;
     enterLine(draft, job, { line: state, order: reverseOrder(draft) }, endsAt);
@@ -95,33 +96,33 @@ export function removeJob(draft: Draft, job: JobRecord): void {
 }
 
 /** @param row - of the line `done` or `failed`. */
-export function removeExpiredJob(draft: Draft, { key, value: id }: Row): void {
+export function removeEndedJob(draft: Draft, { key, value: id }: Row): void {
   removeJob(draft, namedJob(draft.rows, ownerOf(key).slice(1), id));
 }
 
-/** Applies a worker's `keepFailed` to the jobs that have failed without it, as by `cancel`. */
-export function trimFailed(draft: Draft, queue: string, keep: Keep): void {
-  const oldestMs = wallMsOf(draft) - (keep.ms ?? Infinity);
-  trim(draft, queue, 'failed', (row, length) => {
-    const { options, endedAtMs = 0 } = namedJob(draft.rows, queue, row.value);
-    if (options?.keepFailed !== undefined) return false;
-    return length > keptCount('failed', keep) || (row.endsAt === undefined && endedAtMs < oldestMs);
-  });
+/**
+ * The oldest job that a worker's retentions do not keep. Ends leave such jobs if a count was lowered, or a
+ * job has failed without a worker, as by `cancel`.
+ */
+export function excessJob(state: QueueState, queue: string, of: Retentions): JobRecord | undefined {
+  for (const line of ['done', 'failed'] as const) {
+    const keep = of[OPTIONS[line]];
+    const row = keep && state.rows.last(lineStart(queue, line));
+    if (keep === undefined || row === undefined) continue;
+    const job = namedJob(state.rows, queue, row.value);
+    if (job.options?.[OPTIONS[line]] !== undefined) continue;
+    const isOld = wallMsOf(state) - (job.endedAtMs ?? 0) > (keep.ms ?? Infinity);
+    if (isOld && row.endsAt === undefined) return job;
+    if (state.rows.count(lineStart(queue, line)) > keptCount(line, keep)) return job;
+  }
+  return undefined;
 }
 
-function trim(
-  draft: Draft,
-  queue: string,
-  line: 'done' | 'failed',
-  isExcess: (oldest: Row, length: number) => boolean,
-): void {
+function trim(draft: Draft, queue: string, line: 'done' | 'failed', countMax: number): void {
   const start = lineStart(queue, line);
-  const length = draft.rows.count(start);
-  for (let count = 0; count < Math.min(length, TRIMMED_COUNT_MAX); count += 1) {
-    const oldest = draft.lastRow(start) as Row;
-    if (!isExcess(oldest, length - count)) return;
-    removeJob(draft, namedJob(draft.rows, queue, oldest.value));
-  }
+  const excessCount = Math.min(draft.rows.count(start) - countMax, TRIMMED_COUNT_MAX);
+  for (let count = 0; count < excessCount; count += 1)
+    removeEndedJob(draft, draft.rows.last(start) as Row);
 }
 
 function keptCount(state: 'done' | 'failed', keep: Keep | undefined): number {
