@@ -3,8 +3,12 @@ import type { EntryClock } from '../../node/copy/storage.js';
 import { dependsOnTime, type Reading, type TimeSource } from '../core/downtime.js';
 import type { StoreState } from '../core/rows.js';
 
-/** A leader's word on the time. Its later entries keep `offsetMs` up to date. */
-interface Told extends Reading {
+/** A leader's clock falls behind this process's by this share at most. */
+const DRIFT_MAX = 0.25;
+
+/** A leader's word on the time. Its later entries keep both fields up to date. */
+interface Told extends TimeSource {
+  timeMs: number;
   /** The store's time less this process's. */
   offsetMs: number;
 }
@@ -65,9 +69,12 @@ export class StoreClock implements EntryClock {
 
   note(timeMs: number, _index?: number, term?: number): void {
     this.#offsetMs = timeMs - this.#clock.nowMs();
+    const told = this.#told;
     // The first entry of another leader may lack a downtime, and so may an audit before the first command.
-    if (this.#told !== undefined && this.#told.term === term && timeMs >= this.#told.timeMs)
-      this.#told.offsetMs = this.#offsetMs;
+    if (told === undefined || told.term !== term || timeMs < told.timeMs) return;
+    // An entry that is further behind has waited, perhaps for a majority, and that time has passed.
+    told.offsetMs = Math.max(this.#offsetMs, told.offsetMs - DRIFT_MAX * (timeMs - told.timeMs));
+    told.timeMs = timeMs;
   }
 
   noteCommand(term: number): void {

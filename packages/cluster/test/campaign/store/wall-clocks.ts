@@ -8,7 +8,7 @@ const NOTICED_MS = 250;
 export class WallClocks {
   #parts;
   #clocks = new Map();
-  /** The machines whose clock was set between two of their processes. */
+  /** The machines whose clock was set between the end of one process and the readiness of the next. */
   #changed = new Set();
   /** A new process begins with the right time, unless this names its machine. */
   #startErrors = new Map();
@@ -46,6 +46,7 @@ export class WallClocks {
     faults.script.push(`at ${Math.round(sim.nowMs())}: the clock of ${names} jumps by ${byMs}`);
     for (const name of names) {
       const process = sim.at(name);
+      if (process.store?.status().isReady !== true) this.#changed.add(name);
       sim.world.jumpWall(name, byMs);
       this.#undos.push(() => sim.at(name) === process && sim.world.jumpWall(name, -byMs));
     }
