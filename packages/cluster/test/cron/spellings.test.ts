@@ -52,7 +52,9 @@ test.each([
 
 test('the values of H are fixed, because members of two releases would each run a tick of their own', () => {
   expect(spelledForCroner('H H H H H H', 'report')).toMatchInlineSnapshot(`"7 12 3 21 6 5"`);
-  expect(spelledForCroner('H/15 h(1-5) H(10-40)/7 * H#2', 'report')).toMatchInlineSnapshot(`"0 12-59/15 5 16-31/7 * 5#2"`);
+  expect(spelledForCroner('H/15 h(1-5) H(10-40)/7 * H#2', 'report')).toMatchInlineSnapshot(
+    `"0 12-59/15 5 16-31/7 * 5#2"`,
+  );
 });
 
 test('H spreads schedules by their names over its range, and skips no month', () => {
