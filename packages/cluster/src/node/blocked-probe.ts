@@ -38,9 +38,12 @@ export function probeBlocked(parts: ProbeParts, { at, onBlocked, signal }: Probe
   const startMs = clock.nowMs();
   const socket = socketTo(at, parts);
   const end = (): void => void socket.destroy();
-  let cancelTimer = clock.schedule(startMs + CONNECT_MS, end);
+  // After a block of this process, timers run before the socket's events.
+  let cancelTimer = clock.schedule(startMs + CONNECT_MS, () =>
+    clock.defer(() => socket.connecting && end()),
+  );
   socket.once('connect', () => {
-    const roundTripMs = clock.nowMs() - startMs;
+    const roundTripMs = Math.min(clock.nowMs() - startMs, SILENT_MS);
     cancelTimer();
     socket.end();
     cancelTimer = clock.schedule(clock.nowMs() + SILENT_MS + 2 * roundTripMs, () => {

@@ -3,19 +3,22 @@ import type { Clock } from '@konsul/runtime';
 /** The owner of a {@link FreeTime} reads it at least this often. */
 export const LOOK_MS = 250;
 
-/**
- * A clock that runs only while the event loop is free. No part of a late interval counts, or a chain of
- * short blocks would add up.
- */
+export interface BlockRule {
+  /** The part of a late interval that counts. With any but 0, a chain of short blocks adds up. */
+  readonly countedMsMax: number;
+  readonly onBlock?: (durationMs: number) => void;
+}
+
+/** A clock that runs only while the event loop is free. */
 export class FreeTime {
   readonly #clock: Clock;
-  readonly #onBlock: ((durationMs: number) => void) | undefined;
+  readonly #rule: BlockRule;
   #lookedAtMs: number;
   #blockedMs = 0;
 
-  constructor(clock: Clock, onBlock?: (durationMs: number) => void) {
+  constructor(clock: Clock, rule: BlockRule) {
     this.#clock = clock;
-    this.#onBlock = onBlock;
+    this.#rule = rule;
     this.#lookedAtMs = clock.nowMs();
   }
 
@@ -24,8 +27,8 @@ export class FreeTime {
     const passedMs = nowMs - this.#lookedAtMs;
     this.#lookedAtMs = nowMs;
     if (passedMs > 2 * LOOK_MS) {
-      this.#blockedMs += passedMs;
-      this.#onBlock?.(passedMs);
+      this.#blockedMs += Math.max(0, passedMs - this.#rule.countedMsMax);
+      this.#rule.onBlock?.(passedMs);
     }
     return nowMs - this.#blockedMs;
   }

@@ -45,7 +45,10 @@ export class Lease {
     const { clock } = access.host;
     this.#access = access;
     this.#stalling = stalling;
-    this.#time = stalling === undefined ? clock : new FreeTime(clock, stalling.onBlock);
+    this.#time =
+      stalling === undefined
+        ? clock
+        : new FreeTime(clock, { countedMsMax: 0, onBlock: stalling.onBlock });
     this.id = id;
     this.#usedAtMs = clock.nowMs();
     this.opened = this.#renew('open');

@@ -87,7 +87,8 @@ export async function openStore(options: GivenStoreOptions, given: StoreParts): 
   const schedules = new Schedules(access, work);
   const stallMs = Number(options.stallMs || DEFAULT_STALL_MS);
   const lease = new WorkerLease({ access, work, replica, member: membership, stallMs });
-  const workerWatch = new WorkerWatch({ access, replica, port, membership });
+  const isOwn = (id: string): boolean => id === lease.id;
+  const workerWatch = new WorkerWatch({ access, replica, port, membership, isOwn });
   const clients = serveClients({
     port,
     replica,

@@ -3,6 +3,7 @@ import type { Replica } from '../node/group/replica.js';
 import { sleep } from '../node/waiting.js';
 import { heldBy, TABLES } from './core/keys.js';
 import { living } from './core/rows.js';
+import { LEASE_MS } from './lease.js';
 import type { MemberAccess } from './member-access.js';
 
 /** Members that are stopped together get their signals within this time, and take jobs until then. */
@@ -28,7 +29,9 @@ export async function awaitOthersWork(
   }
 }
 
-function isNeeded({ view, canStop, hasOwnFault }: Replica): boolean {
+function isNeeded({ view, canStop, hasOwnFault, leaderlessMs }: Replica): boolean {
+  // Without a majority the living holders have given up by then, and nobody ends a dead one's lease.
+  if (leaderlessMs > LEASE_MS) return false;
   if (view === undefined || canStop || hasOwnFault) return false;
   return allVoters(view.log).includes(view.own.id);
 }

@@ -133,7 +133,7 @@ export interface Transaction {
   /**
    * Ends a handler's job as done together with the writes, which so happen exactly once. The transaction
    * fails with `LEASE_LOST` if this run has lost the job, or if that was cancelled. After the commit, the
-   * handler's own outcome is ignored.
+   * handler's own outcome is ignored. Without one, the transaction's error counts, even if it is caught.
    */
   finish(job: Job, result?: unknown): void;
 }

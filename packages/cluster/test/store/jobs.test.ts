@@ -141,6 +141,43 @@ test('tx.finish ends a job with its writes, whatever its handler does afterwards
   expect(linesWith(sim, 'a job')).toEqual([]);
 });
 
+test.each(['EXISTS', 'LEASE_LOST'])(
+  'a finish that is refused with %s uses an attempt, even if caught',
+  async (code) => {
+    const { sim, store } = await loneStore();
+    const queue = store.queue('q');
+    const signal =
+      code === 'EXISTS' ? undefined : await sim.run(() => store.lock('l', (own) => own));
+    const codes = [];
+    const handler = async (_, job) => {
+      const finish = (tx) => {
+        for (const data of [1, 2]) tx.add(queue, data, { id: 'twice', ifExists: 'throw' });
+        tx.finish(job);
+      };
+      codes.push((await errorOf(store.transaction(finish, { signal }))).code);
+    };
+    queue.work(handler, { attempts: 2, backoffMs: 10 });
+    expect([(await sim.failure(() => queue.run(0))).code, codes]).toEqual([
+      'JOB_FAILED',
+      [code, code],
+    ]);
+  },
+);
+
+test('delivered results do not fill the store, and result gives the last job of an id', async () => {
+  const { sim, store } = await loneStore({ bytesMax: 30_000 });
+  const queue = store.queue('q');
+  const chain = (job) =>
+    store.transaction((tx) => tx.finish(job, tx.add(queue, 2, { id: job.id })));
+  queue.work((length, job) => (length === 0 ? chain(job) : 'r'.repeat(length)));
+  await sim.run(async () => {
+    for (let count = 0; count < 5; count += 1) expect(await queue.run(10_000)).toHaveLength(10_000);
+    expect(await queue.run(0, { id: 'a' })).toBe('a');
+    await sim.pause(100);
+    expect(await queue.result('a')).toBe('rr');
+  });
+});
+
 test('a cancelled job runs until its handler ends, and one past runMs frees its place', async () => {
   const { sim, store } = await loneStore();
   const queue = store.queue('q');

@@ -114,6 +114,26 @@ test('a member that the majority does not need closes without waiting for a job'
   await sim.run(() => sim.storeLeader().cluster.close(), 5_000);
 });
 
+test("a member without a majority does not wait for a dead worker's job", async () => {
+  const sim = await simulatedStore({ options: { drainMs: 60_000 } });
+  await withJob(sim, sim.at('n1'), () => sim.pause(1e6));
+  await sim.sleep(500);
+  for (const name of ['n1', 'n2']) sim.world.crash(name);
+  await sim.run(() => sim.at('n3').cluster.close(), 20_000);
+});
+
+test('a leader that runs one short block after another notices a dead worker', async () => {
+  const storeOf = ({ name }) => (name === 'n2' ? AS_COPY : { expect: 1 });
+  const sim = await simulatedStore({ count: 2, storeOf });
+  const { reruns } = await withJob(sim, sim.at('n2'), () => sim.pause(1e6));
+  sim.world.crash('n2');
+  for (let count = 0; count < 25; count += 1) {
+    await sim.run(() => block(sim, sim.at('n1'), 600));
+    await sim.sleep(20);
+  }
+  expect(reruns).toHaveLength(1);
+});
+
 test('a worker that blocks for longer than stallMs loses its job', async () => {
   const sim = await simulatedStore({ options: { stallMs: '20000' } });
   const [worker] = sim.storeFollowers();

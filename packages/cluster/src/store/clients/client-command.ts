@@ -14,6 +14,7 @@ const CLIENT_OPERATIONS: ReadonlySet<unknown> = new Set<Operation['type']>([
   'retry',
   'remove',
   'cancel',
+  'forget',
   'pause',
   'clear',
   'open',

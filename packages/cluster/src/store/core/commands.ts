@@ -70,7 +70,7 @@ export function applyCommand(
 export function needsVersion2(operation: Operation): boolean {
   if (operation.type === 'add') return operation.details !== undefined;
   if (operation.type === 'commit') return operation.commit.jobs !== undefined;
-  return operation.type === 'cancel' || operation.type === 'pause' || operation.type === 'clear';
+  return ['cancel', 'forget', 'pause', 'clear'].includes(operation.type);
 }
 
 function applyOperation(draft: Draft, operation: Operation, context: Context): Outcome {
@@ -90,6 +90,7 @@ function applyOperation(draft: Draft, operation: Operation, context: Context): O
     case 'remove':
     case 'progress':
     case 'cancel':
+    case 'forget':
     case 'pause':
     case 'clear':
     case 'advance':

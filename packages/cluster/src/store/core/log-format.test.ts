@@ -62,6 +62,7 @@ test.each([
   ],
   ['["progress","h","5"]', { type: 'progress', heldKey: 'h', progress: '5' }],
   ['["cancel","q","i"]', { type: 'cancel', queue, id }],
+  ['["forget","q","i"]', { type: 'forget', queue, id }],
   ['["pause","q",true]', { type: 'pause', queue, isPaused: true }],
   ['["clear","q","done"]', { type: 'clear', queue, state: 'done' }],
   ['["advance","q"]', { type: 'advance', queue }],

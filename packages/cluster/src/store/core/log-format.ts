@@ -37,6 +37,7 @@ const FIELDS: { readonly [Name in Type]: readonly (keyof Named<Name>)[] } = {
   remove: ['queue', 'id'],
   progress: ['heldKey', 'progress'],
   cancel: ['queue', 'id'],
+  forget: ['queue', 'id'],
   pause: ['queue', 'isPaused'],
   clear: ['queue', 'state'],
   advance: ['queue'],

@@ -11,6 +11,15 @@ import type { QueueSpace } from './queue-space.js';
 /** A wait outlasts these, since its job does, too. */
 const PASSING_CODES = ['TIMEOUT', 'UNREACHABLE', 'OVERLOADED'];
 
+/** The outcomes of a busy queue would fill the store within their minute, if they were longer. */
+const KEPT_LENGTH_MAX = 1_024;
+
+interface Wait extends Pick<OutcomeQuery, 'id' | 'since'> {
+  readonly startMs: number;
+  /** The id is a random one, so no other caller waits for it. */
+  readonly isAlone?: boolean;
+}
+
 export interface Waiter {
   readonly access: StoreAccess;
   readonly queue: QueueSpace;
@@ -25,7 +34,7 @@ export interface Waiter {
  */
 export async function awaitResult(
   { access, queue, ended }: Waiter,
-  wait: Pick<OutcomeQuery, 'id' | 'since'> & { readonly startMs: number },
+  wait: Wait,
   options: WaitOptions,
 ): Promise<unknown> {
   const { id, since, startMs } = wait;
@@ -48,6 +57,8 @@ export async function awaitResult(
     stopListening();
     cancelTimer?.();
   }
+  if (wait.isAlone && (outcome?.result?.length ?? 0) > KEPT_LENGTH_MAX)
+    access.sender.send({ type: 'forget', queue: queue.space, id }).catch(() => undefined);
   if (outcome !== null) return resultOf(outcome, title);
   if (signal?.aborted === true) throw abortedError(signal);
   if (ended.aborted) throw closedError();

@@ -1,5 +1,5 @@
 import { Cancellation } from '@konsul/runtime';
-import { ClusterError, isClusterError, reasonOf, refuseOption } from '../../errors.js';
+import { ClusterError, reasonOf, refuseOption } from '../../errors.js';
 import { abortOn } from '../../node/waiting.js';
 import type { Finish, OwnOptions, RunEnd, RunTexts } from '../core/jobs/operations.js';
 import { heldJob, type JobRecord, readJob } from '../core/jobs/records.js';
@@ -52,7 +52,8 @@ export class JobRun {
   #signal: AbortSignal | undefined;
   #progress: Progress | undefined;
   #finalErrors: Set<unknown> | undefined;
-  #timeout: ClusterError | undefined;
+  /** The failure of the last transaction that would have finished the job. */
+  #refusal: Settled | undefined;
   /** The open transactions that may finish the job. */
   #finishCount = 0;
   #isFinished = false;
@@ -80,7 +81,8 @@ export class JobRun {
     if ('value' in settled) return this.#success(settled.value);
     // The signal may have caused the error, and the end of the lease returns the job.
     if (lease.isLost()) return undefined;
-    const isInterrupted = this.#stop.aborted && this.#stop.reason !== this.#timeout;
+    const { rows } = access.copy.state;
+    const isInterrupted = rows.get(heldKey) === undefined || heldJob(rows, heldKey)?.isCancelled;
     return isInterrupted ? { heldKey, pauseMs: 0 } : this.#failure(settled.thrown);
   }
 
@@ -106,14 +108,14 @@ export class JobRun {
    * @param finishing - gives whether the transaction has finished the job.
    */
   awaitFinish(finishing: Promise<boolean>): void {
-    const end = (isFinished: boolean, error?: unknown): void => {
+    const end = (isFinished: boolean, refusal?: Settled): void => {
       this.#finishCount -= 1;
       this.#isFinished ||= isFinished;
+      this.#refusal = refusal;
       this.check();
-      if (isClusterError(error, 'LEASE_LOST')) this.#lose();
     };
     this.#finishCount += 1;
-    const ending = finishing.then(end, (error) => end(false, error));
+    const ending = finishing.then(end, (thrown) => end(false, { thrown }));
     void this.#parts.access.fences.track(this.#takeSignal(), ending);
   }
 
@@ -134,7 +136,8 @@ export class JobRun {
     }
     if (this.#signal === undefined) return settled;
     await access.fences.writesEnded(this.#signal);
-    return this.#stop.aborted ? { thrown: this.#stop.reason } : settled;
+    if (this.#stop.aborted) return { thrown: this.#stop.reason };
+    return 'value' in settled ? (this.#refusal ?? settled) : settled;
   }
 
   #callWithin(runMs: number): Promise<Settled> {
@@ -142,9 +145,9 @@ export class JobRun {
     return new Promise((resolve) => {
       const cancelTimer = clock.schedule(clock.nowMs() + runMs, () => {
         const detail = `the handler has not ended within its runMs of ${runMs}`;
-        this.#timeout = new ClusterError('TIMEOUT', detail, { mayHaveRun: true });
-        resolve({ thrown: this.#timeout });
-        this.#stop.abort(this.#timeout);
+        const timeout = new ClusterError('TIMEOUT', detail, { mayHaveRun: true });
+        resolve({ thrown: timeout });
+        this.#stop.abort(timeout);
       });
       void this.#call().then(resolve).finally(cancelTimer);
     });

@@ -18,7 +18,10 @@ export interface RunOptions {
   readonly attempts?: number | undefined;
   /** The pause after the first error. It doubles with each further one, up to an hour. Default 1 s. */
   readonly backoffMs?: number | undefined;
-  /** A longer run ends as an error: its signal fires, and its place is free. The handler is not killed. */
+  /**
+   * A longer run ends as an error: its signal fires, and its place is free. The handler is not killed, and
+   * one that blocks the event loop until it returns has succeeded.
+   */
   readonly runMs?: number | undefined;
   /** Default: none. With only `ms`, the count is 1,000. */
   readonly keepDone?: Retention | undefined;
@@ -159,7 +162,10 @@ export interface QueueCalls<Input = unknown> {
    * @throws ClusterError EXISTS, STORE_FULL and others
    */
   add(data: Input, options?: AddOptions): Promise<string>;
-  /** Adds a job, and waits as `result` does. The outcome is kept for a minute, whatever the retention. */
+  /**
+   * Adds a job, and waits as `result` does. The outcome is kept for a minute, whatever the retention.
+   * Without an `id`, a result above 1 KiB is kept only until this call has got it.
+   */
   run<Result = unknown>(data: Input, options?: AddOptions): Promise<Result>;
   /**
    * Waits for the handler's result, through retries and replacements. It has no default timeout, and

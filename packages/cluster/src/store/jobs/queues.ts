@@ -69,7 +69,8 @@ export class Queues {
         const startMs = clock.nowMs();
         const given = checkedAdd(data, options);
         const { id, since } = await this.#addAwaited(own.newJob(data, given), given);
-        return awaitResult(waiter, { id, since, startMs }, given).catch(afterEffect) as never;
+        const wait = { id, since, startMs, isAlone: given.id === undefined };
+        return awaitResult(waiter, wait, given).catch(afterEffect) as never;
       },
       result: async (id, options) => {
         const wait = { id: checkedJobId(id), startMs: clock.nowMs() };

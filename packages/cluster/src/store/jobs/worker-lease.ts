@@ -21,12 +21,11 @@ export interface WorkerLeaseParts {
 
 /** The lease that all workers of this process share. Unlike that of its locks, it outlives a blocked event loop. */
 export class WorkerLease {
-  /** The id of the last lease. */
-  id = '';
   readonly #parts: WorkerLeaseParts;
   readonly #stalling: Stalling;
   /** By the key of their row in `held`. */
   readonly #runs = new Map<string, JobRun>();
+  #last: Lease | undefined;
   #ranAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(parts: WorkerLeaseParts) {
@@ -38,12 +37,16 @@ export class WorkerLease {
     parts.access.copy.onChange((keys) => this.#tellRuns(keys));
   }
 
+  /** Empty while this process has no lease. */
+  get id(): string {
+    return this.#last?.lost.aborted === false ? this.#last.id : '';
+  }
+
   /** @throws ClusterError CLOSED */
   get(): Lease {
     const { work, member } = this.#parts;
-    const lease = work.lease(workerLeaseName(member), this.#stalling);
-    this.id = lease.id;
-    return lease;
+    this.#last = work.lease(workerLeaseName(member), this.#stalling);
+    return this.#last;
   }
 
   /** Keeps the lease renewed, and tells a run of changes of its row, until the result is called. */

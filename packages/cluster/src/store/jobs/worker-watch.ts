@@ -13,10 +13,14 @@ const WORKER_LEASES = `${TABLES.leases}${MARK} `;
 /** A worker has missed two renewals by then. */
 const PROBE_AFTER_MS = 5_000;
 const PROBE_PAUSE_MS = 1_000;
+/** A blocked leader hears no renewal, but one that runs a short handler after another must notice a death. */
+const BLOCK_COUNTED_MS = 1_000;
 
 export interface WorkerWatchParts extends Pick<ReplicaParts, 'port' | 'membership'> {
   readonly access: MemberAccess;
   readonly replica: Replica;
+  /** Whether this process itself relies on a lease. */
+  readonly isOwn: (lease: string) => boolean;
 }
 
 /** The leader's knowledge of one lease since its last renewal. Times are of a {@link FreeTime}. */
@@ -67,7 +71,7 @@ export class WorkerWatch {
 
   async #run(): Promise<void> {
     const { copy, host } = this.#parts.access;
-    const time = new FreeTime(host.clock);
+    const time = new FreeTime(host.clock, { countedMsMax: BLOCK_COUNTED_MS });
     const ended = new Cancellation();
     let known = new Map<string, Watched>();
     this.#isRunning = true;
@@ -76,6 +80,7 @@ export class WorkerWatch {
       const before = known;
       known = new Map();
       for (const { key, value: row } of copy.state.rows.entries(WORKER_LEASES)) {
+        const lease = key.slice(TABLES.leases.length);
         const old = before.get(key);
         const fresh = {
           index: row.index,
@@ -86,9 +91,9 @@ export class WorkerWatch {
         };
         const watched = old?.index === row.index ? old : fresh;
         known.set(key, watched);
-        if (watched.isBlocked) watched.heardMs = nowMs;
+        if (watched.isBlocked || this.#parts.isOwn(lease)) watched.heardMs = nowMs;
         if (!watched.isBusy && nowMs - watched.heardMs >= PROBE_AFTER_MS)
-          void this.#check(key.slice(TABLES.leases.length), watched, time, ended);
+          void this.#check(lease, watched, time, ended);
       }
       await sleep(host.clock, LOOK_MS);
     }

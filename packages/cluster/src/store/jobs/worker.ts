@@ -5,6 +5,7 @@ import { abortOn, sleep } from '../../node/waiting.js';
 import { checkArgument, checked } from '../../options.js';
 import type { DiskBound } from '../bounds/disk-bound.js';
 import { claimableAtMs } from '../core/jobs/claims.js';
+import { SUSPECT_LOSS_COUNT } from '../core/jobs/lines.js';
 import type { RunEnd, WorkDetails } from '../core/jobs/operations.js';
 import { heldJob } from '../core/jobs/records.js';
 import { excessJob } from '../core/jobs/retention.js';
@@ -25,6 +26,8 @@ const STEP_COUNT_MAX = 128;
 const RETRY_MS = 500;
 /** A worker looks at the queue this often, although changes and ends of runs wake it. */
 const IDLE_MS = 1_000;
+const RERUN = 'a job runs again, because its worker was lost';
+const SUSPECT = `${RERUN} more than once. Until it ends, this process takes no other such job`;
 
 /** The parts that all workers of a member share. */
 export interface WorkParts {
@@ -168,8 +171,8 @@ class Worker {
       const data = rows.get(TABLES.jobs + queue.space + id) as Row;
       // The warning comes before the run, because the job may be what ends its workers' processes.
       if (lossCount > 0) {
-        const message = 'a job runs again, because its worker was lost';
-        log.warn(`loss ${queue.name}`, message, { queue: queue.name, id, lossCount });
+        const message = lossCount < SUSPECT_LOSS_COUNT || !access.hasVersion2 ? RERUN : SUSPECT;
+        log.warn(`${message} ${queue.name}`, message, { queue: queue.name, id, lossCount });
       }
       void this.#runJob({ lease, heldKey, record, data });
       if (pace.isDue(data.value.length)) await pace.next();

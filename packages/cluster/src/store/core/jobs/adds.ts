@@ -101,12 +101,18 @@ class Planner {
     const added = addedOf(draft, add);
     const job = newRecord(queue, id, added);
     // Otherwise `result` would give the outcome of an earlier job with this id after this one's end.
-    if (details?.isAwaited || firstRow(draft.rows, outcomesOf(queue, id))) job.isAwaited = true;
+    if (details?.isAwaited || this.#hasOutcome(queue, id)) job.isAwaited = true;
     const bytes = bytesOf(TABLES.jobs + queue + id, data) + bytesOfJob(job) + ERROR_BYTES;
     this.bytes += Math.max(0, bytes - this.#freedBytes(old));
     this.#states.set(queue + id, state === 'running' ? state : 'waiting');
     this.steps.push(() => putJob(draft, job, added, data));
     return undefined;
+  }
+
+  /** A job that this operation finishes has yet to write its outcome. */
+  #hasOutcome(queue: string, id: string): boolean {
+    if (firstRow(this.#draft.rows, outcomesOf(queue, id)) !== undefined) return true;
+    return this.#states.has(queue + id) && loadJob(this.#draft, queue, id)?.isAwaited === true;
   }
 
   /** A full store still lets a pending job be replaced by one of its size. */

@@ -1,12 +1,12 @@
 import { TABLES } from '../keys.js';
 import { type Context, DONE, NOT_DONE, type Outcome } from '../outcome.js';
-import type { Draft } from '../rows.js';
+import { type Draft, firstRow } from '../rows.js';
 import { planJobs, retryJob } from './adds.js';
 import { advance, claim, MOVED_COUNT_MAX } from './claims.js';
 import { headOf, LINES_OF } from './lines.js';
 import type { QueueOperation, State, Work } from './operations.js';
 import { hasEnded, type JobRecord, namedJob } from './records.js';
-import { excessJob, removeJob } from './retention.js';
+import { excessJob, outcomesOf, removeJob } from './retention.js';
 import { cancelJob, endRun, setProgress } from './runs.js';
 import { loadJob } from './upgrade.js';
 import { applyToOldQueues } from './version-1.js';
@@ -35,6 +35,11 @@ export function applyToQueues(draft: Draft, operation: QueueOperation, context: 
       const job = loadJob(draft, operation.queue, operation.id);
       if (job === undefined || !fits(job)) return NOT_DONE;
       change(draft, job);
+      return DONE;
+    }
+    case 'forget': {
+      const row = firstRow(draft.rows, outcomesOf(operation.queue, operation.id));
+      if (row !== undefined) draft.delete(row.key);
       return DONE;
     }
     case 'pause':

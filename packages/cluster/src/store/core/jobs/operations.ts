@@ -98,6 +98,8 @@ export type QueueOperation =
       | { readonly type: 'retry'; readonly id: string }
       | { readonly type: 'remove'; readonly id: string }
       | { readonly type: 'cancel'; readonly id: string }
+      /** Removes the oldest outcome of an id, which its caller has got. */
+      | { readonly type: 'forget'; readonly id: string }
       | { readonly type: 'pause'; readonly isPaused: boolean }
       /** Removes one page of jobs. It is refused as `early` while the queue is behind. */
       | { readonly type: 'clear'; readonly state: Exclude<State, 'running'> }
