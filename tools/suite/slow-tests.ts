@@ -92,6 +92,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/cluster/test/directory-size.test.ts',
   'packages/cluster/test/disk-machine.test.ts',
   'packages/cluster/test/campaign/campaign.test.ts',
+  'packages/cluster/test/campaign/jobs/jobs.test.ts',
   'packages/cluster/test/campaign/many-members.test.ts',
   'packages/cluster/test/group.test.ts',
   'packages/cluster/test/quiet-log.test.ts',

@@ -13,6 +13,7 @@ import {
 } from './checks.js';
 import { Copies } from './copies.js';
 import { drawPlan, FAULTS_MS, Faults, STRANGER } from './faults.js';
+import { runJobsSeed } from './jobs/run-jobs-seed.js';
 import { Operator } from './operator.js';
 import { SCENES } from './scenes/all.js';
 import { watchSignals } from './signals.js';
@@ -31,7 +32,7 @@ const LAST_MESSAGES_MS = 16_000;
 const LASTING_MS = 5_000;
 const COMMIT_MS = 15;
 
-export const SCENE_NAMES = ['random', 'store', ...Object.keys(SCENES)];
+export const SCENE_NAMES = ['random', 'store', 'jobs', ...Object.keys(SCENES)];
 
 /** Every fourth seed has random faults. The scenes take turns in the others. */
 function sceneOf(seed) {
@@ -58,6 +59,7 @@ function drawShape(rng, scene) {
 /** Runs one seed, and throws if promises are broken. The message lists the first breach of each. */
 export async function runSeed(seed, { scene = sceneOf(seed), onEnd = undefined } = {}) {
   if (scene === 'store') return runStoreSeed(seed, { onEnd });
+  if (scene === 'jobs') return runJobsSeed(seed, { onEnd });
   const rng = seededRng(seed);
   const shape = drawShape(rng, scene);
   const { count, expect } = shape;
