@@ -24,6 +24,7 @@ const PACKAGES = {
   kubectl: 'kubernetes-client=1.34.3',
   prometheus: 'prometheus=2.34.0',
   rclone: 'rclone=1.73.3',
+  'redis-server': 'redis-server=8.8.0',
   'kube-apiserver': 'kubernetes-server=1.34.3',
   'kube-controller-manager': 'kubernetes-server=1.34.3',
 };
