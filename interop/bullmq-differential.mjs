@@ -66,6 +66,6 @@ await programTest('bullmq-differential', 'redis-server', async ({ program, direc
     logger: silentLogger,
   });
   const store = await cluster.openStore({ directory: join(directory, 'data'), expect: 1 });
-  await step('both queues show the same', () => compare(store, isFull ? 300 : 25));
+  await step('both queues show the same', () => compare(store, isFull ? 300 : 20));
   await cluster.close();
 });

@@ -22,7 +22,7 @@ export class Bills extends Workload {
   #draw(call) {
     const { rng } = this;
     call.id = `bill${call.number}`;
-    call.delayMs ??= pick(rng, [0, 0, 0, 1_500, 6_000]);
+    call.delayMs ??= pick(rng, [0, 0, 0, 1_500, 4_000]);
     const { id, delayMs } = call;
     const data = { type: pick(rng, TYPES), user: pick(rng, USERS), price: call.number + 1 };
     const options = {
@@ -80,7 +80,7 @@ export class Bills extends Workload {
     if (data.type === 'hang' || data.type === 'fenced') run.signal = job.signal;
     if (data.type === 'hang') return new Promise(() => {});
     job.progress({ id });
-    await sleepIn(process, randomBelow(this.rng, pick(this.rng, [50, 2_000, 5_000])));
+    await sleepIn(process, randomBelow(this.rng, pick(this.rng, [50, 1_000, 3_000])));
     if (data.type === 'final') throw job.final(new Error('no items'));
     if (data.type === 'broken' || (data.type === 'flaky' && attempt === 1))
       throw new Error('no paper');

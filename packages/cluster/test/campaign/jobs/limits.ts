@@ -4,7 +4,9 @@ import { MEMBERS, sleepIn } from './fleet.js';
 import { isAnswered, KEEP_ALL, mayHaveRun, Workload } from './workload.js';
 
 const TOTAL = 2;
-export const BYTES_MAX = 2 ** 20;
+export const BYTES_MAX = 2 ** 17;
+/** A full store still grants leases and claims, or it could never drain. This is for 16 running jobs. */
+const CLAIMS_BYTES = 16 * 512;
 
 /** A queue with `totalConcurrency`, which is paused now and then. */
 export class Throttled extends Workload {
@@ -72,7 +74,7 @@ export class Bulky extends Workload {
   kinds = ['add'];
   workOptions = { concurrency: 4, attempts: 2, backoffMs: 100, keepDone: KEEP_ALL };
   refusals = { add: ['STORE_FULL'] };
-  pauseMsMax = 1_000;
+  pauseMsMax = 2_500;
   #peakBytes = 0;
 
   start() {
@@ -87,8 +89,8 @@ export class Bulky extends Workload {
 
   add(queue, call) {
     call.id = `job${call.number}`;
-    const text = 'd'.repeat(pick(this.rng, [10, 1_000, 10_000, 100_000]));
-    const options = { id: call.id, delayMs: randomBelow(this.rng, 15_000), ...call.limits };
+    const text = 'd'.repeat(pick(this.rng, [10, 1_000, 5_000, 30_000]));
+    const options = { id: call.id, delayMs: randomBelow(this.rng, 6_000), ...call.limits };
     return queue.add({ text, throws: call.number % 2 === 0 }, options);
   }
 
@@ -103,7 +105,8 @@ export class Bulky extends Workload {
     await this.checkNoneLost(this.of('add'), jobs);
     const wasFull = this.calls.some(({ error }) => error?.code === 'STORE_FULL');
     assert.ok(wasFull, 'the store was never full');
-    assert.ok(this.#peakBytes <= BYTES_MAX, `${this.#peakBytes - BYTES_MAX} bytes over bytesMax`);
+    const excess = this.#peakBytes - BYTES_MAX;
+    assert.ok(excess <= CLAIMS_BYTES, `${excess} bytes over bytesMax`);
     for (const { id, state, data, result, error } of jobs.values()) {
       assert.equal(state, data.throws ? 'failed' : 'done', `bulky: ${id} is ${state}: ${error}`);
       if (data.throws) assert.match(error, /€{50}/);

@@ -31,7 +31,7 @@ async function playFaults({ fleet, sim, rng }, types) {
   const names = shuffle(rng, [...NODES]).slice(randomBelow(rng, 4));
   let endMs = 0;
   for (const name of names) {
-    const startMs = randomBelow(rng, 15_000);
+    const startMs = randomBelow(rng, 8_000);
     const durationMs = pick(rng, FAULTS_MS) + randomBelow(rng, 3_000);
     fleet.after(startMs, () => fleet.after(durationMs, fleet[pick(rng, types)](name)));
     endMs = Math.max(endMs, startMs + durationMs);

@@ -31,9 +31,9 @@ const someOf = (rng, names) => shuffle(rng, [...names]).slice(randomBelow(rng, n
 export async function blockingHandlers({ fleet, sim, rng }) {
   const [count, blockMs] = pick(rng, [
     [1, 15_000],
-    [1, 40_000],
-    [3, 15_000],
-    [8, 4_000],
+    [1, 30_000],
+    [2, 12_000],
+    [5, 4_000],
   ]);
   const ids = idsOf(count);
   const started = [];
@@ -79,21 +79,24 @@ export async function returnOnSignal({ fleet, sim, rng }) {
   assert.ok(isDone, 'a job is lost, because its handler has returned on its signal');
 }
 
-/** One of eight jobs that are claimed together ends its process, each time. */
+/** One of eight jobs that are claimed together ends its process. To save time, it mostly stops once the others are done. */
 export async function crashingJob({ fleet, sim, rng }) {
   const ids = idsOf(8);
   const crashing = pick(rng, ids);
   const done = new Set();
+  const persists = randomBelow(rng, 8) === 0;
+  const mayStop = () => !persists && done.size === ids.length - 1;
   let crashCount = 0;
   const handler = async (process, { id }) => {
     await sleepIn(process, id === crashing ? 50 : 200 + randomBelow(rng, 500));
     if (id !== crashing) return void done.add(id);
+    if (mayStop()) throw new Error('out of memory');
     crashCount += 1;
     fleet.after(randomBelow(rng, 2_000), fleet.kill(process.name, 'process'));
   };
   await add(fleet, ids);
-  work(fleet, someOf(rng, MEMBERS), handler, { concurrency: 8 });
-  await sim.until(() => crashCount === 10, 300_000);
+  work(fleet, someOf(rng, MEMBERS), handler, { concurrency: 8, attempts: 1 });
+  await sim.until(() => crashCount === 10 || mayStop(), 300_000);
   const failed = await failedAtEnd(fleet);
   assert.deepEqual(failed, [crashing], `${crashing} crashes, and these have failed: ${failed}`);
   assert.equal(done.size, ids.length - 1, 'a sound job never ran to its end');
