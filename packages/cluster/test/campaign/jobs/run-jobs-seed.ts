@@ -13,7 +13,7 @@ import {
 } from './worker-plots.js';
 
 /** The plots take turns from seed 1 on. `options` are those of `openStore`. */
-export const JOB_PLOTS = [
+const JOB_PLOTS = [
   { play: blockingHandlers },
   { play: returnOnSignal },
   { play: crashingJob },
