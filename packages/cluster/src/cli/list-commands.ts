@@ -3,11 +3,8 @@ import type { Part } from '../store/clients/protocol.js';
 import { DEFAULT_PAGE_LENGTH, PAGE_LENGTH_MAX } from '../store/limits.js';
 import { CommandError, type Context, EXIT_FAILED, jsonText } from './context.js';
 import { CONNECTION_FLAGS, CREDENTIALS_HELP } from './settings.js';
-import { jsonOf, valueText } from './value-text.js';
+import { jsonOf, shortened, valueText } from './value-text.js';
 import { argumentsOf, withStore } from './with-store.js';
-
-/** The table shows this many characters of a value. */
-const SHOWN_LENGTH = 100;
 
 export const mapsCommand: Command<Context> = {
   usage: '[options]',
@@ -69,7 +66,7 @@ export const listCommand: Command<Context> = {
   },
 };
 
-function ofKind(parts: readonly Part[], wanted: Part['kind']): Omit<Part, 'kind'>[] {
+export function ofKind(parts: readonly Part[], wanted: Part['kind']): Omit<Part, 'kind'>[] {
   return parts
     .filter(({ kind }) => kind === wanted)
     .map(({ name, count, bytes }) => ({ name, count, bytes }))
@@ -81,12 +78,7 @@ function tableOf(titles: readonly string[], parts: readonly Omit<Part, 'kind'>[]
   return rows.length === 0 ? [] : [formatTable([[...titles, 'Bytes'], ...rows])];
 }
 
-function shortened(text: string): string {
-  const start = [...text.slice(0, 2 * SHOWN_LENGTH)].slice(0, SHOWN_LENGTH).join('');
-  return start === text ? text : `${start}...`;
-}
-
-function limitOf(text: string | undefined): number {
+export function limitOf(text: string | undefined): number {
   if (text === undefined) return DEFAULT_PAGE_LENGTH;
   if (/^\s*[1-9]\d*\s*$/.test(text) && Number(text) < PAGE_LENGTH_MAX) return Number(text);
   throw new CommandError(

@@ -3,6 +3,7 @@ import { runProgram } from '@konsul/runtime/command-line';
 import { reasonOf } from '../errors.js';
 import { backupCommand } from './backup-command.js';
 import { CommandError, type Context, type Surroundings } from './context.js';
+import { jobsCommand } from './jobs-command.js';
 import { deleteCommand, getCommand, setCommand } from './key-commands.js';
 import { listCommand, mapsCommand } from './list-commands.js';
 import { statusCommand } from './status-command.js';
@@ -28,6 +29,10 @@ export function runCli(argv: readonly string[], surroundings: Surroundings): Pro
       get: { synopsis: "Prints a key's value", load: async () => getCommand },
       set: { synopsis: 'Writes a key', load: async () => setCommand },
       delete: { synopsis: 'Deletes a key', load: async () => deleteCommand },
+      jobs: {
+        synopsis: 'Lists queues and jobs; retries, cancels, pauses and resumes',
+        load: async () => jobsCommand,
+      },
     },
     examples: [
       'konsul-cluster status -name jobs -peers jobs.internal',
@@ -35,6 +40,9 @@ export function runCli(argv: readonly string[], surroundings: Surroundings): Pro
       'konsul-cluster backup -name jobs -peers jobs.internal jobs.backup',
       'konsul-cluster list -name shop -prefix a users',
       'konsul-cluster set -name shop -json flags beta true',
+      'konsul-cluster jobs -name shop',
+      'konsul-cluster jobs -name shop list mails -state failed',
+      'konsul-cluster jobs -name shop retry mails welcome-ann',
     ],
     areFlagsMixed: true,
     stdout: surroundings.stdout,

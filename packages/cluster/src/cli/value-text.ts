@@ -3,6 +3,9 @@ import { escapeControls } from '@konsul/runtime';
 import { decodeValue, encodeTyped } from '../wire/json.js';
 import { CommandError } from './context.js';
 
+/** A table shows this many characters of a value. */
+const SHOWN_LENGTH = 100;
+
 const WHOLE = { depth: null, maxArrayLength: null, maxStringLength: null, breakLength: Infinity };
 
 /** A value for a person: a text as it is, and any other value on one line. Controls are escaped. */
@@ -10,6 +13,11 @@ export function valueText(value: unknown, keptControls = ''): string {
   if (typeof value === 'string') return escapeControls(value, keptControls);
   const { text, hasMarks } = encodeTyped(value);
   return escapeControls(hasMarks ? inspect(value, { compact: true, ...WHOLE }) : text);
+}
+
+export function shortened(text: string): string {
+  const start = [...text.slice(0, 2 * SHOWN_LENGTH)].slice(0, SHOWN_LENGTH).join('');
+  return start === text ? text : `${start}...`;
 }
 
 /** A value as plain data. One that JSON lacks, such as a date, is `{"$": [kind, content]}`. */
