@@ -60,6 +60,7 @@ node interop/dig.mjs
 node interop/consul-clients.mjs
 node interop/go-connect.mjs
 node interop/web-interface.mjs
+node interop/bull-board.mjs
 node interop/terminal.mjs
 bash interop/deploy.sh
 node interop/monitoring.mjs
