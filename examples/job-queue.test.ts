@@ -7,12 +7,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { startCluster } from '@konsul/cluster';
+import { connectStore } from '@konsul/cluster';
 import { expect, onTestFinished, test } from 'vitest';
 import { clusterPrograms, hasSignals } from '../test-support/cluster-programs.js';
 import { freePort } from '../test-support/free-port.js';
 
-type Job = { id: string; attempts: number; result: string | null };
+type Job = { id: string; state: string; attempt: number; result?: string; cursor: string };
 
 const program = new URL('job-queue/queue.js', import.meta.url);
 
@@ -91,24 +91,24 @@ test.runIf(hasSignals)(
       expect(await put(at, 'job-0')).toBe(200);
     }
 
-    const isOpen = ({ result }: Job) => result === null;
+    const isOpen = ({ state }: Job) => state !== 'done';
     await expect.poll(async () => (await get<Job[]>(0, '/jobs')).filter(isOpen)).toEqual([]);
     const jobs = await get<Job[]>(0, '/jobs');
     for (const at of [1, 2]) expect(await get(at, '/jobs')).toEqual(jobs);
     expect(jobs.map(({ id }) => id).sort()).toEqual(ids.sort());
     // No attempt went to two workers, and a job ran again only after its lease had ended.
     expect(new Set(deliveries).size).toBe(deliveries.length);
-    for (const { id, attempts, result } of jobs) {
+    for (const { id, attempt, result } of jobs) {
       const own = deliveries.filter((delivery) => delivery.startsWith(`${id} `));
       expect(own).toContain(result);
-      expect(own.length).toBeLessThanOrEqual(attempts);
+      expect(own.length).toBeLessThanOrEqual(attempt);
       expect(held).not.toContain(result);
     }
     for (const worker of workers) expect(await worker.end('SIGTERM')).toEqual([0, null]);
   },
 );
 
-test('a job that is sent again runs if it was half stored or has failed, and otherwise not', async () => {
+test('a job that is sent again runs if it has failed, and otherwise not', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'job-queue-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const bodies: string[] = [];
@@ -139,22 +139,23 @@ test('a job that is sent again runs if it was half stored or has failed, and oth
   expect([refusal.status, await refusal.json()]).toEqual([413, { code: 'TOO_LARGE' }]);
   expect(await put('a', 'first')).toBe(201);
   const failed = [{ id: 'a', error: 'the webhook answered 503' }];
-  await expect.poll(() => get('/failed')).toMatchObject(failed);
+  await expect.poll(() => get('/jobs?state=failed')).toMatchObject(failed);
   status = 200;
   expect(await put('a', 'second')).toBe(200);
-  const done = (id: string) => ({ id, attempts: 1, result: 'sent' });
-  await expect.poll(() => get('/jobs')).toEqual([done('a')]);
+  const done = (id: string) => ({ id, state: 'done', attempt: 1, result: 'sent' });
+  await expect.poll(() => get('/jobs')).toMatchObject([done('a')]);
 
-  // A fourth member leaves the map as a process does that dies between its two writes.
+  const answers = await Promise.all(Array.from({ length: 8 }, () => put('b', 'at once')));
+  expect(answers.sort()).toEqual([...Array(7).fill(200), 201]);
+  expect([await put('a', 'third'), await put('', 'no id')]).toEqual([200, 400]);
+  await expect.poll(() => get('/jobs')).toMatchObject([done('b'), done('a')]);
+  const [newest] = (await get('/jobs')) as Job[];
+  expect(await get(`/jobs?after=${newest?.cursor}`)).toMatchObject([done('a')]);
+  expect((await fetch(`${url}/jobs?state=lost`)).status).toBe(400);
+  expect(bodies).toEqual(['"first"', '"first"', '"at once"']);
   expect(JSON.stringify(await get('/status'))).not.toContain('127.0.0.1');
-  const peers = `127.0.0.1:${clusterPort}`;
-  const cluster = await startCluster({ name, secret, peers, port: 0 });
-  onTestFinished(() => cluster.close());
-  const store = await cluster.openStore({ directory: join(folder, 'test'), expect: 3 });
-  await store.map('jobs').set('b', { body: 'half', result: null }, { timeoutMs: 60_000 });
-  expect([await put('b', 'half'), await put('a', 'third')]).toEqual([200, 200]);
-  const none = { waiting: 0, running: 0, failed: 0 };
-  await expect.poll(() => store.queue('posts').counts()).toEqual(none);
-  expect(await get('/jobs?after=a')).toEqual([done('b')]);
-  expect(bodies).toEqual(['"first"', '"first"', '"half"']);
+
+  const store = connectStore({ name, secret, peers: `127.0.0.1:${clusterPort}` });
+  onTestFinished(() => store.close());
+  expect(await store.queue('jobs').get('a')).toMatchObject({ data: 'first', result: 'sent' });
 });

@@ -5,53 +5,46 @@ const { CLUSTER_NAME: name = 'jobs', CLUSTER_PORT: port, PEERS } = process.env; 
 const secret = [process.env.CLUSTER_SECRET, process.env.OLD_CLUSTER_SECRET]; // cluster
 const { DATA, HOST = '127.0.0.1', PORT, WEBHOOK, ATTEMPTS = 30 } = process.env;
 const JOB_MS = 30_000;
-const WEEK_MS = 7 * 86_400_000;
+const keepDone = { ms: 7 * 86_400_000, count: 100_000 };
 
 const cluster = await startCluster({ name, port, peers: PEERS, secret }); // cluster
 cluster.on('fault', () => process.exit(1)); // cluster
 process.send?.('ready'); // PM2 then stops the worker that holds this one's directory
 const store = await cluster.openStore({ directory: DATA, expect: 3, drainMs: JOB_MS }); // cluster
-const jobs = store.map('jobs'); // cluster
-const queue = store.queue('posts'); // cluster
+const queue = store.queue('jobs'); // cluster
 
-async function post(_, { id, attempt, signal }) {
-  const job = await jobs.get(id); // cluster
-  // The job was sent again, or its worker died between storing the result and ending the job.
-  if (job?.result !== null) return;
+async function post(body, { id, attempt, signal }) {
   const response = await fetch(WEBHOOK, {
     method: 'POST',
     headers: { 'idempotency-key': encodeURIComponent(id), attempt },
-    body: JSON.stringify(job.body),
-    signal: AbortSignal.any([signal, AbortSignal.timeout(JOB_MS)]),
+    body: JSON.stringify(body),
+    signal,
   });
   const result = await response.text();
   if (!response.ok) throw new Error(`the webhook answered ${response.status}`);
-  const finish = (stored) => (stored?.result === null ? { attempts: attempt, result } : stored);
-  await jobs.update(id, finish, { ttlMs: WEEK_MS }); // cluster
+  return result;
 }
-queue.work(post, { attempts: Number(ATTEMPTS) }); // cluster
+queue.work(post, { attempts: Number(ATTEMPTS), runMs: JOB_MS, keepDone }); // cluster
 
 const app = Fastify();
 // The cluster's messages and its whole status name the members' addresses, which clients must not get.
 app.setErrorHandler((error, _, reply) => {
   if (error.statusCode < 500) return reply.send(error);
   console.error(error.message);
-  const status = { INVALID_VALUE: 400, TOO_LARGE: 413 }[error.code] ?? 503;
+  const status = { INVALID_CONFIG: 400, INVALID_VALUE: 400, TOO_LARGE: 413 }[error.code] ?? 503;
   return reply.code(status).send({ code: error.code });
 });
 app.put('/jobs/:id', async ({ params: { id }, body = null }, reply) => {
-  if (id === '') return reply.code(404).send();
-  const isNew = await jobs.set(id, { body, result: null }, { ifAbsent: true }); // cluster
-  // A known job is added, too, since the process that stored it may have died before this line.
-  await queue.add(null, { id }); // cluster
+  // `add` would run a done job again, so look first. The lock keeps two requests apart.
+  const addOnce = async (signal) => !(await queue.get(id)) && queue.add(body, { id, signal }); // cluster
+  const isNew = await store.lock(id, addOnce); // cluster
   if (!isNew) await queue.retry(id); // cluster
   return reply.code(isNew ? 201 : 200).send();
 });
-app.get('/jobs', async ({ query: { after } }) => {
-  const page = await jobs.list({ after }); // cluster
-  return page.map(([id, { attempts, result }]) => ({ id, attempts, result }));
+app.get('/jobs', async ({ query: { state, after } }) => {
+  const page = await queue.list({ state, after }); // cluster
+  return page.map(({ data, stack, ...shown }) => shown);
 });
-app.get('/failed', ({ query: { after } }) => queue.failed({ after })); // cluster
 app.get('/status', async () => {
   const { isReady, isLeader, bytes } = store.status(); // cluster
   return { isReady, isLeader, bytes };
