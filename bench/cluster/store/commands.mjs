@@ -1,22 +1,38 @@
 // The driver's commands that a member of the store and a client of Redis have in common.
 import { emit } from '../../../test-support/load/commands.mjs';
 import { runLoad } from '../../harness/load.mjs';
-import { messageCounter } from '../workload.mjs';
+import { messageCounter, VALUE } from '../workload.mjs';
 
 const FILL_CALLER_COUNT = 256;
 
-/** @param side - its `put` and `get` of a key, and `addJob` and `work` of a queue. */
-export function commonCommands({ put, get, addJob, work }) {
+/** A queue with results keeps this many done jobs. */
+export const KEPT_COUNT = 1_000;
+
+/** One of ten priorities. They begin at 1, since BullMQ takes 0 for none. */
+export const priorityOf = (number) => 1 + ((number * 7) % 10);
+
+/**
+ * @param side - its `put` and `get` of a key, and `queues`, which open the `add` and `work` of each
+ * kind of queue.
+ */
+export function commonCommands({ put, get, queues }) {
   const finished = messageCounter();
   let addedCount = 0;
-  let isWorking = false;
+  const opened = {};
+  const returning = (result) => async () => {
+    finished.add();
+    return result;
+  };
   return {
     /** Counts a job when it has been added and has run. The worker is in this process. */
-    async jobs({ conc, secs }) {
-      if (!isWorking) work(async () => finished.add(), conc);
-      isWorking = true;
-      const load = await runLoad({ operation: addJob, callerCount: conc, durationMs: secs * 1000 });
-      addedCount += load.count;
+    async jobs({ kind, conc, secs }) {
+      if (opened[kind] === undefined) {
+        opened[kind] = await queues[kind]();
+        opened[kind].work(returning(kind === 'plain' ? undefined : VALUE), conc);
+      }
+      const operation = () => opened[kind].add(addedCount++);
+      const load = await runLoad({ operation, callerCount: conc, durationMs: secs * 1000 });
+      if (load.errs > 0) throw new Error(`${load.errs} jobs have failed`);
       await finished.until(addedCount);
       emit({ ev: 'jobs', ...load });
     },

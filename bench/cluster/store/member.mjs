@@ -6,7 +6,7 @@ import { emit, serveCommands, startArgument } from '../../../test-support/load/c
 import { clusterOptions } from '../cluster-options.mjs';
 import { threadCpuMs } from '../usage.mjs';
 import { loadCommands, VALUE } from '../workload.mjs';
-import { commonCommands, writeAndCheck } from './commands.mjs';
+import { commonCommands, KEPT_COUNT, priorityOf, writeAndCheck } from './commands.mjs';
 
 const { port, directory, measuresTurns } = startArgument();
 const cluster = await startCluster(clusterOptions(port));
@@ -23,9 +23,17 @@ if (measuresTurns) setInterval(noteTurn, 2);
 
 const store = await cluster.openStore({ directory, expect: 3, bytesMax: 2 ** 30 });
 const users = store.map('users');
-const queue = store.queue('jobs');
 await users.get('any', { timeoutMs: 120_000 });
 await cluster.ready();
+
+function openQueue(name, add, options = {}) {
+  const queue = store.queue(name);
+  return {
+    add: (number) => add(queue, number),
+    work: (handler, concurrency) => queue.work(handler, { concurrency, ...options }),
+  };
+}
+const addWithPriority = (queue, number) => queue.add(VALUE, { priority: priorityOf(number) });
 
 const put = (key) => users.set(key, VALUE);
 const get = (key) => users.get(key);
@@ -39,8 +47,11 @@ serveCommands({
   ...commonCommands({
     put,
     get,
-    addJob: () => queue.add(VALUE),
-    work: (handler, concurrency) => queue.work(handler, { concurrency }),
+    queues: {
+      plain: () => openQueue('plain', (queue) => queue.add(VALUE)),
+      kept: () => openQueue('kept', addWithPriority, { keepDone: { count: KEPT_COUNT } }),
+      run: () => openQueue('run', (queue) => queue.run(VALUE)),
+    },
   }),
   writeAndCheck: (command) => writeAndCheck({ put, has: get, ...command }),
   async memory() {

@@ -5,9 +5,9 @@ import { startOurs, withSide } from '../sides.mjs';
 import { startDurableRedis, startStore } from './sides.mjs';
 
 const jobs =
-  (conc) =>
+  (kind, conc) =>
   async (caller, { secs }) =>
-    (await caller.ask({ cmd: 'jobs', conc, secs }, { timeoutMs: 600_000 })).count;
+    (await caller.ask({ cmd: 'jobs', kind, conc, secs }, { timeoutMs: 600_000 })).count;
 
 const row = (name, work) => ({ name, peer: 'redis', isAtFollower: true, work });
 
@@ -19,7 +19,9 @@ export const OPERATION_ROWS = [
   row('get-serial', looping('get', 1)),
   row('lock-64', looping('lock', 64)),
   row('lock-serial', looping('lock', 1)),
-  row('jobs-64', jobs(64)),
+  row('jobs-64', jobs('plain', 64)),
+  row('jobs-kept-64', jobs('kept', 64)),
+  row('jobs-run-serial', jobs('run', 1)),
 ];
 
 /** The floor of `set` is a bare `submit` of the same value, in a cluster of its own. */

@@ -1,10 +1,10 @@
 // One process of a service that uses Redis and BullMQ, with the commands of member.mjs.
-import { Queue, Worker } from 'bullmq';
+import { Queue, QueueEvents, Worker } from 'bullmq';
 import { Redis } from 'ioredis';
 import { emit, serveCommands, startArgument } from '../../../test-support/load/commands.mjs';
 import { readTlsFiles } from '../tls-files.mjs';
 import { loadCommands, VALUE } from '../workload.mjs';
-import { commonCommands, writeAndCheck } from './commands.mjs';
+import { commonCommands, KEPT_COUNT, priorityOf, writeAndCheck } from './commands.mjs';
 
 const UNLOCK = "if redis.call('get', KEYS[1]) == ARGV[1] then redis.call('del', KEYS[1]) end";
 
@@ -16,7 +16,15 @@ const connect = (options) =>
   new Redis({ ...place, maxRetriesPerRequest: null, ...options }).on('error', () => undefined);
 const redis = connect({ enableAutoPipelining: true });
 await redis.ping();
-let queue;
+
+function openQueue(name, optionsOf) {
+  const queue = new Queue(name, { connection: connect() });
+  return {
+    add: (number) => queue.add('job', VALUE, optionsOf(number)),
+    work: (handler, concurrency) =>
+      new Worker(name, handler, { connection: connect(), concurrency }),
+  };
+}
 
 const put = (key) => redis.set(key, VALUE);
 const get = (key) => redis.get(key);
@@ -32,12 +40,20 @@ serveCommands({
   ...commonCommands({
     put,
     get,
-    addJob() {
-      queue ??= new Queue('jobs', { connection: connect() });
-      return queue.add('job', VALUE, { removeOnComplete: true });
+    queues: {
+      plain: () => openQueue('plain', () => ({ removeOnComplete: true })),
+      kept: () =>
+        openQueue('kept', (number) => ({
+          priority: priorityOf(number),
+          removeOnComplete: KEPT_COUNT,
+        })),
+      async run() {
+        const { add, work } = openQueue('run', () => ({ removeOnComplete: { age: 60 } }));
+        const events = new QueueEvents('run', { connection: connect() });
+        await events.waitUntilReady();
+        return { work, add: async (number) => (await add(number)).waitUntilFinished(events) };
+      },
     },
-    work: (handler, concurrency) =>
-      new Worker('jobs', handler, { connection: connect(), concurrency }),
   }),
   writeAndCheck: (command) => writeAndCheck({ put, has: get, ...command }),
   role: () => emit({ ev: 'role', isLeader: false }),

@@ -4,6 +4,7 @@ import { runRows } from '../rows.mjs';
 import { measureClientOperations, measureFirstAnswer, measureIdleClients } from './clients.mjs';
 import { measureFailover } from './failover.mjs';
 import { measureKeys } from './keys.mjs';
+import { measureLongQueue } from './long-queue.mjs';
 import { measureOperations, measureUpdates, OPERATION_ROWS } from './operations.mjs';
 
 const options = readOptions({
@@ -11,6 +12,7 @@ const options = readOptions({
   runs: 3,
   secs: 1,
   keys: 1_000_000,
+  jobs: 200_000,
   kills: 5,
   clients: 2_000,
   port: 24_900,
@@ -21,6 +23,7 @@ await runRows(options, {
   operationRows: OPERATION_ROWS,
   measureOperations,
   others: {
+    'jobs-long': measureLongQueue,
     updates: measureUpdates,
     keys: measureKeys,
     failover: measureFailover,
