@@ -18,12 +18,16 @@ import { isError } from '@konsul/runtime';
  * - `REMOTE`: the handler, or `apply`, threw; see {@link ClusterError.remote}.
  * - `TIMEOUT`: no answer came in time. The message gives the reason, if one is known.
  * - `ABORTED`: the caller's signal fired.
- * - `ANSWER_LOST`: the command has run at most once, and its answer is not known.
+ * - `ANSWER_LOST`: the command has run at most once, and its answer is not known. Also for a job that
+ *   is done, but whose result could not be stored.
  * - `BACKUP_FAILED`: a backup could not be taken or written. An older file at its path stays.
  * - `STORE_FULL`: the store, a map or a queue has reached its bound, and has refused new data.
  * - `LOCKED`: another caller holds the lock that was asked for with `ifFree`.
- * - `LEASE_LOST`: this process has lost its locks and jobs, and another one may have them. Also
- *   for a write with the signal of a lock that is not held.
+ * - `LEASE_LOST`: this process has lost its locks or jobs, and another one may have them. Also
+ *   for a write with the signal of a lock or a job that is not held.
+ * - `EXISTS`: a job with this id is in the queue, and `ifExists` is `throw`.
+ * - `JOB_FAILED`: the job whose result was awaited has failed, or was cancelled.
+ * - `NO_JOB`: that job does not exist, or has ended and was not kept.
  * - `STOPPED`: this member's copy of the state has stopped for a fault.
  * - `CLOSED`: the cluster has been closed.
  */
@@ -46,6 +50,9 @@ export type ClusterErrorCode =
   | 'STORE_FULL'
   | 'LOCKED'
   | 'LEASE_LOST'
+  | 'EXISTS'
+  | 'JOB_FAILED'
+  | 'NO_JOB'
   | 'STOPPED'
   | 'CLOSED';
 
@@ -95,7 +102,9 @@ export function closedError(mayHaveRun = false): ClusterError {
 /** The message of a thrown value, without the code that this project's errors put before it. */
 export function reasonOf(thrown: unknown): string {
   if (!isError(thrown)) return String(thrown);
-  return 'detail' in thrown && typeof thrown.detail === 'string' ? thrown.detail : thrown.message;
+  const { code, detail, message } = thrown as ClusterError;
+  // Errors of other libraries have a `detail`, too. That of PostgreSQL holds the values of a row.
+  return typeof detail === 'string' && `${message}`.startsWith(`[${code}] `) ? detail : message;
 }
 
 /** The code and the message of a thrown value, as a caller gets them. */

@@ -1,7 +1,8 @@
 import { invariant } from '@konsul/runtime/core';
+import { removeExpiredJob } from './jobs/retention.js';
+import { returnJob } from './jobs/runs.js';
 import { heldBy, nameOf, ownerOf, sortable, TABLES } from './keys.js';
 import { type Context, DONE, NOT_DONE, type Outcome } from './outcome.js';
-import { returnJob } from './queue-operations.js';
 import { type Draft, firstRow, type Row } from './rows.js';
 import { nextToken } from './tokens.js';
 
@@ -16,6 +17,8 @@ export type LeaseOperation = { readonly lease: string } & (
   | { readonly type: 'renew'; readonly ttlMs: number }
   /** Ends a lease at once, because its process closes. */
   | { readonly type: 'close' }
+  /** From version 2 on: ends the lease of a lost worker, unless it was renewed after the revision `index`. */
+  | { readonly type: 'expire'; readonly index: number }
   /** Joins the line of a lock. */
   | { readonly type: 'lock'; readonly lock: string; readonly ifFree: boolean }
   /** Leaves the line. It is not done if the place was lost before. */
@@ -43,8 +46,10 @@ export function applyToLeases(draft: Draft, operation: LeaseOperation, context: 
     draft.put(heldBy(lease) + key, '');
     return { token: draft.token };
   }
-  if (operation.type === 'close') {
-    draft.put(leaseKey, CLOSED, draft.timeMs - 1);
+  if (operation.type === 'expire' && draft.get(leaseKey)?.index !== operation.index)
+    return NOT_DONE;
+  if (operation.type === 'close' || operation.type === 'expire') {
+    draft.put(leaseKey, operation.type === 'close' ? CLOSED : OPEN, draft.timeMs - 1);
     sweep(draft);
   } else draft.put(leaseKey, OPEN, draft.timeMs + operation.ttlMs);
   return DONE;
@@ -65,7 +70,8 @@ export function sweep(draft: Draft): void {
   for (let count = 0; count < SWEPT_COUNT_MAX; count += 1) {
     const row = draft.firstExpired();
     if (row === undefined) return;
-    if (!row.key.startsWith(TABLES.leases) || !freeOne(draft, row)) draft.delete(row.key);
+    if (row.key[0] === TABLES.done || row.key[0] === TABLES.failures) removeExpiredJob(draft, row);
+    else if (!row.key.startsWith(TABLES.leases) || !freeOne(draft, row)) draft.delete(row.key);
   }
 }
 
@@ -75,9 +81,9 @@ function freeOne(draft: Draft, lease: Row): boolean {
   const held = firstRow(draft.rows, prefix);
   if (held === undefined) return false;
   const key = held.key.slice(prefix.length);
-  draft.delete(held.key);
   if (key.startsWith(TABLES.locks)) {
     invariant(draft.get(key) !== undefined, 'a lease holds a place that no lock has');
+    draft.delete(held.key);
     draft.delete(key);
   } else returnJob(draft, held, lease.value === CLOSED);
   return true;
