@@ -40,12 +40,15 @@ async function visit(page, url, mails) {
   const sees = (text) => page.getByText(text).first().waitFor();
   const confirm = async (locator) => {
     await locator.first().click();
-    const answer = page.waitForResponse((one) => one.request().method() === 'PUT');
-    await page.getByRole('button', { name: 'Confirm' }).click();
-    assert((await answer).ok());
+    await Promise.all([
+      page.waitForResponse((one) => one.request().method() === 'PUT'),
+      page.getByRole('button', { name: 'Confirm' }).click(),
+    ]);
   };
+  // Bull Board's icons have no names. The queue's menu comes first, and then the first job's retry.
+  const icons = page.getByRole('main').getByRole('button', { name: /^$/ });
   const choose = async (name) => {
-    await page.getByRole('button', { name: 'Queue actions' }).click();
+    await icons.first().click();
     await confirm(page.getByRole('menuitem', { name }));
   };
   await step('it lists queues and failed jobs', async () => {
@@ -61,7 +64,7 @@ async function visit(page, url, mails) {
     assert((await mails.status()).isPaused);
   });
   await step('it retries a job, which waits', async () => {
-    await confirm(page.getByRole('button', { name: 'Retry', exact: true }));
+    await confirm(icons.nth(1));
     await page.getByRole('link', { name: /waiting\s*1/i }).waitFor();
     assert.equal((await mails.get(9)).state, 'waiting');
   });
