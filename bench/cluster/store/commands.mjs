@@ -4,6 +4,8 @@ import { runLoad } from '../../harness/load.mjs';
 import { messageCounter, VALUE } from '../workload.mjs';
 
 const FILL_CALLER_COUNT = 256;
+/** Node compiles code by its count of calls, so a slow machine needs as many jobs as a fast one. */
+const WARM_UP_ROUNDS = 150;
 
 /** A queue with results keeps this many done jobs. */
 export const KEPT_COUNT = 1_000;
@@ -26,11 +28,13 @@ export function commonCommands({ put, get, queues }) {
   return {
     /** Counts a job when it has been added and has run. The worker is in this process. */
     async jobs({ kind, conc, secs }) {
+      const operation = () => opened[kind].add(addedCount++);
       if (opened[kind] === undefined) {
         opened[kind] = await queues[kind]();
         opened[kind].work(returning(kind === 'plain' ? undefined : VALUE), conc);
+        for (let round = 0; round < WARM_UP_ROUNDS; round += 1)
+          await Promise.all(Array.from({ length: conc }, operation));
       }
-      const operation = () => opened[kind].add(addedCount++);
       const load = await runLoad({ operation, callerCount: conc, durationMs: secs * 1000 });
       if (load.errs > 0) throw new Error(`${load.errs} jobs have failed`);
       await finished.until(addedCount);

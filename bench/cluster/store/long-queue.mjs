@@ -31,6 +31,11 @@ async function compareSizes(short, long, { runs }) {
   for (let run = -WARM_UP_RUNS; run < runs; run += 1)
     for (const side of run % 2 === 0 ? [short, long] : [long, short]) {
       const figures = await measureOnce(side, counts);
+      report(
+        `${side.size} jobs: ${Object.values(figures)
+          .map((one) => rounded(one))
+          .join(', ')}`,
+      );
       if (run >= 0) results.push({ side, figures });
     }
   return Object.keys(results[0]?.figures ?? {}).map((figure) => {
