@@ -34,43 +34,62 @@ export interface JobRecord extends Added {
   successor?: Added | undefined;
 }
 
-/** A record is a list of these, without the absent ones at its end. A later version may append some. */
-const FIELDS = [
-  'line',
-  'order',
-  'priority',
-  'addedAtMs',
-  'startCount',
-  'errorCount',
-  'lossCount',
-  'options',
-  'startedAtMs',
-  'heldKey',
-  'endedAtMs',
-  'error',
-  'isAwaited',
-  'stack',
-  'progress',
-  'isCancelled',
-  'successor',
-] as const;
-
 export function newRecord(queue: string, id: string, added: Added): JobRecord {
   const { line, order, priority, addedAtMs, options } = added;
-  const counts = { startCount: 0, errorCount: 0, lossCount: 0 };
-  return { queue, id, line, order, priority, addedAtMs, options, ...counts };
+  return recordOf(queue, id, [line, order, priority, addedAtMs, 0, 0, 0, options]);
 }
 
 export function decodeRecord(queue: string, id: string, text: string): JobRecord {
-  const record: Record<string, unknown> = { queue, id };
-  const list = JSON.parse(text) as readonly unknown[];
-  for (let at = 0; at < list.length; at += 1) record[FIELDS[at] as string] = list[at] ?? undefined;
-  return record as unknown as JobRecord;
+  return recordOf(queue, id, JSON.parse(text));
 }
 
+/** All records have all fields, so that they share a hidden class. */
+function recordOf(queue: string, id: string, list: readonly unknown[]): JobRecord {
+  return {
+    queue,
+    id,
+    line: list[0],
+    order: list[1],
+    priority: list[2],
+    addedAtMs: list[3],
+    startCount: list[4],
+    errorCount: list[5],
+    lossCount: list[6],
+    options: list[7] ?? undefined,
+    startedAtMs: list[8] ?? undefined,
+    heldKey: list[9] ?? undefined,
+    endedAtMs: list[10] ?? undefined,
+    error: list[11] ?? undefined,
+    isAwaited: list[12] ?? undefined,
+    stack: list[13] ?? undefined,
+    progress: list[14] ?? undefined,
+    isCancelled: list[15] ?? undefined,
+    successor: list[16] ?? undefined,
+  } as JobRecord;
+}
+
+/** A record is a list, without the absent fields at its end. A later version may append some. */
 function encodeRecord(job: JobRecord): string {
-  const list = FIELDS.map((name) => job[name]);
-  while (list.at(-1) === undefined) list.pop();
+  const list = [
+    job.line,
+    job.order,
+    job.priority,
+    job.addedAtMs,
+    job.startCount,
+    job.errorCount,
+    job.lossCount,
+    job.options,
+    job.startedAtMs,
+    job.heldKey,
+    job.endedAtMs,
+    job.error,
+    job.isAwaited,
+    job.stack,
+    job.progress,
+    job.isCancelled,
+    job.successor,
+  ];
+  while (list[list.length - 1] === undefined) list.pop();
   return JSON.stringify(list);
 }
 
