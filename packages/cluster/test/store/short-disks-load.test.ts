@@ -1,5 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { CommandService } from '../../src/node/group/command-service.js';
+import { DiskLimits } from '../../src/node/group/disk-limits.js';
 import { DiskRoom } from '../../src/node/group/disk-room.js';
 import { StoreVersion } from '../../src/store/sending/store-version.js';
 import {
@@ -98,6 +99,22 @@ test('a large write whose answers are lost is repeated only as the log has room'
   for (const spy of [late, lost]) spy.mockRestore();
   expect(await sim.run(() => writing)).toBe(true);
   expectNoHarm(sim);
+});
+
+test('repeats that wait for room hold up no lock', async () => {
+  const sim = await storeOn(1_000 * MIB);
+  const { store } = sim.storeFollowers()[0];
+  const lost = vi.spyOn(CommandService.prototype, 'send').mockImplementation(async function* () {});
+  onTestFinished(() => void vi.restoreAllMocks());
+  const writes = Array.from({ length: 8 }, (_, key) =>
+    store.map('data').set(key, 'v'.repeat(270_000)),
+  );
+  await sim.sleep(100);
+  const full = vi.spyOn(DiskLimits.prototype, 'hasRoomFor').mockReturnValue(false);
+  lost.mockRestore();
+  expect(await sim.run(() => store.lock('l', () => 'held', { timeoutMs: 2_000 }))).toBe('held');
+  full.mockRestore();
+  await sim.run(() => Promise.all(writes));
 });
 
 test('values that double in a snapshot leave room for it', async () => {

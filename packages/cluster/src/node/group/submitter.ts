@@ -213,16 +213,29 @@ export class Submitter {
     // The batch keeps its place while it waits, so an outage costs the same for any number of commands.
     for (let rest = commands.filter(isOpen); rest.length > 0; rest = rest.filter(isOpen)) {
       const leaderChange = this.#leaderChange;
-      if (STATES[this.#parts.server.status.state].takesPart) await this.#attemptFitting(rest);
-      if (rest.some(isOpen) && leaderChange === this.#leaderChange)
+      const { takesPart } = STATES[this.#parts.server.status.state];
+      if (takesPart && !(await this.#attemptFitting(rest))) await this.#awaitRoom();
+      else if (rest.some(isOpen) && leaderChange === this.#leaderChange)
         await this.#parts.server.changes.next();
     }
     this.#inFlightCount -= 1;
     if (this.#unsent.length > 0) this.#sendSoon();
   }
 
-  /** Each repeat takes room in the log, so a few elections during a burst could fill a small disk for good. */
-  async #attemptFitting(commands: readonly OpenCommand[]): Promise<void> {
+  /** A batch that only waits for room lends its place, or renewals and deletes would wait behind it. */
+  async #awaitRoom(): Promise<void> {
+    this.#inFlightCount -= 1;
+    if (this.#unsent.length > 0) this.#sendSoon();
+    await this.#parts.server.changes.next();
+    this.#inFlightCount += 1;
+  }
+
+  /**
+   * Each repeat takes room in the log, so a few elections during a burst could fill a small disk for good.
+   *
+   * @returns false if no command fits.
+   */
+  async #attemptFitting(commands: readonly OpenCommand[]): Promise<boolean> {
     const { diskLimits, status } = this.#parts.server;
     const serverCount = status.view?.servers.size ?? 1;
     let ownBytes = 0;
@@ -236,6 +249,7 @@ export class Submitter {
     this.#repeatedBytes += ownBytes;
     if (fitting.length > 0) await this.#attempt(fitting);
     this.#repeatedBytes -= ownBytes;
+    return fitting.length > 0;
   }
 
   async #attempt(commands: readonly OpenCommand[]): Promise<void> {
