@@ -51,6 +51,7 @@ export type {
   MapWatchOptions,
   Queue,
   QueueCalls,
+  ReadOptions,
   ScheduleOptions,
   SetOptions,
   Store,

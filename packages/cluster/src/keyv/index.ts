@@ -3,11 +3,11 @@
 import { EventEmitter } from 'node:events';
 import { type OptionRules, option } from '@konsul/runtime';
 import { isClusterError, reasonOf } from '../errors.js';
-import { checked } from '../options.js';
+import { checked, integerOrDigits } from '../options.js';
 import { type AdapterTimeout, limitsOf, logOf, timeoutRule } from '../store/adapter-parts.js';
 import { spaceOf } from '../store/core/keys.js';
-import { checkStore } from '../store/limits.js';
-import type { MapCalls, StoreCalls } from '../store/store.js';
+import { checkStore, DURATION_MS_MAX } from '../store/limits.js';
+import type { MapCalls, ReadOptions, StoreCalls } from '../store/store.js';
 import type { WaitOptions } from '../wait-options.js';
 import { fitsUnchanged, originalOf, shortFormOf } from './stored-text.js';
 
@@ -22,16 +22,27 @@ export interface KeyvStoreOptions extends AdapterTimeout {
    * share that room. It moves a store of release 0.5 to version 2. Default: no eviction.
    */
   readonly bytesMax?: number | string | undefined;
+  /**
+   * `get` and `has` read this member's copy, so a change by another process may take this long to show.
+   * Default 0.
+   */
+  readonly maxAgeMs?: number | string | undefined;
 }
 
 const RULES: OptionRules<KeyvStoreOptions> = {
   required: {},
-  optional: { name: option.text, bytesMax: option.anything, timeoutMs: timeoutRule },
+  optional: {
+    name: option.text,
+    bytesMax: option.anything,
+    maxAgeMs: integerOrDigits(0, DURATION_MS_MAX),
+    timeoutMs: timeoutRule,
+  },
 };
 
 /** The surroundings of a {@link KeyvStore}. */
 export interface KeyvStoreParts {
   readonly limits?: WaitOptions;
+  readonly maxAgeMs?: number;
   /** Gets the reason why a value was not stored. */
   readonly onFailure?: (error: unknown) => void;
   /** Whether no member of release 0.5 can read the map. */
@@ -50,6 +61,7 @@ export class KeyvStore extends EventEmitter {
   readonly #map: MapCalls;
   readonly #parts: KeyvStoreParts;
   readonly #limits: WaitOptions;
+  readonly #reading: ReadOptions;
   /** The newest open `set` of each key. */
   readonly #writes = new Map<string, Promise<boolean>>();
 
@@ -59,10 +71,11 @@ export class KeyvStore extends EventEmitter {
     this.#map = map;
     this.#parts = parts;
     this.#limits = parts.limits ?? {};
+    this.#reading = { maxAgeMs: parts.maxAgeMs, ...this.#limits };
   }
 
   async get<Value>(key: string): Promise<Value | undefined> {
-    return originalOf(await this.#map.get(this.#prefix + key, this.#limits)) as Value | undefined;
+    return originalOf(await this.#map.get(this.#prefix + key, this.#reading)) as Value | undefined;
   }
 
   async getMany<Value>(keys: readonly string[]): Promise<(Value | undefined)[]> {
@@ -70,7 +83,7 @@ export class KeyvStore extends EventEmitter {
   }
 
   async has(key: string): Promise<boolean> {
-    return (await this.#map.ttl(this.#prefix + key, this.#limits)) !== undefined;
+    return (await this.#map.ttl(this.#prefix + key, this.#reading)) !== undefined;
   }
 
   async hasMany(keys: readonly string[]): Promise<boolean[]> {
@@ -155,6 +168,7 @@ export function keyvStore(store: StoreCalls, options?: KeyvStoreOptions): KeyvSt
   let isUpgraded = false;
   return new KeyvStore(store.map(name, { bytesMax }), {
     limits: limitsOf(given),
+    maxAgeMs: Number(given.maxAgeMs ?? 0),
     // Keyv hides errors from a program that has no listener for them.
     onFailure: (error) =>
       log.warn('set', 'a value could not be cached', { map: name, reason: reasonOf(error) }),

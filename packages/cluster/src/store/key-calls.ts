@@ -6,6 +6,7 @@ import type { Row } from './core/rows.js';
 import type { Deadline } from './deadline.js';
 import { AGAIN, KeyOrder, type Turn } from './key-order.js';
 import type { Nesting } from './nesting.js';
+import type { ReadOptions } from './store.js';
 import type { StoreAccess } from './store-access.js';
 import { sharesCommit, type Update, Updates } from './updates.js';
 
@@ -35,11 +36,14 @@ export class KeyCalls {
     return this.#order.isIdle;
   }
 
-  read(key: string, options: WaitOptions): Promise<Row | undefined> {
+  read(key: string, options: ReadOptions): Promise<Row | undefined> {
     const access = this.#access;
-    if (this.#mayBlockWrites()) return access.readRow(key, options);
+    const { maxAgeMs = 0 } = options;
+    const read = (limits: WaitOptions): Promise<Row | undefined> =>
+      maxAgeMs > 0 ? access.readRecentRow(key, maxAgeMs, limits) : access.readRow(key, limits);
+    if (this.#mayBlockWrites()) return read(options);
     const deadline = access.deadline(options);
-    return this.#order.run(key, 'read', deadline, () => access.readRow(key, deadline.rest));
+    return this.#order.run(key, 'read', deadline, () => read(deadline.rest));
   }
 
   /** Sends a write again while an older transaction has reserved its key. */

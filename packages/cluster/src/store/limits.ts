@@ -20,6 +20,7 @@ import type {
   LockOptions,
   MapOptions,
   MapWatchOptions,
+  ReadOptions,
   ScheduleOptions,
   SetOptions,
   StoreCalls,
@@ -53,6 +54,10 @@ const LIST = { prefix: anyText, after: option.anything, limit: option.integer(1,
 const MAP_RULES: OptionRules<MapOptions<Schema>> = {
   required: {},
   optional: { schema: schemaRule, bytesMax: BYTES_MAX_RULE },
+};
+export const READ_RULES: OptionRules<ReadOptions> = {
+  required: {},
+  optional: { maxAgeMs: option.number(0, DURATION_MS_MAX), ...WAIT },
 };
 export const EXPIRY_RULES: OptionRules<ExpiryOptions> = { required: {}, optional: { ttlMs } };
 export const UPDATE_RULES: OptionRules<ExpiryOptions & WaitOptions> = {

@@ -13,6 +13,7 @@ import {
   checkedSpace,
   INCREMENT_RULES,
   LIST_RULES,
+  READ_RULES,
   SET_RULES,
   UPDATE_RULES,
 } from './limits.js';
@@ -100,11 +101,11 @@ export class Maps {
     const access = this.#access;
     return {
       get: async (key, options) => {
-        const row = await this.#calls.read(space + checkedKey(key), checked(options, WAIT_RULES));
+        const row = await this.#calls.read(space + checkedKey(key), checked(options, READ_RULES));
         return values.output(row?.value);
       },
       ttl: async (key, options) => {
-        const row = await this.#calls.read(space + checkedKey(key), checked(options, WAIT_RULES));
+        const row = await this.#calls.read(space + checkedKey(key), checked(options, READ_RULES));
         return row && Math.max(0, (row.endsAt ?? Infinity) - access.nowMs());
       },
       list: async (options) => {

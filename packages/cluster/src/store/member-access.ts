@@ -2,6 +2,7 @@ import type { Cancellation, CancelSignal } from '@konsul/runtime';
 import { hostPace } from '../node/turns.js';
 import type { WaitOptions } from '../wait-options.js';
 import type { Fullness } from './bounds/fullness.js';
+import type { CopyAge } from './copy-age.js';
 import { CopyView } from './copy-view.js';
 import type { Conflict } from './core/outcome.js';
 import { living, type Row, type StoreState } from './core/rows.js';
@@ -16,8 +17,12 @@ import {
   type TransactionView,
 } from './store-access.js';
 
+/** A loop of reads that never wait would keep the member from hearing its peers. */
+const LOCAL_READS_PER_TURN = 256;
+
 export interface MemberAccessParts extends AccessParts {
   readonly copy: LocalCopy;
+  readonly age: CopyAge;
   readonly fullness: Fullness;
   readonly jobCountMax: number;
 }
@@ -26,14 +31,17 @@ export interface MemberAccessParts extends AccessParts {
 export class MemberAccess extends StoreAccess {
   readonly copy: LocalCopy;
   readonly jobCountMax: number;
+  readonly #age: CopyAge;
   readonly #fullness: Fullness;
   readonly #lockWaiters: LockWaiters;
   #nextSweep: Promise<unknown> | undefined;
+  #boundedReadCount = 0;
 
   constructor(parts: MemberAccessParts) {
     super(parts);
     this.copy = parts.copy;
     this.jobCountMax = parts.jobCountMax;
+    this.#age = parts.age;
     this.#fullness = parts.fullness;
     this.#lockWaiters = new LockWaiters(parts.copy);
   }
@@ -84,6 +92,22 @@ export class MemberAccess extends StoreAccess {
     const row = copy.state.rows.get(key);
     if (row?.endsAt === undefined) return row;
     if (this.isDue(row, copy.state)) await this.advanceTime(deadline);
+    return living(copy.state.rows.get(key), copy.state.timeMs);
+  }
+
+  async readRecentRow(
+    key: string,
+    maxAgeMs: number,
+    options: WaitOptions,
+  ): Promise<Row | undefined> {
+    const { copy } = this;
+    const deadline = this.deadline(options);
+    if (++this.#boundedReadCount % LOCAL_READS_PER_TURN === 0)
+      await new Promise<void>((resolve) => this.host.clock.defer(resolve));
+    this.#age.keepWithin(maxAgeMs);
+    if (options.signal?.aborted === true || !this.#age.isWithin(maxAgeMs, key))
+      await this.#age.refresh(options);
+    if (this.isDue(copy.state.rows.get(key), copy.state)) await this.advanceTime(deadline);
     return living(copy.state.rows.get(key), copy.state.timeMs);
   }
 

@@ -9,6 +9,7 @@ import { oldHeapBytes } from './bounds/heap.js';
 import { type Bound, MemoryBound } from './bounds/memory-bound.js';
 import { OpenWrites, writeLimits } from './bounds/open-writes.js';
 import { serveClients } from './clients/client-service.js';
+import { CopyAge } from './copy-age.js';
 import { boundedBytes } from './core/room.js';
 import { DEFAULT_CLIENT_COUNT_MAX, DEFAULT_DRAIN_MS, DEFAULT_JOB_COUNT_MAX } from './limits.js';
 import { LocalCopy } from './local-copy.js';
@@ -127,10 +128,12 @@ function connect(
   const fullness = new Fullness({ state: () => copy.state, bound, ownBytesMax, host });
   const fences = new Fences();
   const bytesMax = (): number => bound().bytes;
-  const route = new MemberRoute({ replica, copy, clock, version, disk, bytesMax });
+  const age = new CopyAge({ replica, copy, clock, closing });
+  const route = new MemberRoute({ replica, copy, age, clock, version, disk, bytesMax });
   const sender = new Sender(route, fences);
   const access = new MemberAccess({
     copy,
+    age,
     sender,
     host,
     fences,

@@ -58,7 +58,7 @@ type Call = (...input: never[]) => Promise<unknown>;
 
 /**
  * The steps that maps, transactions, locks and queues have in common. A member reads its own copy, and a
- * client asks a member. All reads are linearizable.
+ * client asks a member. All reads but `readRecentRow` are linearizable.
  */
 export abstract class StoreAccess {
   readonly sender: Sender;
@@ -92,6 +92,13 @@ export abstract class StoreAccess {
   abstract lengthOf(key: string): number;
 
   abstract readRow(key: string, options: WaitOptions): Promise<Row | undefined>;
+
+  /** May lack the writes of other processes from the last `maxAgeMs`. */
+  abstract readRecentRow(
+    key: string,
+    maxAgeMs: number,
+    options: WaitOptions,
+  ): Promise<Row | undefined>;
 
   abstract readPage<Item>(
     page: Page,

@@ -16,6 +16,16 @@ export interface MapOptions<Schema> {
 /** A text of at most 4,096 characters. A number stands for its text. */
 export type StoreKey = string | number;
 
+/** The options of {@link StoreMap.get} and {@link StoreMap.ttl}. */
+export interface ReadOptions extends WaitOptions {
+  /**
+   * Lets a member answer from its own copy, which may lack other processes' writes of this last span of
+   * time. If the copy may be older, may lack an own write of the key, or the key is due to expire, the read
+   * needs a majority as usual. A client always reads the newest value. Default 0.
+   */
+  readonly maxAgeMs?: number | undefined;
+}
+
 /** The expiry of a write. */
 export interface ExpiryOptions {
   /**
@@ -71,12 +81,12 @@ export interface MapWatchOptions {
  */
 export interface MapCalls<Input = unknown, Output = Input> {
   /**
-   * Sees every write that was answered anywhere before. Inside a function that runs again after a
-   * conflict, it does not wait for this process's open writes.
+   * Sees every write that was answered anywhere before, unless it has `maxAgeMs`. Inside a function that
+   * runs again after a conflict, it does not wait for this process's open writes.
    */
-  get(key: StoreKey, options?: WaitOptions): Promise<Output | undefined>;
+  get(key: StoreKey, options?: ReadOptions): Promise<Output | undefined>;
   /** The milliseconds until a key expires: `Infinity` if it never does, and undefined if it is absent. */
-  ttl(key: StoreKey, options?: WaitOptions): Promise<number | undefined>;
+  ttl(key: StoreKey, options?: ReadOptions): Promise<number | undefined>;
   /** Without `ttlMs` the key does not expire. Gives false if a condition has kept it from writing. */
   set(key: StoreKey, value: Input, options?: SetOptions): Promise<boolean>;
   /** Gives whether the key existed. */

@@ -35,6 +35,7 @@ export interface ClientAccessParts extends AccessParts {
 /** Reads the store by asking a member. */
 export class ClientAccess extends StoreAccess {
   readonly #parts: ClientAccessParts;
+  #hasWarnedOfAge = false;
 
   constructor(parts: ClientAccessParts) {
     super(parts);
@@ -60,6 +61,15 @@ export class ClientAccess extends StoreAccess {
   async readRow(key: string, options: WaitOptions): Promise<Row | undefined> {
     const found = await this.#parts.reads.one(key, options);
     return found === null ? undefined : rowFrom(key, found as WireRow);
+  }
+
+  readRecentRow(key: string, _maxAgeMs: number, options: WaitOptions): Promise<Row | undefined> {
+    if (!this.#hasWarnedOfAge)
+      this.host.logger.warn(
+        "maxAgeMs has no effect in a client, which asks for the newest value; a member with the role 'copy' reads locally",
+      );
+    this.#hasWarnedOfAge = true;
+    return this.readRow(key, options);
   }
 
   async readPage<Item>(

@@ -24,6 +24,8 @@ export interface BatchParts {
   problem(): string | undefined;
   /** Resolves once this member's copy holds a revision, unless that takes long. */
   awaitCopy(revision: number): Promise<void>;
+  /** Gets calls that may have run, before they return. Without an answer they have no revision. */
+  noteSent?(calls: readonly BatchCall[], revision?: number): void;
 }
 
 /**
@@ -104,11 +106,13 @@ export class Batch {
       const waiting = calls.map((call) => this.#calls.has(call));
       this.#stopWaiting();
       await this.#parts.awaitCopy(answer[0]);
+      this.#parts.noteSent?.(calls, answer[0]);
       this.#end();
       for (const [at, call] of calls.entries())
         if (waiting[at]) call.resolve(answer[at + 1] as EncodedOutcome, answer[0] + at);
     } catch (error) {
       if (submission !== undefined && this.#submission !== submission) return;
+      if (submission?.mayHaveRun() === true) this.#parts.noteSent?.(calls);
       for (const call of this.#calls.keys()) call.reject(error);
       this.#end();
     }
@@ -135,6 +139,7 @@ export class Batch {
     const submission = this.#submission;
     const mayHaveRun = submission?.mayHaveRun() === true;
     const error = errorOf(mayHaveRun);
+    if (mayHaveRun) this.#parts.noteSent?.(calls);
     for (const call of calls) {
       this.#calls.get(call)?.();
       this.#calls.delete(call);
