@@ -63,6 +63,18 @@ export interface ClusterOptions {
    * changes; `'json'` has no warnings.
    */
   readonly codec?: 'typed' | 'json' | undefined;
+  /**
+   * The availability zone or rack of this member. The votes of the store and of `replicate` spread over
+   * regions, then zones, then machines. Letter case does not count.
+   */
+  readonly zone?: string | undefined;
+  /** The region of this member, as one word. Zones of different regions may have the same name. */
+  readonly region?: string | undefined;
+  /**
+   * The regions that vote, as a list or separated by commas. The first leads, unless another reaches more
+   * members. Other regions vote only while these have too few machines. Default: all, in no order.
+   */
+  readonly home?: string | readonly string[] | undefined;
   /** The IP address to listen on. Default: all, or loopback if no peer is on another machine. */
   readonly host?: string | undefined;
   /**

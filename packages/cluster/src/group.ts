@@ -156,6 +156,14 @@ export interface GroupStatus {
   readonly voters: readonly string[];
   /** The voters that the group cannot count on: they are silent, close, or store no commands. */
   readonly missingVoters: readonly string[];
+  /**
+   * The largest loss that the group would survive at this moment, whichever member, zone or region it hits.
+   * The leader computes it from the voters that answer, their places and their links. Undefined while this
+   * member hears no leader, or members of release 0.5 keep it from knowing.
+   */
+  readonly survives: 'nothing' | 'member' | 'zone' | 'region' | undefined;
+  /** The leader's findings, such as a zone with a majority, or a name in `home` that no member has. */
+  readonly placementWarnings: readonly string[];
   readonly raft: RaftNodeStatus | undefined;
 }
 

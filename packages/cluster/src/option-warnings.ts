@@ -1,5 +1,6 @@
 import type { ClusterOptions } from './cluster.js';
 import { MAKE_SECRET, secretsOf } from './options.js';
+import { placeFrom } from './place-options.js';
 
 /** A variable as shells, Kubernetes, Windows, templates and manuals write it. */
 const VARIABLE = /\$\{.*\}|\$\(.*\)|\{\{.*\}\}|\$[A-Z_]\w*|%[A-Z_]\w*%|<[\w -]+>|`.*`/i;
@@ -31,6 +32,7 @@ export function optionWarnings(options: ClusterOptions): readonly string[] {
   return [
     textWarning('name', options.name),
     peersWarning([options.peers ?? []].flat().join(',')),
+    ...placeWarnings(options),
     ...secrets.map((secret, at) => secretWarning(at === 0 ? 'secret' : 'the old secret', secret)),
     secrets.length > 1 ? OLD_SECRET : undefined,
   ].filter((warning) => warning !== undefined);
@@ -45,6 +47,16 @@ function textWarning(key: string, text: string): string | undefined {
   if (VARIABLE.test(text) || UNSET.test(text))
     return `${key} ${UNREPLACED}, and is used as it is: ${JSON.stringify(text)}`;
   return QUOTED.test(text) ? `${key} ${KEPT_QUOTES}; they count as part of it` : undefined;
+}
+
+function placeWarnings(options: ClusterOptions): readonly string[] {
+  const { region, home } = placeFrom(options) ?? {};
+  const unreplaced = (['zone', 'region', 'home'] as const).flatMap((key) => {
+    const text = String(options[key] ?? '');
+    return VARIABLE.test(text) || UNSET.test(text) ? (textWarning(key, text) ?? []) : [];
+  });
+  if (home === undefined || region !== undefined) return unreplaced;
+  return [...unreplaced, 'home is given without region, so this member counts as outside of it'];
 }
 
 function peersWarning(peers: string): string | undefined {

@@ -19,6 +19,7 @@ export const DEFAULT_PORT = 7950;
 export const DEFAULT_TIMEOUT_MS = 15_000;
 /** The cluster's own methods and metadata begin with this. */
 export const OWN_PREFIX = '$';
+export const PLACE_LENGTH_MAX = 128;
 const SECRET_LENGTH_MIN = 32;
 export const MAKE_SECRET = 'make one with "openssl rand -hex 32", and give it to every member';
 
@@ -50,6 +51,11 @@ const CLUSTER_RULES: OptionRules<ClusterOptions> = {
     tls: option.group,
     methods: option.rule('a list of handlers, each from handle of a method', isHandlerList),
     codec: option.rule("'typed' or 'json'", (value) => value === 'typed' || value === 'json'),
+    zone: shortText(PLACE_LENGTH_MAX),
+    region: shortText(PLACE_LENGTH_MAX),
+    home: option.rule('a text or a list of texts', (value) =>
+      [value].flat().every((name) => name === undefined || typeof name === 'string'),
+    ),
     host: option.rule('an IP address', (value) => typeof value === 'string' && isIP(value) !== 0),
     port: integerOrDigits(0, 65_535),
     advertise: option.rule('an IP address, with or without a port', isIpWithPort),
@@ -191,7 +197,7 @@ export function peersOf({ peers = [] }: ClusterOptions, defaultPort: number): re
 }
 
 /** No host has a quote in its name. Quotes come from a file of variables, or from a list in JSON. */
-function withoutQuotes(text: string): string {
+export function withoutQuotes(text: string): string {
   return text.replace(/^\s*\[(\s*["'].*)?\]\s*$/s, '$1').replace(/["']/g, '');
 }
 

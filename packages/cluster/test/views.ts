@@ -25,6 +25,7 @@ export function viewOf({
   leaderlessMs = 0,
   ledMs = 0,
   readsFailingMs = 0,
+  unsteady = [],
   ...differences
 } = {}) {
   const { id: ownId = 'a' } = own;
@@ -78,6 +79,7 @@ export function viewOf({
     leaderlessMs,
     ledMs,
     readsFailingMs,
+    steady: new Set(ids.filter((id) => !unsteady.includes(id))),
   };
 }
 

@@ -1,4 +1,5 @@
 import { COPY_EXPECT, someOf } from '../core/member.js';
+import type { Loss } from '../core/placement/place.js';
 import type { ListedMember, MemberStatus, ServerSummary } from '../node/status-service.js';
 
 /** The output of `status -json`. Null stands for "not known", or for a group that no member has opened. */
@@ -21,6 +22,7 @@ export interface GroupReport {
   readonly term: number | null;
   readonly voters: readonly string[];
   readonly missingVoters: readonly string[];
+  readonly survives: Loss | null;
 }
 
 /** A member's part in one group. */
@@ -36,6 +38,8 @@ export interface ServerReport {
 export interface MemberReport extends ServerReport {
   readonly name: string;
   readonly state: ListedMember['state'];
+  readonly region: string | null;
+  readonly zone: string | null;
   readonly isReady: boolean | null;
   readonly canStop: boolean | null;
   readonly store: ServerReport | null;
@@ -91,8 +95,17 @@ export function reportOf({ clusterName, members, wantedCount }: Findings): Statu
     store: groupReport(newestStore),
     members: rows,
     problems,
-    notes: isStoreAwaited ? [STORE_AWAITED] : [],
+    notes: [
+      ...(isStoreAwaited ? [STORE_AWAITED] : []),
+      ...warningsOf('group', newest),
+      ...warningsOf('store', newestStore),
+    ],
   };
+}
+
+/** A cluster in two zones has a warning for good, and must still pass a deployment's check. */
+function warningsOf(title: 'group' | 'store', newest: ServerSummary | undefined): string[] {
+  return (newest?.placementWarnings ?? []).map((text) => `Warning for the ${title}: ${text}.`);
 }
 
 function withoutStoreProblem(member: ListedMember): ListedMember {
@@ -108,6 +121,7 @@ function groupReport(newest: ServerSummary | undefined): GroupReport | null {
     term: newest.term ?? null,
     voters: [...newest.voters].sort(),
     missingVoters: [...newest.missingVoters].sort(),
+    survives: newest.survives ?? null,
   };
 }
 
@@ -138,6 +152,8 @@ function rowOf(
   return {
     name,
     state,
+    region: status?.place?.region ?? null,
+    zone: status?.place?.zone ?? null,
     isReady: status?.isReady ?? null,
     canStop: status?.canStop ?? null,
     ...serverReport(name, status?.server, newest),

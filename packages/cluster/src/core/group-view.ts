@@ -1,4 +1,5 @@
 import type { GroupedServer, LogPosition, Member, ServerMember } from './member.js';
+import type { Loss, Place } from './placement/place.js';
 
 /** The first entry of a log names the first voters. Every later one comes from a leader. */
 export const FIRST_LED_INDEX = 2;
@@ -61,6 +62,14 @@ export interface ShortDisk {
   readonly isFull: boolean;
 }
 
+/** A leader's attempt to hand over to a server with a better reach or place. */
+export interface LeaderMove {
+  /** The term that it was to end. */
+  readonly term: number;
+  readonly attempt: number;
+  readonly ageMs: number;
+}
+
 /** The facts that servers tell each other directly, since gossip is late and knows no progress. */
 export interface Report {
   readonly id: string;
@@ -69,6 +78,8 @@ export interface Report {
   readonly startedAtMs: number;
   readonly last: LogPosition;
   readonly hasLeader: boolean;
+  /** Release 0.5 does not name its leader. */
+  readonly leaderId?: string | undefined;
   readonly isClosing: boolean;
   /** The server has its own value of `recover`, and has not yet decided on it. */
   readonly wantsRecovery: boolean;
@@ -88,8 +99,16 @@ export interface Report {
   readonly disk?: ShortDisk | undefined;
   /** Those of all voters; only from a leader. */
   readonly shortDisks?: readonly ShortDisk[] | undefined;
-  /** Only from a leader. */
+  /** Gossip's tags have no room for it. */
+  readonly place?: Place | undefined;
+  /** The voters from which it has had a report in the last seconds. Release 0.5 leaves the field out. */
+  readonly heardVoters?: readonly string[];
+  /** The move of the last minute. Every server passes it on, so that any later leader knows it. */
+  readonly lastMove?: LeaderMove | undefined;
+  /** Only from a leader, as are the next fields. */
   readonly health?: Health | undefined;
+  readonly survives?: Loss | undefined;
+  readonly placementWarnings?: readonly string[] | undefined;
 }
 
 /** The last that was heard from one server. */
@@ -117,6 +136,8 @@ export interface GroupView {
   readonly ledMs: number;
   /** The time for which all reads at this server have failed; 0 if none is tried. */
   readonly readsFailingMs: number;
+  /** On a leader: the servers that have answered for long enough to be chosen for their places. */
+  readonly steady: ReadonlySet<string>;
 }
 
 /** A server that is asked answers at least this often. */
@@ -126,6 +147,11 @@ const REPORT_AGE_MS_MAX = 3_000;
 export function reportOf({ contacts }: GroupView, id: string): Partial<Report> | undefined {
   const contact = contacts.get(id);
   return contact !== undefined && contact.ageMs <= REPORT_AGE_MS_MAX ? contact.report : undefined;
+}
+
+/** A process keeps its place, so a report of any age tells it. */
+export function placeOf({ contacts }: GroupView, id: string): Place {
+  return contacts.get(id)?.report.place ?? {};
 }
 
 export function isClosing({ servers, contacts }: GroupView, id: string): boolean {

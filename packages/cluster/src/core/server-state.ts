@@ -12,6 +12,7 @@ import {
   serversOf,
   someOf,
 } from './member.js';
+import { leaderLinkProblem } from './placement/leader-link.js';
 import { lastResort } from './recovery.js';
 import { neededDiskCount } from './stages.js';
 
@@ -23,6 +24,7 @@ export type ServerState =
   | 'other-history'
   | 'disk-hangs'
   | 'command-fails'
+  | 'no-link'
   | 'not-added'
   | 'no-majority'
   | 'no-leader'
@@ -47,6 +49,7 @@ export const STATES: Readonly<Record<ServerState, StateRules>> = {
   'other-history': { takesPart: false, staysReady: false },
   'disk-hangs': { takesPart: true, staysReady: false },
   'command-fails': { takesPart: false, staysReady: false },
+  'no-link': { takesPart: true, staysReady: true },
   'not-added': { takesPart: true, staysReady: true },
   'no-majority': { takesPart: true, staysReady: true },
   'no-leader': { takesPart: true, staysReady: true },
@@ -71,6 +74,7 @@ export function conditionOf(view: GroupView): Condition {
     ownFault(view) ??
     commandFails(view) ??
     underOlderVoters(view) ??
+    noLink(view) ??
     notAdded(view) ??
     noLeader(view) ??
     fewVoters(view) ??
@@ -147,6 +151,11 @@ function underOlderVoters(view: GroupView): Condition | undefined {
   if (!isCopy(view.own) || reportOf(view, view.own.id)?.hasLeader === true) return undefined;
   const problem = olderVotersProblem(view.members);
   return problem === undefined ? undefined : { state: 'not-added', problem };
+}
+
+function noLink(view: GroupView): Condition | undefined {
+  const problem = leaderLinkProblem(view);
+  return problem === undefined ? undefined : { state: 'no-link', problem };
 }
 
 /** A log that does not name its server may end at voters that were replaced long ago. */

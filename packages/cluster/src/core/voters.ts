@@ -1,7 +1,16 @@
 import { isRestored } from './founding.js';
-import { FIRST_LED_INDEX, type GroupView, isClosing, isSettled, reportOf } from './group-view.js';
+import {
+  FIRST_LED_INDEX,
+  type GroupView,
+  isClosing,
+  isSettled,
+  placeOf,
+  reportOf,
+} from './group-view.js';
 import { isPresent, isStalled } from './health.js';
 import { isAlive, isCopy, machineOf, type ServerMember } from './member.js';
+import { rankOf } from './placement/place.js';
+import { bestAddition, bestExchange, bestRemoval, type Exchange } from './placement/spread.js';
 
 /** A server that gossip has given up is lost after this much silence towards the leader. */
 const GONE_AFTER_MS = 2_000;
@@ -27,7 +36,35 @@ export type VotersChange =
  */
 export function planVoters(view: GroupView): readonly VotersChange[] {
   if (!isSettled(view.log)) return [];
-  return planVotes(view) ?? planLearners(view);
+  return planVotes(view) ?? planSpread(view) ?? planLearners(view);
+}
+
+/**
+ * On a leader: the exchange of one of these votes that spreads the votes better. Nothing forces it, so it
+ * waits until all voters are present and sound, and have told their places.
+ */
+export function planExchange(view: GroupView, among: readonly string[]): Exchange | undefined {
+  const { own, log, steady } = view;
+  const isFit = (id: string): boolean =>
+    hasCaughtUp(view, id) && agrees(view, id) && reportOf(view, id)?.disk?.isFull !== true;
+  const isSound = (id: string): boolean => isPresent(view, id) && agrees(view, id);
+  if (own.stage !== 'working' || !log.voters.every(isSound)) return undefined;
+  const spares = sparesOf(view, log.voters).filter((id) => steady.has(id) && isFit(id));
+  return bestExchange(view, among, spares);
+}
+
+export function changesOf({ from, to }: Exchange): readonly VotersChange[] {
+  return [
+    { type: 'promote', id: to },
+    { type: 'demote', id: from },
+  ];
+}
+
+/** The leader keeps its vote, since it may lead for its reach. `betterLeader` decides on that. */
+function planSpread(view: GroupView): readonly VotersChange[] | undefined {
+  const followers = view.log.voters.filter((id) => id !== view.own.id);
+  const exchange = planExchange(view, followers);
+  return exchange && changesOf(exchange);
 }
 
 function planVotes(view: GroupView): readonly VotersChange[] | undefined {
@@ -40,17 +77,21 @@ function planVotes(view: GroupView): readonly VotersChange[] | undefined {
   if (lost === undefined && !voters.every((id) => isPresent(view, id))) return undefined;
   // If the leader cannot be repaired, a spare may hold the copy that counts, and needs a vote to lead.
   const needsCopy = isUnrepaired(view, own.id) && !staying.some((id) => agrees(view, id));
-  const spare = sparesOf(view, staying).find(
+  const spares = sparesOf(view, staying).filter(
     (id) => hasCaughtUp(view, id) && (!needsCopy || agrees(view, id)),
   );
   const outgoing = lost ?? voters.find((id) => needsCopy || sharesMachine(servers, id, voters));
   const wanted = wantedVoterCount(servers);
 
-  if (voters.length > wanted) return [{ type: 'demote', id: outgoing ?? (voters[0] as string) }];
+  if (voters.length > wanted)
+    return [{ type: 'demote', id: outgoing ?? (bestRemoval(view, voters.slice(0, -1)) as string) }];
+  const isGrowing = lost === undefined && voters.length < wanted;
+  if (!isGrowing && outgoing === undefined) return undefined;
+  const kept = staying.filter((id) => isGrowing || id !== outgoing);
+  const spare = bestAddition(view, kept, spares);
   if (spare === undefined) return undefined;
-  const promotion: VotersChange = { type: 'promote', id: spare };
-  if (lost === undefined && voters.length < wanted) return [promotion];
-  return outgoing === undefined ? undefined : [promotion, { type: 'demote', id: outgoing }];
+  if (isGrowing || outgoing === undefined) return [{ type: 'promote', id: spare }];
+  return changesOf({ from: outgoing, to: spare });
 }
 
 function planLearners(view: GroupView): readonly VotersChange[] {
@@ -88,8 +129,10 @@ export function successorOf(
   return [...progress]
     .filter(([id]) => voters.includes(id) && among.includes(id) && isPresent(view, id))
     .sort(
-      ([, a], [, b]) =>
-        isSilent(a.lastContactMs) - isSilent(b.lastContactMs) || b.matchIndex - a.matchIndex,
+      ([one, a], [other, b]) =>
+        isSilent(a.lastContactMs) - isSilent(b.lastContactMs) ||
+        rankOf(placeOf(view, one)) - rankOf(placeOf(view, other)) ||
+        b.matchIndex - a.matchIndex,
     )[0]?.[0];
 }
 

@@ -156,6 +156,7 @@ class RunningMember {
     serveStatus({
       links,
       membership,
+      place: host.place,
       clusterStatus: () => this.#status(),
       groupStatus: (kind) => this.#groups.status(kind),
     });

@@ -13,6 +13,8 @@ import {
   systemClock,
 } from '@konsul/runtime';
 import type { ClusterOptions } from '../cluster.js';
+import type { Place } from '../core/placement/place.js';
+import { placeFrom } from '../place-options.js';
 
 /** The machine under a member, and its outputs. */
 export interface Host {
@@ -23,6 +25,7 @@ export interface Host {
   /** The time for which a link to an address must fail before that is logged. */
   readonly faultGraceMs: (address: string | undefined) => number;
   readonly metrics: Metrics;
+  readonly place: Place | undefined;
 }
 
 /** A group that waits for a person must be able to say so, also in a program without a logger. */
@@ -39,7 +42,7 @@ export function hostOf(options: ClusterOptions, faultGraceMs: Host['faultGraceMs
     logger: options.logger ?? standardErrorLogger,
     metrics: options.metrics,
   });
-  return { clock, rng, disk, logger, faultGraceMs, metrics };
+  return { clock, rng, disk, logger, faultGraceMs, metrics, place: placeFrom(options) };
 }
 
 /** Twelve random hexadecimal digits. */

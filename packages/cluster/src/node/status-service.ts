@@ -2,6 +2,7 @@ import { isRpcError } from '@konsul/rpc';
 import type { ClusterStatus } from '../cluster.js';
 import type { GroupKind } from '../core/group-kind.js';
 import { isAlive, type Member } from '../core/member.js';
+import type { Place } from '../core/placement/place.js';
 import { reasonOf } from '../errors.js';
 import type { GroupStatus } from '../group.js';
 import { DEFAULT_TIMEOUT_MS, OWN_PREFIX } from '../options.js';
@@ -23,10 +24,13 @@ export interface MemberStatus extends ClusterStatus {
   readonly server: ServerSummary | undefined;
   /** Undefined without `openStore`. */
   readonly store?: ServerSummary | undefined;
+  readonly place?: Place | undefined;
 }
 
 /** A member's part in its group. */
-export interface ServerSummary extends Omit<GroupStatus, 'raft'> {
+export interface ServerSummary extends Omit<GroupStatus, 'raft' | 'placementWarnings'> {
+  /** Release 0.5 leaves it out. */
+  readonly placementWarnings?: readonly string[];
   readonly expect: number | undefined;
   readonly term: number | undefined;
   readonly commitIndex: number | undefined;
@@ -43,6 +47,7 @@ export type ListedMember = { readonly name: string } & (
 export interface StatusParts {
   readonly links: Links;
   readonly membership: Membership;
+  readonly place: Place | undefined;
   readonly clusterStatus: () => ClusterStatus;
   readonly groupStatus: (kind: GroupKind) => GroupStatus | undefined;
 }
@@ -62,6 +67,7 @@ function ownStatus(parts: StatusParts): MemberStatus {
   return {
     server: summaryOf('state', parts),
     store: summaryOf('store', parts),
+    place: parts.place,
     ...parts.clusterStatus(),
   };
 }
@@ -84,6 +90,8 @@ function summaryOf(
     isLeader: group.isLeader,
     voters: group.voters,
     missingVoters: group.missingVoters,
+    survives: group.survives,
+    placementWarnings: group.placementWarnings,
     expect: own?.server?.expect,
     term: group.raft?.term,
     commitIndex: group.raft?.commitIndex,

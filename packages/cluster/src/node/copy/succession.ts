@@ -8,6 +8,7 @@ import { copyCall } from './copy-calls.js';
 const AUDIT_MS = 3_000;
 /** Commands wait this long at most for the repair of a successor. */
 const AGREE_MS = 30_000;
+const BRIEF_AGREE_MS = 1_000;
 /**
  * A leader whose copy differs waits for voters that are not here: briefly after a leader's death,
  * longer when all may be starting, and longest when it knows that they have a better copy.
@@ -63,6 +64,14 @@ export class Succession {
     });
   }
 
+  /** Runs a handover that nothing forces. Commands wait for no repair: it is left out if `id` differs. */
+  handOverIfAgreed(id: string, handOver: () => Promise<void>): Promise<void> {
+    return this.#paused(async () => {
+      const isAgreed = (await this.#audit())?.includes(id) !== false;
+      if (isAgreed || (await this.#agreesWithin(id, BRIEF_AGREE_MS)) === true) await handOver();
+    });
+  }
+
   /**
    * When all members close, the leader ends its commands, and the others wait for that. Otherwise the
    * next program would apply the last commands on some of them.
@@ -86,17 +95,20 @@ export class Succession {
     return (await within(host.clock, AUDIT_MS, this.#auditor.audit(isFinal))) ?? [];
   }
 
-  async #awaitAgreement(id: string): Promise<void> {
-    const { links, host, state } = this.#parts;
+  /** @returns undefined if the copies cannot be compared. */
+  async #agreesWithin(id: string, timeoutMs: number): Promise<boolean | undefined> {
+    const { links, state } = this.#parts;
     const member = this.#server.status.view?.servers.get(id);
-    if (member === undefined || state.hash.differs) return;
-    const agrees = await copyCall(links, member, ['agree', AGREE_MS], {
-      timeoutMs: AGREE_MS,
-    }).catch(() => false);
-    if (agrees !== false) return;
+    if (member === undefined || state.hash.differs) return undefined;
+    return copyCall(links, member, ['agree', timeoutMs], { timeoutMs }).catch(() => false);
+  }
+
+  async #awaitAgreement(id: string): Promise<void> {
+    const successor = this.#server.status.view?.servers.get(id)?.name;
+    if ((await this.#agreesWithin(id, AGREE_MS)) !== false) return;
     const message =
       "the next leader's copy was not confirmed to agree; if it differs, its outcomes count";
-    host.logger.warn(message, { successor: member.name });
+    this.#parts.host.logger.warn(message, { successor });
   }
 
   async #giveWay(): Promise<void> {

@@ -188,6 +188,12 @@ export class GroupServer {
     if (isLeading) await within(this.#parts.host.clock, CLOSING_NEWS_MS, Promise.all(answers));
   }
 
+  /** @returns whether the successor has heard that the leadership of this term is about to move. */
+  async announceMove(term: number, successor: Member): Promise<boolean> {
+    this.#observer.placement.noteMove(term);
+    return (await this.#reports.ask(successor)) !== undefined;
+  }
+
   async stop(): Promise<void> {
     this.#halt(closedError().detail);
     await this.#step;

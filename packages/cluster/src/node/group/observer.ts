@@ -2,8 +2,10 @@ import type { RaftNodeStatus } from '@konsul/raft';
 import type { Contact, GroupView, LogView, Report } from '../../core/group-view.js';
 import { healthOf } from '../../core/health.js';
 import { type GroupedServer, serversWith, withoutCopies } from '../../core/member.js';
+import { survivedLoss } from '../../core/placement/survival.js';
 import { isOpenRecover } from '../../core/recovery.js';
 import { skipValue } from '../../core/skip.js';
+import { PlacementWatch } from '../placement/placement-watch.js';
 import { DiskLimits } from './disk-limits.js';
 import { DiskWatch } from './disk-watch.js';
 import type { LocalServer, LocalServerParts } from './local-server.js';
@@ -23,6 +25,7 @@ export interface ObserverParts extends LocalServerParts {
 /** Gathers the facts of Raft, gossip, the disk and the reports into the view that the rules read. */
 export class Observer {
   readonly diskLimits: DiskLimits;
+  readonly placement: PlacementWatch;
   readonly #parts: ObserverParts;
   readonly #disk: DiskWatch;
   readonly #startedAtMs: number;
@@ -35,6 +38,7 @@ export class Observer {
     this.#disk = new DiskWatch(parts.directory);
     this.diskLimits = new DiskLimits(parts);
     this.diskLimits.note(parts.local.own.id);
+    this.placement = new PlacementWatch(parts.host);
     this.#startedAtMs = parts.host.clock.wallMs();
   }
 
@@ -87,7 +91,19 @@ export class Observer {
     const lastedMs = nowMs - this.#leader.sinceMs;
     const [leaderlessMs, ledMs] = log.leaderId === undefined ? [lastedMs, 0] : [0, lastedMs];
     const readsFailingMs = nowMs - (this.#failedReads?.firstMs ?? nowMs);
-    const view = { own, members, servers, contacts, log, leaderlessMs, ledMs, readsFailingMs };
+    const { steady } = this.placement;
+    const view = {
+      own,
+      members,
+      servers,
+      contacts,
+      log,
+      leaderlessMs,
+      ledMs,
+      readsFailingMs,
+      steady,
+    };
+    this.placement.follow(view);
     this.diskLimits.follow(view);
     return view;
   }
@@ -96,7 +112,8 @@ export class Observer {
     const status = this.#parts.local.raft?.status();
     const view = status?.role === 'leader' ? this.view() : undefined;
     const shortDisks = view && this.diskLimits.short;
-    return { health: view && healthOf(view), shortDisks, ...this.#reportOf(status) };
+    const survives = view && survivedLoss(view);
+    return { health: view && healthOf(view), shortDisks, survives, ...this.#reportOf(status) };
   }
 
   #reportOf(status: RaftNodeStatus | undefined): Report {
@@ -105,6 +122,7 @@ export class Observer {
     return {
       last: { term: lastTerm, index: lastIndex },
       hasLeader: leader !== undefined && leaderContactMs < LEADER_CONTACT_MS,
+      leaderId: leader?.id,
       isClosing: this.#closingAtMs !== undefined,
       wantsRecovery: isOpenRecover(local.own, recover) || local.own.recoveringFrom !== undefined,
       fault: isDiverged ? 'diverged' : this.#disk.isHanging ? 'disk-hangs' : undefined,
@@ -114,6 +132,7 @@ export class Observer {
       failedAt: state.failedAt && skipValue(local.own.group ?? '', state.failedAt),
       skipped: local.own.skipped,
       disk: this.diskLimits.own,
+      ...this.placement.report(),
       ...this.identity,
     };
   }

@@ -1,8 +1,9 @@
 import { isRaftError } from '@konsul/raft';
 import { option } from '@konsul/runtime';
-import { type GroupView, nameOf } from '../../core/group-view.js';
+import { type GroupView, nameOf, reportOf } from '../../core/group-view.js';
 import { canStop } from '../../core/health.js';
 import { isCopy, serversWith } from '../../core/member.js';
+import { survivedLoss } from '../../core/placement/survival.js';
 import { missingVoters, STATES } from '../../core/server-state.js';
 import { ClusterError, closedError, reasonOf } from '../../errors.js';
 import type { Group, GroupStatus, SubmitOptions } from '../../group.js';
@@ -22,6 +23,7 @@ import { Auditor } from '../copy/auditor.js';
 import { Comparison } from '../copy/comparison.js';
 import { takeFreshSnapshot } from '../copy/fresh-snapshot.js';
 import { Succession } from '../copy/succession.js';
+import { LeaderMoves } from '../placement/leader-moves.js';
 import { abortedError, within } from '../waiting.js';
 import { CommandService } from './command-service.js';
 import type { DiskLimits } from './disk-limits.js';
@@ -73,8 +75,10 @@ export class Replica {
     const service = new CommandService({ server, succession, commands, codec, links, entryClock });
     const signals = new Signals(host);
     const voterChanges = new VoterChanges(succession, parts);
+    const leaderMoves = new LeaderMoves(server, succession, parts);
     server.onChange((status) => signals.show(status));
     server.onChange((status) => voterChanges.follow(status));
+    server.onChange((status) => leaderMoves.follow(status));
     this.#succession = succession;
     this.#comparison = new Comparison(server, parts);
     void this.#comparison.run();
@@ -295,6 +299,8 @@ export class Replica {
       isLeader: isLeading && !this.#isClosed,
       voters: raft?.configuration.voters.map(({ id }) => shown(id)) ?? [],
       missingVoters: view === undefined ? [] : missingVoters(view).map(shown),
+      survives: view && survivedLoss(view),
+      placementWarnings: (view && reportOf(view, view.log.leaderId ?? '')?.placementWarnings) ?? [],
       raft,
     };
   }

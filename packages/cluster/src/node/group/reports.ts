@@ -17,6 +17,7 @@ const NOTHING = new Uint8Array(0);
 const ATTEMPT = { timeoutMs: 2_000 };
 const LEADER_PAUSE_MS = 400;
 const OTHERS_PAUSE_MS = 900;
+const VOTERS_PAUSE_MS = 1_900;
 /** An election ends sooner, and should not compete with calls from every server to every other. */
 const SURVEY_AFTER_MS = 3_000;
 /** A report can come before gossip shows its sender. */
@@ -30,7 +31,7 @@ interface Heard {
 
 /**
  * Exchanges reports: with the leader twice a second, and with all servers while this one closes,
- * has no leader, or cannot apply a command.
+ * has no leader, or cannot apply a command. Voters also try the links that their next election needs.
  */
 export class Reports {
   readonly #links: GroupLinks;
@@ -67,10 +68,13 @@ export class Reports {
     const { own, servers, log, leaderlessMs } = view;
     const { isClosing, failedAt } = view.contacts.get(own.id)?.report ?? {};
     const asksAll = isClosing === true || failedAt !== undefined || leaderlessMs >= SURVEY_AFTER_MS;
+    const asksVoters = (log.leaderId ?? own.id) !== own.id && log.voters.includes(own.id);
     for (const [id, member] of servers) {
       if (id === own.id) continue;
       if (id === log.leaderId) this.askEvery(LEADER_PAUSE_MS, member, log.voters);
       else if (asksAll && isAlive(member)) this.askEvery(OTHERS_PAUSE_MS, member);
+      else if (asksVoters && isAlive(member) && log.voters.includes(id))
+        this.askEvery(VOTERS_PAUSE_MS, member);
     }
   }
 

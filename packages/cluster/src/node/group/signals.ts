@@ -1,6 +1,8 @@
 import { FaultLog } from '@konsul/runtime';
 import { type GroupView, nameOf } from '../../core/group-view.js';
 import { healthOf } from '../../core/health.js';
+import { LOSSES } from '../../core/placement/place.js';
+import { survivedLoss } from '../../core/placement/survival.js';
 import { missingVoters, type ServerState } from '../../core/server-state.js';
 import type { Host } from '../host.js';
 import type { ServerStatus } from './group-server.js';
@@ -9,6 +11,14 @@ import type { ServerStatus } from './group-server.js';
 const LASTING_MS = 5_000;
 /** A voter that returns looks stalled until its first answer to an append. */
 const STALL_LASTING_MS = 1_000;
+const OWN_FAULTS: readonly ServerState[] = [
+  'disk-hangs',
+  'other-history',
+  'no-link',
+  'not-added',
+  'unrepaired',
+  'differs',
+];
 
 /** Writes the state of a server to the log and the metrics. */
 export class Signals {
@@ -36,11 +46,11 @@ export class Signals {
       [this.#problemSinceMs, this.#waitReason] = [nowMs, undefined];
     this.#state = state;
     metrics.gauge('cluster.group.works', Number(problem === undefined));
+    const survives = view && survivedLoss(view);
+    metrics.gauge('cluster.group.survives', LOSSES.indexOf(survives ?? 'nothing'));
     if (problem === undefined) this.#faults.clear('group', 'the group takes commands');
     else if (state !== 'stopped' && nowMs - this.#problemSinceMs >= LASTING_MS) {
-      const isOwn = ['disk-hangs', 'other-history', 'not-added', 'unrepaired', 'differs'].includes(
-        state,
-      );
+      const isOwn = OWN_FAULTS.includes(state);
       const message = isOwn ? 'this member cannot serve' : 'the group takes no commands';
       if (state === 'no-group') this.#waitReason = problem;
       // The other texts hold advice, which must reach the log when it changes.

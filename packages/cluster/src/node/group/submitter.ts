@@ -1,6 +1,7 @@
 import { isRpcError } from '@konsul/rpc';
 import { type Cancel, Cancellation, pick } from '@konsul/runtime';
 import { isAlive, type Member } from '../../core/member.js';
+import { serversWithLeader } from '../../core/placement/leader-link.js';
 import { STATES } from '../../core/server-state.js';
 import { ClusterError, type ClusterErrorCode, reasonOf } from '../../errors.js';
 import type { SubmitOptions } from '../../group.js';
@@ -278,7 +279,11 @@ export class Submitter {
     const { leader, view } = server.status;
     const isOther = (member: Member): boolean =>
       member !== leader && member.name !== membership.name;
-    return pick(host.rng, [...(view?.servers.values() ?? [])].filter(isAlive).filter(isOther));
+    const others = [...(view?.servers.values() ?? [])].filter(isAlive).filter(isOther);
+    // A cut between regions also hides the leader's neighbours, and each would cost a timeout.
+    const led = view === undefined ? [] : serversWithLeader(view);
+    const proven = others.filter((member) => led.includes(member.server.id));
+    return pick(host.rng, proven.length > 0 ? proven : others);
   }
 
   #settle(command: OpenCommand | undefined, received: Outcome): void {
