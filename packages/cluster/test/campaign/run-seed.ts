@@ -19,6 +19,7 @@ import { watchSignals } from './signals.js';
 import { runStoreSeed } from './store/run-store-seed.js';
 import { Truth } from './truth.js';
 import { TOPICS, Workload } from './workload.js';
+import { runZonesSeed } from './zones/run-zones-seed.js';
 
 /**
  * After the last fault, all members agree, are ready and see no problem within this time. A member
@@ -31,7 +32,7 @@ const LAST_MESSAGES_MS = 16_000;
 const LASTING_MS = 5_000;
 const COMMIT_MS = 15;
 
-export const SCENE_NAMES = ['random', 'store', ...Object.keys(SCENES)];
+export const SCENE_NAMES = ['random', 'store', ...Object.keys(SCENES), 'zones'];
 
 /** Every fourth seed has random faults. The scenes take turns in the others. */
 function sceneOf(seed) {
@@ -58,6 +59,7 @@ function drawShape(rng, scene) {
 /** Runs one seed, and throws if promises are broken. The message lists the first breach of each. */
 export async function runSeed(seed, { scene = sceneOf(seed), onEnd = undefined } = {}) {
   if (scene === 'store') return runStoreSeed(seed, { onEnd });
+  if (scene === 'zones') return runZonesSeed(seed, { onEnd });
   const rng = seededRng(seed);
   const shape = drawShape(rng, scene);
   const { count, expect } = shape;

@@ -1,0 +1,75 @@
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { Observer } from '../src/node/group/observer.js';
+import { runZonesSeed } from './campaign/zones/run-zones-seed.js';
+import { inRegions, inZones, placedStore } from './placed-store.js';
+
+const warningsOf = ({ log }) => log.flatMap(({ warning }) => warning ?? []);
+
+test.each([2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12])('the scene zones holds: seed %i', async (seed) => {
+  await runZonesSeed(seed);
+});
+
+test.each([1, 2, 3])('replicate follows the places beside the store: seed %i', async (seed) => {
+  const sim = await placedStore(inRegions('eu us ap ap ap', 'eu,us,ap'), { seed, expect: 3 });
+  const leads = (one) => one?.status().isLeader && one.status().survives === 'region';
+  await sim.until(() => leads(sim.at('n1').group) && leads(sim.at('n1').store), 15_000);
+  expect(sim.at('n1').gauges['cluster.group.survives']).toBe(3);
+  for (const name of ['n3', 'n4', 'n5']) sim.world.crash(name);
+  expect(await sim.run(() => sim.at('n2').group.submit({ add: 'a' }))).toBe(0);
+});
+
+test('the only vote moves home with its data', async () => {
+  const sim = await placedStore(inRegions('us', 'eu'), { options: { expect: 1 } });
+  await sim.run(() => sim.at('n1').store.map('m').set('k', 1));
+  sim.options.cluster.n2 = { region: 'eu', home: 'eu' };
+  sim.add('n2');
+  await sim.until(() => sim.storeLeader()?.name === 'n2');
+  sim.world.crash('n1');
+  expect(await sim.run(() => sim.at('n2').store.map('m').get('k'))).toBe(1);
+});
+
+test.each([
+  [inZones('aab'), 'the zone a holds a majority'],
+  [inRegions('eu us ap', 'ue,us,ap'), 'home names ue'],
+])('the log warns once of %j', async (places, text) => {
+  const sim = await placedStore(places);
+  await sim.sleep(40_000);
+  const warnings = [expect.stringContaining(text)];
+  expect(warningsOf(sim)).toEqual(warnings);
+  for (const store of sim.stores()) expect(store.status().placementWarnings).toEqual(warnings);
+});
+
+test('a copy that is cut from the leader moves nothing, and names the link', async () => {
+  const storeOf = ({ name }) =>
+    name === 'n4' ? { role: 'copy', directory: undefined, expect: undefined } : {};
+  const sim = await placedStore([{}, {}, {}, {}], { storeOf });
+  const leader = sim.storeLeader();
+  sim.world.partition([[leader.name], ['n4']]);
+  await sim.sleep(15_000);
+  const link = `between ${sim.at('n4').cluster.name} and ${leader.cluster.name}`;
+  expect(sim.storeLeader().name).toBe(leader.name);
+  expect(sim.at('n4').store.status().problem).toContain(link);
+  expect(sim.log).toContainEqual(
+    expect.objectContaining({ problem: expect.stringContaining(link) }),
+  );
+});
+
+test('beside reports of release 0.5 the claim is unknown, and a cut member names its link', async () => {
+  const { report } = Observer.prototype;
+  const spy = vi.spyOn(Observer.prototype, 'report').mockImplementation(function () {
+    const { place, heardVoters, lastMove, leaderId, survives, placementWarnings, ...old } =
+      report.call(this);
+    return old;
+  });
+  onTestFinished(() => spy.mockRestore());
+  const sim = await placedStore(inZones('abc'));
+  await sim.sleep(3_000);
+  expect(sim.stores().filter((store) => store.status().survives !== undefined)).toHaveLength(0);
+  const [leader, [cut]] = [sim.storeLeader(), sim.storeFollowers()];
+  const heal = sim.world.partition([[leader.name], [cut.name]]);
+  await sim.sleep(10_000);
+  expect(cut.store.status().problem).toContain(`and ${leader.cluster.name}`);
+  heal();
+  spy.mockRestore();
+  await sim.untilSurvives('zone');
+});
