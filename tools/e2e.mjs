@@ -88,6 +88,7 @@ const TESTS = [
   ['serving', 3, 'one of three servers is cut off or its disk stalls, and its callers move'],
   ['soak', 12, 'thirty members, each in its own process, are killed, stopped and started'],
   ['store-clients', 6, 'copies, a client behind a balancer and killed scripts beside a store'],
+  ['store-regions', 8, 'a store in three distant regions loses each of them, and then a link'],
   ['store-upgrade', 2, 'a store of release 0.5 is upgraded, rolled back and moved under load'],
   ['topology', 3, 'five datacenters that reach each other through relays, while links fail'],
   ['traffic-upgrade', 1, 'an upgrade while services call each other through proxies'],

@@ -37,6 +37,7 @@ jobs:
           - npm run e2e -- traffic-upgrade
           - npm run e2e -- store-upgrade
           - npm run e2e -- store-clients
+          - npm run e2e -- store-regions
           - npm run e2e -- cut-off
           - npm run e2e -- ipv6
           - npm run e2e -- cluster

@@ -4,6 +4,7 @@ import { pathToFileURL } from 'node:url';
 import { countingTasks } from './counting-tasks.mjs';
 import { fillingTasks } from './filling-tasks.mjs';
 import { loadTasks } from './load-tasks.mjs';
+import { regionTasks } from './region-tasks.mjs';
 
 const { checkout, directory, options, ...settings } = JSON.parse(process.env.MEMBER);
 
@@ -34,6 +35,7 @@ async function start() {
     ...countingTasks(store, sendNote),
     ...fillingTasks(store),
     ...loadTasks(store, sendNote),
+    ...regionTasks(store, sendNote),
   };
   process.once('SIGTERM', async () => {
     await tasks.stopLoad();

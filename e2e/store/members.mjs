@@ -22,6 +22,8 @@ class Member {
   /** The command that runs a program where it sees this member's directory. */
   entry = [];
   nodeFlags = [];
+  /** Further ones of `startCluster`. */
+  clusterOptions = {};
   /** Gets the notes that the process's tasks send. */
   onNote = () => undefined;
   #child;
@@ -52,9 +54,10 @@ class Member {
   start(checkout = ownCheckout, options = {}) {
     const [command, ...words] = [...this.entry, process.execPath, ...this.nodeFlags, PROGRAM];
     const output = openSync(this.#logPath, 'a');
+    const cluster = { ...this.#settings.cluster, ...this.clusterOptions };
     const env = {
       PATH: process.env.PATH,
-      MEMBER: JSON.stringify({ checkout, options, ...this.#settings }),
+      MEMBER: JSON.stringify({ checkout, options, ...this.#settings, cluster }),
     };
     this.#child = spawn(command, words, { env, stdio: ['ignore', output, output, 'ipc'] });
     closeSync(output);
