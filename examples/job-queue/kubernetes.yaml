@@ -60,6 +60,14 @@ spec:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
                 matchLabels: { app: jobs }
+      topologySpreadConstraints:
+        # If your nodes have this label, choose DoNotSchedule, since a volume keeps its pod in a
+        # crowded zone for good. That schedules no pod on a node without the label.
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: { app: jobs }
       securityContext:
         runAsNonRoot: true
         runAsUser: 1000
@@ -77,6 +85,10 @@ spec:
             - name: HOST
               valueFrom:
                 fieldRef: { fieldPath: status.podIP }
+            # Kubernetes copies this label from the node since 1.35. Before, ZONE is empty.
+            - name: ZONE
+              valueFrom:
+                fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" }
             - name: CLUSTER_SECRET
               valueFrom:
                 secretKeyRef: { name: jobs, key: secret }

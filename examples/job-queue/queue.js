@@ -1,13 +1,13 @@
 import { startCluster } from '@konsul/cluster'; // cluster
 import Fastify from 'fastify';
 
-const { CLUSTER_NAME: name = 'jobs', CLUSTER_PORT: port, PEERS } = process.env; // cluster
+const { CLUSTER_NAME: name = 'jobs', CLUSTER_PORT: port, PEERS, ZONE } = process.env; // cluster
 const secret = [process.env.CLUSTER_SECRET, process.env.OLD_CLUSTER_SECRET]; // cluster
 const { DATA, HOST = '127.0.0.1', PORT, WEBHOOK, ATTEMPTS = 30 } = process.env;
 const JOB_MS = 30_000;
 const WEEK_MS = 7 * 86_400_000;
 
-const cluster = await startCluster({ name, port, peers: PEERS, secret }); // cluster
+const cluster = await startCluster({ name, port, peers: PEERS, secret, zone: ZONE }); // cluster
 cluster.on('fault', () => process.exit(1)); // cluster
 process.send?.('ready'); // PM2 then stops the worker that holds this one's directory
 const store = await cluster.openStore({ directory: DATA, expect: 3, drainMs: JOB_MS }); // cluster
