@@ -1,6 +1,5 @@
 import { pick, randomBelow } from '@konsul/runtime';
 
-const PAUSE_MS_MAX = 3_000;
 const LIMITS = { timeoutMs: 2_000 };
 
 /** Every member raises and reads one counter. Its value dates a read, so each answer is checked at once. */
@@ -20,21 +19,18 @@ export class Counter {
 
   start(process) {
     const { clock, rng } = process.node;
-    const maxAgeMs = pick(rng, [500, 1_500, 4_000]);
-    const calls = [
-      () => this.increment(process, LIMITS).then(() => this.read(process, { maxAgeMs, ...LIMITS })),
-      () => this.read(process, LIMITS),
-      () => this.read(process, { maxAgeMs, ...LIMITS }),
-    ];
-    const step = () => {
+    const bounded = { maxAgeMs: pick(rng, [1_000, 2_000, 4_000]), timeoutMs: 300 };
+    const repeat = (pauseMsMax, call) => {
       if (this.isStopped || process.isClosing) return;
-      pick(rng, calls)().catch((error) => {
-        if (!['TIMEOUT', 'CLOSED'].includes(error.code))
-          this.#report('a call fails', error.message);
+      call().catch(({ code, message }) => {
+        if (!['TIMEOUT', 'CLOSED'].includes(code)) this.#report('a call fails', message);
       });
-      clock.schedule(clock.nowMs() + randomBelow(rng, PAUSE_MS_MAX), step);
+      clock.schedule(clock.nowMs() + randomBelow(rng, pauseMsMax), () => repeat(pauseMsMax, call));
     };
-    step();
+    repeat(7_000, () => this.increment(process, LIMITS).then(() => this.read(process, bounded)));
+    repeat(10_000, () => this.read(process, LIMITS));
+    // These cost little, and must meet the moment at which a copy that is cut off gets too old.
+    repeat(800, () => this.read(process, bounded));
   }
 
   async increment(process, options) {
