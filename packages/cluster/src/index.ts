@@ -63,6 +63,7 @@ export type {
   MapCalls,
   MapOptions,
   MapWatchOptions,
+  ReadOptions,
   ScheduleOptions,
   SetOptions,
   Store,

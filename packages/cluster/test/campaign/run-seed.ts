@@ -20,6 +20,7 @@ import { watchSignals } from './signals.js';
 import { runStoreSeed } from './store/run-store-seed.js';
 import { Truth } from './truth.js';
 import { TOPICS, Workload } from './workload.js';
+import { runZonesSeed } from './zones/run-zones-seed.js';
 
 /**
  * After the last fault, all members agree, are ready and see no problem within this time. A member
@@ -32,7 +33,7 @@ const LAST_MESSAGES_MS = 16_000;
 const LASTING_MS = 5_000;
 const COMMIT_MS = 15;
 
-export const SCENE_NAMES = ['random', 'store', 'jobs', ...Object.keys(SCENES)];
+export const SCENE_NAMES = ['random', 'store', 'jobs', 'zones', ...Object.keys(SCENES)];
 
 /** Every fourth seed has random faults. The scenes take turns in the others. */
 function sceneOf(seed) {
@@ -60,6 +61,7 @@ function drawShape(rng, scene) {
 export async function runSeed(seed, { scene = sceneOf(seed), onEnd = undefined } = {}) {
   if (scene === 'store') return runStoreSeed(seed, { onEnd });
   if (scene === 'jobs') return runJobsSeed(seed, { onEnd });
+  if (scene === 'zones') return runZonesSeed(seed, { onEnd });
   const rng = seededRng(seed);
   const shape = drawShape(rng, scene);
   const { count, expect } = shape;
