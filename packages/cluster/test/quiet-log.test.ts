@@ -22,7 +22,8 @@ test.each([
 });
 
 test('a lasting broken link between living members is logged, and so is its end', async () => {
-  const sim = await simulatedCluster().settle();
+  // With one voter the leadership cannot move, so Raft goes on using the link.
+  const sim = await simulatedCluster({ expect: 1 }).settle();
   const [leader, follower] = [sim.leader(), sim.followers()[0]];
   const heal = sim.world.block([leader.name], [follower.name]);
   const hasLine = (pattern) =>
@@ -33,4 +34,13 @@ test('a lasting broken link between living members is logged, and so is its end'
   heal();
   await sim.until(() => hasLine(/reached again/));
   expect(JSON.stringify(sim.log)).not.toContain('recoverCluster');
+});
+
+test('a broken link that the leadership has left is logged, and so is its end', async () => {
+  const sim = await simulatedCluster().settle();
+  const heal = sim.world.block([sim.leader().name], [sim.followers()[0].name]);
+  await sim.until(() => sim.log.some(({ warning }) => warning?.includes('the link between')));
+  expect(linesOf(sim, /the leadership has moved/)).toHaveLength(1);
+  heal();
+  await sim.until(() => linesOf(sim, /placement of the voters have ended/).length > 0);
 });
