@@ -17,6 +17,12 @@ export function boundedBytes(state: Counted): number {
   return state.bytes + errorRoom(state, '');
 }
 
+/** Whether `boundedBytes` may grow by some bytes. Most stores are so far from full that no jobs need counting. */
+export function hasRoom(state: Counted, bytes: number, bytesMax: number): boolean {
+  if (state.bytes + ERROR_BYTES * state.rows.count('') + bytes <= bytesMax) return true;
+  return boundedBytes(state) + bytes <= bytesMax;
+}
+
 /** The share of one map or queue in `boundedBytes`. */
 export function boundedBytesOf(state: Counted, { key, bytes }: Usage): number {
   return (

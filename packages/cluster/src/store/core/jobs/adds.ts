@@ -1,6 +1,6 @@
 import { sortable, TABLES } from '../keys.js';
 import type { Context, Outcome, Refusal } from '../outcome.js';
-import { boundedBytes, ERROR_BYTES } from '../room.js';
+import { ERROR_BYTES, hasRoom } from '../room.js';
 import { bytesOf, type Draft, firstRow } from '../rows.js';
 import { endOfDelay, lineStart, nextOrder, type Place, pendingPlace, wallMsOf } from './lines.js';
 import type { JobChanges, NewJob, State } from './operations.js';
@@ -42,7 +42,7 @@ export function planJobs(
     if (refusal !== undefined) return { refusal, queue: add.queue };
   }
   const { bytes, steps, hasDropped } = planner;
-  if (bytes > 0 && boundedBytes(draft) + bytes > bytesMax) return { refusal: 'full' };
+  if (bytes > 0 && !hasRoom(draft, bytes, bytesMax)) return { refusal: 'full' };
   const apply = (): Outcome => {
     for (const { heldKey, keepDone, ...details } of finishes)
       endRun(draft, '', { heldKey, details }, { keepDone, bytesMax: bytesMax - bytes });

@@ -1,5 +1,5 @@
 import { ownerOf, sortable, spaceOf, TABLES } from '../keys.js';
-import { boundedBytes, shortError } from '../room.js';
+import { hasRoom, shortError } from '../room.js';
 import { bytesOf, type Draft, type Row } from '../rows.js';
 import { lineStart, type QueueState, reverseOrder, wallMsOf } from './lines.js';
 import type { Keep, Retentions, RunTexts } from './operations.js';
@@ -60,9 +60,9 @@ export function endJob(
   const count = keptCount(state, keep);
   const error = end.error ?? (result === undefined ? NOT_SENT : undefined);
   const putIfRoom = (key: string, value: string, endsAt?: number): boolean => {
-    const hasRoom = boundedBytes(draft) + bytesOf(key, value) <= keeping.bytesMax;
-    if (hasRoom) draft.put(key, value, endsAt);
-    return hasRoom;
+    const fits = hasRoom(draft, bytesOf(key, value), keeping.bytesMax);
+    if (fits) draft.put(key, value, endsAt);
+    return fits;
   };
   if (count === 0) eraseJob(draft, job);
   else {
@@ -72,7 +72,7 @@ export function endJob(
     enterLine(draft, job, { line: state, order: reverseOrder(draft) }, endsAt);
     const isDropped =
       Boolean(result) && !putIfRoom(TABLES.results + job.queue + job.id, `${result}`);
-    if (isDropped || boundedBytes(draft) > keeping.bytesMax)
+    if (isDropped || !hasRoom(draft, 0, keeping.bytesMax))
       dropTexts(draft, job, isDropped ? NO_ROOM : error && shortError(error));
   }
   if (job.isAwaited !== true) return;

@@ -1,6 +1,6 @@
 import { TABLES } from '../keys.js';
 import { DONE, NOT_DONE, type Outcome } from '../outcome.js';
-import { boundedBytes } from '../room.js';
+import { hasRoom } from '../room.js';
 import type { Draft, Row } from '../rows.js';
 import { endOfDelay, nextOrder, pendingPlace } from './lines.js';
 import type { RunEnd } from './operations.js';
@@ -38,7 +38,7 @@ export function endRun(draft: Draft, queue: string, end: RunEnd, keeping: Keepin
     job.error = details.error;
     job.stack = details.stack;
     requeue(draft, job, pauseMs);
-    if (boundedBytes(draft) > keeping.bytesMax) dropTexts(draft, job, undefined);
+    if (!hasRoom(draft, 0, keeping.bytesMax)) dropTexts(draft, job, undefined);
   }
 }
 
@@ -79,7 +79,7 @@ export function setProgress(
   const bytes = bytesOfJob(job);
   job.progress = progress;
   const growth = bytesOfJob(job) - bytes;
-  if (growth > 0 && boundedBytes(draft) + growth > bytesMax) return { refusal: 'full' };
+  if (growth > 0 && !hasRoom(draft, growth, bytesMax)) return { refusal: 'full' };
   saveJob(draft, job);
   return DONE;
 }
