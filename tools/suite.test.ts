@@ -44,7 +44,7 @@ const CLUSTER_FEATURES = {
   ],
   'readiness and graceful shutdown': ['test/calls', 'test/store/locks', 'test/store/workers'],
   'logs and metrics': ['test/monitoring'],
-  'status, backups and keys from a shell': ['test/cli/loopback', 'test/cli/keys'],
+  'status, backups, keys and jobs from a shell': ['test/cli/loopback', 'test/cli/keys'],
   tests: ['test/private-cluster', 'test/main-promises'],
 };
 

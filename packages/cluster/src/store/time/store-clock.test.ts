@@ -20,5 +20,5 @@ test("a voter's reading follows a leader whose clock is slower or faster", () =>
 });
 
 test('an entry that is committed only after a downtime does not take that downtime back', () => {
-  expect(readingAfter([60_000, 60_000], [72_000, 60_100])).toBeGreaterThan(71_900);
+  expect(readingAfter([60_000, 60_000], [72_000, 60_050])).toBeGreaterThan(71_900);
 });

@@ -3,8 +3,8 @@ import type { EntryClock } from '../../node/copy/storage.js';
 import { dependsOnTime, type Reading, type TimeSource } from '../core/downtime.js';
 import type { StoreState } from '../core/rows.js';
 
-/** A leader's clock falls behind this process's by this share at most. */
-const DRIFT_MAX = 0.25;
+/** This process's clock gains at most this share of a leader's time, so it may run twice as fast. */
+const DRIFT_MAX = 1;
 
 /** A leader's word on the time. Its later entries keep both fields up to date. */
 interface Told extends TimeSource {
