@@ -31,6 +31,7 @@ const CLUSTER_FEATURES = {
     'locks',
     'schedules',
     'workers',
+    'jobs',
   ].map((name) => `test/store/${name}`),
   'web tiers without disks, and scripts': ['test/store/clients', 'test/store/copies'],
   'adapters for other libraries': ['session', 'keyv', 'rate-limit', 'socket-io'].map(
@@ -44,7 +45,11 @@ const CLUSTER_FEATURES = {
   ],
   'readiness and graceful shutdown': ['test/calls', 'test/store/locks', 'test/store/workers'],
   'logs and metrics': ['test/monitoring'],
-  'status, backups, keys and jobs from a shell': ['test/cli/loopback', 'test/cli/keys'],
+  'status, backups, keys and jobs from a shell': [
+    'test/cli/loopback',
+    'test/cli/keys',
+    'test/cli/jobs',
+  ],
   tests: ['test/private-cluster', 'test/main-promises'],
 };
 
