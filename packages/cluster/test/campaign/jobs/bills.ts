@@ -193,10 +193,11 @@ export class Bills extends Workload {
     }
   }
 
-  /** If no worker was lost, a job runs again only after an error and its pause, within its attempts. */
-  checkNoReruns() {
+  /** Unless its worker was lost, a job runs again only after an error and its pause, within its attempts. */
+  checkNoReruns(lostNames) {
     for (const { id, data, options } of this.of(...ADDS)) {
       const runs = this.runs.filter((run) => run.id === id);
+      if (runs.some(({ process }) => lostNames.includes(process.name))) continue;
       const countMax = data.type === 'final' ? 1 : (options.attempts ?? ATTEMPTS);
       assert.ok(runs.length <= countMax, `${id} (${data.type}) has run ${runs.length} times`);
       if (data.type === 'hang') continue;
