@@ -117,6 +117,26 @@ test('repeats that wait for room hold up no lock', async () => {
   await sim.run(() => Promise.all(writes));
 });
 
+test("a write after another member's deletes is not refused by a copy that lacks them", async () => {
+  const sim = await storeOn(6 * MIB);
+  const [own, other] = [sim.storeLeader(), sim.storeFollowers()[0]].map(({ store }) =>
+    store.map('data'),
+  );
+  await sim.sleep(2_000);
+  const value = 'v'.repeat(0.51 * sim.storeLeader().store.status().bytesMax);
+  await sim.run(() => own.set('a', value));
+  await sim.sleep(3_000);
+  onTestFinished(() => void vi.restoreAllMocks());
+  const write = async () => {
+    await own.delete('a');
+    expect(other.peek('a')).toBeDefined();
+    const full = vi.spyOn(DiskLimits.prototype, 'hasRoomFor').mockReturnValue(false);
+    void sim.pause(200).then(() => full.mockRestore());
+    return other.set('b', value);
+  };
+  expect(await sim.run(write)).toBe(true);
+});
+
 test('values that double in a snapshot leave room for it', async () => {
   const sim = await storeOn(6 * MIB);
   const write = (store, key) => store.map('data').set(key, '"'.repeat(12_000));

@@ -11,6 +11,7 @@ import { sizeText } from './fullness.js';
 import type { Bound } from './memory-bound.js';
 
 const LOOK_MS = 50;
+const REFRESH_MS = 2_000;
 /** The renewal of a lease may share its command with data, and must come in time. */
 const WAIT_MS_MAX = 4_000;
 
@@ -27,6 +28,8 @@ interface Waiting {
   readonly batch: Admission;
   readonly send: () => void;
   readonly sinceMs: number;
+  /** The copy has been refreshed since the batch came. */
+  isCopyFresh?: boolean;
 }
 
 /**
@@ -76,6 +79,8 @@ export class DiskBound {
   async #drain(): Promise<void> {
     for (let [first] = this.#line; first !== undefined; [first] = this.#line) {
       const { batch, send } = first;
+      if (!this.#hasRoomFor(batch) && !first.isCopyFresh && batch.some(this.#isTooLarge))
+        await this.#refresh();
       if (!this.#hasRoomFor(batch)) this.#refuseHopeless(first);
       if (batch.some(hasData) && !this.#hasRoomFor(batch)) {
         await sleep(this.#parts.clock, LOOK_MS);
@@ -91,22 +96,31 @@ export class DiskBound {
     }
   }
 
+  /** A refusal goes by the size of this member's copy, which may lack deletes that were answered. */
+  async #refresh(): Promise<void> {
+    for (const waiting of this.#line) waiting.isCopyFresh = true;
+    const reading = this.#parts.replica.group.read(() => undefined, { timeoutMs: REFRESH_MS });
+    await reading.catch(() => undefined);
+  }
+
   #hasRoomFor({ bytes }: Pick<Admission, 'bytes'>): boolean {
     const { diskLimits, view } = this.#parts.replica;
     // Every member may be sending as much as this one.
     return diskLimits.hasRoomFor(bytes, this.#sentBytes * (view?.servers.size ?? 1));
   }
 
-  #refuseHopeless({ batch, sinceMs }: Waiting): void {
-    const { state, clock, closing, fullError } = this.#parts;
-    const disk = this.#least(({ writableBytes }) => writableBytes) as ShortDisk;
+  readonly #isTooLarge = (operation: Operation): boolean => {
+    const state = this.#parts.state();
     const bytesMax = this.#least((one) => one.bytesMax)?.bytesMax ?? Infinity;
-    const isTooLarge = (operation: Operation): boolean => {
-      const growth = growthOf(operation, state());
-      return growth > 0 && boundedBytes(state()) + growth > bytesMax;
-    };
+    const growth = growthOf(operation, state);
+    return growth > 0 && boundedBytes(state) + growth > bytesMax;
+  };
+
+  #refuseHopeless({ batch, sinceMs }: Waiting): void {
+    const { clock, closing, fullError } = this.#parts;
+    const disk = this.#least(({ writableBytes }) => writableBytes) as ShortDisk;
     batch.refuse(
-      (operation) => hasData(operation) && (disk.isFull || isTooLarge(operation)),
+      (operation) => hasData(operation) && (disk.isFull || this.#isTooLarge(operation)),
       fullError,
     );
     if (clock.nowMs() - sinceMs < WAIT_MS_MAX && !closing.aborted) return;
