@@ -12,7 +12,7 @@ const rows = compareCoverage(JSON.parse(readFileSync(summary, 'utf8')), COVERAGE
 for (const { name, percent, floor, isMet } of rows) {
   const figure = (Math.floor(100 * percent) / 100).toFixed(2).padStart(6);
   const outcome = (isMet ? 'ok' : 'FAILED').padStart(6);
-  console.log(`${outcome}  ${name.padEnd(27)}${figure} % of lines, floor ${floor ?? 'missing'}`);
+  console.log(`${outcome}  ${name.padEnd(29)}${figure} % of lines, floor ${floor ?? 'missing'}`);
 }
 if (rows.some(({ isMet }) => !isMet)) {
   console.log('The floors are in tools/suite/coverage-floors.mjs.');
