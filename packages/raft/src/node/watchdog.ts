@@ -34,7 +34,8 @@ export class Watchdog {
   #arm(): void {
     const { clock, timeoutMs, onExpire } = this.#options;
     this.#cancel = clock.schedule(this.#fedAtMs + timeoutMs, () => {
-      if (clock.nowMs() - this.#fedAtMs >= timeoutMs) onExpire();
+      // A difference may round below the timeout, and would set the timer to this same instant again.
+      if (clock.nowMs() >= this.#fedAtMs + timeoutMs) onExpire();
       else this.#arm();
     });
   }
