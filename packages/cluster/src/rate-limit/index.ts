@@ -2,11 +2,13 @@
 
 import { describeValue, type OptionRules, option, systemClock } from '@konsul/runtime';
 import { reasonOf, refuseOption } from '../errors.js';
-import { checked } from '../options.js';
+import { checked, integerOrDigits } from '../options.js';
 import { type AdapterTimeout, limitsOf, logOf, timeoutRule } from '../store/adapter-parts.js';
-import { Deadline } from '../store/deadline.js';
+import { type Counter, countersIn } from '../store/counters.js';
 import { checkStore } from '../store/limits.js';
-import type { StoreCalls } from '../store/store.js';
+import type { MapCalls, StoreCalls } from '../store/store.js';
+import { type Counts, ExactCounts } from './exact-counts.js';
+import { WriteBehind } from './write-behind.js';
 
 /** The options of {@link rateLimitStore}. */
 export interface RateLimitStoreOptions extends AdapterTimeout {
@@ -15,6 +17,12 @@ export interface RateLimitStoreOptions extends AdapterTimeout {
    * of those a name of its own. Default `limits`.
    */
   readonly name?: string | undefined;
+  /**
+   * Each process answers up to this many requests of a client before it has written their count. So
+   * in one window, a client can pass the limit by this number for each process that it reaches.
+   * Default 0: counts are exact, and each request waits for a write.
+   */
+  readonly excessPerProcess?: number | string | undefined;
 }
 
 /** The requests of one client in its present window. */
@@ -37,7 +45,11 @@ export interface RateLimitStore {
 
 const RULES: OptionRules<RateLimitStoreOptions> = {
   required: {},
-  optional: { name: option.text, timeoutMs: timeoutRule },
+  optional: {
+    name: option.text,
+    excessPerProcess: integerOrDigits(0, Number.MAX_SAFE_INTEGER),
+    timeoutMs: timeoutRule,
+  },
 };
 
 /**
@@ -52,14 +64,16 @@ export function rateLimitStore(store: StoreCalls, options?: RateLimitStoreOption
   checkStore(store);
   const given = checked(options, RULES);
   const { name = 'limits' } = given;
-  const limits = limitsOf(given);
-  const counts = store.map<number>(name);
   const log = logOf(store);
+  const counts = countsOf(store.map<number>(name), given, (error) => {
+    const fields = { map: name, reason: reasonOf(error) };
+    log.warn('write', 'a rate limit could not write the count of answered requests', fields);
+  });
   // Version 8 only logs an error of `init` and goes on, so each call checks the window again.
   let givenWindow: unknown = 60_000;
   const keyOf = (key: string): string => `${windowMsOf(givenWindow)} ${key}`;
-  const hitsOf = (totalHits: number, leftMs = 0): Hits => ({
-    totalHits,
+  const hitsOf = ({ count, leftMs }: Counter): Hits => ({
+    totalHits: count,
     resetTime: new Date(systemClock.wallMs() + leftMs),
   });
   const adapter: RateLimitStore = {
@@ -69,32 +83,36 @@ export function rateLimitStore(store: StoreCalls, options?: RateLimitStoreOption
       adapter.prefix = `${name} ${keyOf('')}`;
     },
     async get(key) {
-      const own = keyOf(key);
-      const [count, leftMs] = await Promise.all([counts.get(own, limits), counts.ttl(own, limits)]);
-      return count === undefined ? undefined : hitsOf(count, leftMs);
+      const found = await counts.get(keyOf(key));
+      return found && hitsOf(found);
     },
-    async increment(key) {
-      const ttlMs = windowMsOf(givenWindow);
-      const deadline = new Deadline(systemClock, limits);
-      const count = await counts.increment(keyOf(key), { ttlMs, ...limits });
-      return hitsOf(count, count === 1 ? ttlMs : await counts.ttl(keyOf(key), deadline.rest));
-    },
+    increment: async (key) => hitsOf(await counts.hit(keyOf(key), windowMsOf(givenWindow))),
     async decrement(key) {
       try {
-        // A count of -1 would give a free request, and with 0 a count of 1 would begin no window.
-        await counts.update(keyOf(key), (count = 0) => (count > 1 ? count - 1 : undefined), limits);
+        await counts.takeBack(keyOf(key));
       } catch (error) {
         // Versions 6 and 7 do not catch the error, so it would end the process.
         const fields = { map: name, reason: reasonOf(error) };
         log.warn('decrement', 'a rate limit could not take back a request', fields);
       }
     },
-    async resetKey(key) {
-      await counts.delete(keyOf(key), limits);
-    },
-    resetAll: async () => counts.clear({ prefix: keyOf(''), ...limits }),
+    resetKey: async (key) => counts.reset(keyOf(key)),
+    resetAll: async () => counts.resetAll(keyOf('')),
   };
   return Object.assign(adapter, { incr: refuseOldVersion });
+}
+
+function countsOf(
+  map: MapCalls<number>,
+  options: RateLimitStoreOptions,
+  onFailure: (error: unknown) => void,
+): Counts {
+  const limits = limitsOf(options);
+  const excess = Number(options.excessPerProcess ?? 0);
+  if (excess === 0) return new ExactCounts(map, limits);
+  const counters =
+    countersIn(map) ?? refuseOption('excessPerProcess needs a store of openStore or connectStore');
+  return new WriteBehind({ map, counters, limits, excess, onFailure });
 }
 
 /** The window often comes from the environment, as a text. */

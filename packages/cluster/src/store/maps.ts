@@ -5,6 +5,7 @@ import type { WaitOptions } from '../wait-options.js';
 import { type Attempt, encodeForMap, type MapSpace, ttlOf } from './attempt.js';
 import { TABLES } from './core/keys.js';
 import { KEEP_EXPIRY, NO_EXPIRY } from './core/map-operations.js';
+import { addCounters, type CounterParts } from './counters.js';
 import type { TransactionJobs } from './jobs/transaction-jobs.js';
 import { KeyCalls } from './key-calls.js';
 import {
@@ -37,7 +38,7 @@ import { Values } from './values.js';
 const CLEARED_COUNT = 150;
 
 /** The parts of a map in which members and clients differ. */
-export interface MapParts {
+export interface MapParts extends CounterParts {
   /** The calls that need a copy. */
   localCalls(map: MapSpace): Pick<StoreMap, 'peek' | 'watch'>;
   /** Is called for each map that is opened with a bound. The result gives the bound of each write. */
@@ -73,6 +74,7 @@ export class Maps {
     const own = { space, values, bytesMax: bound };
     const calls = this.#access.forProgram({ ...this.#readers(own), ...this.#writers(own) });
     const map = { ...this.#parts.localCalls(own), ...calls };
+    addCounters(map, space, { access: this.#access, calls: this.#calls, ...this.#parts });
     this.#spaces.set(map, own);
     return map;
   }

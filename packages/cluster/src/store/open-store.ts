@@ -11,6 +11,7 @@ import { OpenWrites, writeLimits } from './bounds/open-writes.js';
 import { serveClients } from './clients/client-service.js';
 import { CopyAge } from './copy-age.js';
 import { boundedBytes } from './core/room.js';
+import { living } from './core/rows.js';
 import { QueueMetrics } from './jobs/queue-metrics.js';
 import { workOf } from './jobs/worker.js';
 import { WorkerLease } from './jobs/worker-lease.js';
@@ -178,6 +179,8 @@ function connect(
 function mapsOf({ access, version, fullness }: Connected, work: RunningWork): Maps {
   const watches = new Watches(access, work.ended);
   return new Maps(access, {
+    closing: work.closing,
+    peekRow: (key) => living(access.copy.state.rows.get(key), access.nowMs()),
     localCalls: (map) => watches.localCalls(map),
     boundOf(name, bytesMax) {
       version.ask();

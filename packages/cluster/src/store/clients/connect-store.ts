@@ -71,7 +71,7 @@ export function openClient(given: ConnectOptions): OpenClient {
     onCall: (call) => call.finally(hold.take()),
   });
   const work = new RunningWork(access, run);
-  const maps = new Maps(access, mapParts(access, connection));
+  const maps = new Maps(access, mapParts(access, connection, work));
   const close = async (): Promise<void> => {
     const release = hold.take();
     const drainMs = Number(options.drainMs ?? DEFAULT_DRAIN_MS);
@@ -123,8 +123,9 @@ function clientCredentials(options: ConnectOptions): TlsCredentials | undefined 
   return credentialsOf(options);
 }
 
-function mapParts({ log }: ClientAccess, connection: Connection): MapParts {
+function mapParts({ log }: ClientAccess, connection: Connection, work: RunningWork): MapParts {
   return {
+    closing: work.closing,
     localCalls: () => ({ peek: () => needsCopy('peek'), watch: () => needsCopy('watch') }),
     boundOf: (map, bytesMax) => () => {
       if (connection.progress?.version === 1) {
