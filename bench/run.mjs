@@ -10,6 +10,7 @@ const benches = {
   anomalies: 'swim/anomalies.mjs',
   cluster: 'cluster/run.mjs',
   store: 'cluster/store/run.mjs',
+  service: 'cluster/service/run.mjs',
   ring: 'ring/run.mjs',
   traffic: 'traffic/run.mjs',
   sidecars: 'traffic/sidecars.mjs',

@@ -25,7 +25,7 @@ const options = readOptions({
   instances: 100_000,
   /** The seconds between the load and the last reading of the row `memory`. */
   pause: 30,
-  kills: 7,
+  kills: 9,
   /** The single executable, which the rows `memory` and `command` measure too. */
   executable: existsSync(BUILT_EXECUTABLE) ? BUILT_EXECUTABLE : '',
   /** A folder for CPU profiles of Konsul's agents during the measured rounds. */

@@ -47,7 +47,7 @@ export const OPERATION_ROWS = [
   { name: 'reads-serial', peer: 'etcd', work: looping('get', 1) },
 ];
 
-async function measureOnce(side, { peer, isAtFollower = peer === 'etcd', work }, options) {
+export async function measureOnce(side, { peer, isAtFollower = peer === 'etcd', work }, options) {
   const caller = isAtFollower ? (await side.roles()).follower : side.processes[0];
   const segments = segmentsBySocket(side.pids());
   const [cpuS, startMs] = [await side.cpuS(), performance.now()];

@@ -14,7 +14,7 @@ const options = readOptions({
   messages: 32_000,
   ids: 200_000,
   starts: 3,
-  kills: 10,
+  kills: 9,
   port: 24_700,
   profile: '',
 });

@@ -18,6 +18,11 @@ export function serverCpuS(pid) {
   return threadIds.reduce((sum, threadId) => sum + threadCpuMs(pid, threadId), 0) / 1000;
 }
 
+/** The CPU time of some processes, without waking them. */
+export function totalCpuS(pids) {
+  return pids.reduce((sum, pid) => sum + serverCpuS(pid), 0);
+}
+
 /** The open files of a process, where a socket is `socket:[INODE]`. */
 function openFilesOf(pid) {
   return readdirSync(`/proc/${pid}/fd`).flatMap((descriptor) => {

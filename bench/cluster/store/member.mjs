@@ -35,6 +35,24 @@ function openQueue(name, add, options = {}) {
 }
 const addWithPriority = (queue, number) => queue.add(VALUE, { priority: priorityOf(number) });
 
+const [stock, orders] = [store.map('stock'), store.map('orders')];
+
+/** Begins all sales of one item at once, and counts the runs of their function. */
+async function sell({ item, count }) {
+  let runCount = 0;
+  const sale = (id) => (tx) => {
+    runCount += 1;
+    const left = tx.get(stock, item) ?? 0;
+    if (left < 1) throw new Error('sold out');
+    tx.set(stock, item, left - 1);
+    tx.set(orders, `${item} ${cluster.name} ${id}`, item);
+  };
+  await Promise.all(
+    Array.from({ length: count }, (_, id) => store.transaction(sale(id), { timeoutMs: 300_000 })),
+  );
+  emit({ ev: 'sell', runCount });
+}
+
 const put = (key) => users.set(key, VALUE);
 const get = (key) => users.get(key);
 serveCommands({
@@ -54,6 +72,12 @@ serveCommands({
     },
   }),
   writeAndCheck: (command) => writeAndCheck({ put, has: get, ...command }),
+  sell,
+  async stock({ item, count }) {
+    const before = await stock.get(item);
+    await stock.set(item, count);
+    emit({ ev: 'stock', before });
+  },
   async memory() {
     await get('any');
     setFlagsFromString('--expose-gc');

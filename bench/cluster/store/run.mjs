@@ -13,7 +13,7 @@ const options = readOptions({
   secs: 1,
   keys: 1_000_000,
   jobs: 200_000,
-  kills: 5,
+  kills: 9,
   clients: 2_000,
   port: 24_900,
   profile: '',

@@ -1,0 +1,16 @@
+// The callers of the service, and their requests.
+import { createHmac } from 'node:crypto';
+
+export const CALLER_COUNTS = [1, 20_000];
+export const SECRET = 'only for this bench, on loopback';
+
+export const pathOf = (side, { adapter, callerCount }) => `/${side}/${adapter}/${callerCount}`;
+export const sessionIdOf = (caller) => `${caller}`.padEnd(32, 's');
+
+/** The headers of a caller who is signed in. */
+export function headersOf(caller) {
+  const id = sessionIdOf(caller);
+  const signature = createHmac('sha256', SECRET).update(id).digest('base64').replace(/=+$/, '');
+  const cookie = encodeURIComponent(`s:${id}.${signature}`);
+  return `Host: 127.0.0.1\r\nX-Caller: ${caller}\r\nCookie: connect.sid=${cookie}\r\n`;
+}

@@ -1,0 +1,8 @@
+// One process of the service that shares nothing with the others.
+import { MemoryStore } from 'express-rate-limit';
+import session from 'express-session';
+import { serve } from './app.mjs';
+
+await serve(new session.MemoryStore(), {
+  floor: { cache: new Map(), limits: () => new MemoryStore() },
+});

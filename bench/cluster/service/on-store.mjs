@@ -1,0 +1,25 @@
+// One process of the service on the store: with default options, and tuned.
+import { startCluster } from '@konsul/cluster';
+import { keyvStore } from '@konsul/cluster/keyv';
+import { rateLimitStore } from '@konsul/cluster/rate-limit';
+import { sessionStore } from '@konsul/cluster/session';
+import session from 'express-session';
+import { startArgument } from '../../../test-support/load/commands.mjs';
+import { clusterOptions } from '../cluster-options.mjs';
+import { serve } from './app.mjs';
+
+const { port, directory, isProfiled } = startArgument();
+if (isProfiled) await import('../../../test-support/load/profiler.mjs');
+const cluster = await startCluster(clusterOptions(port));
+const store = await cluster.openStore({ directory, expect: 3 });
+await store.map('any').get('any', { timeoutMs: 120_000 });
+
+await serve(sessionStore(store, { Store: session.Store }), {
+  default: { cache: keyvStore(store), limits: (name) => rateLimitStore(store, { name }) },
+  tuned: {
+    cache: keyvStore(store, { maxAgeMs: 1_000 }),
+    // The single caller sends some 100,000 requests in a window, and each of the many a few.
+    limits: (name, callerCount) =>
+      rateLimitStore(store, { name, excessPerProcess: callerCount === 1 ? 1_000 : 5 }),
+  },
+});
