@@ -230,7 +230,7 @@ export class Draft {
   }
 
   put(key: string, value: string, endsAt?: number): void {
-    const old = this.#release(key);
+    const old = this.#release(key, endsAt);
     // The old key is kept, since pages and other versions share that text.
     const row = rowOf(old?.key ?? key, value, this.revision, endsAt);
     this.#rows.put(row.key, row);
@@ -275,11 +275,14 @@ export class Draft {
     addUsage(this.#growth, key, bytes);
   }
 
-  #release(key: string): Row | undefined {
+  /** @param nextEndsAt - a row with the same end takes the old one's places, which need no delete. */
+  #release(key: string, nextEndsAt?: number): Row | undefined {
     const old = this.#rows.get(key);
     if (old === undefined) return undefined;
-    if (old.endsAt !== undefined) this.#ends.delete(BY_END.keyOf(old));
-    if (isExpiringValue(old)) this.#mapEnds.delete(BY_MAP_AND_END.keyOf(old));
+    if (old.endsAt !== undefined && old.endsAt !== nextEndsAt) {
+      this.#ends.delete(BY_END.keyOf(old));
+      if (isExpiringValue(old)) this.#mapEnds.delete(BY_MAP_AND_END.keyOf(old));
+    }
     this.#count(key, -rowBytes(old));
     return old;
   }
