@@ -10,6 +10,8 @@ import { spreadOf } from './spread.mjs';
 /** A rate is steady when two further runs have not passed the best one by this factor. */
 const STEADY_FACTOR = 1.05;
 const WARM_UP_SECS = 1;
+/** Node compiles code by its count of calls, so an even rate proves nothing before this many requests. */
+const WARM_UP_COUNT = 15_000;
 const PROFILE_SECS = 5;
 
 export const REQUEST_ROWS = ['all', 'session', 'cache', 'limit'].flatMap((adapter) =>
@@ -52,10 +54,11 @@ async function warmUp(side, rows, { warm }) {
     (await measureLoad(side, { ...row, load: 'busy' }, secs)).rate;
   for (const row of rows) await rateOf(row, 0);
   const endMs = performance.now() + warm * 1000;
-  let [best, steadyCount] = [0, 0];
+  let [best, steadyCount, count] = [0, 0, 0];
   while (steadyCount < 2 && performance.now() < endMs) {
     const rate = await rateOf(rows[0], WARM_UP_SECS);
-    steadyCount = rate > STEADY_FACTOR * best ? 0 : steadyCount + 1;
+    count += rate * WARM_UP_SECS;
+    steadyCount = count < WARM_UP_COUNT || rate > STEADY_FACTOR * best ? 0 : steadyCount + 1;
     best = Math.max(best, rate);
   }
   report(`${side.name}: ${steadyCount < 2 ? 'not yet steady; raise --warm' : 'steady'}`);
