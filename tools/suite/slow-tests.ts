@@ -83,6 +83,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/client/test/changing-credentials.test.ts',
   'packages/client/test/many-locks.test.ts',
   'packages/discovery/test/service-agents.test.ts',
+  'packages/cluster/test/adapters/write-behind-faults.test.ts',
   'packages/cluster/test/addresses.test.ts',
   'packages/cluster/test/cli/backup.test.ts',
   'packages/cluster/test/cli/status.test.ts',

@@ -25,10 +25,10 @@ export class ExactCounts implements Counts {
     this.#limits = limits;
   }
 
-  async hit(key: string, windowMs: number): Promise<Counter> {
+  async hit(key: string, windowMs: number, limits: WaitOptions = this.#limits): Promise<Counter> {
     const counters = this.#counters;
-    const deadline = new Deadline(counters?.clock ?? systemClock, this.#limits);
-    const count = await this.#map.increment(key, { ttlMs: windowMs, ...this.#limits });
+    const deadline = new Deadline(counters?.clock ?? systemClock, limits);
+    const count = await this.#map.increment(key, { ttlMs: windowMs, ...limits });
     if (count === 1) return { count, leftMs: windowMs };
     const leftMs = counters
       ? (await counters.readWritten(key, deadline.rest))?.leftMs

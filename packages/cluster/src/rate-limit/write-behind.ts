@@ -71,7 +71,7 @@ export class WriteBehind implements Counts {
       const found = await counters.read(key, { maxAgeMs, ...limits });
       tally = this.#living(key) ?? this.#add(key, windowMs, found);
     }
-    if (tally === undefined) return this.#exact.hit(key, windowMs);
+    if (tally === undefined) return this.#exact.hit(key, windowMs, deadline.rest);
     if (unconfirmedOf(tally) >= excess || counters.closing.aborted)
       return this.#writeFirst(tally, deadline);
     tally.unsent += 1;
@@ -155,14 +155,18 @@ export class WriteBehind implements Counts {
     return { count, leftMs: this.#leftMs(tally) };
   }
 
-  /** Writes the unsent hits, and tells whether that worked. */
-  async #send(tally: Tally): Promise<boolean> {
+  /**
+   * Writes the unsent hits, and tells whether that worked.
+   *
+   * @param mayDrop - false for a busy key, whose next hit would have to read the count again.
+   */
+  async #send(tally: Tally, mayDrop = false): Promise<boolean> {
     const by = tally.unsent;
     if (by === 0) return true;
     tally.unsent = 0;
     try {
       await this.#write(tally, 'sent', by, {});
-      if (!isSettled(tally)) await this.#readEnd(tally, {});
+      if (!mayDrop || !isSettled(tally)) await this.#readEnd(tally, {});
       else if (this.#tallies.get(tally.key) === tally) this.#drop(tally.key);
       return true;
     } catch (error) {
@@ -217,7 +221,9 @@ export class WriteBehind implements Counts {
   async #flush(): Promise<void> {
     const keys = [...this.#tallies.keys()];
     for (let at = 0; at < keys.length; at += SLICE_COUNT) {
-      const writes = keys.slice(at, at + SLICE_COUNT).flatMap((key) => this.#flushKey(key) ?? []);
+      // Neighbours share pages of the store's trees.
+      const slice = keys.slice(at, at + SLICE_COUNT).sort();
+      const writes = slice.flatMap((key) => this.#flushKey(key) ?? []);
       const hasFailed = writes.length > 0 && !(await Promise.all(writes)).includes(true);
       if (hasFailed && !this.#parts.counters.closing.aborted) return;
     }
@@ -230,7 +236,7 @@ export class WriteBehind implements Counts {
     // If the write fails, the other keys come first next time.
     this.#tallies.delete(key);
     this.#tallies.set(key, tally);
-    return this.#send(tally);
+    return this.#send(tally, true);
   }
 }
 
