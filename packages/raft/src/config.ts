@@ -151,6 +151,9 @@ const bounds: { readonly [Key in keyof RaftConfig]-?: readonly [min: number, max
   logBytesMax: [0, 1_048_576 * mebibyte],
   firstReplayEntriesMax: [0, Number.MAX_SAFE_INTEGER],
   loneVoterDelayMs: [0, hourMs],
+  quietIntervalMs: [0, hourMs],
+  disconnectTimeoutMs: [0, hourMs],
+  quorumReadTimeoutMs: [0, hourMs],
   catchUpLagEntriesMax: [0, 1_000_000_000],
   promotionRoundsMax: [1, 1_000],
   timeMultiplier: [0.01, 1_000],
@@ -198,7 +201,21 @@ export function resolveConfig(options: RaftConfigOptions = {}): RaftConfig {
     const wanted = `at least twice heartbeatIntervalMs (${config.heartbeatIntervalMs})`;
     refuse('electionTimeoutMinMs', config.electionTimeoutMinMs, wanted);
   }
+  checkOptionalTimers(config);
   return config;
+}
+
+function checkOptionalTimers(config: RaftConfig): void {
+  const { heartbeatIntervalMs, leaseClockRatioMax, disconnectTimeoutMs = 0 } = config;
+  for (const key of ['quietIntervalMs', 'disconnectTimeoutMs'] as const) {
+    const value = config[key] ?? 0;
+    if (value > 0 && value <= heartbeatIntervalMs)
+      refuse(key, value, `0 or more than heartbeatIntervalMs (${heartbeatIntervalMs})`);
+  }
+  if (disconnectTimeoutMs > 0 && leaseClockRatioMax > 0) {
+    const wanted = '0 with leaseClockRatioMax, since a lease needs the whole election timeout';
+    refuse('disconnectTimeoutMs', disconnectTimeoutMs, wanted);
+  }
 }
 
 /** A program that bounds the log for a lagging follower in entries alone gets no bound in bytes. */
@@ -222,10 +239,13 @@ function checkBounds(config: RaftConfigOptions): void {
 
 type RequiredKey = Exclude<
   keyof RaftConfig,
+  | 'disconnectTimeoutMs'
   | 'firstReplayEntriesMax'
   | 'laggingBytesMax'
   | 'logBytesMax'
   | 'loneVoterDelayMs'
+  | 'quietIntervalMs'
+  | 'quorumReadTimeoutMs'
   | 'snapshotReplayMs'
 >;
 

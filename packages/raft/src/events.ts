@@ -30,6 +30,8 @@ export type RaftEvents = {
   'peer-left-behind': [lag: Details<'peer-left-behind'>];
   /** A follower that was left behind has caught up. */
   'peer-caught-up': [recovery: Details<'peer-caught-up'>];
+  /** This node has turned quiet, or has woken; see `quietIntervalMs`. */
+  'quiet-changed': [change: Details<'quiet-changed'>];
   /** A message of a peer was refused. */
   'message-rejected': [rejection: Details<'message-rejected'>];
   /** A snapshot of this node's state machine is durable. */
@@ -50,6 +52,7 @@ export const RAFT_EVENT_NAMES: EventNames<RaftEvents> = {
   'peer-regressed': true,
   'peer-left-behind': true,
   'peer-caught-up': true,
+  'quiet-changed': true,
   'message-rejected': true,
   'snapshot-taken': true,
   'snapshot-installed': true,

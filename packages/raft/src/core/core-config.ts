@@ -141,6 +141,24 @@ export interface RaftCoreConfig {
    * an election timeout, like any other.
    */
   readonly loneVoterDelayMs?: number;
+  /**
+   * A group that has had no request for this long turns quiet, and has a heartbeat only this often.
+   * All its servers must have the setting, hold every entry and answer. Any request wakes it. Until
+   * then, a leader that falls silent is noticed up to this much later. Default: never quiet.
+   */
+  readonly quietIntervalMs?: number;
+  /**
+   * A voter that has lost its connection to the leader campaigns after one to two times this long,
+   * unless it hears the leader. More than `heartbeatIntervalMs`, and not with `leaseClockRatioMax`.
+   * Default: it waits for the election timeout.
+   */
+  readonly disconnectTimeoutMs?: number;
+  /**
+   * Lets a learner, or a follower among four or more voters, read in one round trip instead of two: it
+   * asks all voters at once. If too few have answered this long after the leader, it leaves the
+   * asking to the leader for a while. Default: it asks only the leader.
+   */
+  readonly quorumReadTimeoutMs?: number;
 }
 
 /** Defaults for a LAN of healthy machines: a new leader in well under a second. */

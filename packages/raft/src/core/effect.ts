@@ -283,6 +283,8 @@ export type RaftNotification =
   | { readonly type: 'peer-left-behind'; readonly peer: string }
   /** A follower that was left behind has caught up. */
   | { readonly type: 'peer-caught-up'; readonly peer: string }
+  /** This server has turned quiet, or has woken. */
+  | { readonly type: 'quiet-changed'; readonly isQuiet: boolean }
   /** A peer's message was refused and had no effect. */
   | { readonly type: 'message-rejected'; readonly from: string; readonly reason: MessageRejection };
 

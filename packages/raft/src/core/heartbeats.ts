@@ -1,4 +1,6 @@
+import type { Heartbeat } from './message.js';
 import type { Progress } from './progress.js';
+import { awaitAgreement, chooseQuiet } from './quiet.js';
 import type { RaftState } from './raft-state.js';
 import type { LeaderRole } from './roles.js';
 
@@ -11,7 +13,7 @@ import type { LeaderRole } from './roles.js';
 export function sendHeartbeat(state: RaftState, leader: LeaderRole, progress: Progress): void {
   const commitIndex = Math.min(progress.matchIndex, state.commitIndex);
   progress.sentCommitIndex = Math.max(progress.sentCommitIndex, commitIndex);
-  state.outbox.sendNow({
+  const heartbeat: Heartbeat = {
     type: 'heartbeat',
     from: state.id,
     to: progress.id,
@@ -19,7 +21,9 @@ export function sendHeartbeat(state: RaftState, leader: LeaderRole, progress: Pr
     session: progress.session,
     round: leader.rounds.current,
     commitIndex,
-  });
+  };
+  const pauseMs = state.isQuiet ? state.config.quietIntervalMs : undefined;
+  state.outbox.sendNow(pauseMs === undefined ? heartbeat : { pauseMs, ...heartbeat });
 }
 
 /**
@@ -27,6 +31,7 @@ export function sendHeartbeat(state: RaftState, leader: LeaderRole, progress: Pr
  * tests where the logs agree) may then be sent again.
  */
 export function beginHeartbeatRound(state: RaftState, leader: LeaderRole): void {
+  chooseQuiet(state, leader);
   leader.rounds.begin(state.nowMs);
   leader.heartbeatDueAtMs = state.nowMs + state.config.heartbeatIntervalMs;
   leader.commitNoticeDueAtMs = undefined;
@@ -34,6 +39,7 @@ export function beginHeartbeatRound(state: RaftState, leader: LeaderRole): void 
     progress.isProbeSent = false;
     sendHeartbeat(state, leader, progress);
   }
+  if (state.isQuiet) awaitAgreement(state, leader);
 }
 
 /** Sends the new commit index to idle followers, which have had no append that carried it. */

@@ -147,6 +147,18 @@ export interface PeerUnreachableInput {
   readonly peer: string;
 }
 
+/** Ends a quiet time, or puts one off. */
+export interface WakeInput {
+  readonly type: 'wake';
+}
+
+/** The program has learned the `term` and the `commitIndex` that another server had at one instant. */
+export interface CommitInput {
+  readonly type: 'commit';
+  readonly term: number;
+  readonly commitIndex: number;
+}
+
 /** Replaces the settings from now on. */
 export interface ConfigureInput {
   readonly type: 'configure';
@@ -173,4 +185,6 @@ export type RaftInput =
   | SnapshotInstalledInput
   | SnapshotSentInput
   | PeerUnreachableInput
+  | WakeInput
+  | CommitInput
   | ConfigureInput;

@@ -98,6 +98,8 @@ export interface Heartbeat extends Envelope {
   readonly round: number;
   /** The leader's commit index, capped at the last entry that the receiver is known to hold. */
   readonly commitIndex: number;
+  /** From a quiet leader: the time until its next heartbeat. */
+  readonly pauseMs?: number;
 }
 
 /** Answers a {@link Heartbeat}. */
@@ -105,6 +107,8 @@ export interface HeartbeatResponse extends Envelope {
   readonly type: 'heartbeat-response';
   readonly session: number;
   readonly round: number;
+  /** The sender agrees to be quiet. */
+  readonly isIdle?: boolean;
 }
 
 /**
@@ -150,6 +154,8 @@ export interface ReadIndexRequest extends Envelope {
    * from before a restart matches no read.
    */
   readonly readId: number;
+  /** The sender asks the voters of this committed configuration, too, and can count their quorum. */
+  readonly configurationIndex?: number;
 }
 
 /** Answers a {@link ReadIndexRequest} once a quorum has confirmed the leader. */
@@ -159,6 +165,8 @@ export interface ReadIndexResponse extends Envelope {
   /** False when the server that was asked is not the leader, or could not confirm that it is. */
   readonly isConfirmed: boolean;
   readonly index: number;
+  /** The leader has asked nobody, so `index` counts only once the receiver has its quorum. */
+  readonly needsQuorum?: boolean;
 }
 
 /** Everything that servers say to each other. */

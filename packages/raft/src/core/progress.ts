@@ -68,6 +68,8 @@ export class Progress {
    * contact with the leader at that time or later. It never falls.
    */
   contactAtMs: number;
+  /** Its last answer to a heartbeat has agreed to be quiet. */
+  isIdle = false;
   /** The highest commit index that the follower has been told. */
   sentCommitIndex = 0;
   /** The id of the pending `load` effect that reads entries from disk for this follower. */

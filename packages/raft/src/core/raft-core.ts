@@ -8,6 +8,7 @@ import { onAppendRequest } from './handlers/on-append-request.js';
 import { onAppendResponse } from './handlers/on-append-response.js';
 import { onApplied, onLoaded, onLoadFailed } from './handlers/on-applied.js';
 import { onChangeMembership } from './handlers/on-change-membership.js';
+import { onCommit } from './handlers/on-commit.js';
 import { onHeartbeat, onHeartbeatResponse } from './handlers/on-heartbeat.js';
 import { onPeerUnreachable } from './handlers/on-peer-unreachable.js';
 import { onPersisted } from './handlers/on-persisted.js';
@@ -29,6 +30,7 @@ import { onVoteRequest, onVoteResponse } from './handlers/on-vote.js';
 import type { RaftInput } from './input.js';
 import { leaseEndMs } from './lease.js';
 import type { RaftMessage } from './message.js';
+import { noteInput } from './quiet.js';
 import { type RaftCoreOptions, RaftState } from './raft-state.js';
 import { flushReads } from './reads.js';
 import { replicate } from './replication.js';
@@ -52,6 +54,7 @@ export class RaftCore implements ProtocolCore<RaftInput, RaftEffect> {
 
   step(input: RaftInput, nowMs: number): readonly RaftEffect[] {
     this.#state.nowMs = nowMs;
+    noteInput(this.#state, input);
     dispatch(this.#state, input);
     return this.#state.outbox.takeEffects();
   }
@@ -78,7 +81,8 @@ export class RaftCore implements ProtocolCore<RaftInput, RaftEffect> {
       return Math.min(role.heartbeatDueAtMs, role.commitNoticeDueAtMs ?? Number.POSITIVE_INFINITY);
     }
     let deadlineMs = electionDeadlineMs;
-    for (const read of forwardedReads.values()) deadlineMs = Math.min(deadlineMs, read.deadlineMs);
+    for (const read of forwardedReads.values())
+      deadlineMs = Math.min(deadlineMs, read.deadlineMs, read.quorum?.fallbackAtMs ?? deadlineMs);
     for (const read of confirmedReads) deadlineMs = Math.min(deadlineMs, read.deadlineMs);
     return deadlineMs;
   }
@@ -168,6 +172,11 @@ function dispatch(state: RaftState, input: RaftInput): void {
       return;
     case 'peer-unreachable':
       onPeerUnreachable(state, input);
+      return;
+    case 'commit':
+      onCommit(state, input);
+      return;
+    case 'wake':
       return;
     case 'configure':
       state.config = input.config;

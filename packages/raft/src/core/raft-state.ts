@@ -89,6 +89,13 @@ export class RaftState {
   isElectionPutOff = false;
   /** When a leader was last heard; undefined before the first time. */
   leaderContactAtMs: number | undefined;
+  /** When the connection to the leader was lost, unless a leader has been heard since. */
+  disconnectedAtMs: number | undefined;
+  isQuiet = false;
+  /** The end of the last agreed pause, which may lie ahead. Nobody counts as silent before it. */
+  quietUntilMs: number = Number.NEGATIVE_INFINITY;
+  /** The time of the last input that keeps this server from being quiet. */
+  activeAtMs: number;
   /**
    * The last time that this server, as leader, was in contact with a quorum. Undefined until it has
    * lost a leadership.
@@ -105,6 +112,8 @@ export class RaftState {
    * term, and is 0 when a term begins. A heartbeat commits nothing beyond it.
    */
   matchedIndex = 0;
+  /** The highest index of this term's `commit` inputs. Its entry may not have arrived yet. */
+  toldCommitIndex = 0;
   /**
    * The commit index at which a leader's log contradicted this one. A higher commit index shows that
    * this server follows a leader again.
@@ -145,6 +154,8 @@ export class RaftState {
    * start, so that a late answer from before a restart matches no current read.
    */
   lastReadId: number;
+  /** Before this time, a read asks only the leader. */
+  quorumReadsFromMs: number = Number.NEGATIVE_INFINITY;
   confirmedReads: ConfirmedRead[] = [];
   pendingReadCount = 0;
 
@@ -160,6 +171,7 @@ export class RaftState {
     this.config = config;
     this.rng = rng;
     this.nowMs = nowMs;
+    this.activeAtMs = nowMs;
     this.lastReadId = rng.uint32() * readIdStride;
     this.commitWrittenAtMs = nowMs;
     this.term = recovered.hardState.term;
@@ -220,12 +232,19 @@ export class RaftState {
   /**
    * True while this server must assume that a leader is alive, and so refuses votes: it leads
    * itself, it has heard a leader within the shortest election timeout, or `votesFromMs` has not
-   * passed. Source: dissertation, section 4.2.3.
+   * passed. After a lost connection, one missed heartbeat ends the assumption. Source: dissertation,
+   * section 4.2.3.
    */
   get hasLiveLeader(): boolean {
     if (this.role.type === 'leader' || this.nowMs < this.votesFromMs) return true;
-    const contactAtMs = this.leaderContactAtMs;
-    return contactAtMs !== undefined && this.nowMs - contactAtMs < this.config.electionTimeoutMinMs;
+    const { leaderContactAtMs: contactAtMs, disconnectedAtMs = this.nowMs, config } = this;
+    if (this.nowMs - disconnectedAtMs > config.heartbeatIntervalMs) return false;
+    return contactAtMs !== undefined && this.silenceMs(contactAtMs) < config.electionTimeoutMinMs;
+  }
+
+  /** The time since a contact, without an agreed pause. */
+  silenceMs(contactAtMs: number): number {
+    return this.nowMs - Math.max(contactAtMs, this.quietUntilMs);
   }
 
   /** Restarts the election timer with the timeout that was drawn last. */

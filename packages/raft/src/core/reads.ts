@@ -2,6 +2,7 @@ import type { ReadFailure } from './effect.js';
 import { sendHeartbeat } from './heartbeats.js';
 import { isVoter } from './membership.js';
 import { quorumValue } from './quorum.js';
+import { beginQuorumRead, requestReadIndex } from './quorum-reads.js';
 import type { RaftState } from './raft-state.js';
 import type { ConfirmedRead, LeaderRole, ReadBatch } from './roles.js';
 
@@ -132,14 +133,10 @@ function forwardReads(state: RaftState): void {
   }
   state.lastReadId += 1;
   const deadlineMs = state.nowMs + state.config.readTimeoutMs;
-  state.forwardedReads.set(state.lastReadId, { tokens, deadlineMs });
-  state.outbox.sendAfter(state.outbox.hardStatePosition, {
-    type: 'read-index-request',
-    from: state.id,
-    to: leader,
-    term: state.term,
-    readId: state.lastReadId,
-  });
+  const readId = state.lastReadId;
+  const quorum = beginQuorumRead(state, leader, readId);
+  state.forwardedReads.set(readId, { tokens, deadlineMs, quorum });
+  if (quorum === undefined) requestReadIndex(state, { to: leader, readId });
 }
 
 /**

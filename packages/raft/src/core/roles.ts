@@ -1,4 +1,5 @@
 import type { SnapshotMetadata } from './entry.js';
+import type { Configuration } from './membership.js';
 import type { Progress } from './progress.js';
 import type { RoundClock } from './round-clock.js';
 
@@ -97,6 +98,17 @@ export type RaftRole = FollowerRole | PreCandidateRole | CandidateRole | LeaderR
 export interface ForwardedRead {
   readonly tokens: readonly number[];
   readonly deadlineMs: number;
+  readonly quorum: QuorumRead | undefined;
+}
+
+/** The answers to a read for which a follower has asked all voters. */
+export interface QuorumRead {
+  readonly configuration: Configuration;
+  /** The servers that were in the read's term after it began. The leader counts ahead of `index`. */
+  readonly inTerm: Set<string>;
+  /** The leader's commit index; undefined until it has answered. */
+  index: number | undefined;
+  fallbackAtMs: number;
 }
 
 /** Confirmed reads that wait for the state machine. */

@@ -53,6 +53,9 @@ export interface RaftStatus {
   readonly isStorageStalled?: boolean;
   /** This server has committed entries that its last leader lacks. */
   readonly isDiverged?: boolean;
+  readonly isQuiet?: boolean;
+  /** The end of the last pause that the group has agreed on, which may lie ahead. */
+  readonly quietUntilMs?: number | undefined;
   /** Empty unless leading. */
   readonly peers: readonly PeerStatus[];
 }
@@ -82,6 +85,8 @@ export function describe(state: RaftState): RaftStatus {
     heldMessageCount: state.outbox.heldCount,
     isStorageStalled: state.isStorageStalled,
     isDiverged: state.isDiverged,
+    isQuiet: state.isQuiet,
+    quietUntilMs: Number.isFinite(state.quietUntilMs) ? state.quietUntilMs : undefined,
     peers: leader === undefined ? [] : [...leader.progress.values()].map(describePeer),
   };
 }

@@ -21,7 +21,7 @@ export function bestSuccessor(state: RaftState, leader: LeaderRole): Progress | 
 
 /** True when the follower has answered within `checkQuorumTimeoutMs`. */
 export function isInContact(state: RaftState, progress: Progress): boolean {
-  return state.nowMs - progress.contactAtMs < state.config.checkQuorumTimeoutMs;
+  return state.silenceMs(progress.contactAtMs) < state.config.checkQuorumTimeoutMs;
 }
 
 /** Tells a follower to campaign at once. Source: dissertation, section 3.10. */

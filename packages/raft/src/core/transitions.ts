@@ -2,6 +2,7 @@ import { invariant } from '@konsul/runtime/core';
 import type { RoleChangeReason } from './effect.js';
 import { alignProgress, appendAsLeader } from './leader-log.js';
 import { quorumContactAtMs } from './lease.js';
+import { endQuiet } from './quiet.js';
 import type { RaftState } from './raft-state.js';
 import { failForwardedReads, failLeaderReads } from './reads.js';
 import type { LeaderRole, RaftRole } from './roles.js';
@@ -15,6 +16,7 @@ const noPayload = new Uint8Array(0);
  */
 function enterRole(state: RaftState, role: RaftRole, reason: RoleChangeReason): void {
   const earlier = state.role;
+  endQuiet(state);
   if (earlier.type === 'leader') abandonLeadership(state, earlier);
   state.role = role;
   if (role.type !== earlier.type) {
@@ -55,6 +57,7 @@ function enterTerm(state: RaftState, term: number, votedFor: string | undefined)
   state.term = term;
   state.votedFor = votedFor;
   state.matchedIndex = 0;
+  state.toldCommitIndex = 0;
   state.outbox.noteHardStateChanged(term);
   failForwardedReads(state);
   // The leader of an earlier term does not lead the new one unless it is elected again.

@@ -13,7 +13,7 @@ export interface DriverFacts {
 /** The status that a program gets, with ages in place of the core's instants. */
 export function nodeStatusOf(status: RaftStatus, facts: DriverFacts): RaftNodeStatus {
   const { isRunning, leader, applied, nowMs } = facts;
-  const { leaderContactAtMs } = status;
+  const { leaderContactAtMs, quietUntilMs } = status;
   // A stopped node reports itself as a follower, whatever its last role was.
   const role = isRunning ? status.role : 'follower';
   const ownContactMs = role === 'leader' ? 0 : undefined;
@@ -34,6 +34,8 @@ export function nodeStatusOf(status: RaftStatus, facts: DriverFacts): RaftNodeSt
     configurationIndex: status.configurationIndex,
     isStorageStalled: status.isStorageStalled === true,
     isDiverged: status.isDiverged === true,
+    isQuiet: isRunning && status.isQuiet === true,
+    awakeMs: quietUntilMs === undefined ? undefined : Math.max(0, nowMs - quietUntilMs),
     peers: (role === 'leader' ? status.peers : []).map((peer) => ({
       id: peer.id,
       state: peer.state,

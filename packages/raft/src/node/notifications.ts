@@ -35,6 +35,9 @@ export function emitNotification(
     case 'peer-caught-up':
       events.emit('peer-caught-up', notification);
       return;
+    case 'quiet-changed':
+      events.emit('quiet-changed', notification);
+      return;
     case 'message-rejected':
       events.emit('message-rejected', notification);
       return;

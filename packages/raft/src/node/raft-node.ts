@@ -264,6 +264,16 @@ export class RaftNode<Result> extends HubSource<RaftEvents> implements RaftServe
     if (this.#member?.isRunning === true) await this.#member.schedule.beforeStop();
   }
 
+  wake(): void {
+    this.#member?.input({ type: 'wake' });
+  }
+
+  noteCommit({ term, commitIndex }: Pick<RaftNodeStatus, 'term' | 'commitIndex'>): void {
+    if (!Number.isSafeInteger(term) || !Number.isSafeInteger(commitIndex))
+      refuseCall(`term and commitIndex must be whole numbers; they are ${term} and ${commitIndex}`);
+    this.#member?.input({ type: 'commit', term, commitIndex });
+  }
+
   reload(changes: ReloadableRaftConfig): void {
     const reloaded = reloadConfig(this.#environment.settings, changes);
     const config = { ...this.#environment.config, ...withoutUndefined(changes) };

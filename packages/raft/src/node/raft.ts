@@ -112,6 +112,13 @@ export interface RaftNodeStatus {
   readonly isStorageStalled?: boolean;
   /** This node has committed entries that its last leader lacks, so it cannot follow or answer reads. */
   readonly isDiverged?: boolean;
+  /** See `quietIntervalMs`. */
+  readonly isQuiet?: boolean;
+  /**
+   * Milliseconds since the last pause of a quiet group; 0 during one, undefined before the first. No
+   * server has owed a message for longer, whatever the ages of the contacts are.
+   */
+  readonly awakeMs?: number | undefined;
   /** Empty unless this node leads. */
   readonly peers: readonly PeerSummary[];
 }
@@ -287,4 +294,15 @@ export interface RaftServer<Result> extends Raft<Result> {
    * 5 s. Never rejects, since no data depends on this snapshot.
    */
   snapshotBeforeStop(): Promise<void>;
+  /**
+   * Wakes a quiet group, or keeps it awake for `quietIntervalMs`. Call it when the program forwards a
+   * command to the leader, so that a dead leader is replaced within an election timeout.
+   */
+  wake(): void;
+  /**
+   * Lets a follower apply a forwarded command without waiting for the leader's next message. Send the
+   * two fields of the leader's `status()` with the command's result, and pass them unchanged: an index
+   * that is not committed would break Raft's safety.
+   */
+  noteCommit(status: Pick<RaftNodeStatus, 'term' | 'commitIndex'>): void;
 }

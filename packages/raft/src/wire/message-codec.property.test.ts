@@ -83,6 +83,20 @@ const message = fc.oneof(
   kind('read-index-response', { readId: number, isConfirmed: flag, index: number }),
 ) as fc.Arbitrary<RaftMessage>;
 
+const positive = fc.integer({ min: 1 });
+const set = fc.constant(true);
+const withOptionalField = fc.oneof(
+  kind('heartbeat', { ...contact, commitIndex: number, pauseMs: positive }),
+  kind('heartbeat-response', { ...contact, isIdle: set }),
+  kind('read-index-request', { readId: number, configurationIndex: positive }),
+  kind('read-index-response', {
+    readId: number,
+    isConfirmed: flag,
+    index: number,
+    needsQuorum: set,
+  }),
+) as fc.Arbitrary<RaftMessage>;
+
 function encoded(value: RaftMessage, group = 0): Uint8Array {
   const writer = new ByteWriter();
   encodeMessage(writer, value, group);
@@ -92,7 +106,7 @@ function encoded(value: RaftMessage, group = 0): Uint8Array {
 describe('messages between servers', () => {
   it('are decoded as they were encoded', () => {
     fc.assert(
-      fc.property(message, fc.nat(), (value, group) => {
+      fc.property(fc.oneof(message, withOptionalField), fc.nat(), (value, group) => {
         expect(decodeMessage(encoded(value, group), group)).toEqual({
           type: 'message',
           message: value,

@@ -49,6 +49,38 @@ export function encodeMessage(writer: ByteWriter, message: RaftMessage, group: n
   writer.text16(message.to);
   writer.u64(message.term);
   writeFields(writer, message);
+  writeOptionalField(writer, message);
+}
+
+/** Such a field is written only if it is set. Releases up to 0.5 ignore it. */
+function writeOptionalField(writer: ByteWriter, message: RaftMessage): void {
+  if (message.type === 'heartbeat' && message.pauseMs !== undefined)
+    writer.u64(Math.ceil(message.pauseMs));
+  else if (message.type === 'heartbeat-response' && message.isIdle === true) writer.u8(1);
+  else if (message.type === 'read-index-request' && message.configurationIndex !== undefined)
+    writer.u64(message.configurationIndex);
+  else if (message.type === 'read-index-response' && message.needsQuorum === true) writer.u8(1);
+}
+
+/** A 0 stands for a field that is not set, so that a later release can write others behind it. */
+function readOptionalField(reader: ByteReader, message: RaftMessage): RaftMessage {
+  const number = (): number => (reader.remaining >= 8 ? reader.u64() : 0);
+  switch (message.type) {
+    case 'heartbeat': {
+      const pauseMs = number();
+      return pauseMs > 0 ? { pauseMs, ...message } : message;
+    }
+    case 'heartbeat-response':
+      return reader.u8() === 1 ? { isIdle: true, ...message } : message;
+    case 'read-index-request': {
+      const configurationIndex = number();
+      return configurationIndex > 0 ? { configurationIndex, ...message } : message;
+    }
+    case 'read-index-response':
+      return reader.u8() === 1 ? { needsQuorum: true, ...message } : message;
+    default:
+      return message;
+  }
 }
 
 function writeFields(writer: ByteWriter, message: RaftMessage): void {
@@ -137,7 +169,8 @@ export function decodeMessage(bytes: Uint8Array, group: number): DecodeResult {
   if (reader.u32() !== group) return rejected('other-group');
   const from = reader.text16();
   const to = reader.text16();
-  const message = readFields(reader, type, { from, to, term: reader.u64() });
+  const fields = readFields(reader, type, { from, to, term: reader.u64() });
+  const message = reader.remaining > 0 ? readOptionalField(reader, fields) : fields;
   // A newer sender may add fields after the known ones; ignore them.
   return reader.failed ? rejected('malformed') : { type: 'message', message };
 }

@@ -81,6 +81,8 @@ function describeNotification(effect: Extract<RaftEffect, { type: 'notify' }>): 
     case 'peer-left-behind':
     case 'peer-caught-up':
       return `* ${notification.type} ${notification.peer}`;
+    case 'quiet-changed':
+      return notification.isQuiet ? '* quiet' : '* awake';
     case 'message-rejected':
       return `* rejects ${notification.from}: ${notification.reason}`;
   }

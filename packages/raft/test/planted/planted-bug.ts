@@ -26,6 +26,9 @@ export type PlantedBug =
   | 'read-without-round'
   | 'read-by-any-pair'
   | 'read-by-pair-of-new-leader'
+  | 'read-without-voters'
+  | 'quorum-read-of-new-leader'
+  | 'told-commit-beyond-match'
   | 'lease-kept-over-transfer'
   | 'pre-vote-resets-timer';
 
@@ -218,6 +221,22 @@ export const plantedBugs: Readonly<Record<PlantedBug, readonly Patch[]>> = {
       from: 'isQuorum && state.commitIndex >= leader.termStartIndex',
       to: 'isQuorum',
     },
+  ],
+  /** A follower that has asked all voters waits only for the leader. */
+  'read-without-voters': [
+    { file: 'handlers/on-read-index.ts', from: ' && hasQuorum(quorum)', to: '' },
+  ],
+  /** A new leader gives such a follower its commit index too early. */
+  'quorum-read-of-new-leader': [
+    {
+      file: 'handlers/on-read-index.ts',
+      from: 'isCountedThere && state.commitIndex >= leader.termStartIndex',
+      to: 'isCountedThere',
+    },
+  ],
+  /** A follower that is told of a commit applies its own entries, which may be of another leader. */
+  'told-commit-beyond-match': [
+    { file: 'handlers/on-commit.ts', from: 'state.matchedIndex', to: 'state.log.lastIndex' },
   ],
   /** A leader keeps its lease after it has told a successor to campaign. */
   'lease-kept-over-transfer': [

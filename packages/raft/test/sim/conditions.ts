@@ -28,6 +28,12 @@ export interface Conditions {
    */
   readonly clockRatio: number;
   readonly leaseClockRatioMax: number;
+  readonly quietIntervalMs: number;
+  /** Above 0, the other servers also learn of each crash by a lost connection, and of some cuts. */
+  readonly disconnectTimeoutMs: number;
+  readonly quorumReadTimeoutMs: number;
+  /** The fraction of messages beside which the sender's program tells its commit index. */
+  readonly toldCommitRatio: number;
 }
 
 /** Conditions without any faults. */
@@ -50,6 +56,10 @@ export const calm: Conditions = {
   cacheBytesMax: 65_536,
   clockRatio: 1,
   leaseClockRatioMax: 0,
+  quietIntervalMs: 0,
+  disconnectTimeoutMs: 0,
+  quorumReadTimeoutMs: 0,
+  toldCommitRatio: 0,
 };
 
 /** Picks the conditions from an object with more fields. */

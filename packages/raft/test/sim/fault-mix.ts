@@ -1,5 +1,5 @@
 import { type Rng, randomBelow, randomBetween, randomRatio } from '@konsul/runtime/core';
-import type { Conditions } from './conditions.js';
+import { type Conditions, calm } from './conditions.js';
 
 /**
  * The kinds of faults in one run, and how often each occurs. Rates are per second of virtual time.
@@ -41,6 +41,7 @@ export function drawFaultMix(rng: Rng): FaultMix {
   const isTiny = randomRatio(rng) < 0.4;
   const clockRatio = 1 + maybe(0.5, 0.2);
   return {
+    ...calm,
     serverCount: [1, 3, 3, 3, 4, 5, 5][randomBelow(rng, 7)]!,
     safetyMs: 6_000,
     healMs: 20_000,

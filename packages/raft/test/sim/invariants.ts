@@ -234,9 +234,10 @@ export class Invariants {
   }
 
   /** Checks that answering a pre-vote has not moved the voter's own election deadline. */
-  onPreVote(server: SimulatedServer, deadlineMs: number | undefined): void {
+  onPreVote(server: SimulatedServer, deadlineMs: number | undefined, before: RaftStatus): void {
     const isSame = server.core.nextDeadlineMs() === deadlineMs;
-    ensure(isSame, 'R14', () => `${server.id} waits longer because of a pre-vote`);
+    const hasWoken = before.isQuiet === true && server.core.nextDeadlineMs()! < deadlineMs!;
+    ensure(isSame || hasWoken, 'R14', () => `${server.id} waits longer because of a pre-vote`);
   }
 
   #endStay(leader: SimulatedServer, peer: string): void {

@@ -191,6 +191,32 @@ const shedding: Partial<FaultMix> = {
   proposalRate: 60,
 };
 
+/** Like `readingApart`, with reads that ask all voters, while votes come and go. */
+const quorumReading: Partial<FaultMix> = {
+  ...readingApart,
+  safetyMs: 10_000,
+  quorumReadTimeoutMs: 20,
+  membershipRate: 1,
+};
+
+/** Followers that learn of commits from their programs, under leaders that change often. */
+const toldCommits: Partial<FaultMix> = { ...turmoil, toldCommitRatio: 0.2 };
+
+/** A group that is quiet most of the time, and elects early after a lost connection. */
+const idling: Partial<FaultMix> = {
+  safetyMs: 30_000,
+  proposalRate: 0.4,
+  readRate: 0.4,
+  crashRate: 0.2,
+  pauseRate: 0.1,
+  partitionRate: 0.2,
+  membershipRate: 0.1,
+  transferRate: 0.1,
+  quietIntervalMs: 400,
+  disconnectTimeoutMs: 60,
+  quorumReadTimeoutMs: 50,
+};
+
 export const bugHunts: readonly BugHunt[] = [
   { bug: 'ack-before-fsync', rule: 'R20', seedsMax: 3, isFast: true },
   { bug: 'vote-before-fsync', rule: 'R1', seedsMax: 3, isFast: true },
@@ -223,6 +249,21 @@ export const bugHunts: readonly BugHunt[] = [
   { bug: 'read-without-round', rule: 'R45', seedsMax: 30, focus: reading, isFast: false },
   { bug: 'read-by-any-pair', rule: 'R45', seedsMax: 20, focus: readingApart, isFast: false },
   { bug: 'read-by-pair-of-new-leader', rule: 'R45', seedsMax: 20, focus: reading, isFast: false },
+  { bug: 'read-without-voters', rule: 'R45', seedsMax: 40, focus: quorumReading, isFast: false },
+  {
+    bug: 'quorum-read-of-new-leader',
+    rule: 'R45',
+    seedsMax: 40,
+    focus: quorumReading,
+    isFast: false,
+  },
+  {
+    bug: 'told-commit-beyond-match',
+    rule: 'R21',
+    seedsMax: 100,
+    focus: toldCommits,
+    isFast: false,
+  },
   { bug: 'lease-kept-over-transfer', rule: 'R49', seedsMax: 40, focus: handing, isFast: true },
   { bug: 'pre-vote-resets-timer', rule: 'R14', seedsMax: 3, isFast: true },
 ];
@@ -242,4 +283,7 @@ export const focuses: Readonly<Record<string, Partial<FaultMix>>> = {
   readingApart,
   handing,
   shedding,
+  quorumReading,
+  toldCommits,
+  idling,
 };

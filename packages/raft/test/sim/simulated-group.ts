@@ -67,6 +67,9 @@ export class SimulatedGroup implements SimulatedWorld {
       pendingReadsMax: 50,
       snapshotTimeoutMs: conditions.snapshotTimeoutMs,
       leaseClockRatioMax: conditions.leaseClockRatioMax,
+      quietIntervalMs: conditions.quietIntervalMs,
+      disconnectTimeoutMs: conditions.disconnectTimeoutMs,
+      quorumReadTimeoutMs: conditions.quorumReadTimeoutMs,
     };
   }
 
@@ -118,12 +121,27 @@ export class SimulatedGroup implements SimulatedWorld {
     const link = `${message.from}>${message.to}`;
     const rng = this.#links.get(link) ?? this.rngFor(link);
     this.#links.set(link, rng);
+    if (conditions.toldCommitRatio > 0 && randomRatio(rng) < conditions.toldCommitRatio)
+      this.#tellCommit(message, rng);
     if (this.#cuts.has(link)) return;
     if (!this.isHealed && randomRatio(rng) < conditions.dropRatio) return;
     this.#deliverLater(this.#maybeCut(message, rng), rng);
     if (!this.isHealed && randomRatio(rng) < conditions.duplicateRatio) {
       this.#deliverLater(message, rng);
     }
+  }
+
+  /** The program has connections of its own, so no cut stops this, and it can be very late. */
+  #tellCommit({ from, to }: RaftMessage, rng: Rng): void {
+    const { term, commitIndex } = this.servers.get(from)!.core.status();
+    this.queue.after(randomRatio(rng) ** 4 * 1_000, () => {
+      this.servers.get(to)?.input({ type: 'commit', term, commitIndex });
+    });
+  }
+
+  #disconnect(id: string, peer: string): void {
+    if (this.conditions.disconnectTimeoutMs > 0)
+      this.servers.get(id)?.input({ type: 'peer-unreachable', peer });
   }
 
   /**
@@ -193,6 +211,8 @@ export class SimulatedGroup implements SimulatedWorld {
     switch (act.type) {
       case 'cut':
         for (const pair of act.pairs) this.#cuts.add(pair);
+        for (const pair of act.pairs.filter((_, at) => at % 3 === 0))
+          this.#disconnect(...(pair.split('>') as [string, string]));
         this.#afterAct(durationMs, () => {
           for (const pair of act.pairs) this.#cuts.delete(pair);
         });
@@ -221,6 +241,7 @@ export class SimulatedGroup implements SimulatedWorld {
       case 'crash':
         if (!server.isUp) return;
         server.crash();
+        for (const { id } of this.up()) this.#disconnect(id, server.id);
         this.#afterAct(durationMs, () => this.restart(server));
         return;
       case 'pause':

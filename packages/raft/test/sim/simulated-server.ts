@@ -163,7 +163,7 @@ export class SimulatedServer implements SimulatedServerView {
     const deadlineMs = this.#core.nextDeadlineMs();
     this.#execute(this.#core.step(input, this.#nowMs));
     this.#check(before);
-    if (isPreVote(input)) this.#world.invariants.onPreVote(this, deadlineMs);
+    if (isPreVote(input)) this.#world.invariants.onPreVote(this, deadlineMs, before);
     if (randomRatio(this.#rng) < 0.5) this.#flush();
     else this.#scheduleFlush();
     this.#arm();

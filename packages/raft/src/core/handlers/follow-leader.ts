@@ -17,6 +17,7 @@ export function followLeader(
   if (message.term < state.term) return false;
   becomeFollower(state, { term: message.term, leader: message.from, reason: 'leader-found' });
   state.leaderContactAtMs = state.nowMs;
+  state.disconnectedAtMs = undefined;
   state.resetElectionTimer();
   return true;
 }

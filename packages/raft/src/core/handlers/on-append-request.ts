@@ -89,7 +89,8 @@ function accept(
   }
   state.matchedIndex = Math.max(state.matchedIndex, lastIndex);
   commitTo(state, Math.min(request.commitIndex, lastIndex));
-  // The answer to a read can overtake its entries, and no further message may come for a while.
+  // The news of a commit can overtake its entries, and no further message may come for a while.
+  commitTo(state, Math.min(state.toldCommitIndex, lastIndex));
   for (const { index } of state.confirmedReads) commitTo(state, Math.min(index, lastIndex));
   acknowledge(state, request, lastIndex);
 }

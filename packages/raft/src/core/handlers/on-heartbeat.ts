@@ -1,6 +1,7 @@
 import { commitTo } from '../commit.js';
 import type { Heartbeat, HeartbeatResponse } from '../message.js';
 import type { Progress } from '../progress.js';
+import { awaitAgreement, followPause, isIdle } from '../quiet.js';
 import type { RaftState } from '../raft-state.js';
 import { sendAppend } from '../replication.js';
 import { followLeader } from './follow-leader.js';
@@ -15,15 +16,21 @@ import { findContact, noteContact } from './leader-contact.js';
 export function onHeartbeat(state: RaftState, heartbeat: Heartbeat): void {
   if (followLeader(state, heartbeat)) {
     commitTo(state, Math.min(heartbeat.commitIndex, state.matchedIndex));
+    followPause(state, heartbeat.pauseMs);
   }
-  state.outbox.sendAfter(state.outbox.hardStatePosition, {
+  const response: HeartbeatResponse = {
     type: 'heartbeat-response',
     from: state.id,
     to: heartbeat.from,
     term: state.term,
     session: heartbeat.session,
     round: heartbeat.round,
-  });
+  };
+  const { outbox } = state;
+  outbox.sendAfter(
+    outbox.hardStatePosition,
+    isIdle(state) ? { isIdle: true, ...response } : response,
+  );
 }
 
 /**
@@ -37,6 +44,8 @@ export function onHeartbeatResponse(state: RaftState, response: HeartbeatRespons
   const contact = findContact(state, response);
   if (contact === undefined || !noteContact(state, contact, response.round)) return;
   const { leader, progress } = contact;
+  progress.isIdle = response.isIdle === true;
+  if (state.isQuiet) awaitAgreement(state, leader);
   if (!isAnswerOwed(progress)) return;
   if (progress.state === 'snapshot') {
     progress.nextIndex = Math.max(progress.snapshotIndex, state.log.baseIndex) + 1;

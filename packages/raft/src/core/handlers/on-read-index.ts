@@ -4,6 +4,7 @@ import type { ReadIndexInput } from '../input.js';
 import { leaseEndMs } from '../lease.js';
 import type { ReadIndexRequest, ReadIndexResponse } from '../message.js';
 import { quorumValue } from '../quorum.js';
+import { hasQuorum } from '../quorum-reads.js';
 import type { RaftState } from '../raft-state.js';
 import { answerRemote, confirmReads, failReads } from '../reads.js';
 import type { LeaderRole } from '../roles.js';
@@ -55,31 +56,70 @@ export function onReadIndexRequest(state: RaftState, request: ReadIndexRequest):
     answerRemote(state, { remote: [request] }, state.commitIndex);
     return;
   }
+  const isCountedThere = request.configurationIndex === state.configurationIndex;
+  if (isCountedThere && state.commitIndex >= leader.termStartIndex) {
+    state.outbox.sendNow({
+      type: 'read-index-response',
+      from: state.id,
+      to: request.from,
+      term: state.term,
+      readId: request.readId,
+      isConfirmed: false,
+      index: state.commitIndex,
+      needsQuorum: true,
+    });
+    return;
+  }
   noteWaiting(state, leader);
   leader.waitingRemote.push({ from: request.from, readId: request.readId });
 }
 
-/**
- * Handles the leader's answer to a forwarded read. Also advances the commit index to the leader's,
- * but only as far as this log is known to match the leader's.
- */
+/** Handles the answer to a forwarded read: the leader's, or that of another voter that was asked. */
 export function onReadIndexResponse(state: RaftState, response: ReadIndexResponse): void {
   if (response.term > state.term) {
     becomeFollower(state, { term: response.term, leader: undefined, reason: 'higher-term' });
   }
-  const read = state.forwardedReads.get(response.readId);
-  if (read === undefined || response.from !== state.leader || response.term < state.term) return;
-  state.forwardedReads.delete(response.readId);
-  if (!response.isConfirmed) {
-    failReads(state, read.tokens, 'leadership-lost');
+  const { leader, config } = state;
+  const { from, readId, index } = response;
+  const read = state.forwardedReads.get(readId);
+  if (read === undefined || leader === undefined || response.term < state.term) return;
+  if (from === leader && response.needsQuorum !== true) {
+    endForwardedRead(state, leader, readId, response.isConfirmed ? index : undefined);
+    return;
+  }
+  const { quorum } = read;
+  if (quorum === undefined) return;
+  quorum.inTerm.add(from);
+  if (from === leader && quorum.index === undefined) {
+    quorum.index = index;
+    quorum.fallbackAtMs = state.nowMs + (config.quorumReadTimeoutMs ?? 0);
+  }
+  if (quorum.index !== undefined && hasQuorum(quorum))
+    endForwardedRead(state, leader, readId, quorum.index);
+}
+
+/**
+ * Without an index, the read fails. Otherwise this also advances the commit index to the leader's, but
+ * only as far as this log is known to match the leader's.
+ */
+function endForwardedRead(
+  state: RaftState,
+  leader: string,
+  readId: number,
+  index: number | undefined,
+): void {
+  const tokens = state.forwardedReads.get(readId)?.tokens ?? [];
+  state.forwardedReads.delete(readId);
+  if (index === undefined) {
+    failReads(state, tokens, 'leadership-lost');
     return;
   }
   // A leader confirms reads only at an entry of its own term.
-  if (contradictsCommit(state, response.index, response.term)) {
-    noteDivergence(state, response.from);
-    failReads(state, read.tokens, 'leadership-lost');
+  if (contradictsCommit(state, index, state.term)) {
+    noteDivergence(state, leader);
+    failReads(state, tokens, 'leadership-lost');
     return;
   }
-  commitTo(state, Math.min(response.index, state.matchedIndex));
-  confirmReads(state, read.tokens, response.index);
+  commitTo(state, Math.min(index, state.matchedIndex));
+  confirmReads(state, tokens, index);
 }

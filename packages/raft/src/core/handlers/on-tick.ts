@@ -4,6 +4,8 @@ import { noteCaughtUp } from '../compaction.js';
 import { beginHeartbeatRound, sendCommitNotices } from '../heartbeats.js';
 import { quorumContactAtMs } from '../lease.js';
 import { promoteLearners } from '../promotion.js';
+import { endQuiet } from '../quiet.js';
+import { fallBackToLeader } from '../quorum-reads.js';
 import type { RaftState } from '../raft-state.js';
 import { expireReads } from '../reads.js';
 import type { LeaderRole } from '../roles.js';
@@ -15,6 +17,7 @@ import { becomeFollower, forgetLeader } from '../transitions.js';
 /** Handles the deadlines that have passed. */
 export function onTick(state: RaftState): void {
   expireReads(state);
+  fallBackToLeader(state);
   if (state.role.type === 'leader') onLeaderTick(state, state.role);
   else if (state.nowMs >= state.electionDeadlineMs) onElectionTimeout(state);
 }
@@ -24,6 +27,7 @@ export function onTick(state: RaftState): void {
  * dissertation, section 3.4; the pre-vote is section 9.6.
  */
 function onElectionTimeout(state: RaftState): void {
+  endQuiet(state);
   // If the timer fired late, this process may have been paused and heartbeats may be waiting unread.
   const isLate = state.nowMs - state.electionDeadlineMs > state.config.heartbeatIntervalMs;
   if (!mayCampaign(state)) {
@@ -68,5 +72,5 @@ function onLeaderTick(state: RaftState, leader: LeaderRole): void {
  * down. Source: dissertation, section 6.2.
  */
 function isQuorumLost(state: RaftState, leader: LeaderRole): boolean {
-  return state.nowMs - quorumContactAtMs(state, leader) >= state.config.checkQuorumTimeoutMs;
+  return state.silenceMs(quorumContactAtMs(state, leader)) >= state.config.checkQuorumTimeoutMs;
 }
