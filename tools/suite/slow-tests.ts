@@ -109,6 +109,8 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/cluster/test/store/downtime-faults.test.ts',
   'packages/cluster/test/store/lost-workers.test.ts',
   'packages/cluster/test/store/own-writes.test.ts',
+  'packages/cluster/test/store/quiet-faults.test.ts',
+  'packages/cluster/test/store/round-trips.test.ts',
   'packages/cluster/test/store/short-disks-load.test.ts',
   'packages/cluster/test/store/work.test.ts',
   'packages/cluster/test/topic-faults.test.ts',

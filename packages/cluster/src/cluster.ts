@@ -175,7 +175,8 @@ export interface ClusterStatus {
   readonly isReady: boolean;
   /**
    * By the last second's progress, each group keeps its majority without this member. It is false when
-   * that is not known, and true without a group. It is no lock: two members can both say true.
+   * that is not known, and true without a group. It is no lock: two members can both say true. For an
+   * idle store it may be up to 5 s old, unlike {@link Cluster.canStop}.
    */
   readonly canStop: boolean;
   /** Says why this member is not ready, or why its group or its store takes no commands. */
@@ -264,6 +265,11 @@ export interface Cluster extends EventSource<ClusterEvents>, AsyncDisposable {
    */
   ready(options?: WaitOptions): Promise<void>;
   status(): ClusterStatus;
+  /**
+   * Wakes an idle store, and then gives `status().canStop`. That takes milliseconds, and up to 1.5 s if a
+   * voter has just fallen silent. Never rejects.
+   */
+  canStop(): Promise<boolean>;
   /**
    * Hands over leadership, vote and keys, lets running handlers, jobs, locks and commands end, sends the waiting
    * messages, and stops. Any number of members may close at once. A voter waits up to 15 s for a spare

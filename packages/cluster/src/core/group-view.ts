@@ -26,6 +26,8 @@ export interface LogView {
   /** During a change of the voters, those from before it. */
   readonly outgoingVoters: readonly string[];
   readonly learners: readonly string[];
+  /** Heartbeats are rare, and the leader exchanges no reports. Ages leave that time out. */
+  readonly isQuiet: boolean;
   /** Empty unless the server leads. */
   readonly progress: ReadonlyMap<string, Progress>;
 }

@@ -92,6 +92,11 @@ export class Groups {
     );
   }
 
+  /** Only a store is ever quiet. */
+  async wake(): Promise<void> {
+    await this.#store?.replica.server.wake();
+  }
+
   status(kind: GroupKind): GroupStatus | undefined {
     return (kind === 'state' ? this.#state : this.#store?.replica)?.group.status();
   }

@@ -157,6 +157,7 @@ class RunningMember {
       links,
       membership,
       place: host.place,
+      wake: () => this.#groups.wake(),
       clusterStatus: () => this.#status(),
       groupStatus: (kind) => this.#groups.status(kind),
     });
@@ -209,6 +210,7 @@ class RunningMember {
       openStore: (options) => this.#groups.openStore(options).catch(this.#throwWhenClosed),
       ready: (options) => this.#ready(options).catch(this.#throwWhenClosed),
       status: () => this.#status(),
+      canStop: () => this.#groups.wake().then(() => this.#groups.canStop),
       close: () => {
         this.#closed ??= this.#close();
         return this.#closed;

@@ -48,6 +48,7 @@ export interface StatusParts {
   readonly links: Links;
   readonly membership: Membership;
   readonly place: Place | undefined;
+  readonly wake: () => Promise<void>;
   readonly clusterStatus: () => ClusterStatus;
   readonly groupStatus: (kind: GroupKind) => GroupStatus | undefined;
 }
@@ -55,7 +56,10 @@ export interface StatusParts {
 /** Answers `konsul-cluster status`. */
 export function serveStatus(parts: StatusParts): void {
   const { links, membership } = parts;
-  links.handle(STATUS_METHOD, async () => Buffer.from(JSON.stringify(ownStatus(parts))));
+  links.handle(STATUS_METHOD, async () => {
+    await parts.wake();
+    return Buffer.from(JSON.stringify(ownStatus(parts)));
+  });
   links.handle(STATUS_OF_ALL_METHOD, async (_, body) => {
     const timeoutMs = Number(textOfBytes(body)) || DEFAULT_TIMEOUT_MS;
     const asking = shownMembers(membership).map((one) => ask(links, one, timeoutMs));

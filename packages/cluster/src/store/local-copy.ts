@@ -1,6 +1,5 @@
 import type { CancelSignal, Clock } from '@konsul/runtime';
 import type { Replica } from '../node/group/replica.js';
-import { within } from '../node/waiting.js';
 import type { WaitOptions } from '../wait-options.js';
 import type { StoreState } from './core/rows.js';
 import type { ChangeListener, StoreStorage } from './store-storage.js';
@@ -12,6 +11,7 @@ const OWN_WRITE_MS = 250;
 /** This member's copy of the store, and the ways to wait for it. */
 export class LocalCopy {
   readonly #storage: StoreStorage;
+  readonly #replica: Replica;
   readonly #group: Replica['group'];
   readonly #clock: Clock;
   readonly #record: TimeRecord;
@@ -24,6 +24,7 @@ export class LocalCopy {
   constructor(storage: StoreStorage, replica: Replica, clock: Clock, record: TimeRecord) {
     this.#record = record;
     this.#storage = storage;
+    this.#replica = replica;
     this.#group = replica.group;
     this.#clock = clock;
     storage.onChange(() => {
@@ -66,10 +67,12 @@ export class LocalCopy {
     return this.#nextRead;
   }
 
-  /** Lets `peek` see a write. A follower hears of the commit late, unless it asks. Never rejects. */
+  /** Lets `peek` see a write. Never rejects. */
   async awaitOwnWrite(revision: number): Promise<void> {
-    if (this.state.revision >= revision) return;
-    await within(this.#clock, OWN_WRITE_MS, this.refresh()).catch(() => undefined);
+    const isThere = (): boolean => this.state.revision >= revision;
+    if (isThere()) return;
+    if (!this.#replica.isToldCommits) this.refresh().catch(() => undefined);
+    await this.#wait(isThere, OWN_WRITE_MS);
   }
 
   /**
@@ -79,13 +82,21 @@ export class LocalCopy {
    */
   until(isDone: () => boolean, durationMs: number, signal?: CancelSignal): Promise<void> {
     if (signal?.aborted === true || isDone()) return Promise.resolve();
-    const release = this.holdNotices();
+    return this.#wait(isDone, durationMs, signal, this.holdNotices());
+  }
+
+  #wait(
+    isDone: () => boolean,
+    durationMs: number,
+    signal?: CancelSignal,
+    onEnd?: () => void,
+  ): Promise<void> {
     return new Promise((resolve) => {
       const end = (): void => {
         this.#waiters.delete(waiter);
         signal?.removeEventListener('abort', end);
         cancelTimer();
-        release();
+        onEnd?.();
         resolve();
       };
       const waiter = (): void => {

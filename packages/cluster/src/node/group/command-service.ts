@@ -41,6 +41,8 @@ export interface CommandServiceParts {
   readonly codec: Codec;
   readonly links: GroupLinks;
   readonly entryClock: EntryClock;
+  /** The outcomes of a batch are followed by `[term, commitIndex]`, which release 0.5 ignores. */
+  readonly tellsCommits: boolean;
 }
 
 /** Brings batches of commands into the leader's log. Outcomes return as lists in JSON, in order. */
@@ -115,15 +117,18 @@ export class CommandService {
       await server.status.raft?.readIndex().catch(() => undefined);
     const mayGoOn = (): boolean => !this.#awaitsFirstCommand() || this.#obstacle() !== undefined;
     if (!mayGoOn()) await server.changes.until(mayGoOn, FIRST_COMMAND_MS);
-    const { own, view } = server.status;
+    const { own, view, raft } = server.status;
     if (batch.group !== own.group) throw notHere('the leader is of another group');
     const obstacle = this.#obstacle();
     if (obstacle !== undefined) throw notHere(obstacle);
     if (this.#awaitsFirstCommand()) throw notHere('the leader is asking the voters for the time');
     const nowMs = entryClock.stamp(view?.log.term ?? 0);
-    return Promise.all(
+    const outcomes = await Promise.all(
       batch.lines.map((line) => this.#proposeOne(encodeEntry(batch, line, nowMs))),
     );
+    const status = this.#parts.tellsCommits ? raft?.status() : undefined;
+    if (status !== undefined) outcomes.push(`[${status.term},${status.commitIndex}]`);
+    return outcomes;
   }
 
   async *#proposeInParts(batch: CommandBatch): AsyncGenerator<string> {

@@ -62,7 +62,7 @@ export class DiskLimits {
     this.short = this.#heard.map(({ disk }) => disk);
   }
 
-  tick(raft: Raft<string>, { id, group }: OwnServer): void {
+  tick(raft: Raft<string>, { id, group }: OwnServer, count: number): void {
     const { directory, state } = this.#parts;
     const { appendedBytes } = directory;
     this.#appended = [...this.#appended, appendedBytes].slice(-REPORT_TICKS);
@@ -71,7 +71,7 @@ export class DiskLimits {
     const measuredBytes = this.#measured.writableBytes;
     this.own &&= { ...this.own, measuredBytes, writableBytes: measuredBytes - grownBytes };
     this.#configure(raft);
-    this.#idleTicks += 1;
+    this.#idleTicks += count;
     const isUrgent = this.own !== undefined && this.#unreportedBytes > 0;
     if (!isUrgent && this.#idleTicks < MEASURE_TICKS) return;
     this.#idleTicks = 0;

@@ -23,11 +23,15 @@ export class DiskWatch {
     return this.#stalledTicks >= STALLED_TICKS || (this.#probeTicks ?? 0) >= PROBE_TICKS;
   }
 
-  tick({ lastIndex, isStorageStalled }: RaftNodeStatus): void {
+  get isProbeLate(): boolean {
+    return (this.#probeTicks ?? 0) > 0;
+  }
+
+  tick({ lastIndex, isStorageStalled }: RaftNodeStatus, count: number): void {
     this.#stalledTicks = isStorageStalled === true ? this.#stalledTicks + 1 : 0;
-    this.#idleTicks = lastIndex === this.#lastIndex ? this.#idleTicks + 1 : 0;
+    this.#idleTicks = lastIndex === this.#lastIndex ? this.#idleTicks + count : 0;
     this.#lastIndex = lastIndex;
-    if (this.#probeTicks !== undefined) this.#probeTicks += 1;
+    if (this.#probeTicks !== undefined) this.#probeTicks += count;
     else if (this.#idleTicks >= IDLE_TICKS) void this.#probe();
   }
 

@@ -1,46 +1,33 @@
-import type { Raft } from '@konsul/raft';
+import type { RaftServer } from '@konsul/raft';
 import { Cancellation, type CancelSignal } from '@konsul/runtime';
-import { chooseGroupOfCopy, reasonToStartAnew } from '../../core/copy-role.js';
-import {
-  ABANDON_PREFIX,
-  abandonValue,
-  chooseGroup,
-  type GroupChoice,
-  isRestored,
-  STILL_MS,
-  withoutAbandoned,
-} from '../../core/founding.js';
-import { type GroupKind, OPENERS } from '../../core/group-kind.js';
-import { FIRST_LED_INDEX, type GroupView, reportOf } from '../../core/group-view.js';
+import { reasonToStartAnew } from '../../core/copy-role.js';
+import { ABANDON_PREFIX, abandonValue, isRestored, STILL_MS } from '../../core/founding.js';
+import { type GroupView, reportOf } from '../../core/group-view.js';
 import {
   isAlive,
   isCopy,
-  isOnLoopback,
   type Member,
   NO_BACKUP_FILE,
   type OwnServer,
   type ServerMember,
-  serversOf,
-  withoutCopies,
 } from '../../core/member.js';
 import { chooseRecovery, isOpenRecover, MEETING_MS, spendRecover } from '../../core/recovery.js';
 import { type Condition, conditionOf } from '../../core/server-state.js';
 import { skippedCommands } from '../../core/skip.js';
 import { recoveryOf, stageOf } from '../../core/stages.js';
 import { closedError, reasonOf } from '../../errors.js';
-import type { CheckedBackup } from '../backup/restore.js';
-import { type GroupLinks, notHere } from '../links.js';
-import { Changes, sleep, within } from '../waiting.js';
+import { notHere } from '../links.js';
+import { Changes, within } from '../waiting.js';
 import { laterCopyError, requireOnlyProcess } from './copied-directory.js';
 import { damageOf } from './damaged-log.js';
 import type { DiskLimits } from './disk-limits.js';
-import { haveAllNoGroup, serverAnswer } from './founder-check.js';
-import { LocalServer, type LocalServerParts } from './local-server.js';
+import { serverAnswer } from './founder-check.js';
+import { GroupEntry, type GroupEntryParts } from './group-entry.js';
+import { LocalServer } from './local-server.js';
 import { Observer } from './observer.js';
 import { Reports, SERVER_METHOD } from './reports.js';
-import { groupIdOf } from './server-directory.js';
+import { ReviewPace } from './review-pace.js';
 
-const REVIEW_MS = 250;
 const RETRY_MS = 50;
 /** A closing leader waits this long to hear which voters close, too. */
 const CLOSING_NEWS_MS = 200;
@@ -49,18 +36,12 @@ const RAFT_NEWS = [
   'leader-changed',
   'configuration-changed',
   'configuration-committed',
+  'quiet-changed',
 ] as const;
 const ENTERING: Condition = { state: 'no-group', problem: 'this server is entering its group' };
 
-export interface GroupServerParts extends LocalServerParts {
-  readonly links: GroupLinks;
+export interface GroupServerParts extends GroupEntryParts {
   readonly closing: CancelSignal;
-  readonly recover: string | undefined;
-  /** The file of `restoreFrom`, if it is here and may be needed. */
-  readonly backup: CheckedBackup | undefined;
-  /** Whether a group of this member has the option `restoreFrom`. */
-  readonly isRestoring: (kind: GroupKind) => boolean;
-  readonly silentPeers: () => readonly string[];
   /** No other member can come, so a founder waits for none. */
   readonly isPrivate: boolean;
   readonly onFault: (error: unknown) => void;
@@ -69,7 +50,7 @@ export interface GroupServerParts extends LocalServerParts {
 /** The result of one review. It never changes, so all its fields are of one instant. */
 export interface ServerStatus extends Condition {
   readonly own: OwnServer;
-  readonly raft: Raft<string> | undefined;
+  readonly raft: RaftServer<string> | undefined;
   /** Undefined in the states `no-group` and `stopped`. */
   readonly view: GroupView | undefined;
   readonly leader: ServerMember | undefined;
@@ -77,7 +58,7 @@ export interface ServerStatus extends Condition {
 }
 
 /**
- * Moves one server through the states of ADR 50. After every change, and four times a second, it
+ * Moves one server through the states of ADR 50. After every change, and at each tick of `ReviewPace`, it
  * gives the rules a view, begins the step that they choose, and publishes the status.
  */
 export class GroupServer {
@@ -87,6 +68,8 @@ export class GroupServer {
   readonly #local: LocalServer;
   readonly #reports: Reports;
   readonly #observer: Observer;
+  readonly #entry: GroupEntry;
+  readonly #pace: ReviewPace;
   readonly #stopping = new Cancellation();
   readonly #listeners: ((status: ServerStatus) => void)[] = [];
   #status: ServerStatus;
@@ -98,10 +81,14 @@ export class GroupServer {
     this.changes = new Changes(parts.host.clock, RETRY_MS);
     this.#local = new LocalServer(own, parts, (raft) => {
       for (const name of RAFT_NEWS) raft.on(name, () => this.#review());
+      raft.on('quiet-changed', () => this.#pace.hurry());
       raft.on('fault', (error) => this.fail(error));
     });
     this.#reports = new Reports(parts);
-    this.#observer = new Observer({ local: this.#local, reports: this.#reports, ...parts });
+    const shared = { local: this.#local, reports: this.#reports, ...parts };
+    this.#observer = new Observer(shared);
+    this.#pace = new ReviewPace({ observer: this.#observer, ...shared });
+    this.#entry = new GroupEntry(this.#local, parts, this.#stopping);
     this.#status = this.#statusOf({ state: 'no-group', problem: 'this server is starting' });
   }
 
@@ -152,7 +139,12 @@ export class GroupServer {
     this.#step = undefined;
     membership.onChange(() => this.#review());
     membership.announce(local.own);
-    void this.#run();
+    void this.#pace.run(() => this.#tick(), this.#stopping);
+  }
+
+  /** Afterwards, `look` is as recent in a group that was quiet as in a busy one. */
+  wake(): Promise<void> {
+    return this.#pace.wake();
   }
 
   noteRead(isAnswered: boolean): void {
@@ -200,15 +192,11 @@ export class GroupServer {
     await this.#local.raft?.stop();
   }
 
-  async #run(): Promise<void> {
-    for (;;) {
-      await sleep(this.#parts.host.clock, REVIEW_MS, this.#stopping);
-      if (this.#stopping.aborted) return;
-      this.#observer.tick();
-      // A step can hang with its disk, and a lasting problem must reach the log.
-      if (this.#step === undefined) this.#review();
-      else this.#publish(ENTERING);
-    }
+  #tick(): GroupView | undefined {
+    // A step can hang with its disk, and a lasting problem must reach the log.
+    if (this.#step === undefined) this.#review();
+    else this.#publish(ENTERING);
+    return this.#status.state === 'serving' ? this.#status.view : undefined;
   }
 
   #review(): void {
@@ -248,11 +236,13 @@ export class GroupServer {
     // The holders of an abandoned group's log get time to show up.
     const delayMs = recover?.startsWith(ABANDON_PREFIX) === true ? MEETING_MS : 0;
     const stillForMs = host.clock.nowMs() - membership.changedAtMs() - delayMs;
-    const choice = this.#choice(view, this.#parts.isPrivate ? STILL_MS : stillForMs);
+    const choice = this.#entry.choice(view, this.#parts.isPrivate ? STILL_MS : stillForMs);
     if (choice.type === 'stay') return undefined;
     if (choice.type === 'wait') return { state: 'no-group', problem: choice.reason };
     const { type, group } = choice;
-    return this.#take(() => (type === 'found' ? this.#found(group) : this.#enter(group)));
+    return this.#take(() =>
+      type === 'found' ? this.#entry.found(group) : this.#entry.enter(group),
+    );
   }
 
   #chooseNewStart(view: GroupView): Condition | undefined {
@@ -260,25 +250,6 @@ export class GroupServer {
     if (reason === undefined) return undefined;
     this.#parts.host.logger.warn(`this copy drops its data and starts anew, since ${reason}`);
     return this.#take(() => this.#local.startAnew());
-  }
-
-  #choice(view: GroupView | undefined, stillForMs: number): GroupChoice {
-    const { own } = this.#local;
-    if (isCopy(own)) return chooseGroupOfCopy(this.#members());
-    return chooseGroup({
-      own,
-      members: this.#members(),
-      silentPeers: own.group === undefined ? this.#parts.silentPeers() : [],
-      stillForMs,
-      hasFirstConfiguration: (view?.log.configurationIndex ?? 0) < FIRST_LED_INDEX,
-    });
-  }
-
-  #members(): readonly Member[] {
-    const { membership, recover } = this.#parts;
-    // A server that has entered the group again has seen its data.
-    const isAbandoning = recover !== abandonValue(this.#local.own.group ?? '');
-    return withoutAbandoned(withoutCopies(membership.all()), isAbandoning ? recover : undefined);
   }
 
   /** @returns undefined unless a recovery has begun. */
@@ -309,49 +280,6 @@ export class GroupServer {
       (error: unknown) => this.fail(error),
     );
     return ENTERING;
-  }
-
-  async #enter(group: string): Promise<void> {
-    if (!(await this.#local.enter(group))) return;
-    const fields = { id: this.#local.own.id, groupId: groupIdOf(group) };
-    const { logger } = this.#parts.host;
-    logger.info('this server has entered the group', fields);
-    if (this.#local.own.backup === undefined) return;
-    const servers = [...serversOf(this.#members(), group).values()];
-    if (isRestored(group) && servers.every(({ server }) => server.stage !== 'working'))
-      logger.info('restoreFrom has no effect here, since another member restores the group');
-    else logger.warn('restoreFrom has no effect, since this member has found a group; remove it');
-  }
-
-  async #found(group: string): Promise<void> {
-    const { logger } = this.#parts.host;
-    const members = this.#members();
-    if (!(await haveAllNoGroup(members, this.#parts))) return;
-    if (isRestored(group)) return this.#restore(group, this.#parts.backup as CheckedBackup);
-    if (this.#stopping.aborted || !(await this.#local.enter(group))) return;
-    const fields = { id: this.#local.own.id, groupId: groupIdOf(group) };
-    logger.info('this server has founded the group', fields);
-    // Nothing tells a first start from the loss of all disks. Groups on loopback are mostly trials.
-    if (members.every(isOnLoopback)) return;
-    const message =
-      'a new group begins with an empty state. If this cluster had data, stop all members, and start them with their former directories';
-    logger.warn(message, fields);
-  }
-
-  async #restore(group: string, backup: CheckedBackup): Promise<void> {
-    const { logger } = this.#parts.host;
-    const { file, info } = backup;
-    const isStillDue = async (): Promise<boolean> => {
-      const choice = this.#choice(undefined, Number.POSITIVE_INFINITY);
-      if (choice.type !== 'found' || choice.group !== group) return false;
-      return (await haveAllNoGroup(this.#members(), this.#parts)) && !this.#stopping.aborted;
-    };
-    if (!(await this.#local.restore(group, backup, { signal: this.#stopping, isStillDue }))) return;
-    const { cluster, index, takenAtMs } = info;
-    const fields = { groupId: groupIdOf(group), file, cluster, index, takenAtMs };
-    logger.info('this server has founded the group from a backup', fields);
-    for (const other of info.sections.filter((kind) => !this.#parts.isRestoring(kind)))
-      logger.warn(`the backup also holds data of ${OPENERS[other]}, which lacks restoreFrom`);
   }
 
   #save(changes: Partial<OwnServer>): void {

@@ -1,4 +1,4 @@
-import type { Raft } from '@konsul/raft';
+import type { RaftServer } from '@konsul/raft';
 import type { CancelSignal } from '@konsul/runtime';
 import { abandonValue } from '../../core/founding.js';
 import { FIRST_LED_INDEX } from '../../core/group-view.js';
@@ -22,11 +22,15 @@ export interface LocalServerParts extends ServerParts {
  */
 export class LocalServer {
   readonly #parts: LocalServerParts;
-  readonly #onStart: (raft: Raft<string>) => void;
+  readonly #onStart: (raft: RaftServer<string>) => void;
   #own: OwnServer;
-  #raft: Raft<string> | undefined;
+  #raft: RaftServer<string> | undefined;
 
-  constructor(own: OwnServer, parts: LocalServerParts, onStart: (raft: Raft<string>) => void) {
+  constructor(
+    own: OwnServer,
+    parts: LocalServerParts,
+    onStart: (raft: RaftServer<string>) => void,
+  ) {
     this.#own = own;
     this.#parts = parts;
     this.#onStart = onStart;
@@ -37,7 +41,7 @@ export class LocalServer {
   }
 
   /** The last node that was started. It does not run during a step. */
-  get raft(): Raft<string> | undefined {
+  get raft(): RaftServer<string> | undefined {
     return this.#raft;
   }
 
@@ -132,7 +136,7 @@ export class LocalServer {
     await this.save({ preparedGroup: undefined });
   }
 
-  async #startRaft(): Promise<Raft<string>> {
+  async #startRaft(): Promise<RaftServer<string>> {
     const own = (): GroupedServer => this.#own as GroupedServer;
     const { recoveringFrom } = this.#own;
     const raft = await startRaftNode(own, this.#parts.state.stateMachine, this.#parts);
@@ -142,7 +146,7 @@ export class LocalServer {
     return raft;
   }
 
-  #recordRecovery(raft: Raft<string>, from: LogPosition): Promise<void> {
+  #recordRecovery(raft: RaftServer<string>, from: LogPosition): Promise<void> {
     const { id, recovery: former } = this.#own;
     const { configuration, term } = raft.status();
     if (configuration.voters.some((voter) => voter.id !== id))
@@ -154,6 +158,6 @@ export class LocalServer {
   }
 }
 
-function isLed(raft: Raft<string> | undefined): boolean {
+function isLed(raft: RaftServer<string> | undefined): boolean {
   return (raft?.status().lastIndex ?? 0) >= FIRST_LED_INDEX;
 }

@@ -60,12 +60,17 @@ export class Observer {
     }
   }
 
-  tick(): void {
+  get isAwaitingDisk(): boolean {
+    return this.#disk.isProbeLate;
+  }
+
+  /** @param count - the ticks of 250 ms that this one stands for. */
+  tick(count: number): void {
     const { local, reports, membership, host } = this.#parts;
     if (host.clock.nowMs() - (this.#failedReads?.lastMs ?? 0) > READ_GAP_MS)
       this.#failedReads = undefined;
-    if (local.raft !== undefined) this.#disk.tick(local.raft.status());
-    if (local.raft?.status().isRunning === true) this.diskLimits.tick(local.raft, local.own);
+    if (local.raft !== undefined) this.#disk.tick(local.raft.status(), count);
+    if (local.raft?.status().isRunning === true) this.diskLimits.tick(local.raft, local.own, count);
     reports.forgetAllBut(membership.all());
   }
 
@@ -79,13 +84,15 @@ export class Observer {
     const members = withoutCopies(membership.all());
     const servers = serversWith(membership.all(), own);
     const contacts = new Map<string, Contact>();
+    const log = logViewOf(status);
     for (const [id, member] of servers) {
-      const contact = reports.contactOf(member);
+      // A changed report wakes the group, so those to and from the leader stay true while it is quiet.
+      const isExcused = id === log.leaderId || log.progress.has(id);
+      const contact = reports.contactOf(member, isExcused ? status.awakeMs : undefined);
       if (contact !== undefined) contacts.set(id, contact);
     }
     const closingMs = nowMs - (this.#closingAtMs ?? nowMs);
     contacts.set(own.id, { report: this.#reportOf(status), ageMs: 0, closingMs });
-    const log = logViewOf(status);
     if (this.#leader === undefined || this.#leader.id !== log.leaderId)
       this.#leader = { id: log.leaderId, sinceMs: nowMs };
     const lastedMs = nowMs - this.#leader.sinceMs;
@@ -108,9 +115,10 @@ export class Observer {
     return view;
   }
 
-  report(): Report {
+  /** @param present - a view of this instant, if the caller has one. */
+  report(present?: GroupView): Report {
     const status = this.#parts.local.raft?.status();
-    const view = status?.role === 'leader' ? this.view() : undefined;
+    const view = status?.role === 'leader' ? (present ?? this.view()) : undefined;
     const shortDisks = view && this.diskLimits.short;
     const survives = view && survivedLoss(view);
     return { health: view && healthOf(view), shortDisks, survives, ...this.#reportOf(status) };
@@ -121,7 +129,9 @@ export class Observer {
     const { lastTerm = 0, lastIndex = 0, leaderContactMs = 0, leader, isDiverged } = status ?? {};
     return {
       last: { term: lastTerm, index: lastIndex },
-      hasLeader: leader !== undefined && leaderContactMs < LEADER_CONTACT_MS,
+      hasLeader:
+        leader !== undefined &&
+        Math.min(leaderContactMs, status?.awakeMs ?? Infinity) < LEADER_CONTACT_MS,
       leaderId: leader?.id,
       isClosing: this.#closingAtMs !== undefined,
       wantsRecovery: isOpenRecover(local.own, recover) || local.own.recoveringFrom !== undefined,
@@ -139,11 +149,15 @@ export class Observer {
 }
 
 function logViewOf(status: RaftNodeStatus): LogView {
-  const { configuration, lastTerm = 0, appliedTerm = 0 } = status;
+  const { configuration, lastTerm = 0, appliedTerm = 0, awakeMs = Infinity } = status;
   const progress = status.peers.map(
     ({ id, state, matchIndex, lastContactMs, lastProgressMs = 0 }) => {
       const isReplicating = state === 'replicate';
-      return [id, { matchIndex, isReplicating, lastContactMs, lastProgressMs }] as const;
+      const ages = {
+        lastContactMs: Math.min(lastContactMs, awakeMs),
+        lastProgressMs: Math.min(lastProgressMs, awakeMs),
+      };
+      return [id, { matchIndex, isReplicating, ...ages }] as const;
     },
   );
   return {
@@ -156,6 +170,7 @@ function logViewOf(status: RaftNodeStatus): LogView {
     voters: configuration.voters.map(({ id }) => id),
     outgoingVoters: configuration.votersOutgoing.map(({ id }) => id),
     learners: configuration.learners.map(({ id }) => id),
+    isQuiet: status.isQuiet === true,
     progress: new Map(progress),
   };
 }

@@ -3,7 +3,7 @@ import {
   createRaft,
   createStreamRaftTransport,
   isRaftError,
-  type Raft,
+  type RaftServer,
   recoverCluster,
   type StateMachine,
 } from '@konsul/raft';
@@ -11,6 +11,7 @@ import { createProtocolStreamTransport } from '@konsul/rpc';
 import { firstVotersOf, isRestored } from '../../core/founding.js';
 import type { GroupKind } from '../../core/group-kind.js';
 import { type GroupedServer, isCopy, type LogPosition, serversWith } from '../../core/member.js';
+import { QUIET_MS } from '../../core/quiet.js';
 import type { Host } from '../host.js';
 import type { GroupMembers } from '../membership.js';
 import { DIAL_TIMEOUT_MS, type Port } from '../port.js';
@@ -18,6 +19,10 @@ import { type Directory, groupIdOf } from './server-directory.js';
 
 /** Elections begin after 0.5 to 1 s, so that a pause of the program's own code starts none. */
 const TIME_MULTIPLIER = 2;
+/** A closed connection is better evidence than silence, so one missed heartbeat is enough. */
+const DISCONNECT_MS = 120;
+/** A voter in another region may answer this much later than the leader. */
+const QUORUM_READ_MS = 250;
 /** `apply` is synchronous, so a server that catches up takes some hundred commands in each turn. */
 const APPLY_BYTES = 64 * 1024;
 
@@ -35,7 +40,7 @@ export async function startRaftNode(
   ownServer: () => GroupedServer,
   stateMachine: StateMachine<string>,
   { kind, directory, port, membership, host }: ServerParts,
-): Promise<Raft<string>> {
+): Promise<RaftServer<string>> {
   const { id, group, stage } = ownServer();
   const { clock, rng, logger, metrics } = host;
   const { listener, pool, endpoint: localEndpoint, admission } = port;
@@ -73,6 +78,10 @@ export async function startRaftNode(
       applyBytesMax: APPLY_BYTES,
       firstReplayEntriesMax: 0,
       loneVoterDelayMs: 0,
+      disconnectTimeoutMs: DISCONNECT_MS,
+      quorumReadTimeoutMs: QUORUM_READ_MS,
+      // The tasks of `whileLeader` need a prompt election, although they send no request.
+      quietIntervalMs: kind === 'store' ? QUIET_MS : 0,
       logBytesMax: directory.measurement?.plan.logBytesMax ?? directory.logBytesMax,
     },
     areOutagesLogged: false,

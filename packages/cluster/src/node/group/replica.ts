@@ -54,7 +54,7 @@ export class Replica {
   readonly snapshots: SnapshotSource;
   /** Runs before the snapshot of each backup. */
   beforeBackup: ((options: WaitOptions) => Promise<unknown>) | undefined;
-  readonly server: Pick<GroupServer, 'status' | 'onChange' | 'isCurrentLeader' | 'fail'>;
+  readonly server: Pick<GroupServer, 'status' | 'onChange' | 'isCurrentLeader' | 'fail' | 'wake'>;
   readonly directory: Pick<Directory, 'saveFile'>;
   readonly proposeFirst: CommandService['proposeFirst'];
   readonly #server: GroupServer;
@@ -72,7 +72,15 @@ export class Replica {
     const { links, membership, host, codec } = parts;
     const { entryClock } = parts.state.storage;
     const succession = new Succession(server, new Auditor(server, parts), parts);
-    const service = new CommandService({ server, succession, commands, codec, links, entryClock });
+    const service = new CommandService({
+      server,
+      succession,
+      commands,
+      codec,
+      links,
+      entryClock,
+      tellsCommits: parts.kind === 'store',
+    });
     const signals = new Signals(host);
     const voterChanges = new VoterChanges(succession, parts);
     const leaderMoves = new LeaderMoves(server, succession, parts);
@@ -141,6 +149,11 @@ export class Replica {
     return this.#server.status.problem;
   }
 
+  /** The leader's answers let this copy apply its own commands. Those of release 0.5 do not. */
+  get isToldCommits(): boolean {
+    return this.#submitter.isToldCommits;
+  }
+
   get diskLimits(): DiskLimits {
     return this.#server.diskLimits;
   }
@@ -169,7 +182,7 @@ export class Replica {
 
   /** Tells the other servers, ends the leader's tasks, and makes a voter that stays the leader. */
   async beginClosing(): Promise<void> {
-    await Promise.all([this.#server.announceClosing(), this.#tasks.close()]);
+    await Promise.all([this.#server.announceClosing(), this.#server.wake(), this.#tasks.close()]);
     await handOverLeadership(this.#server, this.#succession);
   }
 

@@ -32,6 +32,7 @@ interface Heard {
 /**
  * Exchanges reports: with the leader twice a second, and with all servers while this one closes,
  * has no leader, or cannot apply a command. Voters also try the links that their next election needs.
+ * A quiet group does only that, and from one end of each link.
  */
 export class Reports {
   readonly #links: GroupLinks;
@@ -55,12 +56,12 @@ export class Reports {
     });
   }
 
-  contactOf({ run }: Member): Contact | undefined {
+  contactOf({ run }: Member, ageMsMax: number = Number.POSITIVE_INFINITY): Contact | undefined {
     const heard = this.#heard.get(run);
     if (heard === undefined) return undefined;
     const nowMs = this.#host.clock.nowMs();
     const { report, atMs, closingAtMs = nowMs } = heard;
-    return { report, ageMs: nowMs - atMs, closingMs: nowMs - closingAtMs };
+    return { report, ageMs: Math.min(nowMs - atMs, ageMsMax), closingMs: nowMs - closingAtMs };
   }
 
   /** Begins the exchanges that are due. */
@@ -71,6 +72,7 @@ export class Reports {
     const asksVoters = (log.leaderId ?? own.id) !== own.id && log.voters.includes(own.id);
     for (const [id, member] of servers) {
       if (id === own.id) continue;
+      if (log.isQuiet && (view.contacts.get(id)?.ageMs ?? Infinity) < VOTERS_PAUSE_MS) continue;
       if (id === log.leaderId) this.askEvery(LEADER_PAUSE_MS, member, log.voters);
       else if (asksAll && isAlive(member)) this.askEvery(OTHERS_PAUSE_MS, member);
       else if (asksVoters && isAlive(member) && log.voters.includes(id))

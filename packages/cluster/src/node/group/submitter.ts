@@ -70,6 +70,8 @@ interface OpenCommand {
  * safe, since the answer table knows each command by its number.
  */
 export class Submitter {
+  /** The present leader's answers carry its commit index. */
+  isToldCommits = false;
   readonly #parts: SubmitterParts;
   readonly #open = new Map<number, OpenCommand>();
   #unsent: OpenCommand[] = [];
@@ -88,6 +90,7 @@ export class Submitter {
   constructor(parts: SubmitterParts) {
     this.#parts = parts;
     parts.server.onChange(() => this.#followLeader());
+    parts.server.onChange(() => this.#wakeGroup());
   }
 
   get openCount(): number {
@@ -186,9 +189,16 @@ export class Submitter {
     if (leaderId === this.#leaderId) return;
     this.#leaderId = leaderId;
     this.#isRelayed = false;
+    this.isToldCommits = false;
     // The former leader may be frozen, and would hold its batches until their timeout.
     this.#leaderChange.abort();
     this.#leaderChange = new Cancellation();
+  }
+
+  /** A quiet group would notice the death of its leader late. */
+  #wakeGroup(): void {
+    const { view, raft } = this.#parts.server.status;
+    if (view?.log.isQuiet === true && this.#open.size > 0) raft?.wake();
   }
 
   #sendSoon(): void {
@@ -196,6 +206,7 @@ export class Submitter {
     this.#isSendDue = true;
     this.#parts.host.clock.defer(() => {
       this.#isSendDue = false;
+      this.#wakeGroup();
       while (this.#unsent.length > 0 && this.#inFlightCount < IN_FLIGHT_BATCH_COUNT_MAX)
         void this.#send(this.#nextBatch());
     });
@@ -270,9 +281,7 @@ export class Submitter {
     let failure = NO_ANSWER;
     for (const command of commands) command.isInFlight = true;
     try {
-      let at = 0;
-      for await (const part of service.send(batch, attempt, relay))
-        for (const outcome of JSON.parse(part) as Outcome[]) this.#settle(commands[at++], outcome);
+      await this.#receive(commands, service.send(batch, attempt, relay));
     } catch (error) {
       hasReachedLog = !isRpcError(error) || error.mayHaveRun;
       failure = attempt.signal.aborted ? 'the leader has changed' : reasonOf(error);
@@ -285,6 +294,21 @@ export class Submitter {
       command.isInFlight = false;
       command.lastFailure = failure;
       command.mayHaveRun ||= hasReachedLog;
+    }
+  }
+
+  async #receive(commands: readonly OpenCommand[], parts: AsyncIterable<string>): Promise<void> {
+    const { raft, isLeading } = this.#parts.server.status;
+    let at = 0;
+    for await (const part of parts) {
+      for (const item of JSON.parse(part) as unknown[]) {
+        if (at === commands.length && !isLeading) {
+          const [term, commitIndex] = item as [number, number];
+          raft?.noteCommit({ term, commitIndex });
+          this.isToldCommits = true;
+        } else this.#settle(commands[at], item as Outcome);
+        at += 1;
+      }
     }
   }
 

@@ -1,0 +1,102 @@
+import type { CancelSignal } from '@konsul/runtime';
+import { chooseGroupOfCopy } from '../../core/copy-role.js';
+import {
+  abandonValue,
+  chooseGroup,
+  type GroupChoice,
+  isRestored,
+  withoutAbandoned,
+} from '../../core/founding.js';
+import { type GroupKind, OPENERS } from '../../core/group-kind.js';
+import { FIRST_LED_INDEX, type GroupView } from '../../core/group-view.js';
+import { isCopy, isOnLoopback, type Member, serversOf, withoutCopies } from '../../core/member.js';
+import type { CheckedBackup } from '../backup/restore.js';
+import type { GroupLinks } from '../links.js';
+import { haveAllNoGroup } from './founder-check.js';
+import type { LocalServer, LocalServerParts } from './local-server.js';
+import { groupIdOf } from './server-directory.js';
+
+export interface GroupEntryParts extends LocalServerParts {
+  readonly links: GroupLinks;
+  readonly recover: string | undefined;
+  /** The file of `restoreFrom`, if it is here and may be needed. */
+  readonly backup: CheckedBackup | undefined;
+  /** Whether a group of this member has the option `restoreFrom`. */
+  readonly isRestoring: (kind: GroupKind) => boolean;
+  readonly silentPeers: () => readonly string[];
+}
+
+/** Chooses a server's group, and enters, founds or restores it. */
+export class GroupEntry {
+  readonly #local: LocalServer;
+  readonly #parts: GroupEntryParts;
+  readonly #stopping: CancelSignal;
+
+  constructor(local: LocalServer, parts: GroupEntryParts, stopping: CancelSignal) {
+    this.#local = local;
+    this.#parts = parts;
+    this.#stopping = stopping;
+  }
+
+  choice(view: GroupView | undefined, stillForMs: number): GroupChoice {
+    const { own } = this.#local;
+    if (isCopy(own)) return chooseGroupOfCopy(this.#members());
+    return chooseGroup({
+      own,
+      members: this.#members(),
+      silentPeers: own.group === undefined ? this.#parts.silentPeers() : [],
+      stillForMs,
+      hasFirstConfiguration: (view?.log.configurationIndex ?? 0) < FIRST_LED_INDEX,
+    });
+  }
+
+  #members(): readonly Member[] {
+    const { membership, recover } = this.#parts;
+    // A server that has entered the group again has seen its data.
+    const isAbandoning = recover !== abandonValue(this.#local.own.group ?? '');
+    return withoutAbandoned(withoutCopies(membership.all()), isAbandoning ? recover : undefined);
+  }
+
+  async enter(group: string): Promise<void> {
+    if (!(await this.#local.enter(group))) return;
+    const fields = { id: this.#local.own.id, groupId: groupIdOf(group) };
+    const { logger } = this.#parts.host;
+    logger.info('this server has entered the group', fields);
+    if (this.#local.own.backup === undefined) return;
+    const servers = [...serversOf(this.#members(), group).values()];
+    if (isRestored(group) && servers.every(({ server }) => server.stage !== 'working'))
+      logger.info('restoreFrom has no effect here, since another member restores the group');
+    else logger.warn('restoreFrom has no effect, since this member has found a group; remove it');
+  }
+
+  async found(group: string): Promise<void> {
+    const { logger } = this.#parts.host;
+    const members = this.#members();
+    if (!(await haveAllNoGroup(members, this.#parts))) return;
+    if (isRestored(group)) return this.#restore(group, this.#parts.backup as CheckedBackup);
+    if (this.#stopping.aborted || !(await this.#local.enter(group))) return;
+    const fields = { id: this.#local.own.id, groupId: groupIdOf(group) };
+    logger.info('this server has founded the group', fields);
+    // Nothing tells a first start from the loss of all disks. Groups on loopback are mostly trials.
+    if (members.every(isOnLoopback)) return;
+    const message =
+      'a new group begins with an empty state. If this cluster had data, stop all members, and start them with their former directories';
+    logger.warn(message, fields);
+  }
+
+  async #restore(group: string, backup: CheckedBackup): Promise<void> {
+    const { logger } = this.#parts.host;
+    const { file, info } = backup;
+    const isStillDue = async (): Promise<boolean> => {
+      const choice = this.choice(undefined, Number.POSITIVE_INFINITY);
+      if (choice.type !== 'found' || choice.group !== group) return false;
+      return (await haveAllNoGroup(this.#members(), this.#parts)) && !this.#stopping.aborted;
+    };
+    if (!(await this.#local.restore(group, backup, { signal: this.#stopping, isStillDue }))) return;
+    const { cluster, index, takenAtMs } = info;
+    const fields = { groupId: groupIdOf(group), file, cluster, index, takenAtMs };
+    logger.info('this server has founded the group from a backup', fields);
+    for (const other of info.sections.filter((kind) => !this.#parts.isRestoring(kind)))
+      logger.warn(`the backup also holds data of ${OPENERS[other]}, which lacks restoreFrom`);
+  }
+}
