@@ -209,11 +209,14 @@ export class WriteBehind implements Counts {
   async #keepFlushing(delayMs: number): Promise<void> {
     const { clock, closing } = this.#parts.counters;
     this.#isFlushing = true;
-    for (let isLast = false; this.#tallies.size > 0 && !isLast; ) {
+    // `close` waits only if it finds an open write, so this one must begin at once.
+    const flushNow = (): void => void this.#flush();
+    closing.addEventListener('abort', flushNow);
+    while (this.#tallies.size > 0 && !closing.aborted) {
       await sleep(clock, delayMs, closing);
-      isLast = closing.aborted;
       await this.#flush();
     }
+    closing.removeEventListener('abort', flushNow);
     this.#isFlushing = false;
   }
 

@@ -82,7 +82,7 @@ describe.each(SEEDS)('seed %i', (seed) => {
 
 test('a leader that is cut off answers only its excess, also after its write has timed out', async () => {
   const sim = await simulatedStore(REAL_DATES);
-  const { hit, hits } = limiterOn(sim.storeLeader().store, { excessPerProcess: 4, timeoutMs: 200 });
+  const { hit, hits, written } = limiterOn(sim.storeLeader().store, { excessPerProcess: 4, timeoutMs: 200 });
   await sim.run(hit);
   const followers = sim.storeFollowers().map(({ name }) => name);
   const heal = sim.world.partition([[sim.storeLeader().name], followers]);
@@ -94,9 +94,8 @@ test('a leader that is cut off answers only its excess, also after its write has
   }
   heal();
   await sim.untilStoreWorks();
-  await sim.sleep(2_000);
   // The new leader has dropped the first write, which held two hits.
-  expect(await sim.run(hit)).toBe(3);
+  expect([await sim.run(written), await sim.run(hit)]).toEqual([2, 3]);
 });
 
 test.each(['leader', 'follower', 'copy', 'client', 'all'])(
@@ -113,7 +112,7 @@ test.each(['leader', 'follower', 'copy', 'client', 'all'])(
       for (const one of sim.names) sim.world.restart(one);
       await sim.sleep(1_000);
     }
-    const rows = await sim.run(() => sim.stores()[0].map('limits').list());
+    const rows = await sim.run(() => sim.stores()[0].map('limits').list({ limit: 2_000 }));
     expect(rows.filter(([, count]) => count === 1)).toHaveLength(1_200);
   },
 );
