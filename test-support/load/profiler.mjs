@@ -20,3 +20,12 @@ process.on('SIGUSR2', async () => {
   writeFileSync(`${path}.part`, JSON.stringify(profile));
   renameSync(`${path}.part`, path);
 });
+
+/**
+ * Starts a profile that never ends. V8 lists all code whenever its profiler starts, which blocks a warm
+ * process for long enough to cause an election. Later profiles then start at once.
+ */
+export async function keepProfilerRunning() {
+  await session.post('Profiler.enable');
+  console.profile();
+}

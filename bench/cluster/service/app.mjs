@@ -79,6 +79,11 @@ export async function serve(sessions, sides) {
         await fill(PAGE_COUNT, (page) => cache.set(`page:${page}`, { text: VALUE }));
       emit({ ev: 'fill' });
     },
+    async startProfiler() {
+      const { keepProfilerRunning } = await import('../../../test-support/load/profiler.mjs');
+      await keepProfilerRunning();
+      emit({ ev: 'startProfiler' });
+    },
     address: () => emit({ ev: 'address', address: server.address() }),
   });
   emit({ ev: 'up' });

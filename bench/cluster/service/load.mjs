@@ -1,5 +1,6 @@
 // Sends the requests of one row to one side.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { seededRng } from '@konsul/runtime';
 import { median } from '../../../test-support/load/statistics.mjs';
 import { openLean } from '../../agent/speed/lean-connection.mjs';
 import { CALLER_COUNTS, headersOf, pathOf } from './callers.mjs';
@@ -9,6 +10,7 @@ const LIGHT_INTERVAL_MS = 10;
 /** Longer than a limiter holds its hits back, so a run pays for its own writes and for no others. */
 const LEAD_IN_MS = 300;
 const HEADERS = Array.from({ length: Math.max(...CALLER_COUNTS) }, (_, at) => headersOf(at));
+const rng = seededRng(1);
 
 function openConnection(port, path, callerCount) {
   let waiting;
@@ -19,7 +21,7 @@ function openConnection(port, path, callerCount) {
   const request = () =>
     new Promise((resolve, reject) => {
       waiting = { resolve, reject };
-      const headers = HEADERS[Math.floor(Math.random() * callerCount)];
+      const headers = HEADERS[rng.uint32() % callerCount];
       socket.write(`GET ${path} HTTP/1.1\r\n${headers}\r\n`);
     });
   return { request, close: () => socket.destroy() };

@@ -8,8 +8,7 @@ import { startArgument } from '../../../test-support/load/commands.mjs';
 import { clusterOptions } from '../cluster-options.mjs';
 import { serve } from './app.mjs';
 
-const { port, directory, isProfiled } = startArgument();
-if (isProfiled) await import('../../../test-support/load/profiler.mjs');
+const { port, directory } = startArgument();
 const cluster = await startCluster(clusterOptions(port));
 const store = await cluster.openStore({ directory, expect: 3 });
 await store.map('any').get('any', { timeoutMs: 120_000 });

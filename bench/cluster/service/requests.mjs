@@ -94,7 +94,11 @@ function lineOf(row, side, results) {
 }
 
 /** Profiles get runs of their own, since the profiler slows a process. */
-async function profileRows(rows, sides, pids, folder) {
+async function profileRows(rows, sides, store, folder) {
+  for (const one of store.processes) await one.ask({ cmd: 'startProfiler' });
+  // An election may follow that start.
+  await measureLoad(sides[0], rows[0], PROFILE_SECS);
+  const pids = store.pids();
   const members = { numbers: [...pids.keys()], pid: (number) => pids[number] };
   for (const row of rows)
     for (const side of sidesOf(row, sides))
@@ -104,8 +108,7 @@ async function profileRows(rows, sides, pids, folder) {
 }
 
 export function measureRequests(rows, options) {
-  const isProfiled = options.profile !== '';
-  const starting = startOurs({ ...options, profile: '' }, './service/on-store.mjs', { isProfiled });
+  const starting = startOurs({ ...options, profile: '' }, './service/on-store.mjs');
   return withSide(starting, (store) =>
     withSide(startOnRedis(options), (redis) =>
       withSide(sideOf(startThree('./service/on-memory.mjs')), async (floor) => {
@@ -117,7 +120,7 @@ export function measureRequests(rows, options) {
         ];
         for (const side of sides) await warmUp(side, rows, options);
         const results = await measureRounds(rows, sides, options);
-        if (isProfiled) await profileRows(rows, ours, store.pids(), options.profile);
+        if (options.profile !== '') await profileRows(rows, ours, store, options.profile);
         return rows.flatMap((row) =>
           sidesOf(row, sides).map(({ name }) => lineOf(row, name, results)),
         );

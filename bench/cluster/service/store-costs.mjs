@@ -32,7 +32,7 @@ export function measureSet(options) {
       for (let run = 0; run < options.runs; run += 1) {
         const round = {};
         for (const [name, side] of run % 2 === 0 ? sides : [...sides].reverse())
-          round[name] = await measureOnce(side, row, options);
+          round[name] = await measureOnce(side, row, { secs: 2 * options.secs });
         rounds.push(round);
       }
       return sides.map(([call]) => ({

@@ -82,7 +82,10 @@ describe.each(SEEDS)('seed %i', (seed) => {
 
 test('a leader that is cut off answers only its excess, also after its write has timed out', async () => {
   const sim = await simulatedStore(REAL_DATES);
-  const { hit, hits, written } = limiterOn(sim.storeLeader().store, { excessPerProcess: 4, timeoutMs: 200 });
+  const { hit, hits, written } = limiterOn(sim.storeLeader().store, {
+    excessPerProcess: 4,
+    timeoutMs: 200,
+  });
   await sim.run(hit);
   const followers = sim.storeFollowers().map(({ name }) => name);
   const heal = sim.world.partition([[sim.storeLeader().name], followers]);
