@@ -237,10 +237,18 @@ function withoutExpiry({ json }: Stored): string {
   return JSON.stringify({ ...session, cookie });
 }
 
-/** The callback runs outside of the promise, so that its own errors are not swallowed. */
 function reply(work: Promise<unknown>, done: SessionCallback | undefined): void {
-  work.then(
-    (result) => realTimers.queueMicrotask(() => done?.(null, result)),
-    (error: unknown) => realTimers.queueMicrotask(() => done?.(error)),
-  );
+  work
+    .then(
+      (result) => void done?.(null, result),
+      (error: unknown) => void done?.(error),
+    )
+    .catch(throwUncaught);
+}
+
+/** A callback's own error is an uncaught exception, as with any other callback of Node. */
+function throwUncaught(error: unknown): void {
+  realTimers.queueMicrotask(() => {
+    throw error;
+  });
 }
