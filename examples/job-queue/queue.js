@@ -52,7 +52,7 @@ app.get('/status', async () => {
 // A store that is not founded yet does not delay `isReady`, but this service is useless without it.
 const isReady = () => cluster.status().isReady && store.status().isReady; // cluster
 app.get('/ready', (_, reply) => reply.code(isReady() ? 200 : 503).send());
-app.get('/can-stop', (_, reply) => reply.code(cluster.status().canStop ? 200 : 503).send()); // cluster
+app.get('/can-stop', async (_, reply) => reply.code((await cluster.canStop()) ? 200 : 503).send()); // cluster
 
 async function stop() {
   await app.close();

@@ -11,6 +11,7 @@ async function quietGroup(seed: number) {
   const followers = [...cluster.servers.values()].filter((one) => one !== leader);
   const learner = cluster.add('d');
   await cluster.until(learner.raft.start());
+  await cluster.until(leader.raft.barrier());
   await cluster.until(leader.raft.addLearner({ id: 'd', address: 'd:1' }));
   const quietCount = () =>
     [...cluster.servers.values()].filter(({ raft }) => raft.status().isQuiet).length;
