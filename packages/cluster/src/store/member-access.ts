@@ -25,12 +25,14 @@ import {
   StoreAccess,
   type TransactionView,
 } from './store-access.js';
+import type { Wakeups } from './wakeups.js';
 
 /** A loop of reads that never wait would keep the member from hearing its peers. */
 const LOCAL_READS_PER_TURN = 256;
 
 export interface MemberAccessParts extends AccessParts {
   readonly copy: LocalCopy;
+  readonly wakeups: Wakeups;
   readonly age: CopyAge;
   readonly fullness: Fullness;
   readonly version: StoreVersion;
@@ -40,6 +42,7 @@ export interface MemberAccessParts extends AccessParts {
 /** Reads the store from this member's own copy. */
 export class MemberAccess extends StoreAccess {
   readonly copy: LocalCopy;
+  readonly wakeups: Wakeups;
   readonly jobCountMax: number;
   readonly queues: LocalQueues;
   readonly #version: StoreVersion;
@@ -52,6 +55,7 @@ export class MemberAccess extends StoreAccess {
   constructor(parts: MemberAccessParts) {
     super(parts);
     this.copy = parts.copy;
+    this.wakeups = parts.wakeups;
     this.jobCountMax = parts.jobCountMax;
     this.queues = new LocalQueues(parts.copy, parts.sender, parts.host.clock);
     this.#version = parts.version;

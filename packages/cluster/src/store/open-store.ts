@@ -37,6 +37,7 @@ import { storeHost } from './store-host.js';
 import type { GivenStoreOptions } from './store-options.js';
 import { StoreReadiness } from './store-readiness.js';
 import { openStoreServer, type StoreServer } from './store-server.js';
+import { Wakeups } from './wakeups.js';
 import { Watches } from './watches.js';
 
 /** `close` gives the calls that wait for an earlier one of their key this long. */
@@ -138,7 +139,10 @@ function connect(
   const { clock } = host;
   const isCopy = options.directory === undefined;
   const copy = new LocalCopy(storage, replica, clock, timekeeper.record);
-  const parts = { replica, copy, host, closing };
+  const wakeups = new Wakeups(clock);
+  storage.onChange(() => wakeups.check());
+  replica.server.onChange(() => wakeups.check());
+  const parts = { replica, copy, wakeups, host, closing };
   const version = new StoreVersion(parts);
   const given = options.bytesMax === undefined ? undefined : Number(options.bytesMax);
   const memory = new MemoryBound({ given, heapBytes: isCopy ? Infinity : heapBytes, ...parts });
@@ -154,6 +158,7 @@ function connect(
   const sender = new Sender(route, fences);
   const access = new MemberAccess({
     copy,
+    wakeups,
     age,
     sender,
     host,

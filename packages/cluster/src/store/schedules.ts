@@ -10,8 +10,10 @@ import type { RunningWork } from './running-work.js';
 import type { ScheduleOptions } from './store.js';
 import { lastTick, type Timetable, timetableOf } from './timetable.js';
 
-/** The leader's clock may jump, so no wait is longer. */
-const LOOK_MS = 1_000;
+/** A larger jump of the leader's clock wakes all schedules. */
+const JUMP_MS = 500;
+/** A schedule looks at the clock this long before its tick, which makes up for smaller jumps. */
+const LOOK_MS = 2 * JUMP_MS;
 const RETRY_MS = 100;
 /** A tick that is this late is no missed one, so a short interval loses no tick to an election. */
 const LATE_MS = 2_000;
@@ -33,6 +35,8 @@ export class Schedules {
   readonly #access: MemberAccess;
   readonly #work: RunningWork;
   readonly #names = new Set<string>();
+  /** Fires at the next jump of the leader's clock. Undefined while nobody has asked. */
+  #jump: Cancellation | undefined;
 
   constructor(access: MemberAccess, work: RunningWork) {
     this.#access = access;
@@ -67,7 +71,7 @@ export class Schedules {
       const nowMs = this.#wallMs();
       if (nowMs < doneMs - LATE_MS) [doneMs, nextMs] = [nowMs, timetable.after(nowMs)];
       if (nowMs < nextMs) {
-        await sleep(clock, Math.min(nextMs - nowMs, LOOK_MS), stopping);
+        await this.#approach(nextMs - nowMs, stopping);
         continue;
       }
       const atMs = nowMs - nextMs <= LATE_MS ? nextMs : lastTick(timetable, nextMs, nowMs);
@@ -77,6 +81,29 @@ export class Schedules {
         [doneMs, nextMs] = [atMs, timetable.after(atMs)];
       else await sleep(clock, RETRY_MS, stopping);
     }
+  }
+
+  /** Sleeps towards a tick, until the clock must be read again. */
+  async #approach(leftMs: number, stopping: Cancellation): Promise<void> {
+    const wake = new Cancellation();
+    this.#jump ??= this.#nextJump();
+    const stopListening = abortOn(wake, [stopping, this.#jump]);
+    await sleep(this.#access.host.clock, leftMs > LOOK_MS ? leftMs - LOOK_MS : leftMs, wake);
+    stopListening();
+  }
+
+  /** All schedules share one check, since it runs at each change of the store. */
+  #nextJump(): Cancellation {
+    const { wakeups, host } = this.#access;
+    const jump = new Cancellation();
+    const offsetMs = (): number => this.#wallMs() - host.clock.nowMs();
+    const firstMs = offsetMs();
+    const hasJumped = (): boolean => Math.abs(offsetMs() - firstMs) > JUMP_MS;
+    void wakeups.until(hasJumped, this.#work.closing).then(() => {
+      this.#jump = undefined;
+      jump.abort();
+    });
+    return jump;
   }
 
   /** Waits for the present time. A schedule goes on from its last tick, and a new or changed one from its call. */

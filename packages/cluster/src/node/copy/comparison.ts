@@ -26,6 +26,8 @@ export class Comparison {
   #auditTries = FIRST_AUDIT_TRIES;
   #isRoundDue = false;
   #isReviewing = false;
+  /** Ends the wait of a copy that needs no rounds. */
+  #wake: (() => void) | undefined;
 
   constructor(server: GroupServer, parts: GroupServerParts) {
     this.#server = server;
@@ -34,6 +36,7 @@ export class Comparison {
     this.#rounds = new Changes(parts.host.clock, ROUND_MS);
     server.onChange(({ view, state }) => {
       const leadership = view === undefined ? state : `${view.log.term} ${view.log.leaderId}`;
+      if (!this.#isSettled()) this.#wake?.();
       if (leadership === this.#leadership) return;
       this.#leadership = leadership;
       this.#agreedIndex = 0;
@@ -60,7 +63,7 @@ export class Comparison {
       await this.#round().catch((error: unknown) =>
         this.#parts.host.logger.debug('a comparison of the copy is put off', { error }),
       );
-      if (!this.#isRoundDue) await this.#rounds.next();
+      if (!this.#isRoundDue) await this.#pause();
     }
     this.#callReaders(false);
   }
@@ -114,8 +117,22 @@ export class Comparison {
     return kind === 'store' && !state.hash.differs && this.#auditTries === 0;
   }
 
+  /** Whether a round would have nothing to do. Each status of the server asks again. */
+  #isSettled(): boolean {
+    if (!STATES[this.#server.status.state].takesPart || this.#readers.size > 0) return false;
+    return this.#agrees() && this.#parts.state.kept === undefined;
+  }
+
+  #pause(): Promise<void> {
+    if (!this.#isSettled()) return this.#rounds.next();
+    return new Promise((resolve) => {
+      this.#wake = resolve;
+    });
+  }
+
   #beginRound(): void {
     this.#isRoundDue = true;
+    this.#wake?.();
     this.#rounds.notify();
   }
 

@@ -9,12 +9,13 @@ import { NO_EXPIRY } from '../core/map-operations.js';
 import { DEFAULT_BYTES_MAX } from '../limits.js';
 import type { LocalCopy } from '../local-copy.js';
 import type { Sender } from '../sending/sender.js';
+import type { Wakeups } from '../wakeups.js';
 
 /** A repair, and a snapshot beside new writes, hold the data twice. The last third is the program's. */
 const DEFAULT_SHARE = 1 / 3;
 /** Past this, the data alone and the open writes end the process, whatever the option says. */
 const GIVEN_SHARE = 2 / 3;
-const LOOK_MS = 2_000;
+const WRITE_PAUSE_MS = 2_000;
 const MIB = 1024 * 1024;
 
 /** The size past which this member's writes may not make the store grow. */
@@ -29,6 +30,7 @@ export interface Bound {
 export interface MemoryBoundParts {
   readonly replica: Replica;
   readonly copy: LocalCopy;
+  readonly wakeups: Wakeups;
   readonly host: Host;
   readonly closing: CancelSignal;
   /** The option `bytesMax`. */
@@ -78,22 +80,28 @@ export class MemoryBound {
 
   /** Keeps this server's row true. The leader also deletes those of servers that have gone. */
   async run(sender: Sender): Promise<void> {
-    const { copy, host, closing, heapBytes, replica, given = 0 } = this.#parts;
+    const { copy, wakeups, host, closing, heapBytes, replica, given = 0 } = this.#parts;
     const { id } = replica.group.status();
     const key = TABLES.heaps + id;
     const isSmall =
       heapBytes * DEFAULT_SHARE < DEFAULT_BYTES_MAX || heapBytes * GIVEN_SHARE < given;
     const value = isSmall ? String(heapBytes) : undefined;
     const limits = { bytesMax: Number.MAX_SAFE_INTEGER };
-    for (; !closing.aborted; await sleep(host.clock, LOOK_MS, closing)) {
-      const stale = copy.state.rows.get(key)?.value === value ? this.#rowOfFormerServer() : key;
-      if (stale === undefined) continue;
+    const staleKey = (): string | undefined =>
+      copy.state.rows.get(key)?.value === value ? this.#rowOfFormerServer() : key;
+    while (!closing.aborted) {
+      const stale = staleKey();
+      if (stale === undefined) {
+        await wakeups.until(() => staleKey() !== undefined, closing);
+        continue;
+      }
       const operation =
         stale === key && value !== undefined
           ? ({ type: 'set', ticket: 0, key, value, ttlMs: NO_EXPIRY } as const)
           : ({ type: 'delete', ticket: 0, key: stale } as const);
       // The status says why the store takes no commands.
       await sender.send(operation, limits).catch(() => undefined);
+      await sleep(host.clock, WRITE_PAUSE_MS, closing);
     }
   }
 

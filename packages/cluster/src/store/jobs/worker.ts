@@ -24,8 +24,8 @@ import type { WorkerLease } from './worker-lease.js';
 /** The jobs that one operation claims or ends. */
 const STEP_COUNT_MAX = 128;
 const RETRY_MS = 500;
-/** A worker looks at the queue this often, although changes and ends of runs wake it. */
-const IDLE_MS = 1_000;
+/** A worker that stops, or waits for its copy, looks this often whether its time is over. */
+const LOOK_MS = 1_000;
 const RERUN = 'a job runs again, because its worker was lost';
 const SUSPECT = `${RERUN} more than once. Until it ends, this process takes no other such job`;
 
@@ -84,7 +84,7 @@ class Worker {
 
   async #run(): Promise<void> {
     const { access, work, concurrency, details } = this.#parts;
-    const { copy, host } = access;
+    const { host } = access;
     while (!this.#stopping.aborted || this.#runningCount + this.#ends.length > 0) {
       // Runs that end in one turn share an operation.
       await new Promise<void>((resolve) => host.clock.defer(resolve));
@@ -92,15 +92,24 @@ class Worker {
         await this.#awaitVersion();
       if (work.ended.aborted) break;
       const freeCount = this.#stopping.aborted ? 0 : concurrency - this.#runningCount;
-      const dueAtMs = freeCount > 0 ? this.#claimableAtMs() : Infinity;
-      const waitMs = dueAtMs - copy.nowMs();
-      if (waitMs <= 0 || this.#ends.length > 0 || this.#hasExcess()) await this.#step(freeCount);
-      else if (!this.#stopping.aborted || this.#runningCount > 0) {
-        const isEarlier = (): boolean => freeCount > 0 && this.#claimableAtMs() < dueAtMs;
-        this.#wake = new Cancellation();
-        await copy.until(isEarlier, Math.min(waitMs, IDLE_MS), this.#wake);
-      }
+      if (this.#ends.length > 0 || this.#idleMs(freeCount) <= 0) await this.#step(freeCount);
+      else if (!this.#stopping.aborted || this.#runningCount > 0) await this.#awaitWork(freeCount);
     }
+  }
+
+  /** The time until the queue needs a step of this worker. */
+  #idleMs(freeCount: number): number {
+    if (this.#hasExcess()) return 0;
+    return freeCount > 0 ? this.#claimableAtMs() - this.#parts.access.copy.nowMs() : Infinity;
+  }
+
+  async #awaitWork(freeCount: number): Promise<void> {
+    const { copy, wakeups, host } = this.#parts.access;
+    const release = copy.holdNotices();
+    this.#wake = new Cancellation();
+    if (this.#stopping.aborted) await sleep(host.clock, LOOK_MS, this.#wake);
+    else await wakeups.untilDue(() => this.#idleMs(freeCount), this.#wake);
+    release();
   }
 
   async #awaitVersion(): Promise<void> {
@@ -152,7 +161,7 @@ class Worker {
     } else {
       // The data of the claimed jobs comes from this member's copy.
       while (copy.state.revision < result.revision && !lease.isLost())
-        await copy.until(() => copy.state.revision >= result.revision, IDLE_MS, lease.lost);
+        await copy.until(() => copy.state.revision >= result.revision, LOOK_MS, lease.lost);
       await this.#startAll(lease, result.revision);
     }
     release();

@@ -8,6 +8,7 @@ import type { Host } from '../../node/host.js';
 import { sleep } from '../../node/waiting.js';
 import type { Deadline } from '../deadline.js';
 import type { LocalCopy } from '../local-copy.js';
+import type { Wakeups } from '../wakeups.js';
 
 const LOOK_MS = 500;
 /** A rolling deployment is mostly over by then, so its old members are no news before. */
@@ -19,6 +20,7 @@ const OFF =
 export interface VersionParts {
   readonly replica: Replica;
   readonly copy: LocalCopy;
+  readonly wakeups: Wakeups;
   readonly host: Host;
   readonly closing: CancelSignal;
 }
@@ -52,7 +54,9 @@ export class StoreVersion {
 
   /** Moves the store to the newest version as soon as all its servers know that. */
   ask(): void {
+    if (this.#isAsked) return;
     this.#isAsked = true;
+    this.#parts.wakeups.check();
   }
 
   /**
@@ -81,17 +85,19 @@ export class StoreVersion {
 
   /** @param sendCommand - sends any command, which then has the version of `ofCommands`. */
   async run(sendCommand: () => Promise<unknown>): Promise<void> {
-    const { copy, host, closing } = this.#parts;
-    const isCurrent = await this.#catchUp();
+    const { copy, wakeups, host, closing } = this.#parts;
+    if (!(await this.#catchUp())) return;
     // A new store gets its version from its first leader.
-    while (isCurrent && !closing.aborted && copy.state.revision === 0)
-      await sleep(host.clock, LOOK_MS, closing);
+    await wakeups.until(() => copy.state.revision > 0, closing);
     const startMs = host.clock.nowMs();
-    while (isCurrent && !closing.aborted && copy.state.version < STORE_VERSION) {
-      if (this.ofCommands > copy.state.version) await sendCommand().catch(() => undefined);
-      else this.#warn(host.clock.nowMs() - startMs);
-      if (copy.state.version < STORE_VERSION) await sleep(host.clock, LOOK_MS, closing);
-      else host.logger.info(`the store has moved to version ${STORE_VERSION}`);
+    const isWarningDue = (): boolean => this.#isWarningDue(host.clock.nowMs() - startMs);
+    while (!closing.aborted && copy.state.version < STORE_VERSION) {
+      if (this.ofCommands > copy.state.version) {
+        await sendCommand().catch(() => undefined);
+        if (copy.state.version < STORE_VERSION) await sleep(host.clock, LOOK_MS, closing);
+        else host.logger.info(`the store has moved to version ${STORE_VERSION}`);
+      } else if (isWarningDue()) this.#warn();
+      else await wakeups.until(() => this.ofCommands === STORE_VERSION || isWarningDue(), closing);
     }
   }
 
@@ -115,10 +121,13 @@ export class StoreVersion {
     return view && view.own.stage === 'working' ? olderServers(view, STORE_VERSION) : undefined;
   }
 
-  #warn(waitedMs: number): void {
-    const older = this.#olderServers();
-    if (this.#warnedAsked === this.#isAsked || older === undefined) return;
-    if (this.#isAsked && waitedMs < PATIENCE_MS) return;
+  #isWarningDue(waitedMs: number): boolean {
+    if (this.#warnedAsked === this.#isAsked || this.#olderServers() === undefined) return false;
+    return !this.#isAsked || waitedMs >= PATIENCE_MS;
+  }
+
+  #warn(): void {
+    const older = this.#olderServers() ?? [];
     this.#warnedAsked = this.#isAsked;
     const way = this.#isAsked
       ? `It moves once these members run this release: ${someOf(older)}`

@@ -4,7 +4,6 @@ import { firstRow } from '../core/rows.js';
 import type { MemberAccess } from '../member-access.js';
 import type { StoreClock } from './store-clock.js';
 
-const LOOK_MS = 250;
 /** Keys that keep expiring are swept at most this often, unless one sweep leaves some. */
 const SWEEP_MS = 100;
 /**
@@ -25,30 +24,32 @@ export interface Leadership {
 
 /** The leader's task: it removes expired rows, and tells the store of changes of the wall clock. */
 export async function keepTime(
-  { copy, sender, host }: MemberAccess,
+  { copy, sender, wakeups, host }: MemberAccess,
   storeClock: StoreClock,
   { signal, term, isRecorded }: Leadership,
 ): Promise<void> {
   const { clock } = host;
-  while (!signal.aborted && !storeClock.isWritable(term)) await sleep(clock, SWEEP_MS, signal);
-  while (!signal.aborted) {
-    const { ends, timeMs, wallOffsetMs } = copy.state;
-    const nowMs = Math.floor(storeClock.stamp(term));
-    const offsetMs = Math.floor(clock.wallMs()) - nowMs;
-    const endsAt = firstRow(ends, '')?.endsAt ?? Infinity;
+  const storeMs = (): number => Math.floor(storeClock.stamp(term));
+  const wallOffsetMs = (): number => Math.floor(clock.wallMs()) - storeMs();
+  const hasDrifted = (): boolean => Math.abs(wallOffsetMs() - copy.state.wallOffsetMs) > DRIFT_MS;
+  const firstEndMs = (): number => firstRow(copy.state.ends, '')?.endsAt ?? Infinity;
+  const leftMs = (): number => {
+    if (hasDrifted()) return 0;
+    if (!dependsOnTime(copy.state)) return Infinity;
     const entryMs = ENTRY_MS[isRecorded() ? 'withRecords' : 'withoutRecords'];
-    const isDue = endsAt < nowMs || (dependsOnTime(copy.state) && nowMs - timeMs >= entryMs);
-    const hasDrifted = Math.abs(offsetMs - wallOffsetMs) > DRIFT_MS;
-    if (!isDue && !hasDrifted) {
-      await sleep(clock, Math.min(LOOK_MS, endsAt + 1 - nowMs), signal);
-      continue;
-    }
+    return Math.min(firstEndMs() + 1, copy.state.timeMs + entryMs) - storeMs();
+  };
+  await wakeups.until(() => storeClock.isWritable(term), signal);
+  for (;;) {
+    await wakeups.untilDue(leftMs, signal);
+    if (signal.aborted) return;
+    const nowMs = storeMs();
     try {
       await sender.send(
-        hasDrifted ? { type: 'clock', wallOffsetMs: offsetMs } : { type: 'sweep' },
+        hasDrifted() ? { type: 'clock', wallOffsetMs: wallOffsetMs() } : { type: 'sweep' },
         { signal },
       );
-      const hasBacklog = (firstRow(copy.state.ends, '')?.endsAt ?? Infinity) < nowMs;
+      const hasBacklog = firstEndMs() < nowMs;
       if (!hasBacklog) await sleep(clock, SWEEP_MS, signal);
     } catch {
       // The status says why the store takes no commands.

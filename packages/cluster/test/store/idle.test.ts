@@ -1,0 +1,70 @@
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { RaftNode } from '../../../raft/src/node/raft-node.js';
+import { addClient } from './simulated-clients.js';
+import { loneStore, simulatedStore } from './simulated-store.js';
+
+const HOUR_MS = 3_600_000;
+
+/** Lists the file of each timer of the store or of a copy, when that timer fires. */
+function traceTimers(clock, fired) {
+  const schedule = clock.schedule.bind(clock);
+  clock.schedule = (atMs, callback) => {
+    const caller = new Error().stack
+      .split('\n')
+      .slice(2)
+      .find((line) => /\.ts:/.test(line) && !line.includes('waiting.ts'));
+    const file = caller?.match(/cluster.src.((?:store|node.copy).*\.ts)/)?.[1];
+    return schedule(atMs, () => {
+      if (file !== undefined) fired.push(file);
+      callback();
+    });
+  };
+}
+
+test('an idle minute has no entry, no read and no timer of the store, whatever waits in it', async () => {
+  const sim = await simulatedStore();
+  const client = await addClient(sim, 'client');
+  const seen = [];
+  for (const store of sim.stores()) {
+    store.map('m').watch((key) => seen.push(key));
+    store.queue('q').work((data) => void seen.push(data), { keepDone: { count: 5 } });
+    store.schedule('nightly', '0 3 * * *', () => seen.push('tick'));
+  }
+  await sim.run(async () => {
+    await client.map('m').set('k', 1, { ttlMs: HOUR_MS });
+    await client.queue('q').add('later', { delayMs: HOUR_MS });
+  });
+  await sim.sleep(5_000);
+  const fired = [];
+  for (const { node } of sim.running()) traceTimers(node.clock, fired);
+  const indexOf = () => sim.storeLeader().store.status().raft.appliedIndex;
+  const index = indexOf();
+  const reads = vi.spyOn(RaftNode.prototype, 'readIndex');
+  onTestFinished(() => reads.mockRestore());
+  await sim.sleep(60_000);
+  expect({ entryCount: indexOf() - index, fired }).toEqual({ entryCount: 0, fired: [] });
+  expect(reads).not.toHaveBeenCalled();
+  await sim.run(() => client.queue('q').add('soon', { delayMs: 300 }));
+  await sim.sleep(400);
+  expect(seen).toEqual(['k', 'k', 'k', 'soon']);
+  // Both counts notice work.
+  expect(fired).not.toEqual([]);
+  await sim.run(() => client.map('m').get('k'));
+  expect(reads).toHaveBeenCalled();
+});
+
+test('an idle store follows a jump of the wall clock with its schedules and dated jobs', async () => {
+  const { sim, store } = await loneStore();
+  const seen = [];
+  store.schedule('nightly', '0 3 * * *', () => seen.push('tick'));
+  store.queue('q').work((data) => void seen.push(data));
+  await sim.run(async () => {
+    await store.queue('q').add('dated', { at: new Date(sim.world.clock.wallMs() + HOUR_MS) });
+    await store.queue('q').add('delayed', { delayMs: HOUR_MS });
+  });
+  await sim.sleep(20_000);
+  expect(seen).toEqual([]);
+  sim.world.jumpWall('n1', 24 * HOUR_MS);
+  await sim.sleep(5_000);
+  expect(seen.sort()).toEqual(['dated', 'tick']);
+});
