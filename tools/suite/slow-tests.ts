@@ -107,6 +107,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/cluster/test/store/client-limits.test.ts',
   'packages/cluster/test/store/deployments.test.ts',
   'packages/cluster/test/store/downtime-faults.test.ts',
+  'packages/cluster/test/store/hot-keys-load.test.ts',
   'packages/cluster/test/store/idle.test.ts',
   'packages/cluster/test/store/lost-workers.test.ts',
   'packages/cluster/test/store/own-writes.test.ts',

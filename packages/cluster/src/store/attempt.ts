@@ -3,6 +3,7 @@ import { checked } from '../options.js';
 import type { WriteRoom } from './bounds/open-writes.js';
 import type { Finish, JobChanges, NewJob } from './core/jobs/operations.js';
 import { KEEP_EXPIRY, NO_EXPIRY, type Reads, type Write } from './core/map-operations.js';
+import { keyReservation, rangeReservation } from './core/reservations.js';
 import { checkedKey, checkedKeys, DURATION_MS_MAX, EXPIRY_RULES, PAGE_RULES } from './limits.js';
 import { pageOf } from './pages.js';
 import type { ListOptions, Transaction } from './store.js';
@@ -37,6 +38,10 @@ export function encodeForMap({ values }: MapSpace, value: unknown): string {
 export class Attempt {
   readonly writes: Map<string, Write> = new Map();
   isOpen = true;
+  /** The run does not count, and is repeated. */
+  isWithdrawn = false;
+  /** Takes back the commit that is being sent. Gives false if it is too late. */
+  recall: (() => boolean) | undefined;
   /** A write had no room. That fails the transaction, also if its function catches the error. */
   refusal: unknown;
   /** An earlier attempt has lost and reserved its keys, so other writes may be waiting for this one. */
@@ -66,6 +71,22 @@ export class Attempt {
 
   get writeCount(): number {
     return this.writes.size + (this.#jobs?.adds.length ?? 0) + (this.#jobs?.finishes.length ?? 0);
+  }
+
+  /** The reservations of the reads that its own writes change. Of two such runs, only one can commit. */
+  get changedReads(): string[] {
+    const written = [...this.writes.keys()];
+    const prefixes = [...this.#prefixes].filter((one) =>
+      written.some((key) => key.startsWith(one)),
+    );
+    const keys = written.filter((key) => this.#keys.has(key));
+    return [...prefixes.map(rangeReservation), ...keys.map(keyReservation)];
+  }
+
+  /** Has the function run again. @returns false if this run's writes may have reached the log. */
+  withdraw(): boolean {
+    this.isWithdrawn ||= this.recall?.() ?? true;
+    return this.isWithdrawn;
   }
 
   hasRead(key: string): boolean {

@@ -97,7 +97,7 @@ export class KeyCalls {
   ): Promise<unknown> {
     const { openWrites, fences } = this.#access;
     // Updates that share commits keep their order among themselves.
-    const isShared = sharesCommit(update, deadline);
+    const isShared = sharesCommit(update);
     const work = (turn: Turn): Promise<Begun> => {
       if (!isShared) turn.mayJoin = NEVER;
       return begin();

@@ -19,6 +19,7 @@ import { Deadline } from './deadline.js';
 import type { Page } from './pages.js';
 import type { Fences } from './sending/fences.js';
 import type { Sender } from './sending/sender.js';
+import { TransactionLines } from './transaction-lines.js';
 
 export interface AccessParts {
   readonly sender: Sender;
@@ -71,6 +72,7 @@ export abstract class StoreAccess {
   readonly fences: Fences;
   readonly openWrites: OpenWrites;
   readonly onCall: AccessParts['onCall'];
+  readonly lines: TransactionLines;
 
   constructor(parts: AccessParts) {
     this.sender = parts.sender;
@@ -80,6 +82,7 @@ export abstract class StoreAccess {
     this.fences = parts.fences;
     this.openWrites = parts.openWrites;
     this.onCall = parts.onCall;
+    this.lines = new TransactionLines(parts.host.clock);
   }
 
   /** The message for a write that the store's bound has refused. */

@@ -7,13 +7,14 @@ import type { Deadline } from './deadline.js';
 import { isThenable, type Nesting } from './nesting.js';
 import type { StoreAccess } from './store-access.js';
 import { runTransaction } from './transactions.js';
+import { UpdateCall } from './update-call.js';
 import { storedValue } from './values.js';
 
 /** The updates that share one commit. Each decodes and encodes the value, so large ones get fewer. */
 const SHARED_COUNT_MAX = 256;
 const SHARED_LENGTH_MAX = 256 * 1024;
 
-/** A commit has one deadline, so it is shared only by calls whose own ones are this near. */
+/** Calls without limits of their own share the first one's deadline, if theirs are this near. */
 const SHARED_MS_MAX = 500;
 
 export interface Update {
@@ -30,10 +31,9 @@ export function callersContext(): AsyncResource {
   return new AsyncResource('KonsulStore');
 }
 
-interface Waiting extends Update {
-  readonly deadline: Deadline;
-  readonly resolve: (value: unknown) => void;
-  readonly reject: (error: unknown) => void;
+interface Waiting {
+  readonly update: Update;
+  readonly call: UpdateCall;
 }
 
 /** The result of an update's function, perhaps a promise, which `write` puts into the attempt. */
@@ -42,9 +42,9 @@ interface Change {
   readonly write: (value: unknown) => unknown;
 }
 
-/** A call with limits of its own could not leave a shared commit, and a slow one would delay it. */
-export function sharesCommit({ change }: Update, deadline: Deadline): boolean {
-  return deadline.isDefault && !isAsync(change);
+/** A slow function would delay a shared commit. */
+export function sharesCommit({ change }: Update): boolean {
+  return !isAsync(change);
 }
 
 /**
@@ -54,7 +54,6 @@ export function sharesCommit({ change }: Update, deadline: Deadline): boolean {
 export class Updates {
   readonly #access: StoreAccess;
   readonly #nesting: Nesting;
-  /** The calls of each line are sorted by their deadlines, and so by the time when they were made. */
   readonly #lines = new Map<string, Waiting[]>();
 
   constructor(access: StoreAccess, nesting: Nesting) {
@@ -63,61 +62,98 @@ export class Updates {
   }
 
   run(key: string, update: Update, deadline: Deadline): Promise<unknown> {
-    if (!sharesCommit(update, deadline)) {
+    if (!sharesCommit(update)) {
       const work = async (attempt: Attempt): Promise<unknown> => {
         const { result, write } = this.#call(attempt, key, update);
         return write(isThenable(result) ? await result : result);
       };
       return runTransaction(this.#access, work, deadline, [key]);
     }
-    return new Promise((resolve, reject) => {
-      const line = this.#lines.get(key) ?? [];
-      let place = line.length;
-      while (place > 0 && (line[place - 1] as Waiting).deadline.endMs > deadline.endMs) place -= 1;
-      line.splice(place, 0, { deadline, resolve, reject, ...update });
-      if (this.#lines.has(key)) return;
-      this.#lines.set(key, line);
-      void this.#drain(key, line);
-    });
+    const call = new UpdateCall(this.#access, deadline);
+    const line = this.#lines.get(key);
+    if (line === undefined) void this.#drain(key, [{ update, call }]);
+    else {
+      line.push({ update, call });
+      call.watchLimits();
+    }
+    return call.result;
   }
 
   async #drain(key: string, line: Waiting[]): Promise<void> {
-    const access = this.#access;
+    this.#lines.set(key, line);
     for (;;) {
       // The callers that the last commit has answered join the next one.
-      await new Promise<void>((resolve) => access.host.clock.defer(resolve));
-      const [first] = line;
-      if (first === undefined) break;
-      const length = access.lengthOf(key);
-      const count = Math.min(SHARED_COUNT_MAX, Math.ceil(SHARED_LENGTH_MAX / length));
-      const isLater = ({ deadline }: Waiting, at: number): boolean =>
-        at >= count || deadline.endMs > first.deadline.endMs + SHARED_MS_MAX;
-      const end = line.findIndex(isLater);
-      const calls = line.splice(0, end < 0 ? line.length : end);
+      await new Promise<void>((resolve) => this.#access.host.clock.defer(resolve));
+      if (line.length === 0) break;
+      const calls = this.#take(key, line);
+      if (calls.length === 0) continue;
       await new Promise<void>((goOn) => {
         // A function that gives a promise may hang, or wait for this very line. So it gets a commit of
         // its own, after the calls before it, and the line does not wait for that commit.
         const onPromise = (at: number): void => {
-          line.unshift(...calls.splice(Math.max(at, 1)));
+          const later = calls.splice(Math.max(at, 1));
+          for (const { call } of later) {
+            call.commit = undefined;
+            call.watchLimits();
+          }
+          line.unshift(...later);
           if (at === 0) goOn();
         };
-        void this.#commit(key, calls, first.deadline, onPromise).then(goOn);
+        void this.#commit(key, calls, onPromise).then(goOn);
       });
     }
     this.#lines.delete(key);
   }
 
-  async #commit(
-    key: string,
-    calls: Waiting[],
-    deadline: Deadline,
-    onPromise: (at: number) => void,
-  ): Promise<void> {
+  /** Takes the calls of the next commit, which can have only one fence. */
+  #take(key: string, line: Waiting[]): Waiting[] {
+    const length = this.#access.lengthOf(key);
+    const count = Math.min(SHARED_COUNT_MAX, Math.ceil(SHARED_LENGTH_MAX / length));
+    const fence = this.#fenceOf(line[0] as Waiting);
+    const end = line.findIndex((one, at) => at >= count || this.#fenceOf(one) !== fence);
+    return line.splice(0, end < 0 ? line.length : end).filter(({ call }) => !call.hasEnded);
+  }
+
+  /** The call's signal, if it is that of a lock or a job. */
+  #fenceOf({ call }: Waiting): AbortSignal | undefined {
+    const { signal } = call.deadline;
+    return this.#access.fences.of(signal) === undefined ? undefined : signal;
+  }
+
+  /** The limits of a commit. If those of its calls differ, it lasts until the last one has left. */
+  #deadlineOf(calls: readonly Waiting[], withdrawRun: () => boolean): Deadline {
+    const first = calls[0] as Waiting;
+    const isNear = ({ call: { deadline } }: Waiting): boolean =>
+      deadline.isDefault && Math.abs(deadline.endMs - first.call.deadline.endMs) <= SHARED_MS_MAX;
+    if (calls.length === 1 || calls.every(isNear)) {
+      for (const { call } of calls) call.unwatchLimits();
+      return first.call.deadline;
+    }
+    const allLeft = new AbortController();
+    const signal = this.#fenceOf(first) ?? allLeft.signal;
+    const withdraw = (): boolean => {
+      const isWithdrawn = withdrawRun();
+      if (calls.every(({ call }) => call.hasEnded)) allLeft.abort();
+      return isWithdrawn;
+    };
+    for (const { call } of calls) {
+      call.commit = { signal, withdraw };
+      call.watchLimits();
+    }
+    const timeoutMs = Math.ceil(Math.max(1, ...calls.map(({ call }) => call.deadline.leftMs)));
+    return this.#access.deadline({ timeoutMs, signal });
+  }
+
+  async #commit(key: string, calls: Waiting[], onPromise: (at: number) => void): Promise<void> {
+    let last: Attempt | undefined;
+    const deadline = this.#deadlineOf(calls, () => last?.withdraw() ?? true);
     const work = async (attempt: Attempt): Promise<(() => void)[]> => {
       const answers: (() => void)[] = [];
-      for (const [at, call] of calls.entries()) {
+      last = attempt;
+      for (const [at, { update, call }] of calls.entries()) {
+        if (call.hasEnded) continue;
         try {
-          const { result, write } = this.#call(attempt, key, call);
+          const { result, write } = this.#call(attempt, key, update);
           const isPromise = isThenable(result);
           if (isPromise) onPromise(at);
           if (isPromise && at > 0) {
@@ -136,7 +172,7 @@ export class Updates {
     try {
       for (const answer of await runTransaction(this.#access, work, deadline, [key])) answer();
     } catch (error) {
-      for (const { reject } of calls) reject(error);
+      for (const { call } of calls) call.reject(error);
     }
   }
 

@@ -54,11 +54,11 @@ export class Values {
    *
    * @throws ClusterError INVALID_VALUE
    */
-  output(text: string | undefined): unknown {
+  output(text: string | undefined, decode: (text: string) => unknown = storedValue): unknown {
     if (text === undefined) return undefined;
-    if (!this.hasSchema) return storedValue(text);
+    if (!this.hasSchema) return decode(text);
     const subject = `${this.#subject}, perhaps from another program,`;
-    return validated(this.#schema, storedValue(text), subject, true);
+    return validated(this.#schema, decode(text), subject, true);
   }
 
   /** Whether a value that was decoded from `text` has been changed in place. */

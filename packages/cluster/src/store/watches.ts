@@ -1,5 +1,5 @@
 import { AsyncResource } from 'node:async_hooks';
-import { type CancelSignal, option } from '@konsul/runtime';
+import { type CancelSignal, option, type Pace } from '@konsul/runtime';
 import { hostPace } from '../node/turns.js';
 import { checkArgument, checked } from '../options.js';
 import type { MapSpace } from './attempt.js';
@@ -7,6 +7,7 @@ import { living } from './core/rows.js';
 import { checkedKey, WATCH_RULES } from './limits.js';
 import type { MemberAccess } from './member-access.js';
 import type { StoreMap } from './store.js';
+import { repeatedDecoder } from './value-copies.js';
 
 /** Listeners that fall further behind get a gap. */
 const PENDING_COUNT_MAX = 100_000;
@@ -93,48 +94,53 @@ export class Watches {
   async #run(): Promise<void> {
     const pace = hostPace(this.#access.host.clock);
     while ((this.#hasGap || this.#pending.size > 0) && !this.#closed.aborted) {
-      if (this.#hasGap) this.#reportGap();
+      if (this.#hasGap) await this.#reportGap(pace);
       for (const key of this.#pending) {
         this.#pending.delete(key);
-        this.#report(key);
-        if (pace.isDue()) await pace.next();
+        await this.#report(key, pace);
         if (this.#hasGap || this.#closed.aborted) break;
       }
     }
     this.#isRunning = false;
   }
 
-  #report(key: string): void {
-    const { rows, timeMs } = this.#access.copy.state;
+  async #report(key: string, pace: Pace): Promise<void> {
+    const decode = repeatedDecoder();
     // A listener may add or end watches.
     for (const [length, byPrefix] of [...this.#watches]) {
       const watches = byPrefix.get(key.slice(0, length));
       for (const watch of [...(watches ?? [])]) {
-        if (watches?.has(watch) !== true) continue;
+        if (watches?.has(watch) !== true || this.#closed.aborted) continue;
         const { map, listener } = watch;
-        const text = living(rows.get(key), timeMs)?.value;
-        void this.#call(() => listener(key.slice(map.space.length), this.#output(watch, text)));
+        void this.#call(() =>
+          listener(key.slice(map.space.length), this.#output(watch, key, decode)),
+        );
+        if (pace.isDue()) await pace.next();
       }
     }
   }
 
-  /** A value that does not fit the schema is a change that the listener misses. */
-  #output({ map, onGap }: Watch, text: string | undefined): unknown {
+  /** The newest value. One that does not fit the schema is a change that the listener misses. */
+  #output({ map, onGap }: Watch, key: string, decode: (text: string) => unknown): unknown {
+    const { rows, timeMs } = this.#access.copy.state;
     try {
-      return map.values.output(text);
+      return map.values.output(living(rows.get(key), timeMs)?.value, decode);
     } catch (error) {
       if (onGap !== undefined) void this.#call(onGap);
       throw error;
     }
   }
 
-  #reportGap(): void {
+  async #reportGap(pace: Pace): Promise<void> {
     this.#hasGap = false;
     const all = [...this.#watches.values()].flatMap((byPrefix) => [...byPrefix.values()]);
-    for (const { onGap } of all.flatMap((watches) => [...watches])) {
-      if (onGap !== undefined) void this.#call(onGap);
-      else this.#access.log.warn('gap', 'a watch without onGap has missed changes');
-    }
+    for (const watches of all)
+      for (const watch of [...watches]) {
+        if (!watches.has(watch) || this.#closed.aborted) continue;
+        if (watch.onGap !== undefined) void this.#call(watch.onGap);
+        else this.#access.log.warn('gap', 'a watch without onGap has missed changes');
+        if (pace.isDue()) await pace.next();
+      }
   }
 
   async #call(listener: () => unknown): Promise<void> {

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { z } from 'zod';
 import { loneStore } from './simulated-store.js';
 
@@ -57,4 +57,48 @@ test("a watch gets its schema's output, and a gap for a value that does not fit"
     await sim.sleep(50);
   }
   expect(heard).toEqual(['a', 'gap', 'b']);
+});
+
+test('the watchers of one key take turns with other work, and all get the last value', async () => {
+  const { sim, store } = await loneStore();
+  const { clock } = sim.at('n1').node;
+  const nowMs = clock.nowMs.bind(clock);
+  const map = store.map('m');
+  const values = new Array(40);
+  let [spentMs, inTurnCount, inTurnCountMax] = [0, 0, 0];
+  clock.nowMs = () => nowMs() + spentMs;
+  for (const at of values.keys())
+    map.watch((_, value) => {
+      spentMs += 1;
+      inTurnCountMax = Math.max(inTurnCountMax, ++inTurnCount);
+      clock.defer(() => (inTurnCount = 0));
+      values[at] = value;
+      return at === 0 && value === 1 && map.set('k', 2);
+    });
+  await sim.run(() => map.set('k', 1));
+  await sim.sleep(500);
+  expect(values).toEqual(new Array(40).fill(2));
+  expect(inTurnCountMax).toBeLessThan(10);
+});
+
+test.each([
+  ['plain', () => JSON.parse('{"list":[{"name":"marker"},null],"__proto__":{"a":1}}')],
+  ['typed', () => ({ list: [{ name: 'marker' }], at: new Date(5), tags: new Set(['a']) })],
+])('watchers share the parsing of a %s value, and each may change its own', async (_, make) => {
+  const { sim, store } = await loneStore();
+  const map = store.map('m');
+  const heard = [];
+  for (let count = 0; count < 20; count += 1)
+    map.watch((_key, value) => {
+      heard.push(structuredClone(value));
+      value.list[0].name = 'changed';
+      value.at?.setTime(0);
+      value.tags?.clear();
+    });
+  const parse = vi.spyOn(JSON, 'parse');
+  onTestFinished(() => parse.mockRestore());
+  await sim.run(() => map.set('k', make()));
+  await sim.sleep(50);
+  expect(parse.mock.calls.filter(([text]) => text.includes('marker')).length).toBeLessThan(10);
+  expect(heard).toEqual(Array.from({ length: 20 }, make));
 });

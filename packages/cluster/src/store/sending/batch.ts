@@ -77,6 +77,15 @@ export class Batch {
       if (matches(call.operation)) this.#leave([call], errorOf);
   }
 
+  /** Takes an operation out. @returns false if it may have reached the log, and so stays. */
+  withdraw(operation: Operation, errorOf: () => ClusterError): boolean {
+    const calls = [...this.#calls.keys()].filter((call) => call.operation === operation);
+    const mayHaveRun = calls.length === 0 || this.#submission?.mayHaveRun() === true;
+    if (mayHaveRun) this.#parts.noteSent?.(calls);
+    else this.#leave(calls, errorOf);
+    return !mayHaveRun;
+  }
+
   add(call: BatchCall): void {
     const { signal, timeoutMs = DEFAULT_TIMEOUT_MS } = call.options;
     const { clock } = this.#parts;

@@ -22,7 +22,7 @@ export interface Result<Type extends Operation['type'] = Operation['type']> {
 export interface Sending<Type extends Operation['type']> {
   readonly result: Promise<Result<Type>>;
   /** The next operation joins this batch for as long as it is open. */
-  readonly batch: Pick<Batch, 'isOpen' | 'ended'>;
+  readonly batch: Pick<Batch, 'isOpen' | 'ended' | 'withdraw'>;
 }
 
 export interface SendOptions extends WaitOptions {
