@@ -21,7 +21,7 @@ function traceTimers(clock, fired) {
   };
 }
 
-test('an idle minute has no entry, no read and no timer of the store, whatever waits in it', async () => {
+test('an idle minute has no entry and no read, and only the gauges of queues have a timer', async () => {
   const sim = await simulatedStore();
   const client = await addClient(sim, 'client');
   const seen = [];
@@ -42,7 +42,9 @@ test('an idle minute has no entry, no read and no timer of the store, whatever w
   const reads = vi.spyOn(RaftNode.prototype, 'readIndex');
   onTestFinished(() => reads.mockRestore());
   await sim.sleep(60_000);
-  expect({ entryCount: indexOf() - index, fired }).toEqual({ entryCount: 0, fired: [] });
+  expect(indexOf()).toBe(index);
+  expect(fired.length).toBeLessThanOrEqual(3 * 12);
+  expect(fired.splice(0).filter((file) => !file.endsWith('queue-metrics.ts'))).toEqual([]);
   expect(reads).not.toHaveBeenCalled();
   await sim.run(() => client.queue('q').add('soon', { delayMs: 300 }));
   await sim.sleep(400);

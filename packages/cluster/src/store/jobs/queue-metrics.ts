@@ -1,13 +1,12 @@
 import type { CancelSignal } from '@konsul/runtime';
 import { hostPace } from '../../node/turns.js';
+import { sleep } from '../../node/waiting.js';
 import { answerJobQuery, oldestDueAtMs } from '../core/jobs/queries.js';
 import { nameOf, TABLES } from '../core/keys.js';
 import type { MemberAccess } from '../member-access.js';
 import { JOB_STATES } from './job-options.js';
 
-/** Between these two, the gauges are set when the process is awake anyway. */
-const INTERVAL_MS_MIN = 3_000;
-const INTERVAL_MS_MAX = 5_000;
+const INTERVAL_MS = 5_000;
 /** Each queue is a label's value. */
 const QUEUE_COUNT_MAX = 1_000;
 /** An empty queue shows zeros for this long, and then loses its gauges. */
@@ -68,11 +67,7 @@ export class QueueMetrics {
         if (isGone && this.#seenAtMs.delete(queue) && this.#seenAtMs.size === 0) return;
         if (pace.isDue()) await pace.next();
       }
-      const shownAtMs = clock.nowMs();
-      await access.wakeups.untilDue(() => {
-        const ageMs = clock.nowMs() - shownAtMs;
-        return ageMs >= INTERVAL_MS_MIN ? 0 : INTERVAL_MS_MAX - ageMs;
-      }, closing);
+      await sleep(clock, INTERVAL_MS, closing);
       this.#find();
     }
   }
