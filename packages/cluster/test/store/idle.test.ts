@@ -43,6 +43,7 @@ test('an idle minute has no entry and no read, and only the gauges of queues hav
   onTestFinished(() => reads.mockRestore());
   await sim.sleep(60_000);
   expect(indexOf()).toBe(index);
+  expect(sim.stores().map((store) => store.status().raft.isQuiet)).toEqual([true, true, true]);
   expect(fired.length).toBeLessThanOrEqual(3 * 12);
   expect(fired.splice(0).filter((file) => !file.endsWith('queue-metrics.ts'))).toEqual([]);
   expect(reads).not.toHaveBeenCalled();
