@@ -6,6 +6,17 @@ import type { StoreState } from '../core/rows.js';
 /** This process's clock gains at most this share of a leader's time, so it may run twice as fast. */
 const DRIFT_MAX = 1;
 
+/**
+ * The highest offsets among the entries of one second of a leader's time, and of the second before. Older
+ * ones do not count, since clocks drift.
+ */
+interface RecentOffsets {
+  readonly term: number | undefined;
+  readonly second: number;
+  readonly formerMs: number;
+  highestMs: number;
+}
+
 /** A leader's word on the time. Its later entries keep both fields up to date. */
 interface Told extends TimeSource {
   timeMs: number;
@@ -25,6 +36,8 @@ export class StoreClock implements EntryClock {
   readonly #state: () => StoreState;
   /** The store's time less this process's, by the last entry. */
   #offsetMs: number;
+  /** A follower applies some entries a heartbeat late, and those must not set its estimate back. */
+  #recent: RecentOffsets | undefined;
   /** A leader keeps one offset, or it would lose the duration of each commit. */
   #leading: { readonly term: number; readonly offsetMs: number } | undefined;
   #begun: { readonly term: number; readonly offsetMs: number } | undefined;
@@ -58,7 +71,8 @@ export class StoreClock implements EntryClock {
   nowMs(): number {
     // The last entry of an idle log is older than its replay shows.
     const toldMs = this.#told?.term === this.#state().wallTerm ? this.#told.offsetMs : -Infinity;
-    return Math.floor(this.#clock.nowMs() + Math.max(this.#offsetMs, toldMs));
+    const { highestMs = this.#offsetMs, formerMs = -Infinity } = this.#recent ?? {};
+    return Math.floor(this.#clock.nowMs() + Math.max(highestMs, formerMs, toldMs));
   }
 
   stamp(term: number): number {
@@ -69,12 +83,22 @@ export class StoreClock implements EntryClock {
 
   note(timeMs: number, _index?: number, term?: number): void {
     this.#offsetMs = timeMs - this.#clock.nowMs();
+    this.#noteRecent(Math.floor(timeMs / 1_000), term);
     const told = this.#told;
     // The first entry of another leader may lack a downtime, and so may an audit before the first command.
     if (told === undefined || told.term !== term || timeMs < told.timeMs) return;
     // An entry that is further behind has waited, perhaps for a majority, and that time has passed.
     told.offsetMs = Math.max(this.#offsetMs, told.offsetMs - DRIFT_MAX * (timeMs - told.timeMs));
     told.timeMs = timeMs;
+  }
+
+  #noteRecent(second: number, term: number | undefined): void {
+    const last = term !== undefined && this.#recent?.term === term ? this.#recent : undefined;
+    if (last?.second === second) last.highestMs = Math.max(last.highestMs, this.#offsetMs);
+    else {
+      const formerMs = last?.second === second - 1 ? last.highestMs : -Infinity;
+      this.#recent = { term, second, formerMs, highestMs: this.#offsetMs };
+    }
   }
 
   noteCommand(term: number): void {
