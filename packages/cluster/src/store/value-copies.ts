@@ -23,9 +23,9 @@ export function repeatedDecoder(): (text: string) => unknown {
 function copyOf(json: unknown): unknown {
   if (typeof json !== 'object' || json === null) return json;
   if (Array.isArray(json)) return json.map(copyOf);
-  // The spread makes even `__proto__` an own field, so that assigning to it changes no prototype.
-  const copy: Record<string, unknown> = { ...json };
-  for (const key of Object.keys(copy))
-    if (typeof copy[key] === 'object') copy[key] = copyOf(copy[key]);
+  const fields = json as Record<string, unknown>;
+  // A spread is slow for wide objects, but only an own field `__proto__` can be assigned safely.
+  const copy: typeof fields = Object.hasOwn(fields, '__proto__') ? { ...fields } : {};
+  for (const key of Object.keys(fields)) copy[key] = copyOf(fields[key]);
   return copy;
 }
