@@ -11,7 +11,7 @@ import { spreadOf } from './spread.mjs';
 const STEADY_FACTOR = 1.05;
 const WARM_UP_SECS = 1;
 /** Node compiles code by its count of calls, so an even rate proves nothing before this many requests. */
-const WARM_UP_COUNT = 15_000;
+const WARM_UP_COUNT = 12_000;
 const PROFILE_SECS = 5;
 
 export const REQUEST_ROWS = ['all', 'session', 'cache', 'limit'].flatMap((adapter) =>
@@ -113,12 +113,13 @@ export function measureRequests(rows, options) {
     withSide(startOnRedis(options), (redis) =>
       withSide(sideOf(startThree('./service/on-memory.mjs')), async (floor) => {
         const ours = await prepare(store, ['default', 'tuned'], rows);
-        const sides = [
-          ...ours,
+        const others = [
           ...(await prepare(redis, ['redis'], rows)),
           ...(await prepare(floor, ['floor'], rows)),
         ];
-        for (const side of sides) await warmUp(side, rows, options);
+        const sides = [...ours, ...others];
+        // The store's processes serve two sides, so the others warm up twice, too.
+        for (const side of [...sides, ...others]) await warmUp(side, rows, options);
         const results = await measureRounds(rows, sides, options);
         if (options.profile !== '') await profileRows(rows, ours, store, options.profile);
         return rows.flatMap((row) =>

@@ -8,7 +8,7 @@ const options = readOptions({
   rows: ['all', 'session', 'cache', 'limit', 'set', 'transactions', 'idle', 'failover'],
   runs: 5,
   secs: 1,
-  warm: 25,
+  warm: 20,
   settle: 45,
   kills: 9,
   port: 25_100,
