@@ -75,7 +75,10 @@ export class Attempt {
 
   /** The reservations of the reads that its own writes change. Of two such runs, only one can commit. */
   get changedReads(): string[] {
-    const written = [...this.writes.keys()];
+    // The delete of an absent key changes nothing.
+    const written = [...this.writes.values()]
+      .filter(({ key, value }) => value !== null || this.#keys.get(key) !== 0)
+      .map(({ key }) => key);
     const prefixes = [...this.#prefixes].filter((one) =>
       written.some((key) => key.startsWith(one)),
     );

@@ -3,6 +3,8 @@ import type { Deadline } from './deadline.js';
 
 /** A transaction that has been passed this often sends its commit, so that a reservation protects it. */
 const WAIT_COUNT_MAX = 4;
+/** A run that has not needed its turn admits one more successor for each such time that it took. */
+const SUCCESSOR_MS = 50;
 
 /** Gives a waiting transaction its turn. */
 type Admit = () => void;
@@ -42,6 +44,8 @@ export class Place {
   readonly #lines: Map<string, Line>;
   readonly #clock: Clock;
   readonly #held = new Set<Line>();
+  /** The lines that the last run needed. */
+  #names: readonly string[] = [];
   #waitCount = 0;
   /** It has held up a line, and takes no further part. */
   #hasOverstayed = false;
@@ -93,9 +97,17 @@ export class Place {
     for (const line of this.#held) this.#release(line, 1);
   }
 
-  /** Leaves without a write. The next may write nothing either, as when an item is sold out, so two follow. */
-  skip(): void {
-    for (const line of this.#held) this.#release(line, 2);
+  /**
+   * Leaves the lines that a run has not needed. The next may not need them either, as when an item is sold
+   * out, so several follow. A run that has moved on to another key stays, since the next would do the same.
+   */
+  keepOnly(names: readonly string[], runMs: number): void {
+    const former = this.#names;
+    this.#names = names;
+    if (this.#held.size === 0 || new Set([...former, ...names]).size > former.length) return;
+    const needed = new Set(names);
+    for (const line of this.#held)
+      if (!needed.has(line.name)) this.#release(line, 2 + Math.floor(runMs / SUCCESSOR_MS));
   }
 
   #longest(names: readonly string[]): Line | undefined {

@@ -19,6 +19,8 @@ const FUTILE_COUNT_MAX = 20;
 const FETCH_COUNT_USUAL = 20;
 /** A slower function is not run again without a reservation, which costs only a round trip. */
 const SLOW_RUN_MS = 500;
+/** With time for fewer runs, a line would save little, and could cost the last one. */
+const LINE_RUNS_MIN = 5;
 const NOT_DONE = 'the transaction is not done';
 const USE_LOAD = 'its function reads one new key in each run; fetch them all at once with tx.load';
 
@@ -69,7 +71,7 @@ class RunningTransaction {
   async run<Result>(work: (attempt: Attempt) => Result): Promise<Awaited<Result>> {
     for (;;) {
       const { attempt, result } = await this.#runToEnd(work);
-      if (attempt.writeCount === 0) this.#place.skip();
+      if (attempt.writeCount === 0) this.#place.keepOnly([], this.#runMs);
       const isRead = attempt.writeCount === 0 && this.#ticket === 0;
       const isDone = await (isRead ? this.#view.confirm(attempt.reads) : this.#commit(attempt));
       if (isDone && !attempt.isWithdrawn) return result;
@@ -119,8 +121,10 @@ class RunningTransaction {
     if (jobs !== undefined && !access.hasVersion2)
       await place.limit(access.awaitVersion2(deadline), RESERVE_MS_MIN);
     const names = attempt.changedReads;
+    place.keepOnly(names, this.#runMs);
     // Other writes wait for a transaction with reservations, so that one must not wait for them.
-    const turn = this.#ticket === 0 ? place.awaitTurn(names, deadline) : undefined;
+    const mayWait = this.#ticket === 0 && deadline.leftMs >= LINE_RUNS_MIN * this.#runMs;
+    const turn = mayWait ? place.awaitTurn(names, deadline) : undefined;
     if (turn !== undefined) {
       await turn;
       const reason = 'it waits for earlier transactions of this process with the same keys';

@@ -55,6 +55,45 @@ test('slow functions that find nothing to write do not run one after the other',
   expect(results.sort()).toEqual([0, ...times(59, () => 'none')]);
 });
 
+test.each([2_000, 4_000])(
+  'functions of %i ms that find nothing to write end in time',
+  async (ms) => {
+    const { sim, store } = await shop(1);
+    const buy = () => sale(store, { before: () => sim.pause(ms) }).left;
+    const results = await sim.run(() => Promise.allSettled(times(30, buy)));
+    expect(results.filter(({ reason }) => reason?.message === 'sold out')).toHaveLength(29);
+  },
+);
+
+test.each([
+  ['sets a key that is missing', (tx, map) => tx.get(map, 'milk') ?? tx.set(map, 'milk', 1)],
+  ['deletes a key that all read', (tx, map) => [tx.get(map, 'tea'), tx.delete(map, 'tea')]],
+])('transactions share commits after the first one %s', async (_, touch) => {
+  const { sim, store, stock } = await shop(1);
+  const index = store.status().raft.appliedIndex;
+  const visit = (guest) =>
+    store.transaction((tx) => {
+      touch(tx, stock);
+      tx.set(stock, guest, (tx.get(stock, guest) ?? 0) + 1);
+    });
+  await sim.run(() => Promise.all(times(40, visit)));
+  expect(times(40, (guest) => stock.peek(guest))).toEqual(times(40, () => 1));
+  expect(store.status().raft.appliedIndex - index).toBeLessThan(10);
+});
+
+test('transactions that each take the first free key stay in one line', async () => {
+  const { sim, store, stock } = await shop(1);
+  let runCount = 0;
+  const book = (guest) =>
+    store.transaction((tx) => {
+      runCount += 1;
+      const seat = times(20).find((at) => tx.get(stock, at) === undefined);
+      tx.set(stock, seat, guest);
+    });
+  await sim.run(() => Promise.all(times(20, book)));
+  expect(runCount).toBeLessThan(40);
+});
+
 test('a slow function runs twice beside a stream of transactions and plain writes', async () => {
   const { sim, store, stock } = await shop(1_000);
   let isDone = false;
