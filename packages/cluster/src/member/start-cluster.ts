@@ -157,6 +157,7 @@ class RunningMember {
       links,
       membership,
       place: host.place,
+      clock: host.clock,
       wake: () => this.#groups.wake(),
       clusterStatus: () => this.#status(),
       groupStatus: (kind) => this.#groups.status(kind),

@@ -1,4 +1,5 @@
 import { isRpcError } from '@konsul/rpc';
+import type { Clock } from '@konsul/runtime';
 import type { ClusterStatus } from '../cluster.js';
 import type { GroupKind } from '../core/group-kind.js';
 import { isAlive, type Member } from '../core/member.js';
@@ -9,6 +10,7 @@ import { DEFAULT_TIMEOUT_MS, OWN_PREFIX } from '../options.js';
 import { textOfBytes } from '../wire/json.js';
 import type { Links } from './links.js';
 import type { Membership } from './membership.js';
+import { within } from './waiting.js';
 
 /** The request is empty. The answer is a {@link MemberStatus} as JSON. */
 const STATUS_METHOD = `${OWN_PREFIX}status`;
@@ -48,6 +50,7 @@ export interface StatusParts {
   readonly links: Links;
   readonly membership: Membership;
   readonly place: Place | undefined;
+  readonly clock: Clock;
   readonly wake: () => Promise<void>;
   readonly clusterStatus: () => ClusterStatus;
   readonly groupStatus: (kind: GroupKind) => GroupStatus | undefined;
@@ -56,8 +59,9 @@ export interface StatusParts {
 /** Answers `konsul-cluster status`. */
 export function serveStatus(parts: StatusParts): void {
   const { links, membership } = parts;
-  links.handle(STATUS_METHOD, async () => {
-    await parts.wake();
+  links.handle(STATUS_METHOD, async ({ deadlineMs }) => {
+    // Waking waits for a silent voter, and this member must not seem silent, too.
+    await within(parts.clock, (deadlineMs || DEFAULT_TIMEOUT_MS) / 2, parts.wake());
     return Buffer.from(JSON.stringify(ownStatus(parts)));
   });
   links.handle(STATUS_OF_ALL_METHOD, async (_, body) => {

@@ -4,6 +4,7 @@ import { reportOf } from '../../src/cli/status-report.js';
 import { statusText } from '../../src/cli/status-text.js';
 import { Links } from '../../src/node/links.js';
 import { simulatedCluster } from '../simulated-cluster.js';
+import { quietStore } from '../store/quiet-store.js';
 import { operatorOf } from './run-command.js';
 
 const containing = (text) => expect.stringContaining(text);
@@ -73,6 +74,15 @@ test('a killed voter is silent, then failed, and missing throughout', async () =
   expect(late).toMatchObject({ code: 1, group: { missingVoters: [cluster.name] } });
   expect(rowOf(late).state).toBe('failed');
   expect(late.members.map(({ canStop }) => canStop)).not.toContain(true);
+});
+
+test('a silent voter of a quiet store does not make the others miss a short timeout', async () => {
+  const { sim, others } = await quietStore(1);
+  const { run } = await operatorOf(sim);
+  sim.world.pause(others[1].name);
+  const { stdout } = await sim.run(() => run(['status', '-json', '-timeout', '0.5'], {}));
+  const silent = JSON.parse(stdout).members.filter(({ state }) => state !== 'answered');
+  expect(silent.map(({ name }) => name)).toEqual([others[1].cluster.name]);
 });
 
 test('a member whose disk hangs lags, and says why', async () => {
