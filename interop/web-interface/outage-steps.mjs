@@ -24,7 +24,7 @@ export async function findCause(visitor, { servers }) {
   await agent.put('/v1/agent/check/update/service:web', { Status: 'critical', Output: OUTPUT });
   await visitor.sees('Possible cause: Global key global/web/pool-size was created');
   await visitor.follow('Service web has failing instances');
-  await visitor.seesVerdict('2 of 3 instances work.');
+  await visitor.seesVerdict('2 of 3 instances count as healthy.');
   await visitor.sees(OUTPUT);
   await visitor.sees('konsul global undo global/web/pool-size');
   await visitor.sees('Health page is critical, was passing');

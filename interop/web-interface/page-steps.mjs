@@ -100,7 +100,7 @@ export async function showManyInstances(visitor, { servers: [agent] }) {
     const node = { Node: { Verb: 'set', Node: { Node, Address: `10.1.0.${at + 1}` } } };
     await agent.put('/v1/txn', [node, ...services]);
   }
-  await visitor.seesVerdict('All 10,000 instances work.');
+  await visitor.seesVerdict('All 10,000 instances count as healthy.');
   await visitor.press('Show all 10,000 instances');
   await page.locator(`table[aria-rowcount="${INSTANCE_COUNT + 1}"]`).waitFor();
   const seconds = (performance.now() - beganAtMs) / 1000;

@@ -56,7 +56,7 @@ export async function findStoppedProxy(visitor, { client }) {
   await client.put(REGISTER, { Name: 'db', Port: 5432, Connect: { SidecarService: {} } });
   await visitor.turnTo('services');
   await visitor.follow('no proxy works');
-  await visitor.sees('The only instance works, but its proxy fails.');
+  await visitor.sees('The only instance counts as healthy, but its proxy fails.');
   await visitor.sees('konsul connect proxy -sidecar-for');
 }
 
@@ -77,7 +77,7 @@ export async function readService(visitor, { servers: [server], client }) {
   await server.put('/v1/connect/intentions/exact?source=web&destination=db', { Action: 'allow' });
   await server.put('/v1/connect/intentions/exact?source=*&destination=web', { Action: 'deny' });
   await visitor.turnTo('services/web');
-  await visitor.seesVerdict('Both instances work.');
+  await visitor.seesVerdict('Both instances count as healthy.');
   for (const text of ['canary (1 of 2)', 'shop', '1.5 (1 of 2)', 'through 127.0.0.1:9191'])
     await visitor.sees(text);
   await visitor.sees(/web → db\s*allow/);
@@ -117,7 +117,7 @@ export async function switchMaintenance(visitor, { servers: [server], client }) 
   await visitor.press('Begin maintenance');
   await visitor.sees('This node is in maintenance.');
   await visitor.press('End maintenance');
-  await visitor.seesVerdict('This node works.');
+  await visitor.seesVerdict('This node counts as healthy.');
   await checkView(visitor, 'nodes/app-1');
 }
 
@@ -141,7 +141,7 @@ export async function surveyFederation(visitor, { servers: [, oregon, singapore]
   await checkPage(visitor, 'all-services');
   await visitor.press('internal');
   await visitor.follow('singapore 1/1');
-  await visitor.seesVerdict('The only instance works.');
+  await visitor.seesVerdict('The only instance counts as healthy.');
   assert.equal(await visitor.page.getByRole('button', { name: 'maintenance' }).count(), 0);
   await visitor.visit('frankfurt');
   await singapore.stop('SIGKILL');

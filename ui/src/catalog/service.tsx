@@ -2,6 +2,7 @@ import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
 import { LatestChanges, Suspect, useHistory } from '../cluster/changes';
 import { Explain } from '../cluster/explain';
+import { TryConnections } from './try-connections';
 import { useExamination, VerdictLine } from '../cluster/verdict';
 import { client } from '../data/api';
 import { useLive } from '../data/follow';
@@ -72,6 +73,7 @@ export function Service({ name }: { readonly name: string }): JSX.Element {
           hint !== '' && <p>{hint}</p>
         )}
       </Explain>
+      {examination.explanation?.Working && <TryConnections key={name} name={name} />}
       <Instances instances={all} by="Node" sought={sought} onSearch={setSought} isFolded />
       <LatestChanges changes={history.map(withoutShownOutput)} about={name} />
       {detail !== undefined && detail.InstanceCount > 0 && (

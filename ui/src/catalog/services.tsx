@@ -132,7 +132,7 @@ function summaryOf(services: readonly api.UiService[]): string {
     countOf(services.length, 'service'),
     ...(down > 0 ? [`${down} down`] : []),
     ...(poor > 0 ? [`${poor} with a warning`] : []),
-    ...(down + poor === 0 ? ['and every instance works'] : []),
+    ...(down + poor === 0 ? ['and every instance counts as healthy'] : []),
   ];
   return `${parts.join(', ')}.`;
 }

@@ -25,7 +25,7 @@ export function Explain({ examination, known = [], children }: ExplainProps): JS
   const unchecked = (
     <>
       <Notes examination={examination} />
-      <Unchecked examination={examination} />
+      <Scope examination={examination} />
     </>
   );
   if (!children && found.length === 0 && !isAwaited) return unchecked;
@@ -69,11 +69,26 @@ function Notes({ examination }: Pick<ExplainProps, 'examination'>): JSX.Element 
   );
 }
 
-/** The places in which a fault could still hide. */
-function Unchecked({ examination }: Pick<ExplainProps, 'examination'>): JSX.Element | null {
-  const all = examination.explanation?.Unchecked ?? [];
-  if (all.length === 0) return null;
-  return <p class="small">{all.map((what) => `Not checked: ${what}.`).join(' ')}</p>;
+/** The things that the verdict rests on, and the places in which a fault could still hide. */
+function Scope({ examination }: Pick<ExplainProps, 'examination'>): JSX.Element {
+  const { Checked = [], Unchecked = [] } = examination.explanation ?? {};
+  return (
+    <>
+      {Checked.length > 0 && (
+        <details class="small">
+          <summary>Checked for this verdict</summary>
+          <ul>
+            {Checked.map((what) => (
+              <li key={what}>{what}</li>
+            ))}
+          </ul>
+        </details>
+      )}
+      {Unchecked.length > 0 && (
+        <p class="small">{Unchecked.map((what) => `Not checked: ${what}.`).join(' ')}</p>
+      )}
+    </>
+  );
 }
 
 /**

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { AgentError } from '../errors.js';
 import { FakeHost } from './testing/fake-host.js';
 
-const ROUTE = 'GET /v1/internal/explain/dc2';
+const ROUTE = 'GET /v1/internal/explain/dc2?try-dial';
 
 test('explain shows each cause with its cure, and exits with 1 if there is one', async () => {
   const cause = { Cause: 'refused', Text: 's1.dc2 refuses connections', Cure: 'Start it.' };
@@ -18,7 +18,7 @@ s1.dc2 refuses connections (refused).
   const good = { [ROUTE]: { Name: 'dc2', Working: true, Causes: [] } };
   expect(await new FakeHost(good).run('explain', 'dc2')).toMatchObject({
     code: 0,
-    stdout: 'dc2 works, and no fault was found.\n',
+    stdout: 'dc2 works, as far as was checked.\n',
   });
 });
 
@@ -28,7 +28,7 @@ test("explain prints the agent's verdict and its suggestion", async () => {
       .stdout;
   const Verdicts = [{ Title: 'Writes work', Detail: 'The datacenter has a leader.' }];
   expect(await outputOf({ Working: true, Verdicts })).toBe(
-    'dc2 works, and no fault was found.\nWrites work. The datacenter has a leader.\n',
+    'dc2 works, as far as was checked.\nWrites work. The datacenter has a leader.\n',
   );
   const unknown = { Verdicts: [{ Title: 'dc2 does not work', Detail: '' }], Suggestion: 'dc1' };
   expect(await outputOf({ Working: false, ...unknown })).toBe(
@@ -61,4 +61,11 @@ test('explain names the cause if no agent runs', async () => {
   host.http = () => Promise.reject(new AgentError('UNREACHABLE', detail, { cause }));
   const { stdout } = await host.run('explain');
   expect(stdout).toMatch(/^agent does not work\.\n\nthe agent does not run: .*\(agent-down\)/);
+});
+
+test('explain limits the claim of an agent of 0.5, which lists no checks', async () => {
+  const Headline = 'dc2 works, and no fault was found';
+  const answer = { Name: 'dc2', Kinds: ['service'], Working: true, Headline, Causes: [] };
+  const { stdout } = await new FakeHost({ [ROUTE]: answer }).run('explain', 'dc2');
+  expect(stdout).toBe('dc2 works, as far as its checks tell.\n');
 });

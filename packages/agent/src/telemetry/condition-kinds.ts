@@ -241,7 +241,7 @@ export const conditionKinds = {
   },
   'tenant-quota-reached': {
     text: 'is a tenant whose keys have reached its quota, so its writes that add data are refused',
-    cure: 'Delete keys that the tenant may write, or raise limits.tenant_max_bytes on all servers and run konsul reload there.',
+    cure: 'If deleted keys fill the quota, wait for the time that the evidence names. Otherwise delete keys that the tenant may write, or raise limits.tenant_max_bytes on all servers and run konsul reload there.',
     lifetimeMs: 300_000,
     namesDatacenters: true,
   },

@@ -17,7 +17,7 @@ async function register({ federation }: Scenario, fields: object, node = at): Pr
 }
 
 function explain({ federation }: Scenario, name = 'web') {
-  return hostAt(federation.agent(at)).run('explain', name);
+  return hostAt(federation.agent(at)).run('explain', '-dial=false', name);
 }
 
 const sidecar = (proxy = {}) => ({ Connect: { SidecarService: { Check: PASSING, Proxy: proxy } } });
@@ -97,7 +97,9 @@ test.each([
       Promise.all([at, other].map((node) => register(scenario, fields, node)));
     await both(wrong);
     const { code, stdout } = await explain(scenario);
-    expect(stdout).toMatch(/^web works, if it is registered as intended\.\n/);
+    expect(stdout).toMatch(
+      /^web works, as far as its checks tell, if it is registered as intended\.\n/,
+    );
     expect(stdout).toMatch(new RegExp(`^Note: .*\\(${cause}\\)`, 'm'));
     expect(code).toBe(0);
     await cure(scenario, { cause, at, name: 'web', says, finish: () => both(right) });
@@ -152,10 +154,11 @@ test('a splitter or a router that leads to a missing service is named, and corre
     await dc1.ok('PUT config', splitter('web-nxet', 10));
     const { code, stdout } = await explain(scenario);
     expect(code).toBe(1);
-    expect(stdout).toMatch(/^web works, but some calls through the service mesh fail/);
-    expect(stdout).toContain(
-      '10 % of the calls to web-nxet: no service has the name web-nxet; did you mean web-next?',
+    expect(stdout).toMatch(
+      /^web works, as far as its checks tell, but some calls through the service mesh fail/,
     );
+    expect(stdout).toContain('10 % of the calls to web-nxet');
+    expect(stdout).toContain('no service "web-nxet"; did you mean web-next?');
 
     const Rules =
       'operator = "read"\nservice_prefix "web" { policy = "read" }\nservice "web-nxet" { policy = "deny" }\nnode_prefix "" { policy = "read" }';
@@ -263,7 +266,9 @@ test('a check that has not probed what callers get is pointed out, and is no fau
         `${name} works, as far as its checks tell.`,
       ]);
     }
-    expect((await explain(scenario, 'right')).stdout).toMatch(/^right works, and no fault/);
+    expect((await explain(scenario, 'right')).stdout).not.toMatch(
+      /Not checked: the (address|health|port)/,
+    );
   }));
 
 test('a prepared query that misses the datacenter of its service shows its failover', () =>
@@ -282,4 +287,33 @@ test('a prepared query that misses the datacenter of its service shows its failo
     expect(await printed()).toContain('it has no Failover');
     await dc1.ok(`PUT query/${ID}`, query('dc2'));
     expect(await printed()).toMatch(/^web works/);
+  }));
+
+test("a failover block that has ended is replaced by a resolver's Failover", () =>
+  inFederation({ clientCount: 1 }, async (scenario) => {
+    const { federation } = scenario;
+    await register(scenario, {}, 'dc2-client1');
+    await register(scenario, { Failover: [{ Datacenter: 'dc2' }] });
+    await federation.agent(at).request('PUT', '/v1/agent/service/deregister/web');
+    await federation.sleep(5000);
+    const { stdout } = await explain(scenario);
+    expect(stdout).toMatch(/^web has no instance in this datacenter/);
+    expect(stdout).toContain('web.service.consul, which gives you no address');
+    const entry = {
+      Kind: 'service-resolver',
+      Name: 'web',
+      Failover: { '*': { Datacenters: ['dc2'] } },
+    };
+    const files = { 'web.json': JSON.stringify(entry) };
+    const steps = [
+      { command: 'konsul config write FILE', at, values: { FILE: 'web.json' }, files },
+    ];
+    await cure(scenario, {
+      cause: 'service-elsewhere',
+      at,
+      name: 'web',
+      says: 'a Failover',
+      steps,
+    });
+    expect((await explain(scenario)).stdout).toMatch(/^web works by DNS/);
   }));

@@ -50,6 +50,10 @@ test('a tenant that reaches its shares gets larger ones', { timeout: 60_000 }, a
     expect(stdout).toMatch(
       new RegExp(`acme on .*\\(${fault.cause}\\).*Cure: .*konsul ${fault.command}`, 's'),
     );
+    expect(await atHub('explain acme')).toMatchObject({
+      code: 1,
+      stdout: expect.stringContaining(`(${fault.cause})`),
+    });
     limits = raised;
     expect(await atHub(fault.command)).toMatchObject({ code: 0 });
     await tenant.ok('PUT kv/acme/c?dc=hub', value);

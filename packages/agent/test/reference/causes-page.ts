@@ -23,38 +23,48 @@ directions. A datacenter behind a relay is only asked for its state, through the
 its own servers, it probes them itself and reports what is wrong with them, whatever name was given. With access
 control, the token needs \`operator:read\`. A failed node is a fault of its datacenter until it returns or is removed.
 
-A service works only if a lookup gives an address that the datacenter's machines can use. The first line names a way that fails:
+A verdict claims only what the lines "Checked" list. For a service, these give the answer of a lookup, the age that the checks'
+results can have, and the connections that were tried. Lines "Not checked" name known gaps, and change no exit code.
 
 | case | first line | \`Working\` |
 | --- | --- | --- |
+| a lookup gives an address, and a connection to it succeeds | \`web works, as far as its checks and a TCP connection tell.\` | true |
+| no connection was tried | \`web works, as far as its checks tell.\` | true |
+| the connections fail, without \`-dial\` | \`web works, …, but no connection from this agent succeeded.\` | true |
 | no instance passes its checks, or all that do are on loopback, which counts only as a registered address on a single machine | \`web does not work.\` | false |
 | its \`service-resolver\` leads to no working instance | \`web does not work by DNS.\` | false |
 | all its proxies fail, or its splitter sends every call to no working proxy | \`web does not work through the service mesh.\` | false |
-| its router or splitter does so with some calls | \`web works, but some calls through the service mesh fail.\` | true |
-| the asked agent's DNS lacks a token, or the name is no DNS label | \`web works by HTTP, but not by DNS.\` | true; false if you ask for the DNS name |
-| its instances fail, and its resolver finds others | \`web works by DNS, but not by HTTP.\` | true |
-| its checks probe another port or address than the registered one, or have no output yet | \`web works, as far as its checks tell.\` | true |
-| there is only [a note](#notes) | \`web works, if it is registered as intended.\` | true |
+| its router or splitter does so with some calls | \`web works, …, but some calls through the service mesh fail.\` | true |
+| the asked agent's DNS lacks a token, or the name is no DNS label | \`web works by HTTP, …, but not by DNS.\` | true; false if you ask for the DNS name |
+| its instances fail, and its resolver finds others | \`web works by DNS, …, but not by HTTP.\` | true |
+| only other datacenters have healthy instances | \`web has no instance in this datacenter, …\` | true; false for a DNS name without an answer |
+| there is only [a note](#notes) | \`web works, …, if it is registered as intended.\` | true |
 
-The health comes from the latest results of the checks. A sidecar proxy is checked every 10 s by default, so a stopped one
-can go unnoticed for that long. The web interface shows the same verdict. Its
-lists make no real lookup, compare no registrations, follow no router or splitter, and do not look into other datacenters: they count a service as down while it fails over to one, and
+The web interface shows the same verdict. Its
+lists make no real lookup, compare no registrations, follow no upstream, router or splitter, and do not look into other datacenters: they count a service as down while it fails over to one, and
 as working while its resolver redirects to an empty one, or while \`only_passing\` hides all its instances. If only other datacenters have the service, the command names them, provided that the token has
 \`service:read\` for it; \`-datacenter\` examines the service there.
 
 The asked agent then follows the path of a caller on its machine. It looks the service up with the code and the token of
 its DNS server, and compares its own instances with the catalogue. So run the command where the caller or the instance
-runs, and give it the caller's name, such as \`v2.web.service.dc2.consul\` or \`near-web.query.consul\`. With \`-dial\`, the
-agent also opens a TCP connection to up to 16 of the addresses, or of the proxies if the service is in the mesh; only this finds a wrong port behind a passing check, or
-a host name that does not resolve. In its own datacenter, the agent also checks the intentions of the service's upstreams,
-and of its own proxies' upstreams to the service. A name that only a prepared query has is explained like that query's DNS name.
+runs, and give it the caller's name, such as \`v2.web.service.dc2.consul\` or \`near-web.query.consul\`.
+In its own datacenter, the agent also checks the intentions of the service's upstreams,
+and of its own proxies' upstreams to the service. A name that only a prepared query or its template has is explained like that query's DNS name.
 
-Lines that begin with "Not checked" name the places in which a fault could still hide, such as an instance without a
-check. They do not change the exit code.
+The agent opens a TCP connection to instances that the token may read, or to their proxies in the mesh, and sends nothing:
+
+| command | route | instances | time limit | a failure is |
+| --- | --- | --- | --- | --- |
+| default | \`?try-dial\` | 3 | 1 s | a note |
+| \`-dial\` | \`?dial\` | 16 | 2 s | a fault |
+| \`-dial=false\` | default | none | | |
+
+Each name in a service's upstreams, config entries and \`failover\` block, in the asked query, and in a datacenter's areas must
+exist. Otherwise \`name-missing\` gives a similar one. A name that is hidden from the token counts as not checked.
 
 \`GET /v1/internal/explain/NAME\` returns the same as JSON. \`Working\` says whether the datacenter, service or node works, and \`Headline\` is the first line.
 Each item of \`Causes\` has the name of a cause (\`Cause\`), \`Subject\`, \`Text\`, \`Cure\` and \`Evidence\`. The names of the
-causes are stable, so programs can compare against them. \`Notes\` has items of the same form, and \`Unchecked\` lists what was not checked. When any other
+causes are stable, so programs can compare against them. \`Notes\` has items of the same form, and \`Checked\` and \`Unchecked\` have those lines. When any other
 request cannot reach another datacenter, its error text also names the cause and the cure, if the agent can tell the cause.
 
 ## All causes
@@ -76,7 +86,7 @@ const CONDITIONS = `## Conditions
 
 A part of an agent that keeps failing raises a *condition*, and clears it when it works again. The agent logs both, with
 the field \`condition\`. \`konsul explain\` and the web interface show conditions as causes: all of a datacenter, those of a
-node, or those that concern a service. The token needs \`node:read\` for the node, and \`service:read\` if the condition is
+node or about a tenant, or those that concern a service. The token needs \`node:read\` for the node, and \`service:read\` if the condition is
 about a service. The leader's metric \`conditions.nodes\` counts them for [the alerts](../guides/monitoring.md#alerts).
 Three conditions are faults of a service and not of its agent, so neither that metric nor the datacenter's explanation has them:
 

@@ -44,7 +44,7 @@ test('a resolver that leads nowhere is named when it is written, and in every ve
     const { register, resolver, outcome, explain, call } = toolsOf(scenario);
     await register('pay', { Meta: { version: '2' } });
     await register('payments');
-    expect(await outcome('pay')).toEqual(['pay works, and no fault was found', 'passing']);
+    expect(await outcome('pay')).toEqual(['pay works, as far as its checks tell', 'passing']);
     const index = (await call('GET internal/ui/services')).headers['x-consul-index'];
     const waiting = call(`GET internal/ui/services?index=${index}&wait=10m`);
 
@@ -52,17 +52,17 @@ test('a resolver that leads nowhere is named when it is written, and in every ve
     expect(written.headers['x-konsul-no-effect']).toContain('has no instance of "paymnets"');
     expect((await waiting).text).toContain('Callers get no address by DNS');
     const broken = ['pay does not work by DNS', 'critical', 'resolver-empty', 'dns-empty'];
-    expect(await outcome('pay')).toEqual(broken);
-    expect((await explain('pay')).Causes[0]?.Evidence).toEqual([
+    expect(await outcome('pay')).toEqual([...broken.slice(0, 3), 'name-missing', 'dns-empty']);
+    expect((await explain('pay')).Causes.slice(0, 2).flatMap((one) => one.Evidence)).toEqual([
       'it sends callers to paymnets',
-      'no service has the name paymnets; did you mean payments?',
+      'dc1 has no service "paymnets"; did you mean payments?',
     ]);
     const printed = await hostAt(scenario.federation.agent(CLIENT)).run('explain', 'pay');
     expect([printed.code, printed.stdout.split('\n')[0]]).toEqual([1, 'pay does not work by DNS.']);
 
     const corrected = await resolver('pay', { Redirect: { Service: 'payments' } });
     expect(corrected.headers['x-konsul-no-effect']).toBeUndefined();
-    expect(await outcome('pay')).toEqual(['pay works, and no fault was found', 'passing']);
+    expect(await outcome('pay')).toEqual(['pay works, as far as its checks tell', 'passing']);
 
     const subset = (version: string) => ({
       DefaultSubset: 'live',
@@ -123,7 +123,7 @@ test('a name that only a resolver has is judged by its target', () =>
     await resolver('pay', { Redirect: { Service: 'payments' } });
     expect(await explain('pay')).toMatchObject({
       Working: false,
-      Causes: [{ Cause: 'resolver-empty' }],
+      Causes: [{ Cause: 'resolver-empty' }, { Cause: 'name-missing' }],
     });
     await register('payments');
     expect(await explain('pay')).toMatchObject({ Working: true, Causes: [] });
@@ -136,11 +136,16 @@ test('a service that fails over works by the ways that follow the failover', () 
     await register('spare');
     await register('pay', failing);
     await resolver('pay', { Failover: { '*': { Service: 'spare' } } });
-    const byDns = 'pay works by DNS, but not by HTTP';
+    const byDns = 'pay works by DNS, as far as its checks tell, but not by HTTP';
     expect(await outcome('pay')).toEqual([byDns, 'warning', 'checks-failing']);
 
     await resolver('pay', { Failover: { '*': { Datacenters: ['dc2'] } } });
-    expect(await outcome('pay')).toEqual(['pay does not work', 'critical', 'checks-failing']);
+    expect(await outcome('pay')).toEqual([
+      'pay does not work',
+      'critical',
+      'checks-failing',
+      'name-missing',
+    ]);
     await register('pay', {}, 'dc2-client1');
     await scenario.federation.sleep(5000);
     expect(await explain('pay')).toMatchObject({ Working: true, Headline: byDns });
@@ -162,7 +167,11 @@ test('a loopback address counts only if the datacenter has one machine', async (
     await register('db', { Address: '127.0.0.1' });
     expect(await outcome('db')).toEqual(['db does not work', 'critical', 'address-loopback']);
     await register('db', { ID: 'other' });
-    expect(await outcome('db')).toEqual(['db works', 'warning', 'address-loopback']);
+    expect(await outcome('db')).toEqual([
+      'db works, as far as its checks tell, but a fault was found',
+      'warning',
+      'address-loopback',
+    ]);
 
     await register('pay');
     await register('shy', { Address: '127.0.0.1' });
@@ -196,7 +205,8 @@ test('the headline names DNS if its token or the name keeps it from answering', 
     const { register, outcome, call, explain } = toolsOf(scenario);
     await register('web');
     await register('a.b');
-    const headline = (name: string) => `${name} works by HTTP, but not by DNS`;
+    const headline = (name: string) =>
+      `${name} works by HTTP, as far as its checks tell, but not by DNS`;
     expect(await outcome('a.b')).toEqual([headline('a.b'), 'warning', 'no-dns-name']);
     for (const Token of ['', 'b7d1c6f0-0000-4000-8000-000000000001']) {
       await call('PUT agent/token/dns', { Token });
@@ -227,7 +237,7 @@ test('a check of another port is pointed out, and is no fault', () =>
         Causes: [],
         Unchecked: [note, expect.stringContaining('-dial')],
       });
-      expect((await explain('api')).Headline).toBe('api works, and no fault was found');
+      expect((await explain('api')).Unchecked).toEqual([expect.stringContaining('-dial')]);
       const dialled = await explain('web?dial');
       expect([dialled.Headline, dialled.Unchecked]).toEqual(['web does not work', undefined]);
     }

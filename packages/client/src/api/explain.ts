@@ -57,6 +57,8 @@ export interface Explanation {
   readonly Causes: readonly ExplanationCause[];
   /** Findings that can be intended, such as an instance without a port. Missing if there are none. */
   readonly Notes?: readonly ExplanationCause[];
+  /** The things that were examined; the verdicts claim no more. Agents of earlier releases give none. */
+  readonly Checked?: readonly string[];
   /** The things that could not be examined, and in which a fault may hide. */
   readonly Unchecked?: readonly string[];
   /** The states of a service's sidecars. Missing if it has none. */

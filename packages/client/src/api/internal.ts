@@ -188,7 +188,10 @@ export interface UiKeySearch {
 
 /** The routes for `konsul explain` and the web interface. Consul's answers differ or are missing. */
 export interface InternalRoutes {
-  'GET /v1/internal/explain/*name': { query: { readonly dial?: boolean }; response: Explanation };
+  'GET /v1/internal/explain/*name': {
+    query: { readonly dial?: boolean; readonly 'try-dial'?: boolean };
+    response: Explanation;
+  };
   'GET /v1/internal/ui/services': { query: ReadQuery; response: readonly UiService[] };
   'GET /v1/internal/ui/all-services': { response: readonly UiDatacenterServices[] };
   'GET /v1/internal/ui/service/*service': { response: UiServiceDetail };

@@ -2,6 +2,7 @@ import type * as api from '@konsul/client/api';
 import { booleanFlags, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../errors.js';
 import { type CauseName, causeTable, causeText } from '../../features/operations/explain/causes.js';
+import { withBasis } from '../../features/operations/explain/headline.js';
 import { stateOf } from '../../features/operations/explain/verdict.js';
 import { apiErrorOf, refuseMore } from '../attempt.js';
 import { serverFlags } from '../client-flags.js';
@@ -21,14 +22,17 @@ export const explain: CliCommand = {
     ...serverFlags,
     ...valueFlags({ format: 'pretty, or json for tools.' }),
     ...booleanFlags({
-      dial: 'Let the agent open a TCP connection to the instances that a lookup of the service gives.',
+      dial: 'Let the agent connect to up to 16 instances of the service, and count a failure as a fault. By default it tries 3, and a failure is only a note. With -dial=false it tries none.',
     }),
   ],
   async run({ client, flags, positionals, say }) {
     refuseMore(positionals, 1);
     const [name = ''] = positionals;
     const signal = AbortSignal.timeout(TIMEOUT_MS);
-    const query = { dial: flags.isOn('dial') };
+    const query = {
+      dial: flags.isOn('dial'),
+      'try-dial': name !== '' && flags.text('dial') === undefined,
+    };
     const found = await client
       .call('GET /v1/internal/explain/*name', { params: { name }, query, signal })
       .catch((error: unknown) => withoutAgent(error, signal.aborted));
@@ -64,21 +68,40 @@ function causeOf(error: AgentError, isLate: boolean): CauseName {
   return status === 404 ? 'version' : 'agent-unreachable';
 }
 
+/** Agents of earlier releases list no checks, and say "works" without a limit. */
+function headlineOf({
+  Name,
+  Kinds = [],
+  Working,
+  Causes,
+  Headline,
+  Checked,
+}: api.Explanation): string {
+  if (Headline !== undefined && Checked !== undefined) return Headline;
+  const outcome = { isWorking: Working, causes: Causes.map(({ Cause }) => ({ cause: Cause })) };
+  const sent = Headline?.slice(Name.length + 1) ?? 'works';
+  const isBare = sent === 'works' || sent === 'works, and no fault was found';
+  return `${Name} ${withBasis(isBare ? stateOf(outcome) : sent, Kinds)}`;
+}
+
 function linesOf(found: api.Explanation): readonly string[] {
-  const { Name, Working, Causes: causes, Verdicts = [], Suggestion, Unchecked = [] } = found;
-  const outcome = { isWorking: Working, causes: causes.map(({ Cause }) => ({ cause: Cause })) };
-  const state = found.Headline ?? `${Name} ${stateOf(outcome)}`;
+  const { Causes: causes, Verdicts = [], Suggestion, Checked = [], Unchecked = [] } = found;
+  const state = headlineOf(found);
+  const scope = [
+    ...Checked.map((what) => `Checked: ${what}.`),
+    ...Unchecked.map((what) => `Not checked: ${what}.`),
+  ];
   const sidecars = Object.entries(found.Sidecars ?? {}).map(([one, count]) => `${count} ${one}`);
   return [
     `${state}.`,
-    ...Verdicts.filter(({ Title }) => Title !== state).map(({ Title, Detail }) =>
-      `${Title}. ${Detail}`.trim(),
+    ...Verdicts.filter(({ Title }) => Title !== (found.Headline ?? state)).map(
+      ({ Title, Detail }) => `${Title}. ${Detail}`.trim(),
     ),
     ...(Suggestion === undefined ? [] : [`Did you mean ${Suggestion}?`]),
     ...(sidecars.length === 0 ? [] : [`Sidecars: ${sidecars.join(', ')}.`]),
     ...causes.flatMap((cause) => causeLines(cause, '')),
     ...(found.Notes ?? []).flatMap((note) => causeLines(note, 'Note: ')),
-    ...(Unchecked.length === 0 ? [] : ['', ...Unchecked.map((what) => `Not checked: ${what}.`)]),
+    ...(scope.length === 0 ? [] : ['', ...scope]),
   ];
 }
 

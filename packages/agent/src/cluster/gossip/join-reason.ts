@@ -72,7 +72,7 @@ export function missingAreaHint(
   const remedy = `"konsul operator area create -peer-datacenter=${datacenter}" at one of its agents, and with -tenant if ${peerDatacenter} does not trust ${datacenter}`;
   return wasJoined
     ? `${peerDatacenter} had this area before, and its server may still be starting; if this goes on, the area was deleted there: create it again, with ${remedy}`
-    : `${peerDatacenter} has no area with ${datacenter} yet: create it there too, with ${remedy}`;
+    : `${peerDatacenter} has no area with ${datacenter} yet: create it there too, with ${remedy}; if it has one, a name may be misspelt on either side`;
 }
 
 /** Advice if a join failed because of encryption; undefined for any other reason. */

@@ -147,7 +147,7 @@ export const linkCauses = {
   },
   refused: {
     text: 'refuses connections: probably nothing listens on its port',
-    cure: 'Start the agent there. If it runs, compare its ports with the announced one, and look for a firewall that rejects the connections.',
+    cure: 'Check whether its agent runs, whether it listens on this address and port (bind_addr, serf_wan, ports), and whether a firewall rejects the connections.',
   },
   'no-answer': {
     text: 'does not answer: it may be down, or packets may be lost on the way',
@@ -155,7 +155,7 @@ export const linkCauses = {
   },
   'one-way': {
     text: 'is reached from here, but cannot connect back',
-    cure: 'Open the firewall for connections from there to the server port here (ports.server).',
+    cure: 'Check whether firewalls let connections from there reach the server port here (ports.server), and whether that port listens on the announced address (bind_addr, advertise_addr_wan).',
   },
   'dial-only': {
     text: 'must open the connections itself (dial_only), and has none open to this side',
@@ -169,9 +169,17 @@ export const linkCauses = {
     text: 'accepts connections, but its answers do not arrive in time',
     cure: 'Its machine may lack processor time, memory or disk speed. If it answers quickly on that machine, the link may drop large packets: compare the MTU along the way.',
   },
+  'handshake-unanswered': {
+    text: 'accepts connections, but does not answer the handshake of a server',
+    cure: 'Several causes fit. The port may be another one than the server port (ports.server), only one side may use TLS, or a proxy may end the connection.',
+  },
+  'peer-differs': {
+    text: 'is a server of another datacenter than the network area names',
+    cure: "Either the area's peer datacenter or its address is wrong. Replace the area on this side by one in which they agree.",
+  },
   'area-missing': {
     text: 'has no network area with this datacenter',
-    cure: 'Create the area there, too: konsul operator area create -peer-datacenter=DATACENTER. Add -tenant if that side does not trust this one.',
+    cure: 'Create the area there, too: konsul operator area create -peer-datacenter=DATACENTER. Add -tenant if that side does not trust this one. If konsul operator area list shows the area there, compare its spelling of this datacenter.',
   },
   'relay-denied': {
     text: 'is behind a datacenter that does not relay calls from here',

@@ -130,6 +130,10 @@ const stateCauses = {
     text: 'has a failover block with a datacenter that cannot take over',
     cure: 'Correct the name of the datacenter, repair the link to it (konsul explain DATACENTER), or start the service there.',
   },
+  'name-missing': {
+    text: 'refers to a name that is not known here',
+    cure: 'Correct the name. If it is right, find out why nothing has it: konsul explain NAME.',
+  },
   'not-registered': {
     text: 'runs on this agent, but is missing in the catalogue',
     cure: "Create a token for this service alone (konsul acl token create -service-identity=SERVICE), and register the service again with it: as token in its file, or with the request. The agent's log tells what was refused.",
@@ -140,7 +144,7 @@ const stateCauses = {
   },
   'service-elsewhere': {
     text: 'is registered only in other datacenters',
-    cure: 'Examine it there: konsul explain -datacenter=DATACENTER SERVICE. Callers here find it as SERVICE.service.global.consul, or by naming its datacenter.',
+    cure: 'Examine it there: konsul explain -datacenter=DATACENTER SERVICE. Callers here find it as SERVICE.service.global.consul, or by naming its datacenter. A failover block ends with the last local instance; to keep SERVICE.service.consul answering, write a service-resolver with a Failover (konsul config write FILE).',
   },
   'instances-hidden': {
     text: 'has instances or proxies that this token may not read, and that were not examined',
@@ -156,7 +160,7 @@ const stateCauses = {
   },
   'not-joined': {
     text: 'was never joined, or its servers have been forgotten',
-    cure: 'Start its servers if they do not run. Name the address of one of its servers: konsul operator area join -peer-datacenter=DATACENTER ADDRESS.',
+    cure: 'Check that the area spells its name as it does, and that its servers run. Name the address of one of its servers: konsul operator area join -peer-datacenter=DATACENTER ADDRESS.',
   },
   'tenant-unbound': {
     text: 'is a tenant, but may hold certificates that pass for those of this datacenter, and is then not kept apart',
@@ -164,7 +168,7 @@ const stateCauses = {
   },
   unknown: {
     text: 'is known as neither datacenter, service nor node',
-    cure: 'Correct the name, or link the datacenter: create a network area on both sides (konsul operator area create), or add its servers to retry_join_wan. For a node of another datacenter, add -datacenter=DATACENTER. A datacenter behind a hub is hidden unless the hub relays calls to it: at the hub, konsul operator area list shows the relay lists, and konsul explain whether the hub reaches it.',
+    cure: 'Correct the name, or register the service. Only if it is a datacenter, link it: create a network area on both sides (konsul operator area create), or add its servers to retry_join_wan. For a node of another datacenter, add -datacenter=DATACENTER. A datacenter behind a hub is hidden unless the hub relays calls to it: at the hub, konsul operator area list shows the relay lists, and konsul explain whether the hub reaches it.',
   },
 } as const;
 

@@ -2,12 +2,11 @@ import { type Destination, isForeign, type SplitterEntry, splitsOf } from '@kons
 import type { AclPermissions } from '../../../request/access-rule.js';
 import { foldCase } from '../../../store/byte-string.js';
 import type { filteredOut } from '../../../store/filtered.js';
-import { type State, treeOf } from '../../../store/state.js';
-import { canonicalContent } from '../../mesh/config-entries/read-entry.js';
-import { configTable, entryKey } from '../../mesh/config-entries/table.js';
+import type { State } from '../../../store/state.js';
 import type { Cause } from './causes.js';
 import { isInMesh } from './loopback-instances.js';
-import { mayServe, missingNameText, targetsOf } from './resolution.js';
+import { entryOf } from './references.js';
+import { mayServe, targetsOf } from './resolution.js';
 
 /** The most destinations that are followed for one service. */
 const FOLLOWED_COUNT_MAX = 32;
@@ -66,8 +65,7 @@ export function* deadRoutes(
       : `its service-splitter sends ${Number((100 * share).toFixed(2))} % of the calls`;
     const why = split.isForeign
       ? 'it names a peer, namespace or partition that Konsul does not have'
-      : (missingNameText(state, name, service, may) ??
-        `no ${needsProxy ? 'proxy' : 'instance'} works there`);
+      : `no ${needsProxy ? 'proxy' : 'instance'} works there`;
     evidence.push(`${sent} to ${subset === '' ? name : `the subset ${subset} of ${name}`}: ${why}`);
   }
   const rest = `${unfollowedCount} of the destinations of its router and splitter; ${FOLLOWED_COUNT_MAX} are followed, if the token may read them`;
@@ -89,9 +87,4 @@ function matchesAll(match: HttpMatch): boolean {
   const { PathExact, PathPrefix, PathRegex, Methods, Header, QueryParam } = match;
   const isAnyPath = !PathExact && (PathPrefix ? PathPrefix === '/' : !PathRegex);
   return isAnyPath && [Methods, Header, QueryParam].every((list) => !list?.length);
-}
-
-function entryOf<Entry>(state: State, kind: string, name: string): Entry | undefined {
-  const entry = treeOf(state, configTable).get(entryKey(kind, name));
-  return entry && (canonicalContent(kind, entry.content) as Entry);
 }

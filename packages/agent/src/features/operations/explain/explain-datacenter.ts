@@ -35,6 +35,8 @@ export interface Diagnosis {
   readonly causes: readonly Cause[];
   /** The verdict of Raft or of the checks, to which the causes have yet to be added. */
   readonly verdict?: Verdict | undefined;
+  /** The things that were examined, with their results. */
+  readonly checked?: readonly string[];
   /** The things that could not be examined. */
   readonly unchecked?: readonly string[];
   readonly otherPort?: string | undefined;

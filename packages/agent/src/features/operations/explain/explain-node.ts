@@ -87,10 +87,10 @@ export function nodeVerdict(
   const critical = checks.filter(({ status }) => status === 'critical').map((one) => one.checkId);
   if (agent === 'left') return verdict('critical', 'This node has left the cluster');
   if (critical.includes(SERF_CHECK_ID)) return verdict('critical', 'This node is down');
-  if (agent === 'down') return { ...verdict('critical', 'This node is down'), detail: '' };
+  if (agent === 'down') return { ...verdict('critical', 'This node does not answer'), detail: '' };
   if (critical.some(isMaintenance)) return verdict('critical', 'This node is in maintenance');
   if (critical.length > 0) return verdict('critical', 'This node has a critical check');
   return checks.some(({ status }) => status === 'warning')
     ? verdict('warning', 'This node has a warning')
-    : verdict('passing', 'This node works');
+    : verdict('passing', 'This node counts as healthy');
 }

@@ -12,18 +12,13 @@ import { SERF_CHECK_ID } from '../../data/catalog/reserved-names.js';
 import { type ServiceHealth, worstOf } from '../../data/catalog/service-health.js';
 import { instancesOfService, withChecks } from '../../data/catalog/services.js';
 import type { Cause } from './causes.js';
+import { checkAgeTexts } from './check-age.js';
 import { checkCauses } from './check-causes.js';
 import { compareRegistrations } from './compare-registrations.js';
 import { deadRoutes } from './dead-routes.js';
 import type { Diagnosis } from './explain-datacenter.js';
 import { hasSeveralMachines, loopbackInstances } from './loopback-instances.js';
-import {
-  missingNameText,
-  placeText,
-  type Resolution,
-  resolutionOf,
-  withRefusing,
-} from './resolution.js';
+import { placeText, type Resolution, resolutionOf, withRefusing } from './resolution.js';
 import {
   type HealthCounts,
   serviceVerdict,
@@ -32,7 +27,7 @@ import {
 } from './service-verdict.js';
 import { sharedPortNotes } from './shared-ports.js';
 import { unprobedText } from './unprobed.js';
-import type { Verdict } from './verdict.js';
+import { countOf, type Verdict } from './verdict.js';
 
 /** The most instances that are described. */
 const SHOWN_COUNT_MAX = 20;
@@ -107,6 +102,10 @@ export function explainService(
     failover: instances.find((one) => one.service.failover !== undefined)?.service.failover ?? [],
     isAllCritical: !isAnyHidden && instances.every(({ checks }) => worstOf(checks) === 'critical'),
     isWorking: verdict.status !== 'critical',
+    checked: [
+      `the catalogue, which lists ${countOf(instances.length, 'instance')}`,
+      ...checkAgeTexts([...instances, ...inMesh]),
+    ],
     unchecked: [...uncheckedOf(service, instances, inMesh), ...routes.unchecked],
     // Nobody calls the services by which servers show their own state.
     notes: AGENT_SERVICES.includes(service)
@@ -114,7 +113,7 @@ export function explainService(
       : [...mismatches.notes, ...sharedPortNotes(state, instances, may)],
     otherPort: inMesh.length > 0 ? undefined : unprobedText(instances.filter((one) => !isIll(one))),
     causes: [
-      ...resolverCauses(state, service, resolution, may),
+      ...resolverCauses(service, resolution),
       ...routes.causes,
       ...mismatches.causes,
       ...onLoopback.slice(0, SHOWN_COUNT_MAX).map(loopbackCause),
@@ -140,19 +139,13 @@ function resultOf<Result>(steps: Generator<unknown, Result>): Result {
   }
 }
 
-function resolverCauses(
-  state: State,
-  service: string,
-  resolution: Resolution | undefined,
-  may: AclPermissions,
-): readonly Cause[] {
+function resolverCauses(service: string, resolution: Resolution | undefined): readonly Cause[] {
   if (resolution?.lacksProxy) {
     const evidence = [`it sends callers to ${placeText(resolution)}, which has no working proxy`];
     return [{ cause: 'resolver-empty', subject: service, evidence }];
   }
   if (resolution?.outcome !== 'empty') return [];
-  const missing = missingNameText(state, resolution.service, service, may);
-  const evidence = [`it sends callers to ${placeText(resolution)}`, ...(missing ? [missing] : [])];
+  const evidence = [`it sends callers to ${placeText(resolution)}`];
   return [{ cause: 'resolver-empty', subject: service, evidence }];
 }
 

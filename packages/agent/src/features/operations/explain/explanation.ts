@@ -1,6 +1,7 @@
 import type * as api from '@konsul/client/api';
 import { type Cause, causeTable, causeText, sortCauses } from './causes.js';
 import type { Diagnosis } from './explain-datacenter.js';
+import { type Dialled, withBasis } from './headline.js';
 import type { Explanation, SentCause } from './messages.js';
 import { finalVerdict, plainVerdict, stateOf, type Verdict } from './verdict.js';
 
@@ -25,6 +26,7 @@ export function explanationOf(
     causes: causes.map(inWords),
     verdicts,
     suggestion: '',
+    checked: diagnoses.flatMap(({ checked = [] }) => checked),
     unchecked: diagnoses.flatMap(({ unchecked = [] }) => unchecked),
     otherPort: diagnoses.find(({ otherPort }) => otherPort !== undefined)?.otherPort,
     notes: diagnoses.flatMap(({ notes = [] }) => notes),
@@ -34,7 +36,10 @@ export function explanationOf(
 /** Findings that the asked agent adds to the explanation of the servers. */
 export interface Evidence {
   readonly causes?: readonly SentCause[];
+  readonly notes?: readonly SentCause[];
+  readonly checked?: readonly string[];
   readonly unchecked?: readonly string[];
+  readonly dialled?: Dialled;
   /** Whether callers get nothing that works. */
   readonly isBroken?: boolean;
   /** Whether DNS answers the name with an address. */
@@ -45,7 +50,10 @@ export interface Evidence {
 }
 
 /** An explanation with the findings of the asked agent. */
-export type FullExplanation = Explanation & { readonly sidecars?: api.SidecarCounts | undefined };
+export type FullExplanation = Explanation & {
+  readonly sidecars?: api.SidecarCounts | undefined;
+  readonly dialled?: Dialled | undefined;
+};
 
 /** Adds evidence, which can make the verdicts worse, but never better. */
 export function withEvidence(explanation: Explanation, all: readonly Evidence[]): FullExplanation {
@@ -63,12 +71,27 @@ export function withEvidence(explanation: Explanation, all: readonly Evidence[])
   return {
     ...explanation,
     sidecars: all.find(({ sidecars }) => sidecars)?.sidecars,
+    dialled: all.find(({ dialled }) => dialled)?.dialled,
+    notes: [explanation, ...all].flatMap(({ notes = [] }) => notes),
+    checked: [...new Set([explanation, ...all].flatMap(({ checked = [] }) => checked))],
     isWorking: explanation.isWorking && ofAdded.isWorking,
     causes: [...explanation.causes.filter((one) => !isRestated(one)), ...added],
     verdicts: explanation.verdicts.map((one) =>
       finalVerdict(explanation.name, revised(one), ofAdded),
     ),
     unchecked: [...new Set([explanation, ...all].flatMap(({ unchecked = [] }) => unchecked))],
+  };
+}
+
+/** Adds the findings of `more` to a diagnosis, whose outcome stays. */
+export function withFindings(diagnosis: Diagnosis, more: Partial<Diagnosis>): Diagnosis {
+  const both = [diagnosis, more];
+  return {
+    ...diagnosis,
+    causes: both.flatMap(({ causes = [] }) => causes),
+    notes: both.flatMap(({ notes = [] }) => notes),
+    checked: both.flatMap(({ checked = [] }) => checked),
+    unchecked: both.flatMap(({ unchecked = [] }) => unchecked),
   };
 }
 
@@ -86,14 +109,19 @@ export function inWords(cause: Cause): SentCause {
 /** The explanation as the HTTP API shows it. */
 export function explanationView(explanation: FullExplanation): api.Explanation {
   const { name, kinds, isWorking, causes, verdicts, suggestion, unchecked, notes } = explanation;
-  const shown = verdicts.length > 0 ? verdicts : [plainVerdict(name, kinds[0] ?? '', explanation)];
+  const title = headlineOf(explanation);
+  const shown =
+    verdicts.length > 0
+      ? verdicts
+      : [{ ...plainVerdict(name, kinds[0] ?? '', explanation), title }];
   return {
     Name: name,
     Kinds: kinds,
     Working: isWorking,
-    Headline: headlineOf(explanation),
+    Headline: title,
     Verdicts: shown.map(verdictView),
     ...(suggestion === '' ? {} : { Suggestion: suggestion }),
+    Checked: explanation.checked,
     ...(unchecked.length === 0 ? {} : { Unchecked: unchecked }),
     ...(explanation.sidecars && { Sidecars: explanation.sidecars }),
     Causes: causes.map(causeView),
@@ -106,12 +134,12 @@ function causeView({ cause, subject, text, cure, evidence }: SentCause): api.Exp
 }
 
 /** The words of a verdict count only if they agree with the outcome of all that has the name. */
-function headlineOf(explanation: Explanation): string {
-  const { name, isWorking, verdicts } = explanation;
+function headlineOf(explanation: FullExplanation): string {
+  const { name, kinds, isWorking, verdicts, dialled } = explanation;
   const worded = verdicts.find(
     ({ state, status }) => state !== undefined && (status !== 'critical') === isWorking,
   );
-  return `${name} ${worded?.state ?? stateOf(explanation)}`;
+  return `${name} ${withBasis(worded?.state ?? stateOf(explanation), kinds, dialled)}`;
 }
 
 /** A verdict as the HTTP API shows it. */

@@ -7,6 +7,8 @@ export interface LinkFailure {
   readonly detail: string;
   /** Whether the server has closed the connection in place of an answer to the hello. */
   readonly isClosedAfterHello?: boolean;
+  /** Whether nothing in the error shows that a server port was reached. */
+  readonly isUnanswered?: boolean;
 }
 
 /** The state that a server reports about itself. */

@@ -1,5 +1,15 @@
 import type { Codec } from '../../../store/codec.js';
-import { count, flag, many, maybe, messageCodec, text, texts } from '../../../store/message.js';
+import {
+  count,
+  flag,
+  many,
+  maybe,
+  messageCodec,
+  nested,
+  text,
+  texts,
+} from '../../../store/message.js';
+import { type ResolveRequest, resolveRequestCodec } from '../../data/queries/messages.js';
 import type { ServerCondition } from './findings.js';
 import type { Verdict, VerdictStep } from './verdict.js';
 
@@ -37,11 +47,14 @@ export const serverConditionCodec: Codec<ServerCondition> = messageCodec<ServerC
 export interface ExplainRequest {
   /** The name of a datacenter, a service or a node. */
   readonly name: string;
+  /** The prepared query that has led to the name. Servers of earlier releases ignore it. */
+  readonly query?: ResolveRequest | undefined;
 }
 
 /** Codec of {@link ExplainRequest}. */
 export const explainRequestCodec: Codec<ExplainRequest> = messageCodec<ExplainRequest>({
   name: text(1),
+  query: maybe(nested(2, resolveRequestCodec)),
 });
 
 /** Asks a neighbour why it relays no calls to a datacenter. */
@@ -85,6 +98,8 @@ export interface Explanation {
   readonly verdicts: readonly Verdict[];
   /** If nothing has the name, a similar one that the caller may read; otherwise empty. */
   readonly suggestion: string;
+  /** The things that were examined, after the word "Checked:". Servers of earlier releases send none. */
+  readonly checked: readonly string[];
   /** The things that could not be examined. Each continues the words "Not checked:". */
   readonly unchecked: readonly string[];
   /** A port or address that no check has probed, in the same form. Dialling it is a check, too. */
@@ -122,4 +137,5 @@ export const explanationCodec: Codec<Explanation> = messageCodec<Explanation>({
   unchecked: texts(7),
   otherPort: maybe(text(8)),
   notes: many(9, causeCodec),
+  checked: texts(10),
 });

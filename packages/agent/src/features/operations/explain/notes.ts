@@ -22,6 +22,10 @@ export const noteKinds = {
     text: 'has a loopback address for the WAN, which leads callers in other datacenters to themselves',
     cure: 'Unless those callers have a tunnel there, register it again with a WAN address that they reach, or with none.',
   },
+  'name-unregistered': {
+    text: 'has a rule for a service that is not registered',
+    cure: 'Unless that service runs only at times, or without a registration, correct its name in the entry.',
+  },
 } as const;
 
 export type NoteName = keyof typeof noteKinds;

@@ -1,6 +1,5 @@
 import { type ResolverEntry, resolveTargets, type Target } from '@konsul/mesh/core';
-import type { AclPermissions } from '../../../request/access-rule.js';
-import { foldCase, tableKey } from '../../../store/byte-string.js';
+import { foldCase } from '../../../store/byte-string.js';
 import { filteredOut } from '../../../store/filtered.js';
 import { type State, treeOf } from '../../../store/state.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
@@ -9,12 +8,10 @@ import { isLoopback } from '../../data/catalog/loopback.js';
 import { meshInstancesOf } from '../../data/catalog/mesh-instances.js';
 import { worstOf } from '../../data/catalog/service-health.js';
 import { instancesOfService, withChecks } from '../../data/catalog/services.js';
-import { nodeTable, serviceTable } from '../../data/catalog/table.js';
-import { canonicalContent } from '../../mesh/config-entries/read-entry.js';
+import { nodeTable } from '../../data/catalog/table.js';
 import { type SubsetRule, subsetRule } from '../../mesh/config-entries/subset-rule.js';
-import { configTable, entryKey } from '../../mesh/config-entries/table.js';
 import { hasSeveralMachines, isInMesh } from './loopback-instances.js';
-import { nearestName } from './nearest-name.js';
+import { entryOf } from './references.js';
 
 const KIND = 'service-resolver';
 /** Bounds the work for a large target. */
@@ -98,23 +95,6 @@ export function placeText({ service, subset, datacenter }: Resolution): string {
   return datacenter === '' ? named : `${named} in ${datacenter}`;
 }
 
-/** Says that no service has the name to which an entry of `service` leads; undefined if one has. */
-export function missingNameText(
-  state: State,
-  target: string,
-  service: string,
-  may: AclPermissions,
-): string | undefined {
-  const isUnknown =
-    target !== '' &&
-    may({ resource: 'service', name: target, access: 'read' }) &&
-    treeOf(state, serviceTable, 'service').count(tableKey(target)) === 0;
-  if (!isUnknown) return undefined;
-  const similar = nearestName(state, target, [], may);
-  const hint = similar === '' || similar === service ? '' : `; did you mean ${similar}?`;
-  return `no service has the name ${target}${hint}`;
-}
-
 function resolved(
   outcome: string,
   { service, subset, datacenter }: Omit<Target, 'filter'>,
@@ -123,8 +103,7 @@ function resolved(
 }
 
 function resolverOf(state: State, service: string): ResolverEntry | undefined {
-  const entry = treeOf(state, configTable).get(entryKey(KIND, service));
-  return entry && (canonicalContent(KIND, entry.content) as ResolverEntry);
+  return entryOf<ResolverEntry>(state, KIND, service);
 }
 
 /**

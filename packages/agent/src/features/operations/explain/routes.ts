@@ -4,17 +4,19 @@ import { json } from '../../../kit/http/api-response.js';
 import type { TypedRoute } from '../../../kit/http/typed-route.js';
 import { hasReason, RequestError } from '../../../request/request-error.js';
 import {
+  conditionsAboutPeer,
   ownConditions,
   refusedReload,
   reportedConditions,
   withoutAbsences,
 } from './agent/condition-evidence.js';
 import { deniedUpstreams } from './agent/denied-upstreams.js';
+import type { DialMode } from './agent/dial-instances.js';
 import { failedNodesOf } from './agent/failed-nodes.js';
 import { followLookup, type Lookup } from './agent/follow-lookup.js';
 import { explainByLookup } from './agent/foreign-lookup.js';
 import type { ExplainContext, Inquiry } from './agent/inquiry.js';
-import { dnsNameOfQuery, explainRefusedQuery } from './agent/named-query.js';
+import { dnsNameOfQuery, explainRefusedQuery, queryIn } from './agent/named-query.js';
 import { refusedEnrolment } from './agent/own-enrolment.js';
 import { compareOwnInstances } from './agent/own-instances.js';
 import { sidecarEvidence } from './agent/sidecar-evidence.js';
@@ -27,8 +29,8 @@ import {
   type FullExplanation,
   withEvidence,
 } from './explanation.js';
-import type { Explanation } from './messages.js';
-import { isHiddenFromDns, ONLY_IN_MESH } from './service-verdict.js';
+import type { ExplainRequest, Explanation } from './messages.js';
+import { isHiddenFromDns, ONLY_IN_MESH, onlyByDns } from './service-verdict.js';
 import { dnsNameOf, subjectOf } from './subject.js';
 
 /**
@@ -64,7 +66,6 @@ async function explain(
   if (refused !== undefined) return refused;
   const { config } = context;
   const { token } = request;
-  const isDialling = request.isOn('dial');
   const subject = subjectOf(given, config);
   const dnsName = dnsNameOf(given, config);
   const datacenter = subject.datacenter ?? (request.datacenter || config.datacenter);
@@ -84,10 +85,14 @@ async function explain(
   const place = isDatacenter ? explanation.name.toLowerCase() : datacenter;
   const inquiry = { ...asked, name: explanation.name, datacenter: place };
   if (!isAnswer) return withEvidence(explanation, [await ownConditions(inquiry)]);
-  const [lookup, intentions, nodes, ...told] = await Promise.all([
-    lookUp(asked, explanation, { dnsName, isDialling }),
+  const [lookup, intentions, nodes, ofPeer, ...told] = await Promise.all([
+    lookUp(asked, explanation, {
+      dnsName,
+      dial: explanation.kinds.includes('service') ? dialModeOf(request) : undefined,
+    }),
     explanation.kinds.includes('service') ? deniedUpstreams(asked) : {},
     isDatacenter && explanation.isWorking ? failedNodesOf(inquiry, explanation) : {},
+    isDatacenter ? conditionsAboutPeer(inquiry) : {},
     ownConditions(inquiry),
     isDatacenter && !explanation.isWorking ? {} : reportedConditions(inquiry),
     compareOwnInstances(asked),
@@ -95,7 +100,7 @@ async function explain(
   ]);
   const isUnknown = explanation.kinds.length === 0;
   const ofAgents = isUnknown ? told : told.map(withoutAbsences);
-  const evidence = [...ofAgents, lookup, intentions, nodes];
+  const evidence = [...ofAgents, lookup, intentions, nodes, ofPeer, olderServers(explanation)];
   // An agent has told of a service that the catalogue lacks, so the name is not unknown.
   const isUnregistered =
     (isUnknown || (isElsewhere(explanation) && !isDatacenter)) &&
@@ -106,18 +111,33 @@ async function explain(
   const ofQuery = isUnknown && dnsName ? await explainRefusedQuery(asked, dnsName) : undefined;
   if (ofQuery !== undefined) return ofQuery;
   if (isUnknown) evidence.push(await refusedReload(inquiry));
-  // A name that leads to the other datacenters is already the cure of `service-elsewhere`.
-  const causes = explanation.causes.filter(
-    ({ cause }) => !lookup.isResolved || cause !== 'service-elsewhere',
-  );
-  return withEvidence({ ...explanation, causes }, evidence);
+  return withEvidence(lookup.isResolved ? resolved(explanation, dnsName) : explanation, evidence);
+}
+
+/** A name that leads to the other datacenters is already the cure of `service-elsewhere`. */
+function resolved(explanation: Explanation, dnsName: string | undefined): Explanation {
+  const causes = explanation.causes.filter(({ cause }) => cause !== 'service-elsewhere');
+  const isByResolver = dnsName === undefined && isElsewhere(explanation);
+  return { ...explanation, causes, ...(isByResolver && { verdicts: [onlyByDns()] }) };
+}
+
+function dialModeOf(request: ApiRequest): DialMode | undefined {
+  if (request.isOn('dial')) return 'required';
+  return request.isOn('try-dial') ? 'trial' : undefined;
+}
+
+/** Servers of this release list what they have checked whenever they say that something works. */
+function olderServers({ isWorking, checked }: Explanation): Evidence {
+  const gap =
+    "the names that it refers to, and the age of its checks' results: the server runs an earlier release";
+  return isWorking && checked.length === 0 ? { unchecked: [gap] } : {};
 }
 
 /** Follows the lookup of a name that has a working instance according to the servers. */
 async function lookUp(
   inquiry: Inquiry,
   explanation: Explanation,
-  lookup: Pick<Lookup, 'dnsName' | 'isDialling'>,
+  lookup: Pick<Lookup, 'dnsName' | 'dial'>,
 ): Promise<Evidence> {
   const { kinds, isWorking, otherPort, verdicts } = explanation;
   const hasInstance = isWorking || verdicts.some(isHiddenFromDns);
@@ -125,7 +145,7 @@ async function lookUp(
   const isOnlyInMesh = verdicts[0]?.state === ONLY_IN_MESH;
   const isFollowed =
     lookup.dnsName === undefined
-      ? kinds.includes('service') && !isAway && (lookup.isDialling || !isOnlyInMesh)
+      ? kinds.includes('service') && (lookup.dial !== undefined || !isOnlyInMesh)
       : kinds.includes('service') || kinds.includes('node');
   return hasInstance && isFollowed
     ? await followLookup(inquiry, { ...lookup, isElsewhere: isAway, isOnlyInMesh, otherPort })
@@ -166,14 +186,15 @@ async function askServers(
   request: ApiRequest,
   dnsName: string | undefined,
 ): Promise<Reply | RequestError> {
-  if (datacenter === context.config.datacenter) return await askOrLook(context, request, name);
-  const ask = askOrLook(context, request, datacenter);
+  const question = { name, query: queryIn(dnsName, context.config.segment) };
+  if (datacenter === context.config.datacenter) return await askOrLook(context, request, question);
+  const ask = askOrLook(context, request, { name: datacenter });
   // Its result is not needed if the other datacenter answers.
   ask.catch(() => undefined);
   try {
     const options = { ...request.options, namedDatacenter: request.ownToken && datacenter };
     const explanation = await answerWithin(SERVERS_TIMEOUT_MS, context.clock, (signal) =>
-      context.requester.serve(explainName, { name }, { ...options, datacenter, signal }),
+      context.requester.serve(explainName, question, { ...options, datacenter, signal }),
     );
     return { explanation, isAnswer: true };
   } catch (error) {
@@ -205,7 +226,7 @@ async function askServers(
 async function askOrLook(
   { requester, local, config, clock }: ExplainContext,
   { options }: ApiRequest,
-  name: string,
+  question: ExplainRequest,
 ): Promise<Reply> {
   let own: Promise<Explanation> | undefined;
   const look = async (): Promise<Explanation> => {
@@ -222,7 +243,7 @@ async function askOrLook(
   });
   try {
     const explanation = await answerWithin(SERVERS_TIMEOUT_MS, clock, (signal) =>
-      requester.serve(explainName, { name }, { ...options, datacenter: config.datacenter, signal }),
+      requester.serve(explainName, question, { ...options, datacenter: config.datacenter, signal }),
     );
     return { explanation, isAnswer: true };
   } catch (error) {

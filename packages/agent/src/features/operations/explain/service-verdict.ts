@@ -76,6 +76,12 @@ export function withoutHttp({ title }: Verdict, reason: string): Verdict {
   return { ...verdict('warning', 'Callers get no address by HTTP', `${title}.`, reason), state };
 }
 
+/** The verdict on a service without a local instance, whose plain DNS name has an answer. */
+export function onlyByDns(): Verdict {
+  const reason = 'Its service-resolver sends callers to another one.';
+  return withoutHttp(ownVerdict(NO_INSTANCES, NO_INSTANCES), reason);
+}
+
 /** The verdict on a service in the mesh whose router or splitter sends some or all calls nowhere. */
 export function withDeadRoutes(given: Verdict, isAll: boolean): Verdict {
   if (given.status === 'critical') return given;
@@ -160,11 +166,12 @@ function withDetail(given: Verdict, sentence: string): Verdict {
 
 function workingText(instances: HealthCounts): string {
   const [usable, total] = [usableOf(instances), totalOf(instances)];
-  if (total === 1) return `The only instance ${usable === 1 ? 'works' : 'fails'}`;
+  if (total === 1) return `The only instance ${usable === 1 ? 'counts as healthy' : 'fails'}`;
   const all = countOf(total, 'instance');
-  if (usable === total) return total === 2 ? 'Both instances work' : `All ${all} work`;
+  if (usable === total)
+    return total === 2 ? 'Both instances count as healthy' : `All ${all} count as healthy`;
   if (usable === 0) return `None of ${all} works`;
-  return `${usable.toLocaleString('en')} of ${all} ${usable === 1 ? 'works' : 'work'}`;
+  return `${usable.toLocaleString('en')} of ${all} ${usable === 1 ? 'counts' : 'count'} as healthy`;
 }
 
 function unreachableText(

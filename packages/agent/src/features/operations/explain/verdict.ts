@@ -1,3 +1,5 @@
+import { withBasis } from './headline.js';
+
 /**
  * The state of a datacenter, a service or a node in two sentences. `konsul explain` and the web
  * interface show it as it is, and judge nothing themselves.
@@ -27,21 +29,25 @@ export interface Outcome {
   readonly isWorking: boolean;
   readonly causes: readonly { readonly cause: string }[];
   /** Findings that can be intended. */
-  readonly notes?: readonly unknown[];
+  readonly notes?: readonly { readonly cause: string }[];
 }
 
-/** Says whether something works, in words that follow its name. */
+/** Says whether something works, in words that follow its name. {@link withBasis} completes them. */
 export function stateOf({ isWorking, causes, notes = [] }: Outcome): string {
-  if (isWorking && causes.length === 0 && notes.length > 0)
-    return 'works, if it is registered as intended';
-  if (isWorking && causes.some(isOutOfDate)) return 'works, as far as the catalogue knows';
-  if (isWorking) return causes.length === 0 ? 'works, and no fault was found' : 'works';
+  if (isWorking) {
+    if (causes.some(({ cause }) => cause === 'service-elsewhere'))
+      return 'has no instance in this datacenter, but another one reports healthy instances';
+    if (causes.some(isOutOfDate)) return 'works, as far as the catalogue knows';
+    if (!causes.every(isHiding)) return 'works, but a fault was found';
+    const isDoubtful = notes.some(({ cause }) => cause !== 'instance-unreachable');
+    return isDoubtful ? 'works, if it is registered as intended' : 'works';
+  }
   return causes.some(isHiding) ? 'cannot be judged with this token' : 'does not work';
 }
 
 /** The verdict for a name of which no more than the outcome is known. */
 export function plainVerdict(name: string, kind: string, outcome: Outcome): Verdict {
-  const title = `${name} ${stateOf(outcome)}`;
+  const title = `${name} ${withBasis(stateOf(outcome), [kind])}`;
   return { kind, status: statusOf(outcome), title, detail: '', steps: [] };
 }
 
@@ -59,9 +65,11 @@ export function finalVerdict(name: string, verdict: Verdict, outcome: Outcome): 
     const title = `The health of this ${verdict.kind} is out of date`;
     return { ...verdict, status: 'warning', title, detail: `Last known: ${verdict.title}.` };
   }
-  return status === 'warning' && verdict.status === 'passing'
-    ? { ...verdict, status, title: `${verdict.title}, but a fault was found` }
-    : verdict;
+  if (status !== 'warning' || verdict.status !== 'passing') return verdict;
+  // No write was tried, and a fault such as a full disk can refuse them although there is a leader.
+  const isOfRaft = verdict.kind === 'datacenter' && verdict.state === undefined;
+  const known = isOfRaft ? 'There is a leader' : verdict.title;
+  return { ...verdict, status, title: `${known}, but a fault was found` };
 }
 
 function statusOf({ isWorking, causes }: Outcome): string {

@@ -105,25 +105,25 @@ test('every warning about a datacenter has a cause, and every cause gives a warn
     'frequent-elections',
   ]);
   expect(explained(groupOf('abc'), 60_000)).toEqual([
-    'warning: Writes work, but a fault was found',
+    'warning: There is a leader, but a fault was found',
     'clock',
   ]);
 });
 
 test.each([
   [[0, 0, 1], [0, 0, 0], 'critical: The only instance fails. '],
-  [[3, 0, 0], [3, 0, 0], 'passing: All 3 instances work. '],
-  [[1, 0, 2], [1, 0, 2], 'warning: 1 of 3 instances works. '],
-  [[1, 1, 0], [0, 0, 0], 'warning: Both instances work. 1 instance has a warning.'],
+  [[3, 0, 0], [3, 0, 0], 'passing: All 3 instances count as healthy. '],
+  [[1, 0, 2], [1, 0, 2], 'warning: 1 of 3 instances counts as healthy. '],
+  [[1, 1, 0], [0, 0, 0], 'warning: Both instances count as healthy. 1 instance has a warning.'],
   [
     [2, 0, 0],
     [1, 0, 1],
-    'warning: Both instances work. The service mesh reaches 1 of 2 instances.',
+    'warning: Both instances count as healthy. The service mesh reaches 1 of 2 instances.',
   ],
   [
     [1, 0, 0],
     [0, 0, 1],
-    'critical: Calls through the service mesh fail. The only instance works, but its proxy fails.',
+    'critical: Calls through the service mesh fail. The only instance counts as healthy, but its proxy fails.',
   ],
 ])('instances %j with proxies %j (passing, warning, critical) give "%s"', (own, mesh, expected) => {
   const countsOf = ([passing = 0, warning = 0, critical = 0]: readonly number[]) => ({
@@ -145,7 +145,7 @@ test('a service and a node of one name each have their own verdict', () => {
   );
   expect(both.verdicts).toMatchObject([
     { kind: 'service', status: 'passing' },
-    { kind: 'node', status: 'critical', title: 'This node is down' },
+    { kind: 'node', status: 'critical', title: 'This node does not answer' },
   ]);
 });
 
@@ -157,6 +157,7 @@ test('the answer of a server that sends no verdict still has one', () => {
     causes: [],
     verdicts: [],
     suggestion: '',
+    checked: [],
     unchecked: [],
     notes: [],
   };

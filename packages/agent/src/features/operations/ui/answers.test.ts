@@ -321,18 +321,21 @@ test('the list of services, the page of a service and explain have one verdict',
     expect(explainService(log.state, 'web', () => true)?.verdict).toEqual(verdict);
     return `${verdict.status}: ${verdict.title}`;
   };
-  expect(verdictOfWeb()).toBe('warning: 2 of 3 instances work');
+  expect(verdictOfWeb()).toBe('warning: 2 of 3 instances count as healthy');
   addProxy(log, 'a', 'critical');
   addProxy(log, 'c', 'passing');
   expect(verdictOfWeb()).toBe('critical: Calls through the service mesh fail');
   addProxy(log, 'b', 'passing');
-  expect(verdictOfWeb()).toBe('warning: 2 of 3 instances work');
+  expect(verdictOfWeb()).toBe('warning: 2 of 3 instances count as healthy');
 });
 
 test('an instance without a proxy that listens on loopback does not count against the proxies', () => {
   const passing = (count: number) => ({ passing: count, warning: 0, critical: 0 });
   const { verdict } = judgeCounted({ service: 'web', ...passing(2), mesh: passing(1) }, () => 1);
-  expect([verdict.status, verdict.title]).toEqual(['warning', '1 of 2 instances works']);
+  expect([verdict.status, verdict.title]).toEqual([
+    'warning',
+    '1 of 2 instances counts as healthy',
+  ]);
 });
 
 test('the details of a service sum up only what the caller may read', () => {

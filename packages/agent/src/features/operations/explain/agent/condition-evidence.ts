@@ -24,7 +24,33 @@ export function reportedConditions(inquiry: Inquiry): Promise<Evidence> {
     const { conditions, unchecked } = await requester.serve(conditionsList, { name }, options);
     const isOther = ({ node }: NodeCondition): boolean =>
       node !== config.nodeName || datacenter !== config.datacenter;
-    return evidenceOf({ conditions: conditions.filter(isOther), unchecked });
+    const checked = [`the failures that the agents of ${datacenter} report`];
+    return { ...evidenceOf({ conditions: conditions.filter(isOther), unchecked }), checked };
+  });
+}
+
+/** The conditions of this datacenter whose subject is another one, such as a refused tenant. */
+export function conditionsAboutPeer(inquiry: Inquiry): Promise<Evidence> {
+  const { requester, config, local } = inquiry.context;
+  const [own, peer] = [config.datacenter, inquiry.datacenter];
+  if (peer === own) return Promise.resolve({});
+  const what = `the failures that the agents of ${own} report about ${peer}`;
+  return gather({ ...inquiry, datacenter: own, namedDatacenter: own }, what, async (options) => {
+    const reported = await requester.serve(conditionsList, { name: own }, options);
+    const may = await local.authorizer.permissionsOf(inquiry.token);
+    const node = config.nodeName;
+    // This agent's latest conditions may not have reached the leader yet.
+    const latest = may({ resource: 'node', name: node, access: 'read' })
+      ? local.conditions.list()
+      : [];
+    const conditions = [
+      ...reported.conditions.filter((one) => one.node !== node),
+      ...latest.map((one) => ({ node, ...one })),
+    ].filter(
+      ({ name, subject, service }) =>
+        subject === peer && service === '' && conditionKindOf(name)?.namesDatacenters,
+    );
+    return { ...evidenceOf({ ...reported, conditions }), checked: [what] };
   });
 }
 

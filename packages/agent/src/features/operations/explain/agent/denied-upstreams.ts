@@ -1,9 +1,10 @@
-import type * as api from '@konsul/client/api';
 import { healthConnectNodes } from '../../../data/catalog/mesh-endpoints.js';
 import type { ServiceDefinition } from '../../../data/catalog/model.js';
 import { defaultDecision } from '../../../mesh/intentions/default-decision.js';
 import { intentionCheck } from '../../../mesh/intentions/endpoints.js';
 import type { Evidence } from '../explanation.js';
+import { upstreamsOf } from '../references.js';
+import { countOf } from '../verdict.js';
 import { gather, type Inquiry } from './inquiry.js';
 import { lookupCause } from './lookup-causes.js';
 
@@ -35,8 +36,8 @@ export function deniedUpstreams(inquiry: Inquiry): Promise<Evidence> {
     const listed = (await requester.read(healthConnectNodes, request, options)).value;
     const own = [...local.services.services().values()];
     const all = [
-      ...listed.flatMap(({ node, service }) => upstreamsOf(service, node.node, datacenter)),
-      ...own.flatMap((proxy) => upstreamsOf(proxy, config.nodeName, datacenter)),
+      ...listed.flatMap(({ node, service }) => localUpstreams(service, node.node, datacenter)),
+      ...own.flatMap((proxy) => localUpstreams(proxy, config.nodeName, datacenter)),
     ].filter(
       ({ proxy, source, destination }) =>
         (isAsked(source) || isAsked(destination)) &&
@@ -57,18 +58,19 @@ export function deniedUpstreams(inquiry: Inquiry): Promise<Evidence> {
       });
     const rest = `the intentions of ${visible.length - outcomes.length} more upstreams`;
     const causes = (await Promise.all(outcomes)).flat();
-    return { causes, unchecked: outcomes.length < visible.length ? [rest] : [] };
+    const checked =
+      outcomes.length === 0 ? [] : [`the intentions of ${countOf(outcomes.length, 'upstream')}`];
+    return { causes, checked, unchecked: outcomes.length < visible.length ? [rest] : [] };
   });
 }
 
-function upstreamsOf(
+function localUpstreams(
   proxy: ServiceDefinition,
   node: string,
   datacenter: string,
 ): readonly Upstream[] {
-  const { destinationServiceName: source = '', settings = '' } = proxy.proxy ?? {};
-  const { Upstreams }: { Upstreams?: readonly api.Upstream[] } = JSON.parse(settings || '{}');
-  return (Upstreams ?? [])
+  const source = proxy.proxy?.destinationServiceName ?? '';
+  return upstreamsOf(proxy)
     .filter(
       (one) =>
         one.DestinationType !== 'prepared_query' && (one.Datacenter || datacenter) === datacenter,

@@ -22,6 +22,7 @@ export function failedNodesOf(inquiry: Inquiry, { causes }: Explanation): Promis
       causes: nodes
         .slice(0, SHOWN_COUNT_MAX)
         .map((subject) => inWords({ cause: 'node-failed', subject, evidence })),
+      checked: [`whether nodes of ${datacenter} have failed, but none of its services`],
       unchecked: [
         ...(restCount > 0 ? [countOf(restCount, 'more failed node')] : []),
         ...(isTrimmed ? ['nodes that this token may not read'] : []),

@@ -29,7 +29,14 @@ export async function explainByLookup(
   const evidence = await gather(inquiry, `the lookup of ${host}`, async () => {
     const { instances, failure } = await local.dns.lookUp(host);
     isFound = instances.length > 0;
-    if (isFound) return {};
+    // The caller's token has not found these addresses, so they are neither shown nor dialled.
+    if (isFound)
+      return {
+        checked: [`the lookup of ${host}, which has an answer`],
+        unchecked: [
+          'whether the instances accept connections, since this token may not examine them',
+        ],
+      };
     const uses = `DNS on ${config.nodeName} uses ${local.dns.tokenName(datacenter)}: ${failure ?? 'it finds no instance'}`;
     const cause = local.dns.hasTokenOf(datacenter) ? 'dns-foreign-empty' : 'dns-token-missing';
     return { causes: [lookupCause(cause, host, uses, ...foreignTokenHint(inquiry))] };

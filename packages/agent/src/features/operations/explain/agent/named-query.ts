@@ -1,5 +1,6 @@
 import { hasReason } from '../../../../request/request-error.js';
 import { queryExecute, queryExplain } from '../../../data/queries/endpoints.js';
+import type { ResolveRequest } from '../../../data/queries/messages.js';
 import { explanationOf } from '../explanation.js';
 import type { Explanation } from '../messages.js';
 import { countOf } from '../verdict.js';
@@ -7,9 +8,16 @@ import { gather, type Inquiry } from './inquiry.js';
 
 const QUERY_NAME = /^(.+)\.query\./i;
 
+/** The prepared query that a DNS name asks for. */
+export function queryIn(dnsName: string | undefined, segment: string): ResolveRequest | undefined {
+  const idOrName = QUERY_NAME.exec(dnsName ?? '')?.[1];
+  return idOrName === undefined ? undefined : { idOrName, segment };
+}
+
 /**
  * The DNS name of the prepared query that has the inquiry's name, if the caller may read one.
- * Templates do not count, since one of them can match every misspelt name.
+ * A template without a name matches every misspelt name, so it counts only if it takes its service
+ * from a part of the name.
  */
 export async function dnsNameOfQuery(inquiry: Inquiry): Promise<string | undefined> {
   const { context, name, datacenter } = inquiry;
@@ -18,7 +26,9 @@ export async function dnsNameOfQuery(inquiry: Inquiry): Promise<string | undefin
   await gather(inquiry, 'the prepared queries', async (options) => {
     const request = { idOrName: name, segment: config.segment };
     const { query } = (await requester.read(queryExplain, request, options)).value;
-    isQuery = query?.name.toLowerCase() === name.toLowerCase();
+    if (query === undefined) return {};
+    const [whole, part] = [name.toLowerCase(), query.service.service.toLowerCase()];
+    isQuery = query.name !== '' || (part !== '' && part !== whole && whole.includes(part));
     return {};
   });
   const place = datacenter === config.datacenter ? '' : `${datacenter}.`;

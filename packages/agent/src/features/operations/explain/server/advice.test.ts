@@ -11,7 +11,7 @@ test('the error of a request names the cause and the cure, as konsul explain doe
     'dial tcp 10.2.0.1:8300: connect: connection refused',
     { cause: Object.assign(new Error('connect'), { code: 'ECONNREFUSED' }) },
   );
-  const advice = /^refused: Start the agent there\..* "konsul explain dc2" tells more$/;
+  const advice = /^refused: Check whether its agent runs,.* "konsul explain dc2" tells more$/;
   expect(adviceFor('dc2', refused, [])).toMatch(advice);
   const { detail: reason } = refused;
   expect(

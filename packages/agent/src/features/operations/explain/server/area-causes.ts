@@ -6,6 +6,33 @@ import { isTenant, membersOf } from '../../../links/areas/trust.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
 import type { Cause } from '../causes.js';
 import type { DatacenterFindings } from '../findings.js';
+import { withAnswer } from './area-answer.js';
+import { isKnownDatacenter } from './known-datacenters.js';
+import type { Prober } from './prober.js';
+
+const ASKED_COUNT_MAX = 9;
+
+/** Finds the areas that lead to a datacenter, but have never joined it, because they name another. */
+export async function misnamedAreaCauses(
+  server: ServerParts,
+  prober: Prober,
+  datacenter: string,
+): Promise<readonly Cause[]> {
+  const tries = readValues(server.holder.state, areaTable, ignoredWatches)
+    .value.filter(({ peerDatacenter }) => !isKnownDatacenter(server, peerDatacenter))
+    .flatMap(({ peerDatacenter, retryJoin }) =>
+      retryJoin.map((address) => ({ peerDatacenter, address })),
+    )
+    .slice(0, ASKED_COUNT_MAX)
+    .map(async ({ peerDatacenter, address }): Promise<readonly Cause[]> => {
+      const answer = await prober.identify(address);
+      if (answer === undefined || 'cause' in answer || answer.datacenter !== datacenter) return [];
+      const unjoined = { cause: 'not-joined', detail: 'the area has no server of it' } as const;
+      const { cause, detail } = withAnswer(unjoined, peerDatacenter, answer);
+      return [{ cause, subject: address, evidence: [detail] }];
+    });
+  return (await Promise.all(tries)).flat();
+}
 
 /**
  * Names the peers of areas that miss their heartbeats and have no other route. Members of the

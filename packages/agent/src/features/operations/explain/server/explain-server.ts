@@ -31,7 +31,7 @@ export function explainServer(server: ServerParts): ServerModule {
         const condition = await conditionOf(server, prober, isVisible ? request : NO_DIAL_BACK);
         return { ...condition, tokensProblem: tokensProblem(server, neighbour) };
       }),
-      bind(explainName, ({ name }, asker) => explainer.explain(name, asker)),
+      bind(explainName, (request, asker) => explainer.explain(request, asker)),
       bind(explainRelay, (request, asker) => explainer.explainRelay(request, asker)),
     ],
   };

@@ -1,4 +1,3 @@
-import { timeoutSignal } from '@konsul/runtime';
 import { ADDRESS_LOST_TAG } from '../../../../cluster/gossip/agent-tags.js';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
@@ -10,77 +9,28 @@ import { summaryServer } from '../../../data/summary/server/summary-server.js';
 import { roleOf } from '../../../global/federation/table.js';
 import { areaServer } from '../../../links/areas/server/area-server.js';
 import { areaTable } from '../../../links/areas/table.js';
-import { isLeftOut } from '../../../links/areas/trust.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
-import { autopilotState } from '../../autopilot/endpoints.js';
 import type { Cause } from '../causes.js';
-import type { RaftGroup } from '../datacenter-verdict.js';
-import { statusCondition } from '../endpoints.js';
-import { type Diagnosis, explainDatacenter } from '../explain-datacenter.js';
+import type { Diagnosis } from '../explain-datacenter.js';
 import { ownGatewayCauses } from '../explain-own-gateways.js';
-import { explanationOf } from '../explanation.js';
-import type { DatacenterFindings, ServerFinding } from '../findings.js';
-import type { Explanation, RelayRequest } from '../messages.js';
+import { explanationOf, withFindings } from '../explanation.js';
+import type { ServerFinding } from '../findings.js';
+import type { ExplainRequest, Explanation, RelayRequest } from '../messages.js';
 import { nearestName } from '../nearest-name.js';
-import { downLinkCauses, unboundTenantCauses } from './area-causes.js';
+import { downLinkCauses, misnamedAreaCauses, unboundTenantCauses } from './area-causes.js';
+import { probeRelayed, readGroup, withGroup } from './datacenter-readings.js';
 import { askAboutFailover } from './failover-inquiry.js';
 import { joinCauses } from './join-inquiry.js';
 import { leftServers, serverlessCauses } from './left-servers.js';
-import { linkFailure, lostAddress } from './link-cause.js';
+import { lostAddress } from './link-cause.js';
+import { checkNames } from './name-inquiry.js';
 import { NodeInquiry } from './node-inquiry.js';
 import type { JoinTarget, Prober } from './prober.js';
 import { RelayInquiry } from './relay-inquiry.js';
 import { DISK_IS_FULL, DISK_TAG } from './self-watch.js';
 import { lastAnswerText, serviceElsewhere } from './service-elsewhere.js';
 import { inquireService } from './service-inquiry.js';
-
-/** The timeout for calls to a datacenter that is reachable only through relaying datacenters. */
-const FAR_TIMEOUT_MS = 4000;
-const GROUP_TIMEOUT_MS = 2500;
-
-/** Autopilot's report, if it was given, and a note if the caller's token must not go there. */
-interface GroupReading {
-  readonly group?: RaftGroup;
-  readonly unchecked?: readonly string[];
-}
-
-/** Requests autopilot's report with the caller's token. */
-function readGroup(
-  { context, requester }: Pick<ServerParts, 'context' | 'requester'>,
-  datacenter: string,
-  token: string,
-): Promise<GroupReading> {
-  const signal = timeoutSignal(context.clock, GROUP_TIMEOUT_MS);
-  return requester()
-    .serve(autopilotState, {}, { datacenter, token, signal, isOverview: true })
-    .then(
-      (group) => ({ group }),
-      (error: unknown) =>
-        isLeftOut(error) ? { unchecked: [`the health of its servers (${error.detail})`] } : {},
-    );
-}
-
-/** Requests the status of a datacenter that is reached only through relaying datacenters. */
-async function probeRelayed(
-  { context, requester }: Pick<ServerParts, 'context' | 'requester'>,
-  datacenter: string,
-  path: readonly string[],
-): Promise<DatacenterFindings> {
-  const server = { name: datacenter, address: path.join(' -> ') };
-  const signal = timeoutSignal(context.clock, FAR_TIMEOUT_MS);
-  const request = { backNode: '', backDatacenter: '' };
-  const finding = await requester()
-    .serve(statusCondition, request, { datacenter, signal })
-    .then(
-      (condition): ServerFinding => ({ ...server, condition }),
-      (error: unknown): ServerFinding => ({ ...server, failure: linkFailure(error) }),
-    );
-  return { datacenter, servers: [finding], joins: [], isRelayed: true };
-}
-
-function withGroup(findings: DatacenterFindings, { group, unchecked }: GroupReading): Diagnosis {
-  return { ...explainDatacenter(findings, group), ...(unchecked && { unchecked }) };
-}
+import { areaReferences, serviceReferences } from './subject-references.js';
 
 function withSentences(diagnosis: Diagnosis, sentences: readonly string[]): Diagnosis {
   const { verdict } = diagnosis;
@@ -108,15 +58,15 @@ export class Explainer {
   }
 
   /**
-   * Explains what is wrong with the object that has the name `asked`.
+   * Explains what is wrong with the object that has a name.
    *
-   * @param asked a datacenter, a service or a node; empty: the datacenter of this server.
+   * @param request names a datacenter, a service or a node; empty: the datacenter of this server.
    * @param asker the caller. Neighbouring datacenters are asked with its token. A caller in another
    * datacenter learns nothing of the datacenters that are hidden from it.
    */
-  async explain(asked: string, asker: RequestCaller): Promise<Explanation> {
+  async explain(request: ExplainRequest, asker: RequestCaller): Promise<Explanation> {
     const { context } = this.#server;
-    const name = asked === '' ? context.config.datacenter : asked;
+    const name = request.name || context.config.datacenter;
     const datacenter = name.toLowerCase();
     const local = inquireService(this.#server, name, asker);
     const needsPrimary = [context.config.datacenter, GLOBAL_DATA_SERVICE].includes(datacenter);
@@ -130,9 +80,18 @@ export class Explainer {
       needsPrimary ? joinCauses(this.#server, asker) : [],
     ]);
     const place = known && withSentences(known, failover?.sentences ?? []);
-    const found = { datacenter: place, service, node };
+    const [ofService, ofAreas] = await Promise.all([
+      checkNames(this.#server, serviceReferences(this.#server, request, service, asker), asker),
+      checkNames(this.#server, areaReferences(this.#server, datacenter, asker), asker),
+    ]);
+    const found = {
+      datacenter: place && withFindings(place, ofAreas),
+      service: service && withFindings(service, ofService),
+      node,
+    };
     const kinds = Object.entries(found).filter(([, diagnosis]) => diagnosis !== undefined);
-    if (kinds.length === 0 && ofPrimary.length === 0) return await this.#notHere(name, asker);
+    if (kinds.length === 0 && ofPrimary.length === 0)
+      return await this.#notHere(request, ofService, asker);
     const diagnoses = kinds.flatMap(([, diagnosis]) => diagnosis ?? []);
     // A datacenter serves its local data without the primary, so it still counts as working.
     const primary = { isWorking: place !== undefined || ofPrimary.length === 0, causes: ofPrimary };
@@ -158,7 +117,11 @@ export class Explainer {
   }
 
   /** Explains a name that is neither a known datacenter, nor a service or node of this one. */
-  async #notHere(name: string, asker: RequestCaller): Promise<Explanation> {
+  async #notHere(
+    { name, query }: ExplainRequest,
+    ofNames: Diagnosis,
+    asker: RequestCaller,
+  ): Promise<Explanation> {
     const [{ isDatacenter, ...diagnosis }, service] = await Promise.all([
       this.#unknown(name, asker),
       serviceElsewhere(this.#server, name, asker, (datacenter) =>
@@ -168,16 +131,19 @@ export class Explainer {
     const kinds = isDatacenter ? ['datacenter'] : [];
     if (service === undefined) {
       if (isDatacenter) return explanationOf(name, kinds, [diagnosis]);
+      // A query leads to a service, so the advice on unknown datacenters would mislead.
+      if (query !== undefined && ofNames.causes.length > 0)
+        return explanationOf(name, kinds, [{ ...ofNames, isWorking: false }]);
       const { state } = this.#server.holder;
       return {
-        ...explanationOf(name, kinds, [diagnosis, ...hiddenName(name, asker)]),
+        ...explanationOf(name, kinds, [diagnosis, ofNames, ...hiddenName(name, asker)]),
         suggestion: nearestName(state, name, this.#reached(asker), asker.may),
       };
     }
     return explanationOf(
       name,
       [...kinds, 'service'],
-      isDatacenter ? [diagnosis, service] : [service],
+      isDatacenter ? [diagnosis, service, ofNames] : [service, ofNames],
     );
   }
 
@@ -255,7 +221,11 @@ export class Explainer {
     const { pools } = use(areaServer);
     return readValues(holder.state, areaTable, ignoredWatches)
       .value.filter(({ peerDatacenter }) => peerDatacenter === datacenter)
-      .map(({ id, retryJoin }) => ({ pool: pools.byId.get(id), addresses: retryJoin }));
+      .map(({ id, retryJoin, useTls }) => ({
+        pool: pools.byId.get(id),
+        addresses: retryJoin,
+        useTls,
+      }));
   }
 
   async #datacenter(
@@ -319,12 +289,16 @@ export class Explainer {
       return { isWorking: false, causes, isDatacenter: false };
     }
     const { holder, use } = this.#server;
-    const [findings, relays] = await Promise.all([
+    const [findings, relays, misnamed] = await Promise.all([
       this.#prober.lookAt(datacenter),
       this.#relays.ask({ datacenter, asked: [] }, asker),
+      asker.neighbour === undefined
+        ? misnamedAreaCauses(this.#server, this.#prober, datacenter)
+        : [],
     ]);
-    const diagnosis = explainDatacenter(findings);
+    const diagnosis = withGroup(findings, {});
     if (findings.servers.length > 0) return { ...diagnosis, isDatacenter: true };
+    if (misnamed.length > 0) return { isWorking: false, causes: misnamed, isDatacenter: true };
     const isMember = roleOf(holder.state).record?.members.includes(datacenter) === true;
     const silenceMs = use(summaryServer).silenceMsOf(datacenter);
     const isConfirmed = isMember || relays.isConfirmed;

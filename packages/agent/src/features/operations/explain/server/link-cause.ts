@@ -17,6 +17,13 @@ export function linkFailure(error: unknown): LinkFailure {
   return { cause, detail, ...(isClosedAfterHello && { isClosedAfterHello }) };
 }
 
+/** Whether a port has ended a connection without a word that only a server would say. */
+export function isUnanswered(error: unknown, usesTls: boolean): boolean {
+  const codes = [...joinCodes(error), ...errorCodesOf(error)];
+  if (codes.includes('NO_TLS') || codes.includes('ERR_SSL_WRONG_VERSION_NUMBER')) return true;
+  return !usesTls && linkFailure(error).cause === 'interrupted';
+}
+
 /** The failure of a member that has announced the loss of its address. */
 export function lostAddress(address: string): LinkFailure {
   return { cause: 'address-lost', detail: `its agent has announced the loss of ${address}` };

@@ -13,6 +13,7 @@ import { checksOfNode } from '../../../data/catalog/checks.js';
 import { nodeTable } from '../../../data/catalog/table.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
 import { machineServer } from '../../machines/server/machine-server.js';
+import { checkAgeTexts } from '../check-age.js';
 import { causesOfServer, type Diagnosis } from '../explain-datacenter.js';
 import { explainNode, nodeVerdict } from '../explain-node.js';
 import { leftServers } from './left-servers.js';
@@ -45,10 +46,12 @@ export class NodeInquiry {
     const ownName = member?.name ?? known?.node;
     if (ownName === undefined || !asker.may({ resource: 'node', name: ownName, access: 'read' }))
       return far === undefined ? this.#leftServer(key, asker) : await this.#farServer(far);
-    const checks = allOf(checksOfNode(state, name, ignoredWatches).value);
+    const checks = allOf(checksOfNode(state, name, ignoredWatches).value).filter(
+      ({ serviceId }) => serviceId === '',
+    );
     const awaited = awaitedNode(state, ownName);
     const machines = this.#server.use(machineServer);
-    return explainNode({
+    const diagnosis = explainNode({
       name: ownName,
       isShutOut: member !== undefined && machines.isShutOut(member),
       refusals: machines.refusalsOf(ownName),
@@ -57,8 +60,19 @@ export class NodeInquiry {
       awaitedMs: awaited && awaited.untilMs - this.#server.context.clock.wallMs(),
       isDiskFull: member?.tags[DISK_TAG] === DISK_IS_FULL,
       failure: member && (await this.#touch(member)),
-      checks: checks.filter(({ serviceId }) => serviceId === ''),
+      checks,
     });
+    const isTouched = member && member.status !== 'left' && !(ADDRESS_LOST_TAG in member.tags);
+    const checked = [
+      member ? `its status in gossip, which is ${member.status}` : 'its entry in the catalogue',
+      ...(isTouched ? ['a TCP connection from a server to its agent'] : []),
+      ...checkAgeTexts([{ checks }]),
+    ];
+    return {
+      ...diagnosis,
+      checked,
+      unchecked: member ? [] : ['whether its machine runs: it has no agent'],
+    };
   }
 
   /** Explains a server of another datacenter that has left. Returns undefined if there is none. */
@@ -73,7 +87,12 @@ export class NodeInquiry {
     const finding = await this.#prober.look(server);
     const isWorking = finding.condition !== undefined;
     const verdict = nodeVerdict([], isWorking ? 'there' : 'down');
-    return { isWorking, causes: causesOfServer(finding), verdict };
+    return {
+      isWorking,
+      causes: causesOfServer(finding),
+      verdict,
+      checked: ['a new connection from a server of this datacenter'],
+    };
   }
 
   /**

@@ -13,7 +13,7 @@ import type { Serf } from '@konsul/serf';
 import type { AgentContext } from '../../../../cluster/agent-context.js';
 import { askServer } from '../../../../cluster/ask-server.js';
 import { findingPool } from '../../../../cluster/finding-pool.js';
-import { withGatewayHint } from '../../../../cluster/gossip/join-reason.js';
+import { withGatewayHint, withPortHint } from '../../../../cluster/gossip/join-reason.js';
 import { answerWithin } from '../../../../cluster/promises.js';
 import { isJoinQuery, withoutSecrets } from '../../../../config/join-query.js';
 import { fromRpcError } from '../../../../request/remote-failure.js';
@@ -26,7 +26,8 @@ import type {
   LinkFailure,
   ServerFinding,
 } from '../findings.js';
-import { isOverloadedAtPresent, linkFailure } from './link-cause.js';
+import { type AddressAnswer, withAnswer } from './area-answer.js';
+import { isOverloadedAtPresent, isUnanswered, linkFailure } from './link-cause.js';
 import { withOwnCertificate } from './own-certificate-cause.js';
 
 const DIAL_TIMEOUT_MS = 2000;
@@ -50,6 +51,7 @@ const TRIED_COUNT_MAX = 9;
 export interface JoinTarget {
   readonly pool: Pick<Serf, 'join'> | undefined;
   readonly addresses: readonly string[];
+  readonly useTls?: boolean;
 }
 
 /** The parts of an agent that the prober uses to test other agents. */
@@ -177,6 +179,7 @@ export class Prober {
       return { isCertified: certifiedDatacenter !== undefined };
     } catch (error) {
       const failure = this.#failureOf(error);
+      if (failure.cause === 'refused') return { failure: await this.#withGossip(failure, server) };
       const isSilent = failure.cause === 'no-answer' && server.endpoint.name === undefined;
       if (!isSilent || (await touch(server.endpoint, context, TOUCH_TIMEOUT_MS)))
         return { failure };
@@ -184,6 +187,49 @@ export class Prober {
         failure: { cause: 'overloaded', detail: `${failure.detail}, though the port is open` },
       };
     }
+  }
+
+  /** A refused connection fits a stopped agent, and one whose server port is on another address. */
+  async #withGossip(failure: LinkFailure, { name }: RouterServer): Promise<LinkFailure> {
+    const { wan, lan } = this.#parts;
+    const member = wan?.member(name) ?? lan.member(name);
+    if (member?.status !== 'alive' || (await this.touch(member.endpoint, TOUCH_TIMEOUT_MS)))
+      return failure;
+    const seen = `its agent runs, since its gossip port ${formatEndpoint(member.endpoint)} accepts connections`;
+    return {
+      ...failure,
+      detail: `${failure.detail}; ${seen}; the server port listens only on bind_addr`,
+    };
+  }
+
+  /** Asks which server, of any datacenter, listens at an address of an area. */
+  async identify(address: string): Promise<AddressAnswer | undefined> {
+    const { connections, usesTls } = this.#parts;
+    const endpoint = this.#endpointOf(address);
+    if (endpoint === undefined) return undefined;
+    try {
+      const limits = { dialTimeoutMs: DIAL_BACK_TIMEOUT_MS };
+      const peer = { ...endpoint, useTls: usesTls };
+      const { stream, identity } = await connections.open(peer, 'rpc', limits);
+      stream.destroy();
+      return identity;
+    } catch (error) {
+      return { ...linkFailure(error), isUnanswered: isUnanswered(error, usesTls) };
+    }
+  }
+
+  #endpointOf(address: string): Endpoint | undefined {
+    const { ports } = this.#parts.context.config;
+    return isJoinQuery(address) ? undefined : parseEndpoint(address, ports.server);
+  }
+
+  async #areaFailure(given: LinkFailure, peer: string, address: string): Promise<LinkFailure> {
+    const endpoint = this.#endpointOf(address);
+    if (endpoint === undefined) return given;
+    const answer = isOfAddress(given) ? undefined : await this.identify(address);
+    const failure = answer === undefined ? given : withAnswer(given, peer, answer);
+    const detail = isOfAddress(given) ? withGatewayHint(given.detail, address) : failure.detail;
+    return { ...failure, detail: withPortHint(detail, endpoint) };
   }
 
   #failureOf(error: unknown): LinkFailure {
@@ -207,9 +253,9 @@ export class Prober {
     return name === nodeName || name === `${nodeName}.${datacenter}`;
   }
 
-  /** Tries the port of an agent. @returns the reason if nothing accepts a connection there. */
-  touch(endpoint: Endpoint): Promise<LinkFailure | undefined> {
-    return touch(endpoint, this.#parts.context, DIAL_TIMEOUT_MS);
+  /** Tries a TCP port. @returns the reason if nothing accepts a connection there. */
+  touch(endpoint: Endpoint, timeoutMs: number = DIAL_TIMEOUT_MS): Promise<LinkFailure | undefined> {
+    return touch(endpoint, this.#parts.context, timeoutMs);
   }
 
   /** Connects to a server and asks for its condition. */
@@ -266,7 +312,7 @@ export class Prober {
     const addresses = isOwn
       ? [...config.startJoin, ...config.retryJoin]
       : [...config.startJoinWan, ...config.retryJoinWan];
-    const tries = [{ pool, addresses }, ...joinTargets]
+    const tries = [{ pool, addresses, useTls: false }, ...joinTargets]
       .flatMap((joinTarget) =>
         [...new Set(joinTarget.addresses)].map((address) => [joinTarget, address] as const),
       )
@@ -280,10 +326,14 @@ export class Prober {
         return [];
       } catch (error) {
         const failure = this.#failureOf(error);
-        const mayBeGateway =
-          joinTargets.includes(joinTarget) && isOfAddress(failure) && !isJoinQuery(address);
-        const detail = mayBeGateway ? withGatewayHint(failure.detail, address) : failure.detail;
-        return [{ address: withoutSecrets(address), ...failure, detail }];
+        const ofArea = {
+          ...failure,
+          isUnanswered: isUnanswered(error, joinTarget.useTls === true),
+        };
+        const found = joinTargets.includes(joinTarget)
+          ? await this.#areaFailure(ofArea, datacenter, address)
+          : failure;
+        return [{ address: withoutSecrets(address), ...found }];
       }
     });
     return (await Promise.all(joins)).flat();

@@ -30,6 +30,7 @@ export async function serviceElsewhere(
   );
   return {
     isWorking: heard.some(({ passing, warning }) => passing + warning > 0),
+    checked: ['the numbers of healthy instances that other datacenters report'],
     causes: [
       ...probed.flatMap(({ causes }) => causes),
       ...lost.map((place) => lostCause(name, place)),

@@ -1,4 +1,5 @@
 import { type Clock, paceOf } from '@konsul/runtime';
+import { shortDuration } from '../../../../config/schema/values.js';
 import type { CommitWrite, PendingWrite, WriteResult } from '../../../../request/call-rule.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { type State, treeOf } from '../../../../store/state.js';
@@ -7,11 +8,13 @@ import type { KvCommand } from '../../../data/kv/commands.js';
 import { kvApply } from '../../../data/kv/endpoints.js';
 import type { KvWrite } from '../../../data/kv/pairs.js';
 import { kvTable } from '../../../data/kv/table.js';
-import { bytesOfRow, WritableBytes } from './writable-bytes.js';
+import { bytesOfRow, type StoredBytes, WritableBytes } from './writable-bytes.js';
 
 export interface TenantQuotaOptions {
   /** Read for every write, since a reload may change it. 0: no quota. */
   readonly bytesMax: () => number;
+  /** The time for which a deleted key leaves a tombstone. */
+  readonly tombstoneTtlMs: number;
   readonly holder: { readonly state: State };
   readonly clock: Clock;
   readonly conditions: Conditions;
@@ -65,7 +68,8 @@ export class TenantQuota {
         paceOf(clock, { group: 'foreground' }),
       );
       // Writes that `state` may lack count in full, since the keys that they replace may be gone by then.
-      this.#require(tenant, stored + writes.begunBytes - endedBytes, growth);
+      const liveBytes = stored.liveBytes + writes.begunBytes - endedBytes;
+      this.#require(tenant, { ...stored, liveBytes }, growth);
     }
     writes.begunBytes += bytes;
     try {
@@ -75,12 +79,20 @@ export class TenantQuota {
     }
   }
 
-  #require(tenant: string, usedBytes: number, growth: number): void {
+  #require(tenant: string, { liveBytes, deletedBytes }: StoredBytes, growth: number): void {
+    const usedBytes = liveBytes + deletedBytes;
     const bytesMax = this.#options.bytesMax();
     if (bytesMax === 0 || usedBytes + growth <= bytesMax) return;
-    const evidence = `${usedBytes} of ${bytesMax} bytes are used, and a write would add ${growth}`;
+    const kept = shortDuration(this.#options.tombstoneTtlMs);
+    const deleted =
+      deletedBytes === 0
+        ? ''
+        : `; deleted keys take ${deletedBytes} of them, and count for about ${kept} after their deletion`;
+    const evidence = `${usedBytes} of ${bytesMax} bytes are used, and a write would add ${growth}${deleted}`;
     this.#options.conditions.raise('tenant-quota-reached', { subject: tenant, evidence });
-    const cure = "delete keys, or ask the hub's operator to raise limits.tenant_max_bytes";
+    const freeing = liveBytes + growth <= bytesMax ? 'wait for that' : 'delete keys';
+    const own = growth > bytesMax ? 'write a smaller value' : freeing;
+    const cure = `${own}, or ask the hub's operator to raise limits.tenant_max_bytes`;
     const text = `the quota of the tenant "${tenant}" is reached: ${evidence}; ${cure}`;
     throw new RequestError('TOO_LARGE', text);
   }

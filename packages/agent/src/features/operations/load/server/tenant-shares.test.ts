@@ -27,10 +27,12 @@ function rightsOf(text: string): AclPermissions {
 /** A leader whose tenants may each write the folder with their name. */
 class Hub {
   bytesMax = 10_000;
+  refusal = '';
   readonly holder = new StateHolder(stateSchema);
   readonly raise = vi.fn();
   readonly #quota = new TenantQuota({
     bytesMax: () => this.bytesMax,
+    tombstoneTtlMs: 900_000,
     holder: this.holder,
     clock: systemClock,
     conditions: { ...silentConditions, raise: this.raise },
@@ -50,7 +52,10 @@ class Hub {
     };
     return this.#quota.intercept(write as unknown as PendingWrite, commit).then(
       () => 'stored',
-      ({ code }) => code,
+      ({ code, message }) => {
+        this.refusal = message;
+        return code;
+      },
     );
   }
 }
@@ -91,6 +96,9 @@ describe('the quota', () => {
       await hub.write('a', { type: 'kv-delete', key });
     }
     expect(await hub.write('a', put(keyOf(2), 0))).toBe('TOO_LARGE');
+    expect(hub.refusal).toContain(
+      'deleted keys take 8512 of them, and count for about 15m after their deletion; wait for that,',
+    );
     hub.apply({ type: 'reap-tombstones', upToIndex: hub.holder.appliedIndex });
     expect(await hub.write('a', put(keyOf(2), 0))).toBe('stored');
   });
@@ -124,7 +132,8 @@ describe('the count of writable bytes', () => {
         ]
           .filter(({ key }) => may({ resource: 'key', name: key, access: 'write' }))
           .reduce((bytes, { value }) => bytes + bytesOfRow(value), 0);
-        expect(await counter.count(state, may, pace)).toBe(sum);
+        const { liveBytes, deletedBytes } = await counter.count(state, may, pace);
+        expect(liveBytes + deletedBytes).toBe(sum);
       }
     });
     await fc.assert(property, { numRuns: 30 });

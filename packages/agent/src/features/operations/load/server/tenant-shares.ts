@@ -14,7 +14,13 @@ export function tenantShares({ context, holder }: ServerParts): TenantShares {
   const percentMax = (): number => config.limits.tenantMaxTimePercent;
   const bytesMax = (): number => config.limits.tenantMaxBytes;
   const time = new TenantTime({ percentMax, clock, conditions });
-  const quota = new TenantQuota({ bytesMax, holder, clock, conditions });
+  const quota = new TenantQuota({
+    bytesMax,
+    tombstoneTtlMs: config.tombstoneTtlMs,
+    holder,
+    clock,
+    conditions,
+  });
   return {
     time,
     callRule: {

@@ -19,6 +19,12 @@ export function bytesOfRow({ key, value }: Row): number {
   return ROW_BYTES + key.length + (value?.length ?? 0);
 }
 
+export interface StoredBytes {
+  readonly liveBytes: number;
+  /** Those of the tombstones of deleted keys. */
+  readonly deletedBytes: number;
+}
+
 /** The sums so far for one set of rights. */
 interface Meter {
   /** With the rules, it tells the rights apart. */
@@ -33,21 +39,24 @@ export class WritableBytes {
   /** By rules, so that a meter ends with them. */
   readonly #meters = new WeakMap<object, Meter>();
 
-  async count(state: State, may: AclPermissions, pace: Pace): Promise<number> {
+  async count(state: State, may: AclPermissions, pace: Pace): Promise<StoredBytes> {
     const { prefixes, sums } = this.#meterOf(may);
     const amountOf = (row: Row): number =>
       may({ resource: 'key', name: row.key, access: 'write' }) ? bytesOfRow(row) : 0;
-    const trees = [treeOf(state, kvTable), treeOf(state, tombstoneTable)] as Tree<Row>[];
-    let bytes = 0;
-    for (const tree of trees) {
+    const sumOf = async (tree: Tree<Row>): Promise<number> => {
+      let bytes = 0;
       for (const prefix of prefixes) {
         const steps = sums.of(tree, prefix, amountOf);
         let step = steps.next();
         for (; step.done !== true; step = steps.next()) if (pace.isDue(0)) await pace.next();
         bytes += step.value;
       }
-    }
-    return bytes;
+      return bytes;
+    };
+    return {
+      liveBytes: await sumOf(treeOf(state, kvTable) as Tree<Row>),
+      deletedBytes: await sumOf(treeOf(state, tombstoneTable) as Tree<Row>),
+    };
   }
 
   #meterOf(may: AclPermissions): Meter {

@@ -1,0 +1,82 @@
+import { isIP } from 'node:net';
+import { formatEndpoint } from '@konsul/runtime';
+import type { Evidence } from '../explanation.js';
+import { countOf } from '../verdict.js';
+import type { FoundInstance, Inquiry } from './inquiry.js';
+import { lookupCause } from './lookup-causes.js';
+
+/**
+ * A failed `trial` is only a note, since a firewall may rightly keep this agent from a service that
+ * its callers reach. A failure of a `required` connection is a fault.
+ */
+export type DialMode = 'trial' | 'required';
+
+const LIMITS = {
+  trial: { countMax: 3, timeoutMs: 1000 },
+  required: { countMax: 16, timeoutMs: 2000 },
+} as const;
+const OWN_HOSTS: readonly string[] = ['127.0.0.1', '::1', 'localhost'];
+
+/**
+ * Opens and closes a TCP connection to some of the instances that the caller's token has found.
+ *
+ * @param otherPort the servers' note about a port or address that no check has probed.
+ */
+export async function dialInstances(
+  inquiry: Inquiry,
+  all: readonly FoundInstance[],
+  mode: DialMode,
+  otherPort: string | undefined,
+): Promise<Evidence> {
+  const { config, local } = inquiry.context;
+  const { countMax, timeoutMs } = LIMITS[mode];
+  // The loopback address of another node, as behind a proxy, would lead to this machine.
+  const isReachable = ({ node, host, port }: FoundInstance): boolean =>
+    port > 0 && port <= 65_535 && (node === config.nodeName || !OWN_HOSTS.includes(host));
+  const tried = all.filter(isReachable).slice(0, countMax);
+  const outcomes = await Promise.all(
+    tried.map(async (instance) => {
+      const failure = await local.prober.touch(instance, timeoutMs);
+      if (failure === undefined) return [];
+      const seen = [`${formatEndpoint(instance)}: ${failure.detail}`, ...wanText(inquiry)];
+      return [lookupCause('instance-unreachable', `${inquiry.name} on ${instance.node}`, ...seen)];
+    }),
+  );
+  const failed = outcomes.flat();
+  const acceptedCount = tried.length - failed.length;
+  const result = `TCP connections from ${config.nodeName}: ${acceptedCount} of ${tried.length} succeeded; no request was sent`;
+  const rest = `connections to ${countOf(all.length - tried.length, 'instance')}; -dial tries ${LIMITS.required.countMax} that have a port, and none on another node's loopback`;
+  const isSettled = (mode === 'required' ? tried.length : acceptedCount) === all.length;
+  return {
+    dialled: { triedCount: tried.length, acceptedCount },
+    checked: tried.length === 0 ? [] : [result],
+    unchecked: [
+      ...(isSettled || otherPort === undefined ? [] : [otherPort]),
+      ...(tried.length < all.length ? [rest] : []),
+    ],
+    ...(mode === 'trial'
+      ? { notes: failed }
+      : { causes: failed, isBroken: all.length > 0 && failed.length === all.length }),
+  };
+}
+
+function wanText({ context: { config }, datacenter }: Inquiry): readonly string[] {
+  if (datacenter === config.datacenter || config.translateWanAddresses) return [];
+  return [
+    `this is its address inside ${datacenter}: translate_wan_addrs is off on ${config.nodeName}`,
+  ];
+}
+
+/** The gaps that remain if no connection is tried. */
+export function undialled(
+  instances: readonly FoundInstance[],
+  otherPort: string | undefined,
+): Evidence {
+  const what =
+    'whether the instances accept connections from here; konsul explain -dial tries them';
+  const withPort = instances.filter(({ port }) => port > 0);
+  if (withPort.length === 0) return {};
+  const named = withPort.find(({ host }) => isIP(host) === 0 && !OWN_HOSTS.includes(host));
+  const ofName = named && `whether callers can resolve ${named.host}, the address on ${named.node}`;
+  return { unchecked: [ofName, otherPort, what].filter((one) => one !== undefined) };
+}

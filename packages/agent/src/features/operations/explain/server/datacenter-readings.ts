@@ -1,0 +1,74 @@
+import { timeoutSignal } from '@konsul/runtime';
+import type { ServerParts } from '../../../../cluster/server-module.js';
+import { isLeftOut } from '../../../links/areas/trust.js';
+import { autopilotState } from '../../autopilot/endpoints.js';
+import type { RaftGroup } from '../datacenter-verdict.js';
+import { statusCondition } from '../endpoints.js';
+import { type Diagnosis, explainDatacenter } from '../explain-datacenter.js';
+import { withFindings } from '../explanation.js';
+import type { DatacenterFindings, ServerFinding } from '../findings.js';
+import { countOf } from '../verdict.js';
+import { linkFailure } from './link-cause.js';
+
+/** The timeout for calls to a datacenter that is reachable only through relaying datacenters. */
+const FAR_TIMEOUT_MS = 4000;
+const GROUP_TIMEOUT_MS = 2500;
+
+/** Autopilot's report, if it was given, and a note if the caller's token must not go there. */
+interface GroupReading {
+  readonly group?: RaftGroup;
+  readonly unchecked?: readonly string[];
+}
+
+/** Requests autopilot's report with the caller's token. */
+export function readGroup(
+  { context, requester }: Pick<ServerParts, 'context' | 'requester'>,
+  datacenter: string,
+  token: string,
+): Promise<GroupReading> {
+  const signal = timeoutSignal(context.clock, GROUP_TIMEOUT_MS);
+  return requester()
+    .serve(autopilotState, {}, { datacenter, token, signal, isOverview: true })
+    .then(
+      (group) => ({ group }),
+      (error: unknown) =>
+        isLeftOut(error) ? { unchecked: [`the health of its servers (${error.detail})`] } : {},
+    );
+}
+
+/** Requests the status of a datacenter that is reached only through relaying datacenters. */
+export async function probeRelayed(
+  { context, requester }: Pick<ServerParts, 'context' | 'requester'>,
+  datacenter: string,
+  path: readonly string[],
+): Promise<DatacenterFindings> {
+  const server = { name: datacenter, address: path.join(' -> ') };
+  const signal = timeoutSignal(context.clock, FAR_TIMEOUT_MS);
+  const request = { backNode: '', backDatacenter: '' };
+  const finding = await requester()
+    .serve(statusCondition, request, { datacenter, signal })
+    .then(
+      (condition): ServerFinding => ({ ...server, condition }),
+      (error: unknown): ServerFinding => ({ ...server, failure: linkFailure(error) }),
+    );
+  return { datacenter, servers: [finding], joins: [], isRelayed: true };
+}
+
+/** Judges a datacenter, and lists what the verdict rests on. */
+export function withGroup(
+  findings: DatacenterFindings,
+  { group, unchecked = [] }: GroupReading,
+): Diagnosis {
+  const { servers, isRelayed } = findings;
+  const answeringCount = servers.filter(({ condition, isHub }) => condition || isHub).length;
+  const way = isRelayed ? 'a call through a relay' : 'new connections from one server';
+  const checked = [
+    ...(servers.length === 0
+      ? []
+      : [
+          `${way}: ${answeringCount} of ${countOf(servers.length, 'server')} answered; no write was tried`,
+        ]),
+    ...(group === undefined ? [] : ["autopilot's report on the servers"]),
+  ];
+  return withFindings(explainDatacenter(findings, group), { checked, unchecked });
+}

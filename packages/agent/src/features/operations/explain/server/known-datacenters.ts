@@ -1,0 +1,24 @@
+import type { ServerParts } from '../../../../cluster/server-module.js';
+import { summaryServer } from '../../../data/summary/server/summary-server.js';
+import { membersOf } from '../../../links/areas/trust.js';
+import { reachServer } from '../../../links/reach/server/reach-server.js';
+import { leftServers } from './left-servers.js';
+
+/** The datacenters of whose existence this server knows, whether or not it reaches them. */
+export function knownDatacenters(server: ServerParts): readonly string[] {
+  const { context, holder, use } = server;
+  return [
+    context.config.datacenter,
+    ...use(reachServer).datacenters(),
+    ...membersOf(holder.state),
+    ...context.config.consulLinks.map(({ datacenter }) => datacenter),
+    ...leftServers(server).flatMap(({ tags }) => tags['dc'] ?? []),
+  ];
+}
+
+export function isKnownDatacenter(server: ServerParts, datacenter: string): boolean {
+  return (
+    server.use(summaryServer).silenceMsOf(datacenter) !== undefined ||
+    knownDatacenters(server).includes(datacenter)
+  );
+}
