@@ -83,6 +83,8 @@ export async function readService(visitor, { servers: [server], client }) {
   await visitor.sees(/web → db\s*allow/);
   await visitor.sees(/\* → web\s*deny/);
   await checkPage(visitor, 'services-web');
+  await visitor.page.getByRole('button', { name: 'Try connections' }).click();
+  await visitor.sees('no connection from this agent succeeded');
   await checkView(visitor, 'services');
   await visitor.fill('Search services', 'tag:canary');
   const names = visitor.page.locator('tbody td:first-child');

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { AgentError } from '../errors.js';
 import { FakeHost } from './testing/fake-host.js';
 
-const ROUTE = 'GET /v1/internal/explain/dc2?try-dial';
+const ROUTE = 'GET /v1/internal/explain/dc2?try-dial=true';
 
 test('explain shows each cause with its cure, and exits with 1 if there is one', async () => {
   const cause = { Cause: 'refused', Text: 's1.dc2 refuses connections', Cure: 'Start it.' };

@@ -37,7 +37,7 @@ function expectOnly({ server, token }: Side, name: string, cause: string): Promi
 
 test.each([false, true])('an area that joins a gossip port; TLS: %s', async (isSecured) => {
   const [dc1, dc2] = await startBoth(isSecured);
-  await createArea(dc2, `-peer-datacenter=dc1 -retry-join=${dc1.server.at('serfLan')}`);
+  await createArea(dc2, `-peer-datacenter=dc1 -retry-join=${dc1.server.at('serf_lan')}`);
   expect(await expectOnly(dc2, 'dc1', 'handshake-unanswered')).toContain('Several causes fit');
 });
 
@@ -57,7 +57,7 @@ test('a server with serf_wan on a second address is known to run', async (contex
   await needsMoreAddresses(context);
   const second = '127.0.179.3';
   const server = await start({ host: '127.0.179.1' });
-  const hcl = `serf_wan = "${second}"\nadvertise_addr_wan = "${second}"\nretry_join_wan = ["${server.at('serfWan')}"]`;
+  const hcl = `serf_wan = "${second}"\nadvertise_addr_wan = "${second}"\nretry_join_wan = ["${server.at('serf_wan')}"]`;
   await start({ datacenter: 'dc2', host: '127.0.179.2', hcl });
   const said = await expectOnly({ server, token: '' }, 'dc2', 'refused');
   expect(said).toContain(`its agent runs, since its gossip port ${second}:`);
