@@ -140,6 +140,7 @@ test('a service that fails over works by the ways that follow the failover', () 
     expect(await outcome('pay')).toEqual([byDns, 'warning', 'checks-failing']);
 
     await resolver('pay', { Failover: { '*': { Datacenters: ['dc2'] } } });
+    await scenario.federation.sleep(5000);
     expect(await outcome('pay')).toEqual([
       'pay does not work',
       'critical',

@@ -66,6 +66,7 @@ async function explain(
   if (refused !== undefined) return refused;
   const { config } = context;
   const { token } = request;
+  const dial = dialModeOf(request);
   const subject = subjectOf(given, config);
   const dnsName = dnsNameOf(given, config);
   const datacenter = subject.datacenter ?? (request.datacenter || config.datacenter);
@@ -88,7 +89,7 @@ async function explain(
   const [lookup, intentions, nodes, ofPeer, ...told] = await Promise.all([
     lookUp(asked, explanation, {
       dnsName,
-      dial: explanation.kinds.includes('service') ? dialModeOf(request) : undefined,
+      dial: explanation.kinds.includes('service') ? dial : undefined,
     }),
     explanation.kinds.includes('service') ? deniedUpstreams(asked) : {},
     isDatacenter && explanation.isWorking ? failedNodesOf(inquiry, explanation) : {},
@@ -122,8 +123,8 @@ function resolved(explanation: Explanation, dnsName: string | undefined): Explan
 }
 
 function dialModeOf(request: ApiRequest): DialMode | undefined {
-  if (request.isOn('dial')) return 'required';
-  return request.isOn('try-dial') ? 'trial' : undefined;
+  const weaker = request.isOn('try-dial') ? 'trial' : undefined;
+  return request.isOn('dial') ? 'required' : weaker;
 }
 
 /** Servers of this release list what they have checked whenever they say that something works. */

@@ -44,7 +44,7 @@ export async function dialInstances(
   );
   const failed = outcomes.flat();
   const acceptedCount = tried.length - failed.length;
-  const result = `TCP connections from ${config.nodeName}: ${acceptedCount} of ${tried.length} succeeded; no request was sent`;
+  const result = `TCP connections from this agent: ${acceptedCount} of ${tried.length} succeeded; no request was sent`;
   const rest = `connections to ${countOf(all.length - tried.length, 'instance')}; -dial tries ${LIMITS.required.countMax} that have a port, and none on another node's loopback`;
   const isSettled = (mode === 'required' ? tried.length : acceptedCount) === all.length;
   return {
@@ -63,7 +63,7 @@ export async function dialInstances(
 function wanText({ context: { config }, datacenter }: Inquiry): readonly string[] {
   if (datacenter === config.datacenter || config.translateWanAddresses) return [];
   return [
-    `this is its address inside ${datacenter}: translate_wan_addrs is off on ${config.nodeName}`,
+    `this is its address inside ${datacenter}: translate_wan_addrs is off on this agent`,
   ];
 }
 
