@@ -2,7 +2,6 @@ import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
 import { LatestChanges, Suspect, useHistory } from '../cluster/changes';
 import { Explain } from '../cluster/explain';
-import { TryConnections } from './try-connections';
 import { useExamination, VerdictLine } from '../cluster/verdict';
 import { client } from '../data/api';
 import { useLive } from '../data/follow';
@@ -15,6 +14,7 @@ import { Head } from '../parts/page';
 import { Elsewhere } from './elsewhere';
 import { Instances } from './instances';
 import { ServiceFacts } from './service-facts';
+import { TryConnections } from './try-connections';
 
 /** The details are read again at this interval, because changes of proxies wake no query here. */
 const REFRESH_MS = 5000;

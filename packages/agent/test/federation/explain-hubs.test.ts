@@ -216,9 +216,14 @@ test('explain tells where the failover block of a service sends its callers', as
   await dc2.put('/v1/agent/service/register', { Name: 'web', Port: 82 });
   await dc1.put('/v1/agent/service/register', { Name: 'web', Port: 81, Failover });
   await eventually(async () =>
-    expect(await expectCauses(dc1, 'web', 'failover-unusable web', 'name-missing the failover block of web')).toMatch(
-      /^dc22 reports .*\n.*"dc22"; did you mean dc2\?$/,
-    ),
+    expect(
+      await expectCauses(
+        dc1,
+        'web',
+        'failover-unusable web',
+        'name-missing the failover block of web',
+      ),
+    ).toMatch(/^dc22 reports .*\n.*"dc22"; did you mean dc2\?$/),
   );
 
   await dc1.put('/v1/agent/service/maintenance/web?enable=true');

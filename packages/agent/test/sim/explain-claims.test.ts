@@ -205,3 +205,13 @@ test('the peer and the relay list of an area must exist', () =>
       'dc1 knows no server of a datacenter "dc-2"; did you mean dc2?',
     ]);
   }));
+
+test('a name that a resolver leads to another service in another datacenter is looked up', () =>
+  inFederation({ clientCount: 1 }, async (scenario) => {
+    const { register, explain } = toolsOf(scenario);
+    await register('ledger', {}, 'dc2-client1');
+    const Redirect = { Service: 'ledger', Datacenter: 'dc2' };
+    await scenario.dc1.ok('PUT config', { Kind: 'service-resolver', Name: 'books', Redirect });
+    const headline = expect.stringMatching(/^books works by DNS/);
+    expect(await explain('books')).toMatchObject({ code: 0, headline });
+  }));

@@ -16,10 +16,11 @@ import { failedNodesOf } from './agent/failed-nodes.js';
 import { followLookup, type Lookup } from './agent/follow-lookup.js';
 import { explainByLookup } from './agent/foreign-lookup.js';
 import type { ExplainContext, Inquiry } from './agent/inquiry.js';
-import { dnsNameOfQuery, explainRefusedQuery, queryIn } from './agent/named-query.js';
+import { dnsNameOfQuery, queryIn } from './agent/named-query.js';
 import { refusedEnrolment } from './agent/own-enrolment.js';
 import { compareOwnInstances } from './agent/own-instances.js';
 import { sidecarEvidence } from './agent/sidecar-evidence.js';
+import { explainUnknownName } from './agent/unknown-name.js';
 import { explainName } from './endpoints.js';
 import { explainDatacenter } from './explain-datacenter.js';
 import {
@@ -109,8 +110,8 @@ async function explain(
   if (isUnregistered) return withEvidence(explanationOf(name, ['service'], []), evidence);
   const query = isUnknown && dnsName === undefined ? await dnsNameOfQuery(asked) : undefined;
   if (query !== undefined) return await explain(context, request, query, deadlineAtMs);
-  const ofQuery = isUnknown && dnsName ? await explainRefusedQuery(asked, dnsName) : undefined;
-  if (ofQuery !== undefined) return ofQuery;
+  const byLookup = isUnknown && (await explainUnknownName(asked, explanation, { dnsName, dial }));
+  if (byLookup) return byLookup;
   if (isUnknown) evidence.push(await refusedReload(inquiry));
   return withEvidence(lookup.isResolved ? resolved(explanation, dnsName) : explanation, evidence);
 }

@@ -24,7 +24,7 @@ export function reportedConditions(inquiry: Inquiry): Promise<Evidence> {
     const { conditions, unchecked } = await requester.serve(conditionsList, { name }, options);
     const isOther = ({ node }: NodeCondition): boolean =>
       node !== config.nodeName || datacenter !== config.datacenter;
-    const checked = [`the failures that the agents of ${datacenter} report`];
+    const checked = [`the failures that the agents of ${datacenter} report about it`];
     return { ...evidenceOf({ conditions: conditions.filter(isOther), unchecked }), checked };
   });
 }

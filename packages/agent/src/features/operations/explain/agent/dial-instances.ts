@@ -62,9 +62,7 @@ export async function dialInstances(
 
 function wanText({ context: { config }, datacenter }: Inquiry): readonly string[] {
   if (datacenter === config.datacenter || config.translateWanAddresses) return [];
-  return [
-    `this is its address inside ${datacenter}: translate_wan_addrs is off on this agent`,
-  ];
+  return [`this is its address inside ${datacenter}: translate_wan_addrs is off on this agent`];
 }
 
 /** The gaps that remain if no connection is tried. */
