@@ -115,7 +115,8 @@ export async function loseMajority(visitor, { servers: [, ...others] }) {
   await visitor.turnTo('servers');
   await visitor.sees('cannot be asked');
   await visitor.follow('cannot be asked');
-  await visitor.sees('This node is down.');
+  // The node's check is critical only if a leader has had the time to record the failure.
+  await visitor.sees(/This node (is down|does not answer)\./);
   await visitor.turnTo('keys/motd');
   await visitor.sees('There is no leader.');
   await visitor.sees('the last word');

@@ -6,7 +6,7 @@ import { cure } from './operator.js';
 const at = 'dc1-server1';
 
 test.each([
-  { cause: 'refused', says: 'Start the agent', type: 'process', name: 'dc1' },
+  { cause: 'refused', says: 'its agent runs', type: 'process', name: 'dc1' },
   { cause: 'no-answer', says: 'its machine runs', type: 'power', name: 'dc1-server3' },
   { cause: 'no-spare-server', says: 'Repair the unhealthy', type: 'process', name: 'dc1' },
 ] as const)('the start of a server ends $cause', ({ type, ...given }) =>
