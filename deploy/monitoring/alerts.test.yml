@@ -77,7 +77,24 @@ tests:
           - exp_labels: { severity: critical, dc: dc1 }
             exp_annotations:
               summary: "dc1 stops taking writes if one more server fails."
-              description: "Run `konsul operator autopilot state`, and repair or replace the unhealthy servers."
+              description: "Run `konsul operator autopilot state`, and repair the servers or links that it names."
+
+  - name: KonsulServerLinkBroken
+    interval: 1m
+    input_series:
+      - series: 'konsul_autopilot_link_broken{dc="dc1",node="a",server="b",peer="c"}'
+        values: "0 1x9"
+      - series: 'konsul_autopilot_link_broken{dc="dc1",node="a",server="a",peer="b"}'
+        values: "0x10"
+    alert_rule_test:
+      - { alertname: KonsulServerLinkBroken, eval_time: 2m }
+      - alertname: KonsulServerLinkBroken
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: { severity: warning, dc: dc1, server: b, peer: c }
+            exp_annotations:
+              summary: "The link between b and c of dc1 is broken."
+              description: "Run `konsul explain`, and open the server port between them in both directions."
 
   - name: KonsulLeaderChangesOften
     interval: 1m

@@ -33,7 +33,15 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.dc }} stops taking writes if one more server fails."
-          description: "Run `konsul operator autopilot state`, and repair or replace the unhealthy servers."
+          description: "Run `konsul operator autopilot state`, and repair the servers or links that it names."
+
+      - alert: KonsulServerLinkBroken
+        expr: max by (dc, server, peer) (konsul_autopilot_link_broken) == 1
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "The link between {{ $labels.server }} and {{ $labels.peer }} of {{ $labels.dc }} is broken."
+          description: "Run `konsul explain`, and open the server port between them in both directions."
 
       - alert: KonsulLeaderChangesOften
         expr: sum by (dc) (increase(konsul_raft_state_leader_total[15m])) > 3

@@ -150,7 +150,7 @@ function ofServers({ Raft, Leader, Opinions }: api.UiNow): readonly Trouble[] {
       text: 'It answers gossip, but the leader does not hear from it in time, or its log is behind.',
       since: StableSince,
     })),
-    ...Warnings.map((text) => ({ ...common, title: 'The leader changes often', text })),
+    ...Warnings.map((text) => ({ ...common, title: 'The servers need attention', text })),
   ];
 }
 

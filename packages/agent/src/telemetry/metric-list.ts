@@ -133,6 +133,12 @@ const machine: readonly MetricDescription[] = [
   ...metrics('gauge', '', [
     ['autopilot.failure_tolerance', 'Servers that may fail before writes stop.'],
     ['autopilot.healthy', '1 while all servers are healthy, else 0.'],
+    [
+      'autopilot.link_broken',
+      '1 while one of two healthy voters cannot call the other, else 0.',
+      'server',
+      'peer',
+    ],
     ['members.clients', 'Client agents that are alive, as a server sees them.', 'datacenter'],
     ['members.servers', 'Servers that are alive, as a server sees them.', 'datacenter'],
     ['state.nodes', 'Nodes in the catalogue.', 'datacenter'],

@@ -138,8 +138,12 @@ export function generateScript(
   const isFallback =
     chosen.every(({ allowsFallback }) => allowsFallback) && draft.between(0, 2) === 0;
   const shape = { ...draft.shape, isFallback };
-  const kind = size === 'large' ? draft.oneOf(['alone', 'mixed', 'none', 'none']) : 'none';
+  const kind = size === 'large' ? draft.oneOf(['alone', 'mixed', 'none', 'links']) : 'none';
   if (kind === 'none') return { seed, shape, steps: [...work, ...trouble] };
+  if (kind === 'links') {
+    const action = { type: 'cut-and-kill', datacenter: draft.oneOf(DATACENTERS) } as const;
+    return { seed, shape, steps: [...work, { atMs: 0, durationMs: 0, action }] };
+  }
   // The bounds for the loss of a minority are judged only while nothing else goes wrong.
   const all = [lossOfOne(draft), ...(kind === 'alone' ? [] : trouble)];
   return { seed, shape, steps: [...work, ...all.sort((left, right) => left.atMs - right.atMs)] };

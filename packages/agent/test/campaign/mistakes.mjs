@@ -13,6 +13,15 @@ import { rolloutMistakes } from './rollouts/mistakes.mjs';
  */
 export const mistakes = [
   {
+    name: 'the tolerance counts healthy servers, whatever their links',
+    file: 'features/operations/autopilot/server/autopilot.ts',
+    text: 'failureTolerance(servers, health, brokenLinks)',
+    replacement: 'failureTolerance(servers, health)',
+    shape: 'large',
+    needs: 'cut-and-kill',
+    breaks: 'a datacenter survives the losses that it states',
+  },
+  {
     name: "a cached answer does not watch its token's rights",
     file: 'request/cache/watched-read.ts',
     text: 'watchRights(options.token, content)',

@@ -10,6 +10,7 @@ import { settingsOf } from './discovery/layout.js';
 import { Elections, settingOf } from './elections/elections.js';
 import { inflict } from './faults.js';
 import { loseOneServer } from './minority/lose-one-server.js';
+import { cutAndKill } from './minority/stated-tolerance.js';
 import { backUpAndRestore, promote, switchTo } from './operator.js';
 import { awaitEnding, awaitRecovery } from './recovery.js';
 import { datacentersOf, formatStep, type Script, type Shape, type Step } from './script.js';
@@ -158,6 +159,10 @@ class Run {
     if (action.type === 'minority') {
       const context = this.#contextOf(concern, 'loss of one server', durationMs);
       return void this.violations.push(...(await loseOneServer(context, action, durationMs)));
+    }
+    if (action.type === 'cut-and-kill') {
+      const context = this.#contextOf(concern, 'stated tolerance', 0);
+      return void this.violations.push(...(await cutAndKill(context, action.datacenter)));
     }
     const context = this.#contextOf(concern, action.type === 'fault' ? 'faults' : 'operator', 0);
     const note = (result: boolean | Violation): undefined => {

@@ -60,6 +60,8 @@ export type Action =
   | { readonly type: 'event'; readonly event: Event; readonly target: string }
   /** The server is named like `dc1-leader` or `dc1-follower2`. Callers are judged while it lasts. */
   | { readonly type: 'minority'; readonly loss: LossOfOne; readonly server: string }
+  /** Cuts links between servers, and tests the stated tolerance: see `minority/stated-tolerance.ts`. */
+  | { readonly type: 'cut-and-kill'; readonly datacenter: string }
   /** A datacenter's name stands for all its agents. `elections/names.ts` has further names. */
   | { readonly type: 'fault'; readonly fault: Fault }
   /**
@@ -146,6 +148,12 @@ function parseStep(line: string, shape: Shape): readonly Step[] {
       throw new Error(`${loss} cannot hit ${subject} in "${line}"`);
     }
     return [{ ...times, action: { type: 'minority', loss, server: subject } }];
+  }
+  if (type === 'cut-and-kill') {
+    if (shape.serverCount < 3 || !datacentersOf(shape).includes(subject)) {
+      throw new Error(`${type} cannot hit ${subject} in "${line}"`);
+    }
+    return [{ ...times, action: { type, datacenter: subject } }];
   }
   const operation = OPERATIONS.find((one) => one === type);
   if (operation !== undefined) {

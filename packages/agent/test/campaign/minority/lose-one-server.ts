@@ -58,7 +58,7 @@ function faultOf(loss: LossOfOne, victim: string, others: readonly string[]): Fa
 }
 
 /** The servers of a datacenter; undefined while it has no leader. */
-async function leaderFirst(
+export async function leaderFirst(
   context: WorkloadContext,
   datacenter: string,
 ): Promise<readonly string[] | undefined> {

@@ -47,6 +47,7 @@ function serve(report: Partial<AutopilotReport>): void {
   const whole = {
     isHealthy: true,
     failureTolerance: 1,
+    brokenLinks: [],
     servers: [leader],
     warnings: ['too many elections'],
     placementWarnings: [],

@@ -54,6 +54,28 @@ export interface ServerReport {
   readonly isStandby: boolean;
 }
 
+/** A healthy voter that cannot call another one, by their names. */
+export interface BrokenLink {
+  readonly from: string;
+  readonly to: string;
+  /** The address that was called, and the error. */
+  readonly failure: string;
+}
+
+/** Whether a link is between these two servers, in either direction. */
+export function isBetween({ from, to }: BrokenLink, one: string, other: string): boolean {
+  return (from === one && to === other) || (from === other && to === one);
+}
+
+/** Names each pair of servers once, in a sentence without its full stop. */
+export function describeLinks(links: readonly BrokenLink[]): readonly string[] {
+  return links.flatMap(({ from, to }) => {
+    const isMutual = links.some((back) => back.from === to && back.to === from);
+    if (!isMutual) return `${from} cannot call ${to}`;
+    return from < to ? `${from} and ${to} cannot call each other` : [];
+  });
+}
+
 /** The health of the Raft group. */
 export interface AutopilotReport {
   readonly isHealthy: boolean;
@@ -67,15 +89,20 @@ export interface AutopilotReport {
   /** The phase of an automated upgrade; empty without `upgrade_version_tag`. */
   readonly upgradeStatus: string;
   readonly targetVersion: string;
+  /** Empty if the leader's release does not measure them. */
+  readonly brokenLinks: readonly BrokenLink[];
 }
 
 /** All warnings of a report. */
-export function warningsOf({ warnings, placementWarnings }: AutopilotReport): readonly string[] {
-  return [...warnings, ...placementWarnings];
+export function warningsOf(report: AutopilotReport): readonly string[] {
+  return [...describeLinks(report.brokenLinks), ...report.warnings, ...report.placementWarnings];
 }
 
 /** How many servers may fail one after the other, if standbys have the time to replace them. */
-export function optimisticTolerance({ servers, failureTolerance }: AutopilotReport): number {
+export function optimisticTolerance(report: AutopilotReport): number {
+  const { servers, failureTolerance, brokenLinks } = report;
+  // A standby gets its vote only from a leader, and the remaining voters may elect none.
+  if (brokenLinks.length > 0) return failureTolerance;
   if (!servers.some(({ isLeader }) => isLeader)) return failureTolerance;
   return failureTolerance + servers.filter((one) => one.isStandby && one.isHealthy).length;
 }
@@ -111,6 +138,7 @@ export const autopilotReportCodec: Codec<AutopilotReport> = messageCodec({
   placementWarnings: texts(5),
   upgradeStatus: text(6),
   targetVersion: text(7),
+  brokenLinks: many(8, messageCodec<BrokenLink>({ from: text(1), to: text(2), failure: text(3) })),
 });
 
 const operatorReadRule = demandAll(() => [{ resource: 'operator', name: '', access: 'read' }]);

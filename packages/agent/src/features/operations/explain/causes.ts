@@ -58,6 +58,10 @@ const stateCauses = {
     text: 'stops accepting writes if one more server fails',
     cure: 'Repair the unhealthy servers, or add a server: three servers tolerate one failure.',
   },
+  'servers-cut': {
+    text: 'has servers that cannot call each other',
+    cure: 'Let these servers reach each other on the server port, in both directions. They need that to elect a leader.',
+  },
   'frequent-elections': {
     text: 'changes its leader often',
     cure: 'Give the servers more processor time or faster disks, or raise performance.raft_multiplier.',

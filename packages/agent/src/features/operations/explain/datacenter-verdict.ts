@@ -1,4 +1,4 @@
-import type { ServerReport } from '../autopilot/endpoints.js';
+import { type BrokenLink, describeLinks, type ServerReport } from '../autopilot/endpoints.js';
 import type { Cause } from './causes.js';
 import { countOf, type Verdict, type VerdictStep } from './verdict.js';
 
@@ -10,6 +10,9 @@ export interface RaftGroup {
   readonly servers: readonly Server[];
   readonly warnings: readonly string[];
   readonly placementWarnings?: readonly string[];
+  readonly brokenLinks?: readonly BrokenLink[];
+  /** Broken links make it lower than the number of healthy voters suggests. */
+  readonly failureTolerance?: number;
 }
 
 const RECOVER: VerdictStep = {
@@ -32,6 +35,7 @@ export function datacenterVerdict(hasLeader: boolean | undefined, group?: RaftGr
   const voters = votersOf(group);
   if (!hasLeader) return leaderless(voters);
   const led = withLeader(voters, standbysOf(group));
+  if (group?.brokenLinks?.length && spareAmong(voters) > 0) return withBrokenLinks(led, group);
   if (led.status !== 'passing' || group === undefined) return led;
   const warned = (reason: string): Verdict => ({
     ...led,
@@ -45,7 +49,7 @@ export function datacenterVerdict(hasLeader: boolean | undefined, group?: RaftGr
 /** How many more voters may fail before writes stop; undefined if no voter is known. */
 export function spareCountOf(group: RaftGroup | undefined): number | undefined {
   const voters = votersOf(group);
-  return voters.length === 0 ? undefined : spareAmong(voters);
+  return voters.length === 0 ? undefined : (group?.failureTolerance ?? spareAmong(voters));
 }
 
 /**
@@ -72,6 +76,12 @@ export function groupCauses(
     );
   if (voters.length > 1 && spareAmong(voters) === 0)
     causes.push({ cause: 'no-spare-server', subject: datacenter, evidence: [quorumText(voters)] });
+  if (group?.brokenLinks?.length) {
+    const evidence = group.brokenLinks.map(
+      ({ from, to, failure }) => `${from} cannot call ${to} at ${failure}`,
+    );
+    causes.push({ cause: 'servers-cut', subject: datacenter, evidence });
+  }
   if (group !== undefined && group.warnings.length > 0)
     causes.push({ cause: 'frequent-elections', subject: datacenter, evidence: group.warnings });
   if (group?.placementWarnings?.length)
@@ -132,6 +142,18 @@ function withLeader(voters: readonly Server[], standbys: readonly Server[]): Ver
   const reserve =
     readyCount === 0 ? '' : ` ${countOf(readyCount, 'standby server')} can replace failed voters.`;
   return verdict(isWhole ? 'passing' : 'warning', title, `${detail}${reserve}`, steps);
+}
+
+function withBrokenLinks(led: Verdict, group: RaftGroup): Verdict {
+  const pairs = describeLinks(group.brokenLinks ?? []).join('; ');
+  const steps = [step('Let these servers reach each other on the server port.'), ...led.steps];
+  const spare = spareCountOf(group) ?? 0;
+  if (spare === 0) {
+    const title = 'The next server failure can stop all writes';
+    return verdict('warning', title, `Writes still work, but ${pairs}.`, steps);
+  }
+  const detail = `The datacenter survives the loss of ${countOf(spare, 'server')}, but ${pairs}.`;
+  return verdict('warning', led.title, detail, steps);
 }
 
 function repairsOf(unhealthy: readonly Server[]): readonly VerdictStep[] {

@@ -10,6 +10,7 @@ function server(id: string, lastIndex: number, isLeader = false): RaftServer {
 const report: AutopilotReport = {
   isHealthy: true,
   failureTolerance: 0,
+  brokenLinks: [],
   warnings: [],
   placementWarnings: [],
   upgradeStatus: '',

@@ -1,5 +1,6 @@
 import { defineFeature, type Feature } from '../../feature.js';
 import type { AgentRouteContext } from '../agent/local-agent.js';
+import { statusOpinion } from '../autopilot/opinion.js';
 import { clusterRoutes } from './cluster-routes.js';
 import { uiCauses, uiChanges, uiInstances, uiServices } from './endpoints.js';
 import { federationRoutes } from './federation-routes.js';
@@ -7,7 +8,7 @@ import { uiInstanceSearch } from './instance-search.js';
 import { uiKeys } from './key-search.js';
 import { listRoutes } from './list-routes.js';
 import { uiNode, uiNodes } from './nodes.js';
-import { statusOpinion, uiOpinions } from './opinions.js';
+import { uiOpinions } from './opinions.js';
 import { pageRoutes } from './page-routes.js';
 import { uiServer } from './server/ui-server.js';
 import { uiService } from './service-detail.js';

@@ -180,3 +180,18 @@ test('the failure tolerance is the number of voters that may fail while a majori
   const alone = [server('leader')];
   expect(failureTolerance(alone, healthSince(alone, 0))).toBe(0);
 });
+
+test.each([
+  ['abc', 'bc', 0],
+  ['abcde', 'bc', 1],
+  ['abcde', 'bc de', 1],
+  ['abcde', 'eb ec ed', 1],
+  // Without a, only b reaches a majority, and its log may be the oldest.
+  ['abcde', 'cd ce de', 0],
+  ['abcde', 'bd be cd ce', 0],
+  ['abc', 'bx', 1],
+])('the voters %s with the broken links %s survive %i failures', (all, pairs, count) => {
+  const servers = [...all].map((name) => server(name));
+  const broken = pairs.split(' ').map(([from = '', to = '']) => ({ from, to, failure: '' }));
+  expect(failureTolerance(servers, healthSince(servers, 0), broken)).toBe(count);
+});

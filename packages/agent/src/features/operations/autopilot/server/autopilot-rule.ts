@@ -1,5 +1,6 @@
 import type { PoolMemberStatus } from '../../../../cluster/gossip/pool-member.js';
 import type { AutopilotSettings } from '../../../../config/server-settings.js';
+import { type BrokenLink, isBetween } from '../endpoints.js';
 
 /** A server of the Raft group, as its leader sees it at one moment. */
 export interface ObservedServer {
@@ -156,12 +157,36 @@ export function isDead(server: ObservedServer, settings: AutopilotSettings): boo
   return server.lastContactMs > settings.lastContactThresholdMs;
 }
 
-/** How many more voters may fail before no leader can be elected. */
+export function healthyVoters(
+  servers: readonly ObservedServer[],
+  health: HealthRecords,
+): readonly ObservedServer[] {
+  return servers.filter(({ id, isVoter }) => isVoter && health.get(id)?.isHealthy === true);
+}
+
+/**
+ * How many more voters may fail, whichever they are, while the rest is sure to elect a leader.
+ *
+ * One voter that reaches a majority is not enough, since its log may be too old for their votes. An
+ * election is certain in a set of voters that each reach a majority within the set: the one with
+ * the newest log wins. Each failure costs such a voter at most one vote. The best set is found by
+ * dropping the voter with the fewest links, again and again.
+ */
 export function failureTolerance(
   servers: readonly ObservedServer[],
   health: HealthRecords,
+  broken: readonly BrokenLink[] = [],
 ): number {
-  const voters = servers.filter(({ isVoter }) => isVoter);
-  const healthyCount = voters.filter(({ id }) => health.get(id)?.isHealthy === true).length;
-  return Math.max(0, healthyCount - (Math.floor(voters.length / 2) + 1));
+  const majority = Math.floor(servers.filter(({ isVoter }) => isVoter).length / 2) + 1;
+  const names = healthyVoters(servers, health).map(({ name }) => name);
+  const votesFor = (one: string): number =>
+    names.filter((other) => !broken.some((link) => isBetween(link, one, other))).length;
+  let tolerance = 0;
+  while (names.length - majority > tolerance) {
+    const votes = names.map(votesFor);
+    const fewest = Math.min(...votes);
+    tolerance = Math.max(tolerance, fewest - majority);
+    names.splice(votes.indexOf(fewest), 1);
+  }
+  return tolerance;
 }

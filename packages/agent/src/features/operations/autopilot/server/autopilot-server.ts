@@ -1,5 +1,7 @@
+import { askOther, otherServers } from '../../../../cluster/other-servers.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { autopilotSettings, autopilotState } from '../endpoints.js';
+import { OPINION_TIMEOUT_MS, statusOpinion } from '../opinion.js';
 import { Autopilot } from './autopilot.js';
 import { ServingPoll } from './serving-poll.js';
 
@@ -18,6 +20,11 @@ export function autopilotServer(server: ServerParts): AutopilotModule {
     state: () => holder.state,
     lanServers,
     servingReports: new ServingPoll(server.router, context.config.datacenter),
+    async askOpinion(name) {
+      const peer = otherServers(server).find((other) => other.name === name)?.peer;
+      const options = { deadlineMs: OPINION_TIMEOUT_MS };
+      return peer && (await askOther(server, peer, statusOpinion, options).catch(() => undefined));
+    },
     forceLeave: (name) => lan.forceLeave(name),
   });
   return {

@@ -111,6 +111,7 @@ beforeEach(() => {
       stateOf: (address) => (loading.includes(address) ? 'not-serving' : 'serving'),
       refresh: () => undefined,
     },
+    askOpinion: async () => undefined,
     forceLeave: async (name) => {
       left.push(name);
       members = members.map((member) => (member.name === name ? memberOf(name, 'left') : member));

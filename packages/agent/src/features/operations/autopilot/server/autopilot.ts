@@ -17,18 +17,20 @@ import { tableKey } from '../../../../store/byte-string.js';
 import { treeOf } from '../../../../store/state.js';
 import { type Conditions, conditionOf } from '../../../../telemetry/conditions.js';
 import { sessionTable } from '../../../data/sessions/table.js';
-import { type AutopilotReport, optimisticTolerance } from '../endpoints.js';
+import { type AutopilotReport, describeLinks, optimisticTolerance } from '../endpoints.js';
 import { type StoredSettings, settingsInForce } from '../settings.js';
 import {
   type AutopilotPlan,
   failureTolerance,
   followHealth,
   type HealthRecords,
+  healthyVoters,
   type ObservedServer,
   planAutopilot,
   stabilizationMs,
 } from './autopilot-rule.js';
 import { ElectionCount } from './election-count.js';
+import { LinkPoll, type LinkPollOptions } from './link-poll.js';
 import { observeServers, type ServerSources } from './observe-servers.js';
 import { placementWarnings, upgradeProgress } from './placement-report.js';
 import { compareVersions } from './versions.js';
@@ -50,7 +52,7 @@ const PROBATION_LOOK_MS_MIN = 100;
 /** Dead servers are removed at this interval, which gives a restarting one time to return. */
 const CLEANUP_INTERVAL_MS = 10_000;
 
-export interface AutopilotOptions extends ServerSources {
+export interface AutopilotOptions extends ServerSources, Pick<LinkPollOptions, 'askOpinion'> {
   readonly config: Pick<AgentConfig, 'autopilot' | 'performance' | 'datacenter'>;
   /** Declares that a failed member has left for good. */
   readonly forceLeave: (name: string) => Promise<void>;
@@ -71,6 +73,7 @@ export class Autopilot {
   readonly #looks: Repeater;
   readonly #log: OccasionalLog;
   readonly #elections = new ElectionCount();
+  readonly #links: LinkPoll;
   #health: HealthRecords = new Map();
   #labels: Labels = NO_LABELS;
   /** When this server began to lead; undefined while it does not. */
@@ -91,6 +94,7 @@ export class Autopilot {
         if (this.#beganAtMs !== undefined) logger.warn('autopilot failed', { error });
       },
     });
+    this.#links = new LinkPoll(options);
     this.#log = createOccasionalLog(options);
     this.#countElections();
     options.raft.on('configuration-changed', () => this.#looks.trigger());
@@ -108,6 +112,7 @@ export class Autopilot {
     this.#beganAtMs = undefined;
     this.#cancelEarlyLook?.();
     this.#options.servingReports.refresh([], () => undefined);
+    this.#links.refresh([]);
     const { metrics } = this.#options;
     metrics.gauge('autopilot.healthy', Number.NaN);
     metrics.gauge('autopilot.failure_tolerance', Number.NaN);
@@ -182,12 +187,14 @@ export class Autopilot {
     const upgrade = upgradeProgress(servers, candidatesOf(servers, health, moment), settings);
     const { term } = raft.status();
     const warning = this.#elections.warning(nowMs);
+    const brokenLinks = this.#links.broken;
     return {
+      brokenLinks,
       warnings: warning === undefined ? [] : [warning],
       placementWarnings: placementWarnings(servers, settings, config.autopilot),
       ...upgrade,
       isHealthy: [...health.values()].every((server) => server.isHealthy),
-      failureTolerance: failureTolerance(servers, health),
+      failureTolerance: failureTolerance(servers, health, brokenLinks),
       servers: servers.map(({ lastContactMs, cannotServe: _, ...server }) => {
         const { isHealthy = false, sinceMs = nowMs } = health.get(server.id) ?? {};
         return {
@@ -230,6 +237,7 @@ export class Autopilot {
     const settings = this.#settings;
     const health = followHealth(this.#health, servers, { settings, nowMs });
     this.#health = health;
+    this.#links.refresh(healthyVoters(servers, health));
     this.#labels = followLabels(this.#labels, servers, nowMs);
     const isSettled = nowMs - this.#labels.changedAtMs >= settings.serverStabilizationTimeMs;
     this.#publish(isSettled);
@@ -263,6 +271,9 @@ export class Autopilot {
     metrics.gauge('autopilot.failure_tolerance', report.failureTolerance);
     metrics.gauge('autopilot.optimistic_failure_tolerance', optimisticTolerance(report));
     metrics.gauge('autopilot.placement_warnings', report.placementWarnings.length);
+    if (report.brokenLinks.length > 0) {
+      this.#log.warn('links', describeLinks(report.brokenLinks).join('; '));
+    }
     if (isSettled && report.placementWarnings.length > 0) {
       this.#log.warn('placement', report.placementWarnings.join('; '));
     }

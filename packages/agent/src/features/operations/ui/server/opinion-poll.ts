@@ -5,15 +5,16 @@ import {
   reasonOf,
 } from '../../../../cluster/other-servers.js';
 import { type BoundEndpoint, bind, type ServerParts } from '../../../../cluster/server-module.js';
+import {
+  OPINION_TIMEOUT_MS,
+  type Opinion,
+  type SeenServer,
+  statusOpinion,
+} from '../../autopilot/opinion.js';
 import { statusPing } from '../../operator/endpoints.js';
-import { type Opinion, type SeenServer, statusOpinion, uiOpinions } from '../opinions.js';
+import { uiOpinions } from '../opinions.js';
 
 const PING_TIMEOUT_MS = 1000;
-/**
- * The timeout for asking a server for its view of the others. It is longer than a ping's, since
- * that server pings the others first.
- */
-const OPINION_TIMEOUT_MS = 2000;
 /**
  * How long the result of a poll is reused for further callers. A poll is expensive: it makes one
  * call for every pair of servers.
