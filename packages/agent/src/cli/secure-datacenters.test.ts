@@ -233,6 +233,34 @@ describe('secure renew', () => {
     expect(host.files).toEqual(before);
   });
 
+  it('warns of files in the folder that were not named', async () => {
+    const host = await secured('-datacenter=dc1,dc2');
+    host.files['other.json'] = '[';
+    host.files['foreign.json'] = (await secured('-datacenter=dc1')).files[SERVER] ?? '';
+    const missed = `konsul-dc2-client.json ${OTHER}\n`;
+    const begun = await host.run('secure', 'renew', '-new-root', SERVER, CLIENT);
+    expect(begun.stderr).toContain(`run: konsul secure renew ${missed}`);
+    const finished = await host.run('secure', 'renew', '-finish', SERVER, CLIENT);
+    expect(finished.stderr).toContain(`still trust the old root: ${missed}`);
+  });
+
+  it('-finish needs no root file, and refuses files that do not tell the new root', async () => {
+    const host = await secured('-datacenter=dc1,dc2');
+    await host.run('secure', 'renew', '-new-root', SERVER, CLIENT);
+    const server = fileOf(host, SERVER);
+    const tenant = new FakeHost();
+    for (const name of [SERVER, CLIENT, OTHER]) tenant.files[name] = host.files[name] ?? '';
+    tenant.files['edited.json'] = JSON.stringify({ ...server, roots: [...server.roots].reverse() });
+    const finish = async (...names: string[]) =>
+      (await tenant.run('secure', 'renew', '-finish', ...names)).code;
+    const before = { ...tenant.files };
+    for (const names of [[OTHER], [SERVER, OTHER], ['edited.json']])
+      expect(await finish(...names)).toBe(1);
+    expect(tenant.files).toEqual(before);
+    expect(await finish(SERVER, CLIENT)).toBe(0);
+    expect(fileOf(tenant, CLIENT).roots).toEqual([fileOf(host, ROOT).certificate]);
+  });
+
   it('the old root vouches for a new one until -finish, also in files that are named later', async () => {
     const host = await secured('-datacenter=dc1,dc2');
     const old = fileOf(host, ROOT).certificate;

@@ -131,7 +131,7 @@ export class FakeHost implements CliHost {
     },
     readBytes: (path) => new TextEncoder().encode(this.configHost.readText(path)),
     isDirectory: () => false,
-    list: () => [],
+    list: (path) => (path === '.' ? Object.keys(this.files).sort() : []),
     writeProblem: () => undefined,
   };
 

@@ -1,4 +1,4 @@
-import { rm } from 'node:fs/promises';
+import { copyFile, rename, rm } from 'node:fs/promises';
 import { beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../../../../test-support/eventually.js';
 import { fleetOfThisFile } from './fleet.js';
@@ -86,6 +86,14 @@ test('the former root is dropped only when no running agent needs it', {
   await expect(finish()).rejects.toThrow(/cut off tenant of acme: [^;]*First give/);
 
   await tenant.reload();
+  await copyFile(fleet.path('konsul-acme-server.json'), fleet.path('of-tenant.json'));
+  await rename(fleet.path('konsul-root.json'), fleet.path('away'));
+  const atTenant = await fleet.konsul(
+    `secure renew -finish -token=${tenantToken} of-tenant.json`,
+    21,
+  );
+  expect(atTenant).toContain('Agents that were checked and need no former root');
+  await rename(fleet.path('away'), fleet.path('konsul-root.json'));
   const printed = await finish();
   expect(printed).toContain('need no former root: 4');
   expect(printed).toContain('Not checked: acme: its client agents');

@@ -131,6 +131,9 @@ export async function openPrimaryFile(host: CliHost, primary: string): Promise<O
 }
 
 /** Whether the root is among those that a file trusts. */
-export function trusts({ roots }: SecurityFile, { certificate }: RootFile): boolean {
+export function trusts(
+  { roots }: SecurityFile,
+  { certificate }: Pick<RootFile, 'certificate'>,
+): boolean {
   return roots.some((root) => root.trim() === certificate.trim());
 }

@@ -23,13 +23,14 @@ import {
   trusts,
 } from './operator-files.js';
 import { textOf } from './security-files.js';
+import { missedFiles } from './unnamed-files.js';
 
 const FORMER_ROOT_FILE = 'konsul-former-root.json';
 
 /** `secure renew`. Not a command of Consul, which has no such files. */
 export const secureRenew: CliCommand = {
   usage: '[options] FILE...',
-  help: `Writes a new certificate authority into the server files of datacenters, signed by ${ROOT_FILE} in the current folder. All other fields stay. A server takes the new authority at a reload. Only -finish calls an agent.`,
+  help: `Writes a new certificate authority into the server files of datacenters, signed by ${ROOT_FILE} in the current folder. All other fields stay. A server takes the new authority at a reload. Only -finish calls an agent, and works without ${ROOT_FILE}.`,
   flags: [
     ...clientFlags,
     ...valueFlags({ days: 'Days for which the new authority is valid. Default 1095.' }),
@@ -84,6 +85,16 @@ async function renew(context: CommandContext, files: readonly OpenedFile[]): Pro
     }
     await opened.change(fields);
     say(`==> Saved ${opened.path} with ${newsOf(fields, root)}`);
+  }
+  const missed = missedFiles(
+    host,
+    files,
+    (file) => former !== undefined && trusts(file, former) && !trusts(file, root),
+  );
+  if (missed.length > 0) {
+    context.complain(
+      `Warning: some files were not named, and lack the new root. Before -finish, run: konsul secure renew ${missed.join(' ')}`,
+    );
   }
   return changes.some(({ fields }) => Object.keys(fields).length > 0);
 }
