@@ -130,6 +130,14 @@ test('segments are refused once the tags that announce them no longer fit', asyn
   expect([...outcomes]).toEqual(['started', 'refused']);
 });
 
+test.each([12, 65])('the refusal of %i segments says how many fit', async (length) => {
+  const racks = Array.from({ length }, (_, at) => ({ name: `rack-${at + 1}`, port: 8303 + at }));
+  const refusal = await validate(SERVER, { segments: racks }).catch(String);
+  const count = Number(/Only the first (\d+) of/.exec(String(refusal))?.[1]);
+  expect(await outcomeOf(SERVER, { segments: racks.slice(0, count) })).toBe('started');
+  expect(await outcomeOf(SERVER, { segments: racks.slice(0, count + 1) })).toBe('refused');
+});
+
 test('a name is measured in bytes', async () => {
   const refusal = 'node_name: must have at most 255 bytes, got 256';
   await expect(validate(CLIENT, { node_name: 'é'.repeat(128) })).rejects.toThrow(refusal);

@@ -1,4 +1,5 @@
-import { SEGMENT_COUNT_MAX } from '../config/cross-checks.js';
+/** More segments than the gossip tags of a server can announce. */
+const SEGMENT_COUNT_MAX = 64;
 
 /** No larger size is believed, so that a wrong one cannot silence an agent. */
 const MEMBER_COUNT_MAX = 500_000;

@@ -38,6 +38,17 @@ test('a key without effect gives a warning', () => {
 test.each([
   [{ raft_trailing_logs: 5e9 }, { raftTrailingLogCount: 1e9 }, 'acts as 1000000000'],
   [{ raft_snapshot_threshold: 0 }, { raftSnapshotThreshold: 16_384 }, 'acts as 16384'],
+  [
+    { limits: { http_max_conns_per_client: -1 } },
+    { limits: { httpMaxConnectionsPerClient: 0 } },
+    'acts as 0',
+  ],
+  [
+    { limits: { rpc_max_conns_per_client: '-1' } },
+    { limits: { rpcMaxConnectionsPerClient: 0 } },
+    'acts as 0',
+  ],
+  [{ http_config: { max_header_bytes: -1 } }, expect.anything(), 'acts as 1048576'],
   [{ retry_interval: '500ms' }, { retryIntervalMs: 1000 }, 'retry_interval acts as 1s'],
   [{ reconnect_timeout: '87600h' }, { reconnectTimeoutMs: 31_536_000_000 }, 'acts as 8760h'],
 ])('%j is taken with a warning, since Consul takes it', (document, fragment, warning) => {

@@ -7,9 +7,6 @@ import { hasBackupCommand, tagProblem } from './server-settings.js';
 import type { AgentSettings } from './settings.js';
 import { checkXds } from './xds-settings.js';
 
-/** Largest number of segments that one server can connect. */
-export const SEGMENT_COUNT_MAX = 64;
-
 const BACKUP_INTERVAL_MIN_MS = 1000;
 
 /** Largest log entry. It must fit into one message between servers. */
@@ -96,10 +93,6 @@ function checkSegments(settings: AgentSettings, findings: Findings): void {
   }
   if (segments.length > 0 && !isServer) {
     findings.problem('segments', 'segments', 'can only be set on servers; clients set segment');
-  }
-  if (segments.length > SEGMENT_COUNT_MAX) {
-    const text = `must have at most ${SEGMENT_COUNT_MAX} entries, got ${segments.length}`;
-    findings.problem('segments', 'segments', text);
   }
   const names = new Set<string>();
   for (const [index, { name, port }] of segments.entries()) {

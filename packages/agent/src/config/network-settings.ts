@@ -230,7 +230,14 @@ export const httpFields = {
   headerBytesMax: [
     'count',
     'Largest size of the headers of a request, in bytes.',
-    { key: 'max_header_bytes', default: 1_048_576, min: 1024, max: 1_048_576, isLenient: true },
+    {
+      key: 'max_header_bytes',
+      default: 1_048_576,
+      min: 1024,
+      max: 1_048_576,
+      isLenient: true,
+      readsNegativeAsZero: true,
+    },
   ],
 } as const;
 

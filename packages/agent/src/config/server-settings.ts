@@ -170,6 +170,7 @@ export const limitFields = {
       max: 65_535,
       isReloaded: true,
       isLenient: true,
+      readsNegativeAsZero: true,
     },
   ],
   httpsHandshakeTimeoutMs: [
@@ -190,7 +191,13 @@ export const limitFields = {
   rpcMaxConnectionsPerClient: [
     'count',
     'Connections to the server port from one address; 0 is no limit.',
-    { key: 'rpc_max_conns_per_client', default: 100, max: 65_535, isLenient: true },
+    {
+      key: 'rpc_max_conns_per_client',
+      default: 100,
+      max: 65_535,
+      isLenient: true,
+      readsNegativeAsZero: true,
+    },
   ],
   rpcRate: [
     'count',

@@ -34,6 +34,8 @@ export interface SettingNotes extends KeyNotes {
    * as the default, with a warning.
    */
   readonly isLenient?: true;
+  /** Set on a lenient number whose negative values Consul reads like 0. */
+  readonly readsNegativeAsZero?: true;
   /** The only texts that are allowed. */
   readonly words?: readonly string[];
   readonly rule?: ValueRuleName;

@@ -59,7 +59,7 @@ export interface AgentSettings
   readonly addresses: AddressSettings;
   readonly unixSockets: UnixSocketSettings;
   readonly ports: PortSettings;
-  /** Segments that a server connects with the default segment; at most 64. */
+  /** Segments that a server connects with the default segment. */
   readonly segments: readonly SegmentSettings[];
   readonly gossipLan: GossipSettings;
   readonly gossipWan: GossipSettings;

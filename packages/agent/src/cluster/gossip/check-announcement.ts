@@ -25,7 +25,19 @@ export function checkAnnouncement(config: AgentConfig, findings: Findings): void
   const clusterId = clusterIdOf([ANY_UUID]);
   const wanPort = hasWan ? config.ports.serfWan : undefined;
   const segmentKey = config.isServer ? 'segments' : 'segment';
-  checkTags(findings, [segmentKey, segmentKey], lanTags(own, wanPort, clusterId));
+  const tagsWith = (count: number): Record<string, string> =>
+    lanTags(
+      { ...own, config: { ...config, segments: config.segments.slice(0, count) } },
+      wanPort,
+      clusterId,
+    );
+  const { length } = config.segments;
+  const fitCount = config.segments.findIndex((_, at) => sizeOf(tagsWith(at + 1)) > META_BYTES_MAX);
+  const advice =
+    fitCount < 0
+      ? ''
+      : `. Only the first ${fitCount} of these ${length} segments fit; shorter names make room for more`;
+  checkTags(findings, [segmentKey, segmentKey], tagsWith(length), advice);
   if (!hasWan) return;
   checkTags(findings, ['wanGateway', 'wan_gateway'], wideTags(own, clusterId));
 }
@@ -34,9 +46,14 @@ function checkTags(
   findings: Findings,
   [blamed, key]: readonly [Parameters<Findings['problem']>[0], string],
   tags: Readonly<Record<string, string>>,
+  advice = '',
 ): void {
-  const bytes = createSerfCodec().encodeTags(tags).length;
+  const bytes = sizeOf(tags);
   if (bytes <= META_BYTES_MAX) return;
-  const text = `must be shorter: gossip announces it in tags of at most ${META_BYTES_MAX} bytes, which would take ${bytes}`;
+  const text = `must be shorter: gossip announces it in tags of at most ${META_BYTES_MAX} bytes, which would take ${bytes}${advice}`;
   findings.problem(blamed, key, text);
+}
+
+function sizeOf(tags: Readonly<Record<string, string>>): number {
+  return createSerfCodec().encodeTags(tags).length;
 }

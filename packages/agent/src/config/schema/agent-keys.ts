@@ -79,7 +79,11 @@ const network: KeyTable<AgentSettings> = {
 
 const gossipKeys: KeyTable<AgentSettings> = {
   ...plainKeys(poolFields),
-  segments: ['segments', segments, 'Segments that a server bridges, at most 64.'],
+  segments: [
+    'segments',
+    segments,
+    'Segments that a server bridges: about nine, depending on [their names and addresses](limits.md).',
+  ],
   gossip_lan: ['gossipLan', gossip, 'Timing of gossip in this datacenter.'],
   gossip_wan: ['gossipWan', gossip, 'Timing of gossip between datacenters.'],
 };

@@ -5,7 +5,8 @@ import { shortDuration } from './values.js';
 /**
  * Builds the function that replaces a number or duration beyond the bounds of a lenient setting. It
  * gives the nearest bound, or the default for 0, which is how Consul reads most of its zeros. It
- * gives undefined for a value that stays: one within the bounds, or a negative or unreadable one.
+ * gives undefined for a value that stays: one within the bounds, an unreadable one, or a negative
+ * one that means nothing in Consul.
  */
 export function nearestValue(
   isDuration: boolean,
@@ -17,6 +18,7 @@ export function nearestValue(
   return (input) => {
     if (typeof input !== 'string' && typeof input !== 'number') return undefined;
     const text = String(input);
+    if (notes.readsNegativeAsZero && /^-\d+$/.test(text)) return min === 0 ? 0 : notes.default;
     const value = isDuration ? parseGoDurationMs(text) : /^\d+$/.test(text) ? Number(text) : -1;
     if (value === undefined || value < 0) return undefined;
     if (value > max) return written(max);
