@@ -47,6 +47,9 @@ export interface AgentControlOptions {
 const DIAL_ONLY_NOTICE =
   'this server has dial_only, but the servers of the WAN pool must dial each other: create a network area instead, with "konsul operator area create"';
 
+const NO_WAN_POOL =
+  'This server is in no WAN pool, because ports.serf_wan is -1: give it a port, or use a network area ("konsul operator area")';
+
 /** The agent's own operations and data, for its HTTP API. */
 export function createAgentControl(options: AgentControlOptions): AgentControl {
   const { config, lan, wan, metrics, logs } = options;
@@ -62,7 +65,8 @@ export function createAgentControl(options: AgentControlOptions): AgentControl {
         );
       }
       if (isWan && wan === undefined) {
-        throw new RequestError('INTERNAL', 'Must be a server to join WAN cluster');
+        const text = config.isServer ? NO_WAN_POOL : 'Must be a server to join WAN cluster';
+        throw new RequestError('INTERNAL', text);
       }
       const notices = isWan && config.isDialOnly ? [DIAL_ONLY_NOTICE] : [];
       return await joinPool(isWan && wan !== undefined ? wan : lan, address, notices);
@@ -143,6 +147,8 @@ async function forceLeave(
   askedLeaves: AskedLeaves,
 ): Promise<void> {
   const { name, isPruned: prune, isWan } = request;
+  if (isWan && wan === undefined && config.isServer)
+    throw new RequestError('INTERNAL', NO_WAN_POOL);
   const wanName = name.includes('.') ? name : `${name}.${config.datacenter}`;
   // Several pools may list the name: a server is in all of them, and a client may have moved.
   const pools = isWan ? [] : [lan, ...segments.values()].filter((pool) => pool.member(name));

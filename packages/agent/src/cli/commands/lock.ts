@@ -165,7 +165,9 @@ async function acquire(
     return stopped;
   };
   const create = (): Promise<LockSession> =>
-    LockSession.create(world, { name, isDeletingKeys: isShared });
+    LockSession.create(world, { name, isDeletingKeys: isShared }).catch((error: unknown) => {
+      throw flags.text('datacenter') ? withDatacenterAdvice(error) : error;
+    });
   const session = await attempt(words, onceReady(world, { key, create, tell, stop }));
   if (session === undefined) {
     complain(GIVEN_UP);
@@ -201,6 +203,15 @@ async function acquire(
       }
     },
   };
+}
+
+/** A session belongs to the agent's node, which no other datacenter has. */
+function withDatacenterAdvice(error: unknown): unknown {
+  if (!(error instanceof AgentError && error.detail.includes('Missing node registration')))
+    return error;
+  const advice =
+    "-datacenter can only name the agent's own. To lock across the datacenters of a federation, leave it out and use a PREFIX below global/.";
+  return new AgentError(error.code, `${error.detail}\n${advice}`, { cause: error.cause });
 }
 
 /** @returns the held lock, or undefined if the command has lost its place among those that wait. */

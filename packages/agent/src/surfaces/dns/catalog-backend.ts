@@ -28,6 +28,7 @@ import type {
   DnsOutcome,
   ServiceLookup,
 } from './backend.js';
+import { withLocalName } from './local-backend.js';
 import { NodeBranches } from './node-branches.js';
 import { followResolvers, type ResolverParts, type SubsetLookup } from './service-resolvers.js';
 
@@ -60,7 +61,7 @@ const noFilter = { nodeMeta: {}, near: '' } as const;
  * `options.requester`.
  */
 export function createCatalogBackend(options: CatalogBackendOptions): DnsBackend {
-  return new CatalogBackend(options);
+  return withLocalName(new CatalogBackend(options), options.datacenter);
 }
 
 /**
@@ -71,7 +72,8 @@ export function catalogBackends(
   options: CatalogBackendOptions,
 ): (requester: Requester) => DnsBackend {
   const { branches } = new CatalogBackend(options);
-  return (requester) => new CatalogBackend({ ...options, requester }, branches);
+  return (requester) =>
+    withLocalName(new CatalogBackend({ ...options, requester }, branches), options.datacenter);
 }
 
 class CatalogBackend implements DnsBackend {

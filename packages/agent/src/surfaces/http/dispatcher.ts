@@ -8,6 +8,7 @@ import {
 } from '@konsul/runtime';
 import createRouter from 'find-my-way';
 import { defaultTokenOf } from '../../config/own-tokens.js';
+import { LOCAL_NAME, meantDatacenter } from '../../features/data/catalog/local-name.js';
 import type { AgentRouteContext } from '../../features/operations/agent/local-agent.js';
 import { ApiRequest, shownToken } from '../../kit/http/api-request.js';
 import { type ApiResponse, text, withHeaders } from '../../kit/http/api-response.js';
@@ -182,7 +183,9 @@ export class Dispatcher {
     }
     const request = new ApiRequest({
       message,
-      query: target.query,
+      query: asksForLocal(route, target.query)
+        ? await this.#resolveLocal(target.query)
+        : target.query,
       parameters,
       callerAddress,
       signal,
@@ -202,6 +205,15 @@ export class Dispatcher {
     }
   }
 
+  async #resolveLocal(given: URLSearchParams): Promise<URLSearchParams> {
+    const { config, requester } = this.#context;
+    if ((await meantDatacenter(LOCAL_NAME, config.datacenter, requester)) === LOCAL_NAME)
+      return given;
+    return new URLSearchParams(
+      [...given].filter(([name]) => name !== 'dc' && name !== 'datacenter'),
+    );
+  }
+
   /**
    * Warns about a token in the URL, but only once, since such a client sends it with every request.
    */
@@ -211,6 +223,12 @@ export class Dispatcher {
     const message = 'tokens in the query end up in logs; send the header X-Consul-Token instead';
     this.#context.logger.warn(message, { path });
   }
+}
+
+/** The agent's own routes take no datacenter, and must answer without a server. */
+function asksForLocal({ path }: Route, query: URLSearchParams): boolean {
+  const name = query.get('datacenter') || query.get('dc');
+  return name?.toLowerCase() === LOCAL_NAME && !path.startsWith('/v1/agent/');
 }
 
 function allowHeader({ methods }: Route): HttpHeaders {

@@ -1,16 +1,17 @@
+import { booleanFlags } from '@konsul/runtime/command-line';
 import { attempt } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
 import type { CommandClient } from '../../http-client.js';
-import { pairsOf, readKey } from './pair.js';
+import { pairsOf, readKey, scopedKey } from './pair.js';
 
 /** `kv export`. Source: Consul's command of that name. */
 export const kvExport: CliCommand = {
   usage: '[options] [PREFIX]',
   help: 'Prints all keys below a prefix, with their values, as JSON for `kv import`. The exit code is 1 if access control has hidden keys, so that a backup script notices the gap.',
-  flags: serverFlags,
-  async run({ client, positionals, say }) {
-    const prefix = readKey(positionals);
+  flags: [...serverFlags, ...booleanFlags({ global: 'Export PREFIX below global/.' })],
+  async run({ client, flags: given, positionals, say }) {
+    const prefix = scopedKey(given, readKey(positionals));
     const call = client.request('GET /v1/kv/*key', {
       params: { key: prefix },
       query: { recurse: true },

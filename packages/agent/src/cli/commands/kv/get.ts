@@ -7,7 +7,15 @@ import { type CommandClient, unexpected } from '../../http-client.js';
 import { formatFlag, sayJson, wantsJson } from '../../json-output.js';
 import { keysBeside } from '../../name-lists.js';
 import { dataFor, oneLine } from '../../printable.js';
-import { type ApiKvPair, encoded, globalKey, pairsOf, readKey, requireKey } from './pair.js';
+import {
+  type ApiKvPair,
+  encoded,
+  globalKey,
+  pairsOf,
+  readKey,
+  requireKey,
+  scopedKey,
+} from './pair.js';
 
 const WORDS = 'Error querying Konsul agent';
 const DETAIL_GAP_WIDTH = 6;
@@ -22,6 +30,7 @@ export const kvGet: CliCommand = {
     ...booleanFlags({
       base64: 'Print the value in base64.',
       detailed: 'Also print the flags, the indexes and the session of the key.',
+      global: 'Read KEY_OR_PREFIX below global/, and no key of this datacenter.',
       keys: 'Print keys below the prefix without values.',
       recurse: 'Print everything below the prefix.',
     }),
@@ -31,10 +40,11 @@ export const kvGet: CliCommand = {
   ],
   async run(context) {
     const { flags, positionals } = context;
-    const key = readKey(positionals);
+    const given = readKey(positionals);
+    const key = scopedKey(flags, given);
     if (flags.isOn('keys')) return listKeys(context, key);
     if (flags.isOn('recurse')) return listPairs(context, key);
-    requireKey(key);
+    requireKey(given);
     return getPair(context, key);
   },
 };

@@ -1,5 +1,5 @@
 import type { Buffer } from 'node:buffer';
-import { valueFlags } from '@konsul/runtime/command-line';
+import { booleanFlags, valueFlags } from '@konsul/runtime/command-line';
 import { parseJsonDocument } from '../../../config/json-document.js';
 import { AgentError, isAgentError } from '../../../errors.js';
 import { attempt, refuseMore } from '../../attempt.js';
@@ -7,13 +7,17 @@ import { writeFlags } from '../../client-flags.js';
 import type { CliCommand, CliHost } from '../../command.js';
 import { decodeBase64, readData, textOf } from '../../given-data.js';
 import { type KeyWrite, KeyWriter } from './key-writer.js';
-import { letterCaseWarning } from './pair.js';
+import { letterCaseWarning, scopedKey } from './pair.js';
 
 /** `kv import`. Source: Consul's command of that name. */
 export const kvImport: CliCommand = {
   usage: '[options] DATA',
   help: 'Writes the keys in the JSON that `kv export` prints. DATA is the JSON itself, @FILE to read it from a file, or - to read it from standard input. The keys are written in their order, in transactions of up to 128 keys. If a key cannot be written, the import stops, and the keys written before it stay.',
-  flags: [...writeFlags, ...valueFlags({ prefix: 'Directory that the keys are put into.' })],
+  flags: [
+    ...writeFlags,
+    ...booleanFlags({ global: 'Put the keys below global/, unless they are there.' }),
+    ...valueFlags({ prefix: 'Directory that the keys are put into.' }),
+  ],
   async run({ client, flags, host, positionals, say, complain }) {
     refuseMore(positionals, 1);
     const [data] = positionals;
@@ -25,7 +29,7 @@ export const kvImport: CliCommand = {
     const prefix = (flags.text('prefix') ?? '').replace(/^\/|\/+$/g, '');
     const writes = parseEntries(text).map((entry) => ({
       ...entry,
-      key: prefix === '' ? entry.key : `${prefix}/${entry.key}`,
+      key: scopedKey(flags, prefix === '' ? entry.key : `${prefix}/${entry.key}`),
     }));
     const warning = letterCaseWarning(writes.map(({ key }) => key));
     if (warning !== undefined) complain(warning);

@@ -8,6 +8,7 @@ import type { CliCommand, CommandContext } from '../../command.js';
 import { CommandClient } from '../../http-client.js';
 import { Mirror, type MirrorRound } from './mirror/mirror.js';
 import { STATUS_ROOT, StatusStore } from './mirror/mirror-status.js';
+import { scopedKey } from './pair.js';
 
 const BACKOFF = { minMs: 1000, maxMs: 30_000 };
 
@@ -26,6 +27,7 @@ export const kvMirror: CliCommand = {
     }),
     ...booleanFlags({
       'allow-empty': 'Trust an empty source, even if its index has decreased.',
+      global: 'Write the keys below global/.',
       once: 'Synchronise once and exit; the exit code is 1 if that failed.',
     }),
   ],
@@ -75,7 +77,7 @@ function prefixesOf({ flags, positionals }: CommandContext): readonly PrefixPair
   }
   return [...new Set(positionals)].map((positional) => {
     const fromPrefix = positional.replace(/^\//, '');
-    return { fromPrefix, toPrefix: to?.replace(/^\//, '') ?? fromPrefix };
+    return { fromPrefix, toPrefix: scopedKey(flags, to?.replace(/^\//, '') ?? fromPrefix) };
   });
 }
 
@@ -109,7 +111,7 @@ function sourceOf({ client, flags, host }: CommandContext, from: string): Source
  * would copy its own writes endlessly.
  */
 async function refuseItself(
-  { client }: CommandContext,
+  { client, flags }: CommandContext,
   source: Source,
   pairs: readonly PrefixPair[],
 ): Promise<void> {
@@ -118,6 +120,11 @@ async function refuseItself(
       fromPrefix.startsWith(toPrefix) || toPrefix.startsWith(fromPrefix),
   );
   if (!isOverlapping) return;
+  if (flags.isOn('global') && source.datacenter !== undefined) {
+    const detail =
+      'With -global, PREFIX must not overlap its destination, since the datacenters of a federation share the keys below global/';
+    throw new AgentError('INVALID_USAGE', detail);
+  }
   const query = { dc: source.datacenter };
   const leaders = await Promise.all([
     client.call('GET /v1/status/leader'),

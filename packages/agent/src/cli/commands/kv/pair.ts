@@ -1,6 +1,7 @@
 import { Buffer } from 'node:buffer';
 import type * as api from '@konsul/client/api';
 import type { Answer } from '@konsul/client/fetch';
+import type { FlagValues } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
 import { refuseMore } from '../../attempt.js';
 
@@ -82,6 +83,11 @@ export function isGlobalKey(key: string): boolean {
 /** The global key with the same name as a local one. */
 export function globalKey(key: string): string {
   return isGlobalKey(key) ? key : GLOBAL_PREFIX + key;
+}
+
+/** The key or prefix that a command means: with `-global`, the one below `global/`. */
+export function scopedKey(flags: FlagValues, key: string): string {
+  return flags.isOn('global') ? globalKey(key) : key;
 }
 
 /**

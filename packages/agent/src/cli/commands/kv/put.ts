@@ -4,7 +4,7 @@ import { attempt } from '../../attempt.js';
 import { writeFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { decodeBase64, readData, refuseReplaced, textOf } from '../../given-data.js';
-import { globalKey, letterCaseWarning, readKey, requireKey, rolloutNote } from './pair.js';
+import { letterCaseWarning, readKey, requireKey, rolloutNote, scopedKey } from './pair.js';
 
 /** `kv put`. Source: Consul's command of that name. */
 export const kvPut: CliCommand = {
@@ -31,7 +31,7 @@ export const kvPut: CliCommand = {
     const { client, flags, positionals, host } = context;
     const given = readKey(positionals, 2);
     requireKey(given);
-    const key = flags.isOn('global') ? globalKey(given) : given;
+    const key = scopedKey(flags, given);
     const [keyFlags, index = 0] = [uint64Flag(flags, 'flags'), uint64Flag(flags, 'modify-index')];
     requireSession(flags);
     refuseReplaced('KEY', key);

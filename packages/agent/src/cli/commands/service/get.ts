@@ -67,7 +67,7 @@ async function unknownDatacenters(
   const names = (list ?? '')
     .split(',')
     .map((name) => name.trim().toLowerCase())
-    .filter((name) => name !== '');
+    .filter((name) => name !== '' && name !== 'local');
   if (names.length === 0) return [];
   const call = client.call('GET /v1/catalog/datacenters');
   const known = await attempt('Error listing the datacenters', call);

@@ -113,7 +113,7 @@ export async function warnOfOtherDatacenter(
   path: string,
   { image }: ReadImage,
 ): Promise<void> {
-  const own = flags.text('datacenter') ?? (await datacenterOf(client));
+  const own = await datacenterOf(client, flags.text('datacenter'));
   const { datacenter } = image.origin;
   if (own.toLowerCase() !== datacenter && own !== '') {
     complain(
@@ -136,8 +136,11 @@ export async function restoreImage(
  * Returns the agent's datacenter. Returns an empty text if the request fails, because that must not
  * prevent a restore.
  */
-async function datacenterOf(client: CommandClient): Promise<string> {
+async function datacenterOf(client: CommandClient, given = ''): Promise<string> {
+  if (given !== '' && given.toLowerCase() !== 'local') return given;
   try {
+    if (given !== '' && (await client.call('GET /v1/catalog/datacenters')).includes('local'))
+      return given;
     return (await client.call('GET /v1/agent/self')).Config.Datacenter;
   } catch (error) {
     if (isAgentError(error)) return '';

@@ -16,6 +16,7 @@ import {
 import { nodeSchema, serviceNodeSchema, serviceSchema } from './filter-schemas.js';
 import { listInstances } from './instance-routes.js';
 import { filterOf, isTranslated, nodesRequestOf } from './list-query.js';
+import { meantDatacenter } from './local-name.js';
 import { catalogConnectNodes } from './mesh-endpoints.js';
 import type { NodePart } from './messages.js';
 import { nodeView } from './node-views.js';
@@ -27,6 +28,8 @@ const instances = { schema: serviceNodeSchema, viewOf: serviceNodeView };
 /** The routes of the catalogue. */
 export function catalogRoutes(context: RouteContext): readonly TypedRoute[] {
   const { requester, config } = context;
+  const meant = (name: string): Promise<string> =>
+    meantDatacenter(name, config.datacenter, requester);
   return [
     {
       path: '/v1/catalog/register',
@@ -34,7 +37,11 @@ export function catalogRoutes(context: RouteContext): readonly TypedRoute[] {
       methods: {
         PUT: async (request) => {
           const command = await registrationBody(request, config.datacenter);
-          return json(await requester.write(catalogRegister, command, request.options));
+          const datacenter = await meant(command.node.datacenter);
+          const node = { ...command.node, datacenter };
+          return json(
+            await requester.write(catalogRegister, { ...command, node }, request.options),
+          );
         },
       },
     },
@@ -44,7 +51,10 @@ export function catalogRoutes(context: RouteContext): readonly TypedRoute[] {
       methods: {
         PUT: async (request) => {
           const command = await deregistrationBody(request, config.datacenter);
-          return json(await requester.write(catalogDeregister, command, request.options));
+          const datacenter = await meant(command.datacenter);
+          return json(
+            await requester.write(catalogDeregister, { ...command, datacenter }, request.options),
+          );
         },
       },
     },

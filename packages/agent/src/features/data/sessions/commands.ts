@@ -64,7 +64,7 @@ export function createSession(
     return commandFailure('INVALID', `Session "${id}" already exists`);
   }
   if (transaction.table(nodeTable).get(tableKey(node)) === undefined) {
-    return commandFailure('NODE_MISSING', 'Missing node registration');
+    return commandFailure('NODE_MISSING', MISSING_NODE_TEXT);
   }
   for (const checkId of checksOfSession(definition)) {
     const check = transaction.table(checkTable).get(tableKey(node, checkId));
@@ -81,6 +81,9 @@ export function createSession(
   updateSessionChecks(transaction, definition, true);
   return undefined;
 }
+
+/** Consul's text for a node that the catalogue lacks. */
+export const MISSING_NODE_TEXT = 'Missing node registration';
 
 /** Consul's text, which the servers of all releases answer with. */
 export function missingCheckText(checkId: string): string {

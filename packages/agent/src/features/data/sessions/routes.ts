@@ -11,8 +11,9 @@ import { plainView } from '../../../kit/plain-views.js';
 import { RequestError } from '../../../request/request-error.js';
 import type { RouteContext } from '../../route-context.js';
 import { SERF_CHECK_ID } from '../catalog/reserved-names.js';
-import { missingCheckText } from './commands.js';
+import { MISSING_NODE_TEXT, missingCheckText } from './commands.js';
 import { sessionApply, sessionGet, sessionList, sessionRenew } from './endpoints.js';
+import { onceRegistered } from './own-node.js';
 import { sessionReader } from './session-body.js';
 import { type Session, sessionFields } from './table.js';
 
@@ -85,7 +86,7 @@ export function sessionRoutes(context: RouteContext): readonly TypedRoute[] {
 }
 
 async function createSession(
-  { requester, config, rng }: RouteContext,
+  { requester, config, rng, clock }: RouteContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'PUT /v1/session/create'>> {
   const { unknownFields, isGossipCheckAdded, ...definition } = await request.optionalJson(
@@ -98,9 +99,21 @@ async function createSession(
       { type: 'session-create', id, ...definition, nodeChecks },
       request.options,
     );
+  const isOwnNode = definition.node.toLowerCase() === config.nodeName.toLowerCase();
+  const isHere = ['', config.datacenter].includes(request.datacenter);
+  const asDefined = (): Promise<boolean> => create(definition.nodeChecks);
   try {
-    await create(definition.nodeChecks);
+    await (isOwnNode && isHere ? onceRegistered(asDefined, clock, request.signal) : asDefined());
   } catch (error) {
+    if (
+      isOwnNode &&
+      !isHere &&
+      error instanceof RequestError &&
+      error.detail.endsWith(MISSING_NODE_TEXT)
+    ) {
+      const why = `a session in ${request.datacenter} needs a node there, and ${config.nodeName} is in ${config.datacenter}`;
+      throw new RequestError(error.code, `${error.detail}: ${why}`);
+    }
     // An external node has no gossip check. Only the refusal tells: the caller may not read nodes.
     const isExternal =
       error instanceof RequestError && error.detail.endsWith(missingCheckText(SERF_CHECK_ID));
