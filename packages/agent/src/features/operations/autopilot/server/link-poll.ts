@@ -71,7 +71,7 @@ export class LinkPoll {
       const seen = opinion.others.find(({ name }) => name === to);
       if (to === from || seen?.callMs !== undefined) return [];
       // With TLS, a server lists another only after it has seen its certificate at the server port.
-      const failure = seen?.failure ?? `${address}: it is not known there as a server`;
+      const failure = seen?.failure ?? `${address}: no server has proven its identity there`;
       const before = this.#failing.find((link) => link.from === from && link.to === to);
       return { from, to, failure, count: (before?.count ?? 0) + 1 };
     });
