@@ -130,7 +130,7 @@ test('segments are refused once the tags that announce them no longer fit', asyn
   expect([...outcomes]).toEqual(['started', 'refused']);
 });
 
-test.each([12, 65])('the refusal of %i segments says how many fit', async (length) => {
+test.each([16, 65])('the refusal of %i segments says how many fit', async (length) => {
   const racks = Array.from({ length }, (_, at) => ({ name: `rack-${at + 1}`, port: 8303 + at }));
   const refusal = await validate(SERVER, { segments: racks }).catch(String);
   const count = Number(/Only the first (\d+) of/.exec(String(refusal))?.[1]);

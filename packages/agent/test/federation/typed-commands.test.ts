@@ -132,3 +132,17 @@ test.each([1, 2, 3, 4, 5, 6, 7, 8])(
       ]);
     }),
 );
+
+test('a session waits for its gossip check, too, and not for ever', () =>
+  inFederation({ datacenters: ['dc1'], clientCount: 1 }, async ({ dc1, federation }) => {
+    const node = { Node: 'dc1-client1', Address: federation.agent('dc1-client1').address };
+    await federation.sleep(10_000);
+    await dc1.ok('PUT catalog/deregister', { Node: node.Node });
+    expect((await dc1.ask('PUT session/create')).text).toMatch(/Missing .* registration/);
+    const created = dc1.ask('PUT session/create');
+    for (const Checks of [[], [{ CheckID: 'serfHealth', Name: 'gossip', Status: 'passing' }]]) {
+      await federation.sleep(500);
+      await dc1.ok('PUT catalog/register', { ...node, Checks });
+    }
+    expect((await created).status).toBe(200);
+  }));
