@@ -31,7 +31,9 @@ test.each([
       expect(explained).toContain('servers-cut');
       expect(explained).toContain(verdict.Detail);
       const leader = federation.agent(Servers.find(({ Leader }) => Leader)?.Name ?? '');
-      const { text: scrape } = await leader.request('GET', '/v1/agent/metrics/prometheus', { token: federation.token });
+      const { text: scrape } = await leader.request('GET', '/v1/agent/metrics/prometheus', {
+        token: federation.token,
+      });
       expect(scrape).toMatch(new RegExp(`autopilot_failure_tolerance\\S* ${count}\n`));
       expect(scrape.match(/autopilot_link_broken\S+ 1\n/g)).toEqual([
         expect.stringContaining(`peer="${other}"`),
