@@ -29,6 +29,7 @@ results can have, and the connections that were tried. Lines "Not checked" name 
 | case | first line | \`Working\` |
 | --- | --- | --- |
 | a lookup gives an address, and a connection to it succeeds | \`web works, as far as its checks and a TCP connection tell.\` | true |
+| the same in the service mesh | \`web works, as far as its checks and a TCP connection to its proxy tell.\` | true |
 | no connection was tried | \`web works, as far as its checks tell.\` | true |
 | the connections fail, without \`-dial\` | \`web works, …, but no connection from this agent succeeded.\` | true |
 | no instance passes its checks, or all that do are on loopback, which counts only as a registered address on a single machine | \`web does not work.\` | false |

@@ -5,7 +5,7 @@ import { inFederation } from '../federation/simulated-calls.js';
 const HEALTH = 'GET operator/autopilot/health';
 
 test.each([
-  [3, 0, 'Writes still work'],
+  [3, 0, 'There is still a leader'],
   [5, 1, 'The datacenter survives the loss of 1 server'],
 ])('of %i servers, a cut between followers leaves a tolerance of %i', (serverCount, count, text) =>
   inFederation(

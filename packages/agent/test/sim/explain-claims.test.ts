@@ -60,7 +60,9 @@ test('a dead service with a slow check is dialled, and is a fault only with -dia
     expect(tried).toMatchObject({ code: 0, headline: UNREACHED });
     expect(tried.stdout).toMatch(/^Note: .*\(instance-unreachable\)/m);
     expect(tried.stdout).toContain('Checked: the last result of 1 check, which can be 30m old');
-    expect(tried.stdout).toMatch(/^Checked: the lookup of web.service.consul, .*:81\.$/m);
+    expect(tried.stdout).toMatch(
+      /^Checked: the lookup of web.service.consul, .*:81; no DNS packet was sent\.$/m,
+    );
     expect(await explain('-dial', 'web')).toMatchObject({
       code: 1,
       headline: 'web does not work.',
@@ -95,6 +97,7 @@ test('the command dials a few instances, and only those that its token may read'
     );
     const { text } = await narrow.ask('GET internal/explain/web?try-dial');
     expect(text).toContain('1 of 1 succeeded');
+    expect(text).toContain('1 instance that this token may read');
     expect(text).not.toContain(CLIENT);
     for (const name of ['dc1', CLIENT])
       expect((await explain(name)).stdout).toMatch(
@@ -106,7 +109,8 @@ test('a private address in another datacenter is dialled from here', () =>
   inFederation({ clientCount: 1 }, async (scenario) => {
     const { register, explain } = toolsOf(scenario);
     await register('web', { Address: '192.168.7.7' }, 'dc2-client1');
-    for (const words of [['-datacenter=dc2', 'web'], ['web.service.dc2.consul']]) {
+    const names = [['web.service.dc2.consul'], ['web.service.global.consul']];
+    for (const words of [['-datacenter=dc2', 'web'], ...names]) {
       const stdout = expect.stringContaining('translate_wan_addrs is off');
       expect(await explain(...words)).toEqual({ code: 0, headline: UNREACHED, stdout });
     }
@@ -146,6 +150,7 @@ test('each name in an upstream must exist, unless the token may not know', () =>
     );
     const { text } = await narrow.ask('GET internal/explain/web');
     expect(text).toContain('7 of the names');
+    expect(text).toContain('calls to its upstreams');
     expect(text).not.toMatch(/payments|nearest/i);
   }));
 
@@ -214,4 +219,44 @@ test('a name that a resolver leads to another service in another datacenter is l
     await scenario.dc1.ok('PUT config', { Kind: 'service-resolver', Name: 'books', Redirect });
     const headline = expect.stringMatching(/^books works by DNS/);
     expect(await explain('books')).toMatchObject({ code: 0, headline });
+  }));
+
+test('a connection to a proxy does not count as one to its service', () =>
+  inFederation(ONE, async (scenario) => {
+    const { register, explain } = toolsOf(scenario);
+    const SidecarService = { Port: OPEN_PORT, Check: PASSING };
+    await register('web', { Port: 81, Connect: { SidecarService } });
+    for (const name of ['web', 'web.connect.consul']) {
+      const { headline, stdout } = await explain(name);
+      expect(headline).toContain('a TCP connection to its proxy tell');
+      expect(stdout).toContain('Not checked: connections from its proxies to the service itself');
+    }
+    await register('native', { Connect: { Native: true } });
+    for (const name of ['native', 'native.connect.consul'])
+      expect((await explain(name)).headline).toContain('a TCP connection tell');
+  }));
+
+test('no loopback address of another machine is dialled', () =>
+  inFederation({ clientCount: 1 }, async (scenario) => {
+    const { register, explain } = toolsOf(scenario);
+    await register('web', {}, 'dc2-client1');
+    const nodes = { [CLIENT]: '127.0.0.1', debian: '127.0.1.1', named: 'LOCALHOST' };
+    for (const [Node, Address] of Object.entries(nodes)) {
+      const Service = { Service: 'web', Address, Port: OPEN_PORT };
+      await scenario.dc2.ok('PUT catalog/register', { Node, Address: '192.168.7.7', Service });
+    }
+    const { stdout } = await explain('-dial', 'web.service.dc2.consul');
+    expect(stdout).toContain('Not checked: connections to 3 instances');
+  }));
+
+test('a verdict is about the asked name, in which "local" is the own datacenter', () =>
+  inFederation(ONE, async (scenario) => {
+    const { register, explain } = toolsOf(scenario);
+    await register('web');
+    expect(await explain('v2.web.service.consul')).toMatchObject({
+      code: 1,
+      headline: 'web does not work by DNS under the name v2.web.service.consul.',
+    });
+    expect((await explain('web.service.local.consul')).headline).toMatch(/^web works/);
+    expect((await explain('local')).stdout).toMatch(/^dc1 works.*\nThere is a leader\./);
   }));

@@ -33,7 +33,12 @@ export function createDnsTrial(
       const found = await backend.node(lookup);
       if (found.type === 'failed') return notFound(found);
       const nodes = found.type === 'found' ? [found.value] : [];
-      const instances = nodes.map(({ node, address }) => ({ node, host: address, port: 0 }));
+      const instances = nodes.map(({ node, datacenter, address }) => ({
+        node,
+        datacenter,
+        host: address,
+        port: 0,
+      }));
       return { service: '', instances, filters: ['the name asks for a node'] };
     }
     if (lookup.type !== 'query') return NOTHING;
@@ -77,5 +82,5 @@ function notFound(outcome: DnsOutcome<unknown>): DnsTrial {
 }
 
 function shown({ node, address, port }: DnsInstance): FoundInstance {
-  return { node: node.node, host: address || node.address, port };
+  return { node: node.node, datacenter: node.datacenter, host: address || node.address, port };
 }

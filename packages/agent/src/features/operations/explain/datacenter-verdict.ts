@@ -21,7 +21,7 @@ const RECOVER: VerdictStep = {
 };
 
 /**
- * Judges whether a datacenter accepts writes, and how many more servers may fail.
+ * Judges whether a datacenter has a leader, and how many more servers may fail.
  *
  * @param hasLeader undefined if no server answers.
  * @param group undefined if the caller may not see the servers, or their report is missing.
@@ -115,8 +115,10 @@ function leaderless(voters: readonly Server[]): Verdict {
 }
 
 function withLeader(voters: readonly Server[], standbys: readonly Server[]): Verdict {
-  const title = 'Writes work';
-  if (voters.length === 0) return verdict('passing', title, 'The datacenter has a leader.');
+  // No write is tried, and a fault such as a full disk can refuse writes although there is a leader.
+  const title = 'There is a leader';
+  if (voters.length === 0)
+    return verdict('passing', title, 'The health of the servers was not checked.');
   const steps = repairsOf([...voters, ...standbys].filter(({ isHealthy }) => !isHealthy));
   const isWhole = steps.length === 0;
   if (voters.length === 1) {
@@ -133,7 +135,7 @@ function withLeader(voters: readonly Server[], standbys: readonly Server[]): Ver
     return verdict(
       'warning',
       'The next server failure stops all writes',
-      `Writes still work: ${quorumText(voters)}.`,
+      `There is still a leader: ${quorumText(voters)}.`,
       isWhole ? [step('Add a server: three servers tolerate one failure.')] : steps,
     );
   }
@@ -150,7 +152,7 @@ function withBrokenLinks(led: Verdict, group: RaftGroup): Verdict {
   const spare = spareCountOf(group) ?? 0;
   if (spare === 0) {
     const title = 'The next server failure can stop all writes';
-    return verdict('warning', title, `Writes still work, but ${pairs}.`, steps);
+    return verdict('warning', title, `There is still a leader, but ${pairs}.`, steps);
   }
   const detail = `The datacenter survives the loss of ${countOf(spare, 'server')}, but ${pairs}.`;
   return verdict('warning', led.title, detail, steps);

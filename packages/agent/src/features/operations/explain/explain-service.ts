@@ -18,6 +18,7 @@ import { compareRegistrations } from './compare-registrations.js';
 import { deadRoutes } from './dead-routes.js';
 import type { Diagnosis } from './explain-datacenter.js';
 import { hasSeveralMachines, loopbackInstances } from './loopback-instances.js';
+import { upstreamReferences } from './references.js';
 import { placeText, type Resolution, resolutionOf, withRefusing } from './resolution.js';
 import {
   type HealthCounts,
@@ -31,6 +32,8 @@ import { countOf, type Verdict } from './verdict.js';
 
 /** The most instances that are described. */
 const SHOWN_COUNT_MAX = 20;
+const UPSTREAM_CALLS =
+  'calls to its upstreams; each destination must be healthy, be in the service mesh, and admit this service';
 
 /** The diagnosis of the local instances of a service. */
 export interface ServiceDiagnosis extends Diagnosis {
@@ -103,7 +106,7 @@ export function explainService(
     isAllCritical: !isAnyHidden && instances.every(({ checks }) => worstOf(checks) === 'critical'),
     isWorking: verdict.status !== 'critical',
     checked: [
-      `the catalogue, which lists ${countOf(instances.length, 'instance')}`,
+      `the catalogue, which lists ${countOf(instances.length, 'instance')}${isAnyHidden ? ' that this token may read' : ''}`,
       ...checkAgeTexts([...instances, ...inMesh]),
     ],
     unchecked: [...uncheckedOf(service, instances, inMesh), ...routes.unchecked],
@@ -177,6 +180,7 @@ function uncheckedOf(
       'its node has no agent that runs checks',
     ),
     ...(inMesh.length > 0 ? [`intentions; konsul intention check CALLER ${name} tests one`] : []),
+    ...(upstreamReferences(inMesh).length > 0 ? [UPSTREAM_CALLS] : []),
   ];
 }
 

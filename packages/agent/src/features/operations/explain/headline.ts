@@ -2,6 +2,8 @@
 export interface Dialled {
   readonly triedCount: number;
   readonly acceptedCount: number;
+  /** A proxy accepts connections even if the service behind it is dead. */
+  readonly isToProxies?: boolean;
 }
 
 /**
@@ -25,6 +27,6 @@ export function withBasis(state: string, kinds: readonly string[], dialled?: Dia
 function basisOf(kinds: readonly string[], dialled: Dialled | undefined): string {
   if (!kinds.includes('service')) return 'as far as was checked';
   return dialled !== undefined && dialled.acceptedCount > 0
-    ? 'as far as its checks and a TCP connection tell'
+    ? `as far as its checks and a TCP connection${dialled.isToProxies ? ' to its proxy' : ''} tell`
     : 'as far as its checks tell';
 }

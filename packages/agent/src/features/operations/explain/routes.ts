@@ -3,6 +3,7 @@ import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { json } from '../../../kit/http/api-response.js';
 import type { TypedRoute } from '../../../kit/http/typed-route.js';
 import { hasReason, RequestError } from '../../../request/request-error.js';
+import { LOCAL_NAME, meantDatacenter } from '../../data/catalog/local-name.js';
 import {
   conditionsAboutPeer,
   ownConditions,
@@ -32,7 +33,7 @@ import {
 } from './explanation.js';
 import type { ExplainRequest, Explanation } from './messages.js';
 import { isHiddenFromDns, ONLY_IN_MESH, onlyByDns } from './service-verdict.js';
-import { dnsNameOf, subjectOf } from './subject.js';
+import { dnsNameOf, type Subject, subjectOf } from './subject.js';
 
 /**
  * The timeout for the servers' answer. It leaves the agent time to probe the servers itself if they
@@ -70,7 +71,7 @@ async function explain(
   const dial = dialModeOf(request);
   const subject = subjectOf(given, config);
   const dnsName = dnsNameOf(given, config);
-  const datacenter = subject.datacenter ?? (request.datacenter || config.datacenter);
+  const datacenter = await datacenterOf(context, request, subject);
   const name = (await queriedService(context, dnsName, token)) || subject.name || datacenter;
   const asked: Inquiry = {
     context,
@@ -112,8 +113,22 @@ async function explain(
   if (query !== undefined) return await explain(context, request, query, deadlineAtMs);
   const byLookup = isUnknown && (await explainUnknownName(asked, explanation, { dnsName, dial }));
   if (byLookup) return byLookup;
+  if (isUnknown && given.toLowerCase() === LOCAL_NAME && config.datacenter !== LOCAL_NAME)
+    return await explain(context, request, config.datacenter, deadlineAtMs);
   if (isUnknown) evidence.push(await refusedReload(inquiry));
   return withEvidence(lookup.isResolved ? resolved(explanation, dnsName) : explanation, evidence);
+}
+
+/** If no server tells whether a datacenter is named `local`, the own one needs the explanation. */
+async function datacenterOf(
+  { config, clock, requester }: ExplainContext,
+  request: ApiRequest,
+  { datacenter }: Subject,
+): Promise<string> {
+  const own = config.datacenter;
+  if (datacenter !== LOCAL_NAME) return datacenter ?? (request.datacenter || own);
+  const meant = (): Promise<string> => meantDatacenter(datacenter, own, requester);
+  return await answerWithin(TIMEOUT_MS, clock, meant).catch(() => own);
 }
 
 /** A name that leads to the other datacenters is already the cure of `service-elsewhere`. */

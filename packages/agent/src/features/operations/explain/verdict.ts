@@ -66,10 +66,7 @@ export function finalVerdict(name: string, verdict: Verdict, outcome: Outcome): 
     return { ...verdict, status: 'warning', title, detail: `Last known: ${verdict.title}.` };
   }
   if (status !== 'warning' || verdict.status !== 'passing') return verdict;
-  // No write was tried, and a fault such as a full disk can refuse them although there is a leader.
-  const isOfRaft = verdict.kind === 'datacenter' && verdict.state === undefined;
-  const known = isOfRaft ? 'There is a leader' : verdict.title;
-  return { ...verdict, status, title: `${known}, but a fault was found` };
+  return { ...verdict, status, title: `${verdict.title}, but a fault was found` };
 }
 
 function statusOf({ isWorking, causes }: Outcome): string {

@@ -67,8 +67,8 @@ test('a majority without a leader is about to choose one', () => {
   expect(datacenterVerdict(false, groupOf('abC')).detail).toContain('choosing a leader');
 });
 
-test('callers who may not see the servers still learn whether writes work', () => {
-  expect(datacenterVerdict(true)).toMatchObject({ status: 'passing', title: 'Writes work' });
+test('callers who may not see the servers still learn whether there is a leader', () => {
+  expect(datacenterVerdict(true)).toMatchObject({ status: 'passing', title: 'There is a leader' });
   expect(datacenterVerdict(undefined)).toMatchObject({
     status: 'critical',
     title: 'No server answers',
@@ -87,21 +87,21 @@ test('standbys and problems of zones are part of the verdict', () => {
   expect(datacenterVerdict(true, withStandbys('de')).detail).toBe(
     'The datacenter survives the loss of 1 server. 2 standby servers can replace failed voters.',
   );
-  expect(explained(withStandbys('dE'))).toEqual(['warning: Writes work', 'server-unhealthy']);
+  expect(explained(withStandbys('dE'))).toEqual(['warning: There is a leader', 'server-unhealthy']);
   expect(explained({ ...groupOf('abc'), placementWarnings: ['zone a has 2 of 3 voters'] })).toEqual(
-    ['warning: Writes work, but zones or versions need attention', 'server-placement'],
+    ['warning: There is a leader, but zones or versions need attention', 'server-placement'],
   );
 });
 
 test('every warning about a datacenter has a cause, and every cause gives a warning', () => {
-  expect(explained(groupOf('abc'))).toEqual(['passing: Writes work']);
+  expect(explained(groupOf('abc'))).toEqual(['passing: There is a leader']);
   expect(explained(groupOf('ab'))).toEqual([
     'warning: The next server failure stops all writes',
     'no-spare-server',
   ]);
-  expect(explained(groupOf('abcdE'))).toEqual(['warning: Writes work', 'server-unhealthy']);
+  expect(explained(groupOf('abcdE'))).toEqual(['warning: There is a leader', 'server-unhealthy']);
   expect(explained(groupOf('abc', '7 elections'))).toEqual([
-    'warning: Writes work, but the leader changes often',
+    'warning: There is a leader, but the leader changes often',
     'frequent-elections',
   ]);
   expect(explained(groupOf('abc'), 60_000)).toEqual([

@@ -3,8 +3,9 @@ import { foldCase, tableKey } from '../../../store/byte-string.js';
 import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
 import type { WatchSet } from '../../../store/watch-set.js';
 import type { CheckStatus, HealthCheck } from '../../data/catalog/model.js';
+import { CERTIFICATE_CHECK_ID } from '../../data/catalog/reserved-names.js';
 import { checkTable, serviceTable } from '../../data/catalog/table.js';
-import { CERTIFICATE_CHECK_ID, lateLinesOf } from './expiring-certificates.js';
+import { lateLinesOf } from './expiring-certificates.js';
 import type { Causes, CriticalCause } from './messages.js';
 import { outputOf } from './short-instances.js';
 

@@ -1,8 +1,6 @@
 import type * as api from '@konsul/client/api';
+import { CERTIFICATE_CHECK_ID } from '../../data/catalog/reserved-names.js';
 import type { CriticalCause } from './messages.js';
-
-/** The check by which every agent reports the certificates that it uses. */
-export const CERTIFICATE_CHECK_ID = 'konsul-certificates';
 
 /** A line of that check's output about a certificate that should have been renewed already. */
 const LATE_LINE = /^(.+) (?:has expired on|expires soon, on) (\S+)$/gm;

@@ -5,6 +5,7 @@ import type { ServerRole } from '../../../../request/server-role.js';
 import type { Conditions } from '../../../../telemetry/conditions.js';
 import type { LocalServices, TtlReport } from '../../../data/catalog/local-services.js';
 import { isRunning } from '../../../data/catalog/local-services.js';
+import { CERTIFICATE_CHECK_ID } from '../../../data/catalog/reserved-names.js';
 import type { ServedLeaves } from '../leaves/served-leaves.js';
 import { NOTICE_MS_MAX, raiseCertificateConditions } from './certificate-conditions.js';
 import {
@@ -14,7 +15,6 @@ import {
   type UsedCertificate,
 } from './certificates-in-use.js';
 
-const CHECK_ID = 'konsul-certificates';
 const REPORT_INTERVAL_MS = 30_000;
 const TTL_MS = 600_000;
 /** A certificate with less than this fraction of its lifetime left is overdue for renewal. */
@@ -96,16 +96,21 @@ async function report(
   { local, clock, metrics }: CertificateHealthOptions,
   certificates: readonly UsedCertificate[],
 ): Promise<void> {
-  const isKnown = local.checks().has(CHECK_ID);
+  const isKnown = local.checks().has(CERTIFICATE_CHECK_ID);
   if (certificates.length === 0 && !isKnown) return;
   const nowMs = clock.wallMs();
   for (const { report, notAfterMs } of certificates) {
     report?.(metrics, Math.round((notAfterMs - nowMs) / 1000));
   }
-  if (!isRunning(local.checks().get(CHECK_ID))) {
-    const check = { id: CHECK_ID, name: 'Certificates', ttlMs: TTL_MS, status: 'passing' } as const;
+  if (!isRunning(local.checks().get(CERTIFICATE_CHECK_ID))) {
+    const check = {
+      id: CERTIFICATE_CHECK_ID,
+      name: 'Certificates',
+      ttlMs: TTL_MS,
+      status: 'passing',
+    } as const;
     await local.registerCheck(check, '');
   }
   const named = new Map(certificates.map((certificate) => [certificate.name, certificate]));
-  await local.updateTtl(CHECK_ID, certificateHealth([...named.values()], nowMs));
+  await local.updateTtl(CERTIFICATE_CHECK_ID, certificateHealth([...named.values()], nowMs));
 }

@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import { formatEndpoint } from '@konsul/runtime';
+import { isLoopback } from '../../../data/catalog/loopback.js';
 import type { Evidence } from '../explanation.js';
 import { countOf } from '../verdict.js';
 import type { FoundInstance, Inquiry } from './inquiry.js';
@@ -15,7 +16,6 @@ const LIMITS = {
   trial: { countMax: 3, timeoutMs: 1000 },
   required: { countMax: 16, timeoutMs: 2000 },
 } as const;
-const OWN_HOSTS: readonly string[] = ['127.0.0.1', '::1', 'localhost'];
 
 /**
  * Opens and closes a TCP connection to some of the instances that the caller's token has found.
@@ -24,35 +24,36 @@ const OWN_HOSTS: readonly string[] = ['127.0.0.1', '::1', 'localhost'];
  */
 export async function dialInstances(
   inquiry: Inquiry,
-  all: readonly FoundInstance[],
+  { all, isToProxies }: { readonly all: readonly FoundInstance[]; readonly isToProxies: boolean },
   mode: DialMode,
   otherPort: string | undefined,
 ): Promise<Evidence> {
   const { config, local } = inquiry.context;
   const { countMax, timeoutMs } = LIMITS[mode];
-  // The loopback address of another node, as behind a proxy, would lead to this machine.
-  const isReachable = ({ node, host, port }: FoundInstance): boolean =>
-    port > 0 && port <= 65_535 && (node === config.nodeName || !OWN_HOSTS.includes(host));
-  const tried = all.filter(isReachable).slice(0, countMax);
+  const tried = all.filter((one) => canDial(one, config)).slice(0, countMax);
   const outcomes = await Promise.all(
     tried.map(async (instance) => {
       const failure = await local.prober.touch(instance, timeoutMs);
       if (failure === undefined) return [];
-      const seen = [`${formatEndpoint(instance)}: ${failure.detail}`, ...wanText(inquiry)];
+      const seen = [
+        `${formatEndpoint(instance)}: ${failure.detail}`,
+        ...wanText(inquiry, instance),
+      ];
       return [lookupCause('instance-unreachable', `${inquiry.name} on ${instance.node}`, ...seen)];
     }),
   );
   const failed = outcomes.flat();
   const acceptedCount = tried.length - failed.length;
-  const result = `TCP connections from this agent: ${acceptedCount} of ${tried.length} succeeded; no request was sent`;
+  const result = `TCP connections from this agent${isToProxies ? ' to its proxies' : ''}: ${acceptedCount} of ${tried.length} succeeded; no request was sent`;
   const rest = `connections to ${countOf(all.length - tried.length, 'instance')}; -dial tries ${LIMITS.required.countMax} that have a port, and none on another node's loopback`;
   const isSettled = (mode === 'required' ? tried.length : acceptedCount) === all.length;
   return {
-    dialled: { triedCount: tried.length, acceptedCount },
+    dialled: { triedCount: tried.length, acceptedCount, isToProxies },
     checked: tried.length === 0 ? [] : [result],
     unchecked: [
       ...(isSettled || otherPort === undefined ? [] : [otherPort]),
       ...(tried.length < all.length ? [rest] : []),
+      ...(isToProxies ? ['connections from its proxies to the service itself'] : []),
     ],
     ...(mode === 'trial'
       ? { notes: failed }
@@ -60,7 +61,22 @@ export async function dialInstances(
   };
 }
 
-function wanText({ context: { config }, datacenter }: Inquiry): readonly string[] {
+/** Whether a connection from this agent can lead to the instance, and not to this machine instead. */
+function canDial(
+  { node, datacenter, host, port }: FoundInstance,
+  config: Inquiry['context']['config'],
+): boolean {
+  if (port <= 0 || port > 65_535) return false;
+  if (!isLoopback(host)) return true;
+  if (node === config.nodeName && datacenter === config.datacenter) return true;
+  // Agents that share a machine can each have a loopback address of their own.
+  return isLoopback(config.advertiseAddress) && isIP(host) === 4 && host !== '127.0.0.1';
+}
+
+function wanText(
+  { context: { config } }: Inquiry,
+  { datacenter }: FoundInstance,
+): readonly string[] {
   if (datacenter === config.datacenter || config.translateWanAddresses) return [];
   return [`this is its address inside ${datacenter}: translate_wan_addrs is off on this agent`];
 }
@@ -74,7 +90,7 @@ export function undialled(
     'whether the instances accept connections from here; konsul explain -dial tries them';
   const withPort = instances.filter(({ port }) => port > 0);
   if (withPort.length === 0) return {};
-  const named = withPort.find(({ host }) => isIP(host) === 0 && !OWN_HOSTS.includes(host));
+  const named = withPort.find(({ host }) => isIP(host) === 0 && !isLoopback(host));
   const ofName = named && `whether callers can resolve ${named.host}, the address on ${named.node}`;
   return { unchecked: [ofName, otherPort, what].filter((one) => one !== undefined) };
 }

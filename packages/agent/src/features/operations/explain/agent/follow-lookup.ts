@@ -13,6 +13,7 @@ import { lookupCause } from './lookup-causes.js';
 import { queryFailoverText } from './named-query.js';
 
 const SHOWN_COUNT_MAX = 3;
+const MESH_LABEL = /\.connect\.(?!service\.|query\.|node\.)/i;
 
 export interface Lookup {
   /** The DNS name that the caller has given, if any. The service then works only if it resolves. */
@@ -32,13 +33,21 @@ export interface Lookup {
  * DNS and with the caller's, and shows only what the latter finds.
  */
 export async function followLookup(inquiry: Inquiry, lookup: Lookup): Promise<Evidence> {
-  const { context, name, datacenter } = inquiry;
-  const { config } = context;
-  const place = datacenter === config.datacenter ? '' : `${datacenter}.`;
-  const host = lookup.dnsName ?? `${name}.service.${place}${config.domain.replace(/\.$/, '')}`;
+  const host = lookup.dnsName ?? plainNameOf(inquiry);
   // Nobody calls the services by which servers show their own state.
-  if (lookup.dnsName === undefined && AGENT_SERVICES.includes(name)) return {};
+  if (lookup.dnsName === undefined && AGENT_SERVICES.includes(inquiry.name)) return {};
   return await gather(inquiry, `the lookup of ${host}`, () => evidenceOf(inquiry, host, lookup));
+}
+
+function plainNameOf({ context: { config }, name, datacenter }: Inquiry): string {
+  const place = datacenter === config.datacenter ? '' : `${datacenter}.`;
+  return `${name}.service.${place}${config.domain.replace(/\.$/, '')}`;
+}
+
+/** A name with a tag, or that of a query, can fail while the service's other names have answers. */
+function failedWay(inquiry: Inquiry, host: string): string {
+  const isPlain = host.toLowerCase() === plainNameOf(inquiry).toLowerCase();
+  return isPlain ? 'DNS' : `DNS under the name ${host}`;
 }
 
 async function evidenceOf(inquiry: Inquiry, host: string, lookup: Lookup): Promise<Evidence> {
@@ -71,7 +80,11 @@ async function evidenceOf(inquiry: Inquiry, host: string, lookup: Lookup): Promi
   const reason = isDenied ? deniedDnsText(config.nodeName) : `${host} has no answer.`;
   return isDenied && dnsName === undefined
     ? { ...found, revise: (verdict) => withoutDns(verdict, reason) }
-    : { ...found, isBroken: true, revise: (verdict) => withoutWay(verdict, 'DNS', reason) };
+    : {
+        ...found,
+        isBroken: true,
+        revise: (verdict) => withoutWay(verdict, failedWay(inquiry, host), reason),
+      };
 }
 
 /** Lists the addresses that callers get, and dials them if that is wanted. */
@@ -89,12 +102,14 @@ async function connectTo(
   const proxies =
     dnsName === undefined ? (await context.local.dns.lookUp(inMesh, token)).instances : [];
   if (proxies.length > 0) checked.push(lookupText(inMesh, proxies));
-  const found = await dialInstances(
-    inquiry,
-    proxies.length > 0 ? proxies : instances,
-    dial,
-    otherPort,
-  );
+  const all = proxies.length > 0 ? proxies : instances;
+  const direct = MESH_LABEL.test(host)
+    ? (await context.local.dns.lookUp(host.replace(MESH_LABEL, '.service.'), token)).instances
+    : instances;
+  // An instance that needs no proxy is in both answers.
+  const ofService = new Set(direct.map(formatEndpoint));
+  const isToProxies = all.some((one) => !ofService.has(formatEndpoint(one)));
+  const found = await dialInstances(inquiry, { all, isToProxies }, dial, otherPort);
   return { ...found, checked: [...checked, ...(found.checked ?? [])] };
 }
 
@@ -104,7 +119,7 @@ function lookupText(host: string, instances: readonly FoundInstance[]): string {
     .map((one) => (one.port > 0 ? formatEndpoint(one) : one.host));
   const more =
     instances.length > shown.length ? ` and ${instances.length - shown.length} more` : '';
-  return `the lookup of ${host}, which gives you ${shown.join(', ') || 'no address'}${more}`;
+  return `the lookup of ${host}, which gives you ${shown.join(', ') || 'no address'}${more}; no DNS packet was sent`;
 }
 
 /** The results of one lookup with the caller's token, and of one with that of DNS. */

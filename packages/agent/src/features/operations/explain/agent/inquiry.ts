@@ -12,6 +12,7 @@ import type { Prober } from '../server/prober.js';
 /** An instance that a lookup has found. */
 export interface FoundInstance {
   readonly node: string;
+  readonly datacenter: string;
   readonly host: string;
   readonly port: number;
 }

@@ -190,7 +190,9 @@ export class Prober {
   }
 
   /** A refused connection fits a stopped agent, and one whose server port is on another address. */
-  async #withGossip(failure: LinkFailure, { name }: RouterServer): Promise<LinkFailure> {
+  async #withGossip(failure: LinkFailure, { name, endpoint }: RouterServer): Promise<LinkFailure> {
+    // The refusal is that of a gateway, and says nothing about the server port.
+    if (endpoint.name !== undefined) return failure;
     const { wan, lan } = this.#parts;
     const member = wan?.member(name) ?? lan.member(name);
     if (member?.status !== 'alive' || (await this.touch(member.endpoint, TOUCH_TIMEOUT_MS)))
