@@ -61,6 +61,7 @@ export const defaultConfig: HttpConfig = {
   altDomain: undefined,
   segment: '',
   isDev: false,
+  advertiseAddress: '127.0.0.1',
   translateWanAddresses: false,
   discoveryMaxStaleMs: 0,
   defaultQueryTimeMs: 300_000,

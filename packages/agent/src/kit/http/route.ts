@@ -19,6 +19,7 @@ export interface HttpConfig
     AgentConfig,
     | 'datacenter'
     | 'nodeName'
+    | 'advertiseAddress'
     | 'domain'
     | 'altDomain'
     | 'isDev'

@@ -1,6 +1,6 @@
 import { parseGoDurationMs } from '@konsul/runtime/core';
 import { shortDuration } from '../../../config/schema/values.js';
-import type { HealthCheck } from '../../data/catalog/model.js';
+import type { CheckDefinition } from '../../data/catalog/model.js';
 import { CERTIFICATE_CHECK_ID, SERF_CHECK_ID } from '../../data/catalog/reserved-names.js';
 import { countOf } from './verdict.js';
 
@@ -16,10 +16,10 @@ const AGENT_CHECK_IDS: readonly string[] = [SERF_CHECK_ID, CERTIFICATE_CHECK_ID]
  * @param subjects instances or nodes, each with all checks that bear on it.
  */
 export function checkAgeTexts(
-  subjects: readonly { readonly checks: readonly HealthCheck[] }[],
+  subjects: readonly { readonly checks: readonly CheckDefinition[] }[],
 ): readonly string[] {
-  const timed = new Set<HealthCheck>();
-  const reported = new Set<HealthCheck>();
+  const timed = new Set<CheckDefinition>();
+  const reported = new Set<CheckDefinition>();
   let slowest = { intervalMs: 0, name: '' };
   for (const { checks } of subjects) {
     const hasAgent = checks.some(
@@ -49,6 +49,6 @@ function resultsOf(count: number): string {
   return `the last result of ${countOf(count, 'check')}`;
 }
 
-function nameOf({ checkId, node }: HealthCheck): string {
+function nameOf({ checkId, node }: CheckDefinition): string {
   return `${checkId} on ${node}`;
 }
