@@ -14,6 +14,7 @@ import { Head } from '../parts/page';
 import { Elsewhere } from './elsewhere';
 import { Instances } from './instances';
 import { ServiceFacts } from './service-facts';
+import { TryConnections } from './try-connections';
 
 /** The details are read again at this interval, because changes of proxies wake no query here. */
 const REFRESH_MS = 5000;
@@ -72,6 +73,7 @@ export function Service({ name }: { readonly name: string }): JSX.Element {
           hint !== '' && <p>{hint}</p>
         )}
       </Explain>
+      {examination.explanation?.Working && <TryConnections key={name} name={name} />}
       <Instances instances={all} by="Node" sought={sought} onSearch={setSought} isFolded />
       <LatestChanges changes={history.map(withoutShownOutput)} about={name} />
       {detail !== undefined && detail.InstanceCount > 0 && (
