@@ -13,7 +13,7 @@ export const readParameters: Readonly<Record<string, string>> = {
 
 /** Parameters of every request that servers answer. */
 export const clusterParameters: Readonly<Record<string, string>> = {
-  dc: 'The datacenter that must answer. For the instances of a service, `*` stands for [all datacenters](../guides/global-locks.md#service-discovery-across-datacenters).',
+  dc: 'The datacenter that must answer; `local` is that of the agent, unless a known one has this name. For the instances of a service, `*` stands for [all datacenters](../guides/global-locks.md#service-discovery-across-datacenters).',
   datacenter: 'The same as `dc`.',
   overview:
     'With `dc`: the request is one of many that ask all datacenters. It is refused, and its token stays here, if the datacenter is a tenant, or lies behind an area and outside the federation.',
@@ -40,7 +40,8 @@ export const ownParameters: Readonly<Record<string, string>> = {
   cas: 'Change it only if its `ModifyIndex` is this; 0: only if it does not exist. For an undo: only if this is the current revision.',
   connect: 'Only instances that take part in the service mesh.',
   destination: 'The service that is called; `*` stands for all.',
-  dial: 'Also open a TCP connection to the instances that a lookup of the service gives.',
+  dial: 'Also open a TCP connection to up to 16 instances that a lookup of the service gives. A failure is a fault.',
+  'try-dial': 'Like `dial`, but for up to 3 instances, and a failure is only a note.',
   enable: '`true` begins the maintenance, `false` ends it.',
   epoch: 'Make the change only if the federation is at this epoch.',
   expanded: 'Also return the policies and roles that give the token its rights.',
