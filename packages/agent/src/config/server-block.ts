@@ -28,9 +28,12 @@ const openers: Readonly<Record<string, Opener>> = {
   'wan.join': (servers) => ({ retry_join_wan: servers }),
 };
 
+/** The keys of the `server` block, in their documented spelling. */
+export const SERVER_BLOCK_KEYS: readonly string[] = Object.keys(openers);
+
 /** Maps each key of the block, as {@link foldKey} normalizes it, to its documented spelling. */
 const names: ReadonlyMap<string, string> = new Map(
-  Object.keys(openers).map((name) => [foldKey(name), name]),
+  SERVER_BLOCK_KEYS.map((name) => [foldKey(name), name]),
 );
 
 /**

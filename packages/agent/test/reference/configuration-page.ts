@@ -3,6 +3,7 @@ import { defaultSettings } from '../../src/config/defaults.js';
 import { agentKeys } from '../../src/config/schema/agent-keys.js';
 import type { Key, KeyList } from '../../src/config/schema/key-list.js';
 import { shortDuration } from '../../src/config/schema/values.js';
+import { SERVER_BLOCK_KEYS } from '../../src/config/server-block.js';
 import { code, page, table } from './markdown.js';
 
 const INTRODUCTION = `# Configuration of the agent
@@ -44,6 +45,16 @@ const NESTING =
   'Each block has its own table, after that of the block that contains it. ↻ marks keys that take effect on a reload.';
 const DEFINITIONS = /^(services?|checks?|watches)\b/;
 
+const SERVER_BLOCK: Readonly<Record<string, readonly [value: string, standsFor: string]>> = {
+  datacenter: ['a name', '`datacenter`'],
+  primary_datacenter: ['a name', '`primary_datacenter`'],
+  'wan.enabled': ['true or false', '`ports.serf_wan = -1`, if it is false'],
+  'wan.bind_addr': ['an address, such as `0.0.0.0:8302`', '`serf_wan` and `ports.serf_wan`'],
+  'wan.advertise_addr': ['an address or a name, with or without a port', '`advertise_addr_wan`'],
+  'wan.members': ['a list of servers of other datacenters', '`retry_join_wan`'],
+  'wan.join': ['a list of servers of other datacenters', '`retry_join_wan`'],
+};
+
 /** The keys outside of blocks, with meaning and default. */
 export function configurationPage(): string {
   const root = { path: '', keys: agentKeys, defaults: defaultSettings };
@@ -58,7 +69,23 @@ export function blocksPage(): string {
     `${NESTING}\n${BACK}`,
     '',
     ...blockSections((path) => !DEFINITIONS.test(path)),
+    ...serverSection(),
   ]);
+}
+
+/** The schema lacks this block, which is expanded before a file is checked. */
+function serverSection(): readonly string[] {
+  const rows = SERVER_BLOCK_KEYS.map((key) => {
+    const cells = SERVER_BLOCK[key];
+    if (cells === undefined) throw new Error(`describe server.${key} in SERVER_BLOCK`);
+    return [code(`server.${key}`), ...cells];
+  });
+  return [
+    ...['## `server`', ''],
+    'As a block, `server` makes the agent a server, and groups its settings for the WAN pool. Each key stands for an ordinary\none. If a file has both, the ordinary key counts, but lists are concatenated.',
+    '',
+    ...table(['key', 'value', 'stands for'], rows),
+  ];
 }
 
 /** The blocks that define services, checks and watches. */
