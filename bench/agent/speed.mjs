@@ -1,5 +1,5 @@
 // Measures the agent beside etcd, unbound and bare Node, and writes the figures into
-// docs/measurements.md; see ../README.md.
+// bench/reports/agent.md; see ../README.md.
 import { readOptions } from '../../test-support/load/options.mjs';
 import { ROWS } from './speed/rows.mjs';
 import { runRows } from './speed/run-rows.mjs';

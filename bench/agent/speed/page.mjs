@@ -1,8 +1,12 @@
-// Writes the results of a bench into `docs/measurements.md`. The text around them is not generated.
+// Writes the results of a bench into its page. The text around them is not generated.
 import { readFileSync, writeFileSync } from 'node:fs';
-import { median, rounded } from '../../../test-support/load/statistics.mjs';
+import { rounded } from '../../../test-support/load/statistics.mjs';
 
-const PAGE = new URL('../../../docs/measurements.md', import.meta.url);
+const PAGES = {
+  consul: 'docs/measurements.md',
+  agent: 'bench/reports/agent.md',
+  scale: 'bench/reports/scale.md',
+};
 const LINE_LENGTH_MAX = 120;
 
 const number = (value) => rounded(value)?.toLocaleString('en', { maximumFractionDigits: 4 }) ?? '?';
@@ -46,8 +50,7 @@ function machineText(results) {
   }
   const paragraphs = [...runs].map(([run, rows]) => {
     const names = runs.size === 1 ? '' : ` (${rows.map(({ name }) => `\`${name}\``).join(', ')})`;
-    const typical = (figure) => number(median(rows.map(({ machine }) => machine[figure])));
-    return `Measured${names} ${run}. A simple loop made ${typical('loopMops')} million steps a second, and the disk ${typical('durableWritesPerSecond')} durable writes of 512 bytes.`;
+    return `Measured${names} ${run}.`;
   });
   return paragraphs.map(wrapped).join('\n\n');
 }
@@ -64,9 +67,10 @@ export function updatePage(bench, results) {
 /** Replaces the text between the page's two marks for a bench. */
 export function replaceOnPage(bench, paragraphs) {
   const [start, end] = [`<!-- bench ${bench} -->`, `<!-- end of bench ${bench} -->`];
-  const page = readFileSync(PAGE, 'utf8');
+  const file = new URL(`../../../${PAGES[bench]}`, import.meta.url);
+  const page = readFileSync(file, 'utf8');
   const [from, to] = [page.indexOf(start), page.indexOf(end)];
-  if (from < 0 || to < from) throw new Error(`docs/measurements.md lacks ${start} or ${end}`);
+  if (from < 0 || to < from) throw new Error(`${PAGES[bench]} lacks ${start} or ${end}`);
   const parts = [page.slice(0, from) + start, ...paragraphs];
-  writeFileSync(PAGE, [...parts, page.slice(to)].join('\n\n'));
+  writeFileSync(file, [...parts, page.slice(to)].join('\n\n'));
 }
