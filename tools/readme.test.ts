@@ -24,3 +24,15 @@ test('all code in a README is a file that tests run', () => {
     });
   expect(loose).toEqual([]);
 });
+
+// examples/examples.test.ts runs every such file.
+test('each use in the README runs the example that it links to', () => {
+  const uses = [...readText('README.md').matchAll(/\[`npm run example -- (.+?)`\]\((.+?)\)/g)];
+  expect(uses).toHaveLength(4);
+  for (const [, name, path] of uses) expect(path).toBe(`examples/${name}.ts`);
+});
+
+test('the README names the release of the release notes', () => {
+  const release = /^# Release (.+)/.exec(readText('docs/release-notes.md'))?.[1];
+  expect(readText('README.md')).toContain(`This is version ${release} `);
+});

@@ -1,5 +1,5 @@
 // Sets the version of Konsul wherever it is named.
-//   npm run set-version            the changesets choose the version, and become its release notes
+//   npm run set-version            the changesets choose the version, and become its changelogs
 //   npm run set-version -- 1.2.3   this version; the changesets stay
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
