@@ -1,12 +1,12 @@
-// Parts for the direct tests of `node/copy`: real copies, on a virtual clock, with a scripted server.
+// Parts for the direct tests of `node/state`: real replicas, on a virtual clock, with a scripted server.
 import { text } from 'node:stream/consumers';
 import { seededRng } from '@konsul/runtime';
 import { World } from '@konsul/simulation';
 import { digestOf } from '../src/core/digest.js';
 import { OutcomeHash } from '../src/core/outcome-hash.js';
 import { Codec } from '../src/node/codec.js';
-import { openMachine } from '../src/node/copy/machine-storage.js';
-import { ReplicatedState } from '../src/node/copy/replicated-state.js';
+import { openMachine } from '../src/node/state/machine-storage.js';
+import { ReplicatedState } from '../src/node/state/replicated-state.js';
 import { Changes } from '../src/node/waiting.js';
 import { OWN_PREFIX } from '../src/options.js';
 import { encodeAudit, encodeEntry } from '../src/wire/command-codec.js';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { OutcomeHash } from '../src/core/outcome-hash.js';
-import { MemoryStorage } from '../src/node/copy/memory-storage.js';
+import { MemoryStorage } from '../src/node/state/memory-storage.js';
 import { simulatedCluster } from './simulated-cluster.js';
 
 const SEEDS = Array.from({ length: Number(process.env['SIM_SEEDS'] ?? 1) }, (_, at) => at + 1);

@@ -3,20 +3,20 @@ import { isMajority } from './group-view.js';
 /** The digest of a part that a machine cannot read. No 32-bit hash equals it, and it never counts. */
 export const UNREADABLE = 0.5;
 
-/** The result of one audit on one copy. */
+/** The result of one audit on one replica. */
 export interface Finding {
   /** The outcome hash at the audit's entry. */
   readonly hash: number;
   /** The hash of the audited part of the state; undefined if that has none, as with a cycle. */
   readonly digest: number | undefined;
-  /** The copy was kept after a repair that failed, so it overrules no leader. */
+  /** The replica was kept after a repair that failed, so it overrules no leader. */
   readonly isKept?: boolean | undefined;
 }
 
 export interface AuditFacts {
   readonly leaderId: string;
   readonly voters: readonly string[];
-  /** By the id of each server that has answered; null if its copy differs already, or it cannot compare. */
+  /** By the id of each server that has answered; null if its replica differs already, or it cannot compare. */
   readonly findings: ReadonlyMap<string, Finding | null>;
   /** The leader still waits for voters that have not answered. */
   readonly isPatient: boolean;

@@ -86,12 +86,12 @@ export interface Report {
   /** The server has its own value of `recover`, and has not yet decided on it. */
   readonly wantsRecovery: boolean;
   readonly fault?: 'disk-hangs' | 'diverged' | undefined;
-  /** The last entry that its copy holds. */
+  /** The last entry that its replica holds. */
   readonly appliedIndex: number;
-  /** Its copy is known to differ from the one that counts. */
+  /** Its replica is known to differ from the one that counts. */
   readonly differs: boolean;
   /**
-   * The reason why its copy, whose outcomes differ, cannot be repaired; otherwise null. Release 0.5
+   * The reason why its replica, whose outcomes differ, cannot be repaired; otherwise null. Release 0.5
    * does not check its repairs, and leaves the field out.
    */
   readonly unrepaired?: string | null;

@@ -19,7 +19,7 @@ export interface SavedHash extends Checkpoint {
 }
 
 /**
- * A running hash of what the commands did to one copy, and whether that differs from the leader's. It
+ * A running hash of what the commands did to one replica, and whether that differs from the leader's. It
  * is a sum, so one offset moves its values at all indexes.
  */
 export class OutcomeHash {
@@ -62,7 +62,7 @@ export class OutcomeHash {
     this.#keep(index, (this.#sum + mix(mix(1, index), outcome)) | 0);
   }
 
-  /** The caller knows that this copy has applied all entries up to `index`. */
+  /** The caller knows that this replica has applied all entries up to `index`. */
   at(index: number): Checkpoint | undefined {
     const slot = Math.min(index, this.#index) % KEPT_COUNT;
     if (index < this.#index && this.#indexes[slot] !== index) return undefined;
@@ -106,7 +106,7 @@ export class OutcomeHash {
     this.accept();
   }
 
-  /** Makes this copy the one that counts. */
+  /** Makes this replica the one that counts. */
   accept(): void {
     this.#differsAt = undefined;
     this.#auditOffset = undefined;

@@ -76,11 +76,11 @@ function planVotes(view: GroupView): readonly VotersChange[] | undefined {
   // A voter that has just fallen silent may be dead, and then the next spare must have its vote.
   if (lost === undefined && !voters.every((id) => isPresent(view, id))) return undefined;
   // If the leader cannot be repaired, a spare may hold the copy that counts, and needs a vote to lead.
-  const needsCopy = isUnrepaired(view, own.id) && !staying.some((id) => agrees(view, id));
+  const needsReplica = isUnrepaired(view, own.id) && !staying.some((id) => agrees(view, id));
   const spares = sparesOf(view, staying).filter(
-    (id) => hasCaughtUp(view, id) && (!needsCopy || agrees(view, id)),
+    (id) => hasCaughtUp(view, id) && (!needsReplica || agrees(view, id)),
   );
-  const outgoing = lost ?? voters.find((id) => needsCopy || sharesMachine(servers, id, voters));
+  const outgoing = lost ?? voters.find((id) => needsReplica || sharesMachine(servers, id, voters));
   const wanted = wantedVoterCount(servers);
 
   if (voters.length > wanted)

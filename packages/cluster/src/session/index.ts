@@ -136,14 +136,14 @@ export function sessionStore<Base extends object = object>(
 class Sessions {
   readonly map: MapCalls<Stored>;
   readonly #store: StoreCalls;
-  readonly #hasCopy: boolean;
+  readonly #hasReplica: boolean;
   readonly #ttlMs: number;
   readonly #limits: WaitOptions;
 
   constructor(store: StoreCalls, name: string, ttlMs: number, limits: WaitOptions) {
     this.map = store.map<Stored>(name);
     this.#store = store;
-    this.#hasCopy = store.status().role !== 'client';
+    this.#hasReplica = store.status().role !== 'client';
     this.#ttlMs = ttlMs;
     this.#limits = limits;
   }
@@ -172,7 +172,7 @@ class Sessions {
 
   async touch(id: string, session: Session): Promise<void> {
     const ttlMs = this.#ttlOf(session);
-    const stored = this.#hasCopy
+    const stored = this.#hasReplica
       ? (this.map as StoreMap<Stored>).peek(id)
       : await this.map.get(id, this.#limits);
     if (isFresh(stored, ttlMs)) return;

@@ -23,13 +23,13 @@ export interface Counters {
   readonly closing: CancelSignal;
   /** Follows this process's earlier calls for the key. A client ignores `maxAgeMs`. */
   read(key: string, options: ReadOptions): Promise<Counter | undefined>;
-  /** For a key that this process has just written: asks the leader only if no copy here has it. */
+  /** For a key that this process has just written: asks the leader only if no replica here has it. */
   readWritten(key: string, options: WaitOptions): Promise<Counter | undefined>;
 }
 
 export interface CounterParts {
   readonly closing: CancelSignal;
-  /** Gives a living row of this process's copy. A client has none. */
+  /** Gives a living row of this process's replica. A client has none. */
   readonly peekRow?: (key: string) => Row | undefined;
 }
 

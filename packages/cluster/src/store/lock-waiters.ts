@@ -1,17 +1,17 @@
 import type { Cancellation } from '@konsul/runtime';
 import { TABLES } from './core/keys.js';
 import { firstRow } from './core/rows.js';
-import type { LocalCopy } from './local-copy.js';
+import type { LocalStore } from './local-store.js';
 
-/** Wakes a member's callers when its copy shows that their turn at a lock has come. */
+/** Wakes a member's callers when its replica shows that their turn at a lock has come. */
 export class LockWaiters {
-  readonly #copy: LocalCopy;
+  readonly #local: LocalStore;
   /** By the lock and then by the key of the waiter's row, so a change looks at each lock once. */
   readonly #waiters = new Map<string, Map<string, Cancellation>>();
 
-  constructor(copy: LocalCopy) {
-    this.#copy = copy;
-    copy.onChange((keys) => {
+  constructor(local: LocalStore) {
+    this.#local = local;
+    local.onChange((keys) => {
       if (this.#waiters.size === 0 || keys?.some((key) => key[0] === TABLES.locks) === false)
         return;
       for (const [lock, waiters] of this.#waiters) waiters.get(this.#holderOf(lock))?.abort();
@@ -21,7 +21,7 @@ export class LockWaiters {
   async wait(lock: string, key: string, wake: Cancellation): Promise<boolean> {
     if (this.#holderOf(lock) !== key && !wake.aborted) {
       const waiters = this.#waiters.get(lock) ?? new Map<string, Cancellation>();
-      const release = this.#copy.holdNotices();
+      const release = this.#local.holdNotices();
       this.#waiters.set(lock, waiters.set(key, wake));
       await new Promise<void>((resolve) => wake.addEventListener('abort', resolve));
       release();
@@ -32,6 +32,6 @@ export class LockWaiters {
   }
 
   #holderOf(lock: string): string {
-    return firstRow(this.#copy.state.rows, TABLES.locks + lock)?.key ?? '';
+    return firstRow(this.#local.state.rows, TABLES.locks + lock)?.key ?? '';
   }
 }

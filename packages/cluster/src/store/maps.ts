@@ -39,7 +39,7 @@ const CLEARED_COUNT = 150;
 
 /** The parts of a map in which members and clients differ. */
 export interface MapParts extends CounterParts {
-  /** The calls that need a copy. */
+  /** The calls that need a replica. */
   localCalls(map: MapSpace): Pick<StoreMap, 'peek' | 'watch'>;
   /** Is called for each map that is opened with a bound. The result gives the bound of each write. */
   boundOf(name: string, bytesMax: number): MapSpace['bytesMax'];

@@ -2,8 +2,6 @@ import type { Cancellation, CancelSignal } from '@konsul/runtime';
 import { hostPace } from '../node/turns.js';
 import type { WaitOptions } from '../wait-options.js';
 import type { Fullness } from './bounds/fullness.js';
-import type { CopyAge } from './copy-age.js';
-import { CopyView } from './copy-view.js';
 import {
   answerJobQuery,
   type JobAnswer,
@@ -15,9 +13,11 @@ import type { Conflict } from './core/outcome.js';
 import { living, type Row, type StoreState } from './core/rows.js';
 import type { Deadline } from './deadline.js';
 import { LocalQueues } from './jobs/local-queues.js';
-import type { LocalCopy } from './local-copy.js';
+import type { LocalStore } from './local-store.js';
 import { LockWaiters } from './lock-waiters.js';
+import { MemberView } from './member-view.js';
 import { type Page, rowsOf } from './pages.js';
+import type { ReplicaAge } from './replica-age.js';
 import type { StoreVersion } from './sending/store-version.js';
 import {
   type AccessParts,
@@ -31,22 +31,22 @@ import type { Wakeups } from './wakeups.js';
 const LOCAL_READS_PER_TURN = 256;
 
 export interface MemberAccessParts extends AccessParts {
-  readonly copy: LocalCopy;
+  readonly local: LocalStore;
   readonly wakeups: Wakeups;
-  readonly age: CopyAge;
+  readonly age: ReplicaAge;
   readonly fullness: Fullness;
   readonly version: StoreVersion;
   readonly jobCountMax: number;
 }
 
-/** Reads the store from this member's own copy. */
+/** Reads the store from this member's own replica. */
 export class MemberAccess extends StoreAccess {
-  readonly copy: LocalCopy;
+  readonly local: LocalStore;
   readonly wakeups: Wakeups;
   readonly jobCountMax: number;
   readonly queues: LocalQueues;
   readonly #version: StoreVersion;
-  readonly #age: CopyAge;
+  readonly #age: ReplicaAge;
   readonly #fullness: Fullness;
   readonly #lockWaiters: LockWaiters;
   #nextSweep: Promise<unknown> | undefined;
@@ -54,14 +54,14 @@ export class MemberAccess extends StoreAccess {
 
   constructor(parts: MemberAccessParts) {
     super(parts);
-    this.copy = parts.copy;
+    this.local = parts.local;
     this.wakeups = parts.wakeups;
     this.jobCountMax = parts.jobCountMax;
-    this.queues = new LocalQueues(parts.copy, parts.sender, parts.host.clock);
+    this.queues = new LocalQueues(parts.local, parts.sender, parts.host.clock);
     this.#version = parts.version;
     this.#age = parts.age;
     this.#fullness = parts.fullness;
-    this.#lockWaiters = new LockWaiters(parts.copy);
+    this.#lockWaiters = new LockWaiters(parts.local);
   }
 
   get fullRefusal(): string {
@@ -73,7 +73,7 @@ export class MemberAccess extends StoreAccess {
   }
 
   get hasVersion2(): boolean {
-    return this.copy.state.version > 1;
+    return this.local.state.version > 1;
   }
 
   awaitVersion2(deadline: Deadline): Promise<void> {
@@ -84,10 +84,10 @@ export class MemberAccess extends StoreAccess {
     query: Query,
     deadline: Deadline,
   ): Promise<JobAnswer<Query>> {
-    await this.copy.refresh(deadline.rest);
+    await this.local.refresh(deadline.rest);
     if (!this.hasVersion2) await this.awaitVersion2(deadline);
     await this.queues.catchUp(query, deadline);
-    return answerJobQuery(this.copy.state, query);
+    return answerJobQuery(this.local.state, query);
   }
 
   awaitOutcome(query: OutcomeQuery, end: CancelSignal): Promise<JobOutcome | null> {
@@ -95,17 +95,17 @@ export class MemberAccess extends StoreAccess {
   }
 
   nowMs(): number {
-    return this.copy.nowMs();
+    return this.local.nowMs();
   }
 
   lengthOf(key: string): number {
-    return this.copy.state.rows.get(key)?.value.length ?? 1;
+    return this.local.state.rows.get(key)?.value.length ?? 1;
   }
 
   /** Whether a row lives in this version, although its time seems to have passed. */
   isDue(row: Row | undefined, state: StoreState): boolean {
     if (row?.endsAt === undefined) return false;
-    return row.endsAt >= state.timeMs && row.endsAt < this.copy.nowMs();
+    return row.endsAt >= state.timeMs && row.endsAt < this.local.nowMs();
   }
 
   /** Only a command lets a row expire, so a reader that finds one due sends a command. */
@@ -122,17 +122,17 @@ export class MemberAccess extends StoreAccess {
       }
       await this.#nextSweep;
     }
-    await this.copy.refresh(deadline.rest);
+    await this.local.refresh(deadline.rest);
   }
 
   async readRow(key: string, options: WaitOptions): Promise<Row | undefined> {
-    const { copy } = this;
+    const { local } = this;
     const deadline = this.deadline(options);
-    await copy.refresh(options);
-    const row = copy.state.rows.get(key);
+    await local.refresh(options);
+    const row = local.state.rows.get(key);
     if (row?.endsAt === undefined) return row;
-    if (this.isDue(row, copy.state)) await this.advanceTime(deadline);
-    return living(copy.state.rows.get(key), copy.state.timeMs);
+    if (this.isDue(row, local.state)) await this.advanceTime(deadline);
+    return living(local.state.rows.get(key), local.state.timeMs);
   }
 
   async readRecentRow(
@@ -140,15 +140,15 @@ export class MemberAccess extends StoreAccess {
     maxAgeMs: number,
     options: WaitOptions,
   ): Promise<Row | undefined> {
-    const { copy } = this;
+    const { local } = this;
     const deadline = this.deadline(options);
     if (++this.#boundedReadCount % LOCAL_READS_PER_TURN === 0)
       await new Promise<void>((resolve) => this.host.clock.defer(resolve));
     this.#age.keepWithin(maxAgeMs);
     if (options.signal?.aborted === true || !this.#age.isWithin(maxAgeMs, key))
       await this.#age.refresh(options);
-    if (this.isDue(copy.state.rows.get(key), copy.state)) await this.advanceTime(deadline);
-    return living(copy.state.rows.get(key), copy.state.timeMs);
+    if (this.isDue(local.state.rows.get(key), local.state)) await this.advanceTime(deadline);
+    return living(local.state.rows.get(key), local.state.timeMs);
   }
 
   /** Reads in turns of the event loop. */
@@ -159,9 +159,9 @@ export class MemberAccess extends StoreAccess {
   ): Promise<Item[]> {
     const deadline = this.deadline(options);
     const pace = hostPace(this.host.clock);
-    await this.copy.refresh(options);
+    await this.local.refresh(options);
     for (let isTimeFresh = false; ; isTimeFresh = true) {
-      const { state } = this.copy;
+      const { state } = this.local;
       const items: Item[] = [];
       let isDue = false;
       for (const row of rowsOf(state, page)) {
@@ -177,17 +177,17 @@ export class MemberAccess extends StoreAccess {
   }
 
   async count(prefixes: readonly string[], options: WaitOptions): Promise<number[]> {
-    await this.copy.refresh(options);
-    return prefixes.map((prefix) => this.copy.state.rows.count(prefix));
+    await this.local.refresh(options);
+    return prefixes.map((prefix) => this.local.state.rows.count(prefix));
   }
 
   view(deadline: Deadline): TransactionView {
-    return new CopyView(this, deadline);
+    return new MemberView(this, deadline);
   }
 
   async awaitRevision(revision: number, durationMs: number, end: CancelSignal): Promise<boolean> {
-    const isSeen = (): boolean => this.copy.state.revision >= revision;
-    await this.copy.until(isSeen, durationMs, end);
+    const isSeen = (): boolean => this.local.state.revision >= revision;
+    await this.local.until(isSeen, durationMs, end);
     return isSeen();
   }
 
@@ -200,16 +200,16 @@ export class MemberAccess extends StoreAccess {
     revision: number,
     deadline: Deadline,
   ): Promise<void> {
-    const { copy } = this;
-    if (copy.state.revision < revision) await copy.refresh(deadline.rest);
+    const { local } = this;
+    if (local.state.revision < revision) await local.refresh(deadline.rest);
     const reservation = (): Row | undefined => {
-      const row = rival === undefined ? undefined : copy.state.rows.get(rival);
+      const row = rival === undefined ? undefined : local.state.rows.get(rival);
       return Number(row?.value) < ticket ? row : undefined;
     };
-    const waitMs = (reservation()?.endsAt ?? 0) + 1 - copy.nowMs();
+    const waitMs = (reservation()?.endsAt ?? 0) + 1 - local.nowMs();
     if (waitMs > 0) {
       const isFree = (): boolean => reservation() === undefined;
-      await copy.until(isFree, Math.min(waitMs, deadline.leftMs), deadline.signal);
+      await local.until(isFree, Math.min(waitMs, deadline.leftMs), deadline.signal);
     }
   }
 }

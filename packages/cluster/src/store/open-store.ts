@@ -9,7 +9,6 @@ import { oldHeapBytes } from './bounds/heap.js';
 import { type Bound, MemoryBound } from './bounds/memory-bound.js';
 import { OpenWrites, writeLimits } from './bounds/open-writes.js';
 import { serveClients } from './clients/client-service.js';
-import { CopyAge } from './copy-age.js';
 import { boundedBytes } from './core/room.js';
 import { living } from './core/rows.js';
 import { QueueMetrics } from './jobs/queue-metrics.js';
@@ -22,10 +21,11 @@ import {
   DEFAULT_JOB_COUNT_MAX,
   DEFAULT_STALL_MS,
 } from './limits.js';
-import { LocalCopy } from './local-copy.js';
+import { LocalStore } from './local-store.js';
 import { Maps } from './maps.js';
 import { MemberAccess } from './member-access.js';
 import { awaitOthersWork } from './others-work.js';
+import { ReplicaAge } from './replica-age.js';
 import { RunningWork } from './running-work.js';
 import { Schedules } from './schedules.js';
 import { Fences } from './sending/fences.js';
@@ -139,26 +139,26 @@ function connect(
 ): Connected {
   const { clock } = host;
   const isCopy = options.directory === undefined;
-  const copy = new LocalCopy(storage, replica, clock, timekeeper.record);
+  const local = new LocalStore(storage, replica, clock, timekeeper.record);
   const wakeups = new Wakeups(clock);
   storage.onChange(() => wakeups.check());
   replica.server.onChange(() => wakeups.check());
-  const parts = { replica, copy, wakeups, host, closing };
+  const parts = { replica, local, wakeups, host, closing };
   const version = new StoreVersion(parts);
   const given = options.bytesMax === undefined ? undefined : Number(options.bytesMax);
   const memory = new MemoryBound({ given, heapBytes: isCopy ? Infinity : heapBytes, ...parts });
   const fullError = (): ClusterError => access.errorOf('full');
-  const disk = new DiskBound({ replica, state: () => copy.state, clock, closing, fullError });
+  const disk = new DiskBound({ replica, state: () => local.state, clock, closing, fullError });
   const bound = (): Bound => disk.lowered(memory.bound);
   const ownBytesMax = isCopy ? copyBytesMax(heapBytes) : Infinity;
-  const fullness = new Fullness({ state: () => copy.state, bound, ownBytesMax, host });
+  const fullness = new Fullness({ state: () => local.state, bound, ownBytesMax, host });
   const fences = new Fences();
   const bytesMax = (): number => bound().bytes;
-  const age = new CopyAge({ replica, copy, clock, closing });
-  const route = new MemberRoute({ replica, copy, age, clock, version, disk, bytesMax });
+  const age = new ReplicaAge({ replica, local, clock, closing });
+  const route = new MemberRoute({ replica, local, age, clock, version, disk, bytesMax });
   const sender = new Sender(route, fences);
   const access = new MemberAccess({
-    copy,
+    local,
     wakeups,
     age,
     sender,
@@ -185,12 +185,12 @@ function mapsOf({ access, version, fullness }: Connected, work: RunningWork): Ma
   const watches = new Watches(access, work.ended);
   return new Maps(access, {
     closing: work.closing,
-    peekRow: (key) => living(access.copy.state.rows.get(key), access.nowMs()),
+    peekRow: (key) => living(access.local.state.rows.get(key), access.nowMs()),
     localCalls: (map) => watches.localCalls(map),
     boundOf(name, bytesMax) {
       version.ask();
       fullness.checkMap(name, bytesMax);
-      return () => (access.copy.state.version > 1 ? bytesMax : undefined);
+      return () => (access.local.state.version > 1 ? bytesMax : undefined);
     },
   });
 }
@@ -200,7 +200,7 @@ function statusOf(
   { access, fullness, bound }: Connected,
   isCopy: boolean,
 ): StoreStatus {
-  const { state } = access.copy;
+  const { state } = access.local;
   const group = replica.group.status();
   const isVoter = group.raft?.configuration.voters.some(({ id }) => id === group.id) === true;
   const roleWithDirectory = isVoter ? 'voter' : 'spare';

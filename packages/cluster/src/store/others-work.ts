@@ -23,7 +23,7 @@ export async function awaitOthersWork(
   const startMs = clock.nowMs();
   let revision = 0;
   while (clock.nowMs() < endMs) {
-    if (clock.nowMs() - startMs <= TOGETHER_MS) revision = access.copy.state.revision;
+    if (clock.nowMs() - startMs <= TOGETHER_MS) revision = access.local.state.revision;
     if (!hasWorkUpTo(access, revision) || !isNeeded(replica)) return;
     await sleep(clock, Math.min(LOOK_MS, endMs - clock.nowMs()));
   }
@@ -36,10 +36,10 @@ function isNeeded({ view, canStop, hasOwnFault, leaderlessMs }: Replica): boolea
   return allVoters(view.log).includes(view.own.id);
 }
 
-function hasWorkUpTo({ copy }: MemberAccess, revision: number): boolean {
-  const { rows } = copy.state;
+function hasWorkUpTo({ local }: MemberAccess, revision: number): boolean {
+  const { rows } = local.state;
   for (const { key, value: lease } of rows.entries(TABLES.leases)) {
-    if (living(lease, copy.nowMs()) === undefined) continue;
+    if (living(lease, local.nowMs()) === undefined) continue;
     for (const { value: held } of rows.entries(heldBy(key.slice(TABLES.leases.length))))
       if (held.index <= revision) return true;
   }

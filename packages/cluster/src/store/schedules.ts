@@ -108,24 +108,24 @@ export class Schedules {
 
   /** Waits for the present time. A schedule goes on from its last tick, and a new or changed one from its call. */
   async #begin({ space, timetable, stopping }: Schedule): Promise<number> {
-    const { copy, sender, host } = this.#access;
+    const { local, sender, host } = this.#access;
     const calledAtMs = host.clock.nowMs();
     while (!stopping.aborted) {
       const result = await sender.send({ type: 'sweep' }).catch(() => undefined);
       const hasWallClock = result && this.#access.accepted(result.outcome).hasWallClock;
-      if (hasWallClock && copy.state.revision >= result.revision) break;
+      if (hasWallClock && local.state.revision >= result.revision) break;
       await sleep(host.clock, hasWallClock === false ? RETRY_MS : LOOK_MS, stopping);
     }
-    const last = historyOf(copy.state.rows, space)?.last;
+    const last = historyOf(local.state.rows, space)?.last;
     if (last?.rule === timetable.rule) return last.atMs;
     return Math.floor(this.#wallMs() - (host.clock.nowMs() - calledAtMs));
   }
 
   /** @returns false if the store has not decided who runs the tick. */
   async #claim(schedule: Schedule, given: Tick): Promise<boolean> {
-    const { copy, sender } = this.#access;
+    const { local, sender } = this.#access;
     const tick = schedule.unanswered?.atMs === given.atMs ? schedule.unanswered : given;
-    if (tick === given && hasRun(historyOf(copy.state.rows, schedule.space), tick.atMs))
+    if (tick === given && hasRun(historyOf(local.state.rows, schedule.space), tick.atMs))
       return true;
     schedule.unanswered = tick;
     const claim = { type: 'tick', schedule: schedule.space, tick } as const;
@@ -148,7 +148,7 @@ export class Schedules {
   }
 
   #wallMs(): number {
-    const { copy } = this.#access;
-    return copy.nowMs() + copy.state.wallOffsetMs;
+    const { local } = this.#access;
+    return local.nowMs() + local.state.wallOffsetMs;
   }
 }

@@ -61,7 +61,7 @@ export interface PageReader<Item> {
 type Call = (...input: never[]) => Promise<unknown>;
 
 /**
- * The steps that maps, transactions, locks and queues have in common. A member reads its own copy, and a
+ * The steps that maps, transactions, locks and queues have in common. A member reads its own replica, and a
  * client asks a member. All reads but `readRecentRow` are linearizable.
  */
 export abstract class StoreAccess {

@@ -4,7 +4,7 @@ import { AnswerTable } from '../core/answer-table.js';
 import { digestOf, mix } from '../core/digest.js';
 import type { OutcomeHash } from '../core/outcome-hash.js';
 import type { AuditPart, CommandContext } from '../group.js';
-import type { Storage } from '../node/copy/storage.js';
+import type { Storage } from '../node/state/storage.js';
 import { hostPace, inTurns, pacedChunks } from '../node/turns.js';
 import { SnapshotRatio } from './bounds/snapshot-ratio.js';
 import { applyCommand } from './core/commands.js';
@@ -21,10 +21,10 @@ const ROW_LENGTH = 100;
 /** The keys from the first on, up to but without the second. */
 type Part = readonly [from: string, to: string | null];
 
-/** Gets the keys that have changed; undefined if the whole copy was replaced. */
+/** Gets the keys that have changed; undefined if the whole replica was replaced. */
 export type ChangeListener = (keys: readonly string[] | undefined) => void;
 
-/** This member's copy of the store. Its versions are immutable, so snapshots and reads copy nothing. */
+/** Holds the store's state, and applies commands. A state is immutable, so snapshots and reads share it. */
 export class StoreStorage implements Storage {
   readonly isOnDisk = false;
   readonly entryClock: StoreClock;

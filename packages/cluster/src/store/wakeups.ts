@@ -2,7 +2,7 @@ import type { Cancel, CancelSignal, Clock } from '@konsul/runtime';
 
 /**
  * Lets the store's background tasks sleep until they have work. Their conditions are checked at each change
- * of the copy, and with each status of the server. An idle server still publishes its status every few
+ * of the replica, and with each status of the server. An idle server still publishes its status every few
  * seconds, so a task notices a jump of the wall clock without a timer of its own.
  *
  * A condition runs inside the change, so it must be cheap, and must not throw.

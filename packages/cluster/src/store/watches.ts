@@ -33,17 +33,17 @@ export class Watches {
   constructor(access: MemberAccess, closed: CancelSignal) {
     this.#access = access;
     this.#closed = closed;
-    access.copy.onChange((keys) => this.#note(keys));
+    access.local.onChange((keys) => this.#note(keys));
   }
 
-  /** The calls of a map that read this member's copy as it is. */
+  /** The calls of a map that read this member's replica as it is. */
   localCalls(map: MapSpace): Pick<StoreMap, 'peek' | 'watch'> {
-    const { copy } = this.#access;
+    const { local } = this.#access;
     const { space, values } = map;
     return {
       peek: (key) =>
         values.output(
-          living(copy.state.rows.get(space + checkedKey(key)), copy.peekTimeMs())?.value,
+          living(local.state.rows.get(space + checkedKey(key)), local.peekTimeMs())?.value,
         ),
       watch: (listener, options) => {
         checkArgument('listener', listener, option.callback);
@@ -63,7 +63,7 @@ export class Watches {
     const { prefix } = watch;
     const byPrefix = this.#watches.get(prefix.length) ?? new Map<string, Set<Watch>>();
     const watches = byPrefix.get(prefix) ?? new Set();
-    const release = this.#access.copy.holdNotices();
+    const release = this.#access.local.holdNotices();
     this.#watches.set(prefix.length, byPrefix.set(prefix, watches.add(watch)));
     return () => {
       if (!watches.delete(watch)) return;
@@ -122,7 +122,7 @@ export class Watches {
 
   /** The newest value. One that does not fit the schema is a change that the listener misses. */
   #output({ map, onGap }: Watch, key: string, decode: (text: string) => unknown): unknown {
-    const { rows, timeMs } = this.#access.copy.state;
+    const { rows, timeMs } = this.#access.local.state;
     try {
       return map.values.output(living(rows.get(key), timeMs)?.value, decode);
     } catch (error) {

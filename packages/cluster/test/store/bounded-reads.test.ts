@@ -2,7 +2,7 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { keyvStore } from '../../src/keyv/index.js';
 import { sessionStore } from '../../src/session/index.js';
-import { LocalCopy } from '../../src/store/local-copy.js';
+import { LocalStore } from '../../src/store/local-store.js';
 import { addClient } from './simulated-clients.js';
 import { loneStore, simulatedStore } from './simulated-store.js';
 
@@ -33,7 +33,7 @@ test('a member that is cut off answers until the bound has passed, but not for a
 
 test('renewals follow the shortest bound in use, and end a minute after the last read', async () => {
   const { sim, store } = await loneStore();
-  const refresh = vi.spyOn(LocalCopy.prototype, 'refresh');
+  const refresh = vi.spyOn(LocalStore.prototype, 'refresh');
   const get = (maxAgeMs) => sim.run(() => store.map('m').get('k', { maxAgeMs }));
   const countIn = async (durationMs) => {
     refresh.mockClear();

@@ -5,7 +5,7 @@ import { loneStore, simulatedStore } from './simulated-store.js';
 
 const HOUR_MS = 3_600_000;
 
-/** Lists the file of each timer of the store or of a copy, when that timer fires. */
+/** Lists the file of each timer of the store or of its replica, when that timer fires. */
 function traceTimers(clock, fired) {
   const schedule = clock.schedule.bind(clock);
   clock.schedule = (atMs, callback) => {
@@ -13,7 +13,7 @@ function traceTimers(clock, fired) {
       .split('\n')
       .slice(2)
       .find((line) => /\.ts:/.test(line) && !line.includes('waiting.ts'));
-    const file = caller?.match(/cluster.src.((?:store|node.copy).*\.ts)/)?.[1];
+    const file = caller?.match(/cluster.src.((?:store|node.state).*\.ts)/)?.[1];
     return schedule(atMs, () => {
       if (file !== undefined) fired.push(file);
       callback();

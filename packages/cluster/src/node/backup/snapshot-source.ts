@@ -2,14 +2,14 @@ import { isRaftError, type SnapshotReader } from '@konsul/raft';
 import type { Cancellation } from '@konsul/runtime';
 import { ClusterError } from '../../errors.js';
 import type { WaitOptions } from '../../wait-options.js';
-import { takeFreshSnapshot } from '../copy/fresh-snapshot.js';
 import type { GroupServer, GroupServerParts } from '../group/group-server.js';
+import { takeFreshSnapshot } from '../state/fresh-snapshot.js';
 import { unlessEnded } from '../waiting.js';
 import type { Section } from './backup-format.js';
 
-/** The facts about this member's copy that decide whether a snapshot of it is sound. */
-export interface CopyFacts {
-  /** Resolves when the copy holds every command that was answered before, and agrees with the leader's. */
+/** The facts about this member's replica that decide whether a snapshot of it is sound. */
+export interface ReplicaFacts {
+  /** Resolves when the replica holds every command that was answered before, and agrees with the leader's. */
   read(options: WaitOptions): Promise<void>;
   /** Brings the state up to the backup's date. */
   prepare(options: WaitOptions): Promise<unknown>;
@@ -22,10 +22,10 @@ export interface CopyFacts {
  */
 export class SnapshotSource {
   readonly #server: GroupServer;
-  readonly #source: CopyFacts;
+  readonly #source: ReplicaFacts;
   readonly #parts: GroupServerParts;
 
-  constructor(server: GroupServer, source: CopyFacts, parts: GroupServerParts) {
+  constructor(server: GroupServer, source: ReplicaFacts, parts: GroupServerParts) {
     this.#server = server;
     this.#source = source;
     this.#parts = parts;

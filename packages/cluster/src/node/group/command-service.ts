@@ -17,9 +17,9 @@ import {
 } from '../../wire/command-codec.js';
 import { textOfBytes } from '../../wire/json.js';
 import type { Codec } from '../codec.js';
-import type { EntryClock } from '../copy/storage.js';
-import type { Succession } from '../copy/succession.js';
 import { type Attempt, type GroupLinks, notHere, passOn } from '../links.js';
+import type { EntryClock } from '../state/storage.js';
+import type { Succession } from '../state/succession.js';
 import type { GroupServer } from './group-server.js';
 
 const SUBMIT_METHOD = `${OWN_PREFIX}submit`;
@@ -69,7 +69,7 @@ export class CommandService {
     if (isLeading) return this.#proposeInParts(batch);
     const to = relay ?? leader;
     if (to === undefined) throw notHere(problem ?? 'no leader is known');
-    // Release 0.4, the only one that compares no copies, lacks the method.
+    // Release 0.4, the only one that compares no replicas, lacks the method.
     if (to === leader && leader.server.comparesCopies && batch.lines.length <= FEW_COUNT_MAX)
       return textOf(links.call(to, FEW_METHOD, encodeCommands(batch), attempt));
     const method = relay === undefined ? SUBMIT_METHOD : RELAY_METHOD;
@@ -112,7 +112,7 @@ export class CommandService {
 
   async #propose(batch: CommandBatch): Promise<string[]> {
     const { server, entryClock } = this.#parts;
-    // The entries of earlier leaders may show that this copy differs.
+    // The entries of earlier leaders may show that this replica differs.
     if (server.status.isLeading && !server.isCurrentLeader())
       await server.status.raft?.readIndex().catch(() => undefined);
     const mayGoOn = (): boolean => !this.#awaitsFirstCommand() || this.#obstacle() !== undefined;

@@ -1,7 +1,7 @@
 import { STATES } from '../../core/server-state.js';
 import { isStillNeeded, successorOf } from '../../core/voters.js';
-import type { Succession } from '../copy/succession.js';
 import type { Host } from '../host.js';
+import type { Succession } from '../state/succession.js';
 import type { GroupServer } from './group-server.js';
 
 const ELECTION_MS = 1_000;

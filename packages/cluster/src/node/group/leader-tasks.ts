@@ -1,7 +1,7 @@
 import { createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
 import type { LeaderTask } from '../../group.js';
-import type { ReplicatedState } from '../copy/replicated-state.js';
 import type { Host } from '../host.js';
+import type { ReplicatedState } from '../state/replicated-state.js';
 import { sleep, within } from '../waiting.js';
 import type { GroupServer, GroupServerParts } from './group-server.js';
 

@@ -9,7 +9,7 @@ import {
   restoreError,
   snapshotOf,
 } from '../backup/restore.js';
-import type { ReplicatedState } from '../copy/replicated-state.js';
+import type { ReplicatedState } from '../state/replicated-state.js';
 import { makeOnlyVoter, type ServerParts, startRaftNode, writeFirstSnapshot } from './raft-node.js';
 
 export interface LocalServerParts extends ServerParts {

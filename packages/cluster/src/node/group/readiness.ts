@@ -3,20 +3,20 @@ import { isReadyWithoutAllVoters, missingVotersProblem, PRESENT_MS } from '../..
 import { type ServerState, STATES } from '../../core/server-state.js';
 import { reasonOf } from '../../errors.js';
 import { textOfBytes } from '../../wire/json.js';
-import type { Comparison } from '../copy/comparison.js';
 import type { Host } from '../host.js';
 import type { GroupLinks } from '../links.js';
+import type { Comparison } from '../state/comparison.js';
 import { sleep } from '../waiting.js';
 import type { GroupServer } from './group-server.js';
 import { VOTERS_METHOD } from './reports.js';
 
 const RETRY_MS = 200;
-/** The repair of a large copy takes minutes, and the copy may agree only at its end. */
+/** The repair of a large replica takes minutes, and the replica may agree only at its end. */
 const AGREEMENT_MS = 3_600_000;
 const CATCHING_UP = 'this server is catching up';
 
 /**
- * Finds out when this member can serve: it has caught up, its copy agrees, and it votes or finds all
+ * Finds out when this member can serve: it has caught up, its replica agrees, and it votes or finds all
  * voters present. It then stays ready until it has a fault of its own.
  */
 export class Readiness {
@@ -89,7 +89,7 @@ export class Readiness {
   }
 }
 
-/** While two programs run, a copy agrees only for moments, and that must not halt the deployment. */
+/** While two programs run, a replica agrees only for moments, and that must not halt the deployment. */
 function mayServe(state: ServerState): boolean {
   return state === 'serving' || state === 'differs';
 }

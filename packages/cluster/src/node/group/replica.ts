@@ -19,11 +19,11 @@ import type { WaitOptions } from '../../wait-options.js';
 import { type EncodedCommand, encodeCommand } from '../../wire/command-codec.js';
 import { SnapshotSource } from '../backup/snapshot-source.js';
 import type { Codec } from '../codec.js';
-import { Auditor } from '../copy/auditor.js';
-import { Comparison } from '../copy/comparison.js';
-import { takeFreshSnapshot } from '../copy/fresh-snapshot.js';
-import { Succession } from '../copy/succession.js';
 import { LeaderMoves } from '../placement/leader-moves.js';
+import { Auditor } from '../state/auditor.js';
+import { Comparison } from '../state/comparison.js';
+import { takeFreshSnapshot } from '../state/fresh-snapshot.js';
+import { Succession } from '../state/succession.js';
 import { abortedError, within } from '../waiting.js';
 import { CommandService } from './command-service.js';
 import type { DiskLimits } from './disk-limits.js';
@@ -47,7 +47,7 @@ export interface ReplicaParts
   readonly codec: Codec;
 }
 
-/** This member's copy of a replicated state, and the steps that close it. */
+/** One group at this member: the calls on its state, and the steps that close it. */
 export class Replica {
   /** A backup holds all groups of a member, so `Backups` makes it. */
   readonly group: Omit<Group<unknown, unknown>, 'backup'>;
@@ -135,7 +135,7 @@ export class Replica {
     return this.obstacle === undefined && this.#isFounded() && !closing.aborted;
   }
 
-  /** Whether this member cannot serve for a fault of its own copy or disk. */
+  /** Whether this member cannot serve for a fault of its own replica or disk. */
   get hasOwnFault(): boolean {
     const { state } = this.#server.status;
     return state !== 'no-group' && !STATES[state].staysReady;
@@ -149,7 +149,7 @@ export class Replica {
     return this.#server.status.problem;
   }
 
-  /** The leader's answers let this copy apply its own commands. Those of release 0.5 do not. */
+  /** The leader's answers let this replica apply its own commands. Those of release 0.5 do not. */
   get isToldCommits(): boolean {
     return this.#submitter.isToldCommits;
   }

@@ -2,10 +2,10 @@ import { isRaftError, type Raft } from '@konsul/raft';
 import { type GroupView, nameOf } from '../../core/group-view.js';
 import { STATES } from '../../core/server-state.js';
 import { planVoters, successorOf } from '../../core/voters.js';
-import { takeFreshSnapshot } from '../copy/fresh-snapshot.js';
-import type { ReplicatedState } from '../copy/replicated-state.js';
-import type { Succession } from '../copy/succession.js';
 import type { Host } from '../host.js';
+import { takeFreshSnapshot } from '../state/fresh-snapshot.js';
+import type { ReplicatedState } from '../state/replicated-state.js';
+import type { Succession } from '../state/succession.js';
 import type { GroupServerParts, ServerStatus } from './group-server.js';
 
 const FRESH_MS = 10_000;

@@ -6,8 +6,8 @@ import {
   leaderCandidates,
 } from '../../core/placement/leader-choice.js';
 import { changesOf } from '../../core/voters.js';
-import type { Succession } from '../copy/succession.js';
 import type { GroupServer, GroupServerParts, ServerStatus } from '../group/group-server.js';
+import type { Succession } from '../state/succession.js';
 import { measureReach, serveReach } from './reach.js';
 
 const MEASURE_PAUSE_MS = 2_000;

@@ -28,8 +28,8 @@ interface Waiting {
   readonly batch: Admission;
   readonly send: () => void;
   readonly sinceMs: number;
-  /** The copy has been refreshed since the batch came. */
-  isCopyFresh?: boolean;
+  /** The replica has been refreshed since the batch came. */
+  isReplicaFresh?: boolean;
 }
 
 /**
@@ -79,7 +79,7 @@ export class DiskBound {
   async #drain(): Promise<void> {
     for (let [first] = this.#line; first !== undefined; [first] = this.#line) {
       const { batch, send } = first;
-      if (!this.#hasRoomFor(batch) && !first.isCopyFresh && batch.some(this.#isTooLarge))
+      if (!this.#hasRoomFor(batch) && !first.isReplicaFresh && batch.some(this.#isTooLarge))
         await this.#refresh();
       if (!this.#hasRoomFor(batch)) this.#refuseHopeless(first);
       if (batch.some(hasData) && !this.#hasRoomFor(batch)) {
@@ -96,9 +96,9 @@ export class DiskBound {
     }
   }
 
-  /** A refusal goes by the size of this member's copy, which may lack deletes that were answered. */
+  /** A refusal goes by the size of this member's replica, which may lack deletes that were answered. */
   async #refresh(): Promise<void> {
-    for (const waiting of this.#line) waiting.isCopyFresh = true;
+    for (const waiting of this.#line) waiting.isReplicaFresh = true;
     const reading = this.#parts.replica.group.read(() => undefined, { timeoutMs: REFRESH_MS });
     await reading.catch(() => undefined);
   }

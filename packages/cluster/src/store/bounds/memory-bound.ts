@@ -7,7 +7,7 @@ import { sleep } from '../../node/waiting.js';
 import { TABLES } from '../core/keys.js';
 import { NO_EXPIRY } from '../core/map-operations.js';
 import { DEFAULT_BYTES_MAX } from '../limits.js';
-import type { LocalCopy } from '../local-copy.js';
+import type { LocalStore } from '../local-store.js';
 import type { Sender } from '../sending/sender.js';
 import type { Wakeups } from '../wakeups.js';
 
@@ -29,7 +29,7 @@ export interface Bound {
 
 export interface MemoryBoundParts {
   readonly replica: Replica;
-  readonly copy: LocalCopy;
+  readonly local: LocalStore;
   readonly wakeups: Wakeups;
   readonly host: Host;
   readonly closing: CancelSignal;
@@ -58,9 +58,9 @@ export class MemoryBound {
   }
 
   get bound(): Bound {
-    const { given, copy, replica } = this.#parts;
+    const { given, local, replica } = this.#parts;
     let smallest = { bytes: this.#parts.heapBytes, id: '' };
-    for (const { key, value: row } of copy.state.rows.entries(TABLES.heaps)) {
+    for (const { key, value: row } of local.state.rows.entries(TABLES.heaps)) {
       const other = { bytes: Number(row.value), id: key.slice(TABLES.heaps.length) };
       if (other.bytes < smallest.bytes && this.#isServer(other.id)) smallest = other;
     }
@@ -80,7 +80,7 @@ export class MemoryBound {
 
   /** Keeps this server's row true. The leader also deletes those of servers that have gone. */
   async run(sender: Sender): Promise<void> {
-    const { copy, wakeups, host, closing, heapBytes, replica, given = 0 } = this.#parts;
+    const { local, wakeups, host, closing, heapBytes, replica, given = 0 } = this.#parts;
     const { id } = replica.group.status();
     const key = TABLES.heaps + id;
     const isSmall =
@@ -88,7 +88,7 @@ export class MemoryBound {
     const value = isSmall ? String(heapBytes) : undefined;
     const limits = { bytesMax: Number.MAX_SAFE_INTEGER };
     const staleKey = (): string | undefined =>
-      copy.state.rows.get(key)?.value === value ? this.#rowOfFormerServer() : key;
+      local.state.rows.get(key)?.value === value ? this.#rowOfFormerServer() : key;
     while (!closing.aborted) {
       const stale = staleKey();
       if (stale === undefined) {
@@ -106,10 +106,10 @@ export class MemoryBound {
   }
 
   #rowOfFormerServer(): string | undefined {
-    const { copy, replica } = this.#parts;
+    const { local, replica } = this.#parts;
     const { view } = replica;
     if (view === undefined || view.log.leaderId !== view.own.id) return undefined;
-    const keys = [...copy.state.rows.entries(TABLES.heaps)].map(({ key }) => key);
+    const keys = [...local.state.rows.entries(TABLES.heaps)].map(({ key }) => key);
     return keys.find((key) => !this.#isServer(key.slice(TABLES.heaps.length)));
   }
 

@@ -43,7 +43,7 @@ export interface Serving {
   readonly cancellation: CancelSignal | undefined;
 }
 
-/** Answers the calls of clients from this member's copy. Raft and gossip know nothing of them. */
+/** Answers the calls of clients from this member's replica. Raft and gossip know nothing of them. */
 export class ClientCalls {
   readonly #parts: ClientCallsParts;
 
@@ -59,32 +59,32 @@ export class ClientCalls {
 
   async read({ groupId, queries, holds, at }: ReadRequest, serving: Serving): Promise<ReadAnswer> {
     const { access, versions, member } = this.#parts;
-    const { copy } = access;
+    const { local } = access;
     this.#checkStore(groupId);
     const held = at?.run === member.run ? versions.get(at.number) : undefined;
     const same = held && answerQueries(held, queries);
     if (at !== undefined && same !== undefined && same.firstEndMs >= at.dueMs)
       return {
         results: same.results,
-        nowMs: copy.nowMs(),
+        nowMs: local.nowMs(),
         held: at,
         isSame: true,
         ...this.#progress(),
       };
-    await this.#inTime(copy.refresh(), serving);
+    await this.#inTime(local.refresh(), serving);
     if (access.hasVersion2 && queries.some(isJobQuery))
       await this.#inTime(this.#catchUp(queries), serving);
-    let dueMs = copy.nowMs();
-    let found = answerQueries(copy.state, queries);
+    let dueMs = local.nowMs();
+    let found = answerQueries(local.state, queries);
     if (same !== undefined || found.firstEndMs < dueMs) {
       // Afterwards the store's own time is later than the call's start, and decides alone.
       await this.#inTime(access.advanceTime(access.deadline({})), serving);
-      [dueMs, found] = [0, answerQueries(copy.state, queries)];
+      [dueMs, found] = [0, answerQueries(local.state, queries)];
     }
     this.#checkStore(groupId);
     return {
       results: found.results,
-      nowMs: copy.nowMs(),
+      nowMs: local.nowMs(),
       held: holds === true ? { run: member.run, number: versions.holdNewest(), dueMs } : undefined,
       isSame: false,
       ...this.#progress(),
@@ -92,10 +92,10 @@ export class ClientCalls {
   }
 
   async parts({ groupId, from }: PartsRequest, serving: Serving): Promise<PartsAnswer> {
-    const { copy } = this.#parts.access;
-    await this.#inTime(copy.refresh(), serving);
+    const { local } = this.#parts.access;
+    await this.#inTime(local.refresh(), serving);
     this.#checkStore(groupId);
-    const { state } = copy;
+    const { state } = local;
     const parts: Part[] = [];
     for (const { key, value } of state.usage.entriesFrom(from)) {
       if (parts.length === PART_COUNT_MAX) return { parts, next: key, ...this.#progress() };
@@ -134,10 +134,10 @@ export class ClientCalls {
     serving: Serving,
   ): Promise<WriteAnswer> {
     const { access, route, storage } = this.#parts;
-    const { copy } = access;
+    const { local } = access;
     this.#checkStore(groupId);
-    // A copy that is behind shows version 1, too, and must not drop a fence for that.
-    if (copy.state.version === 1) await this.#inTime(copy.refresh(), serving);
+    // A replica that is behind shows version 1, too, and must not drop a fence for that.
+    if (local.state.version === 1) await this.#inTime(local.refresh(), serving);
     await this.#inTime(new Promise<void>((resolve) => route.admit(command, resolve)), serving);
     this.#checkStore(groupId);
     const [refusal] = command.refusals.values();
@@ -148,7 +148,7 @@ export class ClientCalls {
     }
     // The log checks this, too, but only from version 2 on.
     if (!storage.table.knowsIdsAfter(sinceIndex)) return { answer: null, ...this.#progress() };
-    const texts = command.texts(copy.state.version, access.jobCountMax);
+    const texts = command.texts(local.state.version, access.jobCountMax);
     const answer = await this.#submit(texts, id, serving);
     const isFull = answer?.some((one) => typeof one === 'object' && one.refusal === 'full');
     return { answer, fullRefusal: isFull ? access.fullRefusal : undefined, ...this.#progress() };
@@ -193,6 +193,6 @@ export class ClientCalls {
 
   #progress(): Progress {
     const { access, storage } = this.#parts;
-    return { index: storage.appliedIndex, version: access.copy.state.version };
+    return { index: storage.appliedIndex, version: access.local.state.version };
   }
 }

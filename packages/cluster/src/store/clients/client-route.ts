@@ -40,7 +40,7 @@ export class ClientRoute implements CommandRoute {
     return this.#connection.problem;
   }
 
-  async awaitCopy(): Promise<void> {
+  async awaitRevision(): Promise<void> {
     // A client has none.
   }
 

@@ -51,8 +51,8 @@ export interface ServeParts extends Omit<ClientCallsParts, 'versions'> {
 
 /** Lets clients use the store through this member. */
 export function serveClients(parts: ServeParts): Pick<ClientService, 'close'> {
-  const { copy, host } = parts.access;
-  const versions = new HeldVersions(copy, host.clock, parts.heapBytes * HELD_HEAP_SHARE);
+  const { local, host } = parts.access;
+  const versions = new HeldVersions(local, host.clock, parts.heapBytes * HELD_HEAP_SHARE);
   return new ClientService({ host, calls: new ClientCalls({ versions, ...parts }), ...parts });
 }
 

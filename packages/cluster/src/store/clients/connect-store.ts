@@ -82,8 +82,8 @@ export function openClient(given: ConnectOptions): OpenClient {
   };
   let closed: Promise<void> | undefined;
   const client = {
-    ...storeCalls({ access, maps, work, workOf: () => () => needsCopy('work') }),
-    schedule: () => needsCopy('schedule'),
+    ...storeCalls({ access, maps, work, workOf: () => () => needsReplica('work') }),
+    schedule: () => needsReplica('schedule'),
     backup: async () => refuseOption('a client takes no backup; use konsul-cluster backup'),
     status: () => ({
       role: 'client' as const,
@@ -126,7 +126,7 @@ function clientCredentials(options: ConnectOptions): TlsCredentials | undefined 
 function mapParts({ log }: ClientAccess, connection: Connection, work: RunningWork): MapParts {
   return {
     closing: work.closing,
-    localCalls: () => ({ peek: () => needsCopy('peek'), watch: () => needsCopy('watch') }),
+    localCalls: () => ({ peek: () => needsReplica('peek'), watch: () => needsReplica('watch') }),
     boundOf: (map, bytesMax) => () => {
       if (connection.progress?.version === 1) {
         const message =
@@ -138,7 +138,7 @@ function mapParts({ log }: ClientAccess, connection: Connection, work: RunningWo
   };
 }
 
-function needsCopy(call: string): never {
+function needsReplica(call: string): never {
   return refuseOption(
     `${call} needs a copy of the store, which a client lacks. Use startCluster, and openStore({ role: 'copy' })`,
   );

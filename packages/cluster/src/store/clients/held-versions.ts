@@ -1,6 +1,6 @@
 import type { Cancel, Clock } from '@konsul/runtime';
 import { rowBytes, type StoreState } from '../core/rows.js';
-import type { LocalCopy } from '../local-copy.js';
+import type { LocalStore } from '../local-store.js';
 
 /** A version is dropped this long after its last read. */
 const HOLD_MS = 5_000;
@@ -25,19 +25,19 @@ export class HeldVersions {
   /** By their numbers, the oldest first. */
   readonly #held = new Map<number, Held>();
   #last: StoreState;
-  /** Counts the changes of the copy, which a revision does not do across a repair. */
+  /** Counts the changes of the replica, which a revision does not do across a repair. */
   #number = 0;
   #changedBytes = 0;
   #cancelTimer: Cancel | undefined;
 
-  constructor(copy: LocalCopy, clock: Clock, bytesMax: number) {
+  constructor(local: LocalStore, clock: Clock, bytesMax: number) {
     this.#clock = clock;
     this.#bytesMax = bytesMax;
-    this.#last = copy.state;
-    copy.onChange((keys) => this.#follow(copy.state, keys));
+    this.#last = local.state;
+    local.onChange((keys) => this.#follow(local.state, keys));
   }
 
-  /** Holds the copy's present version, and gives its number. */
+  /** Holds the replica's present version, and gives its number. */
   holdNewest(): number {
     const usedAtMs = this.#clock.nowMs();
     this.#held.set(this.#number, { state: this.#last, changedBytes: this.#changedBytes, usedAtMs });

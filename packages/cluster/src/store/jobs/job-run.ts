@@ -81,15 +81,15 @@ export class JobRun {
     if ('value' in settled) return this.#success(settled.value);
     // The signal may have caused the error, and the end of the lease returns the job.
     if (lease.isLost()) return undefined;
-    const { rows } = access.copy.state;
+    const { rows } = access.local.state;
     const isInterrupted = rows.get(heldKey) === undefined || heldJob(rows, heldKey)?.isCancelled;
     return isInterrupted ? { heldKey, pauseMs: 0 } : this.#failure(settled.thrown);
   }
 
-  /** Fires the signal if this member's copy shows that the job is cancelled, or has left this run. */
+  /** Fires the signal if this member's replica shows that the job is cancelled, or has left this run. */
   check(): void {
     if (this.#isOver) return;
-    const { rows } = this.#parts.access.copy.state;
+    const { rows } = this.#parts.access.local.state;
     const { heldKey } = this.#claim;
     if (rows.get(heldKey) === undefined) this.#lose();
     else if (heldJob(rows, heldKey)?.isCancelled)
@@ -199,7 +199,7 @@ export class JobRun {
     const { id } = this.#claim.record;
     const progress = this.#progress?.text;
     if (value === undefined) return { result: '', progress };
-    if (!isResultKept(readJob(access.copy.state.rows, queue.space, id) ?? {}, options)) return {};
+    if (!isResultKept(readJob(access.local.state.rows, queue.space, id) ?? {}, options)) return {};
     try {
       return { result: queue.outputs.encode(value), progress };
     } catch (thrown) {

@@ -5,15 +5,15 @@ import { answerJobQuery, type JobQuery, type OutcomeQuery } from '../core/jobs/q
 import type { JobOutcome } from '../core/jobs/retention.js';
 import { TABLES } from '../core/keys.js';
 import type { Deadline } from '../deadline.js';
-import type { LocalCopy } from '../local-copy.js';
+import type { LocalStore } from '../local-store.js';
 import type { Sender } from '../sending/sender.js';
 
 /** A waiter asks the leader this often, and so learns if this member has stopped. */
 const WAIT_MS = 15_000;
 
-/** The queues in a member's own copy. */
+/** The queues in a member's own replica. */
 export class LocalQueues {
-  readonly #copy: LocalCopy;
+  readonly #local: LocalStore;
   readonly #sender: Sender;
   readonly #clock: Clock;
   /** By queue. All readers share a step. */
@@ -21,11 +21,11 @@ export class LocalQueues {
   /** By the key of the job's record, which every end changes. */
   readonly #waiters = new Map<string, Set<() => void>>();
 
-  constructor(copy: LocalCopy, sender: Sender, clock: Clock) {
-    this.#copy = copy;
+  constructor(local: LocalStore, sender: Sender, clock: Clock) {
+    this.#local = local;
     this.#sender = sender;
     this.#clock = clock;
-    copy.onChange((keys) => {
+    local.onChange((keys) => {
       if (this.#waiters.size === 0) return;
       for (const key of keys ?? this.#waiters.keys())
         if (key[0] === TABLES.records) for (const look of this.#waiters.get(key) ?? []) look();
@@ -41,10 +41,10 @@ export class LocalQueues {
     { type, queue }: Pick<JobQuery, 'type' | 'queue'>,
     deadline: Deadline,
   ): Promise<void> {
-    const copy = this.#copy;
+    const local = this.#local;
     // An outcome does not depend on delays.
-    const nowMs = type === 'outcome' ? 0 : copy.nowMs();
-    while (behindAtMs(copy.state, queue) <= nowMs) {
+    const nowMs = type === 'outcome' ? 0 : local.nowMs();
+    while (behindAtMs(local.state, queue) <= nowMs) {
       const step = this.#steps.get(queue) ?? this.#advance(queue);
       await deadline.awaitEnd(step);
       deadline.check('the read has no answer', 'the jobs that have become due are being moved');
@@ -52,20 +52,20 @@ export class LocalQueues {
     }
   }
 
-  /** Null if this copy does not show the job's end for some time, or the signal fires. */
+  /** Null if this replica does not show the job's end for some time, or the signal fires. */
   async awaitOutcome(query: OutcomeQuery, signal: CancelSignal): Promise<JobOutcome | null> {
-    const copy = this.#copy;
+    const local = this.#local;
     const key = TABLES.records + query.queue + query.id;
     const wake = new Cancellation();
     let outcome: JobOutcome | null = null;
     const look = (): void => {
-      const { version, revision } = copy.state;
+      const { version, revision } = local.state;
       if (version > 1 && revision >= (query.since ?? 0))
-        outcome ??= answerJobQuery(copy.state, query);
+        outcome ??= answerJobQuery(local.state, query);
       if (outcome !== null) wake.abort();
     };
     const waiters = this.#waiters.get(key) ?? new Set();
-    const release = copy.holdNotices();
+    const release = local.holdNotices();
     const stopListening = abortOn(wake, [signal]);
     this.#waiters.set(key, waiters.add(look));
     look();
@@ -78,10 +78,10 @@ export class LocalQueues {
   }
 
   #advance(queue: string): Promise<void> {
-    const copy = this.#copy;
+    const local = this.#local;
     const step = this.#sender
       .send({ type: 'advance', queue })
-      .then(({ revision }) => (copy.state.revision < revision ? copy.refresh() : undefined))
+      .then(({ revision }) => (local.state.revision < revision ? local.refresh() : undefined))
       .finally(() => this.#steps.delete(queue));
     this.#steps.set(queue, step);
     return step;

@@ -18,7 +18,7 @@ export interface QueueMetricsParts {
   readonly closing: CancelSignal;
 }
 
-/** Sets the gauges of the queues in this member's copy, for as long as there are any. */
+/** Sets the gauges of the queues in this member's replica, for as long as there are any. */
 export class QueueMetrics {
   readonly #parts: QueueMetricsParts;
   /** By the queue's space: the last time at which it held anything. */
@@ -35,13 +35,13 @@ export class QueueMetrics {
       this.#find();
       if (this.#seenAtMs.size > 0) access.host.clock.defer(() => void this.#run());
     };
-    access.copy.onChange(start);
+    access.local.onChange(start);
     start();
   }
 
   #find(): void {
-    const { copy, host, log } = this.#parts.access;
-    for (const { key } of copy.state.usage.entries(TABLES.jobs)) {
+    const { local, host, log } = this.#parts.access;
+    for (const { key } of local.state.usage.entries(TABLES.jobs)) {
       const queue = key.slice(TABLES.jobs.length);
       if (this.#seenAtMs.size >= QUEUE_COUNT_MAX && !this.#seenAtMs.has(queue)) {
         log.warn('queue metrics', `only ${QUEUE_COUNT_MAX} queues have metrics`);
@@ -73,13 +73,13 @@ export class QueueMetrics {
   }
 
   #show(space: string, isGone: boolean): void {
-    const { copy, host } = this.#parts.access;
-    const status = answerJobQuery(copy.state, { type: 'status', queue: space });
+    const { local, host } = this.#parts.access;
+    const status = answerJobQuery(local.state, { type: 'status', queue: space });
     const queue = nameOf(space);
     const gauge = (name: string, value: number, labels = {}): void =>
       host.metrics.gauge(name, isGone ? Number.NaN : value, { queue, ...labels });
     for (const state of JOB_STATES) gauge('cluster.group.jobs', status[state], { state });
-    const ageMs = Math.max(0, copy.nowMs() - oldestDueAtMs(copy.state, space));
+    const ageMs = Math.max(0, local.nowMs() - oldestDueAtMs(local.state, space));
     gauge('cluster.group.oldestJobAge', ageMs);
     gauge('cluster.group.queuePaused', Number(status.isPaused));
   }

@@ -34,7 +34,7 @@ export class WorkerLease {
       stallMs: () => (parts.access.hasVersion2 ? parts.stallMs : undefined),
       onBlock: (durationMs) => this.#warnOfBlock(durationMs),
     };
-    parts.access.copy.onChange((keys) => this.#tellRuns(keys));
+    parts.access.local.onChange((keys) => this.#tellRuns(keys));
   }
 
   /** Empty while this process has no lease. */

@@ -54,7 +54,7 @@ export class WorkerWatch {
     const start = (): void => {
       if (!this.#isRunning && this.#isNeeded()) void this.#run();
     };
-    parts.access.copy.onChange(start);
+    parts.access.local.onChange(start);
     parts.replica.server.onChange(start);
   }
 
@@ -63,14 +63,14 @@ export class WorkerWatch {
   }
 
   #isNeeded(): boolean {
-    const { version, rows } = this.#parts.access.copy.state;
+    const { version, rows } = this.#parts.access.local.state;
     if (this.#isStopped || version === 1 || !this.#parts.replica.server.status.isLeading)
       return false;
     return firstRow(rows, WORKER_LEASES) !== undefined;
   }
 
   async #run(): Promise<void> {
-    const { copy, host } = this.#parts.access;
+    const { local, host } = this.#parts.access;
     const time = new FreeTime(host.clock, { countedMsMax: BLOCK_COUNTED_MS });
     const ended = new Cancellation();
     let known = new Map<string, Watched>();
@@ -79,7 +79,7 @@ export class WorkerWatch {
       const nowMs = time.nowMs();
       const before = known;
       known = new Map();
-      for (const { key, value: row } of copy.state.rows.entries(WORKER_LEASES)) {
+      for (const { key, value: row } of local.state.rows.entries(WORKER_LEASES)) {
         const lease = key.slice(TABLES.leases.length);
         const old = before.get(key);
         const fresh = {
@@ -108,13 +108,13 @@ export class WorkerWatch {
     time: FreeTime,
     ended: CancelSignal,
   ): Promise<void> {
-    const { copy, sender, host } = this.#parts.access;
+    const { local, sender, host } = this.#parts.access;
     const { index, heardMs } = watched;
     const leftMs = (): number => heardMs + LEASE_MS - time.nowMs();
     const isSilent = (): boolean =>
       !ended.aborted &&
       watched.heardMs === heardMs &&
-      copy.state.rows.get(TABLES.leases + lease)?.index === index;
+      local.state.rows.get(TABLES.leases + lease)?.index === index;
     watched.isBusy = true;
     while (isSilent() && leftMs() > 0) {
       if (!watched.isProbed) void this.#probe(lease, watched, time, ended);
@@ -136,7 +136,7 @@ export class WorkerWatch {
     const member = membership.all().find((one) => one.name === name);
     const isReplaced = member?.status === 'alive' && !lease.startsWith(workerLeaseName(member));
     const at = parseEndpoint(name, 0);
-    if (isReplaced || at === undefined || !firstRow(access.copy.state.rows, heldBy(lease))) return;
+    if (isReplaced || at === undefined || !firstRow(access.local.state.rows, heldBy(lease))) return;
     const onBlocked = (): void => {
       watched.isBlocked = true;
       watched.heardMs = time.nowMs();

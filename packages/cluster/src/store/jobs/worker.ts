@@ -24,7 +24,7 @@ import type { WorkerLease } from './worker-lease.js';
 /** The jobs that one operation claims or ends. */
 const STEP_COUNT_MAX = 128;
 const RETRY_MS = 500;
-/** A worker that stops, or waits for its copy, looks this often whether its time is over. */
+/** A worker that stops, or waits for its replica, looks this often whether its time is over. */
 const LOOK_MS = 1_000;
 const RERUN = 'a job runs again, because its worker was lost';
 const SUSPECT = `${RERUN} more than once. Until it ends, this process takes no other such job`;
@@ -100,12 +100,12 @@ class Worker {
   /** The time until the queue needs a step of this worker. */
   #idleMs(freeCount: number): number {
     if (this.#hasExcess()) return 0;
-    return freeCount > 0 ? this.#claimableAtMs() - this.#parts.access.copy.nowMs() : Infinity;
+    return freeCount > 0 ? this.#claimableAtMs() - this.#parts.access.local.nowMs() : Infinity;
   }
 
   async #awaitWork(freeCount: number): Promise<void> {
-    const { copy, wakeups, host } = this.#parts.access;
-    const release = copy.holdNotices();
+    const { local, wakeups, host } = this.#parts.access;
+    const release = local.holdNotices();
     this.#wake = new Cancellation();
     if (this.#stopping.aborted) await sleep(host.clock, LOOK_MS, this.#wake);
     else await wakeups.untilDue(() => this.#idleMs(freeCount), this.#wake);
@@ -126,20 +126,20 @@ class Worker {
 
   #claimableAtMs(): number {
     const { access, queue, lease, details } = this.#parts;
-    return claimableAtMs(access.copy.state, { queue: queue.space, lease: lease.id, details });
+    return claimableAtMs(access.local.state, { queue: queue.space, lease: lease.id, details });
   }
 
   #hasExcess(): boolean {
     const { access, queue, details } = this.#parts;
-    const { rows, wallOffsetMs } = access.copy.state;
+    const { rows, wallOffsetMs } = access.local.state;
     if (details === undefined || this.#stopping.aborted) return false;
-    const state = { rows, wallOffsetMs, timeMs: access.copy.nowMs() };
+    const state = { rows, wallOffsetMs, timeMs: access.local.nowMs() };
     return excessJob(state, queue.space, details) !== undefined;
   }
 
   async #step(freeCount: number): Promise<void> {
     const { access, queue, disk, details } = this.#parts;
-    const { copy, host } = access;
+    const { local, host } = access;
     const lease = this.#parts.lease.get();
     const release = lease.use();
     await lease.opened;
@@ -159,9 +159,9 @@ class Worker {
       if (!this.#stopping.aborted || lease.hasOpened) this.#ends.unshift(...ends);
       await sleep(host.clock, RETRY_MS, this.#stopping);
     } else {
-      // The data of the claimed jobs comes from this member's copy.
-      while (copy.state.revision < result.revision && !lease.isLost())
-        await copy.until(() => copy.state.revision >= result.revision, LOOK_MS, lease.lost);
+      // The data of the claimed jobs comes from this member's replica.
+      while (local.state.revision < result.revision && !lease.isLost())
+        await local.until(() => local.state.revision >= result.revision, LOOK_MS, lease.lost);
       await this.#startAll(lease, result.revision);
     }
     release();
@@ -169,10 +169,10 @@ class Worker {
 
   async #startAll(lease: Lease, revision: number): Promise<void> {
     const { access, queue } = this.#parts;
-    const { copy, host, log } = access;
+    const { local, host, log } = access;
     const pace = hostPace(host.clock);
-    for (const { key: heldKey } of copy.state.rows.entries(claimedBy(lease.id, revision))) {
-      const { rows } = copy.state;
+    for (const { key: heldKey } of local.state.rows.entries(claimedBy(lease.id, revision))) {
+      const { rows } = local.state;
       const held = rows.get(heldKey);
       if (lease.isLost() || held === undefined) continue;
       const record = heldJob(rows, heldKey) ?? (JSON.parse(held.value) as OldRecord);

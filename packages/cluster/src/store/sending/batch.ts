@@ -22,8 +22,8 @@ export interface BatchCall {
 export interface BatchParts {
   readonly clock: Clock;
   problem(): string | undefined;
-  /** Resolves once this member's copy holds a revision, unless that takes long. */
-  awaitCopy(revision: number): Promise<void>;
+  /** Resolves once this member's replica holds a revision, unless that takes long. */
+  awaitRevision(revision: number): Promise<void>;
   /** Gets calls that may have run, before they return. Without an answer they have no revision. */
   noteSent?(calls: readonly BatchCall[], revision?: number): void;
 }
@@ -114,7 +114,7 @@ export class Batch {
       if (this.#submission !== submission) return;
       const waiting = calls.map((call) => this.#calls.has(call));
       this.#stopWaiting();
-      await this.#parts.awaitCopy(answer[0]);
+      await this.#parts.awaitRevision(answer[0]);
       this.#parts.noteSent?.(calls, answer[0]);
       this.#end();
       for (const [at, call] of calls.entries())

@@ -2,17 +2,17 @@ import type { Clock } from '@konsul/runtime';
 import type { Replica } from '../../node/group/replica.js';
 import type { Submission } from '../../node/group/submitter.js';
 import type { DiskBound } from '../bounds/disk-bound.js';
-import type { CopyAge } from '../copy-age.js';
 import { encodeCommand } from '../core/log-format.js';
-import type { LocalCopy } from '../local-copy.js';
+import type { LocalStore } from '../local-store.js';
+import type { ReplicaAge } from '../replica-age.js';
 import type { Admission, BatchCall } from './batch.js';
 import type { CommandRoute } from './sender.js';
 import type { StoreVersion } from './store-version.js';
 
 export interface MemberRouteParts {
   readonly replica: Replica;
-  readonly copy: LocalCopy;
-  readonly age: CopyAge;
+  readonly local: LocalStore;
+  readonly age: ReplicaAge;
   readonly clock: Clock;
   readonly version: StoreVersion;
   readonly disk: DiskBound;
@@ -30,20 +30,20 @@ export class MemberRoute implements CommandRoute {
   }
 
   get hasFences(): boolean {
-    return this.#parts.copy.state.version > 1;
+    return this.#parts.local.state.version > 1;
   }
 
   problem(): string | undefined {
     return this.#parts.replica.problem;
   }
 
-  awaitCopy(revision: number): Promise<void> {
-    return this.#parts.copy.awaitOwnWrite(revision);
+  awaitRevision(revision: number): Promise<void> {
+    return this.#parts.local.awaitOwnWrite(revision);
   }
 
   noteSent(calls: readonly BatchCall[], revision: number = Number.POSITIVE_INFINITY): void {
-    const { copy, age } = this.#parts;
-    if (copy.state.revision < revision) for (const call of calls) age.noteUnseen(call.operation);
+    const { local, age } = this.#parts;
+    if (local.state.revision < revision) for (const call of calls) age.noteUnseen(call.operation);
   }
 
   admit(operations: Admission | undefined, send: () => void): void {

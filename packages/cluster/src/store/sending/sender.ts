@@ -56,7 +56,7 @@ export class Sender {
   }
 
   /**
-   * Resolves once this member's copy holds the operation, too, unless that takes long. With the signal of
+   * Resolves once this member's replica holds the operation, too, unless that takes long. With the signal of
    * a lock or a job, the operation is fenced.
    *
    * @throws ClusterError TOO_LARGE, and the errors of `submit`

@@ -7,7 +7,7 @@ import type { Replica } from '../../node/group/replica.js';
 import type { Host } from '../../node/host.js';
 import { sleep } from '../../node/waiting.js';
 import type { Deadline } from '../deadline.js';
-import type { LocalCopy } from '../local-copy.js';
+import type { LocalStore } from '../local-store.js';
 import type { Wakeups } from '../wakeups.js';
 
 const LOOK_MS = 500;
@@ -19,7 +19,7 @@ const OFF =
 
 export interface VersionParts {
   readonly replica: Replica;
-  readonly copy: LocalCopy;
+  readonly local: LocalStore;
   readonly wakeups: Wakeups;
   readonly host: Host;
   readonly closing: CancelSignal;
@@ -41,14 +41,14 @@ export class StoreVersion {
 
   /** The version of a command that is submitted at this moment. */
   get ofCommands(): number {
-    const { copy } = this.#parts;
-    if (copy.state.version === STORE_VERSION || !this.#isAsked) return copy.state.version;
-    return this.#olderServers()?.length === 0 ? STORE_VERSION : copy.state.version;
+    const { local } = this.#parts;
+    if (local.state.version === STORE_VERSION || !this.#isAsked) return local.state.version;
+    return this.#olderServers()?.length === 0 ? STORE_VERSION : local.state.version;
   }
 
   /** The version of the command with which this member begins a term as the leader. */
   get ofFirstCommand(): number {
-    const isNew = this.#parts.copy.state.revision === 0 && this.#olderServers()?.length === 0;
+    const isNew = this.#parts.local.state.revision === 0 && this.#olderServers()?.length === 0;
     return isNew ? STORE_VERSION : this.ofCommands;
   }
 
@@ -60,19 +60,19 @@ export class StoreVersion {
   }
 
   /**
-   * Asks for the newest version, and waits until this member's copy has it.
+   * Asks for the newest version, and waits until this member's replica has it.
    *
    * @throws ClusterError TIMEOUT, which names the older members, and the errors of a read.
    */
   async require(deadline: Deadline): Promise<void> {
-    const { copy, replica } = this.#parts;
-    const hasMoved = (): boolean => copy.state.version === STORE_VERSION;
+    const { local, replica } = this.#parts;
+    const hasMoved = (): boolean => local.state.version === STORE_VERSION;
     this.ask();
     while (!hasMoved()) {
-      await copy.refresh(deadline.rest);
+      await local.refresh(deadline.rest);
       // The rest of the time is too short for another read.
       const waitMs = deadline.leftMs < 4 * LOOK_MS ? deadline.leftMs + 1 : 2 * LOOK_MS;
-      await copy.until(hasMoved, waitMs, deadline.signal);
+      await local.until(hasMoved, waitMs, deadline.signal);
       if (hasMoved()) return;
       const older = this.#olderServers() ?? [];
       const reason =
@@ -85,16 +85,16 @@ export class StoreVersion {
 
   /** @param sendCommand - sends any command, which then has the version of `ofCommands`. */
   async run(sendCommand: () => Promise<unknown>): Promise<void> {
-    const { copy, wakeups, host, closing } = this.#parts;
+    const { local, wakeups, host, closing } = this.#parts;
     if (!(await this.#catchUp())) return;
     // A new store gets its version from its first leader.
-    await wakeups.until(() => copy.state.revision > 0, closing);
+    await wakeups.until(() => local.state.revision > 0, closing);
     const startMs = host.clock.nowMs();
     const isWarningDue = (): boolean => this.#isWarningDue(host.clock.nowMs() - startMs);
-    while (!closing.aborted && copy.state.version < STORE_VERSION) {
-      if (this.ofCommands > copy.state.version) {
+    while (!closing.aborted && local.state.version < STORE_VERSION) {
+      if (this.ofCommands > local.state.version) {
         await sendCommand().catch(() => undefined);
-        if (copy.state.version < STORE_VERSION) await sleep(host.clock, LOOK_MS, closing);
+        if (local.state.version < STORE_VERSION) await sleep(host.clock, LOOK_MS, closing);
         else host.logger.info(`the store has moved to version ${STORE_VERSION}`);
       } else if (isWarningDue()) this.#warn();
       else await wakeups.until(() => this.ofCommands === STORE_VERSION || isWarningDue(), closing);
@@ -103,10 +103,10 @@ export class StoreVersion {
 
   /** @returns false if this member has stopped or closes. */
   async #catchUp(): Promise<boolean> {
-    const { copy, closing } = this.#parts;
+    const { local, closing } = this.#parts;
     while (!closing.aborted) {
       try {
-        await copy.refresh();
+        await local.refresh();
         return true;
       } catch (error) {
         if (!isClusterError(error, 'TIMEOUT')) break;

@@ -24,20 +24,20 @@ export interface Leadership {
 
 /** The leader's task: it removes expired rows, and tells the store of changes of the wall clock. */
 export async function keepTime(
-  { copy, sender, wakeups, host }: MemberAccess,
+  { local, sender, wakeups, host }: MemberAccess,
   storeClock: StoreClock,
   { signal, term, isRecorded }: Leadership,
 ): Promise<void> {
   const { clock } = host;
   const storeMs = (): number => Math.floor(storeClock.stamp(term));
   const wallOffsetMs = (): number => Math.floor(clock.wallMs()) - storeMs();
-  const hasDrifted = (): boolean => Math.abs(wallOffsetMs() - copy.state.wallOffsetMs) > DRIFT_MS;
-  const firstEndMs = (): number => firstRow(copy.state.ends, '')?.endsAt ?? Infinity;
+  const hasDrifted = (): boolean => Math.abs(wallOffsetMs() - local.state.wallOffsetMs) > DRIFT_MS;
+  const firstEndMs = (): number => firstRow(local.state.ends, '')?.endsAt ?? Infinity;
   const leftMs = (): number => {
     if (hasDrifted()) return 0;
-    if (!dependsOnTime(copy.state)) return Infinity;
+    if (!dependsOnTime(local.state)) return Infinity;
     const entryMs = ENTRY_MS[isRecorded() ? 'withRecords' : 'withoutRecords'];
-    return Math.min(firstEndMs() + 1, copy.state.timeMs + entryMs) - storeMs();
+    return Math.min(firstEndMs() + 1, local.state.timeMs + entryMs) - storeMs();
   };
   await wakeups.until(() => storeClock.isWritable(term), signal);
   for (;;) {

@@ -1,5 +1,5 @@
 import type { Clock } from '@konsul/runtime';
-import type { EntryClock } from '../../node/copy/storage.js';
+import type { EntryClock } from '../../node/state/storage.js';
 import { dependsOnTime, type Reading, type TimeSource } from '../core/downtime.js';
 import type { StoreState } from '../core/rows.js';
 
@@ -30,7 +30,7 @@ interface Told extends TimeSource {
  * that. So no change of a wall clock moves the time of a store that runs.
  */
 export class StoreClock implements EntryClock {
-  /** The date of the backup that this copy holds, until a command follows it. */
+  /** The date of the backup that this replica holds, until a command follows it. */
   backupDateMs: number | undefined;
   readonly #clock: Clock;
   readonly #state: () => StoreState;
@@ -50,7 +50,7 @@ export class StoreClock implements EntryClock {
     this.#offsetMs = state().timeMs - clock.nowMs();
   }
 
-  /** The term of the last command that this copy holds. */
+  /** The term of the last command that this replica holds. */
   get commandTerm(): number {
     return Math.max(this.#commandTerm, this.#state().wallTerm);
   }

@@ -64,7 +64,7 @@ export class TimeRecord {
     return { term, sinceTerm, timeMs: this.#host.clock.wallMs() - wallOffsetMs };
   }
 
-  /** The store's time by this machine alone. It is minus infinity if the copy knows better. */
+  /** The store's time by this machine alone. It is minus infinity if the replica knows better. */
   estimateMs(): number {
     const { backupOffsetMs, commandTerm } = this.#storeClock;
     if (backupOffsetMs !== undefined) return this.#host.clock.wallMs() - backupOffsetMs;

@@ -10,7 +10,7 @@ export interface EntryClock {
   note(timeMs: number, index: number, term?: number): void;
   /** False while the leader of this term has yet to write the first command, which sets the time. */
   isWritable?(term: number): boolean;
-  /** False while a read of this copy could miss what the first command of this term changes. */
+  /** False while a read of this replica could miss what the first command of this term changes. */
   isReadable?(term: number): boolean;
 }
 

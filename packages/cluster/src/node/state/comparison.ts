@@ -3,8 +3,8 @@ import type { ServerMember } from '../../core/member.js';
 import { STATES } from '../../core/server-state.js';
 import type { GroupServer, GroupServerParts } from '../group/group-server.js';
 import { Changes, sleep } from '../waiting.js';
-import { copyCall, handleCopyCall } from './copy-calls.js';
 import { Repair } from './repair.js';
+import { handleReplicaCall, replicaCall } from './replica-calls.js';
 
 const ROUND_MS = 250;
 const CHECKPOINT_MS = 1_000;
@@ -12,13 +12,13 @@ const FIRST_AUDIT_MS = 3_000;
 /** A group that takes no commands runs no audit either, but should still answer reads. */
 const FIRST_AUDIT_TRIES = 3;
 
-/** Compares this member's outcomes with the leader's, and lets queries run only on a copy that agrees. */
+/** Compares this member's outcomes with the leader's, and lets queries run only on a replica that agrees. */
 export class Comparison {
   readonly #server: GroupServer;
   readonly #parts: GroupServerParts;
   readonly #repair: Repair;
   readonly #rounds: Changes;
-  /** Each is called once: with true while the copy agrees, or with false when the server has stopped. */
+  /** Each is called once: with true while the replica agrees, or with false when the server has stopped. */
   readonly #readers = new Set<(agrees: boolean) => void>();
   #leadership = '';
   #leaderChange = new Cancellation();
@@ -26,7 +26,7 @@ export class Comparison {
   #auditTries = FIRST_AUDIT_TRIES;
   #isRoundDue = false;
   #isReviewing = false;
-  /** Ends the wait of a copy that needs no rounds. */
+  /** Ends the wait of a replica that needs no rounds. */
   #wake: (() => void) | undefined;
 
   constructor(server: GroupServer, parts: GroupServerParts) {
@@ -44,7 +44,7 @@ export class Comparison {
       this.#leaderChange = new Cancellation();
       this.#beginRound();
     });
-    handleCopyCall(parts.links, 'agree', async (timeoutMs) => {
+    handleReplicaCall(parts.links, 'agree', async (timeoutMs) => {
       // A repair may be under way, and its image lacks the last commands.
       await parts.state.hold(() => Promise.resolve());
       await server.status.raft?.readIndex();
@@ -69,7 +69,7 @@ export class Comparison {
   }
 
   /**
-   * Calls `query` at a moment when the copy is known to agree. Call it after Raft's `readIndex`.
+   * Calls `query` at a moment when the replica is known to agree. Call it after Raft's `readIndex`.
    *
    * @returns undefined if no such moment has come in time.
    */
@@ -103,7 +103,7 @@ export class Comparison {
   #agrees(): boolean {
     const { isLeading, leader } = this.#server.status;
     const { hash } = this.#parts.state;
-    // Nothing could repair a copy under a leader of release 0.4.
+    // Nothing could repair a replica under a leader of release 0.4.
     if (!isLeading && leader?.server.comparesCopies === false) return true;
     return !hash.differs && (isLeading || hash.index === this.#agreedIndex);
   }
@@ -151,7 +151,7 @@ export class Comparison {
       // Another program, or a person, may have changed the state while no process ran.
       await raft?.readIndex();
       this.#auditTries -= 1;
-      const agreeing = await copyCall(links, leader, ['audit', null], {
+      const agreeing = await replicaCall(links, leader, ['audit', null], {
         timeoutMs: FIRST_AUDIT_MS,
         signal,
       });
@@ -171,7 +171,7 @@ export class Comparison {
     if (await this.#repair.run(leader, signal, onReplaced)) this.#callReaders(false);
   }
 
-  /** Has a kept copy audited again. If it still differs, the leader orders another repair. */
+  /** Has a kept replica audited again. If it still differs, the leader orders another repair. */
   async #reviewKept(signal: Cancellation): Promise<void> {
     const { state, links } = this.#parts;
     if (state.kept === undefined || state.hash.differs) return;
@@ -181,7 +181,7 @@ export class Comparison {
     if (isLeading || this.#isReviewing) return;
     this.#isReviewing = true;
     // Reads go on meanwhile.
-    void copyCall(links, leader, ['audit', null], { timeoutMs: FIRST_AUDIT_MS, signal })
+    void replicaCall(links, leader, ['audit', null], { timeoutMs: FIRST_AUDIT_MS, signal })
       .catch(() => undefined)
       .then(async (agreeing) => {
         if (agreeing?.includes(own.id) && state.kept?.isDue) state.reviewKept(true);
@@ -194,7 +194,7 @@ export class Comparison {
   async #compare(leader: ServerMember, signal: Cancellation): Promise<boolean> {
     const { state, links } = this.#parts;
     const { index } = state.hash;
-    const checkpoint = await copyCall(links, leader, ['checkpoint', index], {
+    const checkpoint = await replicaCall(links, leader, ['checkpoint', index], {
       timeoutMs: CHECKPOINT_MS,
       signal,
     });

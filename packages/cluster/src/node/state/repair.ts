@@ -20,10 +20,10 @@ const CATCH_UP_MS = 10_000;
 /** While two programs run, each repair is soon undone, so repairs get a fifth of the time at most. */
 const PAUSE_FACTOR = 4;
 const PAUSE_MS_MIN = 1_000;
-/** An image may have failed by its data, and a copy with other outcomes serves nobody meanwhile. */
+/** An image may have failed by its data, and a replica with other outcomes serves nobody meanwhile. */
 const UNREPAIRED_PAUSE_MS = 60_000;
 
-/** Replaces a copy by the leader's. Raft cannot, since it ignores a snapshot of a committed index. */
+/** Replaces a replica by the leader's. Raft cannot, since it ignores a snapshot of a committed index. */
 export class Repair {
   readonly #server: GroupServer;
   readonly #parts: GroupServerParts;
@@ -61,7 +61,7 @@ export class Repair {
   /**
    * Does nothing during the pause. `onReplaced` runs before any entry is applied to the image.
    *
-   * @returns true if it has found that the copy cannot be repaired.
+   * @returns true if it has found that the replica cannot be repaired.
    */
   async run(leader: Member, signal: CancelSignal, onReplaced: () => void): Promise<boolean> {
     const { state, host } = this.#parts;
@@ -87,7 +87,7 @@ export class Repair {
       logger.info("this member's copy is replaced", {
         durationMs: Math.round(clock.nowMs() - startMs),
       });
-      // Raft logs its own failures, and the copy is found again if an old snapshot brings it back.
+      // Raft logs its own failures, and the replica is found again if an old snapshot brings it back.
       this.#replaceSnapshot().catch(() => undefined);
     } catch (error) {
       if (FULL_DISK.has(failureOf(error).code))
@@ -143,7 +143,7 @@ export class Repair {
     }
   }
 
-  /** The copy that differs may hold the right data, as after a fork under release 0.4. */
+  /** The replica that differs may hold the right data, as after a fork under release 0.4. */
   async #keepAside(signal: CancelSignal): Promise<void> {
     const { state, directory, host } = this.#parts;
     try {
@@ -157,7 +157,7 @@ export class Repair {
     }
   }
 
-  /** The last snapshot on this disk still holds the copy that differed. */
+  /** The last snapshot on this disk still holds the replica that differed. */
   async #replaceSnapshot(): Promise<void> {
     const { raft } = this.#server.status;
     await raft?.readIndex();

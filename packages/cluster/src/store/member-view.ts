@@ -1,20 +1,20 @@
 import { isUnchanged, type Reads } from './core/map-operations.js';
 import { living, type Row, type StoreState } from './core/rows.js';
 import type { Deadline } from './deadline.js';
-import type { LocalCopy } from './local-copy.js';
+import type { LocalStore } from './local-store.js';
 import { type Page, rowsOf } from './pages.js';
 import type { TransactionView } from './store-access.js';
 
-export interface CopyReader {
-  readonly copy: LocalCopy;
+export interface MemberReader {
+  readonly local: LocalStore;
   isDue(row: Row | undefined, state: StoreState): boolean;
   advanceTime(deadline: Deadline): Promise<void>;
 }
 
-/** Runs a transaction on the member's copy as it is, and finds out afterwards whether that was stale. */
-export class CopyView implements TransactionView {
+/** Runs a transaction on the member's replica as it is, and finds out afterwards whether that was stale. */
+export class MemberView implements TransactionView {
   readonly isIncomplete = false;
-  readonly #reader: CopyReader;
+  readonly #reader: MemberReader;
   readonly #deadline: Deadline;
   #state: StoreState;
   /** The run has read a row whose time seems to have passed. */
@@ -22,14 +22,14 @@ export class CopyView implements TransactionView {
   /** The version is at least as new as the call, so a reader needs no further confirmation. */
   #isFresh = false;
 
-  constructor(reader: CopyReader, deadline: Deadline) {
+  constructor(reader: MemberReader, deadline: Deadline) {
     this.#reader = reader;
     this.#deadline = deadline;
-    this.#state = reader.copy.state;
+    this.#state = reader.local.state;
   }
 
   begin(): undefined {
-    this.#state = this.#reader.copy.state;
+    this.#state = this.#reader.local.state;
     this.#hasDueRow = false;
   }
 
@@ -47,20 +47,20 @@ export class CopyView implements TransactionView {
   }
 
   async load(): Promise<void> {
-    // The copy holds every key.
+    // The replica holds every key.
   }
 
   async confirm(reads: Reads): Promise<boolean> {
     if (this.#isFresh) return true;
     const reader = this.#reader;
-    const { copy } = reader;
-    await copy.refresh(this.#deadline.rest);
-    // The copy may have been stale, so the newest rows of the keys count, too.
-    const isDue = (key: string): boolean => reader.isDue(copy.state.rows.get(key), copy.state);
+    const { local } = reader;
+    await local.refresh(this.#deadline.rest);
+    // The replica may have been stale, so the newest rows of the keys count, too.
+    const isDue = (key: string): boolean => reader.isDue(local.state.rows.get(key), local.state);
     if (this.#hasDueRow || reads.keys.some(({ key }) => isDue(key)))
       await reader.advanceTime(this.#deadline);
     this.#isFresh = true;
-    return isUnchanged(reads, copy.state.rows, copy.state.timeMs);
+    return isUnchanged(reads, local.state.rows, local.state.timeMs);
   }
 
   #see(row: Row | undefined): Row | undefined {

@@ -130,7 +130,7 @@ export class MemoryState {
     return reason;
   }
 
-  /** A field that is dropped on purpose looks like one that is missed, until a copy still has the data. */
+  /** A field that is dropped on purpose looks like one that is missed, until a replica still has the data. */
   #wouldSpreadLoss(image: Image): boolean {
     if (!image.hasDroppedMost || this.#hasDroppedMost) return false;
     const ownCount = attempt(() => valueCount(this.#machine.snapshot())) ?? 0;

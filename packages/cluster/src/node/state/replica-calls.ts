@@ -6,35 +6,35 @@ import { OWN_PREFIX } from '../../options.js';
 import { textOfBytes } from '../../wire/json.js';
 import type { Attempt, GroupLinks } from '../links.js';
 
-/** The state of a follower's copy. */
-export interface CopyState {
+/** The state of a follower's replica. */
+export interface ReplicaReport {
   readonly differs: boolean;
   readonly finding?: Finding | undefined;
   /** Its outcomes differ, and a repair has failed. Release 0.5 leaves the field out. */
   readonly isUnrepaired?: boolean;
 }
 
-/** The calls by which members compare their copies, each with its request and its answer. */
-interface CopyCalls {
+/** The calls by which members compare their replicas, each with its request and its answer. */
+interface ReplicaCalls {
   /** To the leader: its outcome hash at an index, if it still has that. */
   checkpoint: [index: number, answer: Checkpoint | null];
   /** To the leader: runs an audit, and answers with the servers that agree. */
   audit: [nothing: null, answer: readonly string[]];
-  /** From the leader: the state of a copy once it has applied an index. */
+  /** From the leader: the state of a replica once it has applied an index. */
   finding: [
     request: { readonly index: number; readonly isFinal: boolean; readonly checksRepairs?: true },
-    answer: CopyState,
+    answer: ReplicaReport,
   ];
-  /** From the leader: the audit at this index has shown that the copy differs. */
+  /** From the leader: the audit at this index has shown that the replica differs. */
   invalidate: [index: number, answer: null];
-  /** From the leader: catch up, repair the copy at once if need be, and say whether it agrees. */
+  /** From the leader: catch up, repair the replica at once if need be, and say whether it agrees. */
   agree: [timeoutMs: number, answer: boolean];
 }
 
-export function handleCopyCall<Name extends keyof CopyCalls>(
+export function handleReplicaCall<Name extends keyof ReplicaCalls>(
   links: GroupLinks,
   name: Name,
-  handler: (request: CopyCalls[Name][0]) => Promise<CopyCalls[Name][1]>,
+  handler: (request: ReplicaCalls[Name][0]) => Promise<ReplicaCalls[Name][1]>,
 ): void {
   links.handle(`${OWN_PREFIX}${name}`, async (_, body) =>
     Buffer.from(JSON.stringify(await handler(JSON.parse(textOfBytes(body))))),
@@ -46,12 +46,12 @@ export function handleCopyCall<Name extends keyof CopyCalls>(
  *
  * @returns undefined from a member of release 0.4, which compares nothing.
  */
-export async function copyCall<Name extends keyof CopyCalls>(
+export async function replicaCall<Name extends keyof ReplicaCalls>(
   links: GroupLinks,
   member: Member,
-  [name, request]: readonly [Name, CopyCalls[Name][0]],
+  [name, request]: readonly [Name, ReplicaCalls[Name][0]],
   attempt: Attempt,
-): Promise<CopyCalls[Name][1] | undefined> {
+): Promise<ReplicaCalls[Name][1] | undefined> {
   try {
     const body = Buffer.from(JSON.stringify(request));
     return JSON.parse(textOfBytes(await links.call(member, `${OWN_PREFIX}${name}`, body, attempt)));

@@ -4,7 +4,7 @@ import type { Replica } from '../node/group/replica.js';
 import { abortOn, sleep } from '../node/waiting.js';
 import type { WaitOptions } from '../wait-options.js';
 import type { Operation } from './core/commands.js';
-import type { LocalCopy } from './local-copy.js';
+import type { LocalStore } from './local-store.js';
 
 /** Renewals go on for this long after the last read that needs them. */
 const LINGER_MS = 60_000;
@@ -14,8 +14,8 @@ const RENEWALS_PER_BOUND = 3;
 const PAUSE_MS_MAX = 10_000;
 const UNSEEN_COUNT_MAX = 10_000;
 
-export interface CopyAgeParts {
-  readonly copy: LocalCopy;
+export interface ReplicaAgeParts {
+  readonly local: LocalStore;
   readonly replica: Replica;
   readonly clock: Clock;
   readonly closing: CancelSignal;
@@ -29,30 +29,30 @@ interface Request {
   readonly wallMs: number;
 }
 
-/** Knows how stale this member's copy can be, and keeps that low while the program reads with `maxAgeMs`. */
-export class CopyAge {
-  readonly #parts: CopyAgeParts;
-  /** The keys of own writes that the copy may lack, each with the number of the last request before. */
+/** Knows how stale this member's replica can be, and keeps that low while the program reads with `maxAgeMs`. */
+export class ReplicaAge {
+  readonly #parts: ReplicaAgeParts;
+  /** The keys of own writes that the replica may lack, each with the number of the last request before. */
   readonly #unseen = new Map<string, number>();
   #requestCount = 0;
   /** Requests up to this number tell nothing new. */
   #outdatedNumber = 0;
-  /** The copy holds every write that was answered before this. */
+  /** The replica holds every write that was answered before this. */
   #confirmed: Request | undefined;
   /** By the shortest bound in use. */
   #renewal = { pauseMs: PAUSE_MS_MAX, endMs: Number.NEGATIVE_INFINITY };
   /** Ends the pause between two renewals. Undefined while none run. */
   #wake: Cancellation | undefined;
 
-  constructor(parts: CopyAgeParts) {
+  constructor(parts: ReplicaAgeParts) {
     this.#parts = parts;
-    parts.copy.onChange((keys) => {
+    parts.local.onChange((keys) => {
       // A repair or a restore may bring an older state.
       if (keys === undefined) this.#forget();
     });
   }
 
-  /** Whether the copy holds this process's writes of a key, and all that were answered `maxAgeMs` ago. */
+  /** Whether the replica holds this process's writes of a key, and all that were answered `maxAgeMs` ago. */
   isWithin(maxAgeMs: number, key: string): boolean {
     const { clock, replica, closing } = this.#parts;
     const { state } = replica.server.status;
@@ -62,7 +62,7 @@ export class CopyAge {
     return Math.max(clock.nowMs() - nowMs, clock.wallMs() - wallMs) < maxAgeMs;
   }
 
-  /** Refreshes the copy in the background, so that further reads with this bound need not wait. */
+  /** Refreshes the replica in the background, so that further reads with this bound need not wait. */
   keepWithin(maxAgeMs: number): void {
     const nowMs = this.#parts.clock.nowMs();
     const pauseMs = Math.min(maxAgeMs / RENEWALS_PER_BOUND, PAUSE_MS_MAX);
@@ -73,11 +73,11 @@ export class CopyAge {
     else if (pauseMs < last.pauseMs) this.#wake.abort();
   }
 
-  /** As `refresh` of the copy, whose age then counts from this call. */
+  /** As `LocalStore.refresh`. The age then counts from this call. */
   async refresh(options?: WaitOptions): Promise<void> {
-    const { clock, copy } = this.#parts;
+    const { clock, local } = this.#parts;
     const request = { number: ++this.#requestCount, nowMs: clock.nowMs(), wallMs: clock.wallMs() };
-    await copy.refresh(options);
+    await local.refresh(options);
     if (request.number <= this.#outdatedNumber) return;
     this.#confirmed = request;
     this.#outdatedNumber = request.number;
@@ -87,7 +87,7 @@ export class CopyAge {
     }
   }
 
-  /** Takes an operation that may have run, although the copy does not show it. Its keys need a refresh. */
+  /** Takes an operation that may have run, although the replica does not show it. Its keys need a refresh. */
   noteUnseen(operation: Operation): void {
     if (this.#requestCount === 0) return;
     for (const key of writtenKeys(operation)) {
@@ -109,7 +109,7 @@ export class CopyAge {
     while (!closing.aborted && clock.nowMs() < this.#renewal.endMs) {
       this.#wake = new Cancellation();
       const stopListening = abortOn(this.#wake, [closing]);
-      // A read that finds the copy too old asks by itself, and gets the error.
+      // A read that finds the replica too old asks by itself, and gets the error.
       await Promise.allSettled([this.refresh(), sleep(clock, this.#renewal.pauseMs, this.#wake)]);
       stopListening();
     }

@@ -136,7 +136,7 @@ export class DiskStorage implements Storage {
     const parts = samples.map(([part]) => part);
     const before = this.#digests(parts);
     const { hash } = this.#hash.checkpoint;
-    // A copy that cannot be read is not worth keeping.
+    // A replica that cannot be read is not worth keeping.
     const isSound = parts.length > 0 && !before.includes(UNREADABLE);
     const own = isSound ? await this.snapshot().catch(() => undefined) : undefined;
     const holds = (digests: readonly (number | undefined)[]): boolean =>

@@ -5,11 +5,11 @@ import type { StoreState } from './core/rows.js';
 import type { ChangeListener, StoreStorage } from './store-storage.js';
 import type { TimeRecord } from './time/time-record.js';
 
-/** A write waits this long for this member's copy, which may be cut off or far behind. */
+/** A write waits this long for this member's replica, which may be cut off or far behind. */
 const OWN_WRITE_MS = 250;
 
-/** This member's copy of the store, and the ways to wait for it. */
-export class LocalCopy {
+/** Reads the store's state and time at this member, and waits for its changes. */
+export class LocalStore {
   readonly #storage: StoreStorage;
   readonly #replica: Replica;
   readonly #group: Replica['group'];
@@ -52,7 +52,7 @@ export class LocalCopy {
   }
 
   /**
-   * Resolves when the copy holds every write that was answered anywhere before. The calls of one turn of
+   * Resolves when the replica holds every write that was answered anywhere before. The calls of one turn of
    * the event loop share a round trip, unless they have limits of their own.
    */
   refresh({ timeoutMs, signal }: WaitOptions = {}): Promise<void> {
@@ -76,7 +76,7 @@ export class LocalCopy {
   }
 
   /**
-   * Waits until the copy fulfils a condition, the time has passed, or the signal fires.
+   * Waits until the replica fulfils a condition, the time has passed, or the signal fires.
    *
    * @param isDone - runs inside each change, so it must be cheap, and must not throw.
    */

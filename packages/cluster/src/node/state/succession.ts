@@ -3,19 +3,19 @@ import { successorOf } from '../../core/voters.js';
 import type { GroupServer, GroupServerParts } from '../group/group-server.js';
 import { within } from '../waiting.js';
 import type { Auditor } from './auditor.js';
-import { copyCall } from './copy-calls.js';
+import { replicaCall } from './replica-calls.js';
 
 const AUDIT_MS = 3_000;
 /** Commands wait this long at most for the repair of a successor. */
 const AGREE_MS = 30_000;
 const BRIEF_AGREE_MS = 1_000;
 /**
- * A leader whose copy differs waits for voters that are not here: briefly after a leader's death,
- * longer when all may be starting, and longest when it knows that they have a better copy.
+ * A leader whose replica differs waits for voters that are not here: briefly after a leader's death,
+ * longer when all may be starting, and longest when it knows that they have a better replica.
  */
 const ABSENT_VOTER_MS = { usual: 3_000, afterStart: 10_000, outvoted: 60_000 };
 
-/** Keeps the leadership on a copy that holds what callers were told. */
+/** Keeps the leadership on a replica that holds what callers were told. */
 export class Succession {
   readonly #server: GroupServer;
   readonly #auditor: Auditor;
@@ -44,7 +44,7 @@ export class Succession {
     return this.#pauseCount === 0 && !hash.differs && failedAt === undefined;
   }
 
-  /** Makes a voter that stays the leader, once its copy agrees. Rejects if Raft refuses. */
+  /** Makes a voter that stays the leader, once its replica agrees. Rejects if Raft refuses. */
   handOver(): Promise<void> {
     return this.#paused(async () => {
       const agreeing = await this.#audit();
@@ -56,7 +56,7 @@ export class Succession {
     });
   }
 
-  /** Runs a change of the voters that ends this leadership, once the copy of `id` agrees. */
+  /** Runs a change of the voters that ends this leadership, once the replica of `id` agrees. */
   handOverBy(id: string, change: () => Promise<void>): Promise<void> {
     return this.#paused(async () => {
       if ((await this.#audit())?.includes(id) === false) await this.#awaitAgreement(id);
@@ -95,12 +95,12 @@ export class Succession {
     return (await within(host.clock, AUDIT_MS, this.#auditor.audit(isFinal))) ?? [];
   }
 
-  /** @returns undefined if the copies cannot be compared. */
+  /** @returns undefined if the replicas cannot be compared. */
   async #agreesWithin(id: string, timeoutMs: number): Promise<boolean | undefined> {
     const { links, state } = this.#parts;
     const member = this.#server.status.view?.servers.get(id);
     if (member === undefined || state.hash.differs) return undefined;
-    return copyCall(links, member, ['agree', timeoutMs], { timeoutMs }).catch(() => false);
+    return replicaCall(links, member, ['agree', timeoutMs], { timeoutMs }).catch(() => false);
   }
 
   async #awaitAgreement(id: string): Promise<void> {
@@ -122,12 +122,12 @@ export class Succession {
     if (view?.log.leaderId !== this.#server.status.own.id || !state.hash.differs) return;
     const idsWith = (differs: false | undefined): string[] =>
       [...answers].filter(([, answer]) => answer?.differs === differs).map(([id]) => id);
-    // A voter of release 0.4 cannot tell, which is better than a copy that is known to differ.
+    // A voter of release 0.4 cannot tell, which is better than a replica that is known to differ.
     const id = successorOf(view, idsWith(false)) ?? successorOf(view, idsWith(undefined));
     if (id !== undefined) return raft?.transferLeadership(id);
     const others = allVoters(view.log).filter((voter) => voter !== view.own.id);
     if (state.unrepaired !== undefined) {
-      // This copy must not count. One whose process has restarted since may.
+      // This replica must not count. One whose process has restarted since may.
       const restarted = others.filter((voter) => answers.get(voter)?.isUnrepaired === false);
       const next = successorOf(view, restarted);
       return next === undefined ? undefined : raft?.transferLeadership(next);

@@ -11,7 +11,7 @@ import type { Storage } from './storage.js';
 /** The text of an error differs between versions of Node, so all errors have one hash. */
 const THREW = -1;
 
-/** The result of a command on one copy. */
+/** The result of a command on one replica. */
 export interface CommandResult {
   /** For its sender, in JSON. */
   readonly text: string;
@@ -35,7 +35,7 @@ export const SKIPPED: CommandResult = {
   digest: THREW,
 };
 
-/** Throws if this copy cannot do what the others may do. */
+/** Throws if this replica cannot do what the others may do. */
 export function runCommand(
   entry: DecodedEntry,
   { index, term }: LogPosition,

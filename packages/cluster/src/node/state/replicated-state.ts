@@ -45,7 +45,7 @@ export interface StateParts {
   readonly hooks: StateHooks;
 }
 
-/** The last audit entry that a copy has applied. */
+/** The last audit entry that a replica has applied. */
 export interface AppliedAudit {
   readonly index: number;
   readonly audit: Audit;
@@ -53,17 +53,17 @@ export interface AppliedAudit {
   readonly finding: Finding | undefined;
 }
 
-/** A copy that stays, because the leader's image did not hash alike after its restore. */
-export interface KeptCopy {
+/** A replica that stays, because the leader's image did not hash alike after its restore. */
+export interface KeptReplica {
   readonly reason: string;
   /** Otherwise only an audit has found a difference. */
   readonly hasOtherOutcomes: boolean;
-  /** A program may have changed since, so the copy is audited again. */
+  /** A program may have changed since, so the replica is audited again. */
   readonly isDue: boolean;
 }
 
 /**
- * This member's copy. It stands between Raft and the storage, so that it can be held still, and be
+ * Raft's state machine. It stands before the storage, so that the state can be held still, and be
  * replaced by an image that is ahead of Raft. Results are outcomes in JSON.
  */
 export class ReplicatedState {
@@ -86,7 +86,7 @@ export class ReplicatedState {
   #lastAudit: AppliedAudit | undefined;
   #lastDigest = { startMs: 0, endMs: 0 };
   #failedAt: LogPosition | undefined;
-  #kept: KeptCopy | undefined;
+  #kept: KeptReplica | undefined;
   #samplerCount = 0;
   #sampled: { readonly index: number; readonly samples: Samples } | undefined;
   #onChange: (() => void) | undefined;
@@ -126,16 +126,16 @@ export class ReplicatedState {
     return this.#lastAudit;
   }
 
-  /** The entry that this copy cannot apply. */
+  /** The entry that this replica cannot apply. */
   get failedAt(): LogPosition | undefined {
     return this.#failedAt;
   }
 
-  get kept(): KeptCopy | undefined {
+  get kept(): KeptReplica | undefined {
     return this.#kept;
   }
 
-  /** The reason why this copy cannot be repaired, while its outcomes differ. */
+  /** The reason why this replica cannot be repaired, while its outcomes differ. */
   get unrepaired(): string | undefined {
     return this.#hash.differs && this.#kept?.hasOtherOutcomes ? this.#kept.reason : undefined;
   }
@@ -177,7 +177,7 @@ export class ReplicatedState {
   /**
    * Restores an image that is not behind this state, and not ahead of its log. Call it inside `hold`.
    *
-   * @returns false if the copy is `kept`.
+   * @returns false if the replica is `kept`.
    */
   async replace(
     index: number,
@@ -198,7 +198,7 @@ export class ReplicatedState {
     return false;
   }
 
-  /** Lets a kept copy be audited again; as any other if it `counts` or agrees. */
+  /** Lets a kept replica be audited again; as any other if it `counts` or agrees. */
   reviewKept(counts: boolean): void {
     this.#kept = counts ? undefined : this.#kept && { ...this.#kept, isDue: true };
   }
@@ -226,14 +226,14 @@ export class ReplicatedState {
     if (this.#hash.compare(leader)) this.#saveHash();
   }
 
-  /** Marks this copy as differing, unless it has been replaced since that audit. */
+  /** Marks this replica as differing, unless it has been replaced since that audit. */
   invalidate(auditIndex: number): void {
     if (this.#lastAudit?.index !== auditIndex) return;
     this.#hash.invalidate(this.#lastAudit.finding?.digest ?? 0);
     this.#saveHash();
   }
 
-  /** Makes this copy the one that counts. */
+  /** Makes this replica the one that counts. */
   accept(): void {
     this.#hash.accept();
     this.#saveHash();
@@ -247,7 +247,7 @@ export class ReplicatedState {
     return this.#sampled !== undefined && this.#sampled.index <= index ? this.#sampled.samples : [];
   }
 
-  /** A copy that is killed before its repair must still know that it differs. */
+  /** A replica that is killed before its repair must still know that it differs. */
   #saveHash(): void {
     if (!this.#isRestoring && this.#failedAt === undefined)
       this.#storage.transaction(() => undefined);
@@ -361,7 +361,7 @@ export class ReplicatedState {
     }
   }
 
-  /** @param samples - are given in a repair, which may keep the copy, and then returns the reason. */
+  /** @param samples - are given in a repair, which may keep the replica, and then returns the reason. */
   async #restore(
     index: number,
     data: AsyncIterable<Uint8Array>,

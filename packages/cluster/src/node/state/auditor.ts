@@ -7,7 +7,7 @@ import type { AuditPart } from '../../group.js';
 import { encodeAudit } from '../../wire/command-codec.js';
 import type { GroupServer, GroupServerParts } from '../group/group-server.js';
 import { notHere } from '../links.js';
-import { type CopyState, copyCall, handleCopyCall } from './copy-calls.js';
+import { handleReplicaCall, type ReplicaReport, replicaCall } from './replica-calls.js';
 
 const FINDING_MS = 2_000;
 /** The pause after an audit, as a multiple of its cost. A state in memory is hashed in one turn. */
@@ -15,7 +15,7 @@ const PAUSE_FACTOR = { disk: 30, memory: 100 };
 /** A part on disk is small, so a longer duration shows a stall of the process, and no cost. */
 const PART_PAUSE_MS_MAX = 2_000;
 const PASS_PAUSE_MS = 1_000;
-/** Without commands, only a change from outside can make a copy differ. */
+/** Without commands, only a change from outside can make a replica differ. */
 const IDLE_PAUSE_MS = 600_000;
 /** A voter that restarts is back within this time, and may settle whose state is damaged. */
 const PATIENCE_MS = 60_000;
@@ -46,13 +46,13 @@ export class Auditor {
     this.#server = server;
     this.#parts = parts;
     this.#log = createOccasionalLog(host);
-    handleCopyCall(links, 'checkpoint', async (index) => {
+    handleReplicaCall(links, 'checkpoint', async (index) => {
       if (!server.isCurrentLeader(index)) await this.#catchUp();
       if (!server.status.isLeading || state.hash.differs)
         throw notHere("this member's copy does not count");
       return state.hash.at(index) ?? null;
     });
-    handleCopyCall(links, 'audit', async () => {
+    handleReplicaCall(links, 'audit', async () => {
       this.#pass = NO_PASS;
       this.#queued ??= Promise.resolve(this.#running).then(() => {
         this.#queued = undefined;
@@ -60,8 +60,8 @@ export class Auditor {
       });
       return this.#queued;
     });
-    handleCopyCall(links, 'finding', async ({ index, isFinal, checksRepairs }) => {
-      // A copy that is being replaced applies nothing.
+    handleReplicaCall(links, 'finding', async ({ index, isFinal, checksRepairs }) => {
+      // A replica that is being replaced applies nothing.
       if (!state.hash.differs && state.hash.index < index) await this.#catchUp();
       if (isFinal) this.#finalTerm = server.status.view?.log.term;
       const finding = state.lastAudit?.index === index ? state.lastAudit.finding : undefined;
@@ -72,7 +72,7 @@ export class Auditor {
         isUnrepaired: state.unrepaired !== undefined,
       };
     });
-    handleCopyCall(links, 'invalidate', async (index) => {
+    handleReplicaCall(links, 'invalidate', async (index) => {
       state.invalidate(index);
       return null;
     });
@@ -130,10 +130,10 @@ export class Auditor {
     return running;
   }
 
-  /** The followers that answer, with the states of their copies once they have applied `index`. */
-  async findings(index: number, isFinal = false): Promise<Map<string, CopyState | undefined>> {
+  /** The followers that answer, with the states of their replicas once they have applied `index`. */
+  async findings(index: number, isFinal = false): Promise<Map<string, ReplicaReport | undefined>> {
     const answers = this.#followers().map((member) =>
-      copyCall(this.#parts.links, member, ['finding', { index, isFinal, checksRepairs: true }], {
+      replicaCall(this.#parts.links, member, ['finding', { index, isFinal, checksRepairs: true }], {
         timeoutMs: FINDING_MS,
       }).then(
         (answer) => [[member.server.id, answer] as const],
@@ -202,7 +202,7 @@ export class Auditor {
 
   async #invalidate(member: ServerMember | undefined, index: number): Promise<void> {
     if (member === undefined) return;
-    await copyCall(this.#parts.links, member, ['invalidate', index], {
+    await replicaCall(this.#parts.links, member, ['invalidate', index], {
       timeoutMs: FINDING_MS,
     }).catch(() => {
       this.#pass = NO_PASS;
@@ -227,7 +227,7 @@ export class Auditor {
 }
 
 /**
- * Release 0.5 does not check its repairs, so an image of another form would erase its copy. Therefore
+ * Release 0.5 does not check its repairs, so an image of another form would erase its replica. Therefore
  * only outcomes are compared with such a member, if the program chooses the form.
  */
 function withoutDigest(finding: Finding): Finding {
