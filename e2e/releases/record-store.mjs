@@ -14,14 +14,39 @@ import { filesOf, writeFixture } from './fixture-files.mjs';
 const MEMBERS = ['a', 'b', 'c'];
 const FIFTY_YEARS_MS = 50 * 365 * 86_400_000;
 const RARITIES = [new Set(['ö😀']), new Date(86_400_000), 2n ** 70n, Uint8Array.of(0, 255)];
-const OPERATIONS = [
+const FIRST_OPERATIONS = [
   ...['set', 'delete', 'increment', 'commit', 'add', 'work', 'retry', 'remove'],
   ...['open', 'renew', 'close', 'lock', 'unlock', 'tick', 'sweep', 'clock'],
 ];
+/** The operations that the log must hold, by the version of the store's commands. */
+const OPERATIONS = {
+  1: FIRST_OPERATIONS,
+  2: [
+    ...FIRST_OPERATIONS,
+    'expire',
+    'progress',
+    'cancel',
+    'forget',
+    'pause',
+    'clear',
+    'advance',
+    'fenced',
+  ],
+};
+/** The tables that the snapshot must hold, by that version and by the name of their map or queue. */
+const TABLES = {
+  1: { snapshot: ['m', 'tkm', 'trm', 'l', 'j', 'p', 'r', 'f', 'c'] },
+  2: {
+    snapshot: ['m', 'tkm', 'trm', 'l', 'j', 'k', 'w', 'u', 'f', 'g', 'c'],
+    'snapshot-paused': ['d', 'o', 'x', 'q'],
+  },
+};
 
 /** Calls `begin` with a function, and resolves with the value that this function gets. */
 const signalled = (begin) => new Promise(begin);
 const ignore = () => undefined;
+/** Release 0.5 does not name its version. */
+const versionOf = (store) => store.status().version ?? 1;
 
 async function writeMaps(store, name) {
   const map = store.map(name);
@@ -66,6 +91,32 @@ async function writeJobs(store, name) {
   await queue.add({}, { id: 'removed' });
   await queue.remove('removed');
   await until({ waiting: 3, running: 1, failed: 1 });
+}
+
+/** Uses the calls of version 2, and leaves a paused queue with a done, a cancelled and a waiting job. */
+async function writePausedQueue(store, name) {
+  const queue = store.queue(`${name}-paused`);
+  const stop = queue.work(async (data, { id, progress, signal }) => {
+    progress(50);
+    await eventually('the progress is stored', async () =>
+      assert.equal((await queue.get(id)).progress, 50),
+    );
+    await store.map(`${name}-fenced`).increment('runs', { signal });
+    return data;
+  });
+  // A caller sends `forget` for a result above 1 KiB of a job without an id.
+  await queue.run('x'.repeat(2_000));
+  await queue.run(RARITIES, { id: 'done', keepDone: { count: 1 } });
+  await stop();
+
+  await queue.add({}, { id: 'cancelled' });
+  await queue.cancel('cancelled');
+  await queue.add({}, { id: 'cleared', delayMs: FIFTY_YEARS_MS });
+  await queue.clear({ state: 'delayed' });
+  await queue.pause();
+  // A reader that finds a delayed job due sends `advance`.
+  await queue.add({}, { id: 'due', delayMs: 50, priority: 7 });
+  await eventually('the job is due', async () => assert.equal((await queue.status()).waiting, 1));
 }
 
 /** @returns the token of a lock that stays held, with a second member in its line. */
@@ -123,6 +174,20 @@ function textOf(files, member, ending) {
     .join('');
 }
 
+/** The text of a member's log after the snapshot. */
+function tailOf(files, member) {
+  const log = textOf(files, member, '.wal');
+  return log.slice(log.lastIndexOf('m6:fillerfiller'));
+}
+
+/** A follower stops renewing its workers' lease after 30 s without a job, and the leader ends it 10 s later. */
+function untilLeaseExpires(directory) {
+  return eventually("a worker's lease has expired", async () => {
+    await sleep(1_000);
+    assert(tailOf(await filesOf(directory), MEMBERS[0]).includes('["expire"'));
+  });
+}
+
 async function fillUntilSnapshot(store, directory) {
   for (;;) {
     await store.map('filler').set('filler', 'x'.repeat(50_000));
@@ -133,55 +198,77 @@ async function fillUntilSnapshot(store, directory) {
   await store.map('filler').delete('filler');
 }
 
-function checkCoverage(files) {
+function checkCoverage(files, version) {
   for (const member of MEMBERS) {
     const snapshot = textOf(files, member, '.snapshot');
-    for (const table of ['m', 'tkm', 'trm', 'l', 'j', 'p', 'r', 'f', 'c'])
-      assert(snapshot.includes(`"${table}8:snapshot`), `no row of table ${table} in the snapshot`);
+    for (const [name, tables] of Object.entries(TABLES[version])) {
+      for (const table of tables) {
+        const start = `"${table}${name.length}:${name}`;
+        assert(snapshot.includes(start), `no row of table ${table} in the snapshot`);
+      }
+    }
     assert(!snapshot.includes('3:log'), 'the snapshot was taken too late');
-    const log = textOf(files, member, '.wal');
-    const tail = log.slice(log.lastIndexOf('m6:fillerfiller'));
-    for (const type of OPERATIONS) assert(tail.includes(`["${type}"`), `no ${type} in the log`);
+    const tail = tailOf(files, member);
+    for (const type of OPERATIONS[version])
+      assert(tail.includes(`["${type}"`), `no ${type} in the log`);
   }
 }
 
 export async function recordStore({ checkout, name, directory }) {
-  const { startCluster, silentLogger } = await import(
-    pathToFileURL(join(checkout, 'packages/cluster/dist/index.js')).href
-  );
+  const load = (folder) =>
+    import(pathToFileURL(join(checkout, 'packages', folder, 'dist/index.js')).href);
+  const { startCluster, silentLogger } = await load('cluster');
+  const { systemClock } = await load('runtime');
+  let jumpMs = 0;
+  const clock = { ...systemClock, wallMs: () => Date.now() + jumpMs };
   const secret = randomBytes(32).toString('hex');
   const data = join(directory, 'data');
   const start = async (member) => {
-    const cluster = await startCluster({ name: 'recorded', secret, logger: silentLogger });
+    const cluster = await startCluster({ name: 'recorded', secret, clock, logger: silentLogger });
     const options = { directory: join(data, member), expect: 3, logBytesMax: 2 ** 20, drainMs: 0 };
     const store = await cluster.openStore(options);
     await cluster.ready();
     return { cluster, store, member };
   };
   const members = await Promise.all(MEMBERS.map(start));
+  // After its first command, a new store has a leader and a version.
+  await members[0].store.map('filler').set('filler', '');
+  await Promise.all(members.map(({ store }) => store.map('filler').get('filler')));
   // The leader comes last, since it holds nothing that must outlast its restart.
   members.sort((one, other) => one.store.status().isLeader - other.store.status().isLeader);
   const stores = () => members.map(({ store }) => store);
   const end = new AbortController();
 
+  const version = versionOf(members[0].store);
+  assert(version in OPERATIONS, `OPERATIONS and TABLES lack version ${version} of the commands`);
+
+  if (version > 1) await writePausedQueue(members[1].store, 'snapshot');
   const snapshot = await writeAll(stores(), 'snapshot', end.signal);
   await fillUntilSnapshot(members[0].store, data);
-  // A member that closes with a lock ends its lease, and the next leader tells its clock.
+  // The leader sends `clock` when its wall clock has jumped.
+  jumpMs = 2_000;
+  // A member that closes with a lock ends its lease.
   await holdLock([members[2].store, members[0].store], 'closed');
   await members[2].cluster.close();
   members[2] = await start(members[2].member);
+  if (version > 1) {
+    // The second member renews its lease, since it still runs a job.
+    const follower = [members[0], members[2]].find(({ store }) => !store.status().isLeader);
+    await writePausedQueue(follower.store, 'log');
+    await untilLeaseExpires(data);
+  }
   const log = await writeAll(stores(), 'log', end.signal);
   await Promise.all(stores().map((store) => store.map('log').get('contested')));
 
   const files = await filesOf(data);
-  checkCoverage(files);
+  checkCoverage(files, version);
   await members[0].store.backup(join(directory, 'backup'));
   const servers = members.map(({ member, store }) => [member, store.status().id]);
   const { groupId } = members[0].store.status();
   const prefix = `cluster/test/fixtures/${name}/store`;
   await writeFixture(`${prefix}-data.json.gz`, files);
   await writeFixture(`${prefix}-backup.gz`, await readFile(join(directory, 'backup')));
-  const facts = { groupId, servers: Object.fromEntries(servers.sort()), snapshot, log };
+  const facts = { version, groupId, servers: Object.fromEntries(servers.sort()), snapshot, log };
   await writeFixture(`${prefix}-facts.json`, facts);
   end.abort();
   await Promise.all(members.map(({ cluster }) => cluster.close()));

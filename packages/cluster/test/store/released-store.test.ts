@@ -76,6 +76,18 @@ async function expectJobs(sim, name) {
   expect(await sim.run(() => queue.remove('delayed'))).toBe(true);
 }
 
+async function expectPausedQueue(sim, name) {
+  const [store] = sim.stores();
+  const queue = store.queue(`${name}-paused`);
+  expect(await sim.run(() => queue.status())).toMatchObject({ isPaused: true });
+  expect(await sim.run(() => queue.list())).toMatchObject([
+    { id: 'due', state: 'waiting', priority: 7 },
+    { id: 'cancelled', state: 'failed', error: 'the job was cancelled' },
+    { id: 'done', state: 'done', progress: 50, result: RARITIES },
+  ]);
+  expect(await sim.run(() => store.map(`${name}-fenced`).get('runs'))).toBe(2);
+}
+
 async function expectWhole(sim, facts) {
   const [store] = sim.stores();
   for (const name of NAMES) {
@@ -85,6 +97,7 @@ async function expectWhole(sim, facts) {
   for (const name of NAMES) {
     await expectMaps(sim, name);
     await expectJobs(sim, name);
+    if (facts.version > 1) await expectPausedQueue(sim, name);
     const token = await sim.run(() => store.lock(name, (_, token) => token));
     expect(token).toBeGreaterThan(facts.log.token);
 
