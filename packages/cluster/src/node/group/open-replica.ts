@@ -27,7 +27,7 @@ export interface ReplicaOptions
 }
 
 /**
- * Opens this member's copy of a replicated state.
+ * Opens this member's replica of a group's state.
  *
  * @throws ClusterError DIRECTORY_UNUSABLE, INVALID_CONFIG, CLOSED
  */

@@ -56,7 +56,7 @@ export class VoterChanges {
       this.#host.logger.info('the servers of the group have changed', { changes: named });
     };
     if (!idsOf('demote').includes(view.own.id)) return change();
-    // Raft would choose the next leader without a look at its copy.
+    // Raft would choose the next leader without a look at its replica.
     if (successorOf(view) !== undefined) return this.#succession.handOver();
     return this.#succession.handOverBy(idsOf('promote')[0] ?? '', change);
   }
