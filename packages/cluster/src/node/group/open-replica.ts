@@ -6,10 +6,10 @@ import { isClusterError, reasonOf } from '../../errors.js';
 import type { ReplicateOptions } from '../../group.js';
 import type { Schema } from '../../schema.js';
 import { announcedBackup, type CheckedBackup, checkBackup } from '../backup/restore.js';
-import { ReplicatedState } from '../copy/replicated-state.js';
-import { stateHooks } from '../copy/state-hooks.js';
-import type { Storage } from '../copy/storage.js';
 import type { Host } from '../host.js';
+import { ReplicatedState } from '../state/replicated-state.js';
+import { stateHooks } from '../state/state-hooks.js';
+import type { Storage } from '../state/storage.js';
 import { damageOf } from './damaged-log.js';
 import { GroupServer } from './group-server.js';
 import { MemoryDirectory } from './memory-directory.js';
@@ -27,7 +27,7 @@ export interface ReplicaOptions
 }
 
 /**
- * Opens this member's copy of a replicated state.
+ * Opens this member's replica of a group's state.
  *
  * @throws ClusterError DIRECTORY_UNUSABLE, INVALID_CONFIG, CLOSED
  */
