@@ -2,7 +2,7 @@ import { agentFlags } from '../../src/config/agent-flags.js';
 import { defaultSettings } from '../../src/config/defaults.js';
 import { agentKeys } from '../../src/config/schema/agent-keys.js';
 import type { Key, KeyList } from '../../src/config/schema/key-list.js';
-import { shortDuration } from '../../src/config/schema/values.js';
+import { shortDuration } from '../../src/config/schema/short-duration.js';
 import { SERVER_BLOCK_KEYS } from '../../src/config/server-block.js';
 import { code, page, table } from './markdown.js';
 

@@ -7,8 +7,8 @@ import {
   createRaft,
   createWalLogStore,
   type MemoryRaftNetwork,
-  type Raft,
   type RaftConfigOptions,
+  type RaftServer,
   type StateMachine,
 } from '../../src/index.js';
 import { VirtualTime } from '../virtual-time.js';
@@ -19,7 +19,7 @@ export interface VirtualServer<Result = number> {
   readonly id: string;
   readonly disk: VirtualDisk;
   machine: KeyValueMachine;
-  raft: Raft<Result>;
+  raft: RaftServer<Result>;
 }
 
 /** Real nodes on virtual time, memory network and virtual disks. */

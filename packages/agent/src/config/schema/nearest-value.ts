@@ -1,6 +1,6 @@
 import { parseGoDurationMs } from '@konsul/runtime';
 import { durationOf, type SettingNotes } from '../setting-fields.js';
-import { shortDuration } from './values.js';
+import { shortDuration } from './short-duration.js';
 
 /**
  * Builds the function that replaces a number or duration beyond the bounds of a lenient setting. It

@@ -1,6 +1,7 @@
-import { formatGoDuration, parseGoDurationMs } from '@konsul/runtime';
+import { parseGoDurationMs } from '@konsul/runtime';
 import { z } from 'zod';
 import type { ValueKind } from './key-list.js';
+import { shortDuration } from './short-duration.js';
 
 export type { ValueKind } from './key-list.js';
 
@@ -122,13 +123,6 @@ export function oneOf<Word extends string>(...words: readonly Word[]): ValueKind
         ? words.find((word) => word.toLowerCase() === input.toLowerCase())
         : undefined,
   });
-}
-
-/** A duration in the form that people write: `10m` for `10m0s`. */
-export function shortDuration(durationMs: number): string {
-  return formatGoDuration(durationMs * 1e6)
-    .replace(/(?<=[hm])0s$/, '')
-    .replace(/(?<=h)0m$/, '');
 }
 
 /** Reads a duration in Go's notation as milliseconds. A number without a unit is refused, except 0. */

@@ -1,5 +1,5 @@
 import { parseGoDurationMs } from '@konsul/runtime/core';
-import { shortDuration } from '../../../config/schema/values.js';
+import { shortDuration } from '../../../config/schema/short-duration.js';
 import type { CheckDefinition } from '../../data/catalog/model.js';
 import { CERTIFICATE_CHECK_ID, SERF_CHECK_ID } from '../../data/catalog/reserved-names.js';
 import { countOf } from './verdict.js';

@@ -1,5 +1,5 @@
 import type { ServerParts } from '../../../../cluster/server-module.js';
-import { shortDuration } from '../../../../config/schema/values.js';
+import { shortDuration } from '../../../../config/schema/short-duration.js';
 import type { RequestCaller } from '../../../../request/server-role.js';
 import type { CoveredDatacenter } from '../../../data/catalog/lookup-messages.js';
 import { summaryPlaces } from '../../../data/summary/endpoints.js';

@@ -1,5 +1,5 @@
 import { type Clock, paceOf } from '@konsul/runtime';
-import { shortDuration } from '../../../../config/schema/values.js';
+import { shortDuration } from '../../../../config/schema/short-duration.js';
 import type { CommitWrite, PendingWrite, WriteResult } from '../../../../request/call-rule.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { type State, treeOf } from '../../../../store/state.js';
