@@ -64,6 +64,18 @@ describe('the input commit', () => {
   });
 });
 
+it('a follower that acknowledges after the notice of a commit gets another notice', () => {
+  const group = ledByA('abc');
+  const startMs = group.nowMs;
+  group.propose('a', 'x');
+  group.deliver('a');
+  for (const id of 'ab') group.sync(id);
+  group.deliver('b', 'a');
+  beat(group, 2);
+  expect(group.status('c').commitIndex).toBe(group.status('a').lastIndex);
+  expect(group.nowMs - startMs).toBeCloseTo(2 * defaultCoreConfig.commitNoticeDelayMs);
+});
+
 describe('a lost connection to the leader', () => {
   it.each([
     ['at both followers starts the election', 'bc', 'leader'],

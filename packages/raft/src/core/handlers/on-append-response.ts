@@ -46,6 +46,9 @@ export function noteMatch(state: RaftState, contact: Contact, index: number): vo
     notifyState(state, progress);
   }
   if (!isProgress) return;
+  // A notice names only entries that the follower has acknowledged, so the last may have left it out.
+  if (progress.sentCommitIndex < Math.min(index, state.commitIndex))
+    leader.commitNoticeDueAtMs ??= state.nowMs + state.config.commitNoticeDelayMs;
   advanceCommit(state);
   if (state.role === leader) pursueTransfer(state, leader);
 }
