@@ -21,6 +21,7 @@ const ONLY_AS_DATA = [
   'packages/agent/src/request/request-path.test.ts',
   'packages/agent/test/http/rules.test.ts',
   'packages/agent/test/released-data.test.ts',
+  'packages/agent/test/sim/explain-claims.test.ts',
   'packages/cluster/src/node/own-address.test.ts',
   'packages/serf/test/released-data.test.ts',
 ];

@@ -63,7 +63,8 @@ class Hub {
 describe('the quota', () => {
   test('holds for writes that arrive together, and for no other caller', async () => {
     const hub = new Hub();
-    const flood = Array.from({ length: 20 }, (_, at) => hub.write('a', put(`a/${at}`, 3000)));
+    // The keys have one length, since any three may come first.
+    const flood = [...'abcdefghijklmnopqrst'].map((key) => hub.write('a', put(`a/${key}`, 3000)));
     expect((await Promise.all(flood)).filter((one) => one === 'stored')).toHaveLength(3);
     expect(hub.raise).toHaveBeenCalledWith('tenant-quota-reached', {
       subject: 'a',
