@@ -208,6 +208,8 @@ test('a full disk refuses the data of a client, but not the delete that shares i
   await sim.sleep(2_000);
   const [error] = await fill(sim, [client]);
   expect(error.message).toMatch(/^\[STORE_FULL].*the disk of/);
+  // No bound can save a snapshot whose room is taken while it is written.
+  await sim.sleep(2_000);
   await takeRoom(sim, sim.storeFollowers()[0].name, MIB / 4);
   await sim.sleep(3_000);
   const calls = [map.set('a', VALUE), map.delete('0 0'), map.set('b', VALUE), map.delete('b0')];
