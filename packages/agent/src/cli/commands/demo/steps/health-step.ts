@@ -18,7 +18,8 @@ export const healthStep: DemoStep<DemoStage> = {
       return faults.length === 0 || undefined;
     });
     for (const name of DATACENTERS) {
-      const { exitCode, text } = await stage.konsul(name, 'explain');
+      const { exitCode, text } = await stage.ask(clientOf(name), 'explain');
+      stage.show(name, 'konsul explain | head -1', text.split('\n')[0] ?? '');
       if (exitCode !== 0) return { holds: false, saw: text };
     }
     return { holds: faults.length === 0, saw: faults.join('; ') };
