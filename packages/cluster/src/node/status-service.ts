@@ -61,8 +61,10 @@ export function serveStatus(parts: StatusParts): void {
   const { links, membership } = parts;
   links.handle(STATUS_METHOD, async ({ deadlineMs }) => {
     // Waking waits for a silent voter, and this member must not seem silent, too.
-    await within(parts.clock, (deadlineMs || DEFAULT_TIMEOUT_MS) / 2, parts.wake());
-    return Buffer.from(JSON.stringify(ownStatus(parts)));
+    const waking = parts.wake().then(() => true);
+    const isAwake = await within(parts.clock, (deadlineMs || DEFAULT_TIMEOUT_MS) / 2, waking);
+    const status = ownStatus(parts);
+    return Buffer.from(JSON.stringify(isAwake ? status : withoutTolerance(status)));
   });
   links.handle(STATUS_OF_ALL_METHOD, async (_, body) => {
     const timeoutMs = Number(textOfBytes(body)) || DEFAULT_TIMEOUT_MS;
@@ -78,6 +80,12 @@ function ownStatus(parts: StatusParts): MemberStatus {
     place: parts.place,
     ...parts.clusterStatus(),
   };
+}
+
+/** A store that is still waking does not know which voters are missing. */
+function withoutTolerance(status: MemberStatus): MemberStatus {
+  const store = status.store && { ...status.store, survives: undefined };
+  return { ...status, canStop: false, store };
 }
 
 function summaryOf(

@@ -81,8 +81,11 @@ test('a silent voter of a quiet store does not make the others miss a short time
   const { run } = await operatorOf(sim);
   sim.world.pause(others[1].name);
   const { stdout } = await sim.run(() => run(['status', '-json', '-timeout', '0.5'], {}));
-  const silent = JSON.parse(stdout).members.filter(({ state }) => state !== 'answered');
+  const { members, store } = JSON.parse(stdout);
+  const silent = members.filter(({ state }) => state !== 'answered');
   expect(silent.map(({ name }) => name)).toEqual([others[1].cluster.name]);
+  expect(members.filter(({ canStop }) => canStop)).toEqual([]);
+  expect(store.survives).toBe(null);
 });
 
 test('a member whose disk hangs lags, and says why', async () => {
