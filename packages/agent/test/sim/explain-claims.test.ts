@@ -226,7 +226,8 @@ test('a connection to a proxy does not count as one to its service', () =>
     const { register, explain } = toolsOf(scenario);
     const SidecarService = { Port: OPEN_PORT, Check: PASSING };
     await register('web', { Port: 81, Connect: { SidecarService } });
-    for (const name of ['web', 'web.connect.consul']) {
+    await scenario.dc1.ok('POST query', { Name: 'q', Service: { Service: 'web', Connect: true } });
+    for (const name of ['web', 'web.connect.consul', 'q.query.consul']) {
       const { headline, stdout } = await explain(name);
       expect(headline).toContain('a TCP connection to its proxy tell');
       expect(stdout).toContain('Not checked: connections from its proxies to the service itself');

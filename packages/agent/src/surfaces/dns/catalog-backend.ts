@@ -6,6 +6,7 @@ import {
   catalogNodeServices,
 } from '../../features/data/catalog/endpoints.js';
 import { summaryInstances } from '../../features/data/catalog/lookup-endpoints.js';
+import { CONNECT_PROXY } from '../../features/data/catalog/mesh.js';
 import { healthConnectNodes } from '../../features/data/catalog/mesh-endpoints.js';
 import type { CatalogNode } from '../../features/data/catalog/model.js';
 import {
@@ -337,6 +338,7 @@ class CatalogBackend implements DnsBackend {
       node: this.#nodeOf(node, family, view),
       address,
       port,
+      isProxy: service.kind === CONNECT_PROXY,
       weights: service.weights,
       status: worstOf(checks),
     };

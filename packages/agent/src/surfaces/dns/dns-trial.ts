@@ -38,6 +38,7 @@ export function createDnsTrial(
         datacenter,
         host: address,
         port: 0,
+        isProxy: false,
       }));
       return { service: '', instances, filters: ['the name asks for a node'] };
     }
@@ -81,6 +82,7 @@ function notFound(outcome: DnsOutcome<unknown>): DnsTrial {
   return outcome.type === 'failed' ? { ...NOTHING, failure: outcome.reason } : NOTHING;
 }
 
-function shown({ node, address, port }: DnsInstance): FoundInstance {
-  return { node: node.node, datacenter: node.datacenter, host: address || node.address, port };
+function shown({ node, address, port, isProxy = false }: DnsInstance): FoundInstance {
+  const host = address || node.address;
+  return { node: node.node, datacenter: node.datacenter, host, port, isProxy };
 }

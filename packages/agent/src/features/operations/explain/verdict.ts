@@ -66,7 +66,9 @@ export function finalVerdict(name: string, verdict: Verdict, outcome: Outcome): 
     return { ...verdict, status: 'warning', title, detail: `Last known: ${verdict.title}.` };
   }
   if (status !== 'warning' || verdict.status !== 'passing') return verdict;
-  return { ...verdict, status, title: `${verdict.title}, but a fault was found` };
+  // Servers of release 0.5 send this title without trying a write, and the fault may refuse writes.
+  const known = verdict.title === 'Writes work' ? 'There is a leader' : verdict.title;
+  return { ...verdict, status, title: `${known}, but a fault was found` };
 }
 
 function statusOf({ isWorking, causes }: Outcome): string {

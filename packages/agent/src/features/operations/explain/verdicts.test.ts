@@ -4,6 +4,7 @@ import { explainDatacenter } from './explain-datacenter.js';
 import { explainNode } from './explain-node.js';
 import { explanationOf, explanationView } from './explanation.js';
 import { NO_INSTANCES, serviceVerdict } from './service-verdict.js';
+import { finalVerdict } from './verdict.js';
 
 /** Voters named by one letter each: lower case if healthy, upper case if failed. */
 function groupOf(names: string, ...warnings: readonly string[]): RaftGroup {
@@ -164,4 +165,19 @@ test('the answer of a server that sends no verdict still has one', () => {
   expect(explanationView(old).Verdicts).toMatchObject([
     { Kind: 'service', Status: 'critical', Title: 'web does not work' },
   ]);
+});
+
+test('beside a fault, the verdict of a server of release 0.5 does not promise writes', () => {
+  const sent = {
+    kind: 'datacenter',
+    status: 'passing',
+    title: 'Writes work',
+    detail: '',
+    steps: [],
+  };
+  const { title } = finalVerdict('dc1', sent, {
+    isWorking: true,
+    causes: [{ cause: 'disk-full' }],
+  });
+  expect(title).toBe('There is a leader, but a fault was found');
 });

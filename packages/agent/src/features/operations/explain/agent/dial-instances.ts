@@ -24,13 +24,14 @@ const LIMITS = {
  */
 export async function dialInstances(
   inquiry: Inquiry,
-  { all, isToProxies }: { readonly all: readonly FoundInstance[]; readonly isToProxies: boolean },
+  all: readonly FoundInstance[],
   mode: DialMode,
   otherPort: string | undefined,
 ): Promise<Evidence> {
   const { config, local } = inquiry.context;
   const { countMax, timeoutMs } = LIMITS[mode];
   const tried = all.filter((one) => canDial(one, config)).slice(0, countMax);
+  const isToProxies = all.some(({ isProxy }) => isProxy);
   const outcomes = await Promise.all(
     tried.map(async (instance) => {
       const failure = await local.prober.touch(instance, timeoutMs);
@@ -70,7 +71,9 @@ function canDial(
   if (!isLoopback(host)) return true;
   if (node === config.nodeName && datacenter === config.datacenter) return true;
   // Agents that share a machine can each have a loopback address of their own.
-  return isLoopback(config.advertiseAddress) && isIP(host) === 4 && host !== '127.0.0.1';
+  const own =
+    datacenter === config.datacenter ? config.advertiseAddress : config.advertiseAddressWan;
+  return isLoopback(own) && isIP(host) === 4 && host !== '127.0.0.1';
 }
 
 function wanText(

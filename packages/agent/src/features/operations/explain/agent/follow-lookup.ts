@@ -13,7 +13,6 @@ import { lookupCause } from './lookup-causes.js';
 import { queryFailoverText } from './named-query.js';
 
 const SHOWN_COUNT_MAX = 3;
-const MESH_LABEL = /\.connect\.(?!service\.|query\.|node\.)/i;
 
 export interface Lookup {
   /** The DNS name that the caller has given, if any. The service then works only if it resolves. */
@@ -103,13 +102,7 @@ async function connectTo(
     dnsName === undefined ? (await context.local.dns.lookUp(inMesh, token)).instances : [];
   if (proxies.length > 0) checked.push(lookupText(inMesh, proxies));
   const all = proxies.length > 0 ? proxies : instances;
-  const direct = MESH_LABEL.test(host)
-    ? (await context.local.dns.lookUp(host.replace(MESH_LABEL, '.service.'), token)).instances
-    : instances;
-  // An instance that needs no proxy is in both answers.
-  const ofService = new Set(direct.map(formatEndpoint));
-  const isToProxies = all.some((one) => !ofService.has(formatEndpoint(one)));
-  const found = await dialInstances(inquiry, { all, isToProxies }, dial, otherPort);
+  const found = await dialInstances(inquiry, all, dial, otherPort);
   return { ...found, checked: [...checked, ...(found.checked ?? [])] };
 }
 

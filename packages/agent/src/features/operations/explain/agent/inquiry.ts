@@ -15,6 +15,7 @@ export interface FoundInstance {
   readonly datacenter: string;
   readonly host: string;
   readonly port: number;
+  readonly isProxy: boolean;
 }
 
 /** The result of a name that was looked up by the code of the DNS server. */
