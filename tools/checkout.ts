@@ -14,6 +14,15 @@ export function listFiles(): string[] {
   return output.split('\0').filter((path) => path !== '' && existsSync(rootDirectory + path));
 }
 
+/** Matches the paths of a pattern with `*`, `**` and `{a,b}`. */
+export function matcherOf(pattern: string): RegExp {
+  const source = pattern
+    .replaceAll('.', '\\.')
+    .replace(/\{(.*?)\}/g, (_all, names: string) => `(${names.replaceAll(',', '|')})`)
+    .replace(/\*\*\/|\*/g, (stars) => (stars === '*' ? '[^/]*' : '(.*/)?'));
+  return new RegExp(`^${source}$`);
+}
+
 export function readText(path: string): string {
   return readFileSync(rootDirectory + path, 'utf8');
 }

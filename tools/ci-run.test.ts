@@ -49,9 +49,10 @@ test.each([
   ['run-conda', 'networks'],
   ['production', 'networks'],
   ['federations.config', 'federations'],
+  ['simulations.config', 'simulations'],
 ])('a failure of %s fails the run, and all stages still run', (failing, stage) => {
   const { status, ran } = runCi([], failing);
-  expect(ran).toHaveLength(10);
+  expect(ran).toHaveLength(11);
   expect(ran.filter((line) => line.endsWith('FAILED'))).toEqual([`${stage} FAILED`]);
   expect(status).toBe(1);
 });

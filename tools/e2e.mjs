@@ -16,8 +16,14 @@ const TESTS = [
   [
     'slow',
     3,
-    'the test files of all packages that take the most CPU time: simulations, properties, routes',
+    'the test files of all packages that take much CPU time: properties, routes, released data',
     [VITEST, 'run', '--config', 'tools/suite/slow.config.ts'],
+  ],
+  [
+    'simulations',
+    15,
+    'the slow test files on virtual time: campaigns, faults of the store, promotions, rollouts',
+    [VITEST, 'run', '--config', 'tools/suite/simulations.config.ts'],
   ],
   [
     'processes',
@@ -27,8 +33,8 @@ const TESTS = [
   ],
   [
     'federations',
-    12,
-    'the slow test files of whole federations: global writes, promotions, rollouts',
+    3,
+    'the other slow test files of whole federations: areas, gateways, tenants, imports',
     [VITEST, 'run', '--config', 'tools/suite/federations.config.ts'],
   ],
   ['production', 4, 'every route, command and runbook in a secured federation with much data'],

@@ -23,7 +23,14 @@ const withOtherPrograms = [
   'publish',
   'runtimes',
 ];
-const names = ['slow', 'processes', 'federations', ...withOtherPrograms, ...programs].sort();
+const names = [
+  'slow',
+  'simulations',
+  'processes',
+  'federations',
+  ...withOtherPrograms,
+  ...programs,
+].sort();
 
 test('without a name, every end-to-end test is listed with its duration', () => {
   const { status, stdout } = runE2e();

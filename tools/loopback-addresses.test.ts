@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { listFiles, readText } from './checkout.js';
+import { listFiles, matcherOf, readText } from './checkout.js';
 import { PROCESS_TESTS } from './suite/suite.js';
 
 /** An address in recorded data. Several tests mention it, but none listens on it. */
@@ -16,6 +16,7 @@ const ONLY_AS_DATA = [
   'packages/agent/src/cli/commands/demo/places.test.ts',
   'packages/agent/src/cli/program.test.ts',
   'packages/agent/src/cluster/server-rules.test.ts',
+  'packages/agent/src/features/operations/explain/agent/dial-instances.test.ts',
   'packages/agent/src/machine/loopback-listeners.test.ts',
   'packages/agent/src/outgoing/proxy-rule.test.ts',
   'packages/agent/src/request/request-path.test.ts',
@@ -25,15 +26,6 @@ const ONLY_AS_DATA = [
   'packages/cluster/src/node/own-address.test.ts',
   'packages/serf/test/released-data.test.ts',
 ];
-
-/** Matches the paths of a pattern with `*`, `**` and `{a,b}`. */
-function matcherOf(pattern: string): RegExp {
-  const source = pattern
-    .replaceAll('.', '\\.')
-    .replace(/\{(.*?)\}/g, (_all, names: string) => `(${names.replaceAll(',', '|')})`)
-    .replace(/\*\*\/|\*/g, (stars) => (stars === '*' ? '[^/]*' : '(.*/)?'));
-  return new RegExp(`^${source}$`);
-}
 
 /**
  * The first lines of the tests in a file that would fail with only 127.0.0.1. An address before the

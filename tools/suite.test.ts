@@ -1,7 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { expect, test } from 'vitest';
-import { rootDirectory } from './checkout.js';
+import { listFiles, matcherOf, readText, rootDirectory } from './checkout.js';
+import { SIMULATION_TESTS } from './suite/simulation-tests.js';
 import { SLOW_TESTS } from './suite/slow-tests.js';
 
 /** For each package, the files that run its main job from end to end. */
@@ -53,7 +54,10 @@ const CLUSTER_FEATURES = {
   tests: ['test/private-cluster', 'test/main-promises'],
 };
 
-const isMissed = (path: string) => SLOW_TESTS.includes(path) || !existsSync(rootDirectory + path);
+const simulations = SIMULATION_TESTS.map(matcherOf);
+const isSimulation = (path: string) => simulations.some((matcher) => matcher.test(path));
+const isMissed = (path: string) =>
+  SLOW_TESTS.includes(path) || isSimulation(path) || !existsSync(rootDirectory + path);
 
 test("every feature in the cluster's README has a test that is not listed as slow", () => {
   const readme = readFileSync(`${rootDirectory}packages/cluster/README.md`, 'utf8');
@@ -76,4 +80,12 @@ test('the main job of every package has a test that is not listed as slow', () =
 
 test('each slow test exists, since a file that was renamed would return to npm test', () => {
   expect(SLOW_TESTS.filter((path) => !existsSync(rootDirectory + path))).toEqual([]);
+  const files = listFiles();
+  expect(simulations.filter((matcher) => !files.some((path) => matcher.test(path)))).toEqual([]);
+});
+
+test('no simulation waits in real time, or starts a real agent or a process', () => {
+  const real =
+    /\.poll\(|vi\.wait|startTestAgent|(eventually|free-port|support\/agents)\.js|child_process/;
+  expect(listFiles().filter((path) => isSimulation(path) && real.test(readText(path)))).toEqual([]);
 });

@@ -23,5 +23,5 @@ jobs:
       - uses: ./.github/actions/linux
         with: { node: "${{ matrix.node }}" }
       # Root installs the real peers, and runs the tests of containers and of the owners of files.
-      - run: sudo env "PATH=$PATH" .ci/without-skips .ci/run "$STAGES"
+      - run: sudo env "PATH=$PATH" SIMULATION_NODE=node .ci/without-skips .ci/run "$STAGES"
         env: { STAGES: "${{ inputs.stages }}" }

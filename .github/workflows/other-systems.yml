@@ -15,6 +15,7 @@ jobs:
       - run: npm start -- -once
       - run: npm test
       - run: npm run e2e -- slow
+      - run: npm run e2e -- simulations
       - run: npm run e2e -- federations
   windows:
     runs-on: windows-latest
@@ -33,3 +34,4 @@ jobs:
       - run: >-
           npm run e2e -- slow packages/swim packages/rpc packages/raft packages/replicator
           packages/federation-router packages/area-transport packages/cluster packages/discovery
+      - run: npm run e2e -- simulations packages/swim packages/raft packages/replicator packages/cluster

@@ -1,5 +1,6 @@
-// `npm test` and the groups `slow`, `processes` and `federations` of `npm run e2e` divide all test
-// files between them.
+// `npm test` and the groups `slow`, `simulations`, `processes` and `federations` of `npm run e2e`
+// divide all test files between them.
+import { availableParallelism } from 'node:os';
 import { defineConfig, type TestUserConfig, type ViteUserConfig } from 'vitest/config';
 import { rootDirectory } from '../checkout.js';
 import { packageTests } from '../package-tests.js';
@@ -30,15 +31,10 @@ export const PROCESS_TESTS = [
   'examples/*.test.ts',
 ];
 
-/** The slow tests of whole federations inside one process. Each starts several agents. */
+/** The slow tests of several agents inside one process, unless another group has them. */
 export const FEDERATION_TESTS = [
-  'packages/agent/test/{cures,federation,follower-reads,promotion,regions,rollouts,sim}/*.test.ts',
-  'packages/agent/test/campaign/elections/elections.test.ts',
-  'packages/agent/test/campaign/minority/minority.test.ts',
-  'packages/agent/test/campaign/discovery/{discovery,scripts}.test.ts',
-  'packages/agent/test/client/applications.property.test.ts',
+  'packages/agent/test/{cures,federation,rollouts}/*.test.ts',
   'packages/agent/src/cli/commands/snapshot/import*.test.ts',
-  'packages/agent/src/testing/simulated-federation.test.ts',
 ];
 
 /** Many tests wait half of their time, so two cores need four workers to stay busy. */
@@ -47,12 +43,23 @@ const WORKERS = 4;
 /** Simulations make much garbage, so a larger young generation saves CPU time. */
 const YOUNG_GENERATION = '--max-semi-space-size=64';
 
+/** The settings for tests on virtual time. */
+const SIMULATED = {
+  // They never wait, and each further worker compiles the same code again.
+  maxWorkers: Math.min(WORKERS, availableParallelism()),
+  execArgv: [YOUNG_GENERATION, '--min-semi-space-size=64', '--single-threaded-gc'],
+  // In CI a test may get next to no CPU time during a whole stage.
+  testTimeout: 1_800_000,
+  hookTimeout: 1_800_000,
+};
+
 /** Test files that run with the same settings, by patterns from the root of the checkout. */
 export interface TestGroup {
   readonly name: string;
   readonly include: readonly string[];
   readonly exclude?: readonly string[];
   readonly hasRealClock?: boolean;
+  readonly isSimulated?: boolean;
 }
 
 /** The patterns of all test files in these folders. */
@@ -74,11 +81,14 @@ export function suite(groups: readonly TestGroup[], { isBrief = false } = {}): V
     : ['default'];
   if (outputFile) reporters.push('json');
   useTemporaryFolder();
-  const projects = groups.map(({ name, include, exclude = [], hasRealClock = false }) => {
-    const config = packageTests(name, { hasRealClock });
-    const files = { root: rootDirectory, include: [...include], exclude: [...exclude] };
-    return { ...config, test: { ...config.test, ...files, execArgv: [YOUNG_GENERATION] } };
-  });
+  const projects = groups.map(
+    ({ name, include, exclude = [], hasRealClock = false, isSimulated }) => {
+      const config = packageTests(name, { hasRealClock });
+      const files = { root: rootDirectory, include: [...include], exclude: [...exclude] };
+      const workers = isSimulated ? SIMULATED : { execArgv: [YOUNG_GENERATION] };
+      return { ...config, test: { ...config.test, ...files, ...workers } };
+    },
+  );
   return defineConfig({
     root: rootDirectory,
     test: {

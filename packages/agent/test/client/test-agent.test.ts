@@ -43,3 +43,13 @@ test('a wrong configuration is refused, and a stopped agent frees its port', asy
   await stop();
   await expect(createClient({ address, env: {} }).kv.get('a')).rejects.toThrow('ECONNREFUSED');
 });
+
+test('a global lock is a session’s lock in a datacenter that stands alone', async () => {
+  await using agent = await startTestAgent();
+  const key = 'global/cron';
+  const { client } = agent;
+  const asking = client.call('GET /v1/global/lock/*key', { params: { key } });
+  await expect(asking).rejects.toMatchObject({ code: 'NOT_FEDERATED' });
+  await using lock = await client.lock(key);
+  expect(lock.fencingToken).toBe((await client.kv.get(key))?.modifyIndex);
+});

@@ -4,7 +4,6 @@ import type * as api from '@konsul/client/api';
 import { describe, expect, test } from 'vitest';
 import { globalLockTable } from '../../src/features/data/kv/global-lock-table.js';
 import { treeOf } from '../../src/store/state.js';
-import { startTestAgent } from '../../src/testing/index.js';
 import { type DatacenterCalls, inFederation } from '../federation/simulated-calls.js';
 import { type Elected, electedOf, withElections } from './elected-federation.js';
 
@@ -253,15 +252,6 @@ describe('a global lock', () => {
         expect((await dc2.ask(`PUT global/lock/${path}`)).text).toContain(text);
       }
     }));
-
-  test('is a session’s lock in a datacenter that stands alone', async () => {
-    await using agent = await startTestAgent();
-    const { client } = agent;
-    const asking = client.call('GET /v1/global/lock/*key', { params: { key: KEY } });
-    await expect(asking).rejects.toMatchObject({ code: 'NOT_FEDERATED' });
-    await using lock = await client.lock(KEY);
-    expect(lock.fencingToken).toBe((await client.kv.get(KEY))?.modifyIndex);
-  });
 });
 
 describe('a program that locks with a session of the primary', () => {

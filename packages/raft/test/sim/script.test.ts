@@ -79,7 +79,6 @@ describe('a run that breaks an invariant', () => {
       expect(recordScript(scenario)).toBe(scenario);
       if (isSweep) console.log(`${wanted.bug}: ${script.acts.length} acts before\n${scenario}`);
     },
-    300_000,
   );
 
   it('is not reduced further after a number of tries or some time, or if it breaks nothing', async () => {

@@ -72,13 +72,9 @@ describe('a group under faults', () => {
 
 describe('the simulation', () => {
   const hunts = bugHunts.filter(({ isFast }) => isFast || isSweep);
-  it.each(hunts)(
-    'finds $bug ($rule) within $seedsMax seeds',
-    (hunt) => {
-      expect(findBug(hunt)).toBeDefined();
-    },
-    300_000,
-  );
+  it.each(hunts)('finds $bug ($rule) within $seedsMax seeds', (hunt) => {
+    expect(findBug(hunt)).toBeDefined();
+  });
 
   it('has a test for every rule that a planted bug breaks, and no bug twice', () => {
     expect(new Set(bugHunts.map(({ bug }) => bug)).size).toBe(bugHunts.length);

@@ -20,11 +20,7 @@ function find({ parts, focus, seed }: PlantedBug): number | undefined {
 }
 
 describe('the simulation', () => {
-  it.each(plantedBugs)(
-    'reveals that $name (rule $rule)',
-    (bug) => expect(find(bug)).toBeDefined(),
-    300_000,
-  );
+  it.each(plantedBugs)('reveals that $name (rule $rule)', (bug) => expect(find(bug)).toBeDefined());
 });
 
 it('the simulation reveals that a store without `wholeMax` shows mixtures', () => {
