@@ -233,7 +233,7 @@ test('a connection to a proxy does not count as one to its service', () =>
       expect(stdout).toContain('Not checked: connections from its proxies to the service itself');
     }
     await register('native', { Connect: { Native: true } });
-    for (const name of ['native', 'native.connect.consul'])
+    for (const name of ['native', 'native.connect.consul', 'web-sidecar-proxy'])
       expect((await explain(name)).headline).toContain('a TCP connection tell');
   }));
 

@@ -16,8 +16,8 @@ export interface DnsInstance {
   /** An IP address or a host name; empty: use the node's address. */
   readonly address: string;
   readonly port: number;
-  /** Whether the address is that of a proxy in front of the service. */
-  readonly isProxy?: boolean;
+  /** If the instance is a proxy, its own service name. */
+  readonly proxyName?: string | undefined;
   readonly weights: { readonly passing: number; readonly warning: number };
   /** The worst status among the checks of the node and the instance. */
   readonly status: 'passing' | 'warning' | 'critical';

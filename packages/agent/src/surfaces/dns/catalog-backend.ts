@@ -338,7 +338,7 @@ class CatalogBackend implements DnsBackend {
       node: this.#nodeOf(node, family, view),
       address,
       port,
-      isProxy: service.kind === CONNECT_PROXY,
+      proxyName: service.kind === CONNECT_PROXY ? service.service : undefined,
       weights: service.weights,
       status: worstOf(checks),
     };

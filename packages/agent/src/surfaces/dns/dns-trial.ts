@@ -38,7 +38,6 @@ export function createDnsTrial(
         datacenter,
         host: address,
         port: 0,
-        isProxy: false,
       }));
       return { service: '', instances, filters: ['the name asks for a node'] };
     }
@@ -82,7 +81,7 @@ function notFound(outcome: DnsOutcome<unknown>): DnsTrial {
   return outcome.type === 'failed' ? { ...NOTHING, failure: outcome.reason } : NOTHING;
 }
 
-function shown({ node, address, port, isProxy = false }: DnsInstance): FoundInstance {
+function shown({ node, address, port, proxyName }: DnsInstance): FoundInstance {
   const host = address || node.address;
-  return { node: node.node, datacenter: node.datacenter, host, port, isProxy };
+  return { node: node.node, datacenter: node.datacenter, host, port, proxyName };
 }

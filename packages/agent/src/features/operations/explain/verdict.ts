@@ -55,7 +55,8 @@ export function plainVerdict(name: string, kind: string, outcome: Outcome): Verd
  * Completes a verdict with the outcome of a search for causes. Probes see faults that checks and
  * Raft do not, so they can make a verdict worse, but never better.
  */
-export function finalVerdict(name: string, verdict: Verdict, outcome: Outcome): Verdict {
+export function finalVerdict(name: string, sent: Verdict, outcome: Outcome): Verdict {
+  const verdict = withoutWrites(sent);
   const status = statusOf(outcome);
   if (status === 'unknown' || (status === 'critical' && verdict.status !== 'critical'))
     return plainVerdict(name, verdict.kind, outcome);
@@ -66,9 +67,14 @@ export function finalVerdict(name: string, verdict: Verdict, outcome: Outcome): 
     return { ...verdict, status: 'warning', title, detail: `Last known: ${verdict.title}.` };
   }
   if (status !== 'warning' || verdict.status !== 'passing') return verdict;
-  // Servers of release 0.5 send this title without trying a write, and the fault may refuse writes.
-  const known = verdict.title === 'Writes work' ? 'There is a leader' : verdict.title;
-  return { ...verdict, status, title: `${known}, but a fault was found` };
+  return { ...verdict, status, title: `${verdict.title}, but a fault was found` };
+}
+
+/** Servers of release 0.5 say that writes work if there is a leader, and try none. */
+function withoutWrites(verdict: Verdict): Verdict {
+  const reword = (text: string): string =>
+    text.replace(/^Writes (still )?work\b/, 'There is $1a leader');
+  return { ...verdict, title: reword(verdict.title), detail: reword(verdict.detail) };
 }
 
 function statusOf({ isWorking, causes }: Outcome): string {

@@ -167,17 +167,12 @@ test('the answer of a server that sends no verdict still has one', () => {
   ]);
 });
 
-test('beside a fault, the verdict of a server of release 0.5 does not promise writes', () => {
-  const sent = {
-    kind: 'datacenter',
-    status: 'passing',
-    title: 'Writes work',
-    detail: '',
-    steps: [],
-  };
-  const { title } = finalVerdict('dc1', sent, {
-    isWorking: true,
-    causes: [{ cause: 'disk-full' }],
-  });
-  expect(title).toBe('There is a leader, but a fault was found');
+test.each([
+  ['passing', 'There is a leader, but a fault was found'],
+  ['warning', 'There is a leader'],
+])('a %s verdict of release 0.5 does not promise writes', (status, title) => {
+  const texts = { title: 'Writes work', detail: 'Writes still work: 2 of 3.' };
+  const sent = { kind: 'datacenter', status, steps: [], ...texts };
+  const shown = finalVerdict('dc1', sent, { isWorking: true, causes: [{ cause: 'disk-full' }] });
+  expect(shown).toMatchObject({ title, detail: 'There is still a leader: 2 of 3.' });
 });

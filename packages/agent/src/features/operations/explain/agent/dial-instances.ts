@@ -31,7 +31,10 @@ export async function dialInstances(
   const { config, local } = inquiry.context;
   const { countMax, timeoutMs } = LIMITS[mode];
   const tried = all.filter((one) => canDial(one, config)).slice(0, countMax);
-  const isToProxies = all.some(({ isProxy }) => isProxy);
+  const isToProxies = all.some(
+    ({ proxyName }) =>
+      proxyName !== undefined && proxyName.toLowerCase() !== inquiry.name.toLowerCase(),
+  );
   const outcomes = await Promise.all(
     tried.map(async (instance) => {
       const failure = await local.prober.touch(instance, timeoutMs);
@@ -69,11 +72,10 @@ function canDial(
 ): boolean {
   if (port <= 0 || port > 65_535) return false;
   if (!isLoopback(host)) return true;
-  if (node === config.nodeName && datacenter === config.datacenter) return true;
+  if (datacenter !== config.datacenter) return false;
+  if (node === config.nodeName) return true;
   // Agents that share a machine can each have a loopback address of their own.
-  const own =
-    datacenter === config.datacenter ? config.advertiseAddress : config.advertiseAddressWan;
-  return isLoopback(own) && isIP(host) === 4 && host !== '127.0.0.1';
+  return isLoopback(config.advertiseAddress) && isIP(host) === 4 && host !== '127.0.0.1';
 }
 
 function wanText(

@@ -15,7 +15,8 @@ export interface FoundInstance {
   readonly datacenter: string;
   readonly host: string;
   readonly port: number;
-  readonly isProxy: boolean;
+  /** If the instance is a proxy, its own service name. */
+  readonly proxyName?: string | undefined;
 }
 
 /** The result of a name that was looked up by the code of the DNS server. */
