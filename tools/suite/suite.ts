@@ -1,7 +1,7 @@
 // `npm test` and the groups `slow`, `simulations`, `processes` and `federations` of `npm run e2e`
 // divide all test files between them.
 import { availableParallelism } from 'node:os';
-import { defineConfig, type TestUserConfig, type ViteUserConfig } from 'vitest/config';
+import { defineConfig, mergeConfig, type TestUserConfig, type ViteUserConfig } from 'vitest/config';
 import { rootDirectory } from '../checkout.js';
 import { packageTests } from '../package-tests.js';
 import { ProgramsFirst } from '../programs-first.js';
@@ -48,6 +48,7 @@ const SIMULATED = {
   // They never wait, and each further worker compiles the same code again.
   maxWorkers: Math.min(WORKERS, availableParallelism()),
   execArgv: [YOUNG_GENERATION, '--min-semi-space-size=64', '--single-threaded-gc'],
+  setupFiles: [`${rootDirectory}tools/suite/lowest-priority.ts`],
   // In CI a test may get next to no CPU time during a whole stage.
   testTimeout: 1_800_000,
   hookTimeout: 1_800_000,
@@ -86,7 +87,7 @@ export function suite(groups: readonly TestGroup[], { isBrief = false } = {}): V
       const config = packageTests(name, { hasRealClock });
       const files = { root: rootDirectory, include: [...include], exclude: [...exclude] };
       const workers = isSimulated ? SIMULATED : { execArgv: [YOUNG_GENERATION] };
-      return { ...config, test: { ...config.test, ...files, ...workers } };
+      return mergeConfig({ ...config, test: { ...config.test, ...files } }, { test: workers });
     },
   );
   return defineConfig({

@@ -14,7 +14,7 @@ const seedCount = numberFrom(environment, 'SIM_SEEDS', 1) ?? 12;
 const firstSeed = numberFrom(environment, 'SIM_FROM') ?? 1;
 const isSweep = environment['SIM_SEEDS'] !== undefined;
 const sweepHoursMax = 12;
-const sweepTimeoutMs = isSweep ? sweepHoursMax * 3_600_000 : 300_000;
+const sweepTimeoutMs = isSweep ? sweepHoursMax * 3_600_000 : undefined;
 
 const summary: Sweep[] = [];
 
