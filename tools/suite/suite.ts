@@ -48,7 +48,10 @@ const SIMULATED = {
   // They never wait, and each further worker compiles the same code again.
   maxWorkers: Math.min(WORKERS, availableParallelism()),
   execArgv: [YOUNG_GENERATION, '--min-semi-space-size=64', '--single-threaded-gc'],
-  setupFiles: [`${rootDirectory}tools/suite/lowest-priority.ts`],
+  setupFiles: [
+    `${rootDirectory}tools/suite/lowest-priority.ts`,
+    `${rootDirectory}tools/suite/free-http-parsers.ts`,
+  ],
   // In CI a test may get next to no CPU time during a whole stage.
   testTimeout: 1_800_000,
   hookTimeout: 1_800_000,
@@ -99,7 +102,8 @@ export function suite(groups: readonly TestGroup[], { isBrief = false } = {}): V
       maxWorkers: WORKERS,
       sequence: { sequencer: ProgramsFirst },
       coverage: {
-        provider: 'v8',
+        provider: 'custom',
+        customProviderModule: `${rootDirectory}tools/suite/coverage-provider.ts`,
         include: ['packages/*/src/**/*.ts'],
         exclude: ['**/*.test.ts', '**/*.d.ts'],
         reporter: ['json-summary'],
