@@ -1,7 +1,7 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /**
- * Runs the slow tests of whole programs first, and the fast unit tests beside the sources last.
+ * Runs campaigns and the tests of whole programs first, and the unit tests beside the sources last.
  * That way no worker is still busy with a long test when the others have finished. Vitest's own
  * ordering knows which tests are slow only after it has run them once.
  */
@@ -13,11 +13,13 @@ export class ProgramsFirst extends BaseSequencer {
     const projects = new Set(sorted.map(({ project }) => project));
     return [...projects].flatMap((ofOne) => {
       const own = sorted.filter(({ project }) => project === ofOne);
-      return [...own.filter((file) => !isBesideSource(file)), ...own.filter(isBesideSource)];
+      return own.sort((one, other) => rankOf(one) - rankOf(other));
     });
   }
 }
 
-function isBesideSource({ moduleId, project }: TestSpecification): boolean {
-  return moduleId.slice(project.config.root.length).includes('/src/');
+function rankOf({ moduleId, project }: TestSpecification): number {
+  const path = moduleId.slice(project.config.root.length);
+  if (path.includes('/campaign/')) return 0;
+  return path.includes('/src/') ? 2 : 1;
 }
