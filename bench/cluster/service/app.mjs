@@ -45,9 +45,10 @@ async function fill(count, write) {
     );
 }
 
+/** With any other cookie than that of express-session, the first request would change the session. */
 function signIn(sessions, { caller, renews }) {
   const expires = new Date(Date.now() + HOUR_MS - (renews ? UNUSED_MS : 0));
-  const cookie = { originalMaxAge: HOUR_MS, expires, path: '/' };
+  const cookie = Object.assign(new session.Cookie(), { expires, originalMaxAge: HOUR_MS });
   return promisify(sessions.set).call(sessions, sessionIdOf(caller), { cookie, user: `${caller}` });
 }
 
