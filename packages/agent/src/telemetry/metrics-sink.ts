@@ -1,6 +1,7 @@
 import type { Clock, MetricLabels, Metrics } from '@konsul/runtime';
 import { RecentQuantiles } from './recent-quantiles.js';
 import type { Level, MetricsRelay } from './relay/metrics-relay.js';
+import { type Series, SeriesIndex, seriesKey } from './series-index.js';
 import { TimeHistogram } from './time-histogram.js';
 
 /** Settings of the metrics' collection. */
@@ -92,12 +93,6 @@ const DEFAULT_INTERVAL_MS = 10_000;
 const DEFAULT_RETAINED_INTERVAL_COUNT = 6;
 const DEFAULT_SERIES_COUNT_MAX = 10_000;
 
-interface Series {
-  readonly key: string;
-  readonly name: string;
-  readonly labels: MetricLabels;
-}
-
 interface Aggregate {
   readonly name: string;
   readonly labels: MetricLabels;
@@ -143,7 +138,7 @@ export class MetricsSink implements Metrics {
   readonly #hasQuantiles: boolean;
   readonly #readGauges: () => Readonly<Record<string, number>>;
   readonly #gauges = new Map<string, Gauge>();
-  readonly #lastSeries = new Map<string, Series>();
+  readonly #index: SeriesIndex;
   readonly #intervals: Interval[] = [];
   readonly #total: Interval;
   readonly #relay: MetricsRelay | undefined;
@@ -159,6 +154,7 @@ export class MetricsSink implements Metrics {
     this.#retainedIntervalCount = options.retainedIntervalCount ?? DEFAULT_RETAINED_INTERVAL_COUNT;
     this.#isKept = options.isKept ?? (() => true);
     this.#seriesCountMax = options.seriesCountMax ?? DEFAULT_SERIES_COUNT_MAX;
+    this.#index = new SeriesIndex(this.#prefix, this.#seriesCountMax);
     this.#hasQuantiles = options.hasQuantiles ?? false;
     this.#readGauges = options.readGauges ?? (() => ({}));
     this.#total = emptyInterval(0, options.clock.wallMs());
@@ -276,15 +272,8 @@ export class MetricsSink implements Metrics {
 
   /** The series of a counter or sample, or undefined if the filter drops the metric. */
   #seriesOf(name: string, labels: MetricLabels): Series | undefined {
-    // Reuse the last series if the labels are the same object: building its key costs more than the
-    // rest of counting.
-    const last = this.#lastSeries.get(name);
-    if (last?.labels === labels) return last;
-    const fullName = this.#prefix + name;
-    if (!this.#isKept(fullName)) return undefined;
-    const series = { key: seriesKey(fullName, labels), name: fullName, labels };
-    this.#lastSeries.set(name, series);
-    return series;
+    const series = this.#index.find(name, labels);
+    return this.#isKept(series.name) ? series : undefined;
   }
 
   /** Adds a value to a series. @returns the series, or undefined if no more series are allowed. */
@@ -337,13 +326,6 @@ function emptyAggregate(name: string, labels: MetricLabels): Aggregate {
   const [min, max] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
   const sums = { count: 0, sum: 0, sumOfSquares: 0 };
   return { name, labels, ...sums, min, max, histogram: undefined, recent: undefined };
-}
-
-/** The key of a metric. Without labels, as for most metrics, it is the name itself. */
-function seriesKey(name: string, labels: MetricLabels): string {
-  let key = name;
-  for (const label in labels) key += `;${label}=${labels[label]}`;
-  return key;
 }
 
 function sorted<Value>(map: ReadonlyMap<string, Value>): Value[] {

@@ -58,12 +58,13 @@ export class FarCallMetrics {
     const { metrics, clock, datacenter: own } = this.#parts;
     const { isNamed, isOverview } = call.options;
     if (isOverview || (!isNamed && INTERNAL_ENDPOINTS.has(call.endpoint.name))) return;
-    const ends = { source_dc: own, target_dc: datacenter };
-    metrics.increment('cross_dc.queries_total', count, { ...ends, service: this.#serviceOf(call) });
+    const labels = { source_dc: own, target_dc: datacenter, service: this.#serviceOf(call) };
+    metrics.increment('cross_dc.queries_total', count, labels);
     // Do not record the duration of a blocking query: it says nothing about the latency of the
     // route.
     if (call.options.minIndex > 0) return;
     const seconds = startedAtMs === undefined ? 0 : (clock.nowMs() - startedAtMs) / 1000;
+    const ends = { source_dc: own, target_dc: datacenter };
     metrics.sample('cross_dc.query_duration_seconds', seconds, ends);
   }
 
