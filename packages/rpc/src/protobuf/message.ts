@@ -4,6 +4,10 @@ import { type Field, many, maybeNested, type NestableCodec } from './message-fie
 import { Reader, StrictReader } from './safe-reader.js';
 import { Writer } from './safe-writer.js';
 
+const SPARE_BYTES_MAX = 16_384;
+/** `finish` copies a message, so the next one can use the same buffer instead of growing a new one. */
+let spareWriter: Writer | undefined;
+
 /**
  * The field definitions of a message, by property name. The type requires one for every property.
  */
@@ -70,9 +74,16 @@ function nestable<Value>({
 }: Pick<NestableCodec<Value>, 'write' | 'read'>): NestableCodec<Value> {
   const codec = codecOf<Value>({
     encode(value) {
-      const writer = Writer.create();
+      const writer = spareWriter ?? Writer.create();
+      // A field may encode another message meanwhile, or throw.
+      spareWriter = undefined;
       write(writer, value);
-      return writer.finish();
+      const bytes = writer.finish();
+      if (writer.buf.length <= SPARE_BYTES_MAX) {
+        writer.reset();
+        spareWriter = writer;
+      }
+      return bytes;
     },
     decode: (bytes) => read(Reader.create(bytes)),
   });
