@@ -1,5 +1,6 @@
 import { promisify } from 'node:util';
 import { systemClock } from '@konsul/runtime';
+import session from 'express-session';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { keyvStore } from '../../src/keyv/index.js';
 import { sessionStore } from '../../src/session/index.js';
@@ -77,6 +78,21 @@ test.each(WAYS)(
     }
   },
 );
+
+test('a cookie that express-session has loaded and touched is renewed in the background', async () => {
+  const { sim, own, other } = await open();
+  const saved = { expires: new Date(OLD.cookie.expires), originalMaxAge: HOUR_MS };
+  const cookie = Object.assign(new session.Cookie({ secure: true, sameSite: 'lax' }), saved);
+  await own('set', { cookie, user: 'ann' });
+  const loaded = new session.Store().createSession({}, await own('get'));
+  const now = vi.spyOn(Date, 'now').mockReturnValue(NOW_MS);
+  loaded.touch();
+  now.mockRestore();
+  await own('touch', loaded);
+  expect(await other('get')).toMatchObject(OLD);
+  await sim.sleep(500);
+  expect(await other('get')).toMatchObject(RENEWED);
+});
 
 test('close writes the pending renewals', async () => {
   const { sim, own, adapterOf } = await open({ drainMs: 0 });
