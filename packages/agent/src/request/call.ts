@@ -330,7 +330,7 @@ export class Answer {
     const { route: claimed = [] } = this.metadata;
     // The route ends up in a header, and another datacenter may send any text.
     const route = [datacenter, ...(routeProblem(claimed) === undefined ? claimed : [])];
-    return this.#copy({ ...this.metadata, route }, this.long);
+    return this.#copy(Object.assign({}, this.metadata, { route }), this.long);
   }
 
   #copy(metadata: AnswerMetadata, long: LongAnswer | undefined): Answer {

@@ -108,6 +108,19 @@ interface OpenAttempt {
   cancelTimer: Cancel;
 }
 
+/** All attempts share one getter: V8 makes an object with a getter of its own slow, and collects it late. */
+const SIGNAL_PROPERTY: PropertyDescriptor = {
+  enumerable: true,
+  configurable: true,
+  get(this: { readonly cancellation: Cancellation }): AbortSignal {
+    return this.cancellation.abortSignal;
+  },
+};
+
+function withSignal(attempt: Omit<Attempt, 'signal'> & { cancellation: Cancellation }): Attempt {
+  return Object.defineProperty<unknown>(attempt, 'signal', SIGNAL_PROPERTY) as Attempt;
+}
+
 class RoutedCall<Answer> {
   readonly #options: RoutedCallOptions<Answer>;
   readonly #settle: Settle<Answer>;
@@ -194,17 +207,14 @@ class RoutedCall<Answer> {
     };
     this.#open.add(attempt);
     this.#after(attempt, paceMs, () => this.#askWhetherAlive(attempt, paceMs));
-    const given: Attempt = {
+    const given = withSignal({
       cancellation,
       onSent,
       onProgress: () => {
         attempt.progressAtMs = this.#options.clock.nowMs();
       },
       isLastResort,
-      get signal(): AbortSignal {
-        return cancellation.abortSignal;
-      },
-    };
+    });
     this.#options.send(route.server, given).then(
       (answer) => {
         this.#close(attempt);

@@ -131,9 +131,10 @@ export class LeaderDriver {
 
   status(): ReplicatorStatus {
     const nowMs = this.#options.clock.nowMs();
-    const meters = [this.#outgoing.meter, this.#incoming.uploads.meter];
-    const transfers = meters.flatMap((meter) => meter.status(nowMs));
-    const status = { ...this.#core.status(nowMs), ...(transfers.length > 0 && { transfers }) };
+    const uploads = this.#incoming.uploads.meter.status(nowMs);
+    const transfers = [...this.#outgoing.meter.status(nowMs), ...uploads];
+    const ofCore = this.#core.status(nowMs);
+    const status = transfers.length > 0 ? { ...ofCore, transfers } : ofCore;
     if (this.#indexUpdater.index.isComplete) return status;
     return { ...status, lastError: status.lastError ?? 'the data is still being read' };
   }

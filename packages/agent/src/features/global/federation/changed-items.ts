@@ -41,6 +41,7 @@ export function droppedItems(
   kinds: readonly GlobalKind[],
   touched: readonly TouchedKeys[],
 ): Iterable<string> | undefined {
+  if (!touched.some(({ dropped }) => dropped?.length)) return undefined;
   const parts = touched.flatMap(({ table, dropped = [] }) => {
     const prefixes = prefixesOf(kinds, table);
     const isGlobal = (keys: DroppedKeys): boolean =>

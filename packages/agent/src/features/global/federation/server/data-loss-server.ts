@@ -48,8 +48,14 @@ export function dataLossServer(server: ServerParts): DataLossModule {
 
   const commonFacts = (needsAnswers = wantsElections(server)) => {
     const { listedBy, federated = [] } = federation.listings ?? {};
+    // No spread, which is slow: this runs for each call from another datacenter.
+    const { answered, unanswered, isSearching } = needsAnswers
+      ? inquiry.answers(federated)
+      : NO_ANSWERS;
     return {
-      ...(needsAnswers ? inquiry.answers(federated) : NO_ANSWERS),
+      answered,
+      unanswered,
+      isSearching,
       listedBy: consensus.isReadyLeader ? listedBy : tags.heard.listedBy,
       isRemoved: roleOf(holder.state).removal !== undefined,
       wantsElections: wantsElections(server),
