@@ -163,6 +163,8 @@ test.each([
   [['-expect', '0'], '-expect or CLUSTER_EXPECT must be'],
   [['-probe', '70000'], 'must be PORT or HOST:PORT'],
   [['-probe', 'true'], 'must be PORT or HOST:PORT'],
+  [['-port', 'abc'], '-port or CLUSTER_PORT must be'],
+  [['-port', '27310', '-probe', '27310'], 'needs its own port'],
   [['data'], 'it takes no arguments'],
 ])('%j fails with its cause', async (flags, cause) => {
   const { code, stderr } = await serveOnLoopback(...flags).running;

@@ -1,13 +1,14 @@
 import { type Endpoint, parseEndpoint } from '@konsul/runtime';
 import { type FlagSpec, valueFlags } from '@konsul/runtime/command-line';
 import type { ClusterOptions } from '../../cluster.js';
-import { checkedClusterOptions } from '../../options.js';
+import { checkedClusterOptions, DEFAULT_PORT } from '../../options.js';
 import type { GivenStoreOptions } from '../../store/api/store-options.js';
 import { checkedStoreOptions } from '../../store/check-store-options.js';
 import { CommandError, type Context } from '../context.js';
 import { readClusterOptions, unquoted, withPemVariables } from '../settings.js';
 
 const DEFAULT_EXPECT = 3;
+const ALL_ADDRESSES = ['', '0.0.0.0', '::'];
 
 // Each of these options has a flag and a variable, whose names follow from its own.
 const MEMBER_HELP = {
@@ -67,12 +68,24 @@ export async function readServeSettings(context: Context): Promise<ServeSettings
     throw new CommandError('the data directory is missing; give -directory or CLUSTER_DIRECTORY');
   const store = { ...readAll(STORE_HELP), directory, expect: read('expect') ?? DEFAULT_EXPECT };
   checkedStoreOptions(store);
-  return { member, store, probe: probeOf(read('probe'), member.host) };
+  const probe = probeOf(read('probe'), member.host);
+  if (probe !== undefined) refuseSharedPort(probe, member);
+  return { member, store, probe };
+}
+
+/** The member would move to the next port, which a firewall or a load balancer does not pass. */
+function refuseSharedPort(probe: Endpoint, { host, port = DEFAULT_PORT }: ClusterOptions): void {
+  if (probe.port === 0 || probe.port !== Number(port)) return;
+  const hasWildcard = [probe.host, host ?? ''].some((one) => ALL_ADDRESSES.includes(one));
+  if (hasWildcard || probe.host === host)
+    throw new CommandError(
+      `-probe or CLUSTER_PROBE needs its own port; members and clients connect to ${port}`,
+    );
 }
 
 /** Rewrites a member's message, which names options, so that it names flags. */
 export function withFlagNames(message: string): string {
-  const isOption = (word: string): boolean => Object.hasOwn(HELP, word);
+  const isOption = (word: string): boolean => word === 'port' || Object.hasOwn(HELP, word);
   return withPemVariables(message)
     .replace(/^\w+(?= must )/, (word) =>
       isOption(word) ? `-${flagOf(word)} or ${variableOf(word)}` : word,
