@@ -15,6 +15,7 @@ function createHub(spokeCount: number) {
   const mayRelay = vi.fn(() => true);
   const policy = { version: 1 };
   const onRevised = vi.fn();
+  const logger = { debug() {}, info() {}, warn() {}, error: vi.fn() };
   let byteCount = 0;
   const start = (own: string, links: readonly string[]): Reach => {
     const places = links.map((datacenter) => ({
@@ -39,7 +40,7 @@ function createHub(spokeCount: number) {
       clock,
       mayRelay,
       policyVersion: () => policy.version,
-      ...(own === 's0' && { onRevised }),
+      ...(own === 's0' && { onRevised, logger }),
     });
     sites.set(own, reach);
     reach.start();
@@ -57,7 +58,7 @@ function createHub(spokeCount: number) {
     }
     return byteCount;
   };
-  return { hub, s0, s1, sites, mayRelay, onRevised, policy, pass };
+  return { hub, s0, s1, sites, mayRelay, onRevised, logger, policy, pass };
 }
 
 test.each([3, 20])(
@@ -78,6 +79,18 @@ test.each([3, 20])(
     expect(s0.datacenters()).toHaveLength(count - 1);
   },
 );
+
+test('a rejection of onRevised is logged', async () => {
+  const { s1, onRevised, logger, pass } = createHub(2);
+  await pass();
+  const error = new Error('no data');
+  onRevised.mockRejectedValue(error);
+  s1.publish(7);
+  await pass();
+  expect(logger.error.mock.calls).toMatchObject([
+    ['onRevised failed', { datacenter: 's1', error }],
+  ]);
+});
 
 test('a new policy withdraws routes', async () => {
   const { s0, mayRelay, policy, pass } = createHub(2);

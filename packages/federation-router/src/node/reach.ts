@@ -68,7 +68,7 @@ export interface ReachOptions {
    */
   readonly policyVersion?: () => unknown;
   /** Called when the routes to a datacenter carry other revisions, see {@link Reach.publish}. */
-  readonly onRevised?: (datacenter: string) => void | Promise<void>;
+  readonly onRevised?: (datacenter: string) => unknown;
   /** Whether to dial a server with TLS if its own `useTls` is undefined. Default: as the pool does. */
   readonly useTls?: boolean;
   /**
