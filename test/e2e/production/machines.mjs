@@ -31,8 +31,8 @@ export async function machineCases(fleet, check) {
     ]);
     await machine.stop('SIGKILL');
     await client.konsul(`machine allow ${machine.name}`);
-    assert.notEqual(await statusOf(machine), 'revoked');
     // If the machine tried to enrol again before it was killed, it is listed as refused for 30 s.
+    assert.match((await statusOf(machine)) ?? 'unlisted', /^(unlisted|refused)$/);
     await eventually('it is not listed', async () => {
       assert.equal(await statusOf(machine), undefined);
     });
