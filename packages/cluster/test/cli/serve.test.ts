@@ -87,6 +87,14 @@ test('it recovers with the value from its log', async () => {
   expect(await sim.run(() => client.map('m').increment('k'))).toBe(2);
 });
 
+test.each([
+  ['true', true],
+  ['0123456789ab-t2-i9', false],
+])('it warns of -recover %s only if no group could use it', async (value, isWarned) => {
+  const { runs } = await servedStore(['s1'], { CLUSTER_EXPECT: '1', CLUSTER_RECOVER: value });
+  expect(runs.s1.output.stderr.includes('recover has no effect')).toBe(isWarned);
+});
+
 test('it takes its place, limits and backup from variables, and ends with 1 at a fault', async () => {
   const { sim, env, runs, client, untilReady, restart } = await servedStore(['s1'], {
     CLUSTER_EXPECT: '"1"',

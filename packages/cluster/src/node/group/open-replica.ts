@@ -111,12 +111,14 @@ async function neededBackup(
 /** The value for this server's group. It warns if that can have no effect. */
 function recoverOf(given: string | undefined, own: OwnServer, host: Host): string | undefined {
   const [value, second] = recoverValues(kindOf(own.id), given);
-  if (value === undefined) return undefined;
+  // A malformed value counts as one for `replicate`, which this member may never call.
+  const first = value ?? recoverValues('state', given)[0];
+  if (first === undefined) return undefined;
   if (second !== undefined)
     host.logger.warn('recover takes one value for each group, so only the first one counts');
-  if (own.spentRecovers.includes(value) || own.skipped.includes(value))
+  if (own.spentRecovers.includes(first) || own.skipped.includes(first))
     host.logger.warn('recover has no effect, since each value counts once; remove it');
-  else if (!/^(empty-|skip-|([\da-f]{12}|s[\da-f]{8})(-|$))/.test(value))
+  else if (!/^(empty-|skip-|([\da-f]{12}|s[\da-f]{8})(-|$))/.test(first))
     host.logger.warn('recover has no effect, since it is no value that status().problem prints');
   return value;
 }
