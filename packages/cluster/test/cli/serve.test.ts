@@ -87,6 +87,14 @@ test('it recovers with the value from its log', async () => {
   expect(await sim.run(() => client.map('m').increment('k'))).toBe(2);
 });
 
+test.each([
+  ['true', true],
+  ['0123456789ab-t2-i9', false],
+])('it warns of -recover %s only if no group could use it', async (value, isWarned) => {
+  const { runs } = await servedStore(['s1'], { CLUSTER_EXPECT: '1', CLUSTER_RECOVER: value });
+  expect(runs.s1.output.stderr.includes('recover has no effect')).toBe(isWarned);
+});
+
 test('it takes its place, limits and backup from variables, and ends with 1 at a fault', async () => {
   const { sim, env, runs, client, untilReady, restart } = await servedStore(['s1'], {
     CLUSTER_EXPECT: '"1"',
@@ -163,6 +171,8 @@ test.each([
   [['-expect', '0'], '-expect or CLUSTER_EXPECT must be'],
   [['-probe', '70000'], 'must be PORT or HOST:PORT'],
   [['-probe', 'true'], 'must be PORT or HOST:PORT'],
+  [['-port', 'abc'], '-port or CLUSTER_PORT must be'],
+  [['-port', '27310', '-probe', '27310'], 'needs its own port'],
   [['data'], 'it takes no arguments'],
 ])('%j fails with its cause', async (flags, cause) => {
   const { code, stderr } = await serveOnLoopback(...flags).running;
