@@ -49,17 +49,12 @@ export function dataLossServer(server: ServerParts): DataLossModule {
   const commonFacts = (needsAnswers = wantsElections(server)) => {
     const { listedBy, federated = [] } = federation.listings ?? {};
     // No spread, which is slow: this runs for each call from another datacenter.
-    const { answered, unanswered, isSearching } = needsAnswers
-      ? inquiry.answers(federated)
-      : NO_ANSWERS;
-    return {
-      answered,
-      unanswered,
-      isSearching,
+    const answers = needsAnswers ? inquiry.answers(federated) : NO_ANSWERS;
+    return Object.assign({}, answers, {
       listedBy: consensus.isReadyLeader ? listedBy : tags.heard.listedBy,
       isRemoved: roleOf(holder.state).removal !== undefined,
       wantsElections: wantsElections(server),
-    };
+    });
   };
   const announce = (): void => {
     const facts = isLone(server) && consensus.isReadyLeader ? commonFacts() : undefined;
