@@ -2,8 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/core';
 import { publint } from 'publint';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, assert, beforeAll, expect, test } from 'vitest';
 import { packPackages } from '../../tools/release/pack.mjs';
 import { publishedPackageNames, readManifest, rootDirectory } from '../support/checkout.js';
 
@@ -18,6 +19,10 @@ function run(command: string, args: readonly string[], cwd: string): string {
 function install(...packages: string[]): void {
   const flags = ['--prefer-offline', '--no-audit', '--no-fund', '--ignore-scripts'];
   run('npm', ['install', ...flags, ...packages], scratch);
+}
+
+function readTarball(name: string): Uint8Array<ArrayBuffer> {
+  return new Uint8Array(readFileSync(tarballs.get(name) ?? ''));
 }
 
 /** Every import specifier that a package offers, except package.json. */
@@ -44,13 +49,18 @@ afterAll(() => {
 });
 
 test.each(names)('%s passes publint', async (name) => {
-  const { messages } = await publint({ pkgDir: `${scratch}/packages/${name}`, strict: true });
+  const { messages } = await publint({ pack: { tarball: readTarball(name).buffer }, strict: true });
   expect(messages).toEqual([]);
 });
 
-test.each(names)('the types of %s resolve in every module mode', (name) => {
-  const attw = `${rootDirectory}node_modules/.bin/attw`;
-  run(attw, [tarballs.get(name) ?? '', '--profile', 'node16'], scratch);
+test.each(names)('the types of %s resolve in every module mode', async (name) => {
+  const result = await checkPackage(createPackageFromTarballData(readTarball(name)));
+  assert(result.types, 'the package has no types');
+  // The resolution of Node 10 does not read `exports`.
+  const problems = result.problems.filter(
+    (problem) => !('resolutionKind' in problem && problem.resolutionKind === 'node10'),
+  );
+  expect(problems).toEqual([]);
 });
 
 test('every entry point loads by import and by require, and only one needs its optional peer', () => {
