@@ -28,7 +28,7 @@ const TESTS = [
   [
     'processes',
     6,
-    'the slow test files that start processes: clusters, demo, examples, guides, campaign',
+    'the slow test files that start processes: clusters, demo, examples, guides',
     [VITEST, 'run', '--config', 'test/suite/processes.config.ts'],
   ],
   [

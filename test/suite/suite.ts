@@ -25,7 +25,7 @@ export const TEST_FOLDERS = [
 /** The slow tests that start processes. A start costs more than a second of CPU time. */
 export const PROCESS_TESTS = [
   'packages/agent/test/cluster/**/*.test.ts',
-  'packages/agent/test/campaign/campaign.test.ts',
+  'packages/agent/test/campaign/runner.test.ts',
   'packages/agent/test/federation/one-sided-areas.test.ts',
   // It needs all links up for a minute, and in CI the federations get only the CPU time that is left.
   'packages/agent/test/federation/tenant-secrets.test.ts',

@@ -1,7 +1,4 @@
-import { execFile } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { generateScript } from './generate-script.js';
 import { describeViolations } from './report.js';
@@ -10,17 +7,12 @@ import { formatScript, parseScript, type Script } from './script.js';
 import { workloads } from './workloads/all.js';
 
 const SCRIPTS = new URL('scripts/', import.meta.url);
-const RUNNER = fileURLToPath(new URL('campaign.mjs', import.meta.url));
 const NAMES = workloads.map(({ name }) => name);
 
 async function expectToHold(script: Script): Promise<RunResult> {
   const result = await runScript(script);
   expect(describeViolations(result.violations), formatScript(script)).toBe('');
   return result;
-}
-
-async function outputOfRunner(...args: readonly string[]): Promise<string> {
-  return (await promisify(execFile)(process.execPath, [RUNNER, ...args])).stdout;
 }
 
 test.each(readdirSync(SCRIPTS))('the script %s keeps all promises', async (name) => {
@@ -45,16 +37,4 @@ test('all workloads do their work beside each other and across a promotion', asy
 
 test.each([1, 3])('seed %i keeps all promises', async (seed) => {
   await expectToHold(generateScript(seed, 'small', workloads));
-});
-
-test('a seed keeps all promises, and has the same trace in another process', async () => {
-  const [output, { traceHash }] = await Promise.all([
-    outputOfRunner('--from', '2', '--seeds', '1'),
-    expectToHold(generateScript(2, 'small', workloads)),
-  ]);
-  expect(output).toContain(`seed 2: holds, trace ${traceHash}`);
-});
-
-test('each planted mistake still fits the code', async () => {
-  expect(await outputOfRunner('--check-mistakes')).toMatch(/^all \d+ mistakes can be planted/);
 });
