@@ -6,6 +6,8 @@ import { exportBreaks } from './export-breaks.js';
 import { type ProgramSurface, programBreaks } from './program-surface.js';
 import * as tables from './program-tables.js';
 
+const present = declarationsIn(rootDirectory);
+
 describe.each(releasesWith('surface'))(
   'nothing of %s is removed, narrowed or made required',
   (release) => {
@@ -13,7 +15,7 @@ describe.each(releasesWith('surface'))(
 
     test('among the exports, and the parameters and fields of routes', async () => {
       const released = await recordings.readJson<Declarations>('surface/declarations.json.gz');
-      expect(exportBreaks(released, declarationsIn(rootDirectory), rootDirectory)).toEqual([]);
+      expect(exportBreaks(released, present, rootDirectory)).toEqual([]);
     });
 
     test('among the routes, commands, flags, settings and metrics', async () => {
