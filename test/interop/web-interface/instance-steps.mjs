@@ -171,7 +171,8 @@ export async function searchLists(visitor) {
 /** The page of an instance follows its sidecar, from absent to connected. */
 export async function followSidecar(visitor, { servers: [server] }) {
   const Check = { Name: 'Heartbeat', TTL: '1h', Status: 'passing' };
-  const Connect = { SidecarService: {} };
+  // By default it binds all addresses, and the sidecars of other tests have the same port.
+  const Connect = { SidecarService: { Proxy: { Config: { bind_address: server.host } } } };
   await server.put('/v1/agent/service/register', { Name: 'cart', Port: 8080, Check, Connect });
   await visitor.turnTo('instances/frankfurt-1/cart');
   await visitor.sees('The sidecar of this instance fails.');
@@ -180,7 +181,7 @@ export async function followSidecar(visitor, { servers: [server] }) {
   const program = join(ownCheckout, 'packages/agent/bin/konsul.mjs');
   const proxy = spawn(process.execPath, [program, 'connect', 'proxy', '-sidecar-for=cart'], {
     env: { ...process.env, KONSUL_HTTP_ADDR: server.address, KONSUL_HTTP_TOKEN: ROOT },
-    stdio: 'ignore',
+    stdio: ['ignore', 'ignore', 'inherit'],
   });
   const ended = once(proxy, 'exit');
   try {
