@@ -25,6 +25,7 @@ export interface DatacenterRuleParts {
   /** Answers for a datacenter that still runs Consul; undefined for any other. */
   readonly byLink?: (call: Call) => Promise<Answer> | undefined;
   readonly advise?: FarCallsOptions['advise'];
+  readonly admissionWaitMs?: FarCallsOptions['admissionWaitMs'];
   /** The round trip of the best route, if there is one. */
   readonly roundTripMsTo?: (datacenter: string) => number | undefined;
   /** The size of the request path's waiting room, if it is not the default. */
@@ -59,7 +60,7 @@ function createOutbound(
   { forwarder, isCurrent }: OutboundParts,
   metrics: FarCallMetrics | undefined,
 ): Send {
-  const { datacenter, role, relays, byLink, advise, clock } = parts;
+  const { datacenter, role, relays, byLink, advise, admissionWaitMs, clock } = parts;
   const exit = new ExitRule({ ...parts, state: () => role.state, isCurrent });
   const farCalls = new FarCalls({
     relays,
@@ -67,6 +68,7 @@ function createOutbound(
     exitRefusal: (call, to) =>
       residencyOf(role.state, datacenter)?.exitRefusal(call, to) ?? exit.relayRefusal(call, to),
     advise,
+    admissionWaitMs,
     metrics,
     clock,
   });

@@ -112,7 +112,8 @@ test('a primary that lost its data joins no other datacenter until an operator n
     expect(await first.get(FEDERATION)).toMatchObject({ Role: 'none', LastError });
   });
   const command = ['datacenter', 'federate', '-primary=dc2', '-yes', `-token=${token}`];
-  expect(await first.command(...command)).toMatchObject({ exitCode: 0 });
+  const { exitCode, stderr } = await first.command(...command);
+  expect(exitCode, stderr).toBe(0);
   await untilInSync(first);
   expect((await first.http('/v1/kv/global/motd?raw')).text).toBe('hello');
 });
@@ -126,7 +127,8 @@ test('the check of global data is registered with the token of the agents alone'
 
 test('a member that lost its data rejoins the datacenter in its file, with its token', async () => {
   const command = ['datacenter', 'switch', '-yes', `-token=${token}`, 'dc1'];
-  expect(await second.command(...command)).toMatchObject({ exitCode: 0 });
+  const { exitCode, stderr } = await second.command(...command);
+  expect(exitCode, stderr).toBe(0);
   await untilInSync(second);
   await startEmptied(second);
   await untilInSync(second);

@@ -27,12 +27,10 @@ const REVIEW_INTERVAL_MS = 5000;
 /** Changes within this time are stored and sent together. */
 const BATCH_MS = 50;
 
-export interface NamesModule extends ServerModule {
+export interface NamesModule extends ServerModule, Pick<Names, 'conflictWith' | 'admissionWaitMs'> {
   readonly calls: CallGate;
   readonly memberGuard: MemberGuard;
   readonly callRule: CallRule;
-  /** The conflict, about its name or about ours, that stops all calls to another datacenter. */
-  conflictWith(datacenter: string): string | undefined;
 }
 
 /** Keeps a second cluster with a datacenter's name from taking the place of the first. */
@@ -74,14 +72,8 @@ export function namesServer(server: ServerParts): NamesModule {
     calls: new CallGate(server, names),
     memberGuard: pools,
     callRule: freeUnlinked(parts),
-    conflictWith(datacenter) {
-      const { ownBlocker, core } = names;
-      const isKnown = core.recordOf(datacenter).clusters.length > 0;
-      if (datacenter === own || !isKnown || names.isIsolated) return undefined;
-      if (ownBlocker !== undefined) return ownBlocker;
-      const isDisputed = clustersWith(core.recordOf(datacenter), 'disputed').length > 0;
-      return isDisputed ? names.describe(datacenter) : undefined;
-    },
+    conflictWith: (datacenter) => names.conflictWith(datacenter),
+    admissionWaitMs: (datacenter, hasConflict) => names.admissionWaitMs(datacenter, hasConflict),
     answers: [
       bind(clustersList, async (_, { neighbour }) => {
         const clusters = listClusters(parts, neighbour ?? own);

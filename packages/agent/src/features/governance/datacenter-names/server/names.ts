@@ -1,9 +1,10 @@
 import type { Cancel } from '@konsul/runtime';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { isIsolated } from '../../../links/isolation/table.js';
+import { AdmissionWait } from '../admission-wait.js';
 import { describeClusters } from '../describe.js';
 import { NamesCore, type NamesInput, type Probe } from '../names-core.js';
-import { isShutOut, type NameRecord } from '../record.js';
+import { clustersWith, hasRivals, isShutOut, type NameRecord } from '../record.js';
 import { runProbe } from './probe.js';
 
 type OnChanged = (record: NameRecord, before: NameRecord) => void;
@@ -14,6 +15,7 @@ export class Names {
   readonly #server: ServerParts;
   readonly #onChanged: OnChanged;
   readonly #timers = new Set<Cancel>();
+  readonly #admission = new AdmissionWait();
   #isStopped = false;
 
   constructor(server: ServerParts, onChanged: OnChanged) {
@@ -37,6 +39,24 @@ export class Names {
     return describeClusters(this.core.recordOf(datacenter), this.#server.clusterId());
   }
 
+  /** The conflict, about its name or about ours, that stops all calls to another datacenter. */
+  conflictWith(datacenter: string): string | undefined {
+    const { config, clock } = this.#server.context;
+    const own = config.datacenter;
+    const record = this.core.recordOf(datacenter);
+    if (datacenter === own || record.clusters.length === 0 || this.isIsolated) return undefined;
+    const isRefused = isShutOut(this.core.ownStatus) || this.#admission.isChecking(clock.nowMs());
+    if (isRefused) return this.describe(own);
+    return clustersWith(record, 'disputed').length > 0 ? this.describe(datacenter) : undefined;
+  }
+
+  /** How long an undelivered call may wait for another datacenter to admit this cluster. */
+  admissionWaitMs(datacenter: string, hasNameConflict: boolean): number {
+    if (this.isIsolated) return 0;
+    const isOwnName = hasNameConflict && !hasRivals(this.core.recordOf(datacenter));
+    return this.#admission.limitMs(isOwnName, this.#server.context.clock.nowMs());
+  }
+
   step(input: NamesInput): void {
     if (this.#isStopped) return;
     const { clock } = this.#server.context;
@@ -44,6 +64,7 @@ export class Names {
       if (effect.type === 'changed') this.#onChanged(effect.record, effect.before);
       else this.after(effect.delayMs, () => void this.#probe(effect));
     }
+    this.#admission.update(this.core.ownStatus, clock.nowMs());
   }
 
   /** Sets a timer that `stop` ends. */

@@ -32,6 +32,8 @@ export interface FarCallsOptions {
   readonly advise?: ((datacenter: string, error: unknown) => string) | undefined;
   /** Returns why a region forbids sending a call to or through a datacenter. */
   readonly exitRefusal?: ((call: Call, datacenter: string) => string | undefined) | undefined;
+  /** Returns how long an undelivered call may wait for a datacenter to admit this cluster. */
+  readonly admissionWaitMs?: ((datacenter: string, hasNameConflict: boolean) => number) | undefined;
   readonly metrics?: FarCallMetrics | undefined;
   readonly clock: Clock;
 }
@@ -84,7 +86,7 @@ export class FarCalls {
   async #send(call: Call, datacenter: string, recheck: Recheck | undefined): Promise<Answer> {
     const { relays, clock } = this.#options;
     const isFirst = passedBy(call).length === 0;
-    const untilMs = clock.nowMs() + ROUTE_WAIT_MS_MAX;
+    const startedAtMs = clock.nowMs();
     const news = new RetryNews((listener) => relays.onChanged(listener));
     try {
       for (let failureCount = 1; ; failureCount += 1) {
@@ -96,8 +98,8 @@ export class FarCalls {
         if (isFirst && relays.isStopped()) {
           throw new RequestError('NOT_READY', 'this server is stopping');
         }
-        const isHopeful = isFirst && relays.isExpected(datacenter);
-        if (!isHopeful || clock.nowMs() >= untilMs) throw this.#noRoute(call, datacenter, found);
+        const waitMs = isFirst ? this.#waitLimitMs(datacenter, found) : 0;
+        if (clock.nowMs() >= startedAtMs + waitMs) throw this.#noRoute(call, datacenter, found);
         await news.wait(backoffMs(failureCount, BACKOFF), clock, call.signal);
         const takenOver = recheck?.();
         if (takenOver !== undefined) return await takenOver;
@@ -105,6 +107,15 @@ export class FarCalls {
     } finally {
       news.stop();
     }
+  }
+
+  #waitLimitMs(datacenter: string, found: readonly FailedRoute[]): number {
+    const { relays, admissionWaitMs } = this.#options;
+    const hasNameConflict = found.some(({ failure }) => failure.linkCause === 'name-conflict');
+    return Math.max(
+      relays.isExpected(datacenter) ? ROUTE_WAIT_MS_MAX : 0,
+      admissionWaitMs?.(datacenter, hasNameConflict) ?? 0,
+    );
   }
 
   #noRoute(call: Call, datacenter: string, found: readonly FailedRoute[]): RequestError {
