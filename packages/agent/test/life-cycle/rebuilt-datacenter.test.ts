@@ -2,6 +2,21 @@ import { expect, test } from 'vitest';
 import { simulateFederation } from '../../src/testing/index.js';
 import { addSecondCluster } from '../support/second-cluster.js';
 
+test('during the check, explain advises to wait, and a request for an unknown datacenter fails', async () => {
+  const options = { seed: 1, datacenters: ['dc1', 'dc2'], topology: 'wan', acl: false } as const;
+  const federation = await simulateFederation(options);
+  await federation.run(async () => {
+    federation.world.crash('dc2-server1');
+    await federation.sleep(60_000);
+    const rebuilt = await addSecondCluster(federation, options, { datacenter: 'dc2' });
+    await federation.sleep(3000);
+    expect((await rebuilt.request('GET', '/v1/kv/a?dc=typo')).text).toContain('No path to');
+    // If that request had waited, the check would be over.
+    const { text } = await rebuilt.request('GET', '/v1/internal/explain/dc1');
+    expect(text).toContain('ask again in 20 s before you admit a cluster');
+  });
+});
+
 const SEEDS = Array.from({ length: 8 }, (_, at) => at + 1);
 
 test.each(SEEDS)(

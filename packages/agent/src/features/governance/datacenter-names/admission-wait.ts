@@ -29,7 +29,8 @@ export class AdmissionWait {
   /**
    * How long an undelivered request may wait, counted from its start.
    *
-   * @param isRefused - whether it was refused for this cluster's name. That can precede the status.
+   * @param isRefused - whether it was refused for this cluster's name. A refusal can arrive before
+   *   this server learns its status.
    */
   limitMs(isRefused: boolean, nowMs: number): number {
     if (isShutOut(this.#status)) return 0;

@@ -45,8 +45,10 @@ export class Names {
     const own = config.datacenter;
     const record = this.core.recordOf(datacenter);
     if (datacenter === own || record.clusters.length === 0 || this.isIsolated) return undefined;
-    const isRefused = isShutOut(this.core.ownStatus) || this.#admission.isChecking(clock.nowMs());
-    if (isRefused) return this.describe(own);
+    if (isShutOut(this.core.ownStatus)) return this.describe(own);
+    if (this.#admission.isChecking(clock.nowMs())) {
+      return `a check is running, so ask again in 20 s before you admit a cluster; ${this.describe(own)}`;
+    }
     return clustersWith(record, 'disputed').length > 0 ? this.describe(datacenter) : undefined;
   }
 

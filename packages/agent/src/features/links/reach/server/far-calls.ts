@@ -56,8 +56,8 @@ interface FailedRoute {
  *
  * A call that has not run is retried on the next route. If the connection is lost and the call may
  * have run, a read is retried, but a write fails with `UNKNOWN_OUTCOME`. If no route works but one
- * is expected in a moment, the call waits for it. Only the datacenter where the call began
- * waits, so that the waiting times of relays do not add up.
+ * is expected in a moment, or this cluster is about to be admitted, the call waits. Only the
+ * datacenter where the call began waits, so that the waiting times of relays do not add up.
  */
 export class FarCalls {
   readonly #options: FarCallsOptions;
@@ -112,9 +112,11 @@ export class FarCalls {
   #waitLimitMs(datacenter: string, found: readonly FailedRoute[]): number {
     const { relays, admissionWaitMs } = this.#options;
     const hasNameConflict = found.some(({ failure }) => failure.linkCause === 'name-conflict');
+    const isLinked = found.some(({ failure }) => failure.type !== 'no-link');
+    const mayExist = isLinked || relays.mayExist(datacenter);
     return Math.max(
       relays.isExpected(datacenter) ? ROUTE_WAIT_MS_MAX : 0,
-      admissionWaitMs?.(datacenter, hasNameConflict) ?? 0,
+      mayExist ? (admissionWaitMs?.(datacenter, hasNameConflict) ?? 0) : 0,
     );
   }
 
