@@ -1,0 +1,2 @@
+export function changedLinesOf(diff: string): Map<string, Set<number>>;
+export function isSource(path: string): boolean;
