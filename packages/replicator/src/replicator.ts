@@ -48,7 +48,7 @@ export interface ReplicatorOptions {
   /**
    * Whether this process has followed another leader of its datacenter since it started, so that its
    * store is no older copy. Default false: a primary begins a new run (a series of versions) before
-   * its first write. That takes one local commit, and cancels a planned change of the primary.
+   * its first write. That takes one local commit, and waits for the end of a planned switch.
    */
   readonly hasFollowed?: boolean;
   /**
@@ -141,7 +141,7 @@ export interface PacingReplicator extends Replicator {
   writeDelay(): Promise<void> | undefined;
   /**
    * Resolves once the new run has begun (see `hasFollowed`), or the replicator stops. Only a host that
-   * writes by commands of its own must await it. Never rejects.
+   * writes by commands of its own must await it, after it has replayed its log. Never rejects.
    */
   whenStarted(): Promise<void>;
 }

@@ -9,13 +9,23 @@ const kindRule = option.integer(0, 2 ** 32 - 1);
 /**
  * Refuses a write that the reducer would skip, or that other datacenters would copy differently. The
  * message quotes no value, since that may be a secret.
+ *
+ * @returns the write with every `kind` as a number, which is how other datacenters receive it.
  */
-export function checkWrite({ operations }: GlobalWrite): void {
-  if (!Array.isArray(operations)) refuseOption('operations must be a list');
+export function checkedWrite(write: GlobalWrite): GlobalWrite {
+  if (!Array.isArray(write.operations)) refuseOption('operations must be a list');
+  const operations = write.operations.map(withNumericKind);
   for (const [at, operation] of operations.entries()) {
     const problem = problemOf(operation);
     if (problem !== undefined) refuseOption(`operations[${at}].${problem}`);
   }
+  return { ...write, operations };
+}
+
+function withNumericKind(operation: WriteOperation): WriteOperation {
+  if (operation?.type !== 'set') return operation;
+  const isDigits = typeof operation.kind === 'string' && /^\d+$/.test(operation.kind);
+  return isDigits ? { ...operation, kind: Number(operation.kind) } : operation;
 }
 
 function problemOf(operation: WriteOperation): string | undefined {

@@ -43,6 +43,7 @@ import { StatusReport } from './status-report.js';
 export interface LeaderDriverOptions {
   readonly datacenter: string;
   readonly store: ReplicationTarget;
+  readonly commit: ReplicationTarget['commit'];
   readonly peers: Peers;
   readonly config: ReplicatorConfig;
   readonly clock: Clock;
@@ -273,7 +274,7 @@ export class LeaderDriver {
 
   async #commit(commandId: number, command: RoleCommand): Promise<void> {
     try {
-      const result = await this.#options.store.commit(command);
+      const result = await this.#options.commit(command);
       if (result.refusal === undefined) this.#checkItems(command);
       this.#driver.input({ type: 'committed-command', commandId, result });
     } catch (error) {

@@ -2,8 +2,15 @@ export const mistakes = [
   {
     name: 'a primary continues the run of an older disk',
     file: 'node/replicator.ts',
-    text: '!hasFollowed &&',
-    replacement: 'false &&',
+    text: 'if (hasFollowed)',
+    replacement: 'if (true)',
+    test: 'test/node/host-duties.test.ts',
+  },
+  {
+    name: 'a store that has not replayed its log counts as new',
+    file: 'node/replicator.ts',
+    text: 'if (hasFollowed)',
+    replacement: 'if (hasFollowed || store.state.record === undefined)',
     test: 'test/node/host-duties.test.ts',
   },
   {

@@ -11,6 +11,7 @@ import {
   type Peers,
   ReplicatedStore,
   type ReplicatorOptions,
+  type StoreEntry,
   type WriteOperation,
   writeLetter,
 } from '../../src/index.js';
@@ -25,13 +26,15 @@ const set = (key: string, text = key): WriteOperation[] => [
 function logged(
   datacenter: string,
   lastIndex = 0,
-): { store: ReplicatedStore; copy: () => ReplicatedStore } {
+): { store: ReplicatedStore; copy: () => ReplicatedStore; entries: StoreEntry[] } {
   let index = lastIndex;
+  const entries: StoreEntry[] = [];
   const store: ReplicatedStore = new ReplicatedStore(datacenter, async (entry) => {
     expect(JSON.stringify(entry).length).toBeLessThan(2 ** 20);
     // A snapshot can lie between two pieces.
     if (entry.place > 0) store.machine.restore(structuredClone(store.machine.snapshot()));
     index += 1;
+    entries.push(entry);
     return store.machine.apply(entry, { index });
   });
   const copy = (): ReplicatedStore => {
@@ -39,7 +42,7 @@ function logged(
     other.machine.restore(structuredClone(store.machine.snapshot()));
     return other;
   };
-  return { store, copy };
+  return { store, copy, entries };
 }
 
 function federation() {
@@ -89,6 +92,80 @@ describe('the cold start', () => {
     }
   });
 
+  test.each(['before', 'after'])(
+    'keeps copied keys when the host replays its log %s the first write is called',
+    async (order) => {
+      const { peers, start, pair, wait } = federation();
+      const { store, entries } = logged('hub');
+      const { hub, east } = await pair({ store });
+      const older = [...entries];
+      await hub.write(set('late'));
+      await wait(3_000);
+      hub.stop();
+      peers.isolate('hub', true);
+      let index = 0;
+      const replay = (): void => {
+        for (const entry of older.splice(0)) empty.machine.apply(entry, { index: ++index });
+      };
+      const empty: ReplicatedStore = new ReplicatedStore('hub', async (entry) => {
+        replay();
+        return empty.machine.apply(entry, { index: ++index });
+      });
+      const restored = start('hub', { store: empty });
+      if (order === 'before') replay();
+      for (const key of 'abc') await restored.write(set(key));
+      peers.isolate('hub', false);
+      await wait(20_000);
+      for (const one of [empty, east.store]) {
+        expect([...one.items()].map(textOf).sort()).toEqual(['a', 'b', 'c', 'late']);
+      }
+    },
+  );
+
+  test('adds no run to one that this replicator has begun', async () => {
+    const { pair, wait } = federation();
+    const { hub, east } = await pair();
+    await hub.write(set('a'));
+    await wait(1_000);
+    await hub.propose({ type: 'freeze', to: 'east', token: 'switch', epoch: 1 });
+    await wait(3_000);
+    await east.write(set('b'));
+    expect(east.store.state.line.map(({ primary }) => primary)).toEqual(['hub', 'east']);
+  });
+
+  describe('of a frozen primary', () => {
+    async function frozen() {
+      const world = federation();
+      const { hub, east } = await world.pair();
+      await world.wait(1_000);
+      world.peers.isolate('east', true);
+      await hub.propose({ type: 'freeze', to: 'east', token: 'switch', epoch: 1 });
+      hub.stop();
+      return { ...world, east, next: world.start('hub', { store: hub.store }) };
+    }
+
+    test('lets the planned switch finish', async () => {
+      const { next, east, peers, wait, clock } = await frozen();
+      await expect(next.write(set('a'))).rejects.toThrow('refuses to write: frozen');
+      peers.isolate('east', false);
+      await wait(5_000);
+      expect([next.status().primary, east.status().primary]).toEqual(['east', 'east']);
+      await finish(clock, next.whenStarted());
+    });
+
+    test('comes before the first write if the switch is given up', async () => {
+      const { next, wait } = await frozen();
+      const onStarted = vi.fn();
+      void next.whenStarted().then(onStarted);
+      await wait(3_000);
+      expect(onStarted).not.toHaveBeenCalled();
+      await next.propose({ type: 'thaw', token: 'switch' });
+      const { run } = await next.write(set('a'));
+      expect(next.store.state.line.map((one) => one.run === run)).toEqual([false, true]);
+      expect(onStarted).toHaveBeenCalled();
+    });
+  });
+
   test('is skipped after another leader; until it is committed, no write is', async () => {
     const { start, pair, clock } = federation();
     const { hub } = await pair();
@@ -103,6 +180,15 @@ describe('the cold start', () => {
     await finish(clock, next.whenStarted());
     expect(store.state.line).toHaveLength(2);
   });
+});
+
+test('a stopped replicator waits for no version', async () => {
+  const { hub } = await federation().pair();
+  const version = await hub.write(set('a'));
+  hub.stop();
+  expect(await hub.whenHeld(version, 600_000)).toBe(true);
+  const later = hub.whenHeld({ ...version, index: version.index + 1 }, 600_000);
+  expect(await Promise.race([later, 'waiting'])).toBe(false);
 });
 
 test('a tombstone stays for its time, and an absent datacenter still learns of the deletion', async () => {
@@ -220,6 +306,14 @@ describe('write', () => {
     const operations = [...set('a'), { ...set('b')[0], ...wrong } as never];
     await expect(hub.write(operations)).rejects.toThrow(`operations[1].${text}`);
     expect([...hub.store.items()]).toEqual([]);
+  });
+
+  test('takes a kind in a string of digits, and stores the same number everywhere', async () => {
+    const { pair, wait } = federation();
+    const { hub, east } = await pair();
+    await hub.write([{ ...set('a')[0], kind: '1' } as never]);
+    await wait(1_000);
+    expect([hub.store.get('a')?.kind, east.store.get('a')?.kind]).toEqual([1, 1]);
   });
 
   test('with a known id returns the first version, and changes nothing', async () => {
