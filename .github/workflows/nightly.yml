@@ -40,6 +40,7 @@ jobs:
           - npm run e2e -- traffic-upgrade
           - npm run e2e -- store-upgrade
           - npm run e2e -- store-upgrade --from 65c80cf13
+          - npm run e2e -- store-upgrade --from b2f7e1072
           - npm run e2e -- store-clients
           - npm run e2e -- store-regions
           - npm run e2e -- cut-off

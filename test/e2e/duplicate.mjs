@@ -1,15 +1,15 @@
 // Restores a backup beside its running original, with TLS and access control, once on this release and
-// once on the last one. Both copies must stay out during the original's outage:
+// once on 0.6, which knows nothing of duplicates. Both copies must stay out during the original's outage:
 //   npm run e2e -- duplicate
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '../support/processes/agent-process.mjs';
-import { builtRelease, LAST_RELEASE } from '../support/processes/build-release.mjs';
+import { builtRelease } from '../support/processes/build-release.mjs';
 import { playInOwnNetwork } from './production/own-fleet.mjs';
 
 /** Gossip declares the original failed within this time, and the copies repeat their joins. */
 const OUTAGE_MS = 60_000;
-const lastRelease = await builtRelease(LAST_RELEASE, console.log);
+const olderRelease = await builtRelease('65c80cf13', console.log);
 
 async function startFederation(fleet) {
   await fleet.secure(['dc1', 'dc2']);
@@ -54,7 +54,7 @@ async function expectHolder({ dc1 }, holder, others) {
 await playInOwnNetwork('duplicate', { rounds: 1 }, async (fleet) => {
   await startFederation(fleet);
   const { dc1, dc2 } = fleet;
-  const copies = await Promise.all([restoreCopy(fleet, 21), restoreCopy(fleet, 22, lastRelease)]);
+  const copies = await Promise.all([restoreCopy(fleet, 21), restoreCopy(fleet, 22, olderRelease)]);
   const [copy, older] = copies;
 
   await dc2.killServers();
@@ -84,7 +84,7 @@ await playInOwnNetwork('duplicate', { rounds: 1 }, async (fleet) => {
   await expectHolder(fleet, older, [dc2.server, copy]);
 
   await dc1.killServers();
-  await dc1.servers[0].start(lastRelease);
-  await eventually('dc1 runs the last release', () => dc1.server.get('kv/global/holder'));
+  await dc1.servers[0].start(olderRelease);
+  await eventually('dc1 runs 0.6', () => dc1.server.get('kv/global/holder'));
   console.log('both copies stayed out until one was admitted, and dc1 could be downgraded');
 });

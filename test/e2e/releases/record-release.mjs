@@ -11,6 +11,7 @@
 //   16e6b6534 release-0.4, the first with the part `cluster`
 //   1e291d2a1 release-0.5, the first with the part `store`
 //   65c80cf13 release-0.6, the first with the store's version 2
+//   b2f7e1072 release-0.7, the first with log format 8
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
