@@ -102,6 +102,8 @@ async function expectWhole(sim, facts) {
     expect(token).toBeGreaterThan(facts.log.token);
 
     // Only a schedule that has run before makes up for a tick that it has missed.
+    // The call is made between two ticks, so that no new one comes due while the schedule starts.
+    await sim.sleep(1_500 - (sim.at('n1').node.clock.wallMs() % 1_000));
     const calledAtMs = sim.at('n1').node.clock.wallMs();
     const ticks = [];
     const stop = store.schedule(name, 1_000, (at) => ticks.push(at.getTime()));
