@@ -16,7 +16,7 @@ const withRecord = (id: number) =>
 /**
  * `self` is the agent, `relay` asks the agent with another id and letter case, and `good` answers.
  * `varying` asks the agent with ever new records and fails, `validating` fails unless checking is
- * disabled, and `plain` fails if it is.
+ * disabled, and `plain` fails if it is. `lossy` drops its first datagram, and `silent` drops all.
  */
 function recursorOver(...hosts: string[]) {
   const world = new World({ seed: 1 });
@@ -33,10 +33,12 @@ function recursorOver(...hosts: string[]) {
     condition: { raise: (text) => raised.push(text), clear: () => undefined },
     openDatagrams() {
       let receive: DatagramHandler;
-      const arrive = (server: Endpoint, bytes: Uint8Array) => {
+      const arrive = (server: Endpoint, bytes: Uint8Array, count: number) => {
         const query = decode(Buffer.from(bytes));
+        if (server.host === 'silent' || (server.host === 'lossy' && count === 1)) return;
         const works = {
           good: true,
+          lossy: true,
           varying: false,
           validating: query.flags === CHECKING_DISABLED,
           plain: query.flags !== CHECKING_DISABLED,
@@ -56,8 +58,8 @@ function recursorOver(...hosts: string[]) {
           return { host: 'self', port: 1 };
         },
         send(server, bytes) {
-          sent.push(server.host);
-          clock.schedule(clock.nowMs() + 100, () => arrive(server, bytes));
+          const count = sent.push(server.host);
+          clock.schedule(clock.nowMs() + 100, () => arrive(server, bytes, count));
         },
         close: async () => undefined,
       };
@@ -68,14 +70,15 @@ function recursorOver(...hosts: string[]) {
     await world.runAsync(20_000);
     return (await answers).map((answer) => answer && decode(Buffer.from(answer)).id);
   };
-  return { answerIds, sent, raised };
+  return { answerIds, sent, raised, recursor, world };
 }
 
 test.each([
   ['self', 'self', undefined, ['self:53 leads back to this agent']],
-  ['relay', 'relay', undefined, ['no answer from relay:53']],
+  ['relay', 'relay relay relay', undefined, ['no answer from relay:53']],
   ['self good', 'self good', 7, ['self:53 leads back to this agent']],
-  ['relay good', 'relay good', 7, []],
+  ['silent', 'silent silent silent', undefined, ['no answer from silent:53']],
+  ['relay good', 'relay relay relay good', 7, []],
   ['varying', 'varying varying varying', undefined, []],
   ['varying good', 'varying good good', 7, []],
 ])('a query to the recursors "%s" does not circle', async (hosts, asked, id, conditions) => {
@@ -98,4 +101,19 @@ test.each([
 ])('a concurrent query with other flags gets its own answer from "%s"', async (hosts, ids) => {
   const { answerIds } = recursorOver(...hosts.split(' '));
   expect(await answerIds(queryOf(1), unchecked)).toEqual(ids);
+});
+
+test.each([
+  ['equal', queryOf],
+  ['different', withRecord],
+])('one lost datagram fails none of the %s queries for a name', async (_, make) => {
+  const { recursor, world, raised } = recursorOver('lossy');
+  const answers: Promise<Uint8Array | undefined>[] = [];
+  for (let id = 0; id < 8; id += 1) {
+    answers.push(recursor.forward(make(id), 'udp'));
+    await world.runAsync(200);
+  }
+  await world.runAsync(20_000);
+  const ids = (await Promise.all(answers)).map((one) => one && decode(Buffer.from(one)).id);
+  expect([ids, raised]).toEqual([[0, 1, 2, 3, 4, 5, 6, 7], []]);
 });
