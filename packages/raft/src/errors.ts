@@ -19,7 +19,7 @@ import type {
  *   gives the reason. Nothing has happened, with one exception: after the reason `stays-learner`
  *   the server given to `addVoter` is a member, without a vote.
  * - `STOPPED`: the node is not running. A call that was under way when it stopped may have taken
- *   effect; a later one has not.
+ *   effect; a later one has not, and has the reason `not-running`.
  *
  * Mistakes of the caller:
  * - `INVALID_CONFIG`: an option is out of bounds; names key, value and bound.
@@ -78,6 +78,8 @@ export type RaftErrorReason =
   | 'removed-meanwhile'
   /** Another leader wrote a different entry at the same index. */
   | 'overwritten'
+  /** The call came while the node did not run, so it has had no effect. */
+  | 'not-running'
   /** The state machine cannot read the backup. */
   | 'unreadable'
   /** A backup is being restored. */
@@ -91,7 +93,7 @@ export interface RaftErrorDetails {
   /** With `NOT_LEADER`: the leader, as far as this node knows. */
   readonly leader?: { readonly id: string; readonly address: string };
   /**
-   * With `DROPPED`, `REFUSED` and `OVERLOADED`: the reason, if it is one of {@link
+   * With `DROPPED`, `REFUSED`, `OVERLOADED` and `STOPPED`: the reason, if it is one of {@link
    * RaftErrorReason}.
    */
   readonly reason?: RaftErrorReason;
@@ -104,7 +106,7 @@ export class RaftError extends Error {
   /** With `NOT_LEADER`: the leader, as far as this node knows. */
   readonly leader: { readonly id: string; readonly address: string } | undefined;
   /**
-   * With `DROPPED`, `REFUSED` and `OVERLOADED`: the reason, if it is one of {@link
+   * With `DROPPED`, `REFUSED`, `OVERLOADED` and `STOPPED`: the reason, if it is one of {@link
    * RaftErrorReason}.
    */
   readonly reason: RaftErrorReason | undefined;

@@ -95,3 +95,35 @@ test('a leader that cannot begin its duties logs the reason, and repeats the att
   expect(consensus.isReadyLeader).toBe(true);
   expect(events).toEqual(['established', 'lost', 'established']);
 });
+
+test('a write that was open when Raft stopped may have run, and a later one has not', async () => {
+  const server = { id: 's1', address: `10.0.0.1:${SERVER_PORT}` };
+  const raft = createRaft({
+    ...server,
+    stateMachine: {
+      apply: (entries) => entries.map(() => ({ type: 'done' as const })),
+      snapshot: () => ({ data: [] }),
+      restore: () => Promise.resolve(),
+    },
+    logStore: createMemoryLogStore(),
+    snapshotStore: createMemorySnapshotStore(),
+    transport: createMemoryRaftNetwork().transport(server.id),
+  });
+  closers.push(() => raft.stop());
+  const consensus = new Consensus({
+    raft,
+    serverPort: SERVER_PORT,
+    logger: silentLogger,
+    clock: systemClock,
+    handlers: { established: () => undefined, lost: () => undefined },
+  });
+  await raft.bootstrap({ voters: [server], votersOutgoing: [], learners: [] });
+  await raft.start();
+  await eventually(() => consensus.isReadyLeader);
+  const codeOf = (call: Promise<unknown>) => call.catch((error: { code: string }) => error.code);
+
+  const open = [consensus.propose(Uint8Array.of(1)), consensus.verifyLeadership()].map(codeOf);
+  await raft.stop();
+  expect(await Promise.all(open)).toEqual(['UNKNOWN_OUTCOME', 'NO_LEADER']);
+  expect(await codeOf(consensus.propose(Uint8Array.of(1)))).toBe('NO_LEADER');
+});

@@ -347,7 +347,7 @@ export class RaftNode<Result> extends HubSource<RaftEvents> implements RaftServe
 
   #running(): GroupMember<Result> {
     if (this.#member?.isRunning === true) return this.#member;
-    throw new RaftError('STOPPED', `${this.id} is not running`);
+    throw new RaftError('STOPPED', `${this.id} is not running`, { reason: 'not-running' });
   }
 
   #inTurn(work: () => Promise<void>): Promise<void> {

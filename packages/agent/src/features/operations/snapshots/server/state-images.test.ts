@@ -1,3 +1,4 @@
+import { RaftError } from '@konsul/raft';
 import { silentLogger, systemClock, TurnQueue } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { describe, expect, it } from 'vitest';
@@ -87,6 +88,21 @@ async function restore(
 }
 
 describe('restoring a backup', () => {
+  it.each([
+    ['OUTCOME_UNKNOWN', 'UNKNOWN_OUTCOME', 'may have been applied'],
+    ['STOPPED', 'UNKNOWN_OUTCOME', 'may have been applied'],
+    ['DROPPED', 'INTERNAL', 'was not restored'],
+  ] as const)("reports Raft's %s as %s", async (cause, code, text) => {
+    const raft = {
+      status: () => ({ term: 1 }),
+      restore: () => Promise.reject(new RaftError(cause, 'the reason')),
+    } as unknown as StateImagesOptions['raft'];
+    await expect(restore(holderOf([set('a')]), holderOf([]), { raft })).rejects.toMatchObject({
+      code,
+      detail: expect.stringContaining(text),
+    });
+  });
+
   it.each([206, 2 ** 40])('keeps the index %d, and continues above it', async (saved) => {
     const into = holderOf([set('x')]);
     await restore(holderOf([set('a')], saved), into);

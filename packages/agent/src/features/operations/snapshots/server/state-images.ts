@@ -1,4 +1,4 @@
-import type { Raft } from '@konsul/raft';
+import { isRaftError, type Raft } from '@konsul/raft';
 import {
   type Cancel,
   type Clock,
@@ -150,6 +150,11 @@ export class StateImages {
       await raft.restore(metadata, inOrder(chunks));
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
+      const wasOpen = isRaftError(error, 'STOPPED') && error.reason !== 'not-running';
+      if (wasOpen || isRaftError(error, 'OUTCOME_UNKNOWN')) {
+        const text = `the snapshot may have been applied: ${reason}`;
+        throw new RequestError('UNKNOWN_OUTCOME', text, { cause: error });
+      }
       throw new RequestError('INTERNAL', `the snapshot was not restored: ${reason}`, {
         cause: error,
       });
