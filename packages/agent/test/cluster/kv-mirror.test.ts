@@ -56,6 +56,9 @@ test('keys of another API are mirrored, and its wrong answers delete nothing', a
   expect(await mirror()).toMatchObject({ exitCode: 1, stdout: '' });
   expect((await agent.http('/v1/kv/app/a?raw')).text).toBe('1');
 
+  // The copy of a lost key is kept until the source has that key again.
+  answer = { ...answer, status: 200, index: 20 };
+  expect(await mirror()).toMatchObject({ exitCode: 0, stdout: 'app/: 0 written, 0 deleted\n' });
   answer = { status: 404, index: 21, pairs: [] };
   expect(await mirror()).toMatchObject({ exitCode: 0, stdout: 'app/: 0 written, 1 deleted\n' });
   expect((await agent.http('/v1/kv/app/a')).status).toBe(404);

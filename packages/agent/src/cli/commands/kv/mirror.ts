@@ -15,7 +15,7 @@ const BACKOFF = { minMs: 1000, maxMs: 30_000 };
 /** `kv mirror`. */
 export const kvMirror: CliCommand = {
   usage: '[options] PREFIX...',
-  help: 'Copies the keys below the prefixes from another datacenter, or from any Consul-compatible API, and keeps copying their changes until it is stopped. It stores its progress in the KV store of the destination, so it can be restarted at any time. A key that is missing at the source is deleted at the destination only if the mirror wrote it and nobody has changed it since. Give the mirror a token if the source has ACLs: the source does not tell an anonymous caller that it hides keys, so under the default policy allow a hidden key looks deleted.',
+  help: 'Copies the keys below the prefixes from another datacenter, or from any Consul-compatible API, and keeps copying their changes until it is stopped. It stores its progress in the KV store of the destination, so it can be restarted at any time. A key that is missing at the source is deleted at the destination only if the mirror wrote it and nobody has changed it since. Copies of keys that the source hides, or seems to have lost, are kept. A key of a region is copied only to a name that stays in the region.',
   flags: [
     ...clientFlags,
     ...valueFlags({
@@ -26,7 +26,8 @@ export const kvMirror: CliCommand = {
       to: 'Destination prefix, if only one PREFIX is given. Default: the source prefix.',
     }),
     ...booleanFlags({
-      'allow-empty': 'Trust an empty source, even if its index has decreased.',
+      'allow-empty':
+        'Delete the copies of missing keys, even if the source seems to have lost its data.',
       global: 'Write the keys below global/.',
       once: 'Synchronise once and exit; the exit code is 1 if that failed.',
     }),
@@ -50,7 +51,7 @@ export const kvMirror: CliCommand = {
     for (const { name, mirror } of mirrors) {
       const round = await attempt(`Error mirroring "${name}"`, mirror.round());
       report(context, name, round);
-      if (round.doubt !== undefined) exitCode = 1;
+      if (round.doubt !== undefined || round.lostCount > 0) exitCode = 1;
     }
     return exitCode;
   },
@@ -134,7 +135,8 @@ async function refuseItself(
   throw new AgentError('INVALID_USAGE', `${source.name} is the datacenter that is written to`);
 }
 
-function createMirror({ client, flags }: CommandContext, source: Source, pair: PrefixPair): Mirror {
+function createMirror(context: CommandContext, source: Source, pair: PrefixPair): Mirror {
+  const { client, flags, complain } = context;
   const { fromPrefix, toPrefix } = pair;
   const root = flags.text('status')?.replace(/^\/|\/+$/g, '');
   const identity = [root === undefined ? source.name : '', fromPrefix, toPrefix].join('\n');
@@ -148,6 +150,7 @@ function createMirror({ client, flags }: CommandContext, source: Source, pair: P
     toPrefix,
     status: new StatusStore(client, `${root ?? STATUS_ROOT.slice(0, -1)}/${id}`),
     allowsEmpty: flags.isOn('allow-empty'),
+    warn: (text) => complain(`${toPrefix}: ${text}`),
   });
 }
 
@@ -174,10 +177,15 @@ async function goOn(context: CommandContext, name: string, mirror: Mirror): Prom
 }
 
 function report({ flags, say, complain }: CommandContext, name: string, round: MirrorRound): void {
-  const { doubt, putCount, deleteCount, kept } = round;
+  const { doubt, putCount, deleteCount, kept, lostCount } = round;
   if (doubt !== undefined) {
     complain(`${name}: nothing was changed, because ${doubt}`);
     return;
+  }
+  if (lostCount > 0) {
+    complain(
+      `${name}: ${lostCount} left whose originals the source seems to have lost (-allow-empty deletes them)`,
+    );
   }
   if (!flags.isOn('once') && putCount + deleteCount === 0) return;
   const left = kept.length === 0 ? '' : `, ${kept.length} left that others changed`;

@@ -8,6 +8,12 @@ export type KeyTree = ReadonlyMap<string, Pick<ApiKvPair, 'value' | 'flags' | 'm
 /** For each key that the mirror has written, a hash of the value that it wrote. */
 export type WrittenMarks = ReadonlyMap<string, string>;
 
+/**
+ * Begins the mark of a key that the source has lost. Such a mark equals no hash, so no release
+ * deletes the copy.
+ */
+const LOST = 'lost:';
+
 /** An answer from the source. */
 export interface SourceAnswer {
   readonly index: number;
@@ -52,6 +58,40 @@ export function doubtOfDeletions({ hidden }: SourceAnswer): string | undefined {
 }
 
 /**
+ * Whether the keys that an answer lacks were lost with the source's data, and not deleted. A deletion
+ * raises the index of the list. That index falls again when the deletion's tombstone expires, but the
+ * index of the whole store stays, and the other keys are then as the mirror has seen them.
+ *
+ * @param storeIndex - the index of the newest change of any key at the source.
+ */
+export function hasLostData(
+  { index, tree }: SourceAnswer,
+  { puts, storeIndex }: { readonly puts: readonly string[]; readonly storeIndex: number },
+  memory: MirrorMemory,
+): boolean {
+  if (index > memory.index) return false;
+  const isUnseen = (key: string): boolean => {
+    const pair = tree.get(key);
+    return pair !== undefined && markOf(pair) !== memory.written.get(key);
+  };
+  return storeIndex <= memory.index || puts.some(isUnseen);
+}
+
+/** The marks that keep the copies of `keys` until the source has these keys again. */
+export function marksOfLost(keys: readonly string[], written: WrittenMarks): WrittenMarks {
+  return new Map(keys.map((key) => [key, LOST + written.get(key)]));
+}
+
+/** The former marks of the lost keys that `isFound` accepts. */
+export function marksOfFound(
+  isFound: (key: string) => boolean,
+  written: WrittenMarks,
+): WrittenMarks {
+  const found = [...written].filter(([key, mark]) => mark.startsWith(LOST) && isFound(key));
+  return new Map(found.map(([key, mark]) => [key, mark.slice(LOST.length)]));
+}
+
+/**
  * Returns the index for the next blocking query: normally the one that the source answered with. If
  * that index has decreased, the source's data was replaced; the result is then 0, so that the
  * mirror starts over.
@@ -69,6 +109,8 @@ export interface MirrorPlan {
    * there after the mirror wrote them.
    */
   readonly kept: readonly string[];
+  /** Keys that are kept at the target, because the source has lost them. */
+  readonly lost: readonly string[];
 }
 
 /**
@@ -85,10 +127,12 @@ export function planMirror(source: KeyTree, target: KeyTree, written: WrittenMar
     const held = target.get(key);
     return held !== undefined && markOf(held) === written.get(key);
   };
+  const isLost = (key: string): boolean => written.get(key)?.startsWith(LOST) === true;
   return {
     puts,
     deletes: gone.filter(isOurs),
-    kept: gone.filter((key) => !isOurs(key)),
+    kept: gone.filter((key) => !isOurs(key) && !isLost(key)),
+    lost: gone.filter(isLost),
   };
 }
 

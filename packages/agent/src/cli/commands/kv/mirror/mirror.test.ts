@@ -24,6 +24,12 @@ class FakeStore {
   /** Keys that the token may not see. */
   hidden: readonly string[] = [];
   defaultPolicy = 'allow';
+  /** Whether the caller counts as anonymous, who is not told of hidden keys. */
+  isAnonymous = false;
+  /** The index of a list, if it is below that of the whole store. */
+  listIndex: number | undefined;
+  /** The regions, or the status with which the store refuses to list them. */
+  regions: object[] | number = 404;
   readonly asked: string[] = [];
   hasTransactions = true;
   writeCount = 0;
@@ -71,6 +77,10 @@ class FakeStore {
   #answer({ method, url, body }: HttpRequest): HttpResponse {
     if (method !== 'GET') this.writeCount += 1;
     if (url.pathname === '/v1/txn') return this.#transact(String(body));
+    if (url.pathname === '/v1/operator/regions') {
+      const status = typeof this.regions === 'number' ? this.regions : 200;
+      return { status, headers: {}, body: Buffer.from(JSON.stringify(this.regions)) };
+    }
     const key = decodeURIComponent(url.pathname.slice('/v1/kv/'.length));
     if (method === 'PUT') this.put(key, Buffer.from(body ?? '').toString());
     if (method === 'DELETE') {
@@ -79,10 +89,14 @@ class FakeStore {
       return { status: 200, headers: {}, body: Buffer.from(String(isSame)) };
     }
     if (method !== 'GET') return { status: 200, headers: {}, body: Buffer.from('true') };
+    const isList = url.searchParams.has('recurse');
+    if (!isList && this.hidden.includes(key))
+      return { status: 403, headers: {}, body: Buffer.from('Permission denied') };
     this.asked.push(url.searchParams.get('index') ?? 'consistent');
     const all = this.isEmpty ? [] : [...this.keys].filter(([name]) => name.startsWith(key));
     const found = all.filter(([name]) => !this.hidden.includes(name));
-    const isReported = found.length < all.length && this.defaultPolicy === 'allow';
+    const isReported =
+      found.length < all.length && this.defaultPolicy === 'allow' && !this.isAnonymous;
     const pairs = found.map(([Key, { value, index }]) => ({
       Key,
       Value: Buffer.from(value).toString('base64'),
@@ -92,7 +106,7 @@ class FakeStore {
     return {
       status: pairs.length === 0 ? 404 : 200,
       headers: {
-        'x-consul-index': String(this.index),
+        'x-consul-index': String((isList && this.listIndex) || this.index),
         'x-consul-knownleader': String(this.isLeaderKnown),
         'x-consul-default-acl-policy': this.defaultPolicy,
         ...(isReported ? { 'x-consul-results-filtered-by-acls': 'true' } : {}),
@@ -105,8 +119,9 @@ class FakeStore {
 let source: FakeStore;
 let target: FakeStore;
 let mirror: Mirror;
+let warnings: string[];
 
-function createMirror(): Mirror {
+function createMirror(allowsEmpty = false): Mirror {
   return new Mirror({
     source: source.client,
     datacenter: undefined,
@@ -115,11 +130,13 @@ function createMirror(): Mirror {
     fromPrefix: 'app/',
     toPrefix: 'copy/',
     status: new StatusStore(target.client, 'konsul-mirror/1'),
-    allowsEmpty: false,
+    allowsEmpty,
+    warn: (text) => warnings.push(text),
   });
 }
 
 beforeEach(() => {
+  warnings = [];
   source = new FakeStore();
   target = new FakeStore();
   source.put('app/a', '1');
@@ -206,4 +223,70 @@ test('many keys need few requests if the target supports transactions', async ()
   for (let at = 0; at < 500; at += 1) source.delete(`app/many/${at}`);
   target.put('copy/many/7', 'changed while it was compared');
   expect(await mirror.round()).toMatchObject({ deleteCount: 499, kept: ['many/7'] });
+});
+
+test.each([
+  ['its first write', false],
+  ['an empty answer, and a write at a higher index than before', true],
+])('a rebuilt source deletes nothing after %s', async (_, isSeenEmpty) => {
+  await mirror.round();
+  source.keys.clear();
+  source.index = 1;
+  if (isSeenEmpty) {
+    expect((await mirror.round()).doubt).toMatch(/empty/);
+    source.index = 100;
+  }
+  source.put('app/new', '3');
+  expect(await createMirror().round()).toMatchObject({ putCount: 1, deleteCount: 0, lostCount: 2 });
+  source.index = 200;
+  source.delete('app/new');
+  expect(await createMirror().round()).toMatchObject({ deleteCount: 1, lostCount: 2, kept: [] });
+
+  // A key that returns is followed again, and -allow-empty deletes the others.
+  source.put('app/a', '1');
+  expect(await createMirror().round()).toMatchObject({ putCount: 0, lostCount: 1 });
+  source.delete('app/a');
+  expect(await createMirror().round()).toMatchObject({ deleteCount: 1, lostCount: 1 });
+  expect(await createMirror(true).round()).toMatchObject({ deleteCount: 1, lostCount: 0 });
+  expect(target.own()).toEqual({ 'copy/own': 'mine' });
+});
+
+test.each([
+  ['a deletion whose tombstone has expired', '1', { deleteCount: 1, lostCount: 0 }],
+  ['a rebuilt source with many other writes', 'new', { deleteCount: 0, lostCount: 1 }],
+])('a list with a lower index than before is recognised as %s', async (_, value, round) => {
+  await mirror.round();
+  source.put('app/a', value);
+  source.delete('app/__proto__');
+  source.listIndex = 11;
+  expect(await mirror.round()).toMatchObject(round);
+});
+
+test('a key that is hidden without notice stays, and deletions resume when it is visible', async () => {
+  await mirror.round();
+  source.isAnonymous = true;
+  source.hidden = ['app/a'];
+  source.delete('app/__proto__');
+  expect((await mirror.round()).doubt).toMatch(/hides "app\/a"/);
+  source.hidden = [];
+  expect(await mirror.round()).toMatchObject({ doubt: undefined, deleteCount: 1 });
+  expect(target.own()).toEqual({ 'copy/own': 'mine', 'copy/a': '1' });
+});
+
+test.each([
+  ['no region', [], false],
+  ['a wider region', [{ Datacenters: ['eu-*', 'us-1'], KeyPrefixes: ['copy/'] }], false],
+  ['a region of the same datacenters', [{ Datacenters: ['eu-*'], KeyPrefixes: ['copy/'] }], true],
+])("a copy of a region's key with a name in %s", async (_, others, isCopied) => {
+  source.regions = [{ Name: 'eu', Datacenters: ['eu-*'], KeyPrefixes: ['app/a'] }, ...others];
+  expect((await mirror.round()).doubt ?? 'copied').toMatch(isCopied ? 'copied' : 'region "eu"');
+  expect('copy/a' in target.own()).toBe(isCopied);
+});
+
+test('a mirror that may not list the regions warns once, and copies', async () => {
+  source.regions = 403;
+  await mirror.round();
+  source.put('app/a', '3');
+  expect(await mirror.round()).toMatchObject({ putCount: 1 });
+  expect(warnings).toEqual([expect.stringContaining('operator:read')]);
 });

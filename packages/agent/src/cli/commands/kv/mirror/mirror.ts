@@ -1,18 +1,23 @@
 import type * as api from '@konsul/client/api';
-import type { Answer, CallOptions } from '@konsul/client/fetch';
+import { type Answer, type CallOptions, isApiError } from '@konsul/client/fetch';
 import type { CommandClient } from '../../../http-client.js';
 import { KeyWriter } from '../key-writer.js';
 import { pairsOf } from '../pair.js';
 import {
   doubtOf,
   doubtOfDeletions,
+  hasLostData,
   type KeyTree,
   type MirrorPlan,
   markOf,
+  marksOfFound,
+  marksOfLost,
   nextIndex,
   planMirror,
   type SourceAnswer,
+  type WrittenMarks,
 } from './mirror-plan.js';
+import { doubtOfRenaming } from './mirror-regions.js';
 import { type MirrorStatus, STATUS_ROOT, type StatusStore } from './mirror-status.js';
 
 /** Maximum time that a request to the source waits for a change. */
@@ -22,6 +27,10 @@ const WAIT_SECONDS = 60;
  * because the source may wait 1/16 longer than requested.
  */
 const ANSWER_TIMEOUT_MS = 90_000;
+/** The number of missing keys that are read from the source at the same time. */
+const OPEN_READ_COUNT_MAX = 16;
+/** The statuses with which an API that has no regions answers the request for them. */
+const WITHOUT_REGIONS = [400, 404, 405, 501];
 
 export interface MirrorOptions {
   readonly source: CommandClient;
@@ -33,7 +42,9 @@ export interface MirrorOptions {
   readonly fromPrefix: string;
   readonly toPrefix: string;
   readonly status: StatusStore;
+  /** Whether keys that the source seems to have lost count as deleted. */
   readonly allowsEmpty: boolean;
+  readonly warn: (text: string) => void;
 }
 
 /** The result of one round of copying. */
@@ -46,6 +57,8 @@ export interface MirrorRound {
   readonly putCount: number;
   readonly deleteCount: number;
   readonly kept: readonly string[];
+  /** The number of copies that stay because the source seems to have lost their keys. */
+  readonly lostCount: number;
 }
 
 /**
@@ -57,6 +70,7 @@ export class Mirror {
   readonly #writer: KeyWriter;
   #status: MirrorStatus | undefined;
   #index = 0;
+  #hasWarnedOfRegions = false;
 
   constructor(options: MirrorOptions) {
     this.#options = options;
@@ -68,36 +82,115 @@ export class Mirror {
    * round does not wait, nor does the one after an untrusted answer.
    */
   async round(): Promise<MirrorRound> {
-    const { target, toPrefix, status, sourceName } = this.#options;
+    const { target, toPrefix, status, sourceName, allowsEmpty } = this.#options;
     this.#status ??= await status.load();
+    const memory = this.#status;
+    const { written } = memory;
+    // An empty answer is judged last, since the keys that it lacks must first be marked as lost.
+    const emptyAllowed = { index: -1, written };
     let answer = await this.#ask({ index: this.#index, wait: `${WAIT_SECONDS}s` });
-    const doubt = this.#doubtOf(answer);
-    if (doubt !== undefined) return this.#doubted(doubt);
+    const first = doubtOf(answer, emptyAllowed);
+    if (first !== undefined) return this.#doubted(first);
+    const { tree } = answer;
+    await this.#changeMarks(
+      marksOfFound((key) => allowsEmpty || tree.has(key), written),
+      written,
+    );
     const held = treeOf(await list(target, toPrefix, {}), toPrefix);
-    let plan = planMirror(answer.tree, held, this.#status.written);
-    if (plan.deletes.length > 0) {
+    if (planMirror(tree, held, written).deletes.length > 0) {
       // Confirm deletions by a consistent read: a single server may be behind, or have lost data.
       answer = await this.#ask({ consistent: true });
-      const second = this.#doubtOf(answer) ?? doubtOfDeletions(answer);
+      const second =
+        doubtOf(answer, emptyAllowed) ??
+        doubtOfDeletions(answer) ??
+        (await this.#examineMissing(answer, held, memory));
       if (second !== undefined) return this.#doubted(second);
-      plan = planMirror(answer.tree, held, this.#status.written);
     }
+    const plan = planMirror(answer.tree, held, written);
+    const last =
+      doubtOf(answer, allowsEmpty ? emptyAllowed : memory) ??
+      (await this.#doubtOfRegions(plan.puts));
+    if (last !== undefined) return this.#doubted(last);
     await this.#carryOut(plan, answer.tree, held);
-    if (answer.index !== this.#status.index) await status.saveIndex(sourceName, answer.index);
-    this.#status = { index: answer.index, written: this.#status.written };
+    if (answer.index !== memory.index) await status.saveIndex(sourceName, answer.index);
+    this.#status = { index: answer.index, written };
     this.#index = nextIndex(answer.index, this.#index);
-    const { puts, deletes, kept } = plan;
-    return { doubt: undefined, putCount: puts.length, deleteCount: deletes.length, kept };
+    const { puts, deletes, kept, lost } = plan;
+    const counts = { putCount: puts.length, deleteCount: deletes.length, lostCount: lost.length };
+    return { doubt: undefined, kept, ...counts };
   }
 
-  #doubtOf(answer: SourceAnswer): string | undefined {
-    const memory = this.#status ?? { index: 0, written: new Map() };
-    return doubtOf(answer, this.#options.allowsEmpty ? { ...memory, index: -1 } : memory);
+  /**
+   * Reads each key whose copy would be deleted, and marks these keys if the source has lost its data.
+   * A list does not tell an anonymous caller that it hides keys, and another datacenter takes a local
+   * token for the anonymous one. But the read of a single hidden key is always denied.
+   *
+   * @returns the reason why nothing may be deleted, if there is one.
+   */
+  async #examineMissing(
+    answer: SourceAnswer,
+    held: KeyTree,
+    memory: MirrorStatus,
+  ): Promise<string | undefined> {
+    const { source, datacenter, fromPrefix, allowsEmpty } = this.#options;
+    const { puts, deletes } = planMirror(answer.tree, held, memory.written);
+    let storeIndex = 0;
+    for (let at = 0; at < deletes.length; at += OPEN_READ_COUNT_MAX) {
+      const keys = deletes.slice(at, at + OPEN_READ_COUNT_MAX).map((key) => fromPrefix + key);
+      const reads = await Promise.all(
+        keys.map((key) =>
+          source.request('GET /v1/kv/*key', {
+            params: { key },
+            query: { dc: datacenter },
+            accepts: [403, 404],
+            timeoutMs: ANSWER_TIMEOUT_MS,
+          }),
+        ),
+      );
+      const hidden = keys[reads.findIndex(({ status }) => status === 403)];
+      if (hidden !== undefined) {
+        return `access control of the source hides "${hidden}": use a token that may read all keys below the prefix, and is global if the source is a datacenter`;
+      }
+      // The answer for a missing key has the index of the whole store.
+      storeIndex = Math.max(storeIndex, ...reads.map(({ index }) => index || 0));
+    }
+    if (!allowsEmpty && hasLostData(answer, { puts, storeIndex }, memory))
+      await this.#changeMarks(marksOfLost(deletes, memory.written), memory.written);
+    return undefined;
+  }
+
+  /** Changes `written` only after the store, so that a failed attempt is repeated. */
+  async #changeMarks(changes: WrittenMarks, written: Map<string, string>): Promise<void> {
+    if (changes.size === 0) return;
+    await this.#options.status.saveMarks([...changes.keys()], new Map([...written, ...changes]));
+    for (const [key, mark] of changes) written.set(key, mark);
+  }
+
+  async #doubtOfRegions(keys: readonly string[]): Promise<string | undefined> {
+    const { source, datacenter, fromPrefix, toPrefix, warn } = this.#options;
+    if (keys.length === 0 || fromPrefix === toPrefix) return undefined;
+    const answer = await source
+      .request('GET /v1/operator/regions', {
+        query: { dc: datacenter },
+        accepts: [403, ...WITHOUT_REGIONS],
+        timeoutMs: ANSWER_TIMEOUT_MS,
+      })
+      .catch((error: unknown) => {
+        const { cause } = error as Error;
+        if (isApiError(cause) && cause.code === 'UNSUPPORTED') return undefined;
+        throw error;
+      });
+    if (answer?.status === 403 && !this.#hasWarnedOfRegions) {
+      this.#hasWarnedOfRegions = true;
+      warn('without operator:read, the mirror cannot check that renamed keys stay in their region');
+    }
+    if (answer?.status !== 200) return undefined;
+    return doubtOfRenaming(keys, this.#options, answer.json());
   }
 
   #doubted(doubt: string): MirrorRound {
     this.#index = 0;
-    return { doubt, putCount: 0, deleteCount: 0, kept: [] };
+    return { doubt, putCount: 0, deleteCount: 0, kept: [], lostCount: 0 };
   }
 
   async #ask(query: ListQuery): Promise<SourceAnswer> {
