@@ -88,6 +88,11 @@ export interface ClusterOptions {
    * peers answer but none reaches it there.
    */
   readonly advertise?: string | undefined;
+  /**
+   * The memory limit of this process, below which the store stops growing. Default: the limit of its
+   * container. With 0, this member's memory never stops a write.
+   */
+  readonly containerBytes?: number | string | undefined;
   /** Default: warnings and errors go to the standard error. */
   readonly logger?: Logger | undefined;
   readonly metrics?: Metrics | undefined;

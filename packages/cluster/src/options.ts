@@ -53,6 +53,7 @@ const CLUSTER_RULES: OptionRules<ClusterOptions> = {
     host: option.rule('an IP address', (value) => typeof value === 'string' && isIP(value) !== 0),
     port: option.integer(0, 65_535),
     advertise: option.rule('an IP address, with or without a port', isIpWithPort),
+    containerBytes: option.integer(0, Number.MAX_SAFE_INTEGER),
     logger: option.logger,
     metrics: option.metrics,
     clock: option.clock,

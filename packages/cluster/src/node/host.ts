@@ -26,6 +26,8 @@ export interface Host {
   readonly faultGraceMs: (address: string | undefined) => number;
   readonly metrics: Metrics;
   readonly place: Place | undefined;
+  /** The option of that name. */
+  readonly containerBytes?: number | undefined;
 }
 
 /** A group that waits for a person must be able to say so, also in a program without a logger. */
@@ -42,7 +44,10 @@ export function hostOf(options: ClusterOptions, faultGraceMs: Host['faultGraceMs
     logger: options.logger ?? standardErrorLogger,
     metrics: options.metrics,
   });
-  return { clock, rng, disk, logger, faultGraceMs, metrics, place: placeFrom(options) };
+  const place = placeFrom(options);
+  const given = options.containerBytes;
+  const containerBytes = given === undefined ? undefined : Number(given);
+  return { clock, rng, disk, logger, faultGraceMs, metrics, place, containerBytes };
 }
 
 /** Twelve random hexadecimal digits. */

@@ -167,7 +167,17 @@ function connect(
   const bytesMax = (): number => fullness.boundBytes;
   const age = new ReplicaAge({ replica, local, clock, closing });
   const history = historyOfReplica(replica);
-  const route = new MemberRoute({ replica, history, local, age, clock, version, disk, bytesMax });
+  const route = new MemberRoute({
+    replica,
+    history,
+    local,
+    age,
+    clock,
+    version,
+    disk,
+    container,
+    bytesMax,
+  });
   const sender = new Sender(route, fences);
   const access = new MemberAccess({
     local,

@@ -1,9 +1,8 @@
-import { accessSync, constants, readFileSync } from 'node:fs';
+import { accessSync, constants } from 'node:fs';
 import { totalmem } from 'node:os';
-import type { Logger } from '@konsul/runtime';
+import { containerLimitBytes, type Logger } from '@konsul/runtime';
 import type { HostHeap } from '../../host.js';
 import { createProcessHeap } from '../../telemetry/process-heap.js';
-import { cgroupLimitBytes } from './cgroup-limit.js';
 import { MIB } from './heap-decisions.js';
 import { planServerHeap, type ServerHeapPlan } from './server-heap-plan.js';
 import { heapLimitBytes, startCollection } from './v8-heap.js';
@@ -23,16 +22,8 @@ function presentPlan(): ServerHeapPlan {
     execArgv: process.execArgv,
     heapLimitBytes: heapLimitBytes(),
     machineBytes: totalmem(),
-    containerBytes: cgroupLimitBytes(textOf) ?? process.constrainedMemory(),
+    containerBytes: containerLimitBytes(),
   });
-}
-
-function textOf(path: string): string | undefined {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return undefined;
-  }
 }
 
 /**

@@ -4,6 +4,8 @@ import type { Replica } from '../../node/group/replica.js';
 import type { Submission } from '../../node/group/submitter.js';
 import { within } from '../../node/waiting.js';
 import type { History } from '../api/history.js';
+import { evictingWithin } from '../bounds/cache-room.js';
+import type { ContainerBound } from '../bounds/container-bound.js';
 import type { DiskBound } from '../bounds/disk-bound.js';
 import { hasMapBounds, type Operation, withoutMapBounds } from '../core/commands.js';
 import { decodeOperation, encodeCommand, encodeOperation } from '../core/log-format.js';
@@ -23,6 +25,7 @@ export interface MemberRouteParts {
   readonly clock: Clock;
   readonly version: StoreVersion;
   readonly disk: DiskBound;
+  readonly container: ContainerBound;
   readonly bytesMax: () => number;
 }
 
@@ -71,10 +74,22 @@ export class MemberRoute implements CommandRoute {
     id?: string,
   ): Submission {
     const { replica, version } = this.#parts;
-    const { ofCommands, isAsked } = version;
-    const fitting = ofCommands === 1 && isAsked ? texts.map(inVersion1) : texts;
+    const { ofCommands } = version;
+    const fitting = this.#withFittingMapBounds(texts, ofCommands, bytesMax);
     const text = `[${encodeCommand(ofCommands, bytesMax, fitting)}]`;
     return replica.beginCommand({ text, hasMarks: false, bytes: text.length }, id);
+  }
+
+  /** No map evicts in version 1. Later, a map also evicts when a container has no room for its growth. */
+  #withFittingMapBounds(
+    texts: readonly string[],
+    ofCommands: number,
+    bytesMax: number,
+  ): readonly string[] {
+    const { version, container, local } = this.#parts;
+    if (ofCommands === 1) return version.isAsked ? withMapBounds(texts, withoutMapBounds) : texts;
+    if (container.bytes > bytesMax) return texts;
+    return withMapBounds(texts, (operation) => evictingWithin(operation, local.state, bytesMax));
   }
 
   /** Waits until the replica tells the version and the bounds, or all callers have given up. */
@@ -103,8 +118,14 @@ export class MemberRoute implements CommandRoute {
   }
 }
 
-function inVersion1(text: string): string {
-  const operation = decodeOperation(JSON.parse(text));
-  if (operation === undefined || !hasMapBounds(operation)) return text;
-  return encodeOperation(withoutMapBounds(operation), operation.fence);
+/** Changes the operations that have bounds of maps. */
+function withMapBounds(
+  texts: readonly string[],
+  change: (operation: Operation) => Operation,
+): string[] {
+  return texts.map((text) => {
+    const operation = decodeOperation(JSON.parse(text));
+    if (operation === undefined || !hasMapBounds(operation)) return text;
+    return encodeOperation(change(operation), operation.fence);
+  });
 }

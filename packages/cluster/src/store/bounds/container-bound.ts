@@ -1,9 +1,10 @@
-import type { CancelSignal } from '@konsul/runtime';
+import { type CancelSignal, containerLimitBytes } from '@konsul/runtime';
 import { nameOf } from '../../core/group-view.js';
 import type { Replica } from '../../node/group/replica.js';
 import type { Host } from '../../node/host.js';
 import { sleep } from '../../node/waiting.js';
 import type { Wakeups } from '../api/wakeups.js';
+import type { Operation } from '../core/commands.js';
 import { TABLES } from '../core/keys.js';
 import { boundedBytes } from '../core/room.js';
 import type { LocalStore } from '../replica/local-store.js';
@@ -11,11 +12,15 @@ import type { Sender } from '../sending/sender.js';
 import { sizeText } from './fullness.js';
 import type { Bound } from './memory-bound.js';
 
-/** Shares of the container's limit. The store stops growing at the first, and goes on below the second. */
-const FULL_SHARE = 0.8;
+/** The share of the container's limit that the store's growth may fill. The rest absorbs peaks of garbage. */
+const FULL_SHARE = 0.95;
+/** A member has a ceiling from the first of these shares on, and drops it below the second. */
+const SHORT_SHARE = 0.8;
 const FREE_SHARE = 0.7;
 /** A smaller store is not the cause of a full container. */
 const SMALL_SHARE = 1 / 16;
+/** The other members learn of a ceiling that has moved by this share. */
+const MOVED_SHARE = 1 / 512;
 /** The memory of a process for each byte of data, with garbage and the buffers of the log. */
 const MEMORY_FACTOR = 3;
 /** The memory is measured after this much growth, and at intervals while it is short. */
@@ -33,30 +38,35 @@ export interface ContainerBoundParts {
 }
 
 /**
- * Stops the growth of the store before the kernel ends a process at its container's memory limit. The
- * store may keep the size that it has by then: a process seldom returns memory, but reuses that of deleted keys.
+ * Stops the growth of the store before the kernel ends a process at its container's memory limit. While
+ * memory is short, the store has a ceiling: its size plus the data that fits into the free memory. It may
+ * also keep the largest size that it has had meanwhile, since a process reuses the memory of deleted keys.
  */
 export class ContainerBound {
   readonly #parts: ContainerBoundParts;
-  readonly #limitBytes = containerBytes();
+  #limit = { bytes: Infinity, readAtMs: -Infinity };
   /** The smallest size of the store since the last measurement. */
   #lowBytes = 0;
+  /** The largest size of the store since memory has become short. */
+  #highBytes = 0;
   #ceiling: number | undefined;
+  /** The key of this server's row. A copy has none. */
+  #ownKey: string | undefined;
 
   constructor(parts: ContainerBoundParts) {
     this.#parts = parts;
   }
 
+  /** The lowest ceiling of this member and of all servers. Infinite while none is short of memory. */
+  get bytes(): number {
+    return this.#lowest().bytes;
+  }
+
   /** The bound of a container if that is lower, or else the given one. */
   lowered(given: Bound): Bound {
-    const { local, replica } = this.#parts;
-    let least = { bytes: this.#ceiling ?? Infinity, id: '' };
-    for (const { key, value: row } of local.state.rows.entries(TABLES.ceilings))
-      if (Number(row.value) < least.bytes)
-        least = { bytes: Number(row.value), id: key.slice(TABLES.ceilings.length) };
-    const { bytes, id } = least;
+    const { bytes, id } = this.#lowest();
     if (bytes >= given.bytes) return given;
-    const { view } = replica;
+    const { view } = this.#parts.replica;
     const owner = id === '' ? 'this member' : view ? nameOf(view, id) : 'a member';
     return {
       bytes,
@@ -67,15 +77,15 @@ export class ContainerBound {
 
   /** @param sender - tells the other members. Undefined for a copy, which bounds only its own writes. */
   start(bytesMax: number, sender: Sender | undefined): void {
-    const { local, host } = this.#parts;
-    const limitBytes = this.#limitBytes;
-    if (limitBytes === Infinity) return;
+    const { local, host, replica } = this.#parts;
+    const limitBytes = this.#limitBytes();
     const growthBytes = MEMORY_FACTOR * (bytesMax - local.state.bytes);
     if ((usedBytes() ?? 0) + growthBytes > FULL_SHARE * limitBytes)
       host.logger.warn(
         'a full store may not fit into the memory limit of this container, so writes may be refused before bytesMax. Give the container more memory, or lower bytesMax',
         { bytesMax, limitBytes },
       );
+    if (sender !== undefined) this.#ownKey = TABLES.ceilings + replica.group.status().id;
     local.onChange(() => {
       this.#lowBytes = Math.min(this.#lowBytes, local.state.bytes);
       if (local.state.bytes - this.#lowBytes >= STEP_BYTES) this.#measure();
@@ -83,35 +93,70 @@ export class ContainerBound {
     void this.#run(sender);
   }
 
+  #lowest(): { readonly bytes: number; readonly id: string } {
+    let lowest = { bytes: this.#ceiling ?? Infinity, id: '' };
+    for (const { key, value: row } of this.#parts.local.state.rows.entries(TABLES.ceilings))
+      if (key !== this.#ownKey && Number(row.value) < lowest.bytes)
+        lowest = { bytes: Number(row.value), id: key.slice(TABLES.ceilings.length) };
+    return lowest;
+  }
+
+  /** The limit of a running container can change. */
+  #limitBytes(): number {
+    const { containerBytes, clock } = this.#parts.host;
+    if (containerBytes !== undefined) return containerBytes || Infinity;
+    if (clock.nowMs() - this.#limit.readAtMs >= LOOK_MS)
+      this.#limit = { bytes: containerLimitBytes(), readAtMs: clock.nowMs() };
+    return this.#limit.bytes;
+  }
+
   #measure(): void {
     const { local, wakeups } = this.#parts;
     const used = usedBytes();
     if (used === undefined) return;
-    const share = used / this.#limitBytes;
+    const limitBytes = this.#limitBytes();
     const bytes = boundedBytes(local.state);
+    const hasCeiling = this.#ceiling !== undefined;
     this.#lowBytes = local.state.bytes;
-    if (share < FREE_SHARE) this.#ceiling = undefined;
-    if (share < FULL_SHARE || bytes < SMALL_SHARE * this.#limitBytes) return;
-    this.#ceiling ??= bytes;
+    this.#highBytes = hasCeiling ? Math.max(this.#highBytes, bytes) : bytes;
+    const isShort = used >= (hasCeiling ? FREE_SHARE : SHORT_SHARE) * limitBytes;
+    if (!isShort || this.#highBytes < SMALL_SHARE * limitBytes) {
+      this.#ceiling = undefined;
+      return;
+    }
+    const roomBytes = Math.floor((FULL_SHARE * limitBytes - used) / MEMORY_FACTOR);
+    this.#ceiling = Math.max(this.#highBytes, bytes + roomBytes);
     wakeups.check();
   }
 
   async #run(sender: Sender | undefined): Promise<void> {
-    const { local, wakeups, host, closing, replica } = this.#parts;
-    const key = TABLES.ceilings + replica.group.status().id;
+    const { wakeups, host, closing } = this.#parts;
+    const isDue = (): boolean => this.#ceiling !== undefined || this.#dueWrite() !== undefined;
     for (;;) {
-      await wakeups.until(() => this.#ceiling !== undefined, closing);
+      await wakeups.until(isDue, closing);
       if (closing.aborted) return;
-      const leftMs = (local.state.rows.get(key)?.endsAt ?? 0) - local.nowMs();
-      if (this.#ceiling !== undefined && leftMs < ROW_MS / 2) {
-        const value = String(this.#ceiling);
-        const write = { type: 'set', ticket: 0, key, value, ttlMs: ROW_MS } as const;
-        // The status says why the store takes no commands.
-        await sender?.send(write, { bytesMax: Number.MAX_SAFE_INTEGER }).catch(() => undefined);
-      }
-      await sleep(host.clock, LOOK_MS, closing);
       this.#measure();
+      const write = this.#dueWrite();
+      // The status says why the store takes no commands.
+      if (write !== undefined)
+        await sender?.send(write, { bytesMax: Number.MAX_SAFE_INTEGER }).catch(() => undefined);
+      await sleep(host.clock, LOOK_MS, closing);
     }
+  }
+
+  /** The write that makes this server's row agree with its ceiling. */
+  #dueWrite(): Operation | undefined {
+    const { local } = this.#parts;
+    const [key, ceiling] = [this.#ownKey, this.#ceiling];
+    if (key === undefined) return undefined;
+    const row = local.state.rows.get(key);
+    // A server that is still loading the store does not know yet whether that fits.
+    if (ceiling === undefined)
+      return row && local.hasCaughtUp ? { type: 'delete', ticket: 0, key } : undefined;
+    const isFresh = (row?.endsAt ?? 0) - local.nowMs() >= ROW_MS / 2;
+    const isNear = Math.abs(Number(row?.value) - ceiling) < MOVED_SHARE * this.#limitBytes();
+    if (isFresh && isNear) return undefined;
+    return { type: 'set', ticket: 0, key, value: String(ceiling), ttlMs: ROW_MS };
   }
 }
 
@@ -122,10 +167,4 @@ function usedBytes(): number | undefined {
   } catch {
     return undefined;
   }
-}
-
-/** Without a limit, the versions of Node return undefined, 0 or a huge number. */
-function containerBytes(): number {
-  const bytes = process.constrainedMemory?.();
-  return bytes && Number.isSafeInteger(bytes) ? bytes : Infinity;
 }

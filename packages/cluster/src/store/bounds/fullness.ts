@@ -71,8 +71,8 @@ export class Fullness {
 
   /** Warns of a map's bound that the map can never reach. */
   checkMap(name: string, bytesMax: number): void {
-    const { bytes, title } = this.#parts.bound();
-    if (bytesMax < bytes || this.#warnedMaps.has(name)) return;
+    if (bytesMax < this.#parts.bytesMax() || this.#warnedMaps.has(name)) return;
+    const { title } = this.#parts.bound();
     this.#warnedMaps.add(name);
     const message = `the bytesMax of a map has no effect, since the store reaches ${title} first`;
     this.#parts.host.logger.warn(message, { map: name, bytesMax });

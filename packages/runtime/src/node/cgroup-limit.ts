@@ -1,5 +1,7 @@
+import { readFileSync } from 'node:fs';
+
 /** Gives the text of a file, or undefined if it cannot be read. */
-export type ReadText = (path: string) => string | undefined;
+type ReadText = (path: string) => string | undefined;
 
 /**
  * The kernel kills a process above `limit_in_bytes` and `max`, and all but stops it above `high`.
@@ -7,6 +9,16 @@ export type ReadText = (path: string) => string | undefined;
  */
 const V1 = { root: '/sys/fs/cgroup/memory', files: ['memory.limit_in_bytes'] };
 const V2 = { root: '/sys/fs/cgroup', files: ['memory.max', 'memory.high'] };
+
+/**
+ * The present limit on the memory of this process's container or service, or infinity if it has none.
+ * Each call reads a few small files.
+ */
+export function containerLimitBytes(): number {
+  const bytes = cgroupLimitBytes(textOf) ?? process.constrainedMemory?.();
+  // Without a limit, the kernel and the versions of Node give undefined, 0 or a huge number.
+  return bytes && Number.isSafeInteger(bytes) ? bytes : Number.POSITIVE_INFINITY;
+}
 
 /**
  * The lowest limit on the memory of this process's control group and of the groups above it.
@@ -27,4 +39,12 @@ export function cgroupLimitBytes(read: ReadText): number | undefined {
     .flatMap((folder) => files.flatMap((file) => read(`${folder}/${file}`) ?? []))
     .map((text) => Number(text) || Number.POSITIVE_INFINITY);
   return limits.length === 0 ? undefined : Math.min(...limits);
+}
+
+function textOf(path: string): string | undefined {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch {
+    return undefined;
+  }
 }

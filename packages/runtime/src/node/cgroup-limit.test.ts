@@ -1,5 +1,5 @@
-import { expect, it } from 'vitest';
-import { cgroupLimitBytes } from './cgroup-limit.js';
+import { expect, it, vi } from 'vitest';
+import { cgroupLimitBytes, containerLimitBytes } from './cgroup-limit.js';
 
 const V1 = '5:cpu,cpuacct:/other\n4:memory:/docker/a\n0::/\n';
 const V2 = '0::/system.slice/konsul.service\n';
@@ -44,4 +44,16 @@ it.each<[string, string, Record<string, number | string>, number | undefined]>([
     return value === undefined ? undefined : `${value}\n`;
   };
   expect(cgroupLimitBytes(read)).toBe(wanted);
+});
+
+// The suite hides this machine's groups.
+it.each([
+  [512, 512],
+  [0, Number.POSITIVE_INFINITY],
+  [2 ** 64, Number.POSITIVE_INFINITY],
+])("without groups, Node's limit of %d gives %d", (constrained, wanted) => {
+  const spy = vi.spyOn(process, 'constrainedMemory').mockReturnValue(constrained);
+  const bytes = containerLimitBytes();
+  spy.mockRestore();
+  expect(bytes).toBe(wanted);
 });
