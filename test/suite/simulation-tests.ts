@@ -39,6 +39,7 @@ export const SIMULATION_TESTS: readonly string[] = [
   'packages/cluster/test/store/lost-workers.test.ts',
   'packages/cluster/test/store/own-writes.test.ts',
   'packages/cluster/test/store/quiet-faults.test.ts',
+  'packages/cluster/test/store/restore-beside-copy.test.ts',
   'packages/cluster/test/store/round-trips.test.ts',
   'packages/cluster/test/store/short-disks-load.test.ts',
   'packages/cluster/test/store/work.test.ts',

@@ -107,7 +107,7 @@ interface Survey {
   readonly newer: string | undefined;
   /** The servers with the same log, the lowest id first. */
   readonly equal: readonly string[];
-  /** A server that has a leader. */
+  /** A server or a copy that has a leader. */
   readonly following: string | undefined;
   /** The servers of release 0.4 that hold a log, and cannot say where it ends. */
   readonly unknown: readonly string[];
@@ -133,7 +133,9 @@ function surveyOf(view: GroupView): Survey {
   return {
     newer: newest?.id,
     equal: logs.filter(({ last }) => compareLogs(last, log.last) === 0).map(({ id }) => id),
-    following: heard.find(({ hasLeader }) => hasLeader)?.id,
+    following: [...servers.keys()]
+      .sort()
+      .find((id) => id !== own.id && reportOf(view, id)?.hasLeader),
     unknown: heard
       .filter(({ id, last }) => last === undefined && servers.get(id)?.server.stage !== 'new')
       .map(({ id }) => id),

@@ -12,8 +12,10 @@ import { FIRST_LED_INDEX, type GroupView } from '../../core/group-view.js';
 import { isCopy, isOnLoopback, type Member, serversOf, withoutCopies } from '../../core/member.js';
 import type { CheckedBackup } from '../backup/restore.js';
 import type { GroupLinks } from '../links.js';
+import { CopyWitnesses } from './copy-witnesses.js';
 import { hasLivingServer, haveAllNoGroup } from './founder-check.js';
 import type { LocalServer, LocalServerParts } from './local-server.js';
+import type { Reports } from './reports.js';
 import { groupIdOf } from './server-directory.js';
 
 export interface GroupEntryParts extends LocalServerParts {
@@ -31,8 +33,15 @@ export class GroupEntry {
   readonly #local: LocalServer;
   readonly #parts: GroupEntryParts;
   readonly #stopping: CancelSignal;
+  readonly #witnesses: CopyWitnesses;
 
-  constructor(local: LocalServer, parts: GroupEntryParts, stopping: CancelSignal) {
+  constructor(
+    local: LocalServer,
+    reports: Reports,
+    parts: GroupEntryParts,
+    stopping: CancelSignal,
+  ) {
+    this.#witnesses = new CopyWitnesses(reports, parts.membership, parts.host.clock);
     this.#local = local;
     this.#parts = parts;
     this.#stopping = stopping;
@@ -41,13 +50,17 @@ export class GroupEntry {
   choice(view: GroupView | undefined, stillForMs: number): GroupChoice {
     const { own } = this.#local;
     if (isCopy(own)) return chooseGroupOfCopy(this.#members());
-    return chooseGroup({
+    const choice = chooseGroup({
       own,
       members: this.#members(),
       silentPeers: own.group === undefined ? this.#parts.silentPeers() : [],
       stillForMs,
       hasFirstConfiguration: (view?.log.configurationIndex ?? 0) < FIRST_LED_INDEX,
     });
+    if (choice.type === 'stay' || choice.type === 'enter') return choice;
+    const objection = this.#witnesses.objection();
+    if (objection === undefined || (choice.type === 'wait' && !objection.hasLeader)) return choice;
+    return { type: 'wait', reason: objection.reason };
   }
 
   #members(): readonly Member[] {
@@ -105,6 +118,7 @@ export class GroupEntry {
     const { logger } = this.#parts.host;
     const { file, info } = backup;
     const isStillDue = async (): Promise<boolean> => {
+      await this.#witnesses.refresh();
       const choice = this.choice(undefined, Number.POSITIVE_INFINITY);
       if (choice.type !== 'found' || choice.group !== group) return false;
       return (await haveAllNoGroup(this.#members(), this.#parts)) && !this.#stopping.aborted;

@@ -88,7 +88,7 @@ export class GroupServer {
     const shared = { local: this.#local, reports: this.#reports, ...parts };
     this.#observer = new Observer(shared);
     this.#pace = new ReviewPace({ observer: this.#observer, ...shared });
-    this.#entry = new GroupEntry(this.#local, parts, this.#stopping);
+    this.#entry = new GroupEntry(this.#local, this.#reports, parts, this.#stopping);
     this.#status = this.#statusOf({ state: 'no-group', problem: 'this server is starting' });
   }
 
