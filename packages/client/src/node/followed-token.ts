@@ -1,4 +1,4 @@
-import { systemClock } from '@konsul/runtime';
+import { sleep, systemClock } from '@konsul/runtime';
 import { Answer } from '../calls/answer.js';
 import { linkedController, sleepUntil, type Timers } from '../calls/timers.js';
 import type { HttpRequest, HttpResponse, Transport } from '../calls/transport.js';
@@ -67,7 +67,7 @@ export class FollowedToken implements TokenState {
     const clock = this.#clock;
     const search = async (endsAtMs: number): Promise<void> => {
       while (clock.nowMs() < endsAtMs) {
-        await new Promise<void>((wake) => clock.schedule(clock.nowMs() + LOOK_MS, wake));
+        await sleep(clock, LOOK_MS);
         const limits = { signal: undefined, timeoutMs: SUCCESSOR_MS_MAX };
         if ((await this.#ask(source, limits).catch(() => unknown)) !== unknown) return;
       }

@@ -6,6 +6,7 @@ import {
   type Metrics,
   type StreamTransport,
   systemClock,
+  Waiters,
 } from '@konsul/runtime';
 import type { IpcBackend } from './ipc-backend.js';
 import { defaultIpcLimits, type IpcLimits } from './ipc-limits.js';
@@ -45,7 +46,7 @@ export class IpcServer {
   readonly #parts: IpcPeerParts;
   readonly #peers = new Set<IpcPeer>();
   #stopListening: (() => void)[] = [];
-  #onEmpty: (() => void) | undefined;
+  readonly #waiters: Waiters;
 
   constructor(options: IpcServerOptions) {
     this.#options = options;
@@ -58,6 +59,7 @@ export class IpcServer {
       metrics: hostOutputs(options).metrics,
       greetingTimeoutMs: options.greetingTimeoutMs ?? GREETING_TIMEOUT_MS,
     };
+    this.#waiters = new Waiters(this.#parts.clock);
   }
 
   /** Starts to accept clients. @returns the bound address. */
@@ -81,16 +83,10 @@ export class IpcServer {
    */
   async close(): Promise<void> {
     for (const stop of this.#stopListening.splice(0)) stop();
-    const { clock } = this.#parts;
+    for (const peer of this.#peers) peer.end();
     if (this.#peers.size > 0) {
-      await new Promise<void>((resolve) => {
-        const cancel = clock.schedule(clock.nowMs() + FAREWELL_MS, resolve);
-        this.#onEmpty = () => {
-          cancel();
-          resolve();
-        };
-        for (const peer of this.#peers) peer.end();
-      });
+      const untilMs = this.#parts.clock.nowMs() + FAREWELL_MS;
+      await this.#waiters.next(untilMs);
     }
     await this.#options.transport.close();
   }
@@ -110,6 +106,6 @@ export class IpcServer {
 
   #forget(peer: IpcPeer): void {
     this.#peers.delete(peer);
-    if (this.#peers.size === 0) this.#onEmpty?.();
+    if (this.#peers.size === 0) this.#waiters.wake();
   }
 }

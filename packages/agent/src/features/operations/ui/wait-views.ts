@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { CancelSignal } from '@konsul/runtime';
+import { sleep } from '@konsul/runtime';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, json } from '../../../kit/http/api-response.js';
 import { parseWait } from '../../../kit/http/read-options.js';
@@ -41,23 +41,11 @@ export async function answerView<View extends object>(
     if (hash !== known || clock.nowMs() >= untilMs || request.signal.aborted) {
       return json(view, { 'X-Consul-Contenthash': hash, 'Cache-Control': 'no-store' });
     }
-    await pause(context, request.signal);
+    await sleep(clock, LOOK_INTERVAL_MS, request.signal);
   }
 }
 
 function hashOf(view: object): string {
   const text = JSON.stringify(view, (name, value) => (VOLATILE.has(name) ? undefined : value));
   return createHash('sha256').update(text).digest('hex').slice(0, 16);
-}
-
-function pause({ clock }: AgentRouteContext, signal: CancelSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const finish = (): void => {
-      cancel();
-      signal.removeEventListener('abort', finish);
-      resolve();
-    };
-    const cancel = clock.schedule(clock.nowMs() + LOOK_INTERVAL_MS, finish);
-    signal.addEventListener('abort', finish);
-  });
 }

@@ -1,4 +1,4 @@
-import type { Clock } from '@konsul/runtime';
+import { type Clock, within } from '@konsul/runtime';
 import type { AgeBounds, AgentCache, CachedAnswer } from '../../../../kit/http/agent-cache.js';
 import type { Requester, RequestOptions } from '../../../../request/requester.js';
 import { caFound, caRoots } from '../endpoints.js';
@@ -35,23 +35,10 @@ export async function knownRoots(
 
 async function soon(context: RootsContext, options: RequestOptions): Promise<CachedAnswer<Roots>> {
   const fresh = readRoots(context, options, ANY_AGE);
-  const { clock } = context;
-  let cancel: () => void = () => undefined;
-  const patience = new Promise<void>((resolve) => {
-    cancel = clock.schedule(clock.nowMs() + TIMEOUT_MS, resolve);
-  });
-  const kept = patience.then(() =>
-    readRoots(context, options, { ...ANY_AGE, maxAgeMs: Number.POSITIVE_INFINITY }),
-  );
-  try {
-    return await Promise.race([fresh, kept]);
-  } finally {
-    cancel();
-    // The promise that lost the race may still reject later. Catch that, so that it is no unhandled
-    // rejection.
-    fresh.catch(() => undefined);
-    kept.catch(() => undefined);
-  }
+  const inTime = await within(context.clock, TIMEOUT_MS, fresh);
+  if (inTime !== undefined) return inTime;
+  const kept = readRoots(context, options, { ...ANY_AGE, maxAgeMs: Number.POSITIVE_INFINITY });
+  return await Promise.race([fresh, kept]);
 }
 
 async function readRoots(
