@@ -29,6 +29,17 @@ test('commands in sentences have the same effect in both, and no command depends
   expect(problems).toEqual([]);
 });
 
+test('no command lets npx download a package with the name of one of our programs', () => {
+  const commands = [
+    ...blocks.map(({ text }) => text),
+    ...allDocuments().flatMap((path) => inlineCommandsOf(readText(path))),
+  ];
+  const bare = commands.flatMap(
+    (text) => text.match(/npx (?!--no-install)(-\S+ )*konsul\S* .*/g) ?? [],
+  );
+  expect(bare).toEqual([]);
+});
+
 test('commands and references to jobs are found in a sentence', () => {
   const text = '`kill -9 %1` ends `one`, as does `kill $one`. `kill $(jobs -p)` ends all.';
   expect(jobReferences(text)).toEqual(['kill -9 %1', '$(jobs -p)']);

@@ -26,8 +26,17 @@ export const CONNECTION_FLAGS: readonly FlagSpec[] = [
     timeout: `The seconds to wait for a member's answer. Default: ${TIMEOUT_SECONDS}.`,
   }),
   ...listFlags({
-    peers: 'DNS names or addresses of members, with commas. Default: PEERS, or this machine.',
+    peers:
+      'DNS names or addresses of members, with commas. Default: PEERS, CLUSTER_PEERS, or this machine.',
   }),
+];
+
+/** The variables with the prefix `CLUSTER_` that all commands read. */
+export const CONNECTION_VARIABLES: readonly string[] = [
+  'CLUSTER_NAME',
+  'CLUSTER_PEERS',
+  'CLUSTER_PORT',
+  ...['CLUSTER_SECRET', ...Object.values(PEM_VARIABLES)].flatMap((name) => [name, `${name}_FILE`]),
 ];
 
 export const CREDENTIALS_HELP: string =
@@ -81,12 +90,22 @@ export async function readClusterOptions({
   const name = flags.text('name') || env['CLUSTER_NAME'];
   if (!name) throw new CommandError("the cluster's name is missing; give -name or CLUSTER_NAME");
   const peerFlags = flags.list('peers').filter((text) => text.trim() !== '');
+  const port = env['CLUSTER_PORT'];
   return {
     name,
-    peers: peerFlags.length > 0 ? peerFlags : env['PEERS'],
-    port: unquoted(flags.text('port') || env['CLUSTER_PORT']),
+    peers: peerFlags.length > 0 ? peerFlags : peersVariable(env),
+    port: unquoted(flags.text('port') || (isServiceLink(port) ? '' : port)),
     ...(network === undefined ? await readCredentials(env) : { network, host: THIS_MACHINE }),
   };
+}
+
+function peersVariable(env: Context['env']): string | undefined {
+  return unquoted(env['PEERS']) === '' ? env['CLUSTER_PEERS'] : env['PEERS'];
+}
+
+/** For a Service named `cluster`, Kubernetes sets `CLUSTER_PORT=tcp://10.96.0.7:80` in every pod. */
+export function isServiceLink(value = ''): boolean {
+  return /^(tcp|udp|sctp):\/\//.test(value);
 }
 
 /** @throws CommandError unless the flag is absent, or a number of seconds. */

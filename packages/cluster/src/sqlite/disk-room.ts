@@ -1,4 +1,5 @@
 import { accessSync, constants, statfsSync } from 'node:fs';
+import { freeBytesOf } from '@konsul/runtime';
 import { numbersOf, type SqliteDatabase } from './driver.js';
 
 const ROOM_BYTES_MIN = 16 * 1024 * 1024;
@@ -14,8 +15,7 @@ const SPENT_SEQUENCES = 'SELECT count(*) FROM sqlite_sequence WHERE seq = 922337
  */
 export function isOutOfIds(database: SqliteDatabase, path: string): boolean {
   if (numbersOf(database, HAS_SEQUENCES)[0] === 0) return false;
-  const { blocks, bavail, bsize } = statfsSync(path);
-  if (blocks > 0 && bavail * bsize < ROOM_BYTES_MIN) return false;
+  if (freeBytesOf(statfsSync(path)) < ROOM_BYTES_MIN) return false;
   // The sequence shows nothing if the command that was undone has used the last id itself.
   const [pagesMax = 0] = numbersOf(database, 'PRAGMA max_page_count');
   return pagesMax >= UNLIMITED_PAGES || numbersOf(database, SPENT_SEQUENCES)[0] !== 0;

@@ -140,6 +140,19 @@ describe.each(DRIVERS)('with $name', ({ open }) => {
     expect(() => small.run('PRAGMA max_page_count = 20', fill(500))).toThrow('full');
   });
 
+  test('a full disk is a fault, although its preferred size of writes is large', async () => {
+    const schema = 'CREATE TABLE ids (id INTEGER PRIMARY KEY AUTOINCREMENT)';
+    const { run } = await start({ schema });
+    const stats = { blocks: 9_000, bavail: 100, bsize: 1_048_576, frsize: 4_096 };
+    const statfs = vi.spyOn(fs, 'statfsSync').mockReturnValue(stats as never);
+    syncBuiltinESMExports();
+    onTestFinished(() => {
+      statfs.mockRestore();
+      syncBuiltinESMExports();
+    });
+    expect(() => run('INSERT INTO ids VALUES (9223372036854775807), (NULL)')).toThrow('full');
+  });
+
   test('a second delete from a full-text index refuses its command', async () => {
     const schema = `${ITEMS}; CREATE VIRTUAL TABLE words USING fts5(text, content='')`;
     const { run, names } = await start({ schema });

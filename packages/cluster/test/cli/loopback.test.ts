@@ -102,6 +102,9 @@ describe('settings', () => {
       { PEERS: `"${closed}, unknown.test; ${cluster.name}"\n` },
       { PEERS: JSON.stringify([closed, cluster.name]) },
       { CLUSTER_SECRET: ` ${SECRET}\n`, OLD_CLUSTER_SECRET: '', CLUSTER_PORT: '' },
+      { PEERS: ' ', CLUSTER_PEERS: cluster.name },
+      { CLUSTER_PEERS: closed },
+      { CLUSTER_PORT: 'tcp://10.96.0.7:7950' },
       { CLUSTER_SECRET: OTHER, OLD_CLUSTER_SECRET: SECRET },
       { CLUSTER_SECRET: '', CLUSTER_SECRET_FILE: `'${file}'`, CLUSTER_CERTIFICATE: '' },
     ])

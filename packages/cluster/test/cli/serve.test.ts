@@ -40,6 +40,28 @@ async function servedStore(names, variables = {}) {
   return { sim, env, runs, client, add, untilReady, restart };
 }
 
+test('it starts beside the variables of Kubernetes, and names each other one that it ignores', async () => {
+  const { runs } = await servedStore(['s1'], {
+    CLUSTER_EXPECT: '1',
+    CLUSTER_PORT: 'tcp://10.96.0.7:7950',
+    CLUSTER_PORT_7950_TCP_ADDR: '10.96.0.7',
+    CLUSTER_SERVICE_HOST: '10.96.0.7',
+    CLUSTER_DNS_PORT: 'udp://10.96.0.8:53',
+    CLUSTER_DNS_SERVICE_PORT_DNS: '53',
+    CLUSTER_SECRET_FILE: '',
+    CLUSTER_ZONE: 'a',
+    CLUSTER_EMPTY: '',
+    CLUSTER_PEERS: 'other',
+    CLUSTER_SECRT: 'hidden',
+  });
+  const { stderr } = runs.s1.output;
+  expect(stderr.match(/warn: .*CLUSTER_.*/g)).toEqual([
+    'warn: CLUSTER_PEERS is ignored, since PEERS is set',
+    'warn: CLUSTER_SECRT is ignored, since this command has no such setting',
+  ]);
+  expect(stderr).not.toContain('hidden');
+});
+
 test('it owns no keys, and holds back neither the codec nor the founding of replicate', async () => {
   const { sim } = await servedStore(['s1'], { CLUSTER_EXPECT: '1' });
   for (const name of ['a', 'b']) {

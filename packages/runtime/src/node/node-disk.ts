@@ -55,7 +55,10 @@ const fileSystem: Omit<Disk, 'open'> = {
   makeSecret,
 };
 
-/** Blocks count in `frsize`, which old versions of Node do not report. ramfs reports no blocks at all. */
+/**
+ * The free bytes in a result of `statfs`. Blocks count in `frsize`, which old versions of Node do not
+ * report. ramfs reports no blocks at all, which gives `Infinity`.
+ */
 export function freeBytesOf(stats: {
   readonly blocks: number;
   readonly bavail: number;

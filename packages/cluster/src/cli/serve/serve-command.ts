@@ -16,7 +16,12 @@ import { CommandError, type Context, EXIT_FAILED } from '../context.js';
 import { CONNECTION_FLAGS, CREDENTIALS_HELP } from '../settings.js';
 import { argumentsOf } from '../with-store.js';
 import { serveProbes } from './probe-server.js';
-import { readServeSettings, SERVE_FLAGS, withFlagNames } from './serve-settings.js';
+import {
+  ignoredVariableWarnings,
+  readServeSettings,
+  SERVE_FLAGS,
+  withFlagNames,
+} from './serve-settings.js';
 
 const EXIT_FAULT = 1;
 const READY_POLL_MS = 100;
@@ -47,8 +52,9 @@ async function serve(context: Context, stopping: Cancellation): Promise<number> 
   const stopped = new Promise<undefined>((resolve) =>
     stopping.addEventListener('abort', () => resolve(undefined)),
   );
-  const settings = await readServeSettings(context);
   const logger = loggerOf(context);
+  for (const warning of ignoredVariableWarnings(context.env)) logger.warn(warning);
+  const settings = await readServeSettings(context);
   let cluster: Cluster | undefined;
   let store: Store | undefined;
   let exitCode = 0;

@@ -5,10 +5,18 @@ import { checkedClusterOptions, DEFAULT_PORT } from '../../options.js';
 import type { GivenStoreOptions } from '../../store/api/store-options.js';
 import { checkedStoreOptions } from '../../store/check-store-options.js';
 import { CommandError, type Context } from '../context.js';
-import { readClusterOptions, unquoted, withPemVariables } from '../settings.js';
+import {
+  CONNECTION_VARIABLES,
+  isServiceLink,
+  readClusterOptions,
+  unquoted,
+  withPemVariables,
+} from '../settings.js';
 
 const DEFAULT_EXPECT = 3;
 const ALL_ADDRESSES = ['', '0.0.0.0', '::'];
+/** The further variables that Kubernetes sets for a Service, such as `CLUSTER_SERVICE_HOST`. */
+const SERVICE_VARIABLE = /_SERVICE_(HOST|PORT)|_PORT_\d+_(TCP|UDP|SCTP)/;
 
 // Each of these options has a flag and a variable, whose names follow from its own.
 const MEMBER_HELP = {
@@ -71,6 +79,20 @@ export async function readServeSettings(context: Context): Promise<ServeSettings
   const probe = probeOf(read('probe'), member.host);
   if (probe !== undefined) refuseSharedPort(probe, member);
   return { member, store, probe };
+}
+
+/** Warns of the variables that look like settings but have no effect. A value may be secret, so none is shown. */
+export function ignoredVariableWarnings(env: Context['env']): readonly string[] {
+  const known = [...CONNECTION_VARIABLES, ...Object.keys(HELP).map(variableOf)];
+  const peers = unquoted(env['PEERS']);
+  return Object.keys(env).flatMap((name) => {
+    const value = unquoted(env[name]);
+    if (!name.startsWith('CLUSTER_') || value === '') return [];
+    if (name === 'CLUSTER_PEERS' && peers !== '' && peers !== value)
+      return [`${name} is ignored, since PEERS is set`];
+    if (known.includes(name) || SERVICE_VARIABLE.test(name) || isServiceLink(value)) return [];
+    return [`${name} is ignored, since this command has no such setting`];
+  });
 }
 
 /** The member would move to the next port, which a firewall or a load balancer does not pass. */

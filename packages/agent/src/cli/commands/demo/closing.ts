@@ -7,5 +7,5 @@ import { basename, relative } from 'node:path';
 export function describeProgram(scriptPath: string, directory: string): string {
   if (/\.[cm]js$/.test(scriptPath)) return `node ${relative(directory, scriptPath)}`;
   const name = basename(scriptPath);
-  return scriptPath.includes('/node_modules/.bin/') ? `npx ${name}` : name;
+  return scriptPath.includes('/node_modules/.bin/') ? `npx --no-install ${name}` : name;
 }

@@ -113,6 +113,6 @@ test('commands to try call the program as it was called', () => {
     'node packages/agent/bin/konsul.mjs',
   );
   expect(describeProgram('/src/bin/konsul.cjs', '/src')).toBe('node bin/konsul.cjs');
-  expect(describeProgram('/app/node_modules/.bin/konsul', '/app')).toBe('npx konsul');
+  expect(describeProgram('/app/node_modules/.bin/konsul', '/app')).toBe('npx --no-install konsul');
   expect(describeProgram('/usr/local/bin/konsul', '/home')).toBe('konsul');
 });
