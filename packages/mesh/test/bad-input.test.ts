@@ -105,6 +105,19 @@ test('silent connections push out the oldest silent one, and never a caller that
   expect(refused).toEqual(['silent 0']);
 });
 
+test('a full port expels no handshake that ends in time, and has all its room afterwards', () => {
+  const [clock, refused] = [new ManualClock(), [] as number[]];
+  const newcomers = new Newcomers<number>(clock, (id) => void refused.push(id));
+  const ids = Array.from({ length: NEWCOMER_COUNT_MAX }, (_, id) => id);
+  for (const id of ids) newcomers.add(id);
+  clock.advanceBy(4_999);
+  for (const id of ids.slice(1)) newcomers.remove(id);
+  expect(refused).toEqual([]);
+  clock.advanceBy(1);
+  for (const id of ids) newcomers.add(NEWCOMER_COUNT_MAX + id);
+  expect(refused).toEqual([0]);
+});
+
 test('a flood of invented names costs the agent few reads, and real names are found during it', async () => {
   const mesh = await FakeMesh.create();
   mesh.list('health/connect/db', [1]);

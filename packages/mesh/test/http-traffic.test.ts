@@ -58,6 +58,21 @@ describe('HTTP/1 under an intention with permissions', () => {
     expect(await exchange(port, '')).toBe('');
   });
 
+  test('a caller may pipeline 100 requests again and again, and loses its connection for 101', async () => {
+    const { port } = await guarded(createServer((_, response) => response.end('body')));
+    const socket = openTo(port);
+    let answers = '';
+    socket.on('data', (bytes) => {
+      answers += bytes;
+    });
+    for (const count of [100, 200]) {
+      socket.write(get('/public').repeat(100));
+      while (answers.split('body').length <= count) await once(socket, 'data');
+    }
+    socket.write(get('/public').repeat(101));
+    expect(String(await allOf(socket))).toBe('');
+  });
+
   test('an idle connection stays open for an hour', async () => {
     const { port } = await guarded(mirror());
     expect(await new Call(port).ask(get('/public'))).toContain('Keep-Alive: timeout=3600');

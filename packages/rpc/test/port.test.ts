@@ -118,6 +118,18 @@ describe('limits', () => {
     await metrics.reaches('rpc.port.connections', 2);
   });
 
+  test('a port that was full accepts a call once a connection has closed', async () => {
+    const options = { listener: { connectionCountMax: 1 } };
+    const echo = async (_: unknown, body: Uint8Array) => body;
+    const { endpoint, peer, listener, metrics } = await cluster.server({ echo }, options);
+    const first = cluster.socket(endpoint);
+    await metrics.reaches('rpc.port.connections', 1);
+    await cluster.socket(endpoint).closed;
+    first.socket.destroy();
+    await expect.poll(() => listener.connectionCount).toBe(0);
+    expect(await cluster.pool().pool.call(peer, 'echo', Uint8Array.of(7))).toHaveLength(1);
+  });
+
   test('the number of connections of all sources is limited', async () => {
     const options = { listener: { connectionCountMax: 1 } };
     const { endpoint, metrics } = await cluster.server({}, options);

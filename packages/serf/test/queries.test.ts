@@ -192,6 +192,20 @@ describe('receiving a query', () => {
     expect([...types]).toEqual(['query']);
   });
 
+  test('counts neither answered nor expired queries towards its limit', () => {
+    const bench = new SerfBench({ pendingQueryCountMax: 2 });
+    for (const time of [5, 6]) bench.hear('m1', saidQuery({ time }));
+    for (const event of bench.events) {
+      if (event.type !== 'query') continue;
+      bench.give({ type: 'respond', commandId: event.key, key: event.key, payload: NO_BYTES });
+    }
+    for (const time of [7, 8]) bench.hear('m1', saidQuery({ time }));
+    bench.run(60_000);
+    for (const time of [9, 10]) bench.hear('m1', saidQuery({ time }));
+    expect(bench.events.filter(({ type }) => type === 'query')).toHaveLength(6);
+    expect(bench.rejects()).toEqual([]);
+  });
+
   test('works with a limited number of unanswered queries', () => {
     const bench = new SerfBench({ pendingQueryCountMax: 2 });
     for (const time of [5, 6, 7]) bench.hear('m1', saidQuery({ time }));

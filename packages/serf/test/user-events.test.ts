@@ -33,6 +33,16 @@ test('new events wait while others are being spread, and are sent in order', () 
   );
 });
 
+test('as many events as may wait are all sent, also after others were refused', () => {
+  const bench = busyBench();
+  for (const commandId of [1, 2, 3, 4, 5, 6, 7]) bench.give(event(commandId));
+  bench.run(10_000);
+  for (const commandId of [8, 9, 10, 11, 12]) bench.give(event(commandId));
+  bench.run(10_000);
+  const failed = [...bench.outcomes].filter(([, { type }]) => type !== 'done');
+  expect([bench.outcomes.size, failed.map(([id]) => id)]).toEqual([12, [6, 7]]);
+});
+
 test('events above the limit of waiting ones are refused', () => {
   const bench = busyBench();
   for (const commandId of [1, 2, 3, 4, 5, 6]) bench.give(event(commandId));

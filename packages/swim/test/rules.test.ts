@@ -401,6 +401,13 @@ describe('a full exchange', () => {
 });
 
 describe('a flood of messages', () => {
+  test('that was dropped in one turn is taken in the next', () => {
+    const bench = new CoreBench({ ...quiet, handOffCountMax: 3 });
+    bench.hear('m1', ...[1, 2, 3, 4].map((index) => alive(`m${index}`)));
+    bench.hear('m1', ...[4, 5, 6].map((index) => alive(`m${index}`)));
+    expect([bench.core.memberCount, bench.rejects()]).toEqual([7, ['hand-off-full']]);
+  });
+
   test('in one turn is limited, and dropped messages are counted', () => {
     const bench = new CoreBench({ ...quiet, handOffCountMax: 3 });
     const messages = [1, 2, 3, 4, 5].map((index) => alive(`m${index}`));

@@ -83,6 +83,20 @@ test('an attempt that is not sent is cancelled before the next begins, and its f
   expect(attempts).toHaveLength(2);
 });
 
+test('a ring of hubs is no loop, and a route that was one is used once it has changed', () => {
+  const table = new RouteTable('own');
+  const renew = (pathOfA: readonly string[]): readonly string[] => {
+    const ofA = { datacenter: 'a', serverName: 'a', rttMs: 1, adverts: [{ path: pathOfA, costMs: 1 }] };
+    const ofB = { datacenter: 'b', serverName: 'b', rttMs: 5, adverts: [{ path: ['z'], costMs: 1 }] };
+    table.renew([ofA, ofB], 0, 0);
+    return table.routesTo('z', []).map(({ path }) => path.join(' '));
+  };
+  expect(renew(['own', 'b', 'z'])).toEqual(['b z']);
+  expect(renew(['b', 'z'])).toEqual(['a b z', 'b z']);
+  expect(table.routesTo('z', ['a']).map(({ path }) => path)).toEqual([['b', 'z']]);
+  expect(table.advertsFor('a', () => true, ['z'])).toMatchObject([{ path: ['b', 'z'] }]);
+});
+
 test('no route has a loop, and a neighbour learns only those that it may use', () => {
   const table = new RouteTable('own');
   const adverts = [

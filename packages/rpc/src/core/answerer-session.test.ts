@@ -45,6 +45,29 @@ describe('limits of a server', () => {
     expect(types(answerer.step(request(3, { body: new Uint8Array(3) }), 0))).toEqual(['run']);
   });
 
+  test('calls may fill both limits, whatever became of earlier ones', () => {
+    const answerer = session({ callCountMax: 2, requestBytesMax: 10 });
+    const body = new Uint8Array(5);
+    const endings: ((id: number) => AnswererInput[])[] = [
+      (id) => [{ type: 'answer', id, body: new Uint8Array(101) }],
+      (id) => [{ type: 'error', id, error: { code: 'FAILED', message: '' } as never }],
+      (id) => [frame({ type: 'cancel', id }), { type: 'end', id }],
+      (id) => [{ type: 'tick' }, { type: 'answer', id, body }],
+      () => [],
+    ];
+    for (const [round, ending] of endings.entries()) {
+      const [id, nowMs] = [10 * round + 1, 100 * round];
+      // A request in pieces that its caller gives up.
+      answerer.step({ type: 'announced', id }, nowMs);
+      answerer.step(frame({ type: 'cancel', id }), nowMs);
+      const effects = [1, 2, 3].flatMap((at) =>
+        answerer.step(request(id + at, { body, deadlineMs: 50 }), nowMs),
+      );
+      expect(types(effects)).toEqual(['run', 'run', 'response']);
+      for (const input of [id + 1, id + 2].flatMap(ending)) answerer.step(input, nowMs + 50);
+    }
+  });
+
   test('a cancelled call counts until its handler ends', () => {
     const answerer = session({ callCountMax: 1 });
     answerer.step(request(1), 0);

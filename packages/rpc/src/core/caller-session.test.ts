@@ -52,6 +52,18 @@ describe('deadlines', () => {
 });
 
 describe('limits of a client', () => {
+  test.each<[string, CallerInput]>([
+    ['answered', response(1)],
+    ['cancelled', { type: 'cancel', id: 1 }],
+    ['timed out', { type: 'tick' }],
+  ])('a call that has been %s makes room for another', (_, ending) => {
+    const caller = session(1);
+    caller.step(call(1, { deadlineMs: 100 }), 0);
+    caller.step(call(2), 0);
+    caller.step(ending, 100);
+    expect(types(caller.step(call(3), 100))).toEqual(['request']);
+  });
+
   test('a call above the limit fails as not run', () => {
     const caller = session(1);
     caller.step(call(1), 0);

@@ -60,6 +60,14 @@ test('dials are refused before their callers give up, and the oldest when too ma
   expect(herd(8193).endTurn(0).refused).toEqual([0]);
 });
 
+test('no dial is refused just below the limits, and a later one starts after a refused herd', () => {
+  const queue = herd(8192);
+  expect(queue.endTurn(4999).refused).toEqual([]);
+  expect(queue.endTurn(5200).refused).toHaveLength(8190);
+  queue.add(9000, false);
+  expect(startAll(queue, 5200)).toEqual([9000]);
+});
+
 test('accepting goes first, but does not stop the handshakes', () => {
   const queue = herd(100);
   queue.endTurn(0);

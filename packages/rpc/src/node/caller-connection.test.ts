@@ -126,3 +126,15 @@ test('sent bytes are a sign of life even if new requests have refilled the buffe
   stream.bufferedBytes -= 1_000;
   expect(isHeard()).toBe(true);
 });
+
+test('calls are refused only while more than requestBytesMax wait to leave', async () => {
+  const { clock, stream, call } = connection();
+  const refusals: unknown[] = [];
+  for (const bufferedBytes of [1_000_000, 1_000_001, 1_000_000]) {
+    stream.bufferedBytes = bufferedBytes;
+    call(1).catch(({ code }) => refusals.push([bufferedBytes, code]));
+    clock.advanceBy(1);
+  }
+  await new Promise(setImmediate);
+  expect(refusals).toEqual([[1_000_001, 'TOO_MANY_CALLS']]);
+});

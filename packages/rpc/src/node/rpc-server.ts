@@ -38,7 +38,10 @@ export interface RpcServerOptions {
     | readonly (readonly [string, MethodHandler])[];
   /** The most running calls per connection; further ones are refused as not run. Default 16384. */
   readonly callCountMax?: number;
-  /** The most bytes of the requests of running calls, per connection. Default 64 MiB. */
+  /**
+   * The most bytes of the requests of running calls, per connection. Default 64 MiB, or
+   * `frameBytesMax` if that is larger.
+   */
   readonly requestBytesMax?: number;
   /** The largest accepted frame; use the same value in the listener's identity. Default 16 MiB. */
   readonly frameBytesMax?: number;
@@ -185,13 +188,16 @@ type ResolvedLimits = Required<
 function resolveLimits(options: RpcServerOptions): ResolvedLimits {
   const { callCountMax, requestBytesMax, frameBytesMax } = options;
   const { keepAliveIntervalMs, keepAliveTimeoutMs } = options;
+  const frameBytes = boundedOption({ frameBytesMax }, DEFAULT_FRAME_BYTES_MAX, FRAME_BYTES_BOUNDS);
+  // With less, even an idle server would refuse a request that fits into a frame.
+  const defaultRequestBytes = Math.max(DEFAULT_REQUEST_BYTES_MAX, frameBytes);
   return {
     callCountMax: boundedOption({ callCountMax }, DEFAULT_CALL_COUNT_MAX, COUNT_BOUNDS),
-    requestBytesMax: boundedOption({ requestBytesMax }, DEFAULT_REQUEST_BYTES_MAX, {
+    requestBytesMax: boundedOption({ requestBytesMax }, defaultRequestBytes, {
       min: 1,
       max: Number.MAX_SAFE_INTEGER,
     }),
-    frameBytesMax: boundedOption({ frameBytesMax }, DEFAULT_FRAME_BYTES_MAX, FRAME_BYTES_BOUNDS),
+    frameBytesMax: frameBytes,
     keepAlive: {
       intervalMs: boundedOption(
         { keepAliveIntervalMs },

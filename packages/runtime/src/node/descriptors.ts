@@ -14,25 +14,53 @@ export type DescriptorUse = keyof typeof SHARES_LEFT;
 const RESERVE_MIN = 64;
 const RESERVE_MAX = 1024;
 
-let knownLimit: number | undefined;
+interface DescriptorProbes {
+  /** The limit of open files; undefined if it cannot be read. */
+  readonly limit: () => number | undefined;
+  readonly lowestFree: () => number;
+}
+
+/** Keeps a reserve of descriptors below the limit of open files. */
+export class DescriptorBudget {
+  readonly #probes: DescriptorProbes;
+  #limit: number | undefined;
+
+  constructor(probes: DescriptorProbes) {
+    this.#probes = probes;
+  }
+
+  has(use: DescriptorUse): boolean {
+    this.#limit ??= this.#probes.limit() ?? Number.POSITIVE_INFINITY;
+    if (this.#limit === Number.POSITIVE_INFINITY) return true;
+    const lowestFree = this.#probes.lowestFree();
+    if (lowestFree < thresholdOf(this.#limit, use)) return true;
+    // An operator may have raised the limit with `prlimit`.
+    this.#limit = this.#probes.limit() ?? this.#limit;
+    return lowestFree < thresholdOf(this.#limit, use);
+  }
+}
+
+const ownBudget = new DescriptorBudget({ limit: descriptorLimit, lowestFree: lowestFreeDescriptor });
 
 /**
  * Whether the process can afford a connection, given its limit of open files. Listeners ask for each
  * connection that they accept. Always true where the limit is unknown, which is outside Linux.
  */
 export function hasDescriptorFor(use: DescriptorUse): boolean {
-  knownLimit ??= descriptorLimit();
-  if (knownLimit === Number.POSITIVE_INFINITY) return true;
-  const reserve = Math.min(Math.max(knownLimit / 8, RESERVE_MIN), RESERVE_MAX, knownLimit / 2);
-  return lowestFreeDescriptor() < knownLimit - reserve * SHARES_LEFT[use];
+  return ownBudget.has(use);
 }
 
-function descriptorLimit(): number {
+function thresholdOf(limit: number, use: DescriptorUse): number {
+  const reserve = Math.min(Math.max(limit / 8, RESERVE_MIN), RESERVE_MAX, limit / 2);
+  return limit - reserve * SHARES_LEFT[use];
+}
+
+function descriptorLimit(): number | undefined {
   try {
     const soft = /^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1];
     return Number(soft ?? Number.POSITIVE_INFINITY);
   } catch {
-    return Number.POSITIVE_INFINITY;
+    return undefined;
   }
 }
 
