@@ -115,6 +115,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/raft/test/node/tcp-cluster.test.ts',
   'packages/rpc/src/core/session.property.test.ts',
   'packages/rpc/test/certified-datacenters.test.ts',
+  'packages/rpc/test/large-request.test.ts',
   'packages/serf/src/core/placement.property.test.ts',
   'packages/serf/test/command.test.ts',
   'packages/serf/test/hostile-peers.test.ts',

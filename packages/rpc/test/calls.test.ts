@@ -174,15 +174,6 @@ describe('a call', () => {
     expect(metrics.value('rpc.port.accepted')).toBe(1);
   });
 
-  test('that fits into a raised frame limit is not too much for an idle server', async () => {
-    const frameBytesMax = 65 * 2 ** 20;
-    const identity = { datacenter: 'dc1', nodeName: 'large', frameBytesMax };
-    const limits = { listener: { identity }, server: { frameBytesMax } };
-    const { peer } = await cluster.server({ take: async () => text('taken') }, limits);
-    const body = new Uint8Array(64 * 2 ** 20 + 1);
-    expect(read(await cluster.pool().pool.call(peer, 'take', body))).toBe('taken');
-  });
-
   test("above the server's limit fails as not run", async () => {
     const held = gate();
     const { peer } = await cluster.server({ wait: held.handler }, { server: { callCountMax: 1 } });

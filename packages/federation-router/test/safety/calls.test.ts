@@ -86,8 +86,18 @@ test('an attempt that is not sent is cancelled before the next begins, and its f
 test('a ring of hubs is no loop, and a route that was one is used once it has changed', () => {
   const table = new RouteTable('own');
   const renew = (pathOfA: readonly string[]): readonly string[] => {
-    const ofA = { datacenter: 'a', serverName: 'a', rttMs: 1, adverts: [{ path: pathOfA, costMs: 1 }] };
-    const ofB = { datacenter: 'b', serverName: 'b', rttMs: 5, adverts: [{ path: ['z'], costMs: 1 }] };
+    const ofA = {
+      datacenter: 'a',
+      serverName: 'a',
+      rttMs: 1,
+      adverts: [{ path: pathOfA, costMs: 1 }],
+    };
+    const ofB = {
+      datacenter: 'b',
+      serverName: 'b',
+      rttMs: 5,
+      adverts: [{ path: ['z'], costMs: 1 }],
+    };
     table.renew([ofA, ofB], 0, 0);
     return table.routesTo('z', []).map(({ path }) => path.join(' '));
   };

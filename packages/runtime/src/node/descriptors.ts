@@ -40,7 +40,10 @@ export class DescriptorBudget {
   }
 }
 
-const ownBudget = new DescriptorBudget({ limit: descriptorLimit, lowestFree: lowestFreeDescriptor });
+const ownBudget = new DescriptorBudget({
+  limit: descriptorLimit,
+  lowestFree: lowestFreeDescriptor,
+});
 
 /**
  * Whether the process can afford a connection, given its limit of open files. Listeners ask for each
