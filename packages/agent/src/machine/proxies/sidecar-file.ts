@@ -18,11 +18,17 @@ export class SidecarFile {
   readonly #writer: FileWriter | undefined;
   readonly #logger: Logger;
   #text = '[]';
+  #written: Promise<void> | undefined;
 
   constructor(directory: Pick<DataDirectory, 'path' | 'disk'> | undefined, logger: Logger) {
     this.#directory = directory;
     this.#writer = directory && new FileWriter(directory.disk);
     this.#logger = logger;
+  }
+
+  /** Resolves when the last write has ended, even by a failure. Undefined before the first. */
+  get written(): Promise<void> | undefined {
+    return this.#written;
   }
 
   async read(): Promise<readonly KeptSidecar[]> {
@@ -43,7 +49,7 @@ export class SidecarFile {
     if (text === this.#text || this.#directory === undefined) return;
     this.#text = text;
     const change = { path: `${this.#directory.path}/${NAME}`, bytes: Buffer.from(text), after: [] };
-    this.#writer?.replace(change).catch((error: unknown) => {
+    this.#written = this.#writer?.replace(change).catch((error: unknown) => {
       this.#logger.warn('a restart will not know the states of the sidecars', { error });
     });
   }

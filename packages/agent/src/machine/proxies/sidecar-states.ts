@@ -19,6 +19,8 @@ const CHECK_TTL_MS = 365 * 24 * 3_600_000;
 const HEARTBEAT_LIFETIME_MS = 25_000;
 /** Registrations are compared at most this often, since each result of a check is a change. */
 const COMPARE_MS = 250;
+/** The longest time for which a proxy stays open while its closure is written to the disk. */
+const SAVE_WAIT_MS_MAX = 250;
 const REASON_LENGTH_MAX = 300;
 const SILENT_LISTENER =
   "a program listens on its port but has never called the agent, such as an Envoy with Consul's bootstrap or a proxy of an older release";
@@ -48,6 +50,7 @@ export class SidecarStates implements OwnSidecars {
   readonly #listeners = new Set<() => void>();
   #stopListening: Cancel | undefined;
   #cancelComparison: Cancel | undefined;
+  #saving: Promise<void> | undefined;
   #isStopped = false;
 
   constructor(options: SidecarStatesOptions) {
@@ -99,6 +102,7 @@ export class SidecarStates implements OwnSidecars {
     const tokenHash = hashOf(token);
     const link: SidecarLink = {
       set: (state) => this.#put(proxyId, link, { ...state, tokenHash, untilMs: Infinity }),
+      whenSaved: () => this.#saving,
       end: () => {
         this.#entries.get(proxyId)?.presence.end(link, this.#options.clock.nowMs());
         this.#update(proxyId);
@@ -158,9 +162,24 @@ export class SidecarStates implements OwnSidecars {
       logger.warn('a sidecar admits nobody, and leaves the mesh', { proxy: id, reason });
     else if (before.state === 'closed')
       logger.info('a sidecar is not closed', { proxy: id, state });
+    if (state === 'closed') this.#saveClosure();
     this.#showCheck(id, entry.shown);
     this.#compareSoon();
     this.#changed();
+  }
+
+  #saveClosure(): void {
+    const { clock } = this.#options;
+    this.#save();
+    const written = this.#file.written;
+    if (written === undefined) return;
+    const saving = new Promise<void>((resolve) => {
+      const cancel = clock.schedule(clock.nowMs() + SAVE_WAIT_MS_MAX, resolve);
+      void written.then(cancel).then(resolve);
+    }).then(() => {
+      if (this.#saving === saving) this.#saving = undefined;
+    });
+    this.#saving = saving;
   }
 
   #compareSoon(): void {

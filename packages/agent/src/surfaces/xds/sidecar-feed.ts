@@ -55,6 +55,9 @@ export class SidecarFeed implements Feed {
   #hasCondition = false;
   /** Why the last offer admits nobody. */
   #closure: string | undefined;
+  /** The progress of saving the present closure. */
+  #saving: 'none' | 'open' | 'over' = 'none';
+  #isStopped = false;
   #areRulesNacked = false;
   #hasKeepalive: boolean;
 
@@ -89,6 +92,7 @@ export class SidecarFeed implements Feed {
   }
 
   stop(): void {
+    this.#isStopped = true;
     this.#followed.stop();
     this.#options.link.end();
     this.#hosts.follow([]);
@@ -96,7 +100,7 @@ export class SidecarFeed implements Feed {
   }
 
   #publish(): void {
-    if (this.#planned === undefined) return;
+    if (this.#planned === undefined || this.#isStopped) return;
     const { sidecar, authorities } = this.#planned;
     const { onOffer, onEnd } = this.#options;
     const access =
@@ -107,6 +111,7 @@ export class SidecarFeed implements Feed {
       refusal === undefined || sidecar.type === 'missing' || sidecar.type === 'invalid'
         ? refusal
         : tokenRefusal(refusal);
+    if (this.#waitsForDisk()) return;
     try {
       onOffer(this.#offerOf(access, authorities));
     } catch (error) {
@@ -120,6 +125,27 @@ export class SidecarFeed implements Feed {
     else if (sidecar.type === 'invalid' && this.#plan === undefined)
       onEnd('unfit', sidecar.message);
     else if (access.refusal !== undefined) onEnd('refused', access.refusal);
+  }
+
+  /**
+   * A closure is saved before Envoy learns of it. Envoy may take half a minute to call a restarted
+   * agent, which would meanwhile list it as healthy.
+   */
+  #waitsForDisk(): boolean {
+    if (this.#closure === undefined) {
+      if (this.#saving === 'over') this.#saving = 'none';
+      return false;
+    }
+    if (this.#saving === 'none') {
+      this.#updateState();
+      const saved = this.#options.link.whenSaved();
+      this.#saving = saved === undefined ? 'over' : 'open';
+      void saved?.then(() => {
+        this.#saving = 'over';
+        this.#publish();
+      });
+    }
+    return this.#saving === 'open';
   }
 
   #accept(plan: SidecarPlan): void {

@@ -11,6 +11,11 @@ export interface SidecarLink {
     /** Whether the stream's token has had the rights of the service. */
     readonly isProven: boolean;
   }): void;
+  /**
+   * Resolves once a restarted agent would know of the closed proxies, or after a short time if the disk
+   * is slow. Undefined if there is nothing to wait for.
+   */
+  whenSaved(): Promise<void> | undefined;
   end(): void;
 }
 
