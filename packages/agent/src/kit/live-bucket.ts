@@ -19,7 +19,9 @@ export function createLiveBucket(rateOf: () => Rate, clock: Clock): () => boolea
     const { perSecond, burst } = rateOf();
     if (perSecond !== rate.perSecond || burst !== rate.burst) {
       rate = { perSecond, burst };
-      const size = { capacityCount: burst, refillMs: 1000 / perSecond, nowMs: clock.nowMs() };
+      // A bucket that holds only a part of a token would refuse everything.
+      const capacityCount = burst > 0 ? Math.max(1, burst) : 0;
+      const size = { capacityCount, refillMs: 1000 / perSecond, nowMs: clock.nowMs() };
       bucket = perSecond > 0 ? new TokenBucket(size) : undefined;
     }
     return bucket?.take(clock.nowMs()) ?? true;

@@ -78,6 +78,17 @@ test('a restore that would take the decisive vote is refused, unless it is force
     await until(async () => (await status('dc1'))?.Reason === 'no-majority');
   }));
 
+test('a restore is taken again when the missing voter is back', () =>
+  withElections(withWitness, async ({ federation, dc1, dc2, cutOff, until }) => {
+    const { bytes } = await dc2.ask('GET snapshot');
+    const heal = cutOff('dc3');
+    await federation.sleep(6000);
+    expect((await dc2.ask('PUT snapshot', bytes)).status).toBe(400);
+    heal();
+    await until(async () => (await dc2.ask('PUT snapshot', bytes)).status === 200);
+    await dc1.ok('PUT kv/global/a?durable', 'x');
+  }));
+
 test('the failure tolerance counts the loss of a hub', () =>
   withElections({ topology: 'hub' }, async ({ federation, dc1, status }) => {
     await federation.sleep(5000);

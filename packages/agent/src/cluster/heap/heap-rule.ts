@@ -13,6 +13,8 @@ export const REFUSAL_SHARES: Readonly<Record<Exclude<Growth, 'none'>, number>> =
 /** Unmeasured writes may pass a refusal's share by this much. Otherwise each would need a collection. */
 const SLACK_SHARE = 0.02;
 const RECOVERY_SHARE = 0.03;
+/** A heap that stays below the share for data this long is not full, however close it is. */
+const RECOVERY_MS = 60_000;
 /** The share that a server's present state and a restored one may take together. */
 const TWO_STATES_SHARE = 0.9;
 
@@ -28,7 +30,7 @@ export interface HeapFigures {
   readonly liveBytes: number;
   /** The live size, plus an estimate of the writes since that collection. */
   readonly expectedBytes: number;
-  /** Whether the heap has reached the share for data, and has not clearly fallen below it since. */
+  /** Whether the heap has reached the share for data, and has not recovered since. */
   readonly isFull?: boolean | undefined;
 }
 
@@ -58,6 +60,20 @@ export function judgeWrite(heap: HeapFigures, growth: Growth): 'accept' | 'wait'
  */
 export function isAbove(share: number, heap: HeapFigures, wasAbove: boolean): boolean {
   return heap.liveBytes >= (wasAbove ? share - RECOVERY_SHARE : share) * heap.limitBytes;
+}
+
+/**
+ * Returns the last time at which a full heap was at the share for data, or undefined if it is not
+ * full. Time ends the state, too, so that a passing peak does not stop a server whose data fits.
+ */
+export function lastFullMs(
+  heap: HeapFigures,
+  formerMs: number | undefined,
+  nowMs: number,
+): number | undefined {
+  if (isAbove(REFUSAL_SHARES.data, heap, false)) return nowMs;
+  const isRecent = formerMs !== undefined && nowMs - formerMs < RECOVERY_MS;
+  return isAbove(REFUSAL_SHARES.data, heap, isRecent) ? formerMs : undefined;
 }
 
 /** The bytes that data may still take; negative if it has passed its share. */

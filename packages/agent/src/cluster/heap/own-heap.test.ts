@@ -47,3 +47,35 @@ test.each(['resolves', 'rejects'])(
     own.stop();
   },
 );
+
+test.each([
+  ['stays just below the share', [390], false],
+  ['stays above the share', [400], true],
+  ['keeps crossing the share', [390, 390, 390, 400], true],
+])('a full heap that %s is judged again after a minute', (_, sizes, isFull) => {
+  const clock = new VirtualClock();
+  let liveBytes = 400;
+  let listener = (_: number): void => undefined;
+  const ignore = (): void => undefined;
+  const own = new OwnHeap({
+    heap: {
+      limitBytes: 1000,
+      usedBytes: () => liveBytes,
+      onCollected(given: typeof listener) {
+        listener = given;
+        return ignore;
+      },
+      startCollection: () => listener(liveBytes),
+    },
+    context: { clock, metrics: { gauge: ignore }, conditions: { replace: ignore } },
+    replicated: { appliedCost: 0, holder: { onChanged: () => ignore } },
+  } as unknown as OwnHeapOptions);
+  own.start();
+  const seen = Array.from({ length: 11 }, (_, at) => {
+    liveBytes = sizes[at % sizes.length] ?? 0;
+    clock.advanceBy(11_000);
+    return own.figures.isFull;
+  });
+  expect(seen).toEqual([...Array(5).fill(true), ...Array(6).fill(isFull)]);
+  own.stop();
+});

@@ -10,7 +10,7 @@ import {
   isAbove,
   isCollectionDue,
   isLowestOutdated,
-  REFUSAL_SHARES,
+  lastFullMs,
   roomBytes,
   WARNING_SHARE,
   withReading,
@@ -33,7 +33,8 @@ export class OwnHeap {
   #expectedBytes = 0;
   #readings: readonly HeapReading[] = [];
   #isFilling = false;
-  #isFull = false;
+  /** Undefined unless the heap is full. */
+  #lastFullMs: number | undefined;
   /** The part of `appliedCost` that `#expectedBytes` includes. */
   #countedCost = 0;
   /** The other states that may still be counted: those that snapshots have replaced, and those of plans. */
@@ -129,6 +130,10 @@ export class OwnHeap {
     }
   }
 
+  get #isFull(): boolean {
+    return this.#lastFullMs !== undefined;
+  }
+
   /** The second state is planned for, and must not make the leader refuse writes. */
   get #holdsTwoStates(): boolean {
     return this.#otherCount > 0 || this.#options.replicated.restoredShare !== undefined;
@@ -172,10 +177,10 @@ export class OwnHeap {
   }
 
   #publish(): void {
-    const { metrics, conditions } = this.#options.context;
+    const { metrics, conditions, clock } = this.#options.context;
     const { figures } = this;
     this.#isFilling = isAbove(WARNING_SHARE, figures, this.#isFilling);
-    this.#isFull = isAbove(REFUSAL_SHARES.data, figures, this.#isFull);
+    this.#lastFullMs = lastFullMs(figures, this.#lastFullMs, clock.nowMs());
     metrics.gauge('runtime.heap_limit_bytes', figures.limitBytes);
     metrics.gauge('runtime.heap_live_bytes', figures.liveBytes);
     metrics.gauge('runtime.heap_room_bytes', this.#isFull ? 0 : roomBytes(figures));

@@ -151,3 +151,34 @@ test('three applications that are stopped while they wait do not get a short bur
   expect(countOf(runs, 'timed out')).toBe(3);
   expect(countOf(runs, 'refused')).toBe(0);
 });
+
+describe.each(['the same', 'another'])('a burst of 100 requests of %s caller', (caller) => {
+  /** Runs jobs with these costs, and then counts the refusals of the burst. */
+  function refusedAfter(costsMs: readonly number[], pauseMs: number): number {
+    const queue = new FairQueue<undefined>();
+    let nowMs = 0;
+    for (const costMs of costsMs) {
+      const ticket = queue.add(undefined, 'the same', nowMs) as Ticket<undefined>;
+      queue.take(nowMs);
+      queue.charge(ticket, costMs);
+      nowMs += costMs;
+    }
+    const tickets = Array.from({ length: 100 }, () =>
+      queue.add(undefined, caller, nowMs + pauseMs),
+    );
+    return tickets.filter((ticket) => typeof ticket === 'number').length;
+  }
+  const costly = Array<number>(30).fill(400);
+
+  test('is taken after one step in which the process stalled', () => {
+    expect(refusedAfter([...Array<number>(30).fill(1), 5000], 0)).toBe(0);
+  });
+
+  test('is taken a minute after costly jobs', () => {
+    expect(refusedAfter(costly, 60_000)).toBe(0);
+  });
+
+  test('is refused early right after costly jobs', () => {
+    expect(refusedAfter(costly, 1000)).toBeGreaterThan(70);
+  });
+});

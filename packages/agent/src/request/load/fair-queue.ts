@@ -18,14 +18,28 @@ const WAITING_COUNT_MAX = 65_536;
 const CALLER_COUNT_MAX = 8192;
 /** The weight that earlier jobs keep in an average when another one starts. */
 const DECAY = 0.9;
+/** Costs are forgotten after this long without a job. Jobs only queue under load, so none corrects them. */
+const COST_MEMORY_MS = 30_000;
+/** A step counts with at most this much time, since a longer one was probably a stall of the process. */
+const STEP_MS_MAX = 2 * DEBT_MS_MAX;
 
 /** The average cost of recent jobs. It needs no end of a job, which an unread answer never has. */
 class Average {
   #totalMs = 0;
   #count = 0;
+  #usedAtMs = 0;
 
   get ms(): number | undefined {
     return this.#count === 0 ? undefined : this.#totalMs / this.#count;
+  }
+
+  /** Notes that a job arrives or runs. */
+  touch(nowMs: number): void {
+    if (nowMs - this.#usedAtMs > COST_MEMORY_MS) {
+      this.#totalMs = 0;
+      this.#count = 0;
+    }
+    this.#usedAtMs = nowMs;
   }
 
   start(): void {
@@ -105,6 +119,7 @@ export class FairQueue<Job> {
   /** @returns the job's ticket, or the expected wait in milliseconds if the job is refused. */
   add(job: Job, caller: string, nowMs: number): Ticket<Job> | number {
     const flow = this.#flowOf(caller);
+    this.#touch(flow, nowMs);
     const waitMs = this.#expectedWaitMs(flow);
     if (waitMs > this.#waitMsMax(flow, nowMs) || this.#size >= WAITING_COUNT_MAX) return waitMs;
     const ticket = { job, flow, arrivedAtMs: nowMs, isStarted: false, servedMs: 0 };
@@ -130,6 +145,7 @@ export class FairQueue<Job> {
     if (ticket === undefined) return undefined;
     const { flow } = ticket;
     this.#remove(ticket);
+    this.#touch(flow, nowMs);
     if (ticket.isStarted) return { ticket, isLate: false, waitedMs: 0 };
     const waitedMs = nowMs - ticket.arrivedAtMs;
     // The last job is never late: nothing else could use its time.
@@ -146,8 +162,8 @@ export class FairQueue<Job> {
   charge(ticket: Ticket<Job>, ms: number): void {
     const { flow } = ticket;
     ticket.servedMs += ms;
-    flow.cost.add(ms);
-    this.#cost.add(ms);
+    flow.cost.add(Math.min(ms, STEP_MS_MAX));
+    this.#cost.add(Math.min(ms, STEP_MS_MAX));
     // A stall of the process during one step must not silence its caller for long.
     flow.creditMs = Math.max(flow.creditMs - ms, -2 * DEBT_MS_MAX);
   }
@@ -158,6 +174,11 @@ export class FairQueue<Job> {
     if (!this.#remove(ticket) || afterMs < TIMEOUT_MS_MIN) return;
     ticket.flow.patience.note({ who: Symbol(), afterMs, atMs: nowMs });
     this.#patience.note({ who: ticket.flow, afterMs, atMs: nowMs });
+  }
+
+  #touch(flow: Flow<Job>, nowMs: number): void {
+    flow.cost.touch(nowMs);
+    this.#cost.touch(nowMs);
   }
 
   /** A job waits for its caller's earlier jobs, and for as much time of each other caller. */
