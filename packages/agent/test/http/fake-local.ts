@@ -203,7 +203,7 @@ export function createFakeLocal(authorizer: Authorizer = openAuthorizer): FakeLo
     sidecars: {
       list: () => [],
       hear: () => undefined,
-      link: () => ({ set: () => undefined, end: () => undefined }),
+      link: () => ({ set: () => undefined, whenSaved: () => undefined, end: () => undefined }),
       onChanged: () => () => undefined,
     },
     prober: {
