@@ -104,6 +104,21 @@ describe.each(['member', 'client'])('at a %s', (role) => {
     });
   });
 
+  test('a result of up to 1 KiB outlasts its job, whatever its shape', async () => {
+    const { sim, queue, work } = await open();
+    const rows = Array.from({ length: 28 }, (_, id) => ({ id, name: 'row', isNew: true }));
+    const small = [rows, Array(500).fill(1), Buffer.alloc(750), new Map([[1, new Set('a')]])];
+    const large = [[rows, rows], Buffer.alloc(2_000), new Map([[1, new Set(['x'.repeat(2_000)])]])];
+    const results = [...small, ...large];
+    work((at) => results[at]);
+    const got = await sim.run(async () => {
+      for (const id of results.keys()) await queue.add(id, { id });
+      await sim.pause(500);
+      return Promise.all(results.map((_, id) => queue.result(id).catch(({ code }) => code)));
+    });
+    expect(got).toEqual([...small, ...large.map(() => 'NO_JOB')]);
+  });
+
   test('a job that nobody has awaited has its result for a moment, until its id is used again', async () => {
     const { sim, queue, work } = await open();
     work((data) => data);
@@ -383,4 +398,26 @@ test('a job without its signal can be stored, and keeps its methods', async () =
   });
   await sim.run(() => store.queue('q').run(0, { id: 'a' }));
   expect(await sim.run(() => map.get('job'))).toStrictEqual({ id: 'a', attempt: 1 });
+});
+
+test('with keepSmallResults: false, only a result that is asked for is read and stored', async () => {
+  const { sim, store } = await loneStore();
+  const queue = store.queue('q');
+  const read = vi.fn(() => 'secret');
+  const handler = () => Object.defineProperty({}, 'token', { get: read, enumerable: true });
+  queue.work(handler, { keepSmallResults: false });
+  await sim.run(async () => {
+    const id = await queue.add(0);
+    await sim.pause(500);
+    await expect(queue.result(id)).rejects.toThrow('NO_JOB');
+    expect(read).not.toHaveBeenCalled();
+    expect(await queue.run(0)).toEqual({ token: 'secret' });
+  });
+});
+
+test('run on a new store with version: 1 names itself and the option', async () => {
+  const { sim, store } = await loneStore({ version: 1 });
+  expect((await sim.failure(() => store.queue('q').run(0))).message).toMatch(
+    /^\[INVALID_CONFIG] .*\(run\).* needs version 2.*the option version: 1/,
+  );
 });

@@ -2,12 +2,19 @@ import { isDeepStrictEqual } from 'node:util';
 import { kindOf } from '../../wire/typed-json.js';
 
 const DAY_MS = 86_400_000;
-/** A default that is computed from the present time, such as an expiry, lies in this range around it. */
+/** Most defaults that are computed from the present time, such as an expiry, lie in this range around it. */
 const PAST_MS = 2 * 366 * DAY_MS;
 const FUTURE_MS = 30 * 366 * DAY_MS;
 /** Seconds, milliseconds, microseconds and nanoseconds. */
 const UNITS_MS = [1e3, 1, 1e-3, 1e-6];
+/** The sizes of a time in these units. Smaller numbers are mostly durations or limits. */
+const TIME_MIN = 1e9;
+const TIME_MAX = 1e20;
+const MIB = 1024 * 1024;
+const TIB = MIB * MIB;
 const DATE_TEXT = /^\d{4}-\d\d-\d\d/;
+/** Days that stand for "always" or "never": the ends of the calendar, the epoch, and the turn of a century. */
+const PLACEHOLDER_DAY = /^([+-]|000|9999|1970-01-01|\d\d00-01-01|\d\d99-12-31)/;
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -53,21 +60,37 @@ function filled(input: unknown, output: unknown, again: unknown, nowMs: number):
   return copy ?? input;
 }
 
-/** Two runs of a schema mostly see the same millisecond, so a time near the present counts as varying. */
+/**
+ * Two runs of a schema mostly see the same millisecond, so a value counts as varying if it may be a time.
+ * Storing a constant does less harm than a default that moves at each read.
+ */
 function isTime(value: unknown, nowMs: number): boolean {
-  const isNear = (timeMs: number): boolean =>
-    timeMs > nowMs - PAST_MS && timeMs < nowMs + FUTURE_MS;
-  const isToday = (timeMs: number): boolean => Math.abs(timeMs - nowMs) < DAY_MS;
-  if (typeof value === 'number')
-    return UNITS_MS.some(
-      (unitMs) => isNear(value * unitMs) && (isToday(value * unitMs) || !isRound(value)),
-    );
+  if (typeof value === 'number') return isTimeNumber(value, nowMs);
   if (typeof value === 'string')
-    return DATE_TEXT.test(value) && isNear(Date.parse(value.slice(0, 10)));
+    return DATE_TEXT.test(value) && isTimeDate(new Date(value.slice(0, 10)), nowMs);
   const kind = kindOf(value);
   if (kind === 'Object' || kind === 'Array')
     return Object.values(value as Fields).some((part) => isTime(part, nowMs));
-  return kind === 'Date' && isNear(Number(value));
+  return kind === 'Date' && isTimeDate(value as Date, nowMs);
+}
+
+function isTimeDate(date: Date, nowMs: number): boolean {
+  if (Number.isNaN(Number(date))) return false;
+  return isNear(Number(date), nowMs) || !PLACEHOLDER_DAY.test(date.toISOString());
+}
+
+function isTimeNumber(value: number, nowMs: number): boolean {
+  const timesMs = UNITS_MS.map((unitMs) => value * unitMs);
+  if (timesMs.some((timeMs) => Math.abs(timeMs - nowMs) < DAY_MS)) return true;
+  const size = Math.abs(value);
+  if (isRound(size)) return false;
+  if (timesMs.some((timeMs) => isNear(timeMs, nowMs))) return true;
+  const isByteCount = size < TIB && size % MIB === 0;
+  return size >= TIME_MIN && size < TIME_MAX && !isByteCount;
+}
+
+function isNear(timeMs: number, nowMs: number): boolean {
+  return timeMs > nowMs - PAST_MS && timeMs < nowMs + FUTURE_MS;
 }
 
 /** A limit such as 2e9 or 2 ** 31 - 1. */

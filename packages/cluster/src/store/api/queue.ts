@@ -56,6 +56,11 @@ export interface WorkOptions extends RunOptions {
   readonly concurrency?: number | undefined;
   /** This worker takes no job while this many of the queue run, in all processes together. */
   readonly totalConcurrency?: number | undefined;
+  /**
+   * Whether a result of up to 1 KiB is written to the log although nobody has asked for it yet, so that
+   * `result` finds it just after the job's end. Default true. `run` and `keepDone` do not depend on it.
+   */
+  readonly keepSmallResults?: boolean | undefined;
 }
 
 /** One run of a job. */

@@ -49,3 +49,16 @@ test('a constant default that looks like a time stays out, and one from the cloc
   ]);
   expect(times.filter(isStored)).toEqual(times);
 });
+
+test('a default from the clock is stored, however far from the present it lies', () => {
+  const isStored = (at) => 'at' in stored(z.object({ at: z.any().default(at) }), {});
+  const nowMs = Date.parse('2027-03-04T05:06:07.089Z');
+  const times = [-120, -65, -18, 31, 100, 1_000].flatMap((years) => {
+    const date = new Date(nowMs + years * 365 * 86_400_000);
+    return [date, Number(date), date.toISOString(), date.toISOString().slice(0, 10)];
+  });
+  for (const years of [-18, 100]) times.push(Math.floor(nowMs / 1_000) + years * 365 * 86_400);
+  expect(times.filter((at) => !isStored(at))).toEqual([]);
+  const constants = [5 * 2 ** 30, Number.MAX_VALUE, -1e12, '1900-01-01', '2099-12-31', '0001-01-01'];
+  expect([...constants, new Date(8.64e15), new Date(Number.NaN)].filter(isStored)).toEqual([]);
+});

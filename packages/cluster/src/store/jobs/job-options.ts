@@ -66,6 +66,7 @@ export const WORK_RULES: OptionRules<WorkOptions> = {
   optional: {
     concurrency: option.integer(1, 10_000),
     totalConcurrency: option.integer(1, 1_000_000),
+    keepSmallResults: option.flag,
     ...RUN,
   },
 };

@@ -25,6 +25,7 @@ export interface RunParts {
   readonly queue: QueueSpace;
   readonly handler: (data: unknown, job: RunningJob) => unknown;
   readonly options: OwnOptions;
+  readonly keepSmallResults: boolean;
   readonly onRunTime?: (queue: string, durationMs: number) => void;
 }
 
@@ -198,12 +199,12 @@ export class JobRun {
 
   /** Handlers return all kinds of things, so only a result that is kept or small is encoded. */
   #textsOf(value: unknown): RunTexts {
-    const { access, queue, options } = this.#parts;
+    const { access, queue, options, keepSmallResults } = this.#parts;
     const { id } = this.#claim.record;
     const progress = this.#progress?.text;
     if (value === undefined) return { result: '', progress };
     if (!isResultKept(readJob(access.local.state.rows, queue.space, id) ?? {}, options))
-      return { result: smallResultOf(value, queue.outputs) };
+      return { result: keepSmallResults ? smallResultOf(value, queue.outputs) : undefined };
     try {
       return { result: queue.outputs.encode(value), progress };
     } catch (thrown) {

@@ -146,8 +146,7 @@ export class Queues {
       if (access.hasVersion2 || !needsVersion2(operation))
         return access.sender.send(operation, options);
       const deadline = access.deadline(options);
-      const call = operation.type === 'add' ? 'add with these options' : operation.type;
-      await access.awaitVersion2(deadline, `a write (${call}) to a queue`);
+      await access.awaitVersion2(deadline, `a write (${callOf(operation)}) to a queue`);
       return access.sender.send(operation, deadline.rest);
     });
     return access.fences.track(options.signal, sending);
@@ -159,6 +158,12 @@ export class Queues {
     const message = `a job holds ${kind}, of which only the result of toJSON is stored`;
     this.#access.host.logger.warn(message, { queue });
   }
+}
+
+/** Names the program's call in a message. */
+function callOf(operation: QueueOperation): string {
+  if (operation.type !== 'add') return operation.type;
+  return operation.details?.isAwaited ? 'run' : 'add with these options';
 }
 
 function checkedAdd(data: unknown, options: AddOptions | undefined): AddOptions {

@@ -2,13 +2,12 @@ import { kindOf } from '../../wire/typed-json.js';
 import type { Values } from '../api/values.js';
 
 const LENGTH_MAX = 1_024;
-/** Each value counts with this, besides its characters. */
-const VALUE_LENGTH = 16;
-const FLAT_KINDS = ['json', 'Number', 'BigInt', 'Date', 'undefined'];
+/** No number or date counts with more than this. */
+const NUMBER_LENGTH_MAX = 12;
 
 /**
- * The text of a result that is small, plain data. A worker sends it unasked, since a caller may have
- * begun a wait of which the worker does not know yet.
+ * The text of a result that is small, and holds no class of the program. A worker sends it unasked, since
+ * a caller may have begun a wait of which the worker does not know yet.
  */
 export function smallResultOf(value: unknown, outputs: Values): string | undefined {
   try {
@@ -18,14 +17,49 @@ export function smallResultOf(value: unknown, outputs: Values): string | undefin
   }
 }
 
-/** Stops as soon as the result is negative. */
+/**
+ * Subtracts at most the length of the value's JSON, without encoding it. It stops as soon as the result is
+ * negative, so a large or circular value costs little.
+ */
 function roomAfter(value: unknown, room: number): number {
-  const kind = kindOf(value);
-  let left = room - VALUE_LENGTH - (typeof value === 'string' ? value.length : 0);
-  if (kind !== 'Object' && kind !== 'Array') return FLAT_KINDS.includes(kind) ? left : -1;
-  for (const key of Array.isArray(value) ? value.keys() : Object.keys(value as object)) {
+  switch (kindOf(value)) {
+    case 'other':
+      return -1;
+    case 'Object':
+      return roomAfterFields(value as Readonly<Record<string, unknown>>, room);
+    case 'Array':
+    case 'Map':
+    case 'Set':
+      return roomAfterItems(value as Iterable<unknown>, room);
+    case 'Buffer':
+    case 'Uint8Array':
+      return room - (value as Uint8Array).length;
+    case 'Date':
+      return room - NUMBER_LENGTH_MAX;
+    case 'undefined':
+      return room - 'null'.length;
+    case 'BigInt':
+      return room - String(value).length;
+    default:
+      if (typeof value === 'string') return room - value.length - '""'.length;
+      return room - Math.min(String(value).length, NUMBER_LENGTH_MAX);
+  }
+}
+
+function roomAfterItems(items: Iterable<unknown>, room: number): number {
+  let left = room - '['.length;
+  for (const item of items) {
     if (left < 0) break;
-    left = roomAfter(Reflect.get(value as object, key), left - String(key).length);
+    left = roomAfter(item, left - ','.length);
+  }
+  return left;
+}
+
+function roomAfterFields(fields: Readonly<Record<string, unknown>>, room: number): number {
+  let left = room - '{'.length;
+  for (const key of Object.keys(fields)) {
+    if (left < 0) break;
+    left = roomAfter(fields[key], left - key.length - '"":,'.length);
   }
   return left;
 }

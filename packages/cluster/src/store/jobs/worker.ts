@@ -58,6 +58,7 @@ export function workOf(parts: WorkParts): WorkOf {
       queue,
       handler,
       options,
+      keepSmallResults: rest.keepSmallResults ?? true,
       concurrency,
       details,
       onRunTime,
