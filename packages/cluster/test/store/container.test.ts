@@ -27,17 +27,16 @@ async function inContainer(share, { files = { [LIMIT]: LIMIT_BYTES }, containerB
 }
 
 test.each([0.81, 0.93])('a program that keeps %f of the limit goes on writing', async (share) => {
-  const { sim, write } = await inContainer(share);
+  const { write } = await inContainer(share);
   for (let at = 0; at < 30; at += 1) {
-    expect(await write(at, 'x'.repeat(10_000))).toBe(true);
-    await sim.sleep(200);
+    expect(await write(at, 'x'.repeat(5_000))).toBe(true);
   }
 });
 
 test('growth that takes memory ends below the limit, and goes on when memory is free', async () => {
   const { container, sim, store, write } = await inContainer(0.7);
   const programBytes = container.usedBytes - 3 * store.status().bytes;
-  for (let at = 0; (await write(at, 'x'.repeat(20_000))) === true; at += 1)
+  for (let at = 0; (await write(at, 'x'.repeat(10_000))) === true; at += 1)
     container.usedBytes = programBytes + 3 * store.status().bytes;
   expect(container.usedBytes / LIMIT_BYTES).toBeGreaterThan(0.93);
   expect(container.usedBytes / LIMIT_BYTES).toBeLessThan(0.96);
@@ -45,7 +44,7 @@ test('growth that takes memory ends below the limit, and goes on when memory is 
   expect(await write('more')).toBe('STORE_FULL');
   container.usedBytes = 0.85 * LIMIT_BYTES;
   await sim.sleep(2_500);
-  expect(await write('more')).toBe(true);
+  expect(await write('more', 'x'.repeat(50_000))).toBe(true);
   container.usedBytes = 0.5 * LIMIT_BYTES;
   await sim.sleep(2_500);
   expect(await write('most', LARGE.repeat(6))).toBe(true);

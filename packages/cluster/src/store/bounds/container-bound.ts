@@ -20,10 +20,12 @@ const FREE_SHARE = 0.7;
 /** A smaller store is not the cause of a full container. */
 const SMALL_SHARE = 1 / 16;
 /** The other members learn of a ceiling that has moved by this share. */
-const MOVED_SHARE = 1 / 512;
+const MOVED_SHARE = 1 / 2_048;
 /** The memory of a process for each byte of data, with garbage and the buffers of the log. */
 const MEMORY_FACTOR = 3;
-/** The memory is measured after this much growth, and at intervals while it is short. */
+/** A burst takes more for a while, and much of that shows only in later measurements. */
+const BURST_FACTOR = 10;
+/** The memory is measured after this much growth at the latest, and at intervals while it is short. */
 const STEP_BYTES = 128 * 1024;
 const LOOK_MS = 1_000;
 /** The row of a server that has died outlasts its restart. */
@@ -39,7 +41,7 @@ export interface ContainerBoundParts {
 
 /**
  * Stops the growth of the store before the kernel ends a process at its container's memory limit. While
- * memory is short, the store has a ceiling: its size plus the data that fits into the free memory. It may
+ * memory is short, the store has a ceiling: its size plus a burst that fits into the free memory. It may
  * also keep the largest size that it has had meanwhile, since a process reuses the memory of deleted keys.
  */
 export class ContainerBound {
@@ -50,6 +52,7 @@ export class ContainerBound {
   /** The largest size of the store since memory has become short. */
   #highBytes = 0;
   #ceiling: number | undefined;
+  #stepBytes = STEP_BYTES;
   /** The key of this server's row. A copy has none. */
   #ownKey: string | undefined;
 
@@ -88,7 +91,7 @@ export class ContainerBound {
     if (sender !== undefined) this.#ownKey = TABLES.ceilings + replica.group.status().id;
     local.onChange(() => {
       this.#lowBytes = Math.min(this.#lowBytes, local.state.bytes);
-      if (local.state.bytes - this.#lowBytes >= STEP_BYTES) this.#measure();
+      if (local.state.bytes - this.#lowBytes >= this.#stepBytes) this.#measure();
     });
     void this.#run(sender);
   }
@@ -118,14 +121,17 @@ export class ContainerBound {
     const bytes = boundedBytes(local.state);
     const hasCeiling = this.#ceiling !== undefined;
     this.#lowBytes = local.state.bytes;
+    this.#stepBytes = STEP_BYTES;
     this.#highBytes = hasCeiling ? Math.max(this.#highBytes, bytes) : bytes;
     const isShort = used >= (hasCeiling ? FREE_SHARE : SHORT_SHARE) * limitBytes;
     if (!isShort || this.#highBytes < SMALL_SHARE * limitBytes) {
       this.#ceiling = undefined;
       return;
     }
-    const roomBytes = Math.floor((FULL_SHARE * limitBytes - used) / MEMORY_FACTOR);
+    const roomBytes = Math.floor((FULL_SHARE * limitBytes - used) / BURST_FACTOR);
     this.#ceiling = Math.max(this.#highBytes, bytes + roomBytes);
+    // Growth that takes no memory moves the ceiling before the store reaches it.
+    if (roomBytes > 0) this.#stepBytes = Math.min(STEP_BYTES, roomBytes / 2);
     wakeups.check();
   }
 
