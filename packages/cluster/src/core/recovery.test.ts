@@ -61,6 +61,7 @@ describe('chooseRecovery', () => {
     ["this server's log has changed since the value was printed", logAt(2, 11), VALUE],
     ['this server has no log', { last: EMPTY }, 'a'],
     ['d:1 has a leader', beside({ hasLeader: true }), VALUE],
+    ['d:1 has a leader', beside({ hasLeader: true }, { expect: 0 }), VALUE],
     ['a majority of the voters is here', { servers: { b: {} } }, VALUE],
     ['d:1 has a newer log', beside(logAt(2, 11)), 'a'],
     ['0:1 recovers the group', lower(wants), VALUE],

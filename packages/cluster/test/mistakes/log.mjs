@@ -76,4 +76,18 @@ export const mistakes = [
     replacement: '?.index === undefined',
     test: 'src/store/core/jobs/apply.test.ts',
   },
+  {
+    name: "a restore begins during an election of the copy's store",
+    file: 'node/group/copy-witnesses.ts',
+    text: 'nowMs - this.#doubtAtMs >= LEADERLESS_MS',
+    replacement: 'nowMs > this.#doubtAtMs',
+    test: 'src/node/group/copy-witnesses.test.ts',
+  },
+  {
+    name: 'a restore begins beside a copy that hears its leader',
+    file: 'node/group/group-entry.ts',
+    text: "return { type: 'wait', reason: objection.reason };",
+    replacement: 'return choice;',
+    test: 'test/store/history.test.ts',
+  },
 ];

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { loseHistory } from '../campaign/history/lost-history.js';
 import { FILE, putFile } from '../simulated-restore.js';
+import { NEW, restoreBehindPartition } from './cut-off-restore.js';
 import { addClient } from './simulated-clients.js';
 import { simulatedStore } from './simulated-store.js';
 import { storeWithRoles } from './store-with-roles.js';
@@ -41,6 +42,17 @@ test('restoreFrom founds no second store beside a copy while a peer is cut off',
   heal();
   await sim.untilReady(['n2']);
   expect(await sim.run(() => sim.at('n2').store.map('m').get('k'))).toBe(1);
+});
+
+test('a restore names the copy for which it waits, and begins once the old voters stop', async () => {
+  const { sim, groupIds } = await restoreBehindPartition(2, 1);
+  const problem = () => sim.at('new1').store.status().problem;
+  await sim.until(() => /the copy at \S+ still hears the leader/.test(problem()), 10_000);
+  await sim.sleep(6_000);
+  expect(groupIds()).toEqual([undefined, undefined, undefined]);
+  sim.world.crash('n1');
+  await sim.untilReady(NEW);
+  expect(await sim.run(() => sim.at('new1').store.map('m').list())).toEqual([]);
 });
 
 test.each(['n1', 'web'])('the first writes of %s keep to the bound of their map', async (first) => {

@@ -1,43 +1,12 @@
 // Tests the ways to a new history beside a copy that still follows the old one.
 import { expect, test } from 'vitest';
-import { FILE, putFile } from '../simulated-restore.js';
+import { restoreBehindPartition } from './cut-off-restore.js';
 import { storeWithRoles } from './store-with-roles.js';
 
 const OLD = ['n1', 'n2', 'n3'];
-const NEW = ['new1', 'new2', 'new3'];
-
-/**
- * Three new voters have `restoreFrom`, and list the copy. They cannot reach the old voters, which their
- * gossip shows as failed, since the link to the copy has just been down, too.
- */
-async function restoreBehindPartition(seed, count) {
-  const sim = await storeWithRoles({ seed, count });
-  const { world } = sim;
-  const old = sim.voters();
-  const bytes = await sim.backUp();
-  await sim.run(() => sim.roles.copy.map('m').set('later', 1));
-  for (const name of NEW) {
-    sim.storeOptions[name] = { restoreFrom: FILE, expect: 3 };
-    sim.options.cluster[name] = { peers: 'new' };
-    sim.add(name);
-    world.crash(name);
-  }
-  world.dns.set('app', [...old, 'web']);
-  world.dns.set('new', [...NEW, 'web']);
-  await putFile(sim, 'new1', bytes);
-  const heal = world.partition([old, NEW]);
-  for (const name of NEW) world.restart(name);
-  await sim.sleep(3_000);
-  const healCopy = world.partition([['web'], NEW]);
-  await sim.sleep(25_000);
-  healCopy();
-  const groupIds = () => NEW.map((name) => sim.at(name).store.status().groupId);
-  return { sim, heal, groupIds };
-}
 
 test.each([
   { seed: 1, count: 1 },
-  { seed: 2, count: 1 },
   { seed: 3, count: 1 },
   { seed: 2, count: 3 },
 ])('no restore begins while a copy hears its leader: %o', async ({ seed, count }) => {
@@ -49,15 +18,6 @@ test.each([
   heal();
   await sim.until(() => groupIds().every((id) => id === sim.roles.copy.status().groupId));
   expect(await sim.run(() => sim.at('new1').store.map('m').get('later'))).toBe(1);
-});
-
-test('a restore names the copy for which it waits, and begins once the old voters stop', async () => {
-  const { sim } = await restoreBehindPartition(2, 1);
-  const problem = () => sim.at('new1').store.status().problem;
-  await sim.until(() => /the copy at \S+ still hears the leader/.test(problem()), 10_000);
-  sim.world.crash('n1');
-  await sim.untilReady(NEW);
-  expect(await sim.run(() => sim.at('new1').store.map('m').list())).toEqual([]);
 });
 
 test('recover is neither advised nor followed while a copy hears its leader', async () => {
