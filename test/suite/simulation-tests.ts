@@ -37,6 +37,7 @@ export const SIMULATION_TESTS: readonly string[] = [
   'packages/cluster/test/store/hot-keys-load.test.ts',
   'packages/cluster/test/store/idle.test.ts',
   'packages/cluster/test/store/lost-workers.test.ts',
+  'packages/cluster/test/store/near-limits.test.ts',
   'packages/cluster/test/store/own-writes.test.ts',
   'packages/cluster/test/store/quiet-faults.test.ts',
   'packages/cluster/test/store/restore-beside-copy.test.ts',

@@ -46,7 +46,11 @@ export class VoterChanges {
     const idsOf = (wanted: string): string[] =>
       changes.filter(({ type }) => type === wanted).map(({ id }) => id);
     // The store's old commands keep their meaning, so a copy, which may live briefly, costs no snapshot.
-    const added = idsOf('add-learner').filter((id) => view.servers.get(id)?.isCopy !== true);
+    // But its heap may be too small for the earlier states of a store that has shrunk.
+    const hasShrunk = this.#state.storage.peak?.hasShrunk === true;
+    const added = idsOf('add-learner').filter(
+      (id) => hasShrunk || view.servers.get(id)?.isCopy !== true,
+    );
     if (changes.length === 0 || !this.#hasSnapshotFor(raft, added)) return undefined;
     const change = async (): Promise<void> => {
       await raft.changeMembership(changes, {
@@ -71,6 +75,7 @@ export class VoterChanges {
     const snapshot = { ids, isRunning: true, endMs: 0 };
     this.#snapshot = snapshot;
     void takeFreshSnapshot(raft)
+      .then(() => this.#state.storage.peak?.forget())
       .catch((error: unknown) => {
         if (isRaftError(error, 'STOPPED') || isRaftError(error, 'REFUSED')) return;
         this.#host.logger.error('a snapshot was not taken, so new members apply old commands', {

@@ -70,7 +70,7 @@ export class ReplicatedState {
   readonly stateMachine: StateMachine<string>;
   readonly storage: Pick<
     Storage,
-    'isOnDisk' | 'appliedIndex' | 'entryClock' | 'form' | 'nextPart' | 'size' | 'snapshot'
+    'isOnDisk' | 'appliedIndex' | 'entryClock' | 'form' | 'nextPart' | 'size' | 'peak' | 'snapshot'
   >;
   readonly hash: Pick<OutcomeHash, 'index' | 'differs' | 'checkpoint' | 'at'>;
   readonly #storage: Storage;

@@ -30,6 +30,8 @@ export interface Storage {
   readonly isOnDisk: boolean;
   /** For a state that knows its size: that, and the bytes of a snapshot for each of its bytes. */
   readonly size?: { readonly bytes: number; readonly snapshotRatio: number };
+  /** For a state that knows its size: whether that was much larger before. */
+  readonly peak?: { readonly hasShrunk: boolean; forget(): void };
   /** The state holds all entries up to here. */
   readonly appliedIndex: number;
   readonly table: AnswerTable;

@@ -59,6 +59,13 @@ test('a default from the clock is stored, however far from the present it lies',
   });
   for (const years of [-18, 100]) times.push(Math.floor(nowMs / 1_000) + years * 365 * 86_400);
   expect(times.filter((at) => !isStored(at))).toEqual([]);
-  const constants = [5 * 2 ** 30, Number.MAX_VALUE, -1e12, '1900-01-01', '2099-12-31', '0001-01-01'];
+  const constants = [
+    5 * 2 ** 30,
+    Number.MAX_VALUE,
+    -1e12,
+    '1900-01-01',
+    '2099-12-31',
+    '0001-01-01',
+  ];
   expect([...constants, new Date(8.64e15), new Date(Number.NaN)].filter(isStored)).toEqual([]);
 });

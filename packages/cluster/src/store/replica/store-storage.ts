@@ -10,6 +10,7 @@ import { applyCommand } from '../core/commands.js';
 import { decodeCommand, encodeAnswer } from '../core/log-format.js';
 import { boundedBytes } from '../core/room.js';
 import { countersOf, Draft, EMPTY_STATE, type StoreState } from '../core/rows.js';
+import { PeakSize } from './peak-size.js';
 import { RecentResults } from './recent-results.js';
 import { decodeImage, encodeImage } from './snapshot-format.js';
 import { SnapshotRatio } from './snapshot-ratio.js';
@@ -33,6 +34,7 @@ export class StoreStorage implements Storage {
   table: AnswerTable = new AnswerTable();
   state: StoreState = EMPTY_STATE;
   recentResults: RecentResults = new RecentResults();
+  readonly peak: PeakSize = new PeakSize();
   /** Gets the bytes of a snapshot's state before that is loaded, and may throw. */
   checkSize: ((bytes: number) => void) | undefined;
   readonly #hash: OutcomeHash;
@@ -126,6 +128,7 @@ export class StoreStorage implements Storage {
     );
     this.table = await inTurns(this.#clock, AnswerTable.load(records));
     this.state = state;
+    this.peak.note(state.bytes);
     this.appliedIndex = index;
     this.#hash.load(index, hash);
     this.entryClock.note(state.timeMs);
@@ -153,6 +156,7 @@ export class StoreStorage implements Storage {
       this.recentResults.note(job, result, state.timeMs);
     this.#draft = undefined;
     this.state = state;
+    this.peak.note(state.bytes);
     for (const listener of this.#listeners) listener(keys);
   }
 }
