@@ -82,8 +82,8 @@ class RemoteRun extends StoryRun {
   /** The time by which a follower of the source may lag without a fault. */
   readonly #lagMs: number;
   readonly #staleMsMax: number;
-  /** A server that returns to its group serves old data for a moment, also in its own datacenter. */
-  #excusedUntilMs = 0;
+  /** A server that returns to its group gives old stale answers for a moment, also in its own datacenter. */
+  #staleExcusedUntilMs = 0;
   readonly #sourceRestartsMs: number[] = [];
   #isOver = false;
 
@@ -141,7 +141,7 @@ class RemoteRun extends StoryRun {
   ): Promise<Seen | undefined> {
     const startMs = this.nowMs;
     const seen = await read.ask(agent);
-    if (seen === undefined || startMs < this.#excusedUntilMs) return seen;
+    if (seen === undefined || this.#isExcused(read, startMs)) return seen;
     if (read.ageMsMax === Infinity && this.#overlapsReplay(startMs)) return seen;
     this.count(
       this.nowMs - startMs < this.#story.delayMs
@@ -157,6 +157,10 @@ class RemoteRun extends StoryRun {
       broken,
       `${call}: ${JSON.stringify(seen)} was replaced ${ageMs.toFixed()} ms before`,
     );
+  }
+
+  #isExcused({ ageMsMax }: Read, startMs: number): boolean {
+    return ageMsMax > 0 && startMs < this.#staleExcusedUntilMs;
   }
 
   /** After a crash, a server's own stale reads lack the last changes until it has applied its log. */
@@ -211,7 +215,8 @@ class RemoteRun extends StoryRun {
         continue;
       }
       const ageMs = startMs - this.#source.histories.key.heldUntilMs(Number(answer.text));
-      const isExcused = startMs < this.#excusedUntilMs || (mode && this.#overlapsReplay(startMs));
+      const isExcused =
+        mode && (startMs < this.#staleExcusedUntilMs || this.#overlapsReplay(startMs));
       if (!isExcused && ageMs > (mode ? this.#staleMsMax + this.#lagMs : 0))
         throw new BrokenPromise(
           'no blocking query misses a change',
@@ -259,7 +264,7 @@ class RemoteRun extends StoryRun {
       const startMs = this.nowMs;
       const call = `${read.name} at ${agent.name} at ${startMs.toFixed()} ms`;
       const seen = await read.ask(agent, token);
-      if (startMs > Math.max(lostAtMs() + limitMs, this.#excusedUntilMs)) {
+      if (startMs > lostAtMs() + limitMs && !this.#isExcused(read, startMs)) {
         if (seen)
           throw new BrokenPromise(
             'lost rights take effect',
@@ -307,7 +312,8 @@ class RemoteRun extends StoryRun {
     return () => {
       world[isCrash ? 'restart' : 'resume'](server);
       if (isCrash) this.#sourceRestartsMs.push(this.nowMs);
-      if (serverCount > 1 && places[fault] === source) this.#excusedUntilMs = this.nowMs + 1000;
+      if (serverCount > 1 && places[fault] === source)
+        this.#staleExcusedUntilMs = this.nowMs + 1000;
     };
   }
 }
