@@ -127,6 +127,25 @@ test('calls start in their order unless they are unordered', async () => {
   expect(sizes).toEqual([1, LARGE.length, 0]);
 });
 
+test('a small answer overtakes a large one of an earlier call', async () => {
+  const { sim, call } = await pair();
+  const sizes: number[] = [];
+  const get = async (bytes: number) => sizes.push((await call('get', `${bytes}`, {})).length);
+  await sim.run(Promise.all([get(20_000), get(10)]));
+  expect(sizes).toEqual([10, 20_000]);
+});
+
+test('a handler may reuse its buffer while an earlier answer is on its way', async () => {
+  const buffer = Buffer.alloc(20_000);
+  const { sim, call } = await pair(THIN, {
+    methods: { fill: (_, [byte = 0]) => buffer.fill(byte) },
+  });
+  const first = call('fill', Uint8Array.of(1));
+  const second = sim.sleep(300).then(() => call('fill', Uint8Array.of(2)));
+  const answers = await sim.run(Promise.all([first, second]));
+  expect(answers.map((answer) => [...new Set(answer)])).toEqual([[1], [2]]);
+});
+
 test('a server that closes finishes the transfers under way', async () => {
   const { sim, b, call } = await pair();
   const calls = Promise.all([call('put', LARGE), call('get', '300000')]);

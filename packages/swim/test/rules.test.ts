@@ -177,6 +177,15 @@ describe('an alive message', () => {
     expect(bench.core.memberCount).toBe(2);
   });
 
+  test('does not let a member that has left return outside the allowed networks', () => {
+    const bench = new CoreBench({ ...quiet, allowedCidrs: ['10.0.0.0/30'] });
+    bench.hear('m1', alive('m1'), dead('m1', 1, 'm1'));
+    bench.hear('m2', alive('m1', 2, { address: addressOf('m9') }));
+    expect([bench.state('m1'), bench.rejects()]).toEqual(['left', ['not-allowed']]);
+    bench.hear('m2', alive('m1', 2, { address: addressOf('m3') }));
+    expect(bench.core.member('m1')).toMatchObject({ state: 'alive', host: '10.0.0.3' });
+  });
+
   test('is refused if the delegate refuses it or the table is full', () => {
     const bench = new CoreBench(
       { ...quiet, memberCountMax: 2 },

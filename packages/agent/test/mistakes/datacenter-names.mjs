@@ -48,4 +48,11 @@ export const mistakes = [
     replacement: '[]',
     test: 'src/features/governance/datacenter-names/server/names-server.test.ts',
   },
+  {
+    name: "a client agent that calls in a server's name plants records",
+    file: 'features/governance/datacenter-names/server/record-messages.ts',
+    text: 'believed: isDialled ? records : []',
+    replacement: 'believed: records',
+    test: 'test/safety/datacenter-names.test.ts',
+  },
 ];

@@ -29,4 +29,18 @@ export const mistakes = [
     replacement: "const { datacenter, consistency } = options; const token = '';",
     test,
   },
+  {
+    name: 'an expired token goes on reading a followed answer',
+    file: 'request/far/far-validator.ts',
+    text: ' && nowMs < content.expiresAtMs',
+    replacement: '',
+    test,
+  },
+  {
+    name: 'a default read takes a replacement that was read before it arrived',
+    file: 'request/far/far-reads.ts',
+    text: 'this.#answers.replacementOf(key, sinceMs)',
+    replacement: 'this.#answers.replacementOf(key, 0)',
+    test,
+  },
 ];

@@ -10,9 +10,11 @@ test('cached answers of another datacenter keep the promises of forwarded ones',
   inFarScene({}, async (scene) => {
     await scene.dc1.ok('PUT kv/k', 'first');
     await defaultReadsSeeAllWrites(scene);
+    await earlierReplacementsServeNoRead(scene);
     await lateWatchersSeeAllWrites(scene);
     await rightsApplyToHits(scene);
     await staleAnswersAge(scene);
+    await tokensExpireInCaches(scene);
   }));
 
 async function defaultReadsSeeAllWrites({ dc1, get, warm }: FarScene): Promise<void> {
@@ -20,6 +22,17 @@ async function defaultReadsSeeAllWrites({ dc1, get, warm }: FarScene): Promise<v
     await warm('kv/k?raw&dc=dc1', { agent });
     await dc1.ok('PUT kv/k', agent);
     expect(await get('kv/k?raw&dc=dc1', { agent })).toMatchObject({ text: agent, tripCount: 1 });
+  }
+}
+
+/** A confirmation brings the new answer only if that is short. */
+async function earlierReplacementsServeNoRead({ dc1, get, warm }: FarScene): Promise<void> {
+  const [path, caller] = ['kv/replaced?raw&dc=dc1', { agent: 'dc2-server1' }];
+  await dc1.ok('PUT kv/replaced', 'first');
+  for (const value of ['short', 'long'.repeat(50_000)]) {
+    await warm(path, caller);
+    await dc1.ok('PUT kv/replaced', value);
+    expect((await get(path, caller)).text.length).toBe(value.length);
   }
 }
 
@@ -69,4 +82,18 @@ async function staleAnswersAge({ federation, get, warm, sleep, nowMs }: FarScene
     expect(ageMs).toBeGreaterThan(silenceMs);
     expect(ageMs).toBeLessThanOrEqual(1000 + ROUND_TRIP_MS + 5);
   }
+}
+
+async function tokensExpireInCaches(scene: FarScene): Promise<void> {
+  const { federation, dc1, get, warm, sleep } = scene;
+  const { SecretID: token } = await dc1.ok<MadeToken>('PUT acl/token', {
+    Policies: [{ Name: 'global-management' }],
+    ExpirationTTL: '61s',
+  });
+  // No token lives for less than a minute, and simulating that minute is slow.
+  for (const name of federation.world.nodeNames()) federation.world.jumpWall(name, 59_000);
+  for (const agent of AGENTS)
+    expect(await warm(STALE, { token, agent })).toMatchObject({ status: 200, tripCount: 0 });
+  await sleep(2000);
+  for (const agent of AGENTS) expect((await get(STALE, { token, agent })).status).toBe(403);
 }

@@ -1,0 +1,37 @@
+import type * as api from '@konsul/client/api';
+import { createConnectionPool } from '@konsul/rpc';
+import type { SimulatedHost } from '@konsul/simulation';
+import { expect, test } from 'vitest';
+import { messageCodec, text } from '../../src/store/message.js';
+import { inFederation } from '../federation/simulated-calls.js';
+
+/** The message in which servers of release 0.7 exchange their records. */
+const records = messageCodec<{ json: string; nodeId: string }>({ json: text(1), nodeId: text(4) });
+
+test("a client agent that calls in a server's name cannot shut a datacenter out", () =>
+  inFederation({ acl: false, serverCount: 2 }, async ({ federation, dc1 }) => {
+    const { world, sleep } = federation;
+    const { clock, rng, network } = await new Promise<SimulatedHost>((resolve) => {
+      world.addNode('client', resolve, { address: '10.1.9.1' });
+    });
+    const statuses = async (): Promise<string[]> =>
+      (await dc1.ok<api.DatacenterCluster[]>('GET operator/clusters')).map(
+        ({ Datacenter, Status }) => `${Datacenter} ${Status}`,
+      );
+    const before = await statuses();
+    expect(before).toContain('dc2 admitted');
+
+    const [receiver, claimed] = (await dc1.ok('GET catalog/nodes')) as [api.Node, api.Node];
+    const identity = { datacenter: 'dc1', nodeName: claimed.Node, nodeId: claimed.ID };
+    const other = { id: 'other', firstSeenMs: clock.wallMs(), servers: [], returnedMs: 0 };
+    const choice = { clusterId: other.id, atMs: clock.wallMs() + 1 };
+    const json = JSON.stringify([{ datacenter: 'dc2', clusters: [other], choice, freedMs: 0 }]);
+    const body = records.encode({ json, nodeId: receiver.ID });
+    const pool = createConnectionPool({ identity, clock, rng, network });
+    // The call must succeed: a refusal of a malformed one would show nothing.
+    await pool.call({ host: receiver.Address, port: 8300 }, 'konsul.names', body);
+    await sleep(500);
+
+    expect(await statuses()).toEqual(before);
+    await dc1.ok('PUT kv/k?dc=dc2', 'v');
+  }));
