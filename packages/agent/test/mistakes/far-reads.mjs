@@ -41,6 +41,13 @@ export const mistakes = [
     file: 'request/far/far-reads.ts',
     text: 'this.#answers.replacementOf(key, sinceMs)',
     replacement: 'this.#answers.replacementOf(key, 0)',
-    test,
+    test: 'src/request/far/far-reads.test.ts',
+  },
+  {
+    name: 'a caller that leaves ends the blocking query of the others',
+    file: 'request/far/shared-queries.ts',
+    text: 'query.callers.size === 0 && ',
+    replacement: '',
+    test: 'src/request/far/far-reads.test.ts',
   },
 ];

@@ -10,7 +10,6 @@ test('cached answers of another datacenter keep the promises of forwarded ones',
   inFarScene({}, async (scene) => {
     await scene.dc1.ok('PUT kv/k', 'first');
     await defaultReadsSeeAllWrites(scene);
-    await earlierReplacementsServeNoRead(scene);
     await lateWatchersSeeAllWrites(scene);
     await rightsApplyToHits(scene);
     await staleAnswersAge(scene);
@@ -22,17 +21,6 @@ async function defaultReadsSeeAllWrites({ dc1, get, warm }: FarScene): Promise<v
     await warm('kv/k?raw&dc=dc1', { agent });
     await dc1.ok('PUT kv/k', agent);
     expect(await get('kv/k?raw&dc=dc1', { agent })).toMatchObject({ text: agent, tripCount: 1 });
-  }
-}
-
-/** A confirmation brings the new answer only if that is short. */
-async function earlierReplacementsServeNoRead({ dc1, get, warm }: FarScene): Promise<void> {
-  const [path, caller] = ['kv/replaced?raw&dc=dc1', { agent: 'dc2-server1' }];
-  await dc1.ok('PUT kv/replaced', 'first');
-  for (const value of ['short', 'long'.repeat(50_000)]) {
-    await warm(path, caller);
-    await dc1.ok('PUT kv/replaced', value);
-    expect((await get(path, caller)).text.length).toBe(value.length);
   }
 }
 

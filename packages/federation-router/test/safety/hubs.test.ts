@@ -173,6 +173,13 @@ test('a hub does not pass on the routes that a spoke offers', async () => {
   expect(await end(at('east').callAll(who, 0))).toMatchObject(
     ['east', 'hub', 'west'].map((datacenter) => ({ datacenter })),
   );
+  expect(await end(at('hub').callAll(who, 0))).toHaveLength(3);
+});
+
+test('a hub links no datacenter whose name a route cannot hold', async () => {
+  const { at, wait, end } = network({ hub: { mayRelay: () => true } });
+  await wait(0);
+  expect(String(await end(at('hub').link('a'.repeat(64))))).toContain('with mayRelay or hubs');
 });
 
 test.each([true, false])(
