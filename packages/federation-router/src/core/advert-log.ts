@@ -1,3 +1,4 @@
+import { invariant } from '@konsul/runtime/core';
 import {
   ADVERT_COUNT_MAX,
   type Advert,
@@ -25,6 +26,8 @@ export class AdvertLog {
   readonly #entries = new Map<string, Entry>();
   /** Changes up to this version are forgotten. */
   #floor: number;
+  /** The latest version that a neighbour may hold. */
+  #sharedVersion = 0;
   #revision: number | undefined;
 
   constructor({ epoch, version }: AdvertCursor) {
@@ -41,7 +44,7 @@ export class AdvertLog {
     const before = this.#entries.get(target)?.advert;
     if (isSameAdvert(before, advert)) return;
     this.#entries.set(target, { advert, version });
-    this.version = version;
+    this.#advanceTo(version);
     if (isSamePath(before, advert)) return;
     this.pathVersion = version;
     if (before !== undefined) this.lossVersion = version;
@@ -51,7 +54,7 @@ export class AdvertLog {
   putRevision(revision: number | undefined, version: number): void {
     if (revision === this.#revision) return;
     this.#revision = revision;
-    this.version = version;
+    this.#advanceTo(version);
   }
 
   /** The changes after a cursor, or all adverts if this log cannot continue from it. */
@@ -66,8 +69,21 @@ export class AdvertLog {
       if (entry.advert !== undefined) adverts.push(entry.advert);
       else if (since > 0) withdrawn.push(target);
     }
+    // The encoder would drop the rest, while the neighbour's cursor moves past them.
+    invariant(
+      adverts.length <= ADVERT_COUNT_MAX,
+      'a neighbour has more adverts than fit a message',
+    );
+    this.#sharedVersion = version;
     const revision = since === version ? undefined : this.#revision;
     return { adverts, delta: { epoch: this.#epoch, version, since, withdrawn, revision } };
+  }
+
+  /** A neighbour asks only for changes after its version, so it would never get such a one. */
+  #advanceTo(version: number): void {
+    const isNew = version >= this.version && version > this.#sharedVersion;
+    invariant(isNew, 'adverts have changed under a version that is not new');
+    this.version = version;
   }
 
   #forgetWithdrawn(): void {

@@ -1,3 +1,4 @@
+import { invariant } from '@konsul/runtime/core';
 import { ADVERT_COUNT_MAX, type Advert, targetOf } from './advert.js';
 import { AdvertLog } from './advert-log.js';
 import type { ReachCoreOptions } from './reach-messages.js';
@@ -66,6 +67,9 @@ export class Advertiser {
   #update(neighbour: string, log: AdvertLog, targets?: readonly string[]): void {
     const adverts = this.advertsFor(neighbour, targets).slice(0, ADVERT_COUNT_MAX);
     const byTarget = new Map(adverts.map((advert) => [targetOf(advert), advert]));
+    invariant(byTarget.size === adverts.length, 'two adverts lead to one datacenter');
+    const leadsBack = adverts.some(({ path }) => path.includes(neighbour));
+    invariant(!leadsBack, 'an advert leads through the neighbour that gets it');
     for (const target of targets ?? new Set([...log.targets, ...byTarget.keys()])) {
       log.put(target, byTarget.get(target), this.#version);
     }

@@ -1,3 +1,4 @@
+import { invariant } from '@konsul/runtime/core';
 import { type Advert, isSamePath, targetOf, withRevision } from './advert.js';
 
 /**
@@ -73,6 +74,7 @@ export class RouteTable {
       const old = before.get(datacenter) ?? [];
       const routes = this.#routes.get(datacenter) ?? [];
       if (areSameRoutes(old, routes)) continue;
+      assertRoutes(this.#own, datacenter, routes);
       touched.push(datacenter);
       if (revisionsOf(old) !== revisionsOf(routes)) revised.push(datacenter);
       const path = routes[0]?.route.path;
@@ -165,6 +167,19 @@ function listRoutes(own: string, hops: readonly FirstHop[]): RoutesByTarget {
   }
   for (const routes of table.values()) routes.sort(compareRoutes);
   return table;
+}
+
+/** Checks the results of {@link listRoutes}, which hold whatever the adverts say. */
+function assertRoutes(own: string, datacenter: string, routes: readonly RankedRoute[]): void {
+  let isRelayed = false;
+  for (const { route } of routes) {
+    const { path } = route;
+    invariant(targetOf(route) === datacenter, 'a route is listed under another datacenter');
+    const hasLoop = path.includes(own, 1) || path.includes(path[0] as string, 1);
+    invariant(!hasLoop, 'a route returns to this datacenter or to its first hop');
+    invariant(!isRelayed || path.length > 1, 'a relayed route ranks before a direct link');
+    isRelayed = path.length > 1;
+  }
 }
 
 function compareRoutes(a: RankedRoute, b: RankedRoute): number {

@@ -1,3 +1,4 @@
+import { invariant } from '@konsul/runtime/core';
 import { Breaker, type BreakerTimings } from './breaker.js';
 import type { RouterServer } from './router-server.js';
 import type { ServingState } from './serving.js';
@@ -90,7 +91,7 @@ export class ServerList {
   setBack(name: string): boolean {
     const [head, ...rest] = this.#listed;
     if (head === undefined || head.server.name !== name || rest.length === 0) return false;
-    this.#listed = [...rest, head];
+    this.#reorder([...rest, head]);
     return true;
   }
 
@@ -131,7 +132,7 @@ export class ServerList {
     if (found === undefined) return;
     this.#search = undefined;
     if (!this.#listed.includes(found)) return;
-    this.#listed = [found, ...this.#listed.filter((one) => one !== found)];
+    this.#reorder([found, ...this.#listed.filter((one) => one !== found)]);
   }
 
   /**
@@ -153,8 +154,16 @@ export class ServerList {
       ordered.push(listed);
       current.delete(name);
     }
-    this.#listed = [...ordered, ...current.values()];
+    this.#reorder([...ordered, ...current.values()]);
     answered.breaker.onAlive();
     return true;
+  }
+
+  #reorder(listed: ListedServer[]): void {
+    const servers = new Set(listed);
+    const isSame =
+      listed.length === this.#listed.length && this.#listed.every((one) => servers.has(one));
+    invariant(isSame, 'a new order has added or dropped a server');
+    this.#listed = listed;
   }
 }

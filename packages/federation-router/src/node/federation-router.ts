@@ -26,6 +26,7 @@ import type { RouterServer } from '../core/router-server.js';
 import type { ServingState } from '../core/serving.js';
 import { RouterError, refuseOption } from '../errors.js';
 import { ROUTER_EVENT_NAMES, type RouterEvents } from '../events.js';
+import { reportFault } from './core-fault.js';
 import { type DatacenterCalls, datacenterCalls } from './datacenter-calls.js';
 import { OpenPings } from './open-pings.js';
 import { type CallPool, pingOverPool } from './pooled-calls.js';
@@ -140,7 +141,7 @@ export function createFederationRouter(options: FederationRouterOptions): Federa
           unreachable(effect);
       }
     },
-    onFault: (error) => logger.error('router stopped', { error }),
+    onFault: reportFault('router stopped', logger, clock),
   });
   const ping = async ({ pingId, server, areaId }: PingEffect): Promise<void> => {
     const serving = await pings.send(areaId, server);

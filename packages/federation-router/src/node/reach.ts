@@ -30,6 +30,7 @@ import type { ReachEffect, ReachInput } from '../core/reach-messages.js';
 import type { RouteChange } from '../core/route-table.js';
 import { refuseOption } from '../errors.js';
 import { decodeHeartbeat, encodeHeartbeat, type Heartbeat } from '../wire/adverts.js';
+import { reportFault } from './core-fault.js';
 import type { FederationRouter } from './federation-router.js';
 
 /** The RPC method of the heartbeats. Serve it with {@link Reach.answer}. */
@@ -227,7 +228,7 @@ class ReachDriver extends HubSource<ReachEvents> implements Reach {
       clock: this.#clock,
       tick: { type: 'tick' },
       execute: (effect) => this.#execute(effect),
-      onFault: (error) => this.#logger.error('reach of other datacenters stopped', { error }),
+      onFault: reportFault('reach of other datacenters stopped', this.#logger, this.#clock),
     });
     if (this.#revision !== undefined) this.#input({ type: 'publish', revision: this.#revision });
   }

@@ -6,4 +6,11 @@ export const mistakes = [
     replacement: 'body',
     test: 'test/thin-links.test.ts',
   },
+  {
+    name: 'a late receipt holds the next piece for long',
+    file: 'core/transfer/send-window.ts',
+    text: 'Math.min(gapMs, GAP_MS_MAX)',
+    replacement: 'gapMs',
+    test: 'src/core/transfer/send-window.property.test.ts',
+  },
 ];

@@ -1,3 +1,4 @@
+import { invariant } from '@konsul/runtime/core';
 import type { RequestFrame, ResponseFrame } from '../frame.js';
 import type { CallProgress } from '../progress.js';
 import { type Departure, SendWindow } from './send-window.js';
@@ -110,6 +111,7 @@ export class PieceSender {
     if (queue[0]?.frame.id !== id) this.#keys.delete(id);
     this.#queues.delete(key);
     if (queue.length > 0) this.#queues.set(key, queue);
+    this.#assertQueues();
     return leftBytes > 0 ? [piece] : [piece, { ...frame, body: EMPTY }];
   }
 
@@ -117,6 +119,8 @@ export class PieceSender {
   onReceipt(arrivedAtMs: number, nowMs: number): Omit<SentPiece, 'departure'> | undefined {
     const piece = this.#inFlight.shift();
     if (piece !== undefined) this.#window.onReceipt(piece.departure, arrivedAtMs, nowMs);
+    const isCounted = this.#window.isEmpty === (this.#inFlight.length === 0);
+    invariant(isCounted, 'the window and the sender disagree on the pieces in flight');
     return piece;
   }
 
@@ -130,7 +134,23 @@ export class PieceSender {
     for (const { frame } of dropped) this.#queuedBytes -= frame.body.length;
     this.#keys.delete(id);
     if (queue.length === 0) this.#queues.delete(key);
-    return this.#started.delete(dropped[0] as Outgoing) ? { type: 'discard', id } : undefined;
+    const wasStarted = this.#started.delete(dropped[0] as Outgoing);
+    this.#assertQueues();
+    return wasStarted ? { type: 'discard', id } : undefined;
+  }
+
+  #assertQueues(): void {
+    const { size } = this.#queues;
+    invariant(
+      this.#started.size <= Math.min(size, INTERLEAVED_COUNT_MAX),
+      'more bodies have started than the queues or the peer can hold',
+    );
+    invariant(
+      size === 0
+        ? this.#keys.size === 0 && this.#queuedBytes === 0
+        : this.#keys.size >= size && this.#queuedBytes >= 0,
+      'the queues disagree with their calls or their bytes',
+    );
   }
 
   /** A body for which the peer has no room yet gives its turn to one that has started. */

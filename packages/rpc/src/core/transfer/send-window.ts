@@ -1,3 +1,5 @@
+import { invariant } from '@konsul/runtime/core';
+
 /** The delay that a transfer may add to the queue of its link. */
 const TARGET_MS = 150;
 /** It fits into TCP's first flight, and takes 0.4 s at 256 kbit/s. */
@@ -84,6 +86,10 @@ export class SendWindow {
   /** The smoothed round trip, once the link has been full; before that, pieces leave in bursts. */
   #pacedRoundTripMs = 0;
 
+  get isEmpty(): boolean {
+    return this.#flightBytes === 0;
+  }
+
   /** The time for the next piece. */
   get resumeAtMs(): number {
     return this.#resumeAtMs;
@@ -108,7 +114,10 @@ export class SendWindow {
     return this.#isProbeDue ? PROBE_BYTES : this.#pieceBytes;
   }
 
+  /** Call it only after `allowance` has allowed a piece. */
   onSent(bytes: number, nowMs: number): Departure {
+    const hasRoom = this.#flightBytes < this.#windowBytes + this.#pieceBytes;
+    invariant(hasRoom, 'a piece leaves although the window is full');
     if (nowMs - this.#burstAtMs > BURST_MS) {
       this.#burstAtMs = nowMs;
       this.#burstBytes = 0;
@@ -117,6 +126,7 @@ export class SendWindow {
     this.#flightBytes += bytes;
     const gapMs = (bytes * this.#pacedRoundTripMs) / (this.#windowBytes * PACING_GAIN);
     this.#resumeAtMs = Math.max(this.#resumeAtMs, nowMs - LATE_MS) + Math.min(gapMs, GAP_MS_MAX);
+    invariant(this.#resumeAtMs <= nowMs + PAUSE_MS, 'pacing holds the next piece for too long');
     const isProbe = this.#isProbeDue;
     this.#isProbeDue = false;
     return {
@@ -135,6 +145,7 @@ export class SendWindow {
     const delayMs = arrivedAtMs - piece.atMs;
     const roundTripMs = Math.max(1, nowMs - piece.atMs);
     this.#flightBytes -= piece.bytes;
+    invariant(this.#flightBytes >= 0, 'more bytes were confirmed than sent');
     this.#roundTripMsMin = Math.min(this.#roundTripMsMin, roundTripMs);
     if (piece.isProbe) this.#onProbe(delayMs, nowMs);
     this.#baseDelayMs = Math.min(this.#baseDelayMs, delayMs);
@@ -148,6 +159,9 @@ export class SendWindow {
     // The average alone would remember an outage for dozens of pieces.
     this.#pacedRoundTripMs = Math.min(this.#pacedRoundTripMs, 2 * (roundTripMs + TARGET_MS));
     this.#resize(piece, roundTripMs);
+    // NaN passes through `clamp`, and would turn every limit off.
+    const isSized = this.#windowBytes >= WINDOW_BYTES_MIN && this.#pieceBytes >= PIECE_BYTES_MIN;
+    invariant(isSized, 'the window or its pieces are below their least size');
   }
 
   #pauseIfDue(nowMs: number, wallMs: number): void {

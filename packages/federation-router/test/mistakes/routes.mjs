@@ -1,0 +1,32 @@
+const test = 'src/core/invariants.property.test.ts';
+
+export const mistakes = [
+  {
+    name: 'an advert that leads back here becomes a route',
+    file: 'core/route-table.ts',
+    text: 'path.includes(own) || ',
+    replacement: '',
+    test,
+  },
+  {
+    name: 'a neighbour is offered a route through itself',
+    file: 'core/route-table.ts',
+    text: 'avoids(route, [neighbour])',
+    replacement: 'avoids(route, [])',
+    test,
+  },
+  {
+    name: 'adverts change under a version that a neighbour holds',
+    file: 'core/advertiser.ts',
+    text: 'this.#version += 1;\n    for',
+    replacement: 'for',
+    test,
+  },
+  {
+    name: 'a neighbour gets more adverts than fit a message',
+    file: 'core/advertiser.ts',
+    text: 'isOverLimit || this.#wasOverLimit ? undefined : targets',
+    replacement: 'targets',
+    test,
+  },
+];

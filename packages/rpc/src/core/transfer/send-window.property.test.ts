@@ -1,0 +1,52 @@
+import { fc, test } from '@fast-check/vitest';
+import { expect } from 'vitest';
+import { PieceSender } from './piece-sender.js';
+import { SendWindow } from './send-window.js';
+
+const BODY = new Uint8Array(100_000);
+
+const step = fc.record({
+  type: fc.constantFrom('answer', 'item', 'write', 'write', 'receipt', 'receipt', 'drop'),
+  /** A peer chooses the ids of answers, and may repeat them. */
+  id: fc.nat(3),
+  bytes: fc.constantFrom(0, 10, 5_000, BODY.length),
+  /** Receipts come too early, too often or not at all, and with any time. */
+  count: fc.constantFrom(1, 1, 3, 40),
+  arrivedAtMs: fc.oneof(fc.nat(2_000), fc.constantFrom(0, 2 ** 32, 2 ** 53, 2 ** 64)),
+  waitMs: fc.constantFrom(0, 0.25, 20, 300, 6_000, 86_400_000),
+  wallMs: fc.oneof(fc.nat(20_000), fc.constant(1.8e12)),
+});
+
+test.prop([fc.array(step, { minLength: 30, maxLength: 50 })], { numRuns: 60 })(
+  'no receipt or wall clock breaks an invariant, or keeps later bodies from leaving',
+  (steps) => {
+    const sender = new PieceSender();
+    let nowMs = 0;
+    for (const { type, id, bytes, count, arrivedAtMs, waitMs, wallMs } of steps) {
+      nowMs += waitMs;
+      const body = BODY.subarray(0, bytes);
+      if (type === 'answer' || type === 'item')
+        sender.add({ type: 'response', id, body, more: type === 'item' }, false);
+      if (type === 'drop') sender.drop(id);
+      for (let at = 0; at < count; at += 1) {
+        if (type === 'write') sender.next(nowMs, wallMs);
+        if (type === 'receipt') sender.onReceipt(arrivedAtMs, nowMs);
+      }
+    }
+    while (!sender.isEmpty) {
+      while (sender.onReceipt(nowMs, nowMs) !== undefined);
+      nowMs += 500;
+      expect(sender.next(nowMs, 0).length + sender.next(nowMs + 400, 0).length).toBeGreaterThan(0);
+      nowMs += 400;
+    }
+    expect(sender.queuedBytes).toBe(0);
+  },
+);
+
+test('a window refuses a piece beyond its size, and a second receipt for one piece', () => {
+  const window = new SendWindow();
+  const piece = window.onSent(64 * 1024, 0);
+  expect(() => window.onSent(1, 0)).toThrow('the window is full');
+  window.onReceipt(piece, 10, 20);
+  expect(() => window.onReceipt(piece, 10, 20)).toThrow('more bytes were confirmed than sent');
+});
