@@ -130,6 +130,27 @@ test.each<[string, (scene: ReturnType<typeof setUp>) => Promise<unknown> | undef
   expect(outcome.value).toBe('new');
 });
 
+test('while a confirmation is overdue, default reads are forwarded at once', async () => {
+  const { clock, confirmations, read, answer, follow } = setUp();
+  await follow();
+  await read();
+  await pass(clock, 600);
+  const outcome = await read();
+  await answer('new');
+  expect([outcome.value, confirmations().length]).toEqual(['new', 1]);
+});
+
+test('a datacenter that tracks no answer is not asked to for ten seconds', async () => {
+  const { clock, reads, read, answer } = setUp();
+  for (const waitMs of [0, 0, 9000, 1000]) {
+    await pass(clock, waitMs);
+    await read();
+    await answer('untracked', { session: undefined as never });
+  }
+  const areFollowed = reads().map((sent) => callOf(sent).options.follower !== undefined);
+  expect(areFollowed).toEqual([false, true, false, true]);
+});
+
 test('a stale read is forwarded after a write through its agent, or if its token may not leave', async () => {
   const { clock, far, rules, read, follow } = setUp();
   await follow(STALE);
@@ -188,11 +209,13 @@ test('changed answers that were in use are fetched ahead, sixteen at a time', as
 test('a shared blocking query lasts until its last caller has left', async () => {
   const { reads, read } = setUp();
   const [first, second] = [new Cancellation(), new Cancellation()];
-  await read({ signal: first, ...BLOCKING });
+  const outcome = await read({ signal: first, ...BLOCKING });
   await read({ signal: second, ...BLOCKING });
   const areAborted = () => reads().map((sent) => callOf(sent).signal?.aborted);
   first.abort();
-  expect(areAborted()).toEqual([false]);
+  const late = await read({ signal: first, ...BLOCKING });
+  const cancelled = { error: { code: 'CANCELLED' } };
+  expect([outcome, late, areAborted()]).toMatchObject([cancelled, cancelled, [false]]);
   second.abort();
   expect(areAborted()).toEqual([true]);
 });
