@@ -1,6 +1,7 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -21,7 +22,9 @@ export function listTests() {
  * Returns the lines of the reporter in `run.config.ts`.
  */
 export async function runTests(tests, sources, { limitMs, testTimeout, bail }) {
-  const folder = mkdtempSync(join(tmpdir(), 'konsul-mutation-'));
+  // By this name, `useTemporaryFolder` takes it for the run's thousands of compiled files.
+  const folder = mkdtempSync(join(tmpdir(), 'konsul-run-'));
+  chmodSync(folder, 0o711);
   const [planted, run, report] = ['sources', 'run', 'report'].map((name) => join(folder, name));
   const contents = [...sources].map(([path, text]) => [join(ROOT, path), text]);
   writeFileSync(planted, JSON.stringify(Object.fromEntries(contents)));
@@ -30,7 +33,13 @@ export async function runTests(tests, sources, { limitMs, testTimeout, bail }) {
   // A worker in an endless loop outlives Vitest, so the run gets a process group of its own.
   const child = spawn(process.execPath, [VITEST, 'run', `--config=${CONFIG}`], {
     cwd: ROOT,
-    env: { ...process.env, PLANTED_SOURCES: planted, MUTATION_RUN: run },
+    env: {
+      ...process.env,
+      TMPDIR: folder,
+      TEMP: folder,
+      PLANTED_SOURCES: planted,
+      MUTATION_RUN: run,
+    },
     stdio: ['ignore', 'ignore', 'pipe'],
     detached: true,
   });
@@ -49,7 +58,7 @@ export async function runTests(tests, sources, { limitMs, testTimeout, bail }) {
   process.off('exit', kill);
   kill();
   const lines = readFileSync(report, 'utf8').split('\n').slice(0, -1);
-  rmSync(folder, { recursive: true });
+  await rm(folder, { recursive: true, force: true, maxRetries: 3 });
   return { results: lines.map((line) => JSON.parse(line)), isTimedOut, exitCode, stderr };
 }
 
