@@ -49,6 +49,7 @@ export const SIMULATION_TESTS: readonly string[] = [
   'packages/federation-router/test/sim/thin-links.test.ts',
   'packages/raft/test/sim/script.test.ts',
   'packages/raft/test/sim/simulation.test.ts',
+  'packages/replicator/test/safety/brakes.test.ts',
   'packages/replicator/test/sim/long-absence.test.ts',
   'packages/replicator/test/sim/planted-bugs.test.ts',
   'packages/serf/test/sim/deployment.sim.test.ts',
