@@ -158,6 +158,19 @@ describe('a neighbour', () => {
     expect(scene.core.advertsFor('hub')).toEqual([]);
   });
 
+  test('is told no route that would make it refuse the whole list', () => {
+    const between = Array.from({ length: 15 }, (_, at) => `relay${at}`);
+    const adverts = [advert('dc4'), advert(...between), advert(...between, 'far')];
+    scene.neighbours.push(serverOf('a.b'));
+    scene.answers.set('hub', adverts).set('a.b', [advert('dc5')]);
+    scene.relayTo.set('dc3', ['dc4', 'relay14', 'far', 'a.b', 'dc5']);
+    scene.pass(1000);
+    expect(scene.core.answerFor('dc3', undefined).adverts.map(({ path }) => path)).toEqual([
+      ['hub', 'dc4'],
+      ['hub', ...between],
+    ]);
+  });
+
   test('is told of changes at once, and once', () => {
     scene.relayTo.set('dc3', ['dc4', 'dc5']);
     expect(scene.pass(1000).map(([, effect]) => effect)).toMatchObject([

@@ -1,5 +1,12 @@
 import { invariant } from '@konsul/runtime/core';
-import { type Advert, isSamePath, targetOf, withRevision } from './advert.js';
+import {
+  type Advert,
+  DATACENTER_NAME,
+  HOP_COUNT_MAX,
+  isSamePath,
+  targetOf,
+  withRevision,
+} from './advert.js';
 
 /**
  * One route to a datacenter. `path` begins with a neighbouring datacenter, ends with the target, and
@@ -137,7 +144,7 @@ export class RouteTable {
       if (datacenter === neighbour || !mayReach(datacenter)) continue;
       const routes = this.#routes.get(datacenter) ?? [];
       const best = routes.find(({ route }) => avoids(route, [neighbour]));
-      if (best === undefined) continue;
+      if (best === undefined || !fitsAdvert(best.route)) continue;
       // Any server of the first hop can supply the revision.
       const revision = routes.find(
         ({ route }) => route.revision !== undefined && isSamePath(route, best.route),
@@ -207,6 +214,14 @@ function areSameRoutes(a: readonly RankedRoute[], b: readonly RankedRoute[]): bo
 
 function revisionsOf(routes: readonly RankedRoute[]): string {
   return routes.flatMap(({ route }) => route.revision ?? []).join();
+}
+
+/**
+ * A neighbour refuses all adverts if one path is invalid. The decoder has checked each path before
+ * its first hop was added.
+ */
+function fitsAdvert({ path }: DatacenterRoute): boolean {
+  return path.length <= HOP_COUNT_MAX && DATACENTER_NAME.test(path[0] as string);
 }
 
 /** Whether a route passes through none of these datacenters. */
