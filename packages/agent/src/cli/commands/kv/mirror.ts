@@ -136,7 +136,7 @@ async function refuseItself(
 }
 
 function createMirror(context: CommandContext, source: Source, pair: PrefixPair): Mirror {
-  const { client, flags, complain } = context;
+  const { client, flags, host, complain } = context;
   const { fromPrefix, toPrefix } = pair;
   const root = flags.text('status')?.replace(/^\/|\/+$/g, '');
   const identity = [root === undefined ? source.name : '', fromPrefix, toPrefix].join('\n');
@@ -151,6 +151,7 @@ function createMirror(context: CommandContext, source: Source, pair: PrefixPair)
     status: new StatusStore(client, `${root ?? STATUS_ROOT.slice(0, -1)}/${id}`),
     allowsEmpty: flags.isOn('allow-empty'),
     warn: (text) => complain(`${toPrefix}: ${text}`),
+    pause: (durationMs) => host.pause(durationMs),
   });
 }
 

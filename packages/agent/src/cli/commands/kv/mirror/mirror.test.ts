@@ -33,6 +33,8 @@ class FakeStore {
   readonly asked: string[] = [];
   hasTransactions = true;
   writeCount = 0;
+  /** The reads that pass before the rate limit refuses one. */
+  readCountLeft = Infinity;
 
   readonly client: CommandClient = new CommandClient(new FlagValues(new Map()), {
     env: {},
@@ -76,6 +78,9 @@ class FakeStore {
 
   #answer({ method, url, body }: HttpRequest): HttpResponse {
     if (method !== 'GET') this.writeCount += 1;
+    else if (this.readCountLeft <= 0)
+      return { status: 429, headers: {}, body: Buffer.from('rate limit exceeded') };
+    else this.readCountLeft -= 1;
     if (url.pathname === '/v1/txn') return this.#transact(String(body));
     if (url.pathname === '/v1/operator/regions') {
       const status = typeof this.regions === 'number' ? this.regions : 200;
@@ -120,6 +125,7 @@ let source: FakeStore;
 let target: FakeStore;
 let mirror: Mirror;
 let warnings: string[];
+let readsPerSecond: number;
 
 function createMirror(allowsEmpty = false): Mirror {
   return new Mirror({
@@ -132,6 +138,9 @@ function createMirror(allowsEmpty = false): Mirror {
     status: new StatusStore(target.client, 'konsul-mirror/1'),
     allowsEmpty,
     warn: (text) => warnings.push(text),
+    pause: async (durationMs) => {
+      source.readCountLeft = (readsPerSecond * durationMs) / 1000;
+    },
   });
 }
 
@@ -283,10 +292,26 @@ test.each([
   expect('copy/a' in target.own()).toBe(isCopied);
 });
 
-test('a mirror that may not list the regions warns once, and copies', async () => {
-  source.regions = 403;
+test.each([401, 403])(
+  'a mirror that gets %i for the regions warns once, and copies',
+  async (status) => {
+    source.regions = status;
+    await mirror.round();
+    source.put('app/a', '3');
+    expect(await mirror.round()).toMatchObject({ putCount: 1 });
+    expect(warnings).toEqual([expect.stringContaining('operator:read')]);
+  },
+);
+
+test('a mirror waits for the rate limit of its source, but not for ever', async () => {
+  const keys = Array.from({ length: 100 }, (_, at) => `app/old/${at}`);
+  for (const key of keys) source.put(key, 'x');
   await mirror.round();
+  for (const key of keys) source.delete(key);
   source.put('app/a', '3');
-  expect(await mirror.round()).toMatchObject({ putCount: 1 });
-  expect(warnings).toEqual([expect.stringContaining('operator:read')]);
+  source.readCountLeft = 0;
+  readsPerSecond = 0;
+  await expect(mirror.round()).rejects.toThrow('429');
+  readsPerSecond = 1;
+  expect(await mirror.round()).toMatchObject({ putCount: 1, deleteCount: 100 });
 });

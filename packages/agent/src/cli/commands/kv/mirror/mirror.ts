@@ -29,6 +29,11 @@ const WAIT_SECONDS = 60;
 const ANSWER_TIMEOUT_MS = 90_000;
 /** The number of missing keys that are read from the source at the same time. */
 const OPEN_READ_COUNT_MAX = 16;
+/** A read that the source's rate limit refuses is repeated at this interval, for up to a minute. */
+const RATE_PAUSE_MS = 1000;
+const RATE_PAUSE_COUNT_MAX = 60;
+/** A proxy before the source may refuse with 401. */
+const DENIED = [401, 403];
 /** The statuses with which an API that has no regions answers the request for them. */
 const WITHOUT_REGIONS = [400, 404, 405, 501];
 
@@ -45,6 +50,7 @@ export interface MirrorOptions {
   /** Whether keys that the source seems to have lost count as deleted. */
   readonly allowsEmpty: boolean;
   readonly warn: (text: string) => void;
+  readonly pause: (durationMs: number) => Promise<void>;
 }
 
 /** The result of one round of copying. */
@@ -139,12 +145,14 @@ export class Mirror {
       const keys = deletes.slice(at, at + OPEN_READ_COUNT_MAX).map((key) => fromPrefix + key);
       const reads = await Promise.all(
         keys.map((key) =>
-          source.request('GET /v1/kv/*key', {
-            params: { key },
-            query: { dc: datacenter },
-            accepts: [403, 404],
-            timeoutMs: ANSWER_TIMEOUT_MS,
-          }),
+          this.#withinRate(() =>
+            source.request('GET /v1/kv/*key', {
+              params: { key },
+              query: { dc: datacenter },
+              accepts: [403, 404],
+              timeoutMs: ANSWER_TIMEOUT_MS,
+            }),
+          ),
         ),
       );
       const hidden = keys[reads.findIndex(({ status }) => status === 403)];
@@ -169,23 +177,37 @@ export class Mirror {
   async #doubtOfRegions(keys: readonly string[]): Promise<string | undefined> {
     const { source, datacenter, fromPrefix, toPrefix, warn } = this.#options;
     if (keys.length === 0 || fromPrefix === toPrefix) return undefined;
-    const answer = await source
-      .request('GET /v1/operator/regions', {
+    const answer = await this.#withinRate(() =>
+      source.request('GET /v1/operator/regions', {
         query: { dc: datacenter },
-        accepts: [403, ...WITHOUT_REGIONS],
+        accepts: [...DENIED, ...WITHOUT_REGIONS],
         timeoutMs: ANSWER_TIMEOUT_MS,
-      })
-      .catch((error: unknown) => {
-        const { cause } = error as Error;
-        if (isApiError(cause) && cause.code === 'UNSUPPORTED') return undefined;
-        throw error;
-      });
-    if (answer?.status === 403 && !this.#hasWarnedOfRegions) {
+      }),
+    ).catch((error: unknown) => {
+      const { cause } = error as Error;
+      if (isApiError(cause) && cause.code === 'UNSUPPORTED') return undefined;
+      throw error;
+    });
+    if (DENIED.includes(answer?.status ?? 0) && !this.#hasWarnedOfRegions) {
       this.#hasWarnedOfRegions = true;
       warn('without operator:read, the mirror cannot check that renamed keys stay in their region');
     }
     if (answer?.status !== 200) return undefined;
     return doubtOfRenaming(keys, this.#options, answer.json());
+  }
+
+  /** A round that began again at each refusal would never finish more reads than the limit's burst. */
+  async #withinRate<Result>(read: () => Promise<Result>): Promise<Result> {
+    for (let pauseCount = 0; ; pauseCount += 1) {
+      try {
+        return await read();
+      } catch (error) {
+        const { cause } = error as Error;
+        const isLimited = isApiError(cause) && cause.status === 429;
+        if (!isLimited || pauseCount === RATE_PAUSE_COUNT_MAX) throw error;
+      }
+      await this.#options.pause(RATE_PAUSE_MS);
+    }
   }
 
   #doubted(doubt: string): MirrorRound {
@@ -195,7 +217,9 @@ export class Mirror {
 
   async #ask(query: ListQuery): Promise<SourceAnswer> {
     const { source, datacenter, fromPrefix } = this.#options;
-    const response = await list(source, fromPrefix, { ...query, dc: datacenter });
+    const response = await this.#withinRate(() =>
+      list(source, fromPrefix, { ...query, dc: datacenter }),
+    );
     const { index } = response;
     return {
       index: Number.isSafeInteger(index) && index > 0 ? index : 0,
