@@ -250,3 +250,21 @@ test('a blocking query gets the shared answer only if its token may take that ro
     expect(joined.value).toBe(tokenAbroad === undefined ? undefined : 'new');
   }
 });
+
+test('a replacement that arrives late does not displace a newer one', async () => {
+  const { clock, confirmations, read, follow } = setUp();
+  await follow();
+  const outcomes = [];
+  for (let count = 0; count < 3; count += 1) {
+    outcomes.push(await read());
+    await pass(clock, 10);
+  }
+  const replaced = (value: string) => ({
+    changed: [1],
+    replacements: [{ answerId: 1, answer: envelopeOf(value) }],
+  });
+  await report(confirmations()[2], replaced('newer'));
+  await report(confirmations()[0], replaced('older'));
+  await report(confirmations()[1], { changed: [1] });
+  expect(outcomes.map(({ value }) => value)).toEqual(['newer', 'newer', 'newer']);
+});
