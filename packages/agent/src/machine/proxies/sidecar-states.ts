@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { Cancel, Clock, Logger } from '@konsul/runtime';
+import { type Cancel, type Clock, type Logger, within } from '@konsul/runtime';
 import type { DataDirectory } from '../../config/data-directory.js';
 import { isRunning } from '../../features/data/catalog/local-services.js';
 import { CONNECT_PROXY } from '../../features/data/catalog/mesh.js';
@@ -173,10 +173,7 @@ export class SidecarStates implements OwnSidecars {
     this.#save();
     const written = this.#file.written;
     if (written === undefined) return;
-    const saving = new Promise<void>((resolve) => {
-      const cancel = clock.schedule(clock.nowMs() + SAVE_WAIT_MS_MAX, resolve);
-      void written.then(cancel).then(resolve);
-    }).then(() => {
+    const saving = within(clock, SAVE_WAIT_MS_MAX, written).then(() => {
       if (this.#saving === saving) this.#saving = undefined;
     });
     this.#saving = saving;
