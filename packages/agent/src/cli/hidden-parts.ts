@@ -19,7 +19,11 @@ export function hiddenParts(
   if (header('x-konsul-filtered-by-region') === 'true') return 'region';
   if (header('x-consul-results-filtered-by-acls') === 'true') return 'some';
   const isAnonymous = token === undefined || token === '' || token === 'anonymous';
-  return isAnonymous && header('x-consul-default-acl-policy') === 'deny' ? 'unknown' : 'none';
+  return isAnonymous && deniesByDefault({ headers }) ? 'unknown' : 'none';
+}
+
+export function deniesByDefault({ headers }: Pick<HttpResponse, 'headers'>): boolean {
+  return String(headers['x-consul-default-acl-policy']).toLowerCase() === 'deny';
 }
 
 /** Paths below `/v1/` that answer with a list, from which access control removes items. */
