@@ -69,4 +69,11 @@ export const mistakes = [
     replacement: 'watchRights(options.token, role.createWatchSet())',
     test: 'test/safety/rights.test.ts',
   },
+  {
+    name: 'DNS shares served answers between tokens',
+    file: 'surfaces/dns/served-cache.ts',
+    text: '      options.token,\n',
+    replacement: '',
+    test: 'src/surfaces/dns/served-cache.test.ts',
+  },
 ];

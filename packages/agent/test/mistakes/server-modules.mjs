@@ -41,4 +41,11 @@ export const mistakes = [
     replacement: 'throw',
     test: 'test/safety/server-modules.test.ts',
   },
+  {
+    name: 'an isolated server answers long calls on an old connection',
+    file: 'features/links/isolation/server/isolation-server.ts',
+    text: 'checked(guard.long(handler))',
+    replacement: 'guard.long(handler)',
+    test: 'test/safety/isolation.test.ts',
+  },
 ];

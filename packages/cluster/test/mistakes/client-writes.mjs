@@ -35,4 +35,11 @@ export const mistakes = [
     replacement: 'effect.isUnknown =',
     test: 'test/safety/client-writes.test.ts',
   },
+  {
+    name: 'an abandoned write counts as settled without an answer',
+    file: 'store/clients/abandoned-writes.ts',
+    text: 'if ((await this.#connection.call(call)) !== undefined) this.#open.delete(id);',
+    replacement: 'await this.#connection.call(call);\n      this.#open.delete(id);',
+    test: 'test/safety/client-writes.test.ts',
+  },
 ];

@@ -3,6 +3,7 @@ import { silentLogger } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { afterEach, expect, test, vi } from 'vitest';
 import { held, outcomeOf, pass } from '../../../../test/support/steps.js';
+import { DEFAULT_TIMEOUT_MS } from '../../src/options.js';
 import { ClientRoute } from '../../src/store/clients/client-route.js';
 import { Connection } from '../../src/store/clients/connection.js';
 import { MemberLink } from '../../src/store/clients/member-link.js';
@@ -96,6 +97,19 @@ test('a write waits until the id of an abandoned one is used up', async () => {
   expect(next.mayHaveRun()).toBe(false);
   await reply({ answer: [7, 0] });
   expect(sent()[2].operations).toEqual(['z']);
+});
+
+test('an abandoned write stays open if the attempt to use up its id gets no answer', async () => {
+  const { clock, route, submission, sent, reply } = await writing();
+  submission.cancel();
+  await pass(clock, DEFAULT_TIMEOUT_MS);
+  await reply(LOST);
+  route.submit(['"z"']);
+  await pass(clock);
+  const writes = sent().filter(({ operations }) => operations !== undefined);
+  expect(writes.map(({ id }) => id)).toEqual(Array(3).fill(sent()[0].id));
+  await reply({ answer: [7, 0] });
+  expect(sent().at(-1).operations).toEqual(['z']);
 });
 
 test('a recovery ends the history, and a member that tells of none does not', async () => {

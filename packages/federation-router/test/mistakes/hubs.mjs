@@ -20,4 +20,11 @@ export const mistakes = [
     replacement: '',
     test: 'test/safety/hubs.test.ts',
   },
+  {
+    name: 'a hub repeats every call that it relays',
+    file: 'node/server/methods.ts',
+    text: '      isRepeatable,\n      deadlineMs,',
+    replacement: '      isRepeatable: true,\n      deadlineMs,',
+    test: 'test/safety/hubs.test.ts',
+  },
 ];

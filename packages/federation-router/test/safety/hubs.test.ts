@@ -11,7 +11,7 @@ import {
 const who = defineMethod({ name: 'who' });
 const fail = defineMethod({ name: 'fail' });
 const hang = defineMethod({ name: 'hang' });
-const NAMES = ['hub', 'hub2', 'hub3', 'east', 'west', 'spare'];
+const NAMES = ['hub', 'hub2', 'hub3', 'east', 'west', 'spare', 'west2'];
 const hostOf = (name: string): string => `10.0.0.${NAMES.indexOf(name) + 1}`;
 const addressOf = (name: string): string => `${hostOf(name)}:8300`;
 const SPOKE = { peers: { hub: [addressOf('hub')] }, hubs: ['hub'] };
@@ -134,6 +134,29 @@ test('a second hub gets the calls of a lost one, except a write that may have ru
   expect(await end(write)).toMatchObject({ mayHaveRun: true });
   expect(hung).toHaveLength(1);
   expect(await ask('east', 'west')).toMatchObject({ peer: peer === 'hub' ? 'spare' : 'hub' });
+});
+
+test.each([
+  [false, 1],
+  [true, 2],
+])('a hub repeats a call of a lost server only if it may: %s', async (isRepeatable, runCount) => {
+  const hungAt: string[] = [];
+  const target = (name: string) => ({
+    methods: [hang.handle(() => new Promise(() => hungAt.push(name)))],
+    ...SPOKE,
+  });
+  const { at, wait, end, world } = network({
+    hub: HUB,
+    east: SPOKE,
+    west: target('west'),
+    west2: target('west2'),
+  });
+  await wait(3_000);
+  const call = at('east').call('west', hang, 0, { isRepeatable, timeoutMs: 3_000 });
+  await world.runUntilAsync(() => hungAt.length > 0, 1_000);
+  world.crash(hungAt[0] ?? '', { type: 'process' });
+  expect(await end(call)).toMatchObject({ mayHaveRun: true });
+  expect(hungAt).toHaveLength(runCount);
 });
 
 test.each(['hub', 'spare'])('a call finds the only hub that its target trusts: %s', async (hub) => {

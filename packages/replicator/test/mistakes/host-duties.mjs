@@ -34,4 +34,11 @@ export const mistakes = [
     replacement: 'false',
     test: 'test/node/host-duties.test.ts',
   },
+  {
+    name: 'a write goes on after the new run failed to begin',
+    file: 'node/cold-start.ts',
+    text: '        this.#attempt = undefined;\n        throw error;',
+    replacement: '        this.#attempt = undefined;\n        if (this.#isTrying) throw error;',
+    test: 'test/node/host-duties.test.ts',
+  },
 ];

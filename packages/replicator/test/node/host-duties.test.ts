@@ -166,6 +166,20 @@ describe('the cold start', () => {
     });
   });
 
+  test('fails a write if its commit fails, even on a store that was empty at the start', async () => {
+    const { start, pair } = federation();
+    const { store, entries } = logged('hub');
+    (await pair({ store })).hub.stop();
+    const late = logged('hub', entries.length).store;
+    const next = start('hub', { store: late });
+    late.machine.restore(structuredClone(store.machine.snapshot()));
+    vi.spyOn(late, 'commit').mockRejectedValueOnce(new Error('the log is full'));
+    await expect(next.write(set('a'))).rejects.toThrow('the log is full');
+    expect(late.get('a')).toBeUndefined();
+    const { run } = await next.write(set('a'));
+    expect(late.state.line.map((one) => one.run === run)).toEqual([false, true]);
+  });
+
   test('is skipped after another leader; until it is committed, no write is', async () => {
     const { start, pair, clock } = federation();
     const { hub } = await pair();
