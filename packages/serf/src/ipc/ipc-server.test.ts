@@ -243,6 +243,21 @@ describe('the server of the command port', () => {
     const late = client.request({ type: 'stats' });
     await expect(late).rejects.toMatchObject({ code: 'AGENT_CLOSED' });
   });
+
+  test('gives a client that does not read half a second before it closes', async () => {
+    const bench = new Bench();
+    const server = await bench.server();
+    const { stream } = await bench.dial();
+    stream.pause();
+    let isClosed = false;
+    void server.close().then(() => {
+      isClosed = true;
+    });
+    await bench.pass(400);
+    expect(isClosed).toBe(false);
+    await bench.pass(200);
+    expect(isClosed).toBe(true);
+  });
 });
 
 describe('a client of the command port', () => {

@@ -10,6 +10,7 @@ import type { AnswerEnvelope, AnswerMetadata } from '../envelope.js';
 import { RequestError } from '../request-error.js';
 import type { ReadOptions } from '../requester.js';
 import { FarReads } from './far-reads.js';
+import { UNUSED_MS_MAX } from './follow-policy.js';
 
 const text = {
   encode: (value: string) => Buffer.from(value),
@@ -267,4 +268,31 @@ test('a replacement that arrives late does not displace a newer one', async () =
   await report(confirmations()[0], replaced('older'));
   await report(confirmations()[1], { changed: [1] });
   expect(outcomes.map(({ value }) => value)).toEqual(['newer', 'newer', 'newer']);
+});
+
+test('a session ends when none of its answers is in use', async () => {
+  const { clock, reads, follow } = setUp();
+  const lastFollower = () => callOf(reads().at(-1) as HeldCall<Answer>).options.follower;
+  await follow();
+  const first = lastFollower();
+  await pass(clock, UNUSED_MS_MAX + 2000);
+  await follow({}, 'other');
+  expect([first, undefined]).not.toContain(lastFollower());
+});
+
+test('at most 256 confirmations are open, and further reads are forwarded', async () => {
+  const { confirmations, read, answer, follow } = setUp();
+  await follow();
+  for (let count = 0; count < 256; count += 1) await read();
+  const outcome = await read();
+  await answer('new');
+  expect([outcome.value, confirmations().length]).toEqual(['new', 256]);
+});
+
+test('a blocking query does not join one that has ended', async () => {
+  const { reads, read, answer } = setUp();
+  await read(BLOCKING);
+  await answer('new', { index: 2, heldMs: 0 });
+  await read(BLOCKING);
+  expect(reads()).toHaveLength(2);
 });
