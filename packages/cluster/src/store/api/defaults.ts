@@ -12,6 +12,9 @@ const TIME_MIN = 1e9;
 const TIME_MAX = 1e20;
 const MIB = 1024 * 1024;
 const TIB = MIB * MIB;
+/** Below this, which is three years in milliseconds, multiples of a round step are durations or amounts. */
+const AMOUNT_MAX = 1e11;
+const AMOUNT_STEP = 100_000;
 const DATE_TEXT = /^\d{4}-\d\d-\d\d/;
 /** Days that stand for "always" or "never": the ends of the calendar, the epoch, and the turn of a century. */
 const PLACEHOLDER_DAY = /^([+-]|000|9999|1970-01-01|\d\d00-01-01|\d\d99-12-31)/;
@@ -86,7 +89,8 @@ function isTimeNumber(value: number, nowMs: number): boolean {
   if (isRound(size)) return false;
   if (timesMs.some((timeMs) => isNear(timeMs, nowMs))) return true;
   const isByteCount = size < TIB && size % MIB === 0;
-  return size >= TIME_MIN && size < TIME_MAX && !isByteCount;
+  const isAmount = size < AMOUNT_MAX && size % AMOUNT_STEP === 0;
+  return size >= TIME_MIN && size < TIME_MAX && !isByteCount && !isAmount;
 }
 
 function isNear(timeMs: number, nowMs: number): boolean {

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
+import { withVaryingDefaults } from './defaults.js';
 import { storedValue, Values } from './values.js';
 
 const id = z.string().default(randomUUID);
@@ -68,4 +69,16 @@ test('a default from the clock is stored, however far from the present it lies',
     '0001-01-01',
   ];
   expect([...constants, new Date(8.64e15), new Date(Number.NaN)].filter(isStored)).toEqual([]);
+});
+
+test('a constant default that is a long duration or a round amount stays out', () => {
+  const isStored = (at) => 'at' in stored(z.object({ at: z.any().default(at) }), {});
+  const durations = [14, 90, 365, 3 * 365].map((days) => days * 86_400_000);
+  expect([...durations, 1_250_000_000, 12_500_000_000].filter(isStored)).toEqual([]);
+});
+
+test('the present time is stored even in a second that is a round number', () => {
+  const schema = z.object({ at: z.number().default(1_800_000_000) });
+  const validate = (value) => schema.parse(value);
+  expect(withVaryingDefaults({}, validate({}), validate, 1.8e12)).toEqual({ at: 1_800_000_000 });
 });
