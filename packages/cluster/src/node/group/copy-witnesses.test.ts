@@ -30,3 +30,7 @@ test.each([{ status: 'failed' }, { server: {} }, { server: undefined }, { isCopy
     expect(witnessesOf({ ...COPY, ...facts })(0, undefined)).toBeUndefined();
   },
 );
+
+test('a founder names the copy that does not answer', () => {
+  expect(witnessesOf(COPY)(60_000, undefined)?.reason).toContain('web:1 has not answered');
+});

@@ -44,7 +44,14 @@ export class CopyWitnesses {
       return { reason, hasLeader: true };
     }
     if (nowMs - this.#doubtAtMs >= LEADERLESS_MS) return undefined;
-    return { reason: 'this server asks the copies whether a store still runs', hasLeader: false };
+    const silent = copies.filter((copy) => this.#hasLeader(copy) === undefined);
+    const names = someOf(silent.map(({ name }) => name));
+    const detail =
+      silent.length === 0
+        ? ''
+        : `, and ${names} has not answered. If that lasts, check this member's link to it, or stop it`;
+    const reason = `this server asks the copies whether a store still runs${detail}`;
+    return { reason, hasLeader: false };
   }
 
   /** Renews the answers after a step, during which no review runs. */
