@@ -90,4 +90,11 @@ export const mistakes = [
     replacement: 'return choice;',
     test: 'test/store/history.test.ts',
   },
+  {
+    name: 'garbage takes a process past the limit of its container',
+    file: 'store/bounds/container-bound.ts',
+    text: 'collectGarbage();',
+    replacement: '',
+    test: 'test/store/container.test.ts',
+  },
 ];

@@ -75,6 +75,48 @@ test('a cache evicts in a full container, by every kind of write', async () => {
   expect(error.message).toContain('memory limit of its container');
 });
 
+test('garbage is collected before it fills the container, and no sooner', async () => {
+  const { container, sim } = await inContainer(0.85);
+  const litter = async (share) => {
+    container.usedBytes += share * LIMIT_BYTES;
+    container.garbageBytes += share * LIMIT_BYTES;
+    expect(container.usedBytes).toBeLessThan(LIMIT_BYTES);
+    await sim.sleep(100);
+  };
+  await litter(0.09);
+  expect(container.collectionCount).toBe(0);
+  for (let at = 0; at < 20; at += 1) await litter(0.02);
+  // Data that no collection frees does not cause one after the other.
+  container.usedBytes = 0.98 * LIMIT_BYTES;
+  container.garbageBytes = 0;
+  container.collectionCount = 0;
+  await sim.sleep(5_000);
+  expect(container.collectionCount).toBe(1);
+});
+
+test('a cache evicts no more than its writes need', async () => {
+  const { container, sim, store } = await inContainer(0.5);
+  const cache = store.map('cache', { bytesMax: MIB });
+  const fill = (from) =>
+    sim.run(async () => {
+      for (let at = from; at < from + 10; at += 1) await cache.set(at, 'x'.repeat(1_000));
+      return (await cache.list()).length;
+    });
+  await fill(100);
+  container.usedBytes = 0.85 * LIMIT_BYTES;
+  await sim.run(() => store.map('m').set('e', LARGE));
+  await sim.sleep(1_500);
+  expect(await fill(200)).toBe(20);
+});
+
+test('a store that was larger before memory became short cannot grow back', async () => {
+  const { container, sim, store, write } = await inContainer(0.5);
+  for (const key of 'efgh') await write(key);
+  for (const key of 'defgh') await sim.run(() => store.map('m').delete(key));
+  container.usedBytes = 0.97 * LIMIT_BYTES;
+  expect([await write('d'), await write('e')]).toEqual([true, 'STORE_FULL']);
+});
+
 test('a reservation limits nothing', async () => {
   const files = { [LIMIT]: 4_096 * MIB, 'pod/app/memory.soft_limit_in_bytes': LIMIT_BYTES };
   const { write } = await inContainer(2, { files });

@@ -4,10 +4,15 @@ import { onTestFinished, vi } from 'vitest';
 
 /**
  * Puts all members of a test into the control group `/pod/app` of cgroup v1. The test may change `files`,
- * by their paths below the controller's root, and `usedBytes`.
+ * by their paths below the controller's root, and `usedBytes`. A collection frees the `garbageBytes` of those.
  */
 export function mockContainer(files, usedBytes) {
-  const container = { files, usedBytes };
+  const container = { files, usedBytes, garbageBytes: 0, collectionCount: 0 };
+  vi.stubGlobal('gc', () => {
+    container.usedBytes -= container.garbageBytes;
+    container.garbageBytes = 0;
+    container.collectionCount += 1;
+  });
   const { readFileSync } = fs;
   const spies = [
     vi.spyOn(fs, 'readFileSync').mockImplementation((path, options) => {
@@ -31,6 +36,7 @@ export function mockContainer(files, usedBytes) {
   syncBuiltinESMExports();
   onTestFinished(() => {
     for (const spy of spies) spy.mockRestore();
+    vi.unstubAllGlobals();
     syncBuiltinESMExports();
   });
   return container;

@@ -10,6 +10,7 @@ import { boundedBytes } from '../core/room.js';
 import type { LocalStore } from '../replica/local-store.js';
 import type { Sender } from '../sending/sender.js';
 import { sizeText } from './fullness.js';
+import { collectGarbage } from './garbage.js';
 import type { Bound } from './memory-bound.js';
 
 /** The share of the container's limit that the store's growth may fill. The rest absorbs peaks of garbage. */
@@ -28,6 +29,10 @@ const BURST_FACTOR = 10;
 /** The memory is measured after this much growth at the latest, and at intervals while it is short. */
 const STEP_BYTES = 128 * 1024;
 const LOOK_MS = 1_000;
+/** Garbage is collected past `FULL_SHARE`, each time that the process has grown by this share. */
+const GARBAGE_SHARE = 1 / 64;
+/** A flood of writes leaves over 100 MB of garbage a second. */
+const GARBAGE_LOOK_MS = 50;
 /** The row of a server that has died outlasts its restart. */
 const ROW_MS = 60_000;
 
@@ -55,6 +60,8 @@ export class ContainerBound {
   #stepBytes = STEP_BYTES;
   /** The key of this server's row. A copy has none. */
   #ownKey: string | undefined;
+  /** The least memory that the process has used since the last collection. */
+  #collectedBytes = 0;
 
   constructor(parts: ContainerBoundParts) {
     this.#parts = parts;
@@ -94,6 +101,7 @@ export class ContainerBound {
       if (local.state.bytes - this.#lowBytes >= this.#stepBytes) this.#measure();
     });
     void this.#run(sender);
+    void this.#limitGarbage();
   }
 
   #lowest(): { readonly bytes: number; readonly id: string } {
@@ -147,6 +155,26 @@ export class ContainerBound {
       if (write !== undefined)
         await sender?.send(write, { bytesMax: Number.MAX_SAFE_INTEGER }).catch(() => undefined);
       await sleep(host.clock, LOOK_MS, closing);
+    }
+  }
+
+  /**
+   * Overwritten, evicted and refused writes leave garbage, although the store does not grow. V8 collects it
+   * by the size of its heap, and may not know that the container has no room for it.
+   */
+  async #limitGarbage(): Promise<void> {
+    const { wakeups, host, closing } = this.#parts;
+    for (;;) {
+      await wakeups.until(() => this.#ceiling !== undefined, closing);
+      if (closing.aborted) return;
+      const [used, limitBytes] = [usedBytes(), this.#limitBytes()];
+      this.#collectedBytes = Math.min(this.#collectedBytes, used ?? Infinity);
+      const dueBytes = this.#collectedBytes + GARBAGE_SHARE * limitBytes;
+      if (used !== undefined && used >= Math.max(FULL_SHARE * limitBytes, dueBytes)) {
+        collectGarbage();
+        this.#collectedBytes = used;
+      }
+      await sleep(host.clock, GARBAGE_LOOK_MS, closing);
     }
   }
 
