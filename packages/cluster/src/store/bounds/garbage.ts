@@ -1,20 +1,27 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
-let borrowed: (() => void) | undefined;
+/** This also shrinks the room for young objects, which can take 128 MiB from Node 24 on. */
+const THOROUGH = { type: 'major', execution: 'sync', flavor: 'last-resort' } as const;
+
+type Collector = (options?: typeof THOROUGH) => void;
+
+let borrowed: Collector | undefined;
 
 /** Runs a full garbage collection, where the runtime offers one. */
 export function collectGarbage(): void {
-  if (globalThis.gc !== undefined) return void globalThis.gc();
-  borrowed ??= borrowedCollector();
-  borrowed();
+  if (globalThis.gc === undefined) borrowed ??= borrowedCollector();
+  const collect = (globalThis.gc ?? borrowed) as Collector;
+  // With options, Node 20 collects only young objects.
+  if (Number.parseInt(process.versions.node, 10) < 24) collect();
+  else collect(THOROUGH);
 }
 
 /** The flag gives `gc` only to contexts that are created while it is set, so the program sees no change. */
-function borrowedCollector(): () => void {
+function borrowedCollector(): Collector {
   try {
     setFlagsFromString('--expose-gc');
-    const gc = runInNewContext('gc') as () => void;
+    const gc = runInNewContext('gc') as Collector;
     setFlagsFromString('--no-expose-gc');
     return gc;
   } catch {
