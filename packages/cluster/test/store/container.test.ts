@@ -94,6 +94,12 @@ test('garbage is collected before it fills the container, and no sooner', async 
   expect(container.collectionCount).toBe(1);
 });
 
+test('a member that is short of memory keeps room to load the store again', async () => {
+  const { store, write } = await inContainer(0.81);
+  for (let at = 0; (await write(at, 'x'.repeat(50_000))) === true; at += 1);
+  expect(store.status().bytes / LIMIT_BYTES).toBeCloseTo(1 / 3, 1);
+});
+
 test('a cache evicts no more than its writes need', async () => {
   const { container, sim, store } = await inContainer(0.5);
   const cache = store.map('cache', { bytesMax: MIB });

@@ -137,7 +137,9 @@ export class ContainerBound {
       return;
     }
     const roomBytes = Math.floor((FULL_SHARE * limitBytes - used) / BURST_FACTOR);
-    this.#ceiling = Math.max(this.#highBytes, bytes + roomBytes);
+    // Each collection makes room for more data, but a restart needs that room for its own garbage.
+    const loadableBytes = Math.floor(limitBytes / MEMORY_FACTOR);
+    this.#ceiling = Math.max(this.#highBytes, Math.min(bytes + roomBytes, loadableBytes));
     // Growth that takes no memory moves the ceiling before the store reaches it.
     if (roomBytes > 0) this.#stepBytes = Math.min(STEP_BYTES, roomBytes / 2);
     wakeups.check();
