@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nodeDisk, seededRng, silentLogger } from '@konsul/runtime';
@@ -55,4 +55,36 @@ test('a server that never had a leader reports no age', async () => {
   await contact.start(false);
   expect(contact.agoMs).toBeUndefined();
   await contact.stop();
+});
+
+test.each([
+  [15_000, true],
+  [21_000, false],
+])('a crash and %i ms without a leader continue the period: %s', async (downMs, isContinued) => {
+  const path = await directoryOfTest();
+  const clock = new VirtualClock();
+  const life = { contactMs: 0, isRecovered: true };
+  const first = begin(path, clock, life);
+  first.keepPeriod();
+  await first.start(false);
+  const file = join(path, 'leader-contact.json');
+  const stored = async () => JSON.parse(await readFile(file, 'utf8'));
+  // The third write is far sooner than a minute after the first.
+  for (let count = 0; count < 3; count += 1) {
+    clock.advanceBy(6000);
+    const sinceMs = clock.wallMs() - 6000;
+    await expect.poll(async () => Date.parse((await stored()).heardAt)).toBeGreaterThan(sinceMs);
+  }
+  const { heardAt, ledSince } = await stored();
+  const unstopped = await readFile(file);
+  await first.stop();
+  await writeFile(file, unstopped);
+
+  clock.advanceBy(Date.parse(heardAt) + downMs - clock.wallMs());
+  const second = begin(path, clock, life);
+  await second.start(true);
+  const ledForMs = isContinued ? clock.wallMs() - Date.parse(ledSince) : 0;
+  expect(second.period?.beganAgoMs).toBeCloseTo(ledForMs, -1);
+  expect(ledForMs > downMs).toBe(isContinued);
+  await second.stop();
 });

@@ -1,4 +1,5 @@
 import { type Clock, type Disk, type Logger, type Rng, writeFileAtomically } from '@konsul/runtime';
+import { LeaderPeriod, type LeaderPeriodAges } from './leader-period.js';
 import { createRepeater, type Repeater } from './repeater.js';
 
 const FILE = 'leader-contact.json';
@@ -24,10 +25,11 @@ export interface LeaderContactOptions {
 /**
  * Measures the age of this server's state by its last contact with a leader. The time is written to
  * disk, so that a server which starts without a leader can answer from its state and say how old
- * the state is.
+ * the state is. The file also keeps the start of the cluster's {@link LeaderPeriod}.
  */
 export class LeaderContact {
   readonly #options: LeaderContactOptions;
+  readonly #period = new LeaderPeriod(LOOK_INTERVAL_MS);
   #repeater: Repeater | undefined;
   /**
    * Time of the last contact in an earlier process, in milliseconds since 1970; undefined: there
@@ -36,6 +38,7 @@ export class LeaderContact {
   #earlierAtMs: number | undefined;
   #isRecovered = false;
   #writtenAtMs = 0;
+  #keepIntervalMs = KEEP_INTERVAL_MS;
 
   constructor(options: LeaderContactOptions) {
     this.#options = options;
@@ -51,6 +54,27 @@ export class LeaderContact {
     const { contactMs, clock } = this.#options;
     const earlierAtMs = this.#earlierAtMs;
     return contactMs() ?? (earlierAtMs && Math.max(0, clock.wallMs() - earlierAtMs));
+  }
+
+  /** Undefined while the cluster has been without a leader for longer than an election takes. */
+  get period(): LeaderPeriodAges | undefined {
+    this.#noteContact();
+    return this.#period.agesAt(this.#options.clock.nowMs());
+  }
+
+  /** See {@link LeaderPeriod.count}. */
+  get periodCount(): number {
+    return this.#period.count;
+  }
+
+  /** Writes each contact to disk from here on, so that a crash is told from a longer stop. */
+  keepPeriod(): void {
+    this.#keepIntervalMs = 0;
+  }
+
+  /** Takes the period of another server of this cluster. */
+  addPeriod(ages: LeaderPeriodAges): void {
+    this.#period.add(ages, this.#options.clock.nowMs());
   }
 
   /**
@@ -81,8 +105,14 @@ export class LeaderContact {
    * rarely. Once contact is lost, the exact time is written.
    */
   async #look(): Promise<void> {
+    this.#noteContact();
     const isThere = (this.#options.contactMs() ?? Number.POSITIVE_INFINITY) < LOOK_INTERVAL_MS;
-    await this.#keep(isThere ? KEEP_INTERVAL_MS : 0);
+    await this.#keep(isThere ? this.#keepIntervalMs : 0);
+  }
+
+  #noteContact(): void {
+    const agoMs = this.#options.contactMs();
+    if (agoMs !== undefined) this.addPeriod({ beganAgoMs: agoMs, contactAgoMs: agoMs });
   }
 
   /**
@@ -96,19 +126,26 @@ export class LeaderContact {
     const heardAtMs = clock.wallMs() - agoMs;
     // Ignore tiny differences: `heardAtMs` is computed from two clocks, which drift apart.
     if (heardAtMs - this.#writtenAtMs <= Math.max(toleranceMs, CLOCK_DRIFT_MS)) return;
-    const text = JSON.stringify({ heardAt: new Date(heardAtMs).toISOString() });
+    const ledSinceMs = clock.wallMs() - (this.period?.beganAgoMs ?? agoMs);
+    const [heardAt, ledSince] = [heardAtMs, ledSinceMs].map((ms) => new Date(ms).toISOString());
+    const text = JSON.stringify({ heardAt, ledSince });
     await writeFileAtomically(directory.disk, directory.path, FILE, Buffer.from(`${text}\n`));
     this.#writtenAtMs = heardAtMs;
   }
 
   async #recall(): Promise<number | undefined> {
-    const { directory, logger } = this.#options;
+    const { directory, clock, logger } = this.#options;
     try {
       if (!(await directory?.disk.list(directory.path))?.includes(FILE)) return undefined;
       const bytes = await directory?.disk.readFile(`${directory.path}/${FILE}`);
-      const { heardAt } = JSON.parse(new TextDecoder().decode(bytes)) as { heardAt?: unknown };
-      const atMs = Date.parse(String(heardAt));
-      return Number.isNaN(atMs) ? undefined : atMs;
+      const stored = JSON.parse(new TextDecoder().decode(bytes)) as Record<string, unknown>;
+      const atMs = Date.parse(String(stored['heardAt']));
+      if (Number.isNaN(atMs)) return undefined;
+      const wallMs = clock.wallMs();
+      const beganMs = Math.min(Date.parse(String(stored['ledSince'])) || atMs, wallMs);
+      const contactAgoMs = Math.max(0, wallMs - atMs);
+      this.addPeriod({ beganAgoMs: wallMs - beganMs, contactAgoMs });
+      return atMs;
     } catch (error) {
       logger.warn('when the leader was last heard is not remembered', { file: FILE, error });
       return undefined;
