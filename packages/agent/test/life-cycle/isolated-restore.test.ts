@@ -2,9 +2,11 @@ import type * as api from '@konsul/client/api';
 import { expect, test } from 'vitest';
 import type { ServerParts } from '../../src/cluster/server-module.js';
 import { roleOf } from '../../src/features/global/federation/table.js';
+import { changeTable } from '../../src/features/governance/global-history/table.js';
 import { isIsolated } from '../../src/features/links/isolation/table.js';
 import { requireIsolable } from '../../src/features/operations/snapshots/server/restore-links.js';
 import { writtenFormat } from '../../src/store/log-format.js';
+import { treeOf } from '../../src/store/state.js';
 import { startScenario } from '../federation/simulated-calls.js';
 import { withBackup } from '../promotion/backup-commands.js';
 import { spareServer } from './spare-servers.js';
@@ -60,6 +62,38 @@ test.each(['dc1', 'dc2'] as const)(
       expect(isIsolated(await copy.state())).toBe(true);
       expect(await copy.ok('GET operator/area')).toEqual([]);
       for (const site of [dc1, dc2]) expect((await site.key('global/a'))?.value).toBe('real');
+    });
+  },
+);
+
+test.each([
+  ['auto', false],
+  ['on', true],
+] as const)(
+  'with history = %s, an undo in an isolated copy brings back what production had: %s',
+  async (history, canUndo) => {
+    const scenario = await startScenario({ datacenters: ['dc1'] });
+    const { federation, dc1 } = scenario;
+    const hcl = `global_data { history = "${history}" }`;
+    const start = await spareServer(scenario, { ...COPY, datacenter: 'staging', hcl });
+    await federation.run(async () => {
+      for (const key of ['earlier', 'later']) await dc1.ok(`PUT kv/global/${key}`, 'secret');
+      await dc1.ok('DELETE kv/global/earlier');
+      const { AccessorID } = await dc1.ok<api.AclToken>('PUT acl/token', {});
+      const { bytes } = await dc1.ask('GET snapshot');
+      const copy = await start();
+      await copy.ok('PUT snapshot/isolated', bytes);
+      await federation.sleep(1000);
+      expect(treeOf(await copy.state(), changeTable).size > 0).toBe(canUndo);
+      await copy.ok('DELETE kv/global/later');
+      await copy.ok(`DELETE acl/token/${AccessorID}`);
+      const undo = async (entry: string) =>
+        (await withBackup(federation, { at: 'copy', bytes, line: `global undo -yes ${entry}` }))
+          .code;
+      const codes = [await undo('earlier'), await undo(`acl-token/${AccessorID}`)];
+      expect(codes).toEqual(canUndo ? [0, 0] : [1, 1]);
+      expect(await undo('later')).toBe(0);
+      expect((await copy.key('global/later'))?.value).toBe('secret');
     });
   },
 );

@@ -10,8 +10,10 @@ import { tokensOf } from '../../../access/acl/lookup.js';
 import { federationServer } from '../../../global/federation/server/federation-server.js';
 import type { Author } from '../../../global/federation/server/write-gate.js';
 import { isFederated, roleOf } from '../../../global/federation/table.js';
+import { isIsolated } from '../../../links/isolation/table.js';
 import { REGION_KIND, REGIONS_CHANGE_ALONE } from '../../../mesh/config-entries/region-entry.js';
 import { entryKey } from '../../../mesh/config-entries/table.js';
+import { tokenType } from '../acl-types.js';
 import { historyUndo } from '../endpoints.js';
 import { cannotUndo, EntryHistory } from '../entry-history.js';
 import { globalHistoryHead } from '../global-kinds.js';
@@ -32,10 +34,11 @@ export function historyServer(server: ServerParts): ServerModule {
 }
 
 async function undo(
-  { holder, use }: ServerParts,
+  server: ServerParts,
   request: UndoRequest,
   { token, may, isDurable, onDurable }: RequestCaller,
 ): Promise<UndoOutcome> {
+  const { holder, use } = server;
   if (!isFederated(holder.state)) {
     throw new RequestError(
       'INVALID',
@@ -45,6 +48,11 @@ async function undo(
   const history = new EntryHistory(holder.state, request.entry);
   if (history.key.startsWith(entryKey(REGION_KIND))) {
     throw new RequestError('INVALID', cannotUndo(REGIONS_CHANGE_ALONE).message);
+  }
+  const isFromBackup = history.shown.at(-1)?.state === 'present';
+  if (history.key.startsWith(tokenType.prefix) && isFromBackup && forgetsBackup(server)) {
+    const reason = 'this is an isolated copy, and the token is one of production';
+    throw new RequestError('INVALID', cannotUndo(reason).message);
   }
   // The last change is the one that this datacenter shows. Nobody here has seen a later one.
   const shown = history.presentNumber;
@@ -65,6 +73,11 @@ async function undo(
   return { ...answer, isPending: !isHeld, rolloutId };
 }
 
+/** An undo in an isolated copy must not bring back the secrets of production. */
+function forgetsBackup({ holder, context }: ServerParts): boolean {
+  return isIsolated(holder.state) && context.config.globalData.history !== 'on';
+}
+
 /**
  * Adds the writer and the time to each write while the history is on.
  *
@@ -77,6 +90,8 @@ class Stamper {
   #wasFederated: boolean;
   /** Whether this server was the leader that created the federation. */
   #isFounder = false;
+  /** Whether the history is still that of a backup which was restored in isolation. */
+  #isOfBackup = false;
 
   constructor(server: ServerParts) {
     this.#server = server;
@@ -87,7 +102,7 @@ class Stamper {
     const { holder, context, formatBlocker } = this.#server;
     const { history, historyBytes: bytesMax } = context.config.globalData;
     const { state } = holder;
-    if (history === 'off') {
+    if (history === 'off' || this.#isOfBackup) {
       if (treeOf(state, headTable).size === 0) return [];
       return [
         { type: 'delete', key: HEAD_KEY },
@@ -103,17 +118,22 @@ class Stamper {
     return [{ type: 'set', key: HEAD_KEY, kind: globalHistoryHead.number, value }];
   }
 
-  /** Starts the history with an empty write as soon as this leader has created a federation. */
+  /**
+   * Makes an empty write, which starts the history of a federation that this leader has created, or
+   * drops that of an isolated restore.
+   */
   noteChange(isRestored: boolean): void {
     const { holder, context, consensus, use } = this.#server;
     const { record } = roleOf(holder.state);
-    const isNew = !this.#wasFederated && !isRestored && consensus.isReadyLeader;
+    const isDue = isRestored ? forgetsBackup(this.#server) : !this.#wasFederated;
     this.#wasFederated = record !== undefined;
-    if (!isNew || record?.primary !== context.config.datacenter) return;
+    this.#isOfBackup &&= treeOf(holder.state, headTable).size > 0;
+    if (!isDue || !consensus.isReadyLeader || record?.primary !== context.config.datacenter) return;
     this.#isFounder = true;
+    this.#isOfBackup = isRestored && treeOf(holder.state, headTable).size > 0;
     context.clock.defer(() => {
       if (this.beforeCommit({}).length === 0) return;
-      // Ignore a failure: the next write starts the history as well.
+      // Ignore a failure: the next write has the same effect.
       use(federationServer)
         .federation.writeAsPrimary([])
         .catch(() => undefined);
