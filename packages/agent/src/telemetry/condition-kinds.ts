@@ -36,7 +36,7 @@ export interface ConditionKind {
 export const ONE_CLUSTER =
   'A server with bootstrap_expect = 1 founds a cluster of its own. Choose the cluster whose data you keep. On each server of the other one, stop the agent, empty its data directory, remove bootstrap_expect and bootstrap, and start it again. If both are meant to exist, take the addresses of each out of retry_join and retry_join_wan of the other.';
 export const CHOOSE_CLUSTER =
-  'Find the real cluster with "konsul datacenter clusters", and choose it with "konsul datacenter admit DATACENTER CLUSTER", best in another datacenter. That shuts the others out, and deletes nothing. Stop a test copy. A second site needs a datacenter name of its own: restore its backup on new servers with that name.';
+  'Find the real cluster by its addresses in "konsul datacenter clusters", and stop the other. Restore a test copy with -isolated, and a second site under a datacenter name of its own. Only if the real cluster is not the admitted one, run "konsul datacenter admit DATACENTER CLUSTER", best in another datacenter. That shuts out all other clusters of that name, also the admitted one, and deletes nothing.';
 export const NEW_ADDRESS =
   'Restart the agent there, after you have corrected bind_addr and advertise_addr if they name the former address. Or give the machine that address again.';
 const NEW_AUTHORITY =

@@ -1,5 +1,6 @@
 // A process of `campaign.mjs`. It runs each job that it is sent, and replies with the result.
-import { drawStory, playStory } from './copies/stories.js';
+import { playStory } from './copies/stories.js';
+import { drawStory } from './copies/story.js';
 import { generateDiscovery } from './discovery/generate-discovery.js';
 import { generateElections } from './elections/generate-elections.js';
 import { playScene } from './elections/scenes.js';

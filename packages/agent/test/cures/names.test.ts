@@ -78,21 +78,138 @@ test('each side names a second site and the first, and none advises deleting dat
   }));
 
 test.each([
-  { cause: 'name-conflict', at: 'dc1' },
+  { cause: 'duplicate-datacenter', at: 'dc1' },
   { cause: 'datacenter-shut-out', at: 'dc2' },
 ])('an original that returns after its replacement is admitted: $cause', ({ cause, at }) =>
   inFederation(PAIR, async (scenario) => {
-    const { world, agent } = scenario.federation;
+    const { world, agent, sleep } = scenario.federation;
     world.crash('dc2-server1');
     await secondSite(scenario);
     await untilShown(scenario, agent('dc1'), 'replaced,admitted');
     world.restart('dc2-server1');
-    await untilShown(scenario, agent('dc1'), 'disputed,disputed');
-    await untilShown(scenario, agent('dc2'), 'disputed,disputed');
+    await sleep(10_000);
+    await untilShown(scenario, agent('dc2'), 'replaced,admitted');
     expect(JSON.stringify(await causesAt(agent('dc2'), 'dc2'))).not.toContain('promote');
     await cure(scenario, { cause, at, name: 'dc2', steps: [await admitOriginal(scenario)] });
   }),
 );
+
+test('an original that was down while an erased copy took its place is admitted: name-conflict', () =>
+  inFederation(PAIR, async (scenario) => {
+    const { world, agent, sleep } = scenario.federation;
+    world.crash('dc2-server1');
+    const site = await secondSite(scenario);
+    await untilShown(scenario, agent('dc1'), 'replaced,admitted');
+    world.crash(site.name);
+    await sleep(90_000);
+    world.restart('dc2-server1');
+    await sleep(15_000);
+    const steps = [await admitOriginal(scenario)];
+    await cure(scenario, { cause: 'name-conflict', at: 'dc1', name: 'dc2', steps });
+  }));
+
+test('a primary that is shut out advises -isolated before admit, and no removal of its members', () =>
+  inFederation(PAIR, async ({ federation, dc1, until }) => {
+    const { world, agent, sleep } = federation;
+    const backup = (await dc1.ask('GET snapshot')).bytes;
+    const copy = await addSecondCluster(federation, PAIR, { datacenter: 'dc1' });
+    await sleep(2000);
+    await until(
+      async () => (await copy.request('PUT', '/v1/snapshot', { body: backup })).status === 200,
+    );
+    await sleep(70_000);
+    const refusal = await copy.request('PUT', '/v1/kv/global/a');
+    expect(refusal.text).toMatch(/-isolated.*datacenter admit.*shuts out the admitted one/);
+    const causes = await causesAt(copy, 'dc1');
+    expect(causes.map(({ Cause }) => Cause)).toContain('datacenter-shut-out');
+    const { text } = await copy.request('GET', '/v1/operator/federation');
+    const checks = await copy.request('GET', '/v1/agent/checks');
+    expect(JSON.stringify(causes) + text + checks.text).not.toContain('datacenter remove');
+
+    // The alert ends with its cause.
+    expect(JSON.stringify(await causesAt(agent('dc2'), 'dc1'))).toContain('duplicate-datacenter');
+    world.crash(copy.name);
+    await sleep(120_000);
+    for (const at of ['dc1', 'dc2']) expect(await causesAt(agent(at), 'dc1'), at).toEqual([]);
+  }));
+
+test('a client agent without servers calls another datacenter again once a duplicate has stopped', () => {
+  const options = { ...PAIR, topology: 'wan', clientCount: 1 } as const;
+  return inFederation(options, async ({ federation, dc2, until }) => {
+    const { world, agent, sleep } = federation;
+    await dc2.ok('PUT kv/k?dc=dc1', 'v');
+    const copy = await addSecondCluster(federation, options, { datacenter: 'dc2' });
+    await sleep(60_000);
+    expect((await clustersAt(agent('dc1'))).at(-1)?.Status).toBe('duplicate');
+    world.crash('dc2-server1');
+    expect((await dc2.ask('GET kv/k?dc=dc1')).status).toBe(500);
+    world.crash(copy.name);
+    await sleep(45_000);
+    await until(async () => (await dc2.ask('GET kv/k?dc=dc1')).status === 200);
+  });
+});
+
+test('a spoke knows the other members also if its hub relays nothing', () =>
+  inFederation(PAIR, async (scenario) => {
+    const { federation, dc1, until } = scenario;
+    const dc3 = await addSecondCluster(federation, PAIR, { datacenter: 'dc3' });
+    await dc1.ok('POST operator/area', { PeerDatacenter: 'dc3' });
+    await federation.sleep(2000);
+    const body = { PeerDatacenter: 'dc1', RetryJoin: ['10.1.0.1'] };
+    await dc3.request('POST', '/v1/operator/area', { body });
+    await until(async () => (await clustersAt(dc3)).length === 1);
+    expect((await dc3.request('GET', '/v1/kv/a?dc=dc2')).status).not.toBe(404);
+  }));
+
+test("a staging that stands alone does not take the primary's name during its outage", () => {
+  const options = { ...PAIR, topology: 'wan' } as const;
+  return inFederation(options, async ({ federation, dc2, until }) => {
+    const { world, agent, sleep, namesIn } = federation;
+    const staging = await addSecondCluster(federation, options, { datacenter: 'dc1' });
+    const heal = world.partition([[staging.name], namesIn('dc1', 'dc2')]);
+    await sleep(60_000);
+    world.crash('dc1-server1');
+    await sleep(5000);
+    heal();
+    await sleep(40_000);
+    expect(JSON.stringify(await causesAt(agent('dc2'), 'dc1'))).toContain('another federation');
+    world.restart('dc1-server1');
+    await until(async () => (await dc2.ask('PUT kv/global/a', 'real')).status === 200);
+    expect((await staging.request('GET', '/v1/kv/global/a')).status).toBe(404);
+  });
+});
+
+test('a cluster that was down for 40 s does not take its name back from a silent recovery', () =>
+  inFederation(PAIR, async (scenario) => {
+    const { world, agent, sleep } = scenario.federation;
+    await sleep(10_000);
+    world.crash('dc2-server1');
+    const site = await secondSite(scenario);
+    await untilShown(scenario, agent('dc1'), 'replaced,admitted');
+    world.crash(site.name);
+    await sleep(20_000);
+    world.restart('dc2-server1');
+    await sleep(35_000);
+    expect((await clustersAt(agent('dc1'))).map((one) => one.Status)).toEqual([
+      'replaced',
+      'admitted',
+    ]);
+  }));
+
+test('a server without kept data that starts again and again makes no duplicate', () =>
+  inFederation({ ...PAIR, topology: 'wan' }, async (scenario) => {
+    const { world, agent, sleep } = scenario.federation;
+    for (const upMs of [300, 700, 1000, 1400, 30_000]) {
+      world.crash('dc2-server1');
+      world.loseDisk('dc2-server1');
+      world.restart('dc2-server1');
+      await sleep(upMs);
+    }
+    const statuses = (await clustersAt(agent('dc1'))).map(({ Status }) => Status);
+    expect(statuses.length).toBeGreaterThan(2);
+    expect(statuses).toEqual([...statuses.slice(1).fill('replaced'), 'admitted']);
+    expect(await causesAt(agent('dc1'), 'dc2')).toEqual([]);
+  }));
 
 test('a spoke refuses the name of a datacenter behind its hub, until that one is removed', () =>
   inFederation(HUB, async (scenario) => {

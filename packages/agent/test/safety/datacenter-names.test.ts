@@ -24,7 +24,9 @@ test("a client agent that calls in a server's name cannot shut a datacenter out"
     const [receiver, claimed] = (await dc1.ok('GET catalog/nodes')) as [api.Node, api.Node];
     const identity = { datacenter: 'dc1', nodeName: claimed.Node, nodeId: claimed.ID };
     const other = { id: 'other', firstSeenMs: clock.wallMs(), servers: [], returnedMs: 0 };
-    const choice = { clusterId: other.id, atMs: clock.wallMs() + 1 };
+    const listed = await dc1.ok<api.DatacenterCluster[]>('GET operator/clusters');
+    const rejected = listed.map(({ ID }) => ID);
+    const choice = { clusterId: other.id, atMs: clock.wallMs() + 1, rejected };
     const json = JSON.stringify([{ datacenter: 'dc2', clusters: [other], choice, freedMs: 0 }]);
     const body = records.encode({ json, nodeId: receiver.ID });
     const pool = createConnectionPool({ identity, clock, rng, network });

@@ -28,7 +28,13 @@ export const datacenterAdmit: CliCommand = {
       throw new AgentError('INVALID_USAGE', `${name} has no cluster ${cluster}; known: ${known}`);
     }
     const others = named.filter((one) => one !== chosen);
+    const holder = others.find(({ Status }) => Status === 'admitted');
     const plan = [
+      ...(holder === undefined
+        ? []
+        : [
+            `Do not admit a test copy: restore it with -isolated instead. The cluster ${describe(holder)} is ${name} at present, and loses its global writes and all calls of other datacenters.`,
+          ]),
       `The name ${name} means the cluster ${describe(chosen)}.`,
       ...others.map(
         (one) => `The cluster ${describe(one)} is shut out. Its local data stays there.`,
@@ -42,7 +48,7 @@ export const datacenterAdmit: CliCommand = {
     say(`The choice is stored. Confirmed by: ${Confirmed.join(', ') || 'no other datacenter'}.`);
     if (Unconfirmed.length === 0) return 0;
     say(
-      `Not confirmed by: ${Unconfirmed.join(', ')}. A member of the federation gets it once it is reached and upgraded. In any other datacenter, run this command, too.`,
+      `Not confirmed by: ${Unconfirmed.join(', ')}. A member of the federation takes it once it is reached and upgraded, unless it admits a cluster that is not listed here. There, and in any other datacenter, run this command, too.`,
     );
     return 0;
   },

@@ -29,6 +29,9 @@ const LOOK_INTERVAL_MS = 250;
 
 type Without = api.FederationActionQuery['without'];
 
+const NO_TEST_COPY =
+  'Do not promote a test copy: its writes can reach production. Restore it with -isolated instead.';
+
 /** `datacenter promote`. */
 export const datacenterPromote: CliCommand = {
   usage: '[options] [DATACENTER]',
@@ -55,7 +58,11 @@ export const datacenterPromote: CliCommand = {
     }
     const without = unchecked<Without>(flags.text('without') ?? 'silent');
     await checkChange(client, 'promote', { dc, epoch: before.Epoch, without });
-    const plan = [...(await planOfPromotion(context, before, without)), ...planOfHome(before, own)];
+    const plan = [
+      ...(await planOfPromotion(context, before, without)),
+      ...planOfHome(before, own),
+      NO_TEST_COPY,
+    ];
     if (!(await isConfirmed(context, plan))) return 2;
     const status = await promote(context, before, { dc, without });
     reportWithHome(context, before, status);

@@ -1,4 +1,5 @@
-import { type Cluster, type ClusterStatus, clustersWith, type NameRecord } from './record.js';
+import type { Judgement } from './judge.js';
+import { type Cluster, type ClusterStatus, statusesOf } from './record.js';
 
 /** The evidence of a condition has 500 characters. */
 const SHOWN_ADDRESS_COUNT = 3;
@@ -10,10 +11,11 @@ export function addressesOf({ servers }: Cluster): readonly string[] {
 }
 
 /** Names the clusters that compete for a name. The cluster `ownId` is marked as the speaker's. */
-export function describeClusters(record: NameRecord, ownId?: string): string {
+export function describeClusters({ record, rivalId }: Judgement, ownId?: string): string {
+  const statuses = statusesOf(record, rivalId);
   const words: readonly (readonly [ClusterStatus, string])[] = [
     ['admitted', 'is admitted'],
-    ['disputed', "waits for an operator's choice"],
+    ['disputed', 'is admitted by only some datacenters'],
     ['checking', 'waits until the other has been asked'],
     ['duplicate', 'is a duplicate'],
     ['rejected', 'was rejected by an operator'],
@@ -21,7 +23,10 @@ export function describeClusters(record: NameRecord, ownId?: string): string {
   ];
   const parts = words
     .flatMap(([status, text]) =>
-      [...clustersWith(record, status)].reverse().map((cluster) => ({ cluster, text })),
+      record.clusters
+        .filter(({ id }) => statuses.get(id) === status)
+        .reverse()
+        .map((cluster) => ({ cluster, text })),
     )
     .filter(({ cluster }, at) => at < SHOWN_CLUSTER_COUNT || cluster.id === ownId)
     .map(({ cluster, text }) => {

@@ -3,7 +3,7 @@ import { type NoRequest, noRequestCodec } from '../../../kit/plain-codecs.js';
 import type { ServerEndpoint } from '../../../request/endpoint.js';
 import { flag, listCodec, messageCodec, text, texts } from '../../../store/message.js';
 import { demandGlobally } from '../../global/federation/global-rights.js';
-import type { ClusterRef } from './names-core.js';
+import type { ClusterRef } from './record.js';
 
 export interface ListedCluster extends ClusterRef {
   readonly status: string;

@@ -1,220 +1,342 @@
+import { type Judgement, judge } from './judge.js';
+import { type Name, NameTable } from './name-table.js';
+import type { NamesEffect, NamesInput } from './names-input.js';
+import { FIRST_SIGHT_MS, OwnName } from './own-name.js';
 import {
   type Cluster,
   type ClusterServer,
-  type ClusterStatus,
   clustersWith,
   emptyRecord,
-  isSameRecord,
-  isShutOut,
+  hasHistory,
+  holderOf,
   mergeRecords,
   type NameRecord,
   nextTime,
   statusesOf,
+  withClusters,
 } from './record.js';
+import { isForeign, isRelated, mayHaveSucceeded } from './relation.js';
+import { leading, type Outcome, type OwnFacts, type Report, type Times } from './report.js';
+import type { Rival } from './rivals.js';
+import { type Probe, Rounds } from './rounds.js';
+import { conclusionsOf, withConclusions, withDecisions } from './shared-records.js';
 
-export const NAME_COUNT_MAX = 4096;
-const PROBE_PAUSE_MS = 1000;
-/** A cluster is lost if it has not answered for this long after another one claimed its name. */
-const LOST_AFTER_MS = { silent: 3000, listed: 10_000 };
+/** A cluster that takes no dial counts as answering for this long after a question of its own. */
+const QUESTION_COUNTS_MS = 15_000;
+const CLOCK_JUMP_MS = 5000;
 
-export interface ClusterRef {
+type Input<Type> = Extract<NamesInput, { readonly type: Type }>;
+
+export interface Target {
   readonly datacenter: string;
-  readonly clusterId: string;
+  readonly cluster: Cluster;
+  /** Whether it has answered lately. */
+  readonly isExpected: boolean;
 }
 
-/** Asks whether one of `targets` still runs, in order to judge the cluster `clusterId`. */
-export interface Probe extends ClusterRef {
-  readonly type: 'probe';
-  readonly targets: readonly Cluster[];
-  readonly delayMs: number;
-}
-
-/**
- * `listed` is like `silent`, but gossip still lists a server as alive. `gone`: other servers answer at
- * all the addresses.
- */
-export type ProbeOutcome = 'answered' | 'silent' | 'listed' | 'gone';
-
-export type NamesInput =
-  /** Gossip lists a server as alive, or, without `server`, a known cluster is to be checked. */
-  | (ClusterRef & { readonly type: 'seen'; readonly server?: ClusterServer })
-  | { readonly type: 'probed'; readonly probe: Probe; readonly outcome: ProbeOutcome }
-  /** A record from the disk, or from a trusted server. */
-  | { readonly type: 'learned'; readonly record: NameRecord }
-  | (ClusterRef & { readonly type: 'admit' })
-  | { readonly type: 'free'; readonly datacenter: string };
-
-export type NamesEffect =
-  | Probe
-  | { readonly type: 'changed'; readonly before: NameRecord; readonly record: NameRecord };
-
-export interface Times {
-  readonly nowMs: number;
-  readonly wallMs: number;
-}
-
-interface Known {
-  readonly record: NameRecord;
-  readonly statuses: ReadonlyMap<string, ClusterStatus>;
-  /** Cluster ids by node id. */
-  readonly clusterIds: ReadonlyMap<string, string>;
-}
-
-/** Decides which cluster each datacenter's name means (ADR 67). */
+/** Decides which cluster each datacenter's name means for this datacenter (ADR 77). */
 export class NamesCore {
-  readonly #own: string;
-  readonly #ownId: () => string | undefined;
-  readonly #names = new Map<string, Known>();
-  /** The start of each check that has a probe under way. */
-  readonly #checks = new Map<string, number>();
-  #records: readonly NameRecord[] | undefined;
+  readonly names: NameTable = new NameTable();
+  readonly own: OwnName;
+  readonly #facts: OwnFacts;
+  readonly #rounds = new Rounds();
+  #times: Times = { nowMs: Number.NaN, wallMs: 0 };
+  #effects: NamesEffect[] = [];
+  #hasClockJumped = false;
 
-  constructor(datacenter: string, clusterId: () => string | undefined) {
-    this.#own = datacenter;
-    this.#ownId = clusterId;
+  constructor(facts: OwnFacts) {
+    this.#facts = facts;
+    this.own = new OwnName(facts);
   }
 
-  /** The list and each record stay the same objects until they change. */
-  get records(): readonly NameRecord[] {
-    this.#records ??= [...this.#names.values()].map(({ record }) => record);
-    return this.#records;
-  }
-
-  /** The status of this server's own cluster, as other datacenters have told it. */
-  get ownStatus(): ClusterStatus | undefined {
-    return this.statusOf(this.#own, this.#ownId());
-  }
-
-  recordOf(datacenter: string): NameRecord {
-    return this.#names.get(datacenter)?.record ?? emptyRecord(datacenter);
-  }
-
-  statusOf(datacenter: string, clusterId: string | undefined): ClusterStatus | undefined {
-    return this.#names.get(datacenter)?.statuses.get(clusterId ?? '');
-  }
-
-  clusterOfNode(datacenter: string, nodeId: string): string | undefined {
-    return this.#names.get(datacenter)?.clusterIds.get(nodeId);
+  /** The clusters to ask when a probe is due; undefined if a later probe has replaced it. */
+  targetsOf(probe: Probe): readonly Target[] | undefined {
+    if (this.#rounds.of(probe) === undefined) return undefined;
+    const { datacenter } = probe;
+    if (datacenter === this.#facts.datacenter) {
+      return this.names.records
+        .map((record) => record.datacenter)
+        .filter((other) => other !== datacenter && this.own.needsAnswerOf(other))
+        .flatMap((other) => targetsIn(this.names.get(other), []));
+    }
+    const name = this.names.get(datacenter);
+    const rivals = name.rivals.entries.flatMap(([id]) => name.find(id) ?? []);
+    return targetsIn(name, rivals);
   }
 
   step(input: NamesInput, times: Times): readonly NamesEffect[] {
-    if (input.type === 'probed') return this.#probed(input.probe, input.outcome, times);
-    if (input.type === 'learned') return [...this.#merge(input.record), ...this.#ownReturn(times)];
+    const { own } = this;
+    const { datacenter } = this.#facts;
+    const effects: NamesEffect[] = [];
+    const jumpMs = times.wallMs - times.nowMs - (this.#times.wallMs - this.#times.nowMs);
+    [this.#times, this.#effects] = [times, effects];
+    if (Math.abs(jumpMs) > CLOCK_JUMP_MS) this.#followClock(Math.round(jumpMs));
     if (input.type === 'seen') {
       // Only others can tell whether this cluster is the first of its name.
-      if (input.datacenter === this.#own) return [];
-      return [...this.#note(input, input.server, times), ...this.#beginCheck(input, times)];
+      if (input.datacenter !== datacenter) this.#seen(input);
+      return effects;
     }
-    const record = this.recordOf(input.datacenter);
-    const atMs = nextTime(record, times.wallMs);
-    return input.type === 'admit'
-      ? this.#merge({ ...record, choice: { clusterId: input.clusterId, atMs } })
-      : this.#merge({ ...record, freedMs: atMs });
-  }
-
-  #note(ref: ClusterRef, server: ClusterServer | undefined, times: Times): readonly NamesEffect[] {
-    if (server === undefined) return [];
-    const known = this.#clusterOf(ref)?.servers.find(({ id }) => id === server.id);
-    if (known !== undefined && pathOf(known) === pathOf(server)) return [];
-    return this.#add(ref, times, (seenMs) => ({ servers: [{ seenMs, ...server }] }));
-  }
-
-  #beginCheck({ datacenter, clusterId }: ClusterRef, { nowMs }: Times): readonly NamesEffect[] {
-    const ref = { datacenter, clusterId };
-    if (this.#checks.has(keyOf(ref))) return [];
-    const targets = this.#targetsFor(ref);
-    if (targets === undefined) return [];
-    this.#checks.set(keyOf(ref), nowMs);
-    return [{ type: 'probe', ...ref, targets, delayMs: 0 }];
-  }
-
-  /** Undefined if there is nothing to decide. */
-  #targetsFor({ datacenter, clusterId }: ClusterRef): readonly Cluster[] | undefined {
-    const status = this.statusOf(datacenter, clusterId);
-    if ((status !== 'checking' && status !== 'replaced') || isShutOut(this.ownStatus)) return;
-    const record = this.recordOf(datacenter);
-    const subject = record.clusters.filter(({ id }) => id === clusterId);
-    const holders = clustersWith(record, 'admitted', 'disputed');
-    const [targets, others] = status === 'checking' ? [holders, subject] : [subject, holders];
-    // A server with a configured node id keeps it when it is emptied, and answers for its new cluster.
-    const moved = new Set(others.flatMap(({ servers }) => servers.map(({ id }) => id)));
-    return targets.map((target) => ({
-      ...target,
-      servers: target.servers.filter(({ id }) => !moved.has(id)),
-    }));
-  }
-
-  #probed(probe: Probe, outcome: ProbeOutcome, times: Times): readonly NamesEffect[] {
-    const key = keyOf(probe);
-    const startedMs = this.#checks.get(key) ?? times.nowMs;
-    this.#checks.delete(key);
-    const targets = this.#targetsFor(probe);
-    if (targets === undefined) return [];
-    if (idsOf(targets) !== idsOf(probe.targets)) return this.#beginCheck(probe, times);
-    const isClaim = this.statusOf(probe.datacenter, probe.clusterId) === 'checking';
-    if (outcome === 'answered') {
-      return this.#add(probe, times, (atMs) =>
-        isClaim ? { check: { isDuplicate: true, atMs } } : { returnedMs: atMs },
-      );
+    if (input.type === 'reported') this.#reported(input.datacenter, input.report);
+    else if (input.type === 'doubted') own.doubt(input.datacenter, times.nowMs);
+    else if (input.type === 'probed') this.#probed(input);
+    else if (input.type === 'learned') this.#learned(input.record);
+    else if (input.type === 'heard') this.#heard(input);
+    else this.#decide(input);
+    if (input.type !== 'heard' || input.record.datacenter === datacenter) this.#store(own.shown());
+    if (own.isInDoubt(times.nowMs) && !this.#rounds.has(datacenter)) {
+      effects.push(this.#rounds.restart(datacenter));
     }
-    // One miss is never enough, since this process may have stood still meanwhile.
-    const isLost =
-      outcome === 'gone' ||
-      (probe.delayMs > 0 && times.nowMs - startedMs >= LOST_AFTER_MS[outcome]);
-    if (!isLost) {
-      this.#checks.set(key, startedMs);
-      return [{ ...probe, targets, delayMs: PROBE_PAUSE_MS }];
+    return effects;
+  }
+
+  /** The times of admission are compared with other clusters' durations, so their age must not jump. */
+  #followClock(jumpMs: number): void {
+    this.#hasClockJumped = true;
+    const moved = (atMs: number | undefined) => atMs && Math.max(1, atMs + jumpMs);
+    for (const record of this.names.records) {
+      const clusters = record.clusters.map((one) => ({
+        ...one,
+        admittedMs: moved(one.admittedMs),
+        besideMs: moved(one.besideMs),
+      }));
+      const { rivalId } = this.names.get(record.datacenter);
+      this.#store({ record: { ...record, clusters }, rivalId });
     }
-    if (!isClaim) return [];
-    return this.#add(probe, times, (atMs) => ({ check: { isDuplicate: false, atMs } }));
   }
 
-  /** A cluster that learns of its own replacement is the proof that it still runs. */
-  #ownReturn(times: Times): readonly NamesEffect[] {
-    if (this.ownStatus !== 'replaced') return [];
-    const own = { datacenter: this.#own, clusterId: this.#ownId() ?? '' };
-    return this.#add(own, times, (returnedMs) => ({ returnedMs }));
+  #seen({ datacenter, clusterId: id, server, isTentative }: Input<'seen'>): void {
+    const name = this.names.keep(datacenter);
+    const known = name.find(id);
+    const rival = name.rivals.get(id);
+    const isUnrecorded = rival?.isForeign || (isTentative && known === rival?.unrecorded);
+    let cluster = known;
+    if (server !== undefined && !isKnownAs(known, server, isTentative)) {
+      const seenMs = nextTime(name.record, this.#times.wallMs);
+      const servers = [{ seenMs, ...server }];
+      const seen = { id, firstSeenMs: seenMs, servers, returnedMs: 0, isMet: !isTentative };
+      const all = withClusters(emptyRecord(datacenter), known ? [known, seen] : [seen]);
+      [cluster] = all.clusters;
+      if (!isUnrecorded) this.#record(datacenter, all.clusters);
+    }
+    if (cluster === undefined) return;
+    // Gossip lists a replaced cluster for a while, so only its answer shows that it runs.
+    const watched = this.#watch(name, id, name.statusOf(id) !== 'replaced');
+    if (watched !== undefined && isUnrecorded)
+      watched.unrecorded = { ...cluster, isMet: !isTentative };
   }
 
-  #clusterOf({ datacenter, clusterId }: ClusterRef): Cluster | undefined {
-    return this.recordOf(datacenter).clusters.find(({ id }) => id === clusterId);
+  #reported(datacenter: string, report: Report): void {
+    const { clusterId: id } = report;
+    const name = this.names.get(datacenter);
+    const cluster = name.find(id);
+    if (cluster === undefined) return;
+    // Only its joins keep an unrecorded cluster watched, or two federations would ask each other for good.
+    const rival = name.rivals.get(id)?.unrecorded
+      ? name.rivals.get(id)
+      : this.#watch(name, id, true);
+    if (rival !== undefined) {
+      if (report.admittedBy && report.hasLeader) {
+        rival.report = { receivedMs: this.#times.nowMs, ...report };
+      }
+      const isOpen = rival.unrecorded !== undefined || name.statusOf(id) === 'checking';
+      rival.isForeign =
+        isOpen && !mayHaveSucceeded(cluster, name) && isForeign(datacenter, report, this.#facts);
+      if (rival.isForeign) {
+        rival.unrecorded = cluster;
+        this.#put({ record: name.record });
+      } else if (
+        rival.unrecorded &&
+        (cluster.isMet || isRelated(report, this.#facts, this.names.records.length === 0))
+      ) {
+        this.#record(datacenter, [cluster]);
+      }
+    }
+    if (name.holder?.id === id) this.own.hear(datacenter, report, this.#times.nowMs);
   }
 
-  #add(
-    { datacenter, clusterId: id }: ClusterRef,
-    { wallMs }: Times,
-    factsAt: (atMs: number) => Partial<Cluster>,
-  ): readonly NamesEffect[] {
-    const atMs = nextTime(this.recordOf(datacenter), wallMs);
-    const cluster = { id, firstSeenMs: atMs, servers: [], returnedMs: 0, ...factsAt(atMs) };
-    return this.#merge({ ...emptyRecord(datacenter), clusters: [cluster] });
-  }
-
-  #merge(facts: NameRecord): readonly NamesEffect[] {
-    const { datacenter } = facts;
-    if (this.#names.size >= NAME_COUNT_MAX && !this.#names.has(datacenter)) return [];
-    const before = this.recordOf(datacenter);
-    const record = mergeRecords(before, facts);
-    if (isSameRecord(record, before)) return [];
-    // A node id of several clusters counts for the admitted one, or else for the newest.
-    const nodes = [...record.clusters, ...clustersWith(record, 'admitted')].flatMap((cluster) =>
-      cluster.servers.map(({ id }) => [id, cluster.id] as const),
+  #probed({ probe, outcomes, startedMs }: Input<'probed'>): void {
+    const round = this.#rounds.of(probe);
+    const { datacenter } = probe;
+    const { nowMs } = this.#times;
+    if (round === undefined) return;
+    if (datacenter === this.#facts.datacenter) {
+      this.own.settle(nowMs);
+      if (this.own.isInDoubt(nowMs)) this.#effects.push(this.#rounds.repeat(datacenter, round));
+      else this.#rounds.end(datacenter);
+      return;
+    }
+    const name = this.names.get(datacenter);
+    const holderId = name.holder?.id ?? '';
+    const held = outcomes.get(holderId);
+    const missedSinceMs = leading(held) ? undefined : (round.missedSinceMs ?? startedMs);
+    if (held !== undefined) name.isHolderRunning = held === 'running' || !!leading(held);
+    const isChanged = this.#put(
+      judge(name.record, {
+        ...this.#times,
+        outcomes: this.#withQuestions(name, outcomes),
+        // One miss is never enough, since this process may have stood still meanwhile.
+        missedForMs: round.missedSinceMs === undefined ? 0 : nowMs - round.missedSinceMs,
+        unheardForMs: this.#facts.silenceMsOf(datacenter) ?? 0,
+        isRepeated: round.count > 0,
+        hasLeader: this.#facts.hasLeader(),
+        admittedMsOf: (cluster) => this.names.admittedMsOf(cluster),
+      }),
     );
-    const statuses = statusesOf(record);
-    this.#names.set(datacenter, { record, statuses, clusterIds: new Map(nodes) });
-    this.#records = undefined;
-    return [{ type: 'changed', before, record }];
+    name.rivals.prune(name.holder?.id, nowMs);
+    if (this.#rounds.of(probe) === undefined) return;
+    const next = { count: isChanged ? 0 : round.count, missedSinceMs };
+    if (name.rivals.entries.length > 0) this.#effects.push(this.#rounds.repeat(datacenter, next));
+    else {
+      this.#rounds.end(datacenter);
+      name.isHolderRunning = undefined;
+    }
+  }
+
+  /** Notes which rivals have answered, and adds the recent reports of those that take no dial. */
+  #withQuestions(name: Name, asked: ReadonlyMap<string, Outcome>): ReadonlyMap<string, Outcome> {
+    const outcomes = new Map(asked);
+    for (const [id, rival] of name.rivals.entries) {
+      const outcome = asked.get(id);
+      if (outcome === undefined || rival.unrecorded) continue;
+      const { report } = rival;
+      const isRecent = report && this.#times.nowMs - report.receivedMs < QUESTION_COUNTS_MS;
+      if (typeof outcome === 'object') delete rival.report;
+      else if (outcome === 'running') this.#watch(name, id, true);
+      else if (outcome === 'gone') rival.isRunning = false;
+      else if (isRecent) outcomes.set(id, report);
+      // Its joins show that a duplicate runs, even if it takes no dial.
+      else rival.isRunning = rival.isRunning === true && name.statusOf(id) !== 'replaced';
+    }
+    return outcomes;
+  }
+
+  #learned(record: NameRecord): void {
+    const { datacenter } = record;
+    if (datacenter === this.#facts.datacenter) this.own.restore(record, this.#times.nowMs);
+    else {
+      // Another server's clock may still be wrong.
+      const theirs = this.#hasClockJumped ? conclusionsOf(record) : record;
+      this.#put({ record: mergeRecords(this.names.get(datacenter).record, theirs) });
+    }
+  }
+
+  #heard({ record: told, isAdmitted, isOfCopy }: Input<'heard'>): void {
+    const { datacenter } = told;
+    const { nowMs, wallMs } = this.#times;
+    if (datacenter === this.#facts.datacenter) {
+      this.own.decide(told, isAdmitted, nowMs);
+      return;
+    }
+    const { record: mine, holder } = this.names.get(datacenter);
+    // A removal in a copy of the primary leaves the datacenter a member here.
+    const isMember = this.#facts.federation()?.members.includes(datacenter) === true;
+    const theirs = isMember ? { ...told, freedMs: Math.min(told.freedMs, mine.freedMs) } : told;
+    const record = withDecisions(mine, theirs, { holderId: holder?.id, isAdmitted });
+    const isMet = record.clusters.some((one) => one.isMet) || this.#facts.isLinked(datacenter);
+    // A rebuilt datacenter has forgotten the copies, and may have met one of them first.
+    const isCorrected =
+      isOfCopy && !hasHistory(mine) && wallMs - (holder?.admittedMs ?? 0) < FIRST_SIGHT_MS;
+    const isJudgedHere = holder !== undefined && isMet && !isCorrected;
+    this.#put({ record: isAdmitted ? withConclusions(record, theirs, isJudgedHere) : record });
+  }
+
+  #decide(input: Input<'admit' | 'free'>): void {
+    const { datacenter } = input;
+    const name = this.names.get(datacenter);
+    const chosen = input.type === 'admit' ? name.find(input.clusterId) : undefined;
+    if (chosen !== undefined) this.#record(datacenter, [chosen]);
+    const { record } = name;
+    const atMs = nextTime(record, this.#times.wallMs);
+    const rejected = record.clusters.map(({ id }) => id).filter((id) => id !== chosen?.id);
+    const decision =
+      input.type === 'admit'
+        ? { choice: { clusterId: input.clusterId, atMs, rejected } }
+        : { freedMs: atMs };
+    const decided = mergeRecords(record, { ...record, ...decision });
+    if (datacenter === this.#facts.datacenter) this.own.decide(decided, true, this.#times.nowMs);
+    else this.#put({ record: decided });
+  }
+
+  #record(datacenter: string, clusters: readonly Cluster[]): void {
+    const name = this.names.get(datacenter);
+    for (const { id } of clusters) {
+      const rival = name.rivals.get(id);
+      if (rival !== undefined) Object.assign(rival, { unrecorded: undefined, isForeign: false });
+    }
+    if (datacenter === this.#facts.datacenter) return;
+    this.#put({ record: withClusters(name.record, clusters) });
+  }
+
+  /**
+   * Stores the record of another datacenter's name, and has its new clusters asked. A dispute stays
+   * until the next judgement or decision.
+   */
+  #put(judgement: Judgement): boolean {
+    const name = this.names.keep(judgement.record.datacenter);
+    const { record: before, holder: former } = name;
+    const { record: given } = judgement;
+    const isKept = ({ id, check }: Cluster): boolean => !!check || !name.rivals.get(id)?.isForeign;
+    let record = given;
+    if (!given.clusters.every(isKept))
+      record = { ...given, clusters: given.clusters.filter(isKept) };
+    const holder = holderOf(record);
+    if (holder !== undefined && holder.admittedMs === undefined) {
+      record = withClusters(record, [{ ...holder, admittedMs: Math.floor(this.#times.wallMs) }]);
+    }
+    const isSettled = holder?.id !== former?.id || record.choice?.atMs !== before.choice?.atMs;
+    const rivalId = 'rivalId' in judgement || isSettled ? judgement.rivalId : name.rivalId;
+    if (!this.#store({ record, rivalId })) return false;
+    const statuses = statusesOf(before);
+    for (const { id } of clustersWith(record, 'checking', 'duplicate', 'rejected')) {
+      if (!statuses.has(id) || id === former?.id) this.#watch(name, id, undefined);
+    }
+    if (holder?.id === former?.id) return true;
+    this.own.forget(record.datacenter);
+    name.rivals.prune(holder?.id, this.#times.nowMs);
+    if (name.rivals.entries.length > 0) this.#effects.push(this.#rounds.restart(record.datacenter));
+    return true;
+  }
+
+  #store(judgement: Judgement): boolean {
+    const before = this.names.get(judgement.record.datacenter).record;
+    const isChanged = this.names.put(judgement);
+    if (isChanged) this.#effects.push({ type: 'changed', before, record: judgement.record });
+    return isChanged;
+  }
+
+  /** A cluster that was not watched is asked at once. */
+  #watch(name: Name, clusterId: string, isRunning: boolean | undefined): Rival | undefined {
+    if (name.holder?.id === clusterId) return undefined;
+    const isNew = name.rivals.get(clusterId) === undefined;
+    const rival = name.rivals.watch(clusterId, isRunning, this.#times.nowMs);
+    if (rival && isNew) this.#effects.push(this.#rounds.restart(name.record.datacenter));
+    return rival;
   }
 }
 
-function keyOf({ datacenter, clusterId }: ClusterRef): string {
-  return `${datacenter} ${clusterId}`;
+/** Whether a cluster has this server already, with the same way to it. */
+function isKnownAs(
+  known: Cluster | undefined,
+  server: ClusterServer,
+  isTentative = false,
+): boolean {
+  const pathOf = ({ id, name, address, gateways, isDialOnly }: ClusterServer): string =>
+    [id, name, address, isDialOnly, ...gateways].join();
+  const hasServer = known?.servers.some((one) => pathOf(one) === pathOf(server)) === true;
+  return hasServer && (isTentative || known?.isMet === true);
 }
 
-function idsOf(clusters: readonly Cluster[]): string {
-  return clusters.map(({ id }) => id).join();
-}
-
-function pathOf({ name, address, gateways, isDialOnly }: ClusterServer): string {
-  return [name, address, isDialOnly, ...gateways].join();
+function targetsIn(name: Name, rivals: readonly Cluster[]): readonly Target[] {
+  const { holder, record, isHolderRunning } = name;
+  const clusters = holder ? [holder, ...rivals] : rivals;
+  // A server with a configured node id keeps it when it is emptied, and answers for its new cluster.
+  const all = clusters.flatMap(({ servers }) => servers);
+  return clusters.map((cluster) => {
+    const servers = cluster.servers.filter(
+      ({ id, seenMs }) => !all.some((other) => other.id === id && other.seenMs > seenMs),
+    );
+    const isExpected =
+      (cluster === holder ? isHolderRunning : name.rivals.get(cluster.id)?.isRunning) === true;
+    return { datacenter: record.datacenter, cluster: { ...cluster, servers }, isExpected };
+  });
 }

@@ -17,22 +17,42 @@ export interface Cluster {
   readonly servers: readonly (ClusterServer & { readonly seenMs: number })[];
   /** The result of asking the cluster that held the name at the time. */
   readonly check?: { readonly isDuplicate: boolean; readonly atMs: number } | undefined;
-  /** When it answered although another cluster had replaced it; 0: never. */
+  /** When release 0.7 began a dispute for it; 0: never. That release requires the field. */
   readonly returnedMs: number;
+  /** When this datacenter first admitted it, by the plain wall clock. */
+  readonly admittedMs?: number | undefined;
+  /** When it last answered beside a cluster that had replaced it, by the plain wall clock. */
+  readonly besideMs?: number | undefined;
+  /** Whether this datacenter's own gossip has announced it. */
+  readonly isMet?: boolean | undefined;
+}
+
+export interface ClusterRef {
+  readonly datacenter: string;
+  readonly clusterId: string;
+}
+
+/** An operator's choice. It shuts out all other clusters that were seen before it. */
+export interface Choice {
+  readonly clusterId: string;
+  readonly atMs: number;
+  /** The other clusters that the operator was shown. */
+  readonly rejected: readonly string[];
 }
 
 /**
- * The facts about one name. {@link mergeRecords} combines those of all servers in any order, and
- * {@link statusesOf} derives the decision from them. All times come from {@link nextTime}.
+ * One datacenter's facts about one name. {@link mergeRecords} combines those of its servers in any
+ * order, and {@link statusesOf} derives the decision from them. Times come from {@link nextTime}.
  */
 export interface NameRecord {
   readonly datacenter: string;
   /** In the order in which they were first seen. */
   readonly clusters: readonly Cluster[];
-  /** The latest choice of an operator. It shuts out all other clusters that were seen before it. */
-  readonly choice?: { readonly clusterId: string; readonly atMs: number } | undefined;
+  readonly choice?: Choice | undefined;
   /** When the datacenter was last removed, which voids all earlier facts; 0: never. */
   readonly freedMs: number;
+  /** In the record of a server's own name: whether any datacenter has ever admitted its cluster. */
+  readonly wasAdmitted?: boolean | undefined;
 }
 
 /**
@@ -40,7 +60,7 @@ export interface NameRecord {
  * - `checking`: waits until the admitted cluster has been asked.
  * - `duplicate`: claimed the name while the admitted cluster answered.
  * - `replaced`: did not answer when another cluster claimed the name.
- * - `disputed`: has returned after it was replaced, or is the replacement.
+ * - `disputed`: members admit two different clusters, which both answer. No record stores this.
  * - `rejected`: an operator has chosen another cluster.
  */
 export type ClusterStatus =
@@ -51,6 +71,7 @@ export type ClusterStatus =
   | 'disputed'
   | 'rejected';
 
+export const NAME_COUNT_MAX = 4096;
 export const CLUSTER_COUNT_MAX = 16;
 export const SERVER_COUNT_MAX = 64;
 
@@ -67,31 +88,36 @@ export function nextTime({ clusters, choice, freedMs }: NameRecord, wallMs: numb
   return Math.max(Math.floor(wallMs), Math.max(freedMs, choice?.atMs ?? 0, ...times) + 1);
 }
 
-/** The status of each cluster, by its id. */
-export function statusesOf({ clusters, choice }: NameRecord): ReadonlyMap<string, ClusterStatus> {
-  const start = choice ?? { clusterId: clusters[0]?.id, atMs: 0 };
+/**
+ * The status of each cluster, by its id.
+ *
+ * @param rivalId - the cluster that disputes the name with its holder.
+ */
+export function statusesOf(
+  { clusters, choice }: NameRecord,
+  rivalId?: string,
+): ReadonlyMap<string, ClusterStatus> {
+  const start = choice ?? { clusterId: clusters[0]?.id ?? '', atMs: 0 };
   const statuses = new Map<string, ClusterStatus>();
-  const holders: Cluster[] = [];
   let latest = start;
-  for (const cluster of clusters) {
-    const { id, firstSeenMs, check } = cluster;
-    if (id === start.clusterId) holders.push(cluster);
+  for (const { id, firstSeenMs, check } of clusters) {
+    if (id === start.clusterId) statuses.set(id, 'replaced');
     else if (firstSeenMs <= start.atMs) statuses.set(id, 'rejected');
     else if (check === undefined) statuses.set(id, 'checking');
     else if (check.isDuplicate) statuses.set(id, 'duplicate');
     else {
-      holders.push(cluster);
+      statuses.set(id, 'replaced');
       if (check.atMs >= latest.atMs) latest = { clusterId: id, atMs: check.atMs };
     }
   }
-  const isBack = ({ id, returnedMs }: Cluster): boolean =>
-    id !== latest.clusterId && returnedMs > latest.atMs;
-  const ofLatest = holders.some(isBack) ? 'disputed' : 'admitted';
-  for (const holder of holders) {
-    const ofFormer = isBack(holder) ? 'disputed' : 'replaced';
-    statuses.set(holder.id, holder.id === latest.clusterId ? ofLatest : ofFormer);
-  }
-  return statuses;
+  if (!statuses.has(latest.clusterId)) return statuses;
+  if (rivalId === undefined) return statuses.set(latest.clusterId, 'admitted');
+  return statuses.set(latest.clusterId, 'disputed').set(rivalId, 'disputed');
+}
+
+/** The cluster that holds the name, also during a dispute. */
+export function holderOf(record: NameRecord): Cluster | undefined {
+  return clustersWith(record, 'admitted')[0];
 }
 
 export function clustersWith(
@@ -102,14 +128,14 @@ export function clustersWith(
   return record.clusters.filter(({ id }) => wanted.some((one) => one === statuses.get(id)));
 }
 
-/** Whether only an operator can let a cluster in. */
+/** Whether a cluster has been judged, and gets no calls. */
 export function isShutOut(status: ClusterStatus | undefined): boolean {
   return status !== undefined && status !== 'admitted' && status !== 'checking';
 }
 
-/** Whether a cluster that is not admitted may be running. */
+/** Whether the name has had a conflict. A plain recovery is none. */
 export function hasRivals(record: NameRecord): boolean {
-  return clustersWith(record, 'checking', 'duplicate', 'disputed', 'rejected').length > 0;
+  return clustersWith(record, 'checking', 'duplicate', 'rejected').length > 0;
 }
 
 /** Whether a record says more than any server with a link can see for itself. */
@@ -117,27 +143,49 @@ export function hasHistory({ clusters, choice, freedMs }: NameRecord): boolean {
   return clusters.length > 1 || choice !== undefined || freedMs > 0;
 }
 
+/** Adds facts about some clusters. */
+export function withClusters(record: NameRecord, clusters: readonly Cluster[]): NameRecord {
+  return mergeRecords(record, { ...emptyRecord(record.datacenter), clusters });
+}
+
+/** Makes clusters duplicates, whatever their checks have found: no check is earlier than these. */
+export function withDuplicates(record: NameRecord, clusters: readonly Cluster[]): NameRecord {
+  const check = { isDuplicate: true, atMs: 0 };
+  // A cluster that is new here must count as neither the first, nor as seen before a choice.
+  const firstSeenMs = nextTime(record, 0);
+  const facts = clusters.map(({ id, servers }) => ({
+    id,
+    firstSeenMs,
+    servers,
+    check,
+    returnedMs: 0,
+  }));
+  return withClusters(record, facts);
+}
+
 /** Equal facts give equal JSON. */
 export function mergeRecords(one: NameRecord, other: NameRecord): NameRecord {
   const freedMs = Math.max(one.freedMs, other.freedMs);
+  if (other.clusters.length === 0 && !other.choice && freedMs === one.freedMs) return one;
   const [choice] = [one.choice ?? [], other.choice ?? []]
     .flat()
     .filter(({ atMs }) => atMs > freedMs)
-    .sort((a, b) => b.atMs - a.atMs || compare(a.clusterId, b.clusterId));
+    .map(({ clusterId, atMs, rejected }) => ({ clusterId, atMs, rejected }))
+    .sort(
+      (a, b) =>
+        b.atMs - a.atMs ||
+        a.rejected.length - b.rejected.length ||
+        compare(JSON.stringify(a), JSON.stringify(b)),
+    );
   const all = [...one.clusters, ...other.clusters].filter((each) => each.firstSeenMs > freedMs);
   const clusters = [...new Set(all.map(({ id }) => id))]
     .map((id) => mergeCluster(id, all))
     .sort((a, b) => a.firstSeenMs - b.firstSeenMs || compare(a.id, b.id));
-  return withinLimit({
-    datacenter: one.datacenter,
-    clusters,
-    choice: choice && { clusterId: choice.clusterId, atMs: choice.atMs },
-    freedMs,
-  });
+  return withinLimit({ datacenter: one.datacenter, clusters, choice, freedMs });
 }
 
 export function isSameRecord(one: NameRecord, other: NameRecord): boolean {
-  return JSON.stringify(one) === JSON.stringify(other);
+  return one === other || JSON.stringify(one) === JSON.stringify(other);
 }
 
 /**
@@ -156,12 +204,16 @@ function mergeCluster(id: string, all: readonly Cluster[]): Cluster {
     })
     .sort((a, b) => b.seenMs - a.seenMs || compare(JSON.stringify(a), JSON.stringify(b)))
     .filter((server, at, sorted) => sorted.findIndex((one) => one.id === server.id) === at);
+  const admissions = versions.flatMap(({ admittedMs }) => admittedMs ?? []);
   return {
     id,
     firstSeenMs: Math.min(...versions.map(({ firstSeenMs }) => firstSeenMs)),
     servers: servers.slice(0, SERVER_COUNT_MAX),
     check: check && { isDuplicate: check.isDuplicate, atMs: check.atMs },
     returnedMs: Math.max(...versions.map(({ returnedMs }) => returnedMs)),
+    admittedMs: admissions.length > 0 ? Math.min(...admissions) : undefined,
+    besideMs: Math.max(...versions.map(({ besideMs = 0 }) => besideMs)) || undefined,
+    isMet: versions.some(({ isMet }) => isMet) || undefined,
   };
 }
 
@@ -169,7 +221,7 @@ function mergeCluster(id: string, all: readonly Cluster[]): Cluster {
 function withinLimit(record: NameRecord): NameRecord {
   const { clusters } = record;
   if (clusters.length <= CLUSTER_COUNT_MAX) return record;
-  const needed = [clusters[0], ...clustersWith(record, 'admitted', 'disputed')];
+  const needed = [clusters[0], holderOf(record)];
   const kept = [...new Set([...needed, ...[...clusters].reverse()])].slice(0, CLUSTER_COUNT_MAX);
   return { ...record, clusters: clusters.filter((cluster) => kept.includes(cluster)) };
 }

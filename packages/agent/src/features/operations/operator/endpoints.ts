@@ -48,17 +48,7 @@ export const statusReady: ServerEndpoint<NoRequest, string> = {
   isRepeatable: true,
 };
 
-/** The server address of the leader; empty if none is known. */
-export const statusLeader: ServerEndpoint<NoRequest, string> = {
-  name: 'Status.Leader',
-  isUrgent: true,
-  kind: 'server',
-  rule: openRule,
-  request: noRequestCodec,
-  response: textCodec,
-  isLeaderOnly: false,
-  isRepeatable: true,
-};
+export { statusLeader } from '../../status-leader.js';
 
 /** Server addresses of the Raft group. */
 export const statusPeers: ServerEndpoint<NoRequest, readonly string[]> = {

@@ -13,7 +13,9 @@ function waitingText(role: RoleState, own: string, silent: readonly string[]): s
   if (awaited.length === 0) return undefined;
   const text = `${own} waits for ${awaited.join(', ')}, which may hold newer global data`;
   if (!awaited.every((name) => silent.includes(name))) return text;
-  return `${text}; restore the link, or go on without that data: konsul datacenter promote ${own}`;
+  const isRestored = role.closed?.reason === 'restored';
+  const ofCopy = isRestored ? '; a test copy must be restored with -isolated instead' : '';
+  return `${text}${ofCopy}; restore the link, or go on without that data: konsul datacenter promote ${own}`;
 }
 
 /** A primary's own error comes first, since it may be the reason for the wait. */

@@ -20,7 +20,7 @@ import { type FederationReport, type FederationRequest, LEADERLESS } from '../me
 import { roleOf, setAsideTable, unreadTable } from '../table.js';
 import { waitingError } from './awaited-members.js';
 import { rejoinAdvice } from './federation-rule.js';
-import { isolationOf } from './isolation.js';
+import { isolationOf, nameConflictText } from './isolation.js';
 
 /** The reporting datacenter, and whether it joins a federation only at an operator's request. */
 export interface Reporter {
@@ -31,11 +31,13 @@ export interface Reporter {
   /** Why the datacenter is not yet in the federation that its configuration names. */
   readonly blocker: string | undefined;
   readonly hasOlderServers?: boolean | undefined;
+  /** Whether a datacenter is silent because several clusters have one name. */
+  readonly hasConflictWith?: ((datacenter: string) => boolean) | undefined;
 }
 
 /** The state of a datacenter in its federation. */
 export function reportOf(
-  { datacenter, isJoinExplicit, configured, blocker, hasOlderServers }: Reporter,
+  { datacenter, isJoinExplicit, configured, blocker, hasOlderServers, hasConflictWith }: Reporter,
   state: State,
   status: ReplicatorStatus,
 ): FederationReport {
@@ -45,7 +47,9 @@ export function reportOf(
   const ownCount = record === undefined ? itemCount : 0;
   const { listedBy, silent } = status;
   const [primary, members] = [record?.primary ?? '', record?.members ?? []];
+  const refusing = silent.filter((name) => hasConflictWith?.(name));
   const lastError =
+    nameConflictText(refusing) ??
     waitingError(role, datacenter, status) ??
     isolationOf({ datacenter, primary, members, silent }) ??
     status.lastError;

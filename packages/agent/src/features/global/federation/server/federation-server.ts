@@ -46,6 +46,7 @@ export function federationServer(server: ServerParts): FederationModule {
   const federation = new Federation({
     ...server,
     requireAdmitted: () => requireAdmitted(use(nameHooks)),
+    hasConflictWith: (datacenter) => use(nameHooks).hasConflictWith(datacenter),
     wideMembers: () => widePools().flatMap((pool) => pool.members()),
     reached: () => use(reachServer).reach.routes.map(({ datacenter }) => datacenter),
     isTenant: (datacenter) => isTenant(server.holder.state, datacenter),

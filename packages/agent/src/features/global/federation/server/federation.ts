@@ -61,6 +61,7 @@ export interface FederationOptions extends DatacenterSources, ServingSource {
   /** Default: this datacenter ignores elections of the primary. */
   readonly elections?: ElectionHost;
   readonly hasOlderServers?: () => boolean;
+  readonly hasConflictWith?: Reporter['hasConflictWith'];
 }
 
 /**
@@ -248,7 +249,8 @@ export class Federation {
   }
 
   get #reporter(): Reporter {
-    return { ...this.#configured.reporter, hasOlderServers: this.#options.hasOlderServers?.() };
+    const { hasOlderServers, hasConflictWith } = this.#options;
+    return { ...this.#configured.reporter, hasOlderServers: hasOlderServers?.(), hasConflictWith };
   }
 
   /** Why this datacenter has not yet joined the configured federation, if something is wrong. */

@@ -1,5 +1,13 @@
 import type { FederationReport } from '../messages.js';
 
+const NAME_CONFLICT = 'several clusters have one datacenter name';
+
+/** The text for members that are silent because of a conflict of names, and may well be healthy. */
+export function nameConflictText(members: readonly string[]): string | undefined {
+  if (members.length === 0) return undefined;
+  return `${NAME_CONFLICT}, so no call passes to ${members.join(', ')}; "konsul datacenter clusters" lists them`;
+}
+
 /**
  * Returns a warning with advice if this datacenter is the primary and has lost contact with at
  * least half of its federation; otherwise undefined. Such a primary cannot know whether the others
@@ -10,11 +18,15 @@ export function isolationOf({
   primary,
   members,
   silent,
-}: Pick<FederationReport, 'datacenter' | 'primary' | 'members' | 'silent'>): string | undefined {
+  lastError,
+}: Pick<FederationReport, 'datacenter' | 'primary' | 'members' | 'silent'> & {
+  readonly lastError?: string;
+}): string | undefined {
   const heardCount = members.length - silent.length;
   if (primary !== datacenter || silent.length === 0 || 2 * heardCount > members.length) {
     return undefined;
   }
+  if (lastError?.startsWith(NAME_CONFLICT)) return lastError;
   const name = silent.length === 1 ? silent[0] : 'NAME';
   return [
     `nothing is heard of ${silent.join(', ')}`,

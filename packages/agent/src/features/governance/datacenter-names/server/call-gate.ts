@@ -10,7 +10,6 @@ import { federationExecute } from '../../../global/federation/requests/endpoint.
 import { isTenant } from '../../../links/areas/trust.js';
 import { NAMES_METHOD } from '../../../links/tenants/server/tenant-port-guard.js';
 import { describeClusters } from '../describe.js';
-import { hasRivals } from '../record.js';
 import { linkedServers } from './cluster-servers.js';
 import type { Names } from './names.js';
 
@@ -35,14 +34,14 @@ export class CallGate {
     const own = this.#server.context.config.datacenter;
     if (datacenter === own || method === NAMES_METHOD) return undefined;
     const { core, ownBlocker } = this.#names;
-    if (ownBlocker !== undefined) return describeClusters(core.recordOf(own));
-    const clusterId = core.clusterOfNode(datacenter, nodeId);
-    if (core.statusOf(datacenter, clusterId) === 'admitted') return undefined;
-    const record = core.recordOf(datacenter);
+    if (ownBlocker !== undefined) return describeClusters(core.names.get(own));
+    const name = core.names.get(datacenter);
+    const clusterId = name.clusterOfNode(nodeId);
+    if (name.statusOf(clusterId) === 'admitted') return undefined;
     if (clusterId !== undefined) this.#names.step({ type: 'seen', datacenter, clusterId });
     // An unknown node is a client agent or a new server. It passes unless it could be a rival's.
-    else if (!hasRivals(record)) return;
-    return describeClusters(record);
+    else if (!name.mayHaveRivals) return;
+    return describeClusters(name);
   }
 
   /** Puts this gate behind another guard, so that a caller without a link learns nothing from it. */
@@ -71,10 +70,9 @@ export class CallGate {
   /** A copy that has joined at one server can call another before that one has heard of it. */
   #unknownCallerRefusal(peer: PeerIdentity, body: Uint8Array): string | undefined {
     const { datacenter, nodeId } = peer;
-    const { core } = this.#names;
+    const name = this.#names.core.names.get(datacenter);
     if (datacenter === this.#server.context.config.datacenter) return undefined;
-    if (core.clusterOfNode(datacenter, nodeId) !== undefined) return undefined;
-    if (core.recordOf(datacenter).clusters.length === 0) return undefined;
+    if (name.clusterOfNode(nodeId) !== undefined || name.holder === undefined) return undefined;
     // These requests are closed to tenants anyway, with a refusal that says so.
     if (isTenant(this.#server.holder.state, datacenter)) return undefined;
     const envelope = requestEnvelopeCodec.decode(body);

@@ -1,4 +1,4 @@
-import type { Peer } from '@konsul/rpc';
+import type { Peer, PeerIdentity } from '@konsul/rpc';
 import { formatEndpoint, parseEndpoint } from '@konsul/runtime';
 import type { Serf } from '@konsul/serf';
 import {
@@ -18,6 +18,8 @@ import type { ClusterServer } from '../record.js';
 
 /** Ids are shown to operators, who type them. */
 const CLUSTER_ID = /^[a-z0-9_-]{1,64}$/;
+
+export type Node = Pick<PeerIdentity, 'datacenter' | 'nodeId'>;
 
 export interface Announced {
   readonly datacenter: string;

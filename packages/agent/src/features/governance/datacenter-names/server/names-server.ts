@@ -3,11 +3,10 @@ import { bind, type ServerModule, type ServerParts } from '../../../../cluster/s
 import type { CallRule } from '../../../../request/call-rule.js';
 import { conditionOf } from '../../../../telemetry/conditions.js';
 import { nameHooks } from '../../../global/federation/server/name-hooks.js';
-import { reachServer } from '../../../links/reach/server/reach-server.js';
 import { NAMES_METHOD } from '../../../links/tenants/server/tenant-port-guard.js';
 import { describeClusters } from '../describe.js';
 import { clustersAdmit, clustersList } from '../endpoints.js';
-import { clustersWith, type NameRecord } from '../record.js';
+import { isShutOut, type NameRecord } from '../record.js';
 import { CallGate } from './call-gate.js';
 import { Names } from './names.js';
 import {
@@ -18,6 +17,7 @@ import {
   type NameParts,
 } from './operator-requests.js';
 import { PoolGate } from './pool-gate.js';
+import { runProbe } from './probe.js';
 import { RecordExchange } from './record-exchange.js';
 import { RecordFile } from './record-file.js';
 import { RecordMessages } from './record-messages.js';
@@ -47,7 +47,7 @@ export function namesServer(server: ServerParts): NamesModule {
     names.after(BATCH_MS, () => {
       isReviewDue = false;
       pools.review();
-      resumeChecks(parts);
+      if (names.core.names.records.length > 0) server.group.contact.keepPeriod();
       if (!names.isIsolated) exchange.review();
       void save().then(() => raiseConditions(parts));
     });
@@ -56,17 +56,21 @@ export function namesServer(server: ServerParts): NamesModule {
     reviewSoon();
     names.after(REVIEW_INTERVAL_MS, keepReviewing);
   };
-  const names = new Names(server, (record, before) => {
-    if (isStarted) tellOfDecision(parts, record, before);
-    reviewSoon();
+  const names: Names = new Names(server, {
+    onChanged(record, before) {
+      if (isStarted) tellOfDecision(parts, record, before);
+      reviewSoon();
+    },
+    probe: (target) => runProbe(server, (one) => exchange.ask(one), target).finally(reviewSoon),
   });
-  const file = new RecordFile(server, () => names.core.records);
+  const file = new RecordFile(server, () => names.core.names.records);
   const messages = new RecordMessages(server, names);
   const exchange = new RecordExchange(server, names, messages, reviewSoon);
-  const pools = new PoolGate(server, names, exchange);
+  const pools = new PoolGate(server, names, exchange, reviewSoon);
   const parts: NameParts = { server, names, file, messages, exchange };
   const hooks = server.use(nameHooks);
   hooks.whyShutOut = () => names.ownBlocker;
+  hooks.hasConflictWith = (datacenter) => names.conflictWith(datacenter) !== undefined;
   hooks.onRemoved = (datacenter) => names.step({ type: 'free', datacenter });
   return {
     calls: new CallGate(server, names),
@@ -89,6 +93,7 @@ export function namesServer(server: ServerParts): NamesModule {
     },
     start() {
       isStarted = true;
+      names.start();
       keepReviewing();
     },
     membersChanged: reviewSoon,
@@ -105,7 +110,7 @@ function tellOfDecision(parts: NameParts, record: NameRecord, before: NameRecord
   if (record.choice?.atMs === before.choice?.atMs && record.freedMs === before.freedMs) return;
   const own = server.context.config.datacenter;
   const linked = linkedDatacenters(server);
-  const told = record.datacenter === own ? names.core.records : [before];
+  const told = record.datacenter === own ? names.core.names.records : [before];
   for (const { datacenter, clusters } of told) {
     if (datacenter === own || !linked.includes(datacenter)) continue;
     for (const { id: clusterId, servers } of clusters) {
@@ -114,26 +119,18 @@ function tellOfDecision(parts: NameParts, record: NameRecord, before: NameRecord
   }
 }
 
-/** Ends a check that a restart has interrupted, even if the new cluster has stopped meanwhile. */
-function resumeChecks({ server, names }: NameParts): void {
-  const { reach } = server.use(reachServer);
-  for (const record of names.core.records) {
-    const { datacenter } = record;
-    for (const { id: clusterId } of clustersWith(record, 'checking')) {
-      // Without a working link to the holder, this would admit a cluster that may be gone.
-      const isReached = reach.pathsTo(datacenter).some((path) => path.length === 1);
-      if (isReached) names.step({ type: 'seen', datacenter, clusterId });
-    }
-  }
-}
-
 function raiseConditions({ server, names }: NameParts): void {
-  const { conditions, config } = server.context;
+  const { conditions, config, clock } = server.context;
   const { ownBlocker, core } = names;
-  const contested = (names.isIsolated ? [] : core.records)
-    .filter((record) => clustersWith(record, 'duplicate', 'disputed').length > 0)
-    .filter(({ datacenter }) => datacenter !== config.datacenter || ownBlocker === undefined)
-    .map((record) => ({ subject: record.datacenter, evidence: describeClusters(record) }));
+  const isOwnContested =
+    ownBlocker === undefined &&
+    core.own.lately(clock.nowMs()).some((view) => view.isContested || isShutOut(view.status));
+  const contested = (names.isIsolated ? [] : core.names.records)
+    .map(({ datacenter }) => ({ subject: datacenter, name: core.names.get(datacenter) }))
+    .filter(({ subject, name }) =>
+      subject === config.datacenter ? isOwnContested : name.isContested,
+    )
+    .map(({ subject, name }) => ({ subject, evidence: describeClusters(name) }));
   conditions.replace('duplicate-datacenter', contested);
   conditions.replace('datacenter-shut-out', ownBlocker ? [{ evidence: ownBlocker }] : []);
 }

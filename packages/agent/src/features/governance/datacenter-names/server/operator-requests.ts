@@ -9,8 +9,7 @@ import { areaTable, areaWith } from '../../../links/areas/table.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
 import { addressesOf } from '../describe.js';
 import type { Confirmations, ListedCluster } from '../endpoints.js';
-import type { ClusterRef } from '../names-core.js';
-import { hasRivals } from '../record.js';
+import { type ClusterRef, hasRivals } from '../record.js';
 import { announcedBy } from './cluster-servers.js';
 import type { Names } from './names.js';
 import type { RecordExchange } from './record-exchange.js';
@@ -33,18 +32,19 @@ export function listClusters(parts: NameParts, asker: string): readonly ListedCl
   const { server, names, messages } = parts;
   const { core } = names;
   const own = { datacenter: server.context.config.datacenter, clusterId: server.clusterId() ?? '' };
-  const listed: ListedCluster[] = core.records
+  const listed: ListedCluster[] = core.names.records
     .filter(({ datacenter }) => messages.mayLearn(asker, datacenter))
-    .flatMap(({ datacenter, clusters }) =>
-      clusters.map((cluster) => ({
+    .flatMap(({ datacenter }) => {
+      const name = core.names.get(datacenter);
+      return name.clusters.map((cluster) => ({
         datacenter,
         clusterId: cluster.id,
-        status: core.statusOf(datacenter, cluster.id) ?? '',
+        status: name.statusOf(cluster.id) ?? '',
         addresses: addressesOf(cluster),
         isLocal: datacenter === own.datacenter && cluster.id === own.clusterId,
-      })),
-    );
-  if (own.clusterId !== '' && core.ownStatus === undefined) {
+      }));
+    });
+  if (own.clusterId !== '' && !listed.some(({ isLocal }) => isLocal)) {
     const addresses = server.lanServers().flatMap((one) => announcedBy(one)?.server.address ?? []);
     listed.push({ ...own, status: 'unchallenged', addresses, isLocal: true });
   }
@@ -63,7 +63,7 @@ export async function admitCluster(
   if (datacenter === '' || clusterId === '') {
     throw new RequestError('INVALID', 'Missing ?name= of the datacenter, or ?cluster= with the id');
   }
-  const known = messages.mayLearn(asker, datacenter) ? core.recordOf(datacenter).clusters : [];
+  const known = messages.mayLearn(asker, datacenter) ? core.names.get(datacenter).clusters : [];
   if (!known.some(({ id }) => id === clusterId)) {
     const ids = known.map(({ id }) => id).join(', ') || 'none';
     const text = `no claim of the cluster "${clusterId}" to the name "${datacenter}" is known here; known claims: ${ids}`;
@@ -100,13 +100,13 @@ export function freeUnlinked({ server, names }: NameParts): CallRule {
   const { holder, use } = server;
   const isUnlinked = (name: string): boolean =>
     areaWith(holder.state, name) === undefined &&
-    !hasRivals(names.core.recordOf(name)) &&
+    !hasRivals(names.core.names.get(name).record) &&
     !membersOf(holder.state).includes(name) &&
     !use(reachServer).reach.isInWanPool(name);
   return {
     interceptWrite(write, next) {
       if (write.endpoint.name !== areaApply.name) return next(write);
-      const known = areaPeers(server).filter((name) => names.core.recordOf(name).clusters.length);
+      const known = areaPeers(server).filter((name) => names.core.names.get(name).holder);
       return next(write).finally(() => {
         for (const datacenter of known.filter(isUnlinked)) names.step({ type: 'free', datacenter });
       });

@@ -1,4 +1,4 @@
-import { formatEndpoint } from '@konsul/runtime';
+import { formatEndpoint, parseEndpoint } from '@konsul/runtime';
 import type { Serf } from '@konsul/serf';
 import type { MemberGuard } from '../../../../cluster/gossip/member-guard.js';
 import type { MemberRefusal } from '../../../../cluster/gossip/merge-rule.js';
@@ -18,35 +18,53 @@ export class PoolGate implements MemberGuard {
   readonly #server: ServerParts;
   readonly #names: Names;
   readonly #exchange: RecordExchange;
+  readonly #reviewSoon: () => void;
   /** The servers to join if their cluster is admitted, by node id. They may never try again. */
   readonly #refused = new WeakMap<Serf, Map<string, PoolMember>>();
 
-  constructor(server: ServerParts, names: Names, exchange: RecordExchange) {
+  constructor(server: ServerParts, names: Names, exchange: RecordExchange, reviewSoon: () => void) {
     this.#server = server;
     this.#names = names;
     this.#exchange = exchange;
+    this.#reviewSoon = reviewSoon;
   }
 
+  /** The pool may still refuse the join as a whole, so only the next review records a new cluster. */
   refusalOf(member: PoolMember, pool: Serf): MemberRefusal | undefined {
-    const announced = this.#see(member);
-    if (announced === undefined) return undefined;
-    const status = this.#statusOf(announced);
-    if (status === undefined || status === 'admitted') return undefined;
-    this.#exchange.meet(announced);
+    const announced = announcedBy(member);
+    if (announced === undefined || this.#isOwn(announced)) return undefined;
+    const isHeld = this.#names.core.names.get(announced.datacenter).holder !== undefined;
+    if (isHeld) this.#see(member, true);
+    const recorded = this.#statusOf(announced);
+    if (recorded === undefined) this.#reviewSoon();
+    const status = recorded ?? (isHeld && announced.clusterId ? 'checking' : 'admitted');
+    if (status === 'admitted') return undefined;
+    const code = 'DATACENTER_NAME_CONFLICT';
+    if (this.#isForeign(announced)) {
+      const reason = `Member '${member.name}' is refused, because its cluster ${announced.clusterId} belongs to another federation than the "${announced.datacenter}" that is known here`;
+      return { code, reason };
+    }
+    if (recorded !== undefined) this.#exchange.meet(announced);
     const refused = this.#refused.get(pool) ?? new Map<string, PoolMember>();
     this.#refused.set(pool, refused);
     if (refused.size < REFUSED_COUNT_MAX) refused.set(announced.server.id, member);
     // A join after a real loss must not fail, so gossip need not wait for the check. Calls do.
     if (status === 'checking' && !hasRival(pool, announced)) return undefined;
     const reason = `Member '${member.name}' is refused, because ${this.#names.describe(announced.datacenter)}`;
-    return { code: 'DATACENTER_NAME_CONFLICT', reason };
+    return { code, reason };
   }
 
   joinRefused(members: readonly PoolMember[], pool: Serf): void {
+    const all = members.flatMap((member) => announcedBy(member) ?? []);
+    const ownId = this.#server.clusterId();
+    const hasNamesake = all.some((one) => this.#isOwn(one) && (one.clusterId ?? ownId) !== ownId);
     for (const member of members) {
-      const announced = this.#see(member);
+      // A pool with a namesake of this cluster, or with further names, may be another federation.
+      const isHeld = this.#names.core.names.get(member.tags['dc'] ?? '').holder !== undefined;
+      const announced = this.#see(member, hasNamesake || !isHeld);
+      if (announced === undefined || this.#statusOf(announced) === undefined) continue;
       // The others may know why: this cluster may be the one that is shut out.
-      if (announced && !this.refusalOf(member, pool)) this.#exchange.meet(announced, true);
+      if (!this.refusalOf(member, pool)) this.#exchange.meet(announced, true);
     }
   }
 
@@ -54,7 +72,9 @@ export class PoolGate implements MemberGuard {
   review(): void {
     for (const pool of linkPools(this.#server)) {
       for (const member of pool.members()) {
-        if (isShutOut(this.#statusOf(this.#see(member)))) this.#expel(pool, member);
+        const announced = this.#see(member);
+        if (isShutOut(this.#statusOf(announced)) || this.#isForeign(announced))
+          this.#expel(pool, member);
       }
       const refused = this.#refused.get(pool);
       for (const [id, member] of refused ?? []) {
@@ -65,26 +85,43 @@ export class PoolGate implements MemberGuard {
     }
   }
 
-  #see(member: PoolMember): Announced | undefined {
+  #see(member: PoolMember, isTentative = false): Announced | undefined {
     const announced = announcedBy(member);
     if (announced === undefined) return undefined;
     const { datacenter, clusterId, server } = announced;
-    if (datacenter === this.#server.context.config.datacenter) return undefined;
-    if (clusterId !== undefined) this.#names.step({ type: 'seen', datacenter, clusterId, server });
+    if (this.#isOwn(announced)) return undefined;
+    if (clusterId !== undefined)
+      this.#names.step({ type: 'seen', datacenter, clusterId, server, isTentative });
     return announced;
   }
 
   /** A server that joined before it had a cluster keeps those tags if its new ones are refused. */
   #statusOf(announced: Announced | undefined): ClusterStatus | undefined {
     if (announced === undefined) return undefined;
-    const { core } = this.#names;
-    const { datacenter, clusterId, server } = announced;
-    return core.statusOf(datacenter, clusterId ?? core.clusterOfNode(datacenter, server.id));
+    const name = this.#names.core.names.get(announced.datacenter);
+    return name.statusOf(announced.clusterId ?? name.clusterOfNode(announced.server.id));
+  }
+
+  #isOwn({ datacenter }: Announced): boolean {
+    return datacenter === this.#server.context.config.datacenter;
+  }
+
+  #isForeign(announced: Announced | undefined): boolean {
+    const { datacenter = '', clusterId = '' } = announced ?? {};
+    return this.#names.core.names.get(datacenter).rivals.get(clusterId)?.isForeign === true;
   }
 
   #expel(pool: Serf, member: PoolMember): void {
     const { name } = member;
     this.refusalOf(member, pool);
+    // A namesake has taken the place of the holder's server, whose address gossip has then lost.
+    const { holder } = this.#names.core.names.get(member.tags['dc'] ?? '');
+    const original = holder?.servers.find((server) => server.name === name);
+    const { host = member.endpoint.host } = parseEndpoint(original?.address ?? '', 0) ?? {};
+    if (host !== member.endpoint.host) {
+      const endpoint = { ...member.endpoint, host };
+      this.#names.after(REJOIN_DELAY_MS, () => this.#join(pool, { ...member, endpoint }));
+    }
     pool.forceLeave(name, { expel: true }).catch((error: unknown) => {
       this.#server.context.logger.debug('failed to announce an expelled server', { name, error });
     });

@@ -1,21 +1,33 @@
 import { isRpcError, methodError } from '@konsul/rpc';
 import { backoffMs } from '@konsul/runtime';
+import { askServer } from '../../../../cluster/ask-server.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { treeOf } from '../../../../store/state.js';
 import { membersOf } from '../../../federation-members.js';
 import { areaTable } from '../../../links/areas/table.js';
 import { NAMES_METHOD } from '../../../links/tenants/server/tenant-port-guard.js';
+import { statusLeader } from '../../../status-leader.js';
 import type { Confirmations } from '../endpoints.js';
 import { isSameRecord, mergeRecords, type NameRecord } from '../record.js';
-import { type Announced, announcedBy, linkedServers, peerOf } from './cluster-servers.js';
+import type { Report, TimedReport } from '../report.js';
+import {
+  type Announced,
+  announcedBy,
+  linkedServers,
+  type Node,
+  peerOf,
+} from './cluster-servers.js';
 import type { Names } from './names.js';
-import type { Node, Received, RecordMessages } from './record-messages.js';
+import { PROBE_TIMEOUT_MS } from './probe.js';
+import type { Received, RecordMessages } from './record-messages.js';
 
 const DEADLINE_MS = 30_000;
 const RETRY = { minMs: 500, maxMs: 10_000 };
 /** A server that no pool lists is told of changes for this long. It repeats its join sooner. */
 const UNLISTED_MS = 90_000;
 const UNLISTED_COUNT_MAX = 1024;
+/** Release 0.7 knows no questions, and answers with its records. */
+const QUESTION = { wantsAll: true, isQuestion: true };
 
 interface Contact {
   announced: Announced;
@@ -27,6 +39,8 @@ interface Contact {
   readonly choices: Map<string, number | undefined>;
   trust: string | undefined;
   wantsAll: boolean;
+  /** Whether it runs release 0.7; undefined until its first message. */
+  isOlder: boolean | undefined;
   /** While a call or the pause after a failure lasts. */
   isBusy: boolean;
   failureCount: number;
@@ -36,7 +50,7 @@ interface Contact {
 
 /**
  * Exchanges records with the servers of this datacenter and of linked ones: all at the first contact,
- * and then each change. Nothing is sent while nothing changes.
+ * and then each change. Each message has a report. Nothing is sent while nothing changes.
  */
 export class RecordExchange {
   readonly #server: ServerParts;
@@ -77,7 +91,7 @@ export class RecordExchange {
     this.#listedCount = listed.size;
     const { state } = holder;
     const inputs = [
-      this.#names.core.records,
+      this.#names.core.names.records,
       treeOf(state, areaTable),
       membersOf(state).join(),
       listed.size,
@@ -89,38 +103,59 @@ export class RecordExchange {
     }
   }
 
+  /** Asks one server of a cluster for its report. Rejects if it gives none for that cluster. */
+  async ask(announced: Announced): Promise<TimedReport> {
+    const { connections, context } = this.#server;
+    const { datacenter, server, clusterId = '' } = announced;
+    const node = nodeOf(announced);
+    const peer = peerOf(this.#server, datacenter, server);
+    const limits = { deadlineMs: PROBE_TIMEOUT_MS };
+    const body = this.#messages.write(node, [], QUESTION);
+    const answer = await connections.call(peer, NAMES_METHOD, body, limits);
+    const report = this.#take(node, this.#messages.read(node, answer, true), clusterId);
+    if (report?.clusterId !== clusterId) throw new Error('the server has another cluster');
+    const receivedMs = context.clock.nowMs();
+    // No pool may list this server, and it must still hear of an operator's choice.
+    if (this.#names.core.names.get(datacenter).statusOf(clusterId)) this.meet(announced);
+    if (!report.isOlder) return { receivedMs, ...report };
+    const asking = askServer(connections, peer, statusLeader, { request: {}, ...limits });
+    const leader = await asking.catch(() => undefined);
+    return { ...report, receivedMs, hasLeader: leader !== '' };
+  }
+
   /** Answers a call of {@link NAMES_METHOD}. */
   answer(node: Node, body: Uint8Array): Uint8Array {
-    const { core } = this.#names;
     const { datacenter, nodeId } = node;
     const contact = this.#contacts.get(keyOf(node));
-    if (contact === undefined) {
+    const received = this.#messages.read(node, body, false);
+    const { report, isQuestion } = received;
+    // A datacenter that refuses this cluster is in none of its pools, and must be able to ask it.
+    if (contact === undefined && !isQuestion) {
       this.#reviewSoon();
-      if (core.clusterOfNode(datacenter, nodeId) === undefined)
+      if (this.#names.core.names.get(datacenter).clusterOfNode(nodeId) === undefined)
         throw methodError('NOT_READY', 'gossip has not announced the caller', { isNotRun: true });
     }
-    const received = this.#messages.read(node, body, false);
-    this.#take(contact, received);
+    this.#take(node, received);
     const isOwn = datacenter === this.#server.context.config.datacenter;
     if (isOwn && contact !== undefined && received.records.some((one) => this.#isNews(one))) {
       contact.wantsAll = true;
       this.#reviewSoon();
     }
     const sent = new Set(received.records.map((record) => record.datacenter));
-    const records = this.#messages
-      .recordsFor(datacenter)
-      .filter((record) => received.wantsAll || sent.has(record.datacenter));
-    return this.#messages.write(node, records, false);
+    const records = (isQuestion ? [] : this.#messages.recordsFor(datacenter)).filter(
+      (record) => received.wantsAll || sent.has(record.datacenter),
+    );
+    const told = report ? records : this.#messages.forOlder(node, records);
+    return this.#messages.write(node, told, { wantsAll: false, isQuestion });
   }
 
   /** Which of these datacenters hold the present choice for a name, in their admitted cluster. */
   confirmations(name: string, datacenters: readonly string[]): Confirmations {
-    const { core } = this.#names;
-    const chosenMs = core.recordOf(name).choice?.atMs;
+    const chosenMs = this.#names.core.names.get(name).record.choice?.atMs;
     const holding = [...this.#contacts.values()]
       .filter(({ choices }) => choices.get(name) === chosenMs)
       .map(({ announced }) => announced)
-      .filter(({ datacenter, clusterId }) => core.statusOf(datacenter, clusterId) === 'admitted')
+      .filter((announced) => this.#names.isAdmitted(nodeOf(announced)))
       .map(({ datacenter }) => datacenter);
     return {
       confirmed: datacenters.filter((one) => holding.includes(one)),
@@ -137,6 +172,7 @@ export class RecordExchange {
       choices: new Map(),
       trust: undefined,
       wantsAll: false,
+      isOlder: undefined,
       isBusy: false,
       failureCount: 0,
     };
@@ -150,30 +186,33 @@ export class RecordExchange {
     if (contact.isBusy) return;
     const trust = this.#messages.trustIn(nodeOf(announced));
     // A datacenter that has never met another one has nothing to ask for.
-    if (trust !== contact.trust && this.#names.core.records.length > 0) {
+    if (trust !== contact.trust && this.#names.core.names.records.length > 0) {
       Object.assign(contact, { trust, wantsAll: true });
       offered.clear();
     }
     if (!contact.wantsAll && contact.upToDateFor === this.#inputs) return;
-    const records = this.#messages
-      .recordsFor(announced.datacenter)
-      .filter((record) => offered.get(record.datacenter) !== record);
+    const all =
+      contact.isOlder === undefined ? [] : this.#messages.recordsFor(announced.datacenter);
+    const records = all.filter((record) => offered.get(record.datacenter) !== record);
     if (records.length > 0 || contact.wantsAll) void this.#call(contact, records);
     else contact.upToDateFor = this.#inputs;
   }
 
   async #call(contact: Contact, records: readonly NameRecord[]): Promise<void> {
     const { connections, context } = this.#server;
-    const { announced, wantsAll, offered } = contact;
+    const { announced, wantsAll, offered, isOlder } = contact;
     const { datacenter, server } = announced;
     Object.assign(contact, { isBusy: true, wantsAll: false });
     for (const record of records) offered.set(record.datacenter, record);
     let pauseMs = 0;
     try {
-      const body = this.#messages.write(nodeOf(announced), records, wantsAll);
+      const node = nodeOf(announced);
+      const told = isOlder ? this.#messages.forOlder(node, records) : records;
+      const body = this.#messages.write(node, told, { wantsAll, isQuestion: false });
       const peer = peerOf(this.#server, datacenter, server);
       const answer = await connections.call(peer, NAMES_METHOD, body, { deadlineMs: DEADLINE_MS });
-      this.#take(contact, this.#messages.read(nodeOf(announced), answer, true));
+      const received = this.#messages.read(node, answer, true);
+      this.#take(node, received, wantsAll ? announced.clusterId : undefined);
       contact.failureCount = 0;
     } catch (error) {
       // An older release asks for all records once it is upgraded.
@@ -191,21 +230,62 @@ export class RecordExchange {
     }
   }
 
-  #take(contact: Contact | undefined, { records, believed }: Received): void {
-    for (const record of believed) {
-      this.#names.step({ type: 'learned', record });
-      const merged = this.#names.core.recordOf(record.datacenter);
+  /** @param askedId - the sender's cluster, if it was asked for all its records. */
+  #take(node: Node, received: Received, askedId?: string): Report | undefined {
+    const { names } = this.#names.core;
+    const contact = this.#contacts.get(keyOf(node));
+    const isOwn = node.datacenter === this.#names.facts.datacenter;
+    const isOlder = received.report === undefined;
+    if (contact && contact.isOlder !== isOlder && (isOlder || received.isReportBelieved)) {
+      Object.assign(contact, { isOlder, upToDateFor: undefined });
+      contact.offered.clear();
+      this.#reviewSoon();
+    }
+    const senderId = askedId ?? names.get(node.datacenter).clusterOfNode(node.nodeId);
+    const report =
+      received.report ?? this.#messages.olderReport(senderId, received, askedId !== undefined);
+    if (report !== undefined) this.#takeReport(node, report, received.isReportBelieved);
+    const isAdmitted = this.#names.isAdmitted(node);
+    const isRecorded = isOwn || names.get(node.datacenter).statusOf(senderId) !== undefined;
+    // Release 0.7 merges the records of a test network with those of production.
+    const isHeard = isOlder ? isAdmitted : isRecorded;
+    for (const record of isHeard ? received.believed : []) {
+      const isOfCopy = record.datacenter === node.datacenter && report?.isCopy === true;
+      if (isOwn && !isOlder) this.#names.step({ type: 'learned', record });
+      else this.#names.step({ type: 'heard', record, isAdmitted, isOfCopy });
+      const merged = names.get(record.datacenter).record;
       if (isSameRecord(merged, record)) contact?.offered.set(record.datacenter, merged);
     }
-    for (const { datacenter, choice } of records) {
-      const isChosen = this.#names.core.recordOf(datacenter).choice !== undefined;
+    for (const { datacenter, choice } of received.records) {
+      const isChosen = names.get(datacenter).record.choice !== undefined;
       if (isChosen) contact?.choices.set(datacenter, choice?.atMs);
+    }
+    return report;
+  }
+
+  #takeReport({ datacenter, nodeId }: Node, report: Report, isBelieved: boolean): void {
+    const { clusterId, group } = this.#server;
+    const { period, view } = report;
+    if (datacenter === this.#names.facts.datacenter) {
+      if (isBelieved && period && report.clusterId === clusterId()) group.contact.addPeriod(period);
+      return;
+    }
+    // A server speaks only for the cluster with which gossip has announced it.
+    const cluster = this.#names.core.names.get(datacenter).find(report.clusterId);
+    if (!cluster?.servers.some(({ id }) => id === nodeId)) return;
+    if (isBelieved) this.#names.step({ type: 'reported', datacenter, report });
+    else if (view && this.#names.isAdmitted({ datacenter, nodeId })) {
+      const hasConflict = view.holderId !== clusterId() || view.isContested;
+      if (hasConflict) this.#names.step({ type: 'doubted', datacenter });
     }
   }
 
+  /** Each server has its own record of its own name, so only a decision in it is news. */
   #isNews(record: NameRecord): boolean {
-    const known = this.#names.core.recordOf(record.datacenter);
-    return !isSameRecord(mergeRecords(known, record), known);
+    const known = this.#names.core.names.get(record.datacenter).record;
+    if (record.datacenter !== this.#names.facts.datacenter || known.clusters.length === 0)
+      return !isSameRecord(mergeRecords(known, record), known);
+    return (record.choice?.atMs ?? 0) > (known.choice?.atMs ?? 0);
   }
 }
 

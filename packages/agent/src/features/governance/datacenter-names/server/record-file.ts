@@ -1,6 +1,6 @@
 import { writeFileAtomically } from '@konsul/runtime';
 import type { ServerParts } from '../../../../cluster/server-module.js';
-import type { NameRecord } from '../record.js';
+import { clustersWith, emptyRecord, type NameRecord, withClusters } from '../record.js';
 import { parseRecords } from './record-json.js';
 
 const FILE = 'datacenter-names.json';
@@ -24,7 +24,8 @@ export class RecordFile {
     const { disk, path } = dataDirectory;
     try {
       if (!(await disk.list(path)).includes(FILE)) return [];
-      return parseRecords(new TextDecoder().decode(await disk.readFile(`${path}/${FILE}`)));
+      const bytes = await disk.readFile(`${path}/${FILE}`);
+      return completed(parseRecords(new TextDecoder().decode(bytes)), context.config.datacenter);
     } catch (error) {
       const text = 'cannot read the clusters of other datacenters; asking other servers for them';
       context.logger.warn(text, { file: FILE, error });
@@ -42,9 +43,31 @@ export class RecordFile {
   async #write(): Promise<void> {
     const { dataDirectory: directory } = this.#server;
     const records = this.#records();
-    if (directory === undefined || records.every((one, at) => one === this.#saved[at])) return;
+    if (directory === undefined || isSameList(records, this.#saved)) return;
     const bytes = Buffer.from(`${JSON.stringify(records)}\n`);
     await writeFileAtomically(directory.disk, directory.path, FILE, bytes);
     this.#saved = records;
   }
+}
+
+function isSameList(one: readonly NameRecord[], other: readonly NameRecord[]): boolean {
+  return one.length === other.length && one.every((record, at) => record === other[at]);
+}
+
+/**
+ * Adds the times of admission to a file of release 0.7. If it has no record of the own name, the other
+ * datacenters in it have admitted this cluster.
+ */
+function completed(records: readonly NameRecord[], own: string): readonly NameRecord[] {
+  if (records.some(({ clusters }) => clusters.some(({ admittedMs }) => admittedMs))) return records;
+  const others = records.filter(({ datacenter }) => datacenter !== own);
+  const mine = records.find(({ datacenter }) => datacenter === own) ?? emptyRecord(own);
+  const dated = others.map((record) => {
+    const holders = clustersWith(record, 'admitted', 'replaced').map((one) => ({
+      ...one,
+      admittedMs: one.check?.atMs || one.firstSeenMs,
+    }));
+    return withClusters(record, holders);
+  });
+  return records.length === 0 ? [] : [...dated, mine];
 }

@@ -1,4 +1,4 @@
-import { methodError, type PeerIdentity } from '@konsul/rpc';
+import { methodError } from '@konsul/rpc';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { isMalformed } from '../../../../store/codec.js';
 import { flag, messageCodec, text, texts } from '../../../../store/message.js';
@@ -7,10 +7,12 @@ import { isByMember, proveMember } from '../../../global/federation/server/membe
 import { roleOf } from '../../../global/federation/table.js';
 import { isTenant } from '../../../links/areas/trust.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
-import { hasHistory, type NameRecord } from '../record.js';
-import { isBelieved } from '../trust.js';
+import { hasHistory, holderOf, type NameRecord } from '../record.js';
+import type { Report } from '../report.js';
+import { forOlderRelease } from '../shared-records.js';
+import type { Node } from './cluster-servers.js';
 import type { Names } from './names.js';
-import { parseRecords } from './record-json.js';
+import { ADMITTING_COUNT_MAX, parseRecords, parseReport } from './record-json.js';
 
 interface Message {
   /** The receiver's node id, since another cluster may have got its address or its name. */
@@ -20,6 +22,11 @@ interface Message {
   readonly seals: readonly string[];
   /** Asks for all records. Otherwise the answer has only those of the sent names. */
   readonly wantsAll: boolean;
+  /** JSON. Release 0.7 sends neither this field nor the next two. */
+  readonly report: string;
+  readonly reportSeals: readonly string[];
+  /** Asks for a full report and no records. */
+  readonly isQuestion: boolean;
 }
 
 const codec = messageCodec<Message>({
@@ -27,14 +34,28 @@ const codec = messageCodec<Message>({
   seals: texts(2),
   wantsAll: flag(3),
   nodeId: text(4),
+  report: text(5),
+  reportSeals: texts(6),
+  isQuestion: flag(7),
 });
 
-export type Node = Pick<PeerIdentity, 'datacenter' | 'nodeId'>;
+/** A rebuilt primary that others still check founds a federation of its own, for a short time. */
+const REBUILD_MS = 60_000;
 
-export interface Received {
+export interface Wants {
+  readonly wantsAll: boolean;
+  readonly isQuestion: boolean;
+}
+
+export interface Received extends Wants {
   readonly records: readonly NameRecord[];
   readonly believed: readonly NameRecord[];
-  readonly wantsAll: boolean;
+  /** Undefined from release 0.7. */
+  readonly report: Report | undefined;
+  /** Whether the receiver has dialled the sender, or the sender has proven its membership. */
+  readonly isReportBelieved: boolean;
+  /** Whether the records prove that the sender is of this federation. */
+  readonly isSealed: boolean;
 }
 
 /** Writes and reads the messages about names, with the rules on who may learn and say what. */
@@ -59,62 +80,137 @@ export class RecordMessages {
 
   /** The records that a datacenter may learn, and cannot get from its own gossip. */
   recordsFor(peer: string): readonly NameRecord[] {
-    const { reach } = this.#server.use(reachServer);
-    return this.#names.core.records.filter((record) => {
+    const { holder, use } = this.#server;
+    const members = membersOf(holder.state);
+    // Only a member that a spoke knows can vouch for its hub there.
+    const isSpoke = members.includes(peer) && !use(reachServer).reach.isInWanPool(peer);
+    return this.#names.core.names.records.filter((record) => {
       const { datacenter } = record;
       if (peer === this.#own || hasHistory(record)) return this.mayLearn(peer, datacenter);
-      return datacenter !== peer && reach.mayRelay(peer, datacenter);
+      if (datacenter === this.#own || datacenter === peer) return false;
+      return this.#isRelayed(peer, datacenter) || (isSpoke && members.includes(datacenter));
     });
   }
 
-  /** A string that changes whenever records that either side has ignored may have become credible. */
+  /** The parts of these records that a server of release 0.7 gets. */
+  forOlder(node: Node, records: readonly NameRecord[]): readonly NameRecord[] {
+    const peer = node.datacenter;
+    const isAdmitted = this.#names.isAdmitted(node);
+    return records.flatMap((record) => {
+      const { datacenter } = record;
+      if (peer === this.#own && datacenter !== peer) return record;
+      if (!isAdmitted && datacenter !== peer) return [];
+      return forOlderRelease(record, this.#isRelayed(peer, datacenter)) ?? [];
+    });
+  }
+
+  /** A string that changes whenever messages that either side has ignored may have begun to count. */
   trustIn(node: Node): string {
-    if (node.datacenter === this.#own) return '';
+    if (node.datacenter === this.#own) return String(this.#server.group.contact.periodCount);
     const { members = [], secrets = [] } = roleOf(this.#server.holder.state).record ?? {};
-    return `${this.#isAdmitted(node)} ${members.includes(node.datacenter) && secrets[0]}`;
+    return `${this.#names.isAdmitted(node)} ${members.includes(node.datacenter) && secrets[0]}`;
   }
 
   write(
     { datacenter: to, nodeId }: Node,
     records: readonly NameRecord[],
-    wantsAll: boolean,
+    wants: Wants,
   ): Uint8Array {
     const json = JSON.stringify(records);
-    const request = { from: this.#own, to, subject: `names ${json}` };
-    const proofs = records.length === 0 ? [] : proveMember(this.#server.holder.state, request);
-    const seals = proofs.map((proof) => Buffer.from(proof).toString('base64'));
-    return codec.encode({ nodeId, json, seals, wantsAll });
+    const report = JSON.stringify(this.#reportFor(to, wants.isQuestion));
+    const seal = (subject: string): readonly string[] =>
+      proveMember(this.#server.holder.state, { from: this.#own, to, subject }).map((proof) =>
+        Buffer.from(proof).toString('base64'),
+      );
+    const seals = records.length === 0 ? [] : seal(`names ${json}`);
+    const reportSeals = seal(`report ${report}`);
+    return codec.encode({ nodeId, json, seals, report, reportSeals, ...wants });
   }
 
   /** Throws if the bytes are malformed. */
-  read(node: Node, bytes: Uint8Array, isDialled: boolean): Received {
+  read({ datacenter }: Node, bytes: Uint8Array, isDialled: boolean): Received {
+    const { holder, context } = this.#server;
     const message = codec.decode(bytes);
     if (isMalformed(message)) throw methodError('INVALID', message.reason);
-    if (message.nodeId !== this.#server.context.nodeId)
+    if (message.nodeId !== context.nodeId)
       throw methodError('INVALID', 'the records are meant for another server');
-    const { json, wantsAll } = message;
-    const records = parseRecords(json);
-    const { datacenter } = node;
-    // Any client agent can call in a server's name. Only a dial checks the server's certificate.
-    if (datacenter === this.#own) return { records, believed: isDialled ? records : [], wantsAll };
-    const { holder, context } = this.#server;
-    const request = { from: datacenter, to: this.#own, subject: `names ${json}` };
-    const seals = message.seals.map((seal) => Buffer.from(seal, 'base64'));
-    const sender = {
-      datacenter,
-      isDialled,
-      isAdmitted: this.#isAdmitted(node),
-      isTenant: isTenant(holder.state, datacenter),
-      isTrusted: context.config.acl.isEnabled !== true || isByMember(holder.state, request, seals),
+    const { wantsAll, isQuestion } = message;
+    const records = parseRecords(message.json);
+    const report = message.report === '' ? undefined : parseReport(message.report);
+    const isProven = (subject: string, seals: readonly string[]): boolean => {
+      const proofs = seals.map((seal) => Buffer.from(seal, 'base64'));
+      return isByMember(holder.state, { from: datacenter, to: this.#own, subject }, proofs);
     };
-    const isShutOut = this.#names.ownBlocker !== undefined;
-    const receiver = { datacenter: this.#own, members: membersOf(holder.state), isShutOut };
-    const believed = records.filter((record) => isBelieved(record.datacenter, sender, receiver));
-    return { records, believed, wantsAll };
+    const isSealed = isProven(`names ${message.json}`, message.seals);
+    const read = { records, report, wantsAll, isQuestion, isSealed };
+    // Any client agent can call in a server's name. Only a dial checks the server's certificate.
+    if (datacenter === this.#own)
+      return { believed: isDialled ? records : [], isReportBelieved: isDialled, ...read };
+    const isOpen = context.config.acl.isEnabled !== true;
+    const isReportBelieved =
+      isDialled || isOpen || isProven(`report ${message.report}`, message.reportSeals);
+    if (isTenant(holder.state, datacenter)) {
+      const own = report && { ...report, view: undefined };
+      return { ...read, believed: [], report: own, isReportBelieved };
+    }
+    // A mere link gives no say about the members of a federation, or about third parties.
+    const isOutsider = !membersOf(holder.state).includes(datacenter);
+    const believed = records.filter(
+      (record) => isOpen || isSealed || (isOutsider && record.datacenter === datacenter),
+    );
+    return { believed, isReportBelieved, ...read };
   }
 
-  #isAdmitted({ datacenter, nodeId }: Node): boolean {
-    const { core } = this.#names;
-    return core.statusOf(datacenter, core.clusterOfNode(datacenter, nodeId)) === 'admitted';
+  /**
+   * Makes a report of the answer of an older release.
+   *
+   * @param hasAll - whether all records were asked for. A name without a conflict has none.
+   */
+  olderReport(
+    clusterId: string | undefined,
+    { records, isSealed }: Received,
+    hasAll: boolean,
+  ): Report | undefined {
+    const { holder, clusterId: ownId } = this.#server;
+    const record = records.find(({ datacenter }) => datacenter === this.#own);
+    if (clusterId === undefined || (record === undefined && !hasAll)) return undefined;
+    const holderId = (record ? holderOf(record)?.id : ownId()) ?? '';
+    const federationId = isSealed ? (roleOf(holder.state).record?.id ?? '') : '';
+    const view = { holderId, admittedForMs: 0, record, rivalId: disputerIn(record) };
+    return { clusterId, federationId, hasLeader: true, view, isOlder: true };
   }
+
+  #reportFor(peer: string, isFull: boolean): Report {
+    const { clusterId, consensus, group, context, holder } = this.#server;
+    const { core, facts } = this.#names;
+    const { clock } = context;
+    const { period } = group.contact;
+    const isSettled = facts.federation() !== undefined || (period?.beganAgoMs ?? 0) > REBUILD_MS;
+    const admittedBy = () =>
+      core.own
+        .admittedBy(clock.nowMs())
+        .filter(({ datacenter }) => datacenter !== peer && this.mayLearn(peer, datacenter))
+        .slice(0, ADMITTING_COUNT_MAX);
+    return {
+      clusterId: clusterId() ?? '',
+      federationId:
+        isTenant(holder.state, peer) || !isSettled ? '' : (roleOf(holder.state).record?.id ?? ''),
+      hasLeader: consensus.isLeaderKnown,
+      period: isFull || peer === this.#own ? period : undefined,
+      admittedBy: isFull ? admittedBy() : undefined,
+      isCopy: core.own.isCopy || undefined,
+      view: peer === this.#own ? undefined : core.names.get(peer).viewAt(clock.wallMs()),
+    };
+  }
+
+  #isRelayed(peer: string, datacenter: string): boolean {
+    return datacenter !== peer && this.#server.use(reachServer).reach.mayRelay(peer, datacenter);
+  }
+}
+
+/** The replaced cluster for which release 0.7 disputes a name. */
+function disputerIn(record: NameRecord | undefined): string | undefined {
+  const holder = record && holderOf(record);
+  const sinceMs = Math.max(holder?.check?.atMs ?? 0, record?.choice?.atMs ?? 0);
+  return record?.clusters.find((one) => one !== holder && one.returnedMs > sinceMs)?.id;
 }
