@@ -72,6 +72,7 @@ jobs:
           - npm run e2e -- topology
           - npm run e2e -- restore
           - npm run e2e -- duplicate
+          - npm run e2e -- names
           - npm run e2e -- restore-global
           - npm run e2e -- zones
           - npm run e2e -- authorities

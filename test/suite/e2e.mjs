@@ -73,6 +73,7 @@ const TESTS = [
   ['move-link', 2, 'a link to a real Consul at 80 ms, with 300 services and restarts of watches'],
   ['publish', 4, 'the guides, with packages from a local registry by npm, pnpm and Yarn'],
   ['restore', 2, 'a datacenter that is restored from its snapshot on other servers'],
+  ['names', 6, 'a staging joins production, and a cut-off site restores the primary'],
   ['duplicate', 3, 'a restored copy stays out while its original is down'],
   ['restore-global', 2, 'deleted global data comes back, and restores do what their plans say'],
   ['rollout', 2, 'rollouts of bad values, which must reach only the first datacenter'],
