@@ -37,3 +37,14 @@ test("a client agent that calls in a server's name cannot shut a datacenter out"
     expect(await statuses()).toEqual(before);
     await dc1.ok('PUT kv/k?dc=dc2', 'v');
   }));
+
+test('a choice reaches the linked datacenter, which confirms it', () =>
+  inFederation({ acl: false }, async ({ federation, dc1 }) => {
+    // The first exchange sends all records anyway.
+    await federation.sleep(6000);
+    const [, { ID }] = await dc1.ok<[unknown, api.DatacenterCluster]>('GET operator/clusters');
+    expect(await dc1.ok(`PUT operator/clusters/admit?name=dc2&cluster=${ID}`)).toEqual({
+      Confirmed: ['dc2'],
+      Unconfirmed: [],
+    });
+  }));

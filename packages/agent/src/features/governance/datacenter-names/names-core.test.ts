@@ -458,3 +458,40 @@ test('an emptied server that keeps its node id does not answer for its former cl
     { cluster: { id: 'new', servers: [{ id: 'a1' }] } },
   ]);
 });
+
+test('a report without a view, as of a tenant, changes nothing', () => {
+  const { dc1 } = production();
+  const report = { clusterId: 'a2', federationId: '', hasLeader: true };
+  dc1.step({ type: 'reported', datacenter: 'dc2', report });
+  expect([dc1.statuses('dc2'), dc1.wasClosed]).toEqual([{ a2: 'admitted' }, false]);
+});
+
+test('a cluster that is not admitted tells nothing of third names', () => {
+  const { network, dc2, dc3 } = drillAtCutOffSite();
+  const record = { ...dc3.core.names.get('dc1').record, datacenter: 'dc4' };
+  network.members = [...network.members, 'dc4'];
+  dc2.step({ type: 'heard', record, isAdmitted: false });
+  expect(dc2.statuses('dc4')).toEqual({});
+});
+
+test("another server's outdated record closes no cluster that members admit", () => {
+  const { dc1, dc3 } = drillAtCutOffSite();
+  dc1.step({ type: 'learned', record: dc3.core.names.get('dc1').record });
+  expect(dc1.wasClosed).toBe(false);
+});
+
+test('a cluster that a file of release 0.7 lists as replaced was admitted, and is no copy', () => {
+  const { network, dc3 } = drillAtCutOffSite();
+  const upgraded = network.add('dc1', 'a1', { zones: [] });
+  upgraded.step({ type: 'learned', record: dc3.core.names.get('dc1').record });
+  expect([upgraded.isClosed, upgraded.core.own.isCopy]).toEqual([true, false]);
+});
+
+test('a closed cluster names the member that refuses it, and a choice opens it at once', () => {
+  const { network, dc2 } = production();
+  const copy = network.add('dc1', 'copy');
+  network.run(3000);
+  expect(copy.core.own.refusalOf(dc2.datacenter, network.nowMs)?.status).toBe('duplicate');
+  copy.step({ type: 'admit', datacenter: 'dc1', clusterId: 'copy' });
+  expect(copy.isClosed).toBe(false);
+});
