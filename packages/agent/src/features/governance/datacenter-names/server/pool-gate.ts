@@ -33,7 +33,7 @@ export class PoolGate implements MemberGuard {
   refusalOf(member: PoolMember, pool: Serf): MemberRefusal | undefined {
     const announced = announcedBy(member);
     if (announced === undefined || this.#isOwn(announced)) return undefined;
-    const isHeld = this.#names.core.names.get(announced.datacenter).holder !== undefined;
+    const isHeld = this.#isHeld(announced.datacenter, pool);
     if (isHeld) this.#see(member, true);
     const recorded = this.#statusOf(announced);
     if (recorded === undefined) this.#reviewSoon();
@@ -60,7 +60,7 @@ export class PoolGate implements MemberGuard {
     const hasNamesake = all.some((one) => this.#isOwn(one) && (one.clusterId ?? ownId) !== ownId);
     for (const member of members) {
       // A pool with a namesake of this cluster, or with further names, may be another federation.
-      const isHeld = this.#names.core.names.get(member.tags['dc'] ?? '').holder !== undefined;
+      const isHeld = this.#isHeld(member.tags['dc'] ?? '', pool);
       const announced = this.#see(member, hasNamesake || !isHeld);
       if (announced === undefined || this.#statusOf(announced) === undefined) continue;
       // The others may know why: this cluster may be the one that is shut out.
@@ -100,6 +100,14 @@ export class PoolGate implements MemberGuard {
     if (announced === undefined) return undefined;
     const name = this.#names.core.names.get(announced.datacenter);
     return name.statusOf(announced.clusterId ?? name.clusterOfNode(announced.server.id));
+  }
+
+  /** Whether a name has a holder. A cluster that has joined since the last review counts, too. */
+  #isHeld(datacenter: string, pool: Serf): boolean {
+    const { names } = this.#names.core;
+    if (names.get(datacenter).holder !== undefined) return true;
+    for (const member of pool.members()) if (member.tags['dc'] === datacenter) this.#see(member);
+    return names.get(datacenter).holder !== undefined;
   }
 
   #isOwn({ datacenter }: Announced): boolean {
