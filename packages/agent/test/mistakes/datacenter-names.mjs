@@ -43,7 +43,7 @@ export const mistakes = [
   },
   {
     name: 'a choice in a test network takes production',
-    file: 'features/governance/datacenter-names/shared-records.ts',
+    file: 'features/governance/datacenter-names/told-records.ts',
     text: '!covers(choice, holderId) || ',
     replacement: '',
     test: 'src/features/governance/datacenter-names/names-core.test.ts',

@@ -86,7 +86,7 @@ export const mistakes = [
   {
     name: 'a restore begins beside a copy that hears its leader',
     file: 'node/group/group-entry.ts',
-    text: "return { type: 'wait', reason: objection.reason };",
+    text: "return { type: 'wait', reason: blocker.reason };",
     replacement: 'return choice;',
     test: 'test/store/history.test.ts',
   },

@@ -3,15 +3,15 @@ import { CopyWitnesses } from './copy-witnesses.js';
 
 const COPY = { name: 'web:1', isCopy: true, status: 'alive', server: { group: 'a.b.c' } };
 
-/** `lookFor` reviews four times a second, while the copy gives one answer. It returns the last objection. */
+/** `lookFor` reviews four times a second, while the copy gives one answer. It returns the last blocker. */
 function witnessesOf(member) {
   let [nowMs, contact] = [0, undefined];
   const reports = { askEvery() {}, contactOf: () => contact };
   const witnesses = new CopyWitnesses(reports, { all: () => [member] }, { nowMs: () => nowMs });
   return (durationMs, report, ageMs = 0) => {
     contact = report && { report, ageMs };
-    for (const endMs = nowMs + durationMs; nowMs < endMs; nowMs += 250) witnesses.objection();
-    return witnesses.objection();
+    for (const endMs = nowMs + durationMs; nowMs < endMs; nowMs += 250) witnesses.blocker();
+    return witnesses.blocker();
   };
 }
 

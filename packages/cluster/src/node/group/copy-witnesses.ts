@@ -9,7 +9,7 @@ const FRESH_MS = 3_000;
 const LEADERLESS_MS = 5_000;
 
 /** A reason not to found a group yet. */
-export interface Objection {
+export interface Blocker {
   readonly reason: string;
   /** A copy has said that its group has a leader. Otherwise that is only unknown. */
   readonly hasLeader: boolean;
@@ -33,7 +33,7 @@ export class CopyWitnesses {
   }
 
   /** Undefined once all living copies have been without a leader for a while. Call it at each review. */
-  objection(): Objection | undefined {
+  blocker(): Blocker | undefined {
     const nowMs = this.#clock.nowMs();
     const copies = this.#copies();
     for (const copy of copies) this.#reports.askEvery(ASK_PAUSE_MS, copy);

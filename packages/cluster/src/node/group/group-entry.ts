@@ -58,9 +58,9 @@ export class GroupEntry {
       hasFirstConfiguration: (view?.log.configurationIndex ?? 0) < FIRST_LED_INDEX,
     });
     if (choice.type === 'stay' || choice.type === 'enter') return choice;
-    const objection = this.#witnesses.objection();
-    if (objection === undefined || (choice.type === 'wait' && !objection.hasLeader)) return choice;
-    return { type: 'wait', reason: objection.reason };
+    const blocker = this.#witnesses.blocker();
+    if (blocker === undefined || (choice.type === 'wait' && !blocker.hasLeader)) return choice;
+    return { type: 'wait', reason: blocker.reason };
   }
 
   #members(): readonly Member[] {

@@ -14,7 +14,7 @@ import {
 } from './record.js';
 import type { NameView } from './report.js';
 import { Rivals } from './rivals.js';
-import { conclusionsOf } from './shared-records.js';
+import { conclusionsOf } from './told-records.js';
 
 /** A server's knowledge of one datacenter's name. */
 export class Name {

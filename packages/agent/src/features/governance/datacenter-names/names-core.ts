@@ -19,7 +19,7 @@ import { isForeign, isRelated, mayHaveSucceeded } from './relation.js';
 import { leading, type Outcome, type OwnFacts, type Report, type Times } from './report.js';
 import type { Rival } from './rivals.js';
 import { type Probe, Rounds } from './rounds.js';
-import { conclusionsOf, withConclusions, withDecisions } from './shared-records.js';
+import { conclusionsOf, withConclusions, withDecisions } from './told-records.js';
 
 /** A cluster that takes no dial counts as answering for this long after a question of its own. */
 const QUESTION_COUNTS_MS = 15_000;

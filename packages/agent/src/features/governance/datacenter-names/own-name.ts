@@ -12,7 +12,7 @@ import {
   withDuplicates,
 } from './record.js';
 import type { NameView, OwnFacts, Report } from './report.js';
-import { conclusionsOf, covers, decisionsOf, withDecisions } from './shared-records.js';
+import { conclusionsOf, covers, decisionsOf, withDecisions } from './told-records.js';
 
 /** A member's view counts for this long, so that one lost answer changes nothing. */
 const FRESH_MS = 30_000;

@@ -11,7 +11,7 @@ import {
   withClusters,
   withDuplicates,
 } from './record.js';
-import { forOlderRelease, withDecisions } from './shared-records.js';
+import { forOlderRelease, withDecisions } from './told-records.js';
 
 const cluster = (id: string, firstSeenMs: number, check?: Cluster['check']): Cluster => ({
   id,

@@ -1,7 +1,7 @@
 import type { LeaderPeriodAges } from '../../../cluster/leader-period.js';
 import type { ClusterRef, NameRecord } from './record.js';
 
-/** What a server says of its cluster. Times are durations, so that no two clocks are compared. */
+/** A server's report on its cluster. Times are durations, so that no two clocks are compared. */
 export interface Report {
   readonly clusterId: string;
   /** Empty while the cluster may be a rebuilt member that has yet to return to its federation. */

@@ -9,7 +9,7 @@ import { isTenant } from '../../../links/areas/trust.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
 import { hasHistory, holderOf, type NameRecord } from '../record.js';
 import type { Report } from '../report.js';
-import { forOlderRelease } from '../shared-records.js';
+import { forOlderRelease } from '../told-records.js';
 import type { Node } from './cluster-servers.js';
 import type { Names } from './names.js';
 import { ADMITTING_COUNT_MAX, parseRecords, parseReport } from './record-json.js';
