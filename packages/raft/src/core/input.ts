@@ -67,6 +67,15 @@ export interface CampaignInput {
 }
 
 /**
+ * Lets other servers campaign first: this one ignores its election timeout until it has heard no
+ * leader for `silenceMs`. It votes as usual. The setting lasts until the next such input; 0 ends it.
+ */
+export interface DeferCampaignInput {
+  readonly type: 'defer-campaign';
+  readonly silenceMs: number;
+}
+
+/**
  * The write of a `persist` effect has become durable. Writes complete in the order of their
  * `sequence`.
  */
@@ -174,6 +183,7 @@ export type RaftInput =
   | ChangeMembershipInput
   | TransferLeadershipInput
   | CampaignInput
+  | DeferCampaignInput
   | PersistedInput
   | AppliedInput
   | LoadedInput

@@ -140,6 +140,9 @@ function dispatch(state: RaftState, input: RaftInput): void {
     case 'campaign':
       campaignNow(state);
       return;
+    case 'defer-campaign':
+      state.campaignSilenceMs = input.silenceMs;
+      return;
     case 'persisted':
       onPersisted(state, input);
       return;

@@ -87,6 +87,9 @@ export class RaftState {
    * may have been paused, or because the leader has restarted.
    */
   isElectionPutOff = false;
+  /** See the input `defer-campaign`. */
+  campaignSilenceMs = 0;
+  readonly startedAtMs: number;
   /** When a leader was last heard; undefined before the first time. */
   leaderContactAtMs: number | undefined;
   /** When the connection to the leader was lost, unless a leader has been heard since. */
@@ -189,6 +192,7 @@ export class RaftState {
     this.outbox = new Outbox(recovered.hardState);
     this.votesFromMs =
       config.leaseClockRatioMax === 0 ? nowMs : nowMs + config.electionTimeoutMinMs;
+    this.startedAtMs = nowMs;
     this.electionRetryMs = options.electionRetryMs;
     this.electionTimeoutMs = drawElectionTimeoutMs(config, rng);
     const isAlone = quorumValue(this.configuration, (id) => Number(id === this.id)) === 1;

@@ -14,6 +14,34 @@ function restartAndCampaign(group: InteractionGroup, id: string): void {
   group.input(id, { type: 'campaign' });
 }
 
+describe('the input defer-campaign', () => {
+  /** Runs a follower's timers without a leader. @returns the silence after which it campaigns. */
+  function silenceUntilCampaign(group: InteractionGroup, onTimer = () => {}): number {
+    const startMs = group.nowMs;
+    while (group.status('b').role === 'follower') {
+      group.nowMs = group.member('b').core.nextDeadlineMs() ?? Number.NaN;
+      group.input('b', { type: 'tick' });
+      onTimer();
+    }
+    return group.nowMs - startMs;
+  }
+
+  it('delays a campaign until the leader has been silent for that long', () => {
+    const group = ledByA();
+    group.input('b', { type: 'defer-campaign', silenceMs: 2_000 });
+    const silenceMs = silenceUntilCampaign(group);
+    expect(silenceMs).toBeGreaterThanOrEqual(2_000);
+    expect(silenceMs).toBeLessThan(2_100);
+  });
+
+  it('can be ended after the election timeout', () => {
+    const group = ledByA();
+    const defer = (silenceMs: number) => group.input('b', { type: 'defer-campaign', silenceMs });
+    defer(2_000);
+    expect(silenceUntilCampaign(group, () => defer(0))).toBeLessThan(600);
+  });
+});
+
 describe('the input campaign', () => {
   it('lets a restarted leader win the next term without a timeout', () => {
     const group = ledByA();

@@ -36,6 +36,11 @@ function onElectionTimeout(state: RaftState): void {
     state.redrawElectionTimer();
     return;
   }
+  // Short steps notice when the program ends the deferral, and keep the timers of servers apart.
+  if (isDeferred(state)) {
+    state.electionDeadlineMs = state.nowMs + state.config.heartbeatIntervalMs;
+    return;
+  }
   // Wait one more heartbeat interval before treating the leader as silent.
   if (isLate && !state.isElectionPutOff) {
     state.electionDeadlineMs = state.nowMs + state.config.heartbeatIntervalMs;
@@ -43,6 +48,15 @@ function onElectionTimeout(state: RaftState): void {
     return;
   }
   startPreVote(state, 'election-timeout');
+}
+
+function isDeferred({
+  nowMs,
+  leaderContactAtMs,
+  startedAtMs,
+  campaignSilenceMs,
+}: RaftState): boolean {
+  return nowMs - (leaderContactAtMs ?? startedAtMs) < campaignSilenceMs;
 }
 
 function onLeaderTick(state: RaftState, leader: LeaderRole): void {

@@ -1,13 +1,17 @@
+import { compareClaims } from '../claim.js';
 import type { CoreParts } from '../core-parts.js';
+import type { Run } from '../history.js';
 import type { Beat } from '../messages.js';
 import { knowsMembers } from '../record.js';
 import { failureTolerance, type LinkedVoter, type Tolerance } from './failure-tolerance.js';
 import { LINK_BEATS } from './own-links.js';
 import type { Candidate } from './plan-voters.js';
-import { datacenterOf } from './voter-state.js';
+import { configurationOf, datacenterOf } from './voter-state.js';
 
 /** A datacenter's offer counts for this many heartbeat intervals. */
 const RECENT_BEATS = 4;
+/** Less than an election timeout, so that nobody waits for a voter that was lost with the primary. */
+const AHEAD_BEATS = 2;
 
 /** Remembers from the other members' heartbeats which of them offer to vote. */
 export class Candidates {
@@ -57,6 +61,27 @@ export class Candidates {
     const isOwn = datacenter === this.#parts.datacenter;
     const { offer } = (isOwn ? this.#parts.announced : this.#beats.get(datacenter)?.beat) ?? {};
     return offer === 'witness';
+  }
+
+  /** Whether a live voter that could succeed the primary holds newer data than this datacenter. */
+  isAnotherAhead(nowMs: number): boolean {
+    const { state, config } = this.#parts;
+    const own = state.line.filter(({ end }) => end > 0).at(-1);
+    const sinceMs = nowMs - AHEAD_BEATS * config.beatIntervalMs;
+    for (const [datacenter, { beat, atMs }] of this.#beats) {
+      if (beat.offer !== 'voter' || atMs < sinceMs || datacenter === state.record?.primary)
+        continue;
+      if (compareData(beat.last, own) <= 0) continue;
+      if (configurationOf(state.voter).voters.some(({ id }) => id === beat.voter?.id)) return true;
+    }
+    return false;
+  }
+
+  /** Sorts voters by the data that their last heartbeats have reported. */
+  newestFirst<Voter extends { readonly datacenter: string }>(voters: readonly Voter[]): Voter[] {
+    const lastOf = ({ datacenter }: Voter): Run | undefined =>
+      this.#beats.get(datacenter)?.beat.last;
+    return [...voters].sort((one, other) => compareData(lastOf(other), lastOf(one)));
   }
 
   /** Whether a datacenter's last heartbeat named the present home. Older releases name none. */
@@ -116,4 +141,10 @@ export class Candidates {
   #isMember(datacenter: string): boolean {
     return this.#parts.state.record?.members.includes(datacenter) === true;
   }
+}
+
+/** Compares two datacenters' newest runs. A run of which no write is complete counts as no data. */
+function compareData(one: Run | undefined, other: Run | undefined): number {
+  if (one?.end && other?.end) return compareClaims(one, other) || one.end - other.end;
+  return (one?.end ?? 0) - (other?.end ?? 0);
 }

@@ -189,6 +189,7 @@ export class Election {
 
   go(nowMs: number): void {
     this.#candidates.begin(nowMs);
+    this.#group?.member.defer(this.#candidates.isAnotherAhead(nowMs));
     this.#group?.member.go(nowMs);
     this.#startOrStop(nowMs);
     if (this.#commandId === undefined && this.#nextStepAtMs <= nowMs) this.#step(nowMs);
@@ -299,13 +300,15 @@ export class Election {
   /** Transfers the leadership to a voter that can be the primary. @returns false if none answers. */
   #handOver(member: GroupMember, datacenter: string | undefined, nowMs: number): boolean {
     const { voters = [] } = this.status(nowMs) ?? {};
-    const target = voters.find(
-      (one) =>
-        one.id !== member.id &&
-        one.isReachable === true &&
-        !one.isWitness &&
-        one.datacenter === (datacenter ?? one.datacenter),
-    );
+    const target = this.#candidates
+      .newestFirst(voters)
+      .find(
+        (one) =>
+          one.id !== member.id &&
+          one.isReachable === true &&
+          !one.isWitness &&
+          one.datacenter === (datacenter ?? one.datacenter),
+      );
     if (target === undefined) return false;
     member.input({ type: 'transfer-leadership', id: 0, to: target.id });
     this.#nextStepAtMs = nowMs + RETRY_MS;

@@ -35,6 +35,8 @@ export const GROUP_CONFIG: RaftCoreConfig = {
 /** A witness campaigns later than the others, because it can only hand the leadership on. */
 const WITNESS_CONFIG: RaftCoreConfig = { ...GROUP_CONFIG, electionTimeoutMaxMs: 9_000 };
 const ELECTION_RETRY_MS = 1_200;
+/** By this time after the last leader, any voter has campaigned, and has had time to ask for votes. */
+const DEFERRED_SILENCE_MS = GROUP_CONFIG.electionTimeoutMaxMs + 1_000;
 /** The log is compacted at this length, since each save writes all of it. */
 const ENTRIES_MAX = 16;
 
@@ -61,6 +63,7 @@ export class GroupMember {
   #save: { readonly commandId: number; readonly sequence: number } | undefined;
   #leadingTerm: number | undefined;
   #mustRestart = false;
+  #isDeferring = false;
 
   constructor(parts: CoreParts, voter: VoterState, listener: MemberListener, nowMs: number) {
     const isWitness = parts.announced.offer === 'witness';
@@ -110,6 +113,13 @@ export class GroupMember {
   /** Queues an input for the next call of {@link go}. */
   input(input: RaftInput): void {
     this.#inputs.push(input);
+  }
+
+  /** Sets whether the other voters may campaign first. This member's votes stay the same. */
+  defer(isDeferring: boolean): void {
+    if (isDeferring === this.#isDeferring) return;
+    this.#isDeferring = isDeferring;
+    this.input({ type: 'defer-campaign', silenceMs: isDeferring ? DEFERRED_SILENCE_MS : 0 });
   }
 
   onCommitted(commandId: number, isDone: boolean): void {
