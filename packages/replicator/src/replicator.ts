@@ -56,6 +56,12 @@ export interface ReplicatorOptions {
    * digests to find them. `Infinity` leaves the removal to you. Default 1 hour.
    */
   readonly tombstoneTtlMs?: number;
+  /**
+   * Whether a change of this key may wait up to 500 ms for further writes. With it, a primary with ten
+   * or more secondaries answers them in batches while writes keep coming. Voters and two other
+   * secondaries never wait. It must not throw. Default: every write is sent at once.
+   */
+  readonly mayBatch?: (key: string) => boolean;
   /** Lets this datacenter take part in elections of the primary. Default: it ignores them. */
   readonly elections?: ElectionHost;
   readonly clock?: Clock;
@@ -144,4 +150,9 @@ export interface PacingReplicator extends Replicator {
    * writes by commands of its own must await it, after it has replayed its log. Never rejects.
    */
   whenStarted(): Promise<void>;
+  /**
+   * Sends the writes that wait for a batch (see `mayBatch`) at once: to one secondary, such as the one
+   * that has forwarded a write and waits for it, or by default to all.
+   */
+  sendBatch(datacenter?: string): void;
 }

@@ -46,6 +46,8 @@ export interface GlobalKind<Value = unknown> {
    * replication discards them instead of setting them aside for operators to review.
    */
   readonly isIncidental?: boolean;
+  /** Whether a primary with many secondaries may delay a change for a batch. Default: it may not. */
+  readonly mayBatch?: boolean;
   /** Whether a request about items of this kind reads no other items than those that it names. */
   readonly isSelfContained?: boolean;
   /** Encodes a value. The same value must always give the same bytes. */

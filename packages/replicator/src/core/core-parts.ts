@@ -48,6 +48,8 @@ export interface ReplicatorCoreOptions {
   readonly index: ItemIndex;
   readonly config: ReplicatorConfig;
   readonly rng: Rng;
+  /** See this option of `createReplicator`. Default: no write waits for a batch. */
+  readonly mayBatch?: ((key: string) => boolean) | undefined;
 }
 
 /**
@@ -60,6 +62,7 @@ export class CoreParts implements CommittedData {
   readonly index: ItemIndex;
   readonly config: ReplicatorConfig;
   readonly rng: Rng;
+  readonly mayBatch: ReplicatorCoreOptions['mayBatch'];
   pool: readonly string[] = [];
   /** Why this datacenter's log accepts no commands; undefined if it does. */
   logBlocker: string | undefined;
@@ -93,6 +96,7 @@ export class CoreParts implements CommittedData {
     this.index = options.index;
     this.config = options.config;
     this.rng = options.rng;
+    this.mayBatch = options.mayBatch;
   }
 
   get state(): RoleState {

@@ -1,7 +1,8 @@
+import type { Batching } from './batching.js';
 import { isSameClaim } from './claim.js';
 import type { CoreParts } from './core-parts.js';
 import { covers } from './history.js';
-import type { Pull } from './messages.js';
+import type { Pull, ResponseMessage } from './messages.js';
 import { Pins } from './pins.js';
 import type { AnswerLimit } from './replicator-io.js';
 import { beatOf } from './role/hearing.js';
@@ -23,16 +24,19 @@ interface WaitingPull {
 }
 
 /**
- * Answers other datacenters' requests for changes. A request waits here while there are no changes.
+ * Answers other datacenters' requests for changes. A request waits here while there are no changes,
+ * or until the end of a batch.
  */
 export class PullHandler {
   readonly #parts: CoreParts;
   /** The waiting requests, at most one for each datacenter: a new one replaces the old one. */
   readonly #waiting: Map<string, WaitingPull> = new Map();
   readonly #pins: Pins;
+  readonly #batching: Batching;
   #isStale = false;
 
-  constructor(parts: CoreParts) {
+  constructor(parts: CoreParts, batching: Batching) {
+    this.#batching = batching;
     this.#parts = parts;
     this.#pins = new Pins(parts);
   }
@@ -62,9 +66,10 @@ export class PullHandler {
       untilMs: nowMs + Math.min(pull.waitMs, WAIT_MS_MAX),
     };
     if (pull.isRecovery) this.#parts.holdStill(pull.claim, nowMs);
+    this.#batching.notePull(from, pull);
     if (this.#answer(waiting, nowMs)) return;
     if (this.#waiting.size >= this.#parts.config.waitingPullsMax) {
-      this.#parts.respond(requestId, undefined);
+      this.#respond(waiting, undefined, nowMs);
     } else this.#waiting.set(from, waiting);
   }
 
@@ -98,15 +103,17 @@ export class PullHandler {
     this.#isStale = false;
   }
 
-  #answer({ from, requestId, pull, untilMs }: WaitingPull, nowMs: number): boolean {
+  #answer(waiting: WaitingPull, nowMs: number): boolean {
+    const { from, pull, untilMs } = waiting;
     const { state, config, datacenter } = this.#parts;
     if (state.record === undefined || !isSameClaim(state.record, pull.claim)) {
       // The primary has changed: answer with the current claim, so that the requester turns to the
       // new primary.
-      this.#parts.respond(requestId, beatOf(state));
+      this.#respond(waiting, beatOf(state), nowMs);
       return true;
     }
     if (!this.#parts.isSettled) return false;
+    if (untilMs > nowMs && this.#batching.holds(from, pull)) return false;
     const mayAnswer = pull.isRecovery
       ? hasSeen(state, pull)
       : isPrimary(state, datacenter) && state.closed === undefined;
@@ -116,8 +123,17 @@ export class PullHandler {
     const terms = { bytesMax, writeBytesMax, countMax: limit?.itemCount, isLate: untilMs <= nowMs };
     const answer = mayAnswer ? this.#pins.answer(from, pull, terms, nowMs) : undefined;
     if (mayAnswer && answer === undefined) return false;
-    this.#parts.respond(requestId, answer);
+    this.#respond(waiting, answer, nowMs);
     return true;
+  }
+
+  #respond(
+    { from, requestId }: WaitingPull,
+    message: ResponseMessage | undefined,
+    nowMs: number,
+  ): void {
+    this.#batching.noteAnswer(from, nowMs);
+    this.#parts.respond(requestId, message);
   }
 }
 

@@ -1,4 +1,5 @@
 import { InvariantError, type ProtocolCore, unreachable } from '@konsul/runtime/core';
+import { Batching } from './batching.js';
 import { BRAKE_LEASE_MS, Brake } from './brake.js';
 import { CoreParts, type ReplicatorCoreOptions } from './core-parts.js';
 import { Durability } from './durability.js';
@@ -42,6 +43,7 @@ const OPEN_COMMANDS_MAX = 1_024;
 export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorEffect> {
   readonly #parts: CoreParts;
   readonly #heartbeats: HeartbeatSender;
+  readonly #batching: Batching;
   readonly #pullHandler: PullHandler;
   readonly #puller: Puller;
   readonly #settler: Settler;
@@ -60,7 +62,8 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
     this.#neighbours = new Neighbours(this.#parts, this.#vouching);
     this.#followers = new Followers(this.#parts);
     this.#heartbeats = new HeartbeatSender(this.#parts, this.#vouching);
-    this.#pullHandler = new PullHandler(this.#parts);
+    this.#batching = new Batching(this.#parts);
+    this.#pullHandler = new PullHandler(this.#parts, this.#batching);
     this.#puller = new Puller(this.#parts);
     this.#settler = new Settler(this.#parts);
     this.#durability = new Durability(this.#parts);
@@ -169,6 +172,10 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
         break;
       case 'await-durable':
         this.#durability.wait(input.waitId, input.version, nowMs + input.timeoutMs);
+        this.#batching.noteDurableWait();
+        break;
+      case 'send-batch':
+        this.#batching.release(input.to);
         break;
       default:
         unreachable(input);
@@ -186,13 +193,14 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
     // Once all items have versions from the state's history, the requests that waited for that can
     // be answered.
     if (this.#settler.go(nowMs)) this.#pullHandler.noteCommit();
+    if (this.#batching.go(nowMs)) this.#pullHandler.noteCommit();
     this.#pullHandler.go(nowMs);
     this.#puller.go(nowMs);
     return this.#parts.takeEffects();
   }
 
   nextDeadlineMs(): number | undefined {
-    const copying = [this.#settler, this.#pullHandler, this.#puller];
+    const copying = [this.#settler, this.#batching, this.#pullHandler, this.#puller];
     const deadlines = [this.#heartbeats, this.#election, this.#durability, ...copying]
       .map((part) => part.nextDeadlineMs())
       .filter((deadlineMs) => deadlineMs !== undefined);

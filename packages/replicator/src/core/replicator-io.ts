@@ -72,6 +72,8 @@ export type ReplicatorInput =
   | { readonly type: 'relayed'; readonly routes: readonly (readonly string[])[] }
   /** Answers `confirm-leadership`. */
   | { readonly type: 'leadership-checked'; readonly checkId: number; readonly isLeader: boolean }
+  /** Sends the writes that wait for a batch to this secondary at once; undefined: to all. */
+  | { readonly type: 'send-batch'; readonly to: string | undefined }
   /** Waits until a majority of the datacenters holds a version. Answered by one `durable`. */
   | {
       readonly type: 'await-durable';

@@ -54,6 +54,7 @@ export interface LeaderDriverOptions {
   readonly isJoinExplicit: boolean;
   readonly mayJoin?: JoinGuard | undefined;
   readonly checkItem?: ((item: Item) => string | undefined) | undefined;
+  readonly mayBatch?: ((key: string) => boolean) | undefined;
   readonly elections?: ElectionHost | undefined;
 }
 
@@ -89,7 +90,7 @@ export class LeaderDriver {
     this.#statusReport = new StatusReport(options.metrics, options.datacenter);
     this.#record = options.store.state.record;
     this.#known = options.store.state;
-    const { datacenter, store, config, rng, clock, logger } = options;
+    const { datacenter, store, config, rng, mayBatch, clock, logger } = options;
     this.#indexUpdater = new IndexUpdater({
       store,
       clock,
@@ -97,7 +98,7 @@ export class LeaderDriver {
       onFault: (error) => logger.error('replicator cannot read its data', { error }),
     });
     const { index } = this.#indexUpdater;
-    this.#core = new ReplicatorCore({ datacenter, store, index, config, rng });
+    this.#core = new ReplicatorCore({ datacenter, store, index, config, rng, mayBatch });
     const io: LetterIo = {
       datacenter,
       store,
@@ -155,6 +156,10 @@ export class LeaderDriver {
       this.#waits.set(waitId, resolve);
       this.#driver.input({ type: 'await-durable', waitId, version, timeoutMs });
     });
+  }
+
+  sendBatch(to: string | undefined): void {
+    this.#driver.input({ type: 'send-batch', to });
   }
 
   /** Removes from a message what this datacenter's log cannot store. */

@@ -2,8 +2,13 @@ import { seededRng, silentLogger } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { onTestFinished } from 'vitest';
 import { finish, pass } from '../../../../test/support/steps.js';
-import { createReplicator, MemoryStore, type Replicator } from '../../src/index.js';
-import type { ElectionHost } from '../../src/store.js';
+import {
+  createReplicator,
+  MemoryStore,
+  type PacingReplicator,
+  type ReplicatorOptions,
+} from '../../src/index.js';
+import type { ElectionHost, ElectionPart } from '../../src/store.js';
 import { type Sealed, sealedCodec } from '../../src/wire/sealed-codec.js';
 
 interface Sent {
@@ -15,7 +20,7 @@ interface Sent {
 /** Replicators on virtual time. Each link carries one whole message after another. dc1 is the primary. */
 export class SlowNetwork {
   readonly clock: VirtualClock = new VirtualClock();
-  readonly sites: Map<string, { store: MemoryStore; replicator: Replicator }> = new Map();
+  readonly sites: Map<string, { store: MemoryStore; replicator: PacingReplicator }> = new Map();
   /** Stand for an older release: they neither send nor read trailers. */
   readonly older: Set<string> = new Set();
   sent: Sent[] = [];
@@ -27,6 +32,10 @@ export class SlowNetwork {
   isLost: (from: string, to: string) => boolean = () => false;
   /** If set, the others report their routes to each other as relayed by this datacenter. */
   hub: string | undefined;
+  voters: readonly string[] = [];
+  options: Partial<ReplicatorOptions> = {};
+  /** The time that passes after the joins. */
+  settleMs = 6_000;
   readonly #freeAtMs = new Map<string, number>();
 
   static async start(count: number, link: Partial<SlowNetwork> = {}): Promise<SlowNetwork> {
@@ -36,7 +45,7 @@ export class SlowNetwork {
       network.run(`dc${at + 2}`).join('dc1'),
     );
     await finish(network.clock, Promise.all(joins));
-    await network.pass(6_000);
+    await network.pass(network.settleMs);
     return network;
   }
 
@@ -44,7 +53,7 @@ export class SlowNetwork {
   run(
     datacenter: string,
     store: MemoryStore = this.sites.get(datacenter)?.store ?? new MemoryStore(datacenter),
-  ): Replicator {
+  ): PacingReplicator {
     this.sites.get(datacenter)?.replicator.stop();
     const call = async (to: string, bytes: Uint8Array) => {
       const request = await this.#carry({ from: datacenter, to, bytes });
@@ -54,7 +63,7 @@ export class SlowNetwork {
     const peers = { datacenters: () => [...this.sites.keys()], call };
     const { hub } = this;
     const elections: ElectionHost = {
-      part: () => 'unsupported',
+      part: () => this.#partOf(datacenter),
       confirmLeadership: () => Promise.resolve(),
       routesTo: (to) => [hub === undefined || [datacenter, to].includes(hub) ? [to] : [hub, to]],
     };
@@ -67,13 +76,14 @@ export class SlowNetwork {
       rng,
       clock: this.clock,
       logger: silentLogger,
+      ...this.options,
     });
     this.sites.set(datacenter, { store, replicator });
     onTestFinished(() => replicator.stop());
     return replicator;
   }
 
-  at(datacenter: string): Replicator {
+  at(datacenter: string): PacingReplicator {
     return this.sites.get(datacenter)!.replicator;
   }
 
@@ -86,6 +96,11 @@ export class SlowNetwork {
     const { length } = this.sent;
     await pass(this.clock, durationMs);
     return this.sent.slice(length);
+  }
+
+  #partOf(datacenter: string): ElectionPart {
+    if (this.voters.length === 0) return 'unsupported';
+    return this.voters.includes(datacenter) ? 'voter' : 'non-voter';
   }
 
   async #carry({ from, to, bytes: whole }: Sent): Promise<Uint8Array> {

@@ -21,6 +21,7 @@ export const globalKeys: GlobalKind<KvPair> = {
   prefix: GLOBAL_PREFIX,
   table: kvTable,
   isSelfContained: true,
+  mayBatch: true,
   encode: ({ flags, value }) => globalValue(flags, value),
   problemOf(key, bytes) {
     if (bytes.length < FLAG_BYTES) return 'the flags of a key are eight bytes';

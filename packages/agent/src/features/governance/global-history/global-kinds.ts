@@ -40,6 +40,7 @@ const changes: GlobalKind<Change & Indexed> = recordKind<Change, 'age' | 'name'>
 export const globalChanges: GlobalKind<Change & Indexed> = {
   ...changes,
   isIncidental: true,
+  mayBatch: true,
   companionsOf: recordChanges,
   lastCompanionOf(state, key) {
     const change = changesOfEntry(treeOf(state, changeTable), key).at(-1);
@@ -68,6 +69,7 @@ export const globalHistoryHead: GlobalKind<HistoryHead & Indexed> = {
     view: (head) => head,
   }),
   isIncidental: true,
+  mayBatch: true,
   withRolloutId: (bytes, rolloutId) =>
     headCodec.encode({ ...demand(headCodec.decode(bytes)), rolloutId }),
 };

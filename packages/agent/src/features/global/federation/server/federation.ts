@@ -28,7 +28,7 @@ import type {
   GlobalWriteResult,
   JoinForecast,
 } from '../messages.js';
-import { isUsersItem, problemOf } from '../replace-items.js';
+import { isUsersItem, kindOf, problemOf } from '../replace-items.js';
 import { heldIndexOf } from '../table.js';
 import { ConfiguredPrimary } from './configured-primary.js';
 import { leaderlessReport, type Reporter, reportOf } from './federation-report.js';
@@ -107,6 +107,7 @@ export class Federation {
       store: this.#store,
       replicator: () => this.#leading(),
       logBlocker: options.elections?.logBlocker,
+      sendBatch: (datacenter) => this.#replicator?.sendBatch(datacenter),
     });
     this.#checks = checks;
     this.#exchange = new WriteExchange({
@@ -197,6 +198,7 @@ export class Federation {
       isJoinExplicit: this.#isJoinExplicit,
       // The rule of `federationCall` has checked the caller's token.
       mayJoin: () => true,
+      mayBatch: (key) => kindOf(this.#store.kinds, key)?.mayBatch === true,
       hasFollowed: this.#hasFollowed,
       tombstoneTtlMs: config.tombstoneTtlMs,
       checkItem: ({ key, value }) => value && problemOf(this.#store.kinds, key, value),
@@ -330,7 +332,7 @@ export class Federation {
     author: Author = {},
   ): Promise<CommitResult> {
     const write = { type: 'write', claim: undefined, id: undefined, operations } as const;
-    return this.#exchange.commit(write, author);
+    return this.#exchange.commit(write, author).finally(() => this.#replicator?.sendBatch());
   }
 
   async #proposeInRun(action: RoleAction): Promise<CommitResult> {

@@ -28,6 +28,7 @@ export interface PrimaryChecksOptions {
   readonly replicator: () => PacingReplicator;
   /** Why this datacenter's log accepts nothing. The primary then gives up its majority. */
   readonly logBlocker?: (() => string | undefined) | undefined;
+  readonly sendBatch?: PacingReplicator['sendBatch'];
 }
 
 type Confirmation = Pick<GlobalWriteResult, 'isDurable' | 'notDurableBecause'>;
@@ -53,14 +54,16 @@ export class PrimaryChecks {
   /**
    * @param durability - undefined for a writer of an older release.
    * @param mayDelay - whether the write may wait for a majority that is far behind.
+   * @param from - the secondary that has sent the write. It waits for its copy, so that is not batched.
    */
   async around(
     write: () => Promise<GlobalWriteResult>,
     durability: string | undefined,
     mayDelay = false,
+    from?: string,
   ): Promise<GlobalWriteResult> {
     const replicator = this.#options.replicator();
-    const { store, logBlocker, config } = this.#options;
+    const { store, logBlocker, config, sendBatch } = this.#options;
     // Callers repeat a refusal until a successor is elected, but give up at an error of the log.
     const blocker = hasElections(store.state.record) ? logBlocker?.() : undefined;
     const cause = blocker ?? replicator.refusalOf(ANY_WRITE);
@@ -69,7 +72,12 @@ export class PrimaryChecks {
     // writer it is unknown whether the write is one.
     const delay = mayDelay && durability === 'never' ? replicator.writeDelay() : undefined;
     if (delay !== undefined) await delay;
+    const { line } = store.state;
     const result = await write();
+    // A consistent read is a durable write that changes nothing. Only its caller waits for the data.
+    const isUrgent = durability !== 'never' || config.globalData.durableWrites === true;
+    if (isUrgent && store.state.line !== line) sendBatch?.();
+    else if (from !== undefined) sendBatch?.(from);
     const waiting =
       result.refusal === 'closed' &&
       waitingError(store.state, config.datacenter, replicator.status());
@@ -103,6 +111,7 @@ export class PrimaryChecks {
     const refusal = replicator.refusalOf(ANY_WRITE);
     if (refusal !== undefined) throw writeRefused(refusal);
     const committed = await commit();
+    this.#options.sendBatch?.();
     const { isDurable, notDurableBecause } = await this.#confirm(
       replicator,
       undefined,

@@ -141,7 +141,7 @@ export class WriteExchange {
     if (membership !== 'member') return { refusal: 'other-claim', run: '', index: 0 };
     const writer = { token, datacenter: from, ...vouchedAuthor(call, this.#options.holder.state) };
     const write = () => accept(command, writer);
-    return await this.#options.checks.around(write, durability, this.#mayDelay(accept));
+    return await this.#options.checks.around(write, durability, this.#mayDelay(accept), from);
   }
 
   /**
