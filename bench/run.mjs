@@ -19,6 +19,7 @@ const benches = {
   calls: 'agent/calls.mjs',
   global: 'agent/global.mjs',
   links: 'links/run.mjs',
+  hub: 'links/hub-load.mjs',
   fleet: 'fleet/run.mjs',
   scale: 'scale/run.mjs',
   catalogue: 'catalogue/run.mjs',
