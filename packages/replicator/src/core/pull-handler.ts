@@ -1,4 +1,4 @@
-import type { Batching } from './batching.js';
+import { Batching } from './batching.js';
 import { isSameClaim } from './claim.js';
 import type { CoreParts } from './core-parts.js';
 import { covers } from './history.js';
@@ -35,7 +35,7 @@ export class PullHandler {
   readonly #batching: Batching;
   #isStale = false;
 
-  constructor(parts: CoreParts, batching: Batching) {
+  constructor(parts: CoreParts, batching: Batching = new Batching(parts)) {
     this.#batching = batching;
     this.#parts = parts;
     this.#pins = new Pins(parts);
