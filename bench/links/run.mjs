@@ -5,6 +5,8 @@ import { median, rounded } from '../../test/support/load/statistics.mjs';
 import { ownCheckout } from '../../test/support/processes/agent-process.mjs';
 import { withRealHub } from '../../test/support/processes/real-hub.mjs';
 import { isInOwnNetwork } from '../../test/support/processes/separate-network.mjs';
+import { BURSTS, measureBurst, measureFall, withLookups } from './bursts.mjs';
+import { measureBesideDownload } from './download.mjs';
 import { measureFlaps, measureRestart } from './recovery.mjs';
 import { withSimulatedHub } from './simulated-hub.mjs';
 import { idleRates } from './steps.mjs';
@@ -19,6 +21,11 @@ const ROWS = {
     transfers((checkout, spokeCount, use) =>
       withRealHub({ checkouts: Array(spokeCount + 1).fill(checkout), delayMs: options.delay }, use),
     ),
+  bursts: () => bursts(simulated),
+  'real-bursts': () => bursts(real),
+  fall: () => falls(simulated),
+  'real-fall': () => falls(real),
+  'real-download': downloads,
   hub: hubs,
   'real-idle': realIdle,
   'real-first-copy': firstCopies,
@@ -32,6 +39,9 @@ const options = readOptions({
   paths: ['direct', 'relayed'],
   kbits: [256, 1000],
   values: [1000, 500_000],
+  bursts: Object.keys(BURSTS),
+  /** In `real-bursts` and `real-fall`, the hub runs the other side's checkout. */
+  mixed: false,
   spokes: [10, 50, 99],
   /** The delay of each link in each direction, in milliseconds. */
   delay: 25,
@@ -43,6 +53,8 @@ const options = readOptions({
   'in-own-network': false,
 });
 const SETTLE_MS = 15_000;
+/** All calls of a burst come from one address. */
+const config = { limits: { http_max_conns_per_client: 10_000 } };
 const sides = Object.entries({
   ours: ownCheckout,
   before: options.before && resolve(options.before),
@@ -70,6 +82,45 @@ async function transfers(withHub) {
       });
       print(`${side}, ${path}, ${kbitPerS} kbit/s, values of ${valueBytes} B`, figures);
     }
+  }
+}
+
+function simulated(checkout, spokeCount, use) {
+  return withSimulatedHub({ checkout, spokeCount, delayMs: options.delay, config }, use);
+}
+
+function real(checkout, spokeCount, use) {
+  const other = checkout === ownCheckout ? resolve(options.before) : ownCheckout;
+  const checkouts = [options.mixed ? other : checkout, ...Array(spokeCount).fill(checkout)];
+  const shape = { checkouts, delayMs: options.delay, hasRouters: true, config };
+  return withRealHub(shape, (hub) => use(withLookups(hub)));
+}
+
+/** The callers are in dc2. They read at the hub, or through it in dc3. */
+async function eachPath(withHub, measure) {
+  for (const path of options.paths) {
+    const [to, spokeCount] = path === 'direct' ? ['dc1', 1] : ['dc3', 2];
+    for (const [side, checkout] of sides)
+      await withHub(checkout, spokeCount, (hub) => measure(hub, to, `${side}, ${path}`));
+  }
+}
+
+async function bursts(withHub) {
+  for (const name of options.bursts) {
+    await eachPath(withHub, async (hub, to, title) =>
+      print(`${title}, ${name}`, await measureBurst(hub, to, BURSTS[name])),
+    );
+  }
+}
+
+function falls(withHub) {
+  return eachPath(withHub, async (hub, to, title) => print(title, await measureFall(hub, to)));
+}
+
+async function downloads() {
+  for (const [side, checkout] of sides) {
+    const shape = { checkouts: [checkout, checkout], delayMs: options.delay, hasRouters: true };
+    print(side, await withRealHub(shape, measureBesideDownload));
   }
 }
 

@@ -33,6 +33,7 @@ export async function withSimulatedHub({ checkout, spokeCount, delayMs, ...more 
   const controls = {
     federation,
     request: (name, method, path, body) => federation.agent(name).request(method, path, { body }),
+    resolve: (name, question) => federation.agent(name).resolve(question),
     nowMs: () => world.clock.nowMs(),
     sleep: federation.sleep,
     log: () => log,

@@ -12,11 +12,11 @@ const ROUTE_CHANGE = 'the way to a datacenter changed';
 
 let prefixCount = 0;
 
-/** Writes 2 MB under a new prefix. Returns a function that tells whether a datacenter has them. */
-async function writeData(hub, name, valueBytes) {
+/** Writes values under a new prefix. Returns a function that tells whether a datacenter has them. */
+export async function writeData(hub, name, valueBytes, totalBytes = TOTAL_BYTES) {
   prefixCount += 1;
   const prefix = `global/${prefixCount}/`;
-  const keys = Array.from({ length: TOTAL_BYTES / valueBytes }, (_, at) => `${prefix}${at}`);
+  const keys = Array.from({ length: totalBytes / valueBytes }, (_, at) => `${prefix}${at}`);
   const set = (Key) => ({
     KV: { Verb: 'set', Key, Value: randomBytes(valueBytes).toString('base64') },
   });

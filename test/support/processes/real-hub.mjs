@@ -23,28 +23,39 @@ const tls = (words, directory) =>
     directory,
   );
 
+/** Joins two networks through a bridge in a third, whose ports are `near` and `far`. */
+function connectThrough(router, device, id) {
+  ip('link add line type bridge', router.entry);
+  ip('link set line up', router.entry);
+  ip(`link add ${device} type veth peer name near netns ${router.id}`);
+  ip(`link add far type veth peer name ${device} netns ${id}`, router.entry);
+  for (const port of ['near', 'far']) ip(`link set ${port} master line up`, router.entry);
+}
+
 /** Joins a spoke's network to this one twice: `wide` is its link, and `desk` carries its HTTP API. */
-async function connectSpoke(number) {
+async function connectSpoke(number, hasRouter) {
   const { id, entry } = await emptyNetwork();
+  const router = hasRouter ? await emptyNetwork() : undefined;
   for (const [kind, net] of [
     ['wide', 90],
     ['desk', 91],
   ]) {
     const device = `${kind}${number}`;
-    ip(`link add ${device} type veth peer name ${device} netns ${id}`);
+    if (router && kind === 'wide') connectThrough(router, device, id);
+    else ip(`link add ${device} type veth peer name ${device} netns ${id}`);
     for (const [at, side] of [[], entry].entries()) {
       ip(`address add 10.${net}.${number}.${at + 1}/24 dev ${device}`, side);
       ip(`link set ${device} up`, side);
     }
   }
   ip(`route add default via 10.90.${number}.1`, entry);
-  return { id, entry };
+  return { id, entry, router };
 }
 
-async function createSite({ name, checkout, directory, delayMs, joins }) {
+async function createSite({ name, checkout, directory, delayMs, joins, hasRouters, config: more }) {
   siteCount += 1;
   const number = siteCount;
-  const network = name === 'dc1' ? undefined : await connectSpoke(number);
+  const network = name === 'dc1' ? undefined : await connectSpoke(number, hasRouters);
   const [host, clientHost, proxyHost] = [90, 91, 92].map((net) => `10.${net}.${number}.2`);
   for (const own of network ? [proxyHost] : [host, clientHost, proxyHost])
     ip(`address add ${own}/32 dev lo`);
@@ -70,6 +81,7 @@ async function createSite({ name, checkout, directory, delayMs, joins }) {
       default_policy: 'deny',
       tokens: { agent: TOKEN, dns: TOKEN, initial_management: TOKEN, replication: TOKEN },
     },
+    ...more,
   };
   const entry = network?.entry;
   const agent = new AgentProcess({
@@ -111,14 +123,22 @@ function controlsOf(sites) {
     agent: (name) => siteOf(name).agent,
     request: (name, method, path, body) =>
       siteOf(name).agent.http(path, { method, body, timeoutMs: 60_000 }),
+    /** The words that run a program in a spoke's network. */
+    entry: (name) => siteOf(name).network.entry,
     nowMs: () => performance.now(),
     sleep,
     log: () => sites.map(({ agent }) => readFileSync(agent.logPath, 'utf8')).join(''),
     /** Limits both directions of all links. Their queues are as deep as those of a cheap router. */
     limit(kbitPerS) {
       for (const { device, network } of sites.slice(1)) {
-        const line = `tc qdisc replace dev ${device} root tbf rate ${kbitPerS}kbit burst 3k limit 256k`;
-        for (const entry of [[], network.entry]) run([...entry, ...line.split(' ')]);
+        const { router } = network;
+        const ends = router
+          ? ['near', 'far'].map((port) => ({ entry: router.entry, port }))
+          : [[], network.entry].map((entry) => ({ entry, port: device }));
+        for (const { entry, port } of ends) {
+          const line = `tc qdisc replace dev ${port} root tbf rate ${kbitPerS}kbit burst 3k limit 256k`;
+          run([...entry, ...line.split(' ')]);
+        }
       }
     },
     /** The bytes of a spoke's link in both directions, with the headers of Ethernet, IP and TCP. */
@@ -134,16 +154,17 @@ function controlsOf(sites) {
 /**
  * Runs `use` with one datacenter for each of `checkouts`. The first is dc1, the hub and primary. A
  * proxy delays each direction of a link by `delayMs`, since not every kernel can. Without
- * `joins`, the spokes are linked but stay outside the federation.
+ * `joins`, the spokes are linked but stay outside the federation. With `hasRouters`, a link's queue
+ * is on another machine, so that a sender's kernel cannot keep it short. `config` has further keys.
  */
-export function withRealHub({ checkouts, delayMs = 0, joins = true }, use) {
+export function withRealHub({ checkouts, delayMs = 0, joins = true, ...more }, use) {
   return withDirectory(async (directory) => {
     ip('link set lo up');
     tls(['ca', 'create'], directory);
     const sites = [];
     try {
       for (const [at, checkout] of checkouts.entries())
-        sites.push(await createSite({ name: `dc${at + 1}`, checkout, directory, delayMs, joins }));
+        sites.push(await createSite({ name: `dc${at + 1}`, checkout, directory, delayMs, joins, ...more }));
       await federate(sites, joins);
       return await use(controlsOf(sites));
     } catch (error) {
@@ -154,6 +175,7 @@ export function withRealHub({ checkouts, delayMs = 0, joins = true }, use) {
         proxy.close();
         await agent.stop('SIGKILL');
         if (network) process.kill(network.id);
+        if (network?.router) process.kill(network.router.id);
       }
     }
   });

@@ -101,7 +101,8 @@ export function answerCalls(
         guard.whole(async (context, body) => {
           try {
             const signal = context.cancellation ?? context.signal;
-            const caller = { peer: context.peer, signal, reportProgress: context.reportProgress };
+            const { peer, reportProgress, setTrafficClass } = context;
+            const caller = { peer, signal, reportProgress, setTrafficClass };
             return answerEnvelopeCodec.encode(await requests.answerEnvelope(body, caller));
           } catch (error) {
             throw toMethodError(error);

@@ -8,6 +8,7 @@ import type { AnswerEnvelope, RequestEnvelope } from './envelope.js';
 import { requestEnvelopeCodec } from './envelope-codec.js';
 import { timed } from './load/job.js';
 import { isForOtherServer, NOT_SERVING } from './not-serving.js';
+import { trafficClassOf } from './peer-calls.js';
 import { readIndex } from './read-index.js';
 import { RequestError, unknownEndpoint } from './request-error.js';
 import type { ServerRole } from './server-role.js';
@@ -22,6 +23,7 @@ export interface Caller {
   /** Aborted when the caller no longer waits. */
   readonly signal: CancelSignal;
   readonly reportProgress?: Call['onProgress'];
+  readonly setTrafficClass?: ((name: string) => void) | undefined;
 }
 
 export interface InboundCallsOptions {
@@ -64,7 +66,7 @@ export class InboundCalls {
   /** @throws RequestError if this server does not take the call. */
   #callOf(
     bytes: Uint8Array,
-    { peer, signal, reportProgress }: Caller,
+    { peer, signal, reportProgress, setTrafficClass }: Caller,
     wanted?: LongAnswerUse,
   ): Call {
     const { datacenter, endpoints, role, filters } = this.#options;
@@ -77,6 +79,7 @@ export class InboundCalls {
     const longAnswerUse = wanted ?? (envelope.takesLong === true ? 'notice' : 'whole');
     const call = Call.ofEnvelope(endpoint, envelope, { signal, longAnswerUse });
     call.onProgress = reportProgress;
+    setTrafficClass?.(trafficClassOf(call));
     for (const filter of filters) filter.checkCall?.(call);
     if (role !== undefined && isForOtherServer(call, role)) throw NOT_SERVING;
     return call;

@@ -34,6 +34,11 @@ export interface PeerCallsOptions {
   readonly writes: RepeatedWrites;
 }
 
+/** A burst between datacenters holds up only calls of its class, so a lookup passes reads of keys. */
+export function trafficClassOf({ endpoint, options }: Call): string {
+  return options.minIndex > 0 ? `blocking ${endpoint.name}` : endpoint.name;
+}
+
 /** Makes one attempt to have a call answered by one given server. */
 export class PeerCalls {
   readonly #options: PeerCallsOptions;
@@ -106,6 +111,7 @@ export class PeerCalls {
       deadlineMs,
       isExtendedByProgress: minIndex > 0 || deadlineMs === DEFAULT_CALL_TIMEOUT_MS,
       isUnordered: true,
+      trafficClass: trafficClassOf(call),
       onProgress,
       cancellation: signal,
       ...(onSent === undefined ? {} : { onSent }),

@@ -88,9 +88,13 @@ export class Breaker {
     this.#probeAtMs = nowMs + backoffMs(this.#failureCount, { minMs, maxMs });
   }
 
-  /** Opens the breaker when a ping has stayed unanswered for too long. A late answer still closes it. */
-  onTick(nowMs: number): void {
-    if (this.#askedAtMs === undefined) return;
-    if (nowMs >= this.#askedAtMs + this.#timings.patienceMs) this.#isOpen = true;
+  /**
+   * Opens the breaker when a ping has stayed unanswered for too long. A late answer still closes it.
+   * @param isDelayed - whether a ping of that time waits on a busy link; its time limit then begins anew.
+   */
+  onTick(nowMs: number, isDelayed?: (sinceMs: number) => boolean): void {
+    if (this.#askedAtMs === undefined || nowMs < this.#askedAtMs + this.#timings.patienceMs) return;
+    if (isDelayed?.(this.#askedAtMs) === true) this.#askedAtMs = nowMs;
+    else this.#isOpen = true;
   }
 }

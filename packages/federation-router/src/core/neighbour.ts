@@ -44,6 +44,8 @@ export class NeighbourState {
    * this is when the server became known.
    */
   heardAtMs: number;
+  /** When the latest heartbeat that has been answered was sent. */
+  askedAtMs: number = Number.NEGATIVE_INFINITY;
   /** The estimated round-trip time. Undefined until the first answer. */
   rttMs: number | undefined;
   readonly activity: LinkActivity = new LinkActivity();
@@ -74,11 +76,18 @@ export class NeighbourState {
     return !this.isSilent && this.rttMs !== undefined && this.failure?.type !== 'refused';
   }
 
+  /** Whether the server counts as reached, although all heartbeats since that time still wait. */
+  isDelayedSince(sinceMs: number): boolean {
+    const isConnected = this.failure === undefined || this.failure.type === 'silent';
+    return this.isUsable && isConnected && this.askedAtMs < sinceMs;
+  }
+
   /** Notes an answer. */
   hear(sentAtMs: number, nowMs: number): void {
     const rttMs = nowMs - sentAtMs;
     this.rttMs = this.rttMs === undefined ? rttMs : Math.min(this.rttMs * RTT_GROWTH, rttMs);
     this.activity.answeredAtMs = nowMs;
+    this.askedAtMs = Math.max(this.askedAtMs, sentAtMs);
     // This answer may have waited for the link to return, or behind a transfer.
     if (this.isSilent || this.activity.busyAtMs > sentAtMs) this.cost.restartPeriod(nowMs);
     this.cost.note(rttMs, nowMs);

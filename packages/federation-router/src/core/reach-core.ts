@@ -121,6 +121,11 @@ export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
     return times.length === 0 ? undefined : Math.max(...times);
   }
 
+  /** Whether a ping that was sent at `sinceMs` waits on a busy link, as the heartbeats after it do. */
+  isDelayed(neighbour: Neighbour, sinceMs: number): boolean {
+    return this.#peers.get(keyOf(neighbour))?.isDelayedSince(sinceMs) === true;
+  }
+
   /** The datacenters that a neighbour may reach through this one. */
   advertsFor(neighbour: string): readonly Advert[] {
     return this.#advertiser.advertsFor(neighbour);

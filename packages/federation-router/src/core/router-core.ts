@@ -7,7 +7,7 @@ import {
   orderByDistance,
   upperMedian,
 } from './route-selection.js';
-import type { RouterServer } from './router-server.js';
+import type { IsDelayed, RouterServer } from './router-server.js';
 import type { ListedServer, ServerList } from './server-list.js';
 import type { ServingState } from './serving.js';
 
@@ -76,6 +76,8 @@ export interface RouterCoreOptions {
   readonly localDatacenter: string;
   readonly timings: RouterTimings;
   readonly distanceOf: DistanceOf;
+  /** Default: no link is known to be busy. */
+  readonly isDelayed?: IsDelayed;
   readonly rng: Rng;
 }
 
@@ -313,8 +315,10 @@ export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
   }
 
   #onTick(nowMs: number): readonly RouterEffect[] {
-    for (const { list } of this.#table.all())
-      for (const { breaker } of list.listed) breaker.onTick(nowMs);
+    const { isDelayed } = this.#options;
+    for (const { area, list } of this.#table.all())
+      for (const { breaker, server } of list.listed)
+        breaker.onTick(nowMs, (sinceMs) => isDelayed?.(area.id, server, sinceMs) === true);
     return this.#table
       .all()
       .filter(({ list }) => list.check === undefined && list.nextCheckAtMs <= nowMs)

@@ -12,3 +12,6 @@ export interface RouterServer {
   /** Whether to dial the server with TLS; undefined leaves it to the host. The router only passes it on. */
   readonly useTls?: boolean;
 }
+
+/** Whether a server is reached, while all that was sent to it since `sinceMs` waits on a busy link. */
+export type IsDelayed = (areaId: string, server: RouterServer, sinceMs: number) => boolean;

@@ -22,7 +22,7 @@ import {
   type RouterEffect,
   type RouterInput,
 } from '../core/router-core.js';
-import type { RouterServer } from '../core/router-server.js';
+import type { IsDelayed, RouterServer } from '../core/router-server.js';
 import type { ServingState } from '../core/serving.js';
 import { RouterError, refuseOption } from '../errors.js';
 import { ROUTER_EVENT_NAMES, type RouterEvents } from '../events.js';
@@ -80,6 +80,11 @@ export interface FederationRouter
   /** Reports that a silent server answers again. It gets calls again at once. */
   serverHeard(areaId: string, server: RouterServer): void;
   /**
+   * For hosts that send their own heartbeats: while `isDelayed` returns true, an unanswered ping does
+   * not count against a server. `createReach` calls it. This package always sets it.
+   */
+  excuseDelays?(isDelayed: IsDelayed): void;
+  /**
    * Known servers of a datacenter in one area, in the order in which calls try them. Includes those
    * that get no calls at present.
    */
@@ -114,7 +119,9 @@ const RULES: OptionRules<FederationRouterOptions> = {
 export function createFederationRouter(options: FederationRouterOptions): FederationRouter {
   checkOptions(options, RULES, refuseOption);
   const { pool, clock = systemClock } = options;
-  const pings = new OpenPings(options.ping ?? pingOverPool(pool));
+  let excuse: IsDelayed | undefined;
+  const isDelayed: IsDelayed = (...ping) => excuse?.(...ping) === true;
+  const pings = new OpenPings(options.ping ?? pingOverPool(pool), isDelayed, clock);
   const { logger, metrics } = hostOutputs(options);
   const events = createEventHub<RouterEvents>(logger, ROUTER_EVENT_NAMES);
   const distances = new Map<string, SecondsTo>();
@@ -122,6 +129,7 @@ export function createFederationRouter(options: FederationRouterOptions): Federa
     localDatacenter: options.localDatacenter,
     timings: resolveRouterConfig(options.config),
     distanceOf: (areaId, server) => distances.get(areaId)?.(server) ?? Number.POSITIVE_INFINITY,
+    isDelayed,
     rng: options.rng ?? createSystemRng(),
   });
   const driver = new Driver<RouterInput, RouterEffect>({
@@ -173,9 +181,12 @@ export function createFederationRouter(options: FederationRouterOptions): Federa
       pings.giveUp(areaId, server);
     },
     serverHeard: (areaId, server) => apply({ type: 'server-heard', areaId, ...keyOf(server) }),
+    excuseDelays(given) {
+      excuse = given;
+    },
     findRoute(datacenter, { isTried } = {}) {
       const { areaId, server } = requireRoute(core.findRoute(datacenter, isTried), datacenter);
-      return routeTo({ core, pings, apply, clock }, areaId, server);
+      return routeTo({ core, pings, apply, isDelayed, clock }, areaId, server);
     },
     servers: (areaId, datacenter) => core.servers(areaId, datacenter),
     datacenters: () => core.datacenters(),
@@ -191,11 +202,12 @@ interface RouteParts {
   readonly core: RouterCore;
   readonly pings: OpenPings;
   readonly apply: (input: RouterInput) => void;
+  readonly isDelayed: IsDelayed;
   readonly clock: Clock;
 }
 
 function routeTo(
-  { core, pings, apply, clock }: RouteParts,
+  { core, pings, apply, isDelayed, clock }: RouteParts,
   areaId: string,
   server: RouterServer,
 ): Route {
@@ -208,6 +220,7 @@ function routeTo(
     reportFailure: () => apply({ type: 'call-failed', ...key }),
     pingIntervalMs: () => core.pingIntervalMs(areaId, server.datacenter),
     servingState: () => reported,
+    isDelayed: (sinceMs) => isDelayed(areaId, server, sinceMs),
     async isAlive() {
       apply({ type: 'call-slow', ...key });
       reported = (await pings.result(areaId, server)) || undefined;

@@ -1,6 +1,10 @@
-import type { RouterServer } from '../core/router-server.js';
+import type { Clock } from '@konsul/runtime';
+import type { IsDelayed, RouterServer } from '../core/router-server.js';
 import type { ServingState } from '../core/serving.js';
 import type { ServingPing } from './route.js';
+
+/** A ping that fails sooner has not timed out behind a transfer. */
+const DELAYED_MS_MIN = 1000;
 
 /** The state of a server that has answered a ping, or false. */
 type Result = ServingState | false;
@@ -13,10 +17,14 @@ interface OpenPing {
 /** The latest ping to each server, until it settles. */
 export class OpenPings {
   readonly #ping: ServingPing;
+  readonly #isDelayed: IsDelayed;
+  readonly #clock: Clock;
   readonly #open = new Map<string, OpenPing>();
 
-  constructor(ping: ServingPing) {
+  constructor(ping: ServingPing, isDelayed: IsDelayed, clock: Clock) {
     this.#ping = ping;
+    this.#isDelayed = isDelayed;
+    this.#clock = clock;
   }
 
   /** @returns the result of a new ping, or false once `giveUp` is called. */
@@ -25,7 +33,7 @@ export class OpenPings {
     let giveUp = (): void => undefined;
     const result = new Promise<Result>((resolve) => {
       giveUp = () => resolve(false);
-      void this.#resultOf(areaId, server).then(resolve);
+      void this.#pingWhileDelayed(areaId, server).then(resolve);
     });
     const ping = { result, giveUp };
     this.#open.set(key, ping);
@@ -57,6 +65,16 @@ export class OpenPings {
    */
   giveUp(areaId: string, server: RouterServer): void {
     this.#open.get(keyOf(areaId, server))?.giveUp();
+  }
+
+  /** A ping that times out on a busy link says nothing about its server, and is sent again. */
+  async #pingWhileDelayed(areaId: string, server: RouterServer): Promise<Result> {
+    for (;;) {
+      const sentAtMs = this.#clock.nowMs();
+      const result = await this.#resultOf(areaId, server);
+      const hasTimedOut = result === false && this.#clock.nowMs() - sentAtMs >= DELAYED_MS_MIN;
+      if (!hasTimedOut || !this.#isDelayed(areaId, server, sentAtMs)) return result;
+    }
   }
 
   async #resultOf(areaId: string, server: RouterServer): Promise<Result> {

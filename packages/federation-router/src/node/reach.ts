@@ -48,7 +48,10 @@ export interface ReachOptions {
   /** The name of our own datacenter: 1 to 63 letters, digits, `_` and `-`. */
   readonly localDatacenter: string;
   /** Knows the servers of linked datacenters, and is told which of them stop answering. */
-  readonly router: Pick<FederationRouter, 'datacenters' | 'serverSilent' | 'serverHeard'>;
+  readonly router: Pick<
+    FederationRouter,
+    'datacenters' | 'serverSilent' | 'serverHeard' | 'excuseDelays'
+  >;
   /** The connections for the heartbeats, from `createConnectionPool` of `@konsul/rpc`. */
   readonly pool: Pick<ConnectionPool, 'call' | 'renew' | 'contactWith' | 'traffic'>;
   /** This server's port. With it, routes also hold during transfers that the other side has begun. */
@@ -192,6 +195,10 @@ class ReachDriver extends HubSource<ReachEvents> implements Reach {
       epoch: clock.wallMs() >>> 0,
       readLink: (neighbour) => this.#readLink(neighbour),
     });
+    router.excuseDelays?.(
+      (areaId, server, sinceMs) =>
+        !this.#isStopped && this.#core.isDelayed({ areaId, server }, sinceMs),
+    );
   }
 
   readonly datacenters: Reach['datacenters'] = () => this.#core.datacenters;

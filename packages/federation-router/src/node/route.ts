@@ -34,6 +34,8 @@ export interface Route {
   findServing?(): Promise<RouterServer | undefined>;
   /** True if the server has just said that it cannot serve, and no other was found yet. */
   readonly isLastResort?: boolean;
+  /** Whether a ping that was sent at `sinceMs` still waits on a busy link. Default false. */
+  isDelayed?(sinceMs: number): boolean;
   /** The pause between two pings while calls wait at the server. Default 1 s. */
   pingIntervalMs?(): number;
 }

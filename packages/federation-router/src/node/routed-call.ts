@@ -1,7 +1,7 @@
 import { type Cancel, Cancellation, type CancelSignal, type Clock } from '@konsul/runtime';
 import type { RouterServer } from '../core/router-server.js';
 import type { PingResult, Route, RouteFinder } from './route.js';
-import { findReplacement, pingRoute, watchServer } from './server-watch.js';
+import { findReplacement, pingRoute, watchServer, whenOverdue } from './server-watch.js';
 
 /** Tells what a failed attempt means for the call. */
 export type AttemptOutcome =
@@ -241,9 +241,10 @@ class RoutedCall<Answer> {
 
   #askWhetherAlive(attempt: OpenAttempt, paceMs: number): void {
     if (this.#waitsForTransfer(attempt)) return;
-    this.#after(attempt, paceMs, () => {
+    const server = { route: attempt.route, clock: this.#options.clock };
+    attempt.cancelTimer = whenOverdue(server, paceMs, () => {
       if (this.#waitsForTransfer(attempt)) return;
-      this.#after(attempt, TIMEOUT_MS - paceMs, () => this.#giveUp(attempt));
+      attempt.cancelTimer = whenOverdue(server, TIMEOUT_MS - paceMs, () => this.#giveUp(attempt));
       if (this.#options.isRepeatable) this.#tryNext();
     });
     const onPingResult = (result: PingResult): void => {

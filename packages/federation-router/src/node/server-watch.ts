@@ -5,6 +5,8 @@ import type { PingResult, Route, RouteFinder } from './route.js';
 const DEFAULT_PING_INTERVAL_MS = 1000;
 /** The time after which an unanswered ping means silence. */
 const PING_TIMEOUT_MS = 1000;
+/** The interval at which a ping on a busy link is checked again. */
+const RECHECK_MS = 500;
 
 /** The server at which a call waits. */
 export interface WatchedServer {
@@ -40,6 +42,21 @@ export async function findReplacement(route: Route): Promise<RouterServer | unde
   if (other === undefined) return undefined;
   const own = await pingRoute(route);
   return own === false || own === 'not-serving' ? other : undefined;
+}
+
+/** Calls `onOverdue` when a ping that leaves now has had `timeoutMs`, and no busy link explains that. */
+export function whenOverdue(
+  { route, clock }: Pick<WatchedServer, 'route' | 'clock'>,
+  timeoutMs: number,
+  onOverdue: () => void,
+): Cancel {
+  const sinceMs = clock.nowMs();
+  const check = (): void => {
+    if (route.isDelayed?.(sinceMs) !== true) onOverdue();
+    else cancel = clock.schedule(clock.nowMs() + RECHECK_MS, check);
+  };
+  let cancel = clock.schedule(sinceMs + timeoutMs, check);
+  return () => cancel();
 }
 
 const watchesByRouter = new WeakMap<RouteFinder, Map<string, ServerWatch>>();
@@ -82,18 +99,14 @@ class ServerWatch {
   }
 
   #pingLater(): void {
-    const pauseMs = this.#server.route.pingIntervalMs?.() ?? DEFAULT_PING_INTERVAL_MS;
-    this.#after(pauseMs, () => this.#ping());
-  }
-
-  #after(delayMs: number, act: () => void): void {
-    const { clock } = this.#server;
+    const { clock, route } = this.#server;
+    const atMs = clock.nowMs() + (route.pingIntervalMs?.() ?? DEFAULT_PING_INTERVAL_MS);
     this.#cancelTimer();
-    if (!this.#isEnded) this.#cancelTimer = clock.schedule(clock.nowMs() + delayMs, act);
+    if (!this.#isEnded) this.#cancelTimer = clock.schedule(atMs, () => this.#ping());
   }
 
   #ping(): void {
-    this.#after(PING_TIMEOUT_MS, () => this.#onSilent());
+    this.#cancelTimer = whenOverdue(this.#server, PING_TIMEOUT_MS, () => this.#onSilent());
     void pingRoute(this.#server.route).then((result) => {
       if (result === false) return this.#onSilent();
       this.#pingLater();

@@ -8,6 +8,7 @@ import {
   type Frame,
   type KeepAliveOptions,
 } from '../core/index.js';
+import { pacesBursts } from '../core/transfer/transfer-frame.js';
 import { FRAME_OVERHEAD_BYTES } from '../wire/frame-codec.js';
 import { type Body, bytesOf } from './body.js';
 import { CallChannel } from './call-channel.js';
@@ -57,12 +58,15 @@ export class AnswererConnection {
   #waitingPulls: number[] = [];
   /** See {@link QUEUED_BYTES_MAX}. */
   readonly #waitingRuns = new Map<number, RunEffect>();
+  /** The classes of the calls that are still to be answered, if bursts are paced. */
+  readonly #classes: Map<number, string> | undefined;
 
   constructor(options: AnswererConnectionOptions) {
     this.#options = options;
     const { clock, logger, keepAlive, callCountMax, requestBytesMax, connection } = options;
     const answerBytesMax = connection.hello.frameBytesMax - FRAME_OVERHEAD_BYTES;
     const nowMs = clock.nowMs();
+    if (connection.isPaced === true && pacesBursts(connection.hello)) this.#classes = new Map();
     this.#driver = new Driver<AnswererInput, AnswererEffect>({
       core: new AnswererSession({
         keepAlive,
@@ -142,7 +146,7 @@ export class AnswererConnection {
   #execute(effect: AnswererEffect): void {
     switch (effect.type) {
       case 'send':
-        this.#channel.send(effect.frame);
+        this.#send(effect.frame);
         return;
       case 'run':
         if (this.#channel.queuedBytes > QUEUED_BYTES_MAX) this.#waitingRuns.set(effect.id, effect);
@@ -153,6 +157,7 @@ export class AnswererConnection {
         else this.#pull(effect.id);
         return;
       case 'abort':
+        this.#classes?.delete(effect.id);
         if (this.#waitingRuns.delete(effect.id)) this.#driver.input({ type: 'end', id: effect.id });
         this.#calls.get(effect.id)?.context.abort(effect.reason);
         this.#closeAnswers(effect.id);
@@ -164,6 +169,16 @@ export class AnswererConnection {
         else this.#channel.destroy();
         return;
     }
+  }
+
+  /** A refused call has no class. Its answer never waits, so a peer cannot pile such answers up. */
+  #send(frame: Frame): void {
+    if (frame.type !== 'response' || frame.more || this.#classes === undefined) {
+      this.#channel.send(frame);
+      return;
+    }
+    this.#channel.send(frame, { isOrdered: false, trafficClass: this.#classes.get(frame.id) });
+    this.#classes.delete(frame.id);
   }
 
   #run(effect: RunEffect): void {
@@ -183,6 +198,9 @@ export class AnswererConnection {
       reportedAtMs: Number.NEGATIVE_INFINITY,
     };
     if (effect.takesProgress) context.reportProgress = (progress) => this.#report(id, progress);
+    const classes = this.#classes?.set(id, method);
+    context.setTrafficClass =
+      classes && ((name) => void (classes.has(id) && classes.set(id, name)));
     this.#calls.set(id, call);
     try {
       const result = handler(context, body);

@@ -1,7 +1,7 @@
 import type { Cancel, Clock } from '@konsul/runtime';
 import type { CallProgress, Frame, RequestFrame, ResponseFrame } from '../core/index.js';
 import { PieceAssembler } from '../core/transfer/piece-assembler.js';
-import { PieceSender } from '../core/transfer/piece-sender.js';
+import { PieceSender, type SendOrder } from '../core/transfer/piece-sender.js';
 import type { PieceFrame, WireFrame } from '../core/transfer/transfer-frame.js';
 import { FrameChannel, type FrameChannelOptions } from './frame-channel.js';
 import { meterOf } from './sockets.js';
@@ -18,12 +18,18 @@ export interface CallChannelOptions extends Omit<FrameChannelOptions, 'onFrame'>
   /** Whether large bodies travel in pieces. */
   readonly isPaced: boolean;
   readonly clock: Clock;
+  /** Gives a frame its form on the wire when it leaves, or drops it. */
+  readonly toWire?: ((frame: WireFrame) => WireFrame | undefined) | undefined;
+  /** Gives the call of an id that has arrived with progress. */
+  readonly callIdOf?: ((wireId: number) => number) | undefined;
   readonly onFrame: (frame: Frame, isAssembled: boolean) => void;
   /** The request with this id follows in pieces. */
   readonly onAnnounced?: (id: number) => void;
   /** A queued frame of this call has left, or was dropped. */
   readonly onDequeued?: (id: number) => void;
 }
+
+const UNORDERED: SendOrder = { isOrdered: false };
 
 /**
  * The frames of a session over a connection, with large bodies in pieces if the connection is paced.
@@ -52,6 +58,7 @@ export class CallChannel {
     this.#frames = new FrameChannel({
       ...options,
       onFrame: (frame) => this.#onFrame(frame),
+      onProgress: (id, progress) => options.onProgress?.(this.#callIdOf(id), progress),
       onBlocked: (isBlocked) => {
         options.onBlocked(isBlocked);
         this.#pumpSoon();
@@ -92,19 +99,22 @@ export class CallChannel {
     return this.#sender?.has(id) === true;
   }
 
-  /** @param isOrdered - keeps a request behind all earlier ordered ones. */
-  send(frame: WireFrame, isOrdered: boolean = false): void {
-    const hasBody = frame.type === 'request' || frame.type === 'response';
-    const direct = hasBody && this.#sender ? this.#sender.add(frame, isOrdered) : frame;
-    if (direct !== undefined) this.#frames.send(direct);
-    if (direct !== frame) this.#pumpSoon();
+  send(frame: WireFrame, order: SendOrder = UNORDERED): void {
+    const sender = this.#sender;
+    if (sender === undefined || (frame.type !== 'request' && frame.type !== 'response')) {
+      this.#write(frame);
+      return;
+    }
+    const { clock } = this.#options;
+    for (const ready of sender.add(frame, order, clock.nowMs(), clock.wallMs())) this.#write(ready);
+    if (sender.has(frame.id)) this.#pumpSoon();
   }
 
   /** Forgets the queued frames of a call. */
   drop(id: number): void {
     if (!this.hasQueued(id)) return;
     const discard = this.#sender?.drop(id);
-    if (discard !== undefined) this.#frames.send(discard);
+    if (discard !== undefined) this.#write(discard);
     this.#onDequeued(id);
   }
 
@@ -117,6 +127,16 @@ export class CallChannel {
   /** Closes at once. */
   destroy(): void {
     this.#frames.destroy();
+  }
+
+  #write(frame: WireFrame): void {
+    const { toWire } = this.#options;
+    const sent = toWire === undefined ? frame : toWire(frame);
+    if (sent !== undefined) this.#frames.send(sent);
+  }
+
+  #callIdOf(wireId: number): number {
+    return this.#options.callIdOf?.(wireId) ?? wireId;
   }
 
   #onFrame(frame: WireFrame): void {
@@ -138,9 +158,11 @@ export class CallChannel {
       case 'discard':
         this.#assembler?.take(frame.id);
         return;
-      case 'progress':
-        this.#report(frame.id, { bytes: frame.bytes, leftBytes: frame.leftBytes, isRelayed: true });
+      case 'progress': {
+        const { id, bytes, leftBytes } = frame;
+        this.#report(this.#callIdOf(id), { bytes, leftBytes, isRelayed: true });
         return;
+      }
       default:
         if (frame.type === 'pong') this.#confirmedAtMs = clock.nowMs();
         onFrame(frame, false);
@@ -162,7 +184,8 @@ export class CallChannel {
     }
     const atMs = Math.round(this.#options.clock.nowMs() - this.#openedAtMs);
     this.#frames.send({ type: 'receipt', atMs });
-    this.#report(piece.id, { bytes: piece.body.length, leftBytes: piece.leftBytes, isPaced: true });
+    const progress = { bytes: piece.body.length, leftBytes: piece.leftBytes, isPaced: true };
+    this.#report(this.#callIdOf(piece.id), progress);
   }
 
   #onReceipt(arrivedAtMs: number): void {
@@ -199,7 +222,7 @@ export class CallChannel {
     if (sender === undefined || this.#isClosed || this.isBlocked) return;
     const nowMs = clock.nowMs();
     const frames = sender.next(nowMs, clock.wallMs());
-    for (const frame of frames) this.#frames.send(frame);
+    for (const frame of frames) this.#write(frame);
     for (const frame of frames) {
       if (frame.type === 'request' || frame.type === 'response') this.#onDequeued(frame.id);
     }

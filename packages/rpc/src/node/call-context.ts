@@ -52,6 +52,11 @@ export interface CallContext {
    * own call as `onProgress`.
    */
   readonly reportProgress?: ((progress: CallProgress) => void) | undefined;
+  /**
+   * Set if the caller is in another datacenter. A small answer overtakes the bursts of other classes.
+   * Its class is the method's name, unless the handler gives another.
+   */
+  readonly setTrafficClass?: ((name: string) => void) | undefined;
   /** A handler from `defineMethod` uses it in place of JSON. This package never sets it. */
   readonly codec?: BodyCodec<unknown> | undefined;
 }
@@ -68,6 +73,7 @@ export class RunningCallContext implements CallContext {
   readonly metadata: CallMetadata;
   readonly deadlineMs: number;
   reportProgress: CallContext['reportProgress'];
+  setTrafficClass: CallContext['setTrafficClass'];
   readonly cancellation: Cancellation = new Cancellation();
 
   constructor(options: {

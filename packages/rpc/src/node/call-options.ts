@@ -24,6 +24,7 @@ const CALL: OptionNames = {
     'isExtendedByProgress',
     'onProgress',
     'isUnordered',
+    'trafficClass',
   ],
   aliases: { timeout: 'timeoutMs', abortSignal: 'signal' },
   refused: { datacenter: IN_PEER, dc: IN_PEER, deadline: 'give a duration as timeoutMs' },

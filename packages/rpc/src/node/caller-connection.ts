@@ -19,11 +19,12 @@ import {
   WINDOW_BYTES_MAX,
 } from '../core/index.js';
 import { isPacedBy, TRANSFER_CAPABILITY } from '../core/transfer/transfer-frame.js';
+import { WireIds } from '../core/transfer/wire-ids.js';
 import { RpcError } from '../errors.js';
 import { FRAME_OVERHEAD_BYTES, METHOD_LENGTH_MAX } from '../wire/frame-codec.js';
 import { AnswerReader } from './answer-reader.js';
 import { CallChannel, type PeerContact } from './call-channel.js';
-import type { OutgoingCall, TransferOptions } from './outgoing-call.js';
+import type { OutgoingCall } from './outgoing-call.js';
 
 export interface CallerConnectionOptions {
   readonly stream: ByteStream;
@@ -31,6 +32,8 @@ export interface CallerConnectionOptions {
   /** The longest accepted frame, in bytes. */
   readonly frameBytesMax: number;
   readonly callCountMax: number;
+  /** Whether small requests wait for the window too, if the connection is paced. */
+  readonly pacesBursts?: boolean;
   /** The most bytes of requests that may wait to be sent. */
   readonly requestBytesMax: number;
   readonly keepAlive: KeepAliveOptions;
@@ -53,7 +56,7 @@ interface OpenCall {
   readonly onDone: (body: Uint8Array | undefined) => void;
   readonly onFailure: (error: RpcError) => void;
   readonly stopListening: () => void;
-  readonly transfer: TransferOptions | undefined;
+  readonly transfer: OutgoingCall['transfer'];
 }
 
 /** Calls over one connection; the driver of a {@link CallerSession}. */
@@ -62,6 +65,8 @@ export class CallerConnection {
   readonly #driver: Driver<CallerInput, CallerEffect>;
   readonly #channel: CallChannel;
   readonly #peerReportsProgress: boolean;
+  /** Set if bursts are paced: only then do requests leave in another order than that of their ids. */
+  readonly #ids: WireIds | undefined;
   readonly #calls = new Map<number, OpenCall>();
   #lastId = 0;
   #isOpen = true;
@@ -89,8 +94,13 @@ export class CallerConnection {
         this.#failAll('the session failed');
       },
     });
+    const isPaced = isPacedBy(options.peer);
+    const ids = isPaced && options.pacesBursts === true ? new WireIds() : undefined;
+    this.#ids = ids;
     this.#channel = new CallChannel({
-      isPaced: isPacedBy(options.peer),
+      isPaced,
+      toWire: ids && ((frame) => ids.toWire(frame)),
+      callIdOf: ids && ((wireId) => ids.callIdOf(wireId)),
       clock,
       onProgress: (id, progress) => this.#onProgress(id, progress),
       stream: options.stream,
@@ -100,7 +110,7 @@ export class CallerConnection {
       occasionalLog: options.occasionalLog,
       onFrame: (frame) => {
         this.#onHeard();
-        this.#driver.input({ type: 'frame', frame });
+        this.#driver.input({ type: 'frame', frame: ids ? this.#fromWire(frame, ids) : frame });
       },
       onPartialFrame: () => {
         this.#onHeard();
@@ -233,7 +243,6 @@ export class CallerConnection {
         this.#take(effect.id)?.onDone(undefined);
         return;
       case 'failed':
-        this.#channel.drop(effect.id);
         this.#take(effect.id)?.onFailure(errorOf(effect.failure));
         return;
       case 'draining':
@@ -253,14 +262,36 @@ export class CallerConnection {
       this.#channel.send(frame);
       return;
     }
-    const transfer = this.#calls.get(frame.id)?.transfer;
+    const call = this.#calls.get(frame.id);
+    // A call that has failed as not run must not leave.
+    if (call === undefined) return;
+    const { transfer } = call;
     const isWanted = transfer?.isExtendedByProgress === true || transfer?.onProgress !== undefined;
     const takesProgress = isWanted && this.#peerReportsProgress;
     // The handler of a stream runs while its answers travel, so only this end can keep its limit.
     const isOpenEnded = frame.windowBytes > 0 && transfer?.isExtendedByProgress === true;
     const timed = isOpenEnded ? { ...frame, deadlineMs: 0 } : frame;
     const request = takesProgress ? { takesProgress, ...timed } : timed;
-    this.#channel.send(request, transfer?.isUnordered !== true);
+    this.#channel.send(request, {
+      isOrdered: transfer?.isUnordered !== true,
+      trafficClass: this.#ids && (transfer?.trafficClass ?? frame.method),
+    });
+  }
+
+  /** The frame with the session's ids. Fails the calls that a closing peer will not run. */
+  #fromWire(frame: Frame, ids: WireIds): Frame {
+    if (frame.type === 'response') {
+      const id = ids.callIdOf(frame.id);
+      return id === frame.id ? frame : { ...frame, id };
+    }
+    if (frame.type !== 'go-away') return frame;
+    this.#retire();
+    for (const id of [...this.#calls.keys()]) {
+      if (ids.hasLeftBy(id, frame.lastId)) continue;
+      this.#driver.input({ type: 'cancel', id });
+      this.#take(id)?.onFailure(new RpcError('CONNECTION_CLOSED', frame.reason));
+    }
+    return { ...frame, lastId: this.#lastId };
   }
 
   #onHeard(): void {
@@ -282,6 +313,8 @@ export class CallerConnection {
   #take(id: number): OpenCall | undefined {
     const call = this.#calls.get(id);
     this.#calls.delete(id);
+    this.#channel.drop(id);
+    this.#ids?.forget(id);
     call?.stopListening();
     return call;
   }

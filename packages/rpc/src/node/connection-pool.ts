@@ -12,7 +12,7 @@ import {
 } from '@konsul/runtime';
 import { DEFAULT_WINDOW_BYTES } from '../config.js';
 import type { PeerIdentity, ProtocolName } from '../core/index.js';
-import { callerIdentity } from '../core/transfer/transfer-frame.js';
+import { callerIdentity, pacesBursts } from '../core/transfer/transfer-frame.js';
 import { isRpcError, RpcError, refuseOption } from '../errors.js';
 import { resolveIdentity } from '../identity.js';
 import { type Body, bytesOf } from './body.js';
@@ -343,6 +343,7 @@ class Pool implements TypedConnectionPool {
       dialMs: Math.floor(this.#clock.nowMs() - startedAtMs),
       frameBytesMax: this.identity.frameBytesMax,
       callCountMax,
+      pacesBursts: pacesBursts(identity),
       requestBytesMax,
       keepAlive,
       validateCall: this.#options.validateCall,

@@ -42,6 +42,11 @@ export interface CallOptions extends TransferOptions {
    * Called when the peer has been reached and the request is sent: from then on the call may run.
    */
   readonly onSent?: () => void;
+  /**
+   * With `isUnordered`, a small request to another datacenter overtakes the bursts of other classes.
+   * Default: the method's name.
+   */
+  readonly trafficClass?: string | undefined;
 }
 
 export interface StreamingCallOptions extends CallOptions {
@@ -59,5 +64,5 @@ export interface OutgoingCall {
   readonly metadata?: CallMetadata | undefined;
   readonly deadlineMs: number;
   readonly signal: CancelSignal | undefined;
-  readonly transfer?: TransferOptions;
+  readonly transfer?: TransferOptions & Pick<CallOptions, 'trafficClass'>;
 }

@@ -9,7 +9,7 @@ const step = fc.record({
   type: fc.constantFrom('answer', 'item', 'write', 'write', 'receipt', 'receipt', 'drop'),
   /** A peer chooses the ids of answers, and may repeat them. */
   id: fc.nat(3),
-  bytes: fc.constantFrom(0, 10, 5_000, BODY.length),
+  bytes: fc.constantFrom(0, 10, 4_000, 4_000, 5_000, BODY.length),
   /** Receipts come too early, too often or not at all, and with any time. */
   count: fc.constantFrom(1, 1, 3, 40),
   arrivedAtMs: fc.oneof(fc.nat(2_000), fc.constantFrom(0, 2 ** 32, 2 ** 53, 2 ** 64)),
@@ -25,8 +25,9 @@ test.prop([fc.array(step, { minLength: 30, maxLength: 50 })], { numRuns: 60 })(
     for (const { type, id, bytes, count, arrivedAtMs, waitMs, wallMs } of steps) {
       nowMs += waitMs;
       const body = BODY.subarray(0, bytes);
+      const order = { isOrdered: false, trafficClass: 'get' };
       if (type === 'answer' || type === 'item')
-        sender.add({ type: 'response', id, body, more: type === 'item' }, false);
+        sender.add({ type: 'response', id, body, more: type === 'item' }, order, nowMs, wallMs);
       if (type === 'drop') sender.drop(id);
       for (let at = 0; at < count; at += 1) {
         if (type === 'write') sender.next(nowMs, wallMs);

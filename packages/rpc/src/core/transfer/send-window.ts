@@ -90,6 +90,14 @@ export class SendWindow {
     return this.#flightBytes === 0;
   }
 
+  get pieceBytes(): number {
+    return this.#pieceBytes;
+  }
+
+  get isProbeDue(): boolean {
+    return this.#isProbeDue;
+  }
+
   /** The time for the next piece. */
   get resumeAtMs(): number {
     return this.#resumeAtMs;
@@ -103,14 +111,20 @@ export class SendWindow {
     return this.#isProbeDue ? 1 : Math.min(this.#windowBytes / 2, WRITE_BYTES_MAX);
   }
 
-  /** The most bytes of the next piece; 0 until a receipt arrives or `resumeAtMs` comes. */
-  allowance(nowMs: number, wallMs: number): number {
+  /** The bytes that may be in flight. */
+  sizeAt(nowMs: number, wallMs: number): number {
     if (this.#flightBytes === 0 && nowMs - this.#receiptAtMs > IDLE_MS) this.#restart();
     this.#pauseIfDue(nowMs, wallMs);
+    return this.#windowBytes;
+  }
+
+  /** The most bytes of the next piece; 0 until a receipt arrives or `resumeAtMs` comes. */
+  allowance(nowMs: number, wallMs: number): number {
+    const windowBytes = this.sizeAt(nowMs, wallMs);
     if (nowMs + EARLY_MS < this.#resumeAtMs) return 0;
     // A probe must not wait for a receipt, unless the window has just shrunk.
     const spareBytes = this.#isProbeDue ? this.#pieceBytes : 0;
-    if (this.#flightBytes >= this.#windowBytes + spareBytes) return 0;
+    if (this.#flightBytes >= windowBytes + spareBytes) return 0;
     return this.#isProbeDue ? PROBE_BYTES : this.#pieceBytes;
   }
 
@@ -118,17 +132,26 @@ export class SendWindow {
   onSent(bytes: number, nowMs: number): Departure {
     const hasRoom = this.#flightBytes < this.#windowBytes + this.#pieceBytes;
     invariant(hasRoom, 'a piece leaves although the window is full');
+    const gapMs = (bytes * this.#pacedRoundTripMs) / (this.#windowBytes * PACING_GAIN);
+    this.#resumeAtMs = Math.max(this.#resumeAtMs, nowMs - LATE_MS) + Math.min(gapMs, GAP_MS_MAX);
+    invariant(this.#resumeAtMs <= nowMs + PAUSE_MS, 'pacing holds the next piece for too long');
+    const isProbe = this.#isProbeDue;
+    this.#isProbeDue = false;
+    return this.#depart(bytes, nowMs, isProbe);
+  }
+
+  /** Counts bytes that have left without waiting for `allowance`. */
+  onPassed(bytes: number, nowMs: number): Departure {
+    return this.#depart(bytes, nowMs, false);
+  }
+
+  #depart(bytes: number, nowMs: number, isProbe: boolean): Departure {
     if (nowMs - this.#burstAtMs > BURST_MS) {
       this.#burstAtMs = nowMs;
       this.#burstBytes = 0;
     }
     this.#burstBytes += bytes;
     this.#flightBytes += bytes;
-    const gapMs = (bytes * this.#pacedRoundTripMs) / (this.#windowBytes * PACING_GAIN);
-    this.#resumeAtMs = Math.max(this.#resumeAtMs, nowMs - LATE_MS) + Math.min(gapMs, GAP_MS_MAX);
-    invariant(this.#resumeAtMs <= nowMs + PAUSE_MS, 'pacing holds the next piece for too long');
-    const isProbe = this.#isProbeDue;
-    this.#isProbeDue = false;
     return {
       bytes,
       atMs: nowMs,

@@ -18,6 +18,9 @@ export const INTERLEAVED_BYTES_MAX: number = 2 * 1024 * 1024;
 /** The most bodies that may be partly sent. */
 export const INTERLEAVED_COUNT_MAX = 64;
 
+/** No call has this id. An empty piece with it only asks for a receipt, and is discarded at once. */
+export const MARK_ID = 0;
+
 /** A part of the body of the next request or response with this id, whose own body is empty. */
 export interface PieceFrame {
   readonly type: 'piece';
@@ -58,6 +61,14 @@ export function answererIdentity(own: PeerIdentity, caller: PeerIdentity): PeerI
   const isFar =
     caller.datacenter !== own.datacenter || caller.capabilities.includes(PACING_CAPABILITY);
   return isFar ? withCapability(identity, PACING_CAPABILITY) : identity;
+}
+
+/**
+ * Whether a paced connection also paces bursts of small frames, by the caller's hello. A caller that
+ * asks for pacing is usually on the listener's own network, where a burst should not wait.
+ */
+export function pacesBursts({ capabilities }: Pick<PeerIdentity, 'capabilities'>): boolean {
+  return !capabilities.includes(PACING_CAPABILITY);
 }
 
 /** Whether a connection is paced, by the listener's answer to its hello. */
