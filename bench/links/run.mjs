@@ -47,6 +47,8 @@ const options = readOptions({
   delay: 25,
   /** The seconds for which an idle link is measured. */
   secs: 30,
+  /** The congestion control in `real-download`. Cubic keeps a queue full, and BBR does not. */
+  tcp: 'cubic',
   megabytes: 10,
   rounds: 3,
   /** Set by `isInOwnNetwork`. */
@@ -54,7 +56,7 @@ const options = readOptions({
 });
 const SETTLE_MS = 15_000;
 /** All calls of a burst come from one address. */
-const config = { limits: { http_max_conns_per_client: 10_000 } };
+const CONNECTION_COUNT_MAX = 10_000;
 const sides = Object.entries({
   ours: ownCheckout,
   before: options.before && resolve(options.before),
@@ -86,12 +88,13 @@ async function transfers(withHub) {
 }
 
 function simulated(checkout, spokeCount, use) {
-  return withSimulatedHub({ checkout, spokeCount, delayMs: options.delay, config }, use);
+  return withSimulatedHub({ checkout, spokeCount, delayMs: options.delay, config: () => `limits { http_max_conns_per_client = ${CONNECTION_COUNT_MAX} }` }, use);
 }
 
 function real(checkout, spokeCount, use) {
   const other = checkout === ownCheckout ? resolve(options.before) : ownCheckout;
   const checkouts = [options.mixed ? other : checkout, ...Array(spokeCount).fill(checkout)];
+  const config = { limits: { http_max_conns_per_client: CONNECTION_COUNT_MAX } };
   const shape = { checkouts, delayMs: options.delay, hasRouters: true, config };
   return withRealHub(shape, (hub) => use(withLookups(hub)));
 }
@@ -118,8 +121,9 @@ function falls(withHub) {
 }
 
 async function downloads() {
+  const links = { delayMs: options.delay, hasRouters: true, tcp: options.tcp };
   for (const [side, checkout] of sides) {
-    const shape = { checkouts: [checkout, checkout], delayMs: options.delay, hasRouters: true };
+    const shape = { checkouts: [checkout, checkout], ...links };
     print(side, await withRealHub(shape, measureBesideDownload));
   }
 }

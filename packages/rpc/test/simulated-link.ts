@@ -6,6 +6,7 @@ export const NOTHING: Uint8Array = new Uint8Array(0);
 export interface ServerOptions {
   readonly methods?: Record<string, rpc.MethodHandler>;
   readonly datacenter?: string;
+  readonly capabilities?: readonly string[];
   readonly limits?: Pick<rpc.RpcServerOptions, 'callCountMax'>;
 }
 
@@ -53,9 +54,10 @@ export function simulatedLinks({
   }
 
   /** A server that answers `get` with as many bytes as the body says, and `list` with as many items. */
-  function add(name: string, { methods = {}, datacenter = name, limits = {} }: ServerOptions = {}) {
+  function add(name: string, options: ServerOptions = {}) {
+    const { methods = {}, limits = {}, ...identity } = options;
     const start = async ({ address: host, clock, network, rng }: ResolvingHost) => {
-      const parts = { identity: { datacenter, nodeName: name }, clock, network };
+      const parts = { identity: { datacenter: name, nodeName: name, ...identity }, clock, network };
       const countIn = (body: Uint8Array) => Number(Buffer.from(body).toString());
       const all: Record<string, rpc.MethodHandler> = {
         put: () => NOTHING,

@@ -33,9 +33,9 @@ function connectThrough(router, device, id) {
 }
 
 /** Joins a spoke's network to this one twice: `wide` is its link, and `desk` carries its HTTP API. */
-async function connectSpoke(number, hasRouter) {
+async function connectSpoke(number, { hasRouters, tcp }) {
   const { id, entry } = await emptyNetwork();
-  const router = hasRouter ? await emptyNetwork() : undefined;
+  const router = hasRouters ? await emptyNetwork() : undefined;
   for (const [kind, net] of [
     ['wide', 90],
     ['desk', 91],
@@ -49,13 +49,14 @@ async function connectSpoke(number, hasRouter) {
     }
   }
   ip(`route add default via 10.90.${number}.1`, entry);
+  if (tcp) ip(`route add 10.90.${number}.2 dev wide${number} congctl ${tcp}`);
   return { id, entry, router };
 }
 
-async function createSite({ name, checkout, directory, delayMs, joins, hasRouters, config: more }) {
+async function createSite({ name, checkout, directory, delayMs, joins, config: more, ...link }) {
   siteCount += 1;
   const number = siteCount;
-  const network = name === 'dc1' ? undefined : await connectSpoke(number, hasRouters);
+  const network = name === 'dc1' ? undefined : await connectSpoke(number, link);
   const [host, clientHost, proxyHost] = [90, 91, 92].map((net) => `10.${net}.${number}.2`);
   for (const own of network ? [proxyHost] : [host, clientHost, proxyHost])
     ip(`address add ${own}/32 dev lo`);
@@ -155,7 +156,8 @@ function controlsOf(sites) {
  * Runs `use` with one datacenter for each of `checkouts`. The first is dc1, the hub and primary. A
  * proxy delays each direction of a link by `delayMs`, since not every kernel can. Without
  * `joins`, the spokes are linked but stay outside the federation. With `hasRouters`, a link's queue
- * is on another machine, so that a sender's kernel cannot keep it short. `config` has further keys.
+ * is on another machine, so that a sender's kernel cannot keep it short. `tcp` names the hub's
+ * congestion control, and `config` has further keys for the agents.
  */
 export function withRealHub({ checkouts, delayMs = 0, joins = true, ...more }, use) {
   return withDirectory(async (directory) => {

@@ -39,7 +39,7 @@ const WHOLE_BYTES_MAX = 262_144;
 const MESSAGE_BYTES_MAX = 16_777_216;
 
 /** The memory of a message and its decoded value, as a multiple of its bytes. */
-const DECODED_SIZE_FACTOR = 6;
+export const DECODED_SIZE_FACTOR = 6;
 
 /**
  * A request in flight. A request that came as a value is encoded only if it is forwarded, and one
@@ -291,7 +291,7 @@ export class Answer {
 
   /** The same answer with its own copy of the bytes, which may be a small part of a large buffer. */
   toKeep(turns: TurnSource): Answer {
-    if (this.#body === undefined) return this;
+    if (this.#body === undefined || this.#isNotice) return this;
     const envelope = { ...this.metadata, body: new Uint8Array(this.#body) };
     return Answer.ofEnvelope(this.#endpoint, envelope, turns);
   }

@@ -219,3 +219,20 @@ test("a relay's new region or refusal ends the answers that are followed through
       expect(await statusesOf(free)).toEqual([500, 500]);
     },
   ));
+
+test.each(['dc2-server1', 'dc2-client1'])(
+  'stale reads at %s fetch a long answer once for each change',
+  (agent) =>
+    inFarScene({}, async ({ dc1, get, warm, sleep, linkBytes }) => {
+      for (const letter of ['a', 'b']) {
+        const value = letter.repeat(350_000);
+        await dc1.ok('PUT kv/k', value);
+        await sleep(1200);
+        await warm(STALE, { agent });
+        const before = linkBytes();
+        for (let count = 0; count < 5; count += 1)
+          expect((await get(STALE, { agent })).text === value).toBe(true);
+        expect(linkBytes() - before).toBeLessThan(20_000);
+      }
+    }),
+);

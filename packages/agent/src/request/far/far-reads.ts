@@ -34,7 +34,7 @@ export class FarReads {
     const { route, consistency, minIndex, isOverview } = call.options;
     // Only the datacenter where a call begins caches, so that ages do not add up.
     if (route !== undefined && route.length > 0) return send(call);
-    const isOwn = consistency === 'consistent' || isOverview || call.longAnswerUse === 'known-long';
+    const isOwn = consistency === 'consistent' || isOverview || isOwnStream(call);
     if (isOwn || !rules.isReusable(call.endpoint)) return send(leaving(call));
     return minIndex > 0 ? this.#queries.send(leaving(call)) : this.#read(call);
   }
@@ -61,7 +61,8 @@ export class FarReads {
 
   async #read(call: Call): Promise<Answer> {
     const { send, clock } = this.#options;
-    const question = questionOf(call);
+    // A client agent asks twice for a long answer, and that is no repeated read.
+    const question = (call.longAnswerUse === 'known-long' ? 'long ' : '') + questionOf(call);
     const key = formOf(call) + question;
     const known = this.#answers.find(key);
     let { confirmedSinceMs } = call;
@@ -115,13 +116,21 @@ export class FarReads {
       isLeaderKnown: freshness.isLeaderKnown,
     };
     const isLeased = source.isStale && Boolean(call.options.follower);
-    if (content !== undefined && (isLeased || call.onValidator !== undefined)) {
+    // A client agent keeps neither a notice nor the stream that follows it.
+    const isKeepable = !answer.isNotice && call.longAnswerUse !== 'known-long';
+    if (content !== undefined && isKeepable && (isLeased || call.onValidator !== undefined)) {
       holders.add(validator.validity);
       if (isLeased) Object.assign(metadata, tracker.lease(call, validator));
       else call.onValidator?.(validator);
     }
     return answer.reused(metadata, call.job ?? turns);
   }
+}
+
+/** Whether a call asks for a long answer that no other call can use. */
+function isOwnStream({ longAnswerUse, options }: Call): boolean {
+  const isPlainStale = options.consistency === 'stale' && options.minIndex === 0;
+  return longAnswerUse === 'known-long' && (!isPlainStale || options.takesParts === true);
 }
 
 /** A call without the options that a client agent has meant for this server. */

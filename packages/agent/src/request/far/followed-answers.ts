@@ -7,6 +7,7 @@ import type { ReuseRules, Send } from '../datacenter-rules.js';
 import type { Endpoint } from '../endpoint.js';
 import type { ServerRole } from '../server-role.js';
 import { FollowPolicy } from './follow-policy.js';
+import { readAhead } from './read-ahead.js';
 import { type DropReason, type FollowedAnswer, Source } from './source.js';
 
 const ANSWER_COUNT_MAX = 8192;
@@ -86,7 +87,11 @@ export class FollowedAnswers {
   async fetch(followed: FollowedAnswer, call: Call): Promise<Answer> {
     const { source, id } = followed;
     try {
-      const answer = await this.#options.send(call.with({ follower: source.name, answerId: id }));
+      const { send, turns } = this.#options;
+      const sent = await send(call.with({ follower: source.name, answerId: id }));
+      const isWanted = source.isStale && sent.metadata.session !== undefined;
+      const limits = { heldBytesMax: ANSWER_BYTES_MAX, turns };
+      const answer = isWanted ? await readAhead(call.endpoint, sent, limits) : sent;
       this.#keep(followed, answer);
       return answer.untracked();
     } finally {
@@ -140,7 +145,9 @@ export class FollowedAnswers {
       this.#pausedUntilMs.set(call.options.datacenter, clock.nowMs() + UNTRACKED_PAUSE_MS);
       return;
     }
-    if (!source.accept(followed, answer.metadata) || answer.isNotice) return;
+    if (!source.accept(followed, answer.metadata)) return;
+    // The parts of a list that follow such a notice depend on those that the caller holds.
+    if (answer.isNotice && answer.metadata.isInParts === true) return;
     // A confirmation can carry only a short answer, and a default read gets no second round trip.
     if (!source.isStale && !isShort(answer)) return;
     const bytes = answer.heldBytes ?? Infinity;
@@ -221,6 +228,6 @@ export class FollowedAnswers {
   }
 }
 
-function isShort({ long, metadata }: Answer): boolean {
-  return long === undefined && metadata.isInParts !== true;
+function isShort({ long, isNotice, metadata }: Answer): boolean {
+  return long === undefined && !isNotice && metadata.isInParts !== true;
 }
