@@ -18,6 +18,8 @@ const LOOKUP_MS_MAX = 2000;
 /** Lookups take turns among these, so that most cross the link. */
 const SERVICE_COUNT = 50;
 const TRANSACTION_COUNT_MAX = 50;
+/** The calls of a burst that start in one turn. */
+const START_COUNT = 20;
 
 /** Gives a real hub the `resolve` of a simulated one. */
 export function withLookups(hub) {
@@ -88,7 +90,15 @@ export async function measureBurst(hub, to, { method, count, valueBytes }) {
     const body = method === 'PUT' ? randomBytes(valueBytes) : undefined;
     return timed(hub, () => must(hub, 'dc2', `${method} /v1/kv/${key}?dc=${to}`, body));
   };
-  const calls = Promise.all(keys.map(call));
+  const startAll = async () => {
+    const started = [];
+    for (const key of keys) {
+      // The proxy that delays real links runs in this process, and must not stall.
+      if (started.push(call(key)) % START_COUNT === 0) await hub.sleep(1);
+    }
+    return await Promise.all(started);
+  };
+  const calls = startAll();
   const probes = await probeDuring(hub, to, calls);
   const doneMs = (await calls).filter((ms) => ms < Infinity);
   return { failed: count - doneMs.length, 'last, s': Math.max(...doneMs) / 1000, ...probes };

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { endProgram } from '../../test/support/processes/agent-process.mjs';
 import { timeUntil } from './steps.mjs';
-import { writeData } from './transfer.mjs';
+import { routeChangeCount, writeData } from './transfer.mjs';
 
 const COPY_BYTES = 500_000;
 /** More than the link carries during the measurement. */
@@ -42,7 +42,13 @@ export async function measureBesideDownload(hub) {
     const plain = await startDownload(hub, COPY_BYTES);
     const plainS = await secondsUntil(async () => plain.exitCode !== null);
     await endProgram(plain);
-    return { 'alone, s': aloneS, 'plain TCP beside it, s': plainS, 'beside it, s': await copy() };
+    const changesBefore = routeChangeCount(hub);
+    return {
+      'alone, s': aloneS,
+      'plain TCP beside it, s': plainS,
+      'beside it, s': await copy(),
+      'route changes': routeChangeCount(hub) - changesBefore,
+    };
   } finally {
     await endProgram(download);
   }

@@ -10,6 +10,8 @@ const TRANSACTION_BYTES = 100_000;
 const GIVE_UP_FACTOR = 4;
 const ROUTE_CHANGE = 'the way to a datacenter changed';
 
+export const routeChangeCount = (hub) => hub.log().split(ROUTE_CHANGE).length;
+
 let prefixCount = 0;
 
 /** Writes values under a new prefix. Returns a function that tells whether a datacenter has them. */
@@ -55,8 +57,7 @@ export async function measureTransfer(hub, { from, to, kbitPerS, valueBytes }) {
   hub.limit(kbitPerS);
   await hub.sleep(3000);
   const roundTripMs = Math.min(await call(), await call());
-  const routeChangeCount = () => hub.log().split(ROUTE_CHANGE).length;
-  const [startMs, changesBefore] = [hub.nowMs(), routeChangeCount()];
+  const [startMs, changesBefore] = [hub.nowMs(), routeChangeCount(hub)];
   // The link of a spoke that is the primary also carries the hub's copy.
   const copyCount = from === 'dc1' ? 1 : 2;
   const ownMs = (copyCount * TOTAL_BYTES * 8) / kbitPerS;
@@ -72,7 +73,7 @@ export async function measureTransfer(hub, { from, to, kbitPerS, valueBytes }) {
     "time / the link's own": (writeMs + copyMs) / ownMs,
     'round trip, ms': roundTripMs,
     'small call, p99, ms': quantile(sorted(await Promise.all(calls)), 0.99),
-    'route changes': routeChangeCount() - changesBefore,
+    'route changes': routeChangeCount(hub) - changesBefore,
   };
 }
 

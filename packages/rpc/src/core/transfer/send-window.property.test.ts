@@ -1,7 +1,7 @@
 import { fc, test } from '@fast-check/vitest';
 import { expect } from 'vitest';
 import { PieceSender } from './piece-sender.js';
-import { SendWindow } from './send-window.js';
+import { type Departure, SendWindow } from './send-window.js';
 
 const BODY = new Uint8Array(100_000);
 
@@ -50,4 +50,35 @@ test('a window refuses a piece beyond its size, and a second receipt for one pie
   expect(() => window.onSent(1, 0)).toThrow('the window is full');
   window.onReceipt(piece, 10, 20);
   expect(() => window.onReceipt(piece, 10, 20)).toThrow('more bytes were confirmed than sent');
+});
+
+/** Sends for a minute over a link on which others cause a queue. @returns the last half's figures. */
+function sendBeside(othersQueueMs: (nowMs: number) => number, bytesPerMs: number) {
+  const window = new SendWindow();
+  const inFlight: { piece: Departure; atMs: number }[] = [];
+  let [freeAtMs, sentBytes, ownQueueMsMax] = [0, 0, 0];
+  for (let nowMs = 0; nowMs < 60_000; nowMs += 10) {
+    for (let [first] = inFlight; first !== undefined && first.atMs + 50 <= nowMs; [first] = inFlight) {
+      window.onReceipt(first.piece, first.atMs, nowMs);
+      inFlight.shift();
+    }
+    for (let bytes = window.allowance(nowMs, nowMs); bytes > 0; bytes = window.allowance(nowMs, nowMs)) {
+      freeAtMs = Math.max(freeAtMs, nowMs) + bytes / bytesPerMs;
+      inFlight.push({ piece: window.onSent(bytes, nowMs), atMs: freeAtMs + othersQueueMs(nowMs) });
+      if (nowMs < 30_000) continue;
+      sentBytes += bytes;
+      ownQueueMsMax = Math.max(ownQueueMsMax, freeAtMs - nowMs);
+    }
+  }
+  return { bytesPerMs: sentBytes / 30_000, ownQueueMsMax };
+}
+
+test("another program's queue does not starve a transfer", () => {
+  const sawtoothMs = (nowMs: number) => (nowMs < 2_000 ? 0 : 700 + (nowMs % 15_000) / 50);
+  expect(sendBeside(sawtoothMs, 250).bytesPerMs).toBeGreaterThan(15);
+});
+
+test('on a link below the floor, a sender does not take its own queue for that of others', () => {
+  const endingMs = (nowMs: number) => (nowMs < 2_000 || nowMs > 15_000 ? 0 : 500 + nowMs / 20);
+  expect(sendBeside(endingMs, 8).ownQueueMsMax).toBeLessThan(600);
 });

@@ -47,6 +47,11 @@ const LATE_MS = 30;
 const PERIOD_MS = 5_000;
 const PAUSE_MS = 300;
 
+/** Behind the queue of other programs, which would starve it, a transfer keeps 192 kbit/s. */
+const FLOOR_BYTES_PER_MS = 24;
+/** An eighth of a cheap router's queue. */
+const FLOOR_BYTES_MAX = 32 * 1024;
+
 /** The state of the window when a piece left. */
 export interface Departure {
   readonly bytes: number;
@@ -59,20 +64,30 @@ export interface Departure {
   readonly isProbe: boolean;
 }
 
+interface Probe {
+  readonly delayMs: number;
+  readonly roundTripMs: number;
+  readonly atMs: number;
+}
+
 /**
  * Limits the bytes in flight to those that the link carries in a round trip plus {@link TARGET_MS}.
  *
  * As in LEDBAT (RFC 6817), the queue is the one-way delay of a piece above the least such delay, so
  * neither the offset of the peer's clock nor traffic in the other direction counts. As in BBR, the
  * least delay is measured anew after a pause. Otherwise a sender would take a longer route for a queue,
- * and the queue of an earlier sender for the route.
+ * and the queue of an earlier sender for the route. A queue that outlasts the pause is that of other
+ * programs, and the window yields to it only down to a floor.
  */
 export class SendWindow {
   #windowBytes = FIRST_WINDOW_BYTES;
   #flightBytes = 0;
   #pieceBytes = PIECE_BYTES_MIN;
   #baseDelayMs = Number.POSITIVE_INFINITY;
-  #probe: { readonly delayMs: number; readonly atMs: number } | undefined;
+  #probe: Probe | undefined;
+  #floorBytes = WINDOW_BYTES_MIN;
+  /** The bytes that must arrive before a pause ends. */
+  #drainBytes = 0;
   #roundTripMsMin = Number.POSITIVE_INFINITY;
   #queueMs = 0;
   #burstBytes = 0;
@@ -121,7 +136,7 @@ export class SendWindow {
   /** The most bytes of the next piece; 0 until a receipt arrives or `resumeAtMs` comes. */
   allowance(nowMs: number, wallMs: number): number {
     const windowBytes = this.sizeAt(nowMs, wallMs);
-    if (nowMs + EARLY_MS < this.#resumeAtMs) return 0;
+    if (nowMs + EARLY_MS < this.#resumeAtMs || this.#drainBytes > 0) return 0;
     // A probe must not wait for a receipt, unless the window has just shrunk.
     const spareBytes = this.#isProbeDue ? this.#pieceBytes : 0;
     if (this.#flightBytes >= windowBytes + spareBytes) return 0;
@@ -168,9 +183,10 @@ export class SendWindow {
     const delayMs = arrivedAtMs - piece.atMs;
     const roundTripMs = Math.max(1, nowMs - piece.atMs);
     this.#flightBytes -= piece.bytes;
+    this.#drainBytes = Math.max(0, this.#drainBytes - piece.bytes);
     invariant(this.#flightBytes >= 0, 'more bytes were confirmed than sent');
     this.#roundTripMsMin = Math.min(this.#roundTripMsMin, roundTripMs);
-    if (piece.isProbe) this.#onProbe(delayMs, nowMs);
+    if (piece.isProbe) this.#onProbe({ delayMs, roundTripMs, atMs: nowMs });
     this.#baseDelayMs = Math.min(this.#baseDelayMs, delayMs);
     this.#queueMs = Math.min(delayMs - this.#baseDelayMs, roundTripMs);
     const isQueued = this.#queueMs > JITTER_MS;
@@ -193,19 +209,26 @@ export class SendWindow {
     if (this.#queuedMs >= PAUSE_MS) {
       this.#resumeAtMs = nowMs + period * PERIOD_MS + PAUSE_MS - wallMs;
       this.#isProbeDue = true;
+      // A longer queue might be our own, and the probe must show only that of others.
+      if (this.#queueMs > PAUSE_MS) this.#drainBytes = this.#flightBytes;
     }
     this.#period = period;
     this.#queuedMs = 0;
   }
 
   /** A longer delay is the route's if two probes in a row agree on it. A queue is not that steady. */
-  #onProbe(delayMs: number, nowMs: number): void {
+  #onProbe(probe: Probe): void {
     const last = this.#probe;
-    this.#probe = { delayMs, atMs: nowMs };
+    this.#probe = probe;
     if (last === undefined) return;
-    const isSteady = Math.abs(delayMs - last.delayMs) < JITTER_MS;
+    const isSteady = Math.abs(probe.delayMs - last.delayMs) < JITTER_MS;
     if (isSteady) this.#baseDelayMs = last.delayMs;
-    this.#baseDelayMs += (nowMs - last.atMs) * CLOCK_DRIFT_MAX;
+    this.#baseDelayMs += (probe.atMs - last.atMs) * CLOCK_DRIFT_MAX;
+    // A single slow probe may have met an outage.
+    const roundTripMs = Math.min(probe.roundTripMs, last.roundTripMs);
+    const isShared = roundTripMs > this.#roundTripMsMin + TARGET_MS;
+    const floorBytes = isShared ? roundTripMs * FLOOR_BYTES_PER_MS : 0;
+    this.#floorBytes = clamp(floorBytes, WINDOW_BYTES_MIN, FLOOR_BYTES_MAX);
   }
 
   #resize(piece: Departure, roundTripMs: number): void {
@@ -222,7 +245,7 @@ export class SendWindow {
     // An estimate is a lower bound unless there is a queue: the sender may have had little to send.
     const isFull = this.#queueMs > TARGET_MS;
     const windowBytes = isFull ? estimate : Math.max(estimate, this.#windowBytes);
-    this.#windowBytes = clamp(windowBytes, WINDOW_BYTES_MIN, WINDOW_BYTES_MAX);
+    this.#windowBytes = clamp(windowBytes, this.#floorBytes, WINDOW_BYTES_MAX);
     const pieceBytes = Math.floor((this.#windowBytes * PIECE_MS) / spanMs);
     this.#pieceBytes = clamp(pieceBytes, PIECE_BYTES_MIN, PIECE_BYTES_MAX);
   }
