@@ -88,7 +88,15 @@ async function transfers(withHub) {
 }
 
 function simulated(checkout, spokeCount, use) {
-  return withSimulatedHub({ checkout, spokeCount, delayMs: options.delay, config: () => `limits { http_max_conns_per_client = ${CONNECTION_COUNT_MAX} }` }, use);
+  return withSimulatedHub(
+    {
+      checkout,
+      spokeCount,
+      delayMs: options.delay,
+      config: () => `limits { http_max_conns_per_client = ${CONNECTION_COUNT_MAX} }`,
+    },
+    use,
+  );
 }
 
 function real(checkout, spokeCount, use) {

@@ -1,6 +1,12 @@
 // Tests many small calls at once on simulated links. All times are virtual.
 import { expect, test } from 'vitest';
-import { type Body, type CallOptions, type MethodHandler, PACING_CAPABILITY, POOLING_CAPABILITY } from '../src/index.js';
+import {
+  type Body,
+  type CallOptions,
+  type MethodHandler,
+  PACING_CAPABILITY,
+  POOLING_CAPABILITY,
+} from '../src/index.js';
 import { NOTHING, type ServerOptions, simulatedLinks } from './simulated-link.js';
 
 const THIN = { bytesPerMs: 32, roundTripMs: 100 };
@@ -29,13 +35,17 @@ test.each([
   ['answers', 600, 300],
   ['requests', 60, 3_500],
   ['requests', 600, 300],
-] as const)('%s, %i of %i bytes: the link is used, and other calls pass', async (kind, count, bytes) => {
-  const { sim, a, b, call } = await pair();
-  const one = () => (kind === 'answers' ? call('get', `${bytes}`) : call('put', new Uint8Array(bytes)));
-  const { transferMs, delayMsMax } = await sim.measure(a, b, () => times(count, one));
-  expect((count * bytes) / THIN.bytesPerMs / transferMs).toBeGreaterThan(0.8);
-  expect(delayMsMax).toBeLessThan(600);
-});
+] as const)(
+  '%s, %i of %i bytes: the link is used, and other calls pass',
+  async (kind, count, bytes) => {
+    const { sim, a, b, call } = await pair();
+    const one = () =>
+      kind === 'answers' ? call('get', `${bytes}`) : call('put', new Uint8Array(bytes));
+    const { transferMs, delayMsMax } = await sim.measure(a, b, () => times(count, one));
+    expect((count * bytes) / THIN.bytesPerMs / transferMs).toBeGreaterThan(0.8);
+    expect(delayMsMax).toBeLessThan(600);
+  },
+);
 
 test('a lone call passes a burst of equal calls', async () => {
   const { sim, call, timed } = await pair();
@@ -60,7 +70,9 @@ test('a call of another class passes a burst that it is part of, in both directi
 test('a burst and many large answers share the link', async () => {
   const { sim, call, timed } = await pair();
   times(70, () => call('get', '20000')).catch(() => {});
-  const burstMs = await sim.run(sim.sleep(3_500).then(() => timed(times(30, () => call('get', '1400')))));
+  const burstMs = await sim.run(
+    sim.sleep(3_500).then(() => timed(times(30, () => call('get', '1400')))),
+  );
   expect(burstMs).toBeLessThan(3_500);
 });
 
@@ -68,7 +80,9 @@ test('waiting requests keep their order and their bytes, and each gets its own a
   const started: number[] = [];
   const echo: MethodHandler = (_, [first = 0]) => Uint8Array.of(started.push(first) && first);
   const { sim, call } = await pair({ methods: { echo } });
-  const ordered = times(30, (at) => call('echo', Buffer.alloc(at % 9 === 8 ? 9_000 : 3_000, at), {}));
+  const ordered = times(30, (at) =>
+    call('echo', Buffer.alloc(at % 9 === 8 ? 9_000 : 3_000, at), {}),
+  );
   const overtaking = sim.sleep(1_000).then(() => call('echo', Uint8Array.of(99)));
   const [answers, other] = await sim.run(Promise.all([ordered, overtaking]));
   const numbers = [...Array(30).keys()];
@@ -93,7 +107,9 @@ test('a request that times out while it waits is never sent', async () => {
 
 test('each request of a burst runs once, although the server asks to redial', async () => {
   const started: number[] = [];
-  const { sim, b, call } = await pair({ methods: { note: (_, [at = 0]) => void started.push(at) } });
+  const { sim, b, call } = await pair({
+    methods: { note: (_, [at = 0]) => void started.push(at) },
+  });
   const burst = times(40, (at) => call('note', Buffer.alloc(3_000, at)));
   // It overtakes the burst, so the ids on the wire differ from those of the calls.
   void sim.sleep(600).then(() => call('put', NOTHING));
@@ -109,13 +125,18 @@ test('on a fast link, a burst costs at most two more round trips', async () => {
 
 test('rare small calls need no receipts', async () => {
   const { sim, a, call } = await pair();
-  await sim.run(times(40, (at) => sim.sleep(at * 250).then(() => call('put', new Uint8Array(300)))));
+  await sim.run(
+    times(40, (at) => sim.sleep(at * 250).then(() => call('put', new Uint8Array(300)))),
+  );
   expect(a.pool.traffic?.().get('b')?.confirmedAtMs).toBe(-Infinity);
 });
 
 test('a burst does not wait if its caller has asked for pacing inside a datacenter', async () => {
   const sim = simulatedLinks({ bytesPerMs: Infinity, roundTripMs: 50 });
-  const a = await sim.add('a', { datacenter: 'b', capabilities: [POOLING_CAPABILITY, PACING_CAPABILITY] });
+  const a = await sim.add('a', {
+    datacenter: 'b',
+    capabilities: [POOLING_CAPABILITY, PACING_CAPABILITY],
+  });
   const b = await sim.add('b', { methods: { echo: (_, body) => body } });
   const burst = () => times(50, () => a.pool.call(b.peer, 'echo', new Uint8Array(3_500)));
   await sim.run(a.pool.call(b.peer, 'put', NOTHING));

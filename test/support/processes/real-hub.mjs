@@ -166,7 +166,9 @@ export function withRealHub({ checkouts, delayMs = 0, joins = true, ...more }, u
     const sites = [];
     try {
       for (const [at, checkout] of checkouts.entries())
-        sites.push(await createSite({ name: `dc${at + 1}`, checkout, directory, delayMs, joins, ...more }));
+        sites.push(
+          await createSite({ name: `dc${at + 1}`, checkout, directory, delayMs, joins, ...more }),
+        );
       await federate(sites, joins);
       return await use(controlsOf(sites));
     } catch (error) {

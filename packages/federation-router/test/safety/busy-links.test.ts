@@ -42,7 +42,11 @@ async function readAroundStall({ bytesPerMs, isStalled }: Link) {
   });
   router.addArea('wan');
   for (const port of [1, 2])
-    router.serverJoined('wan', { name: `${port}.b`, datacenter: 'b', endpoint: { host: 'b', port } });
+    router.serverJoined('wan', {
+      name: `${port}.b`,
+      datacenter: 'b',
+      endpoint: { host: 'b', port },
+    });
   createReach({ localDatacenter: 'a', router, pool, clock }).start();
   const reads = [];
   for (let nowMs = 0; nowMs < 12_000; nowMs += 100) {

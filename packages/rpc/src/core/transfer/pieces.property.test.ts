@@ -38,7 +38,14 @@ test.prop([fc.array(step, { minLength: 15, maxLength: 25 })], { numRuns: 30 })(
     for (const [id, { bytes, isOrdered, writeCount, droppedId }] of steps.entries()) {
       const body = SOURCE.subarray(id, id + bytes);
       open.set(id, body);
-      const frame = { type: 'request', id, method: '', deadlineMs: 0, windowBytes: 0, body } as const;
+      const frame = {
+        type: 'request',
+        id,
+        method: '',
+        deadlineMs: 0,
+        windowBytes: 0,
+        body,
+      } as const;
       sender.add(frame, { isOrdered }, nowMs, nowMs).forEach(deliver);
       for (let count = 0; count < writeCount; count += 1) pump();
       deliver(sender.drop(droppedId));

@@ -58,11 +58,19 @@ function sendBeside(othersQueueMs: (nowMs: number) => number, bytesPerMs: number
   const inFlight: { piece: Departure; atMs: number }[] = [];
   let [freeAtMs, sentBytes, ownQueueMsMax] = [0, 0, 0];
   for (let nowMs = 0; nowMs < 60_000; nowMs += 10) {
-    for (let [first] = inFlight; first !== undefined && first.atMs + 50 <= nowMs; [first] = inFlight) {
+    for (
+      let [first] = inFlight;
+      first !== undefined && first.atMs + 50 <= nowMs;
+      [first] = inFlight
+    ) {
       window.onReceipt(first.piece, first.atMs, nowMs);
       inFlight.shift();
     }
-    for (let bytes = window.allowance(nowMs, nowMs); bytes > 0; bytes = window.allowance(nowMs, nowMs)) {
+    for (
+      let bytes = window.allowance(nowMs, nowMs);
+      bytes > 0;
+      bytes = window.allowance(nowMs, nowMs)
+    ) {
       freeAtMs = Math.max(freeAtMs, nowMs) + bytes / bytesPerMs;
       inFlight.push({ piece: window.onSent(bytes, nowMs), atMs: freeAtMs + othersQueueMs(nowMs) });
       if (nowMs < 30_000) continue;
