@@ -107,9 +107,12 @@ test('a request that times out while it waits is never sent', async () => {
 
 test('each request of a burst runs once, although the server asks to redial', async () => {
   const started: number[] = [];
-  const { sim, b, call } = await pair({
-    methods: { note: (_, [at = 0]) => void started.push(at) },
-  });
+  const note: MethodHandler = async (_, [at = 0]) => {
+    started.push(at);
+    await sim.sleep(500);
+    return NOTHING;
+  };
+  const { sim, b, call } = await pair({ methods: { note } });
   const burst = times(40, (at) => call('note', Buffer.alloc(3_000, at)));
   // It overtakes the burst, so the ids on the wire differ from those of the calls.
   void sim.sleep(600).then(() => call('put', NOTHING));

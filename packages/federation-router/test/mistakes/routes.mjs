@@ -29,4 +29,18 @@ export const mistakes = [
     replacement: 'targets',
     test,
   },
+  {
+    name: 'a busy link excuses the pings of a server that answers only heartbeats',
+    file: 'core/neighbour.ts',
+    text: ' && this.askedAtMs < sinceMs',
+    replacement: '',
+    test: 'test/safety/busy-links.test.ts',
+  },
+  {
+    name: 'a ping that times out on a busy link makes its server unreachable',
+    file: 'node/open-pings.ts',
+    text: '!hasTimedOut || !this.#isDelayed(areaId, server, sentAtMs)',
+    replacement: 'true',
+    test: 'test/safety/busy-links.test.ts',
+  },
 ];

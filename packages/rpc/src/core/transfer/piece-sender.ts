@@ -153,7 +153,7 @@ export class PieceSender {
     const window = this.#window;
     if (!this.#count(bytes, nowMs)) return [frame];
     // A probe must lead, or it would measure the frames before it.
-    const isProbing = window.isProbeDue && window.isEmpty;
+    const isProbing = window.isProbeDue && window.isEmpty && nowMs >= window.resumeAtMs;
     const probe = isProbing ? this.#mark(window.onSent(OVERHEAD_BYTES, nowMs)) : NO_FRAMES;
     const departure = window.onPassed(this.#takeUnmarked(), nowMs);
     return [...probe, frame, ...this.#mark(departure, departure.bytes)];

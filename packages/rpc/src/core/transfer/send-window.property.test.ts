@@ -90,3 +90,16 @@ test('on a link below the floor, a sender does not take its own queue for that o
   const endingMs = (nowMs: number) => (nowMs < 2_000 || nowMs > 15_000 ? 0 : 500 + nowMs / 20);
   expect(sendBeside(endingMs, 8).ownQueueMsMax).toBeLessThan(600);
 });
+
+test('a small answer passes at the first moment of a pause', () => {
+  const sender = new PieceSender();
+  const order = { isOrdered: false, trafficClass: 'get' };
+  const answer = { type: 'response', id: 1, body: BODY.subarray(0, 3_000), more: false } as const;
+  for (const [at, delayMs] of [0, 200, 200, 200].entries()) {
+    const nowMs = 1_000 * at;
+    sender.add(answer, order, nowMs, nowMs);
+    while (sender.onReceipt(nowMs + delayMs, nowMs + delayMs + 10) !== undefined);
+  }
+  expect(sender.add(answer, order, 5_000, 5_000)).toContain(answer);
+  expect(sender.resumeAtMs).toBe(5_300);
+});
