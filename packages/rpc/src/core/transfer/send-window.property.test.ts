@@ -95,7 +95,7 @@ test('a small answer passes at the first moment of a pause', () => {
   const sender = new PieceSender();
   const order = { isOrdered: false, trafficClass: 'get' };
   const answer = { type: 'response', id: 1, body: BODY.subarray(0, 3_000), more: false } as const;
-  for (const [at, delayMs] of [0, 200, 200, 200].entries()) {
+  for (const [at, delayMs] of [100, 300, 300, 300].entries()) {
     const nowMs = 1_000 * at;
     sender.add(answer, order, nowMs, nowMs);
     while (sender.onReceipt(nowMs + delayMs, nowMs + delayMs + 10) !== undefined);
