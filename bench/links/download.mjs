@@ -8,8 +8,8 @@ import { routeChangeCount, writeData } from './transfer.mjs';
 
 const COPY_BYTES = 500_000;
 /** More than the link carries during the measurement. */
-const DOWNLOAD_BYTES = 60_000_000;
-const GIVE_UP_MS = 60_000;
+const DOWNLOAD_BYTES = 100_000_000;
+const GIVE_UP_MS = 180_000;
 
 /** Starts a plain TCP transfer from the hub's address to a program in dc2. */
 async function startDownload(hub, bytes) {

@@ -15,6 +15,7 @@ import { CallChannel } from './call-channel.js';
 import { type MethodHandler, RunningCallContext } from './call-context.js';
 import { describeFailure, isHandlerFault, originOf } from './call-failure.js';
 import type { AcceptedConnection } from './protocol-route.js';
+import { shortenRecords } from './sockets.js';
 
 export interface AnswererConnectionOptions {
   readonly connection: AcceptedConnection;
@@ -66,7 +67,10 @@ export class AnswererConnection {
     const { clock, logger, keepAlive, callCountMax, requestBytesMax, connection } = options;
     const answerBytesMax = connection.hello.frameBytesMax - FRAME_OVERHEAD_BYTES;
     const nowMs = clock.nowMs();
-    if (connection.isPaced === true && pacesBursts(connection.hello)) this.#classes = new Map();
+    if (connection.isPaced === true && pacesBursts(connection.hello)) {
+      this.#classes = new Map();
+      shortenRecords(connection.stream);
+    }
     this.#driver = new Driver<AnswererInput, AnswererEffect>({
       core: new AnswererSession({
         keepAlive,

@@ -25,6 +25,7 @@ import { FRAME_OVERHEAD_BYTES, METHOD_LENGTH_MAX } from '../wire/frame-codec.js'
 import { AnswerReader } from './answer-reader.js';
 import { CallChannel, type PeerContact } from './call-channel.js';
 import type { OutgoingCall } from './outgoing-call.js';
+import { shortenRecords } from './sockets.js';
 
 export interface CallerConnectionOptions {
   readonly stream: ByteStream;
@@ -97,6 +98,7 @@ export class CallerConnection {
     const isPaced = isPacedBy(options.peer);
     const ids = isPaced && options.pacesBursts === true ? new WireIds() : undefined;
     this.#ids = ids;
+    if (ids !== undefined) shortenRecords(options.stream);
     this.#channel = new CallChannel({
       isPaced,
       toWire: ids && ((frame) => ids.toWire(frame)),

@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import type { TLSSocket } from 'node:tls';
 import {
   type ByteStream,
   type Endpoint,
@@ -15,6 +16,7 @@ import { MeteredStream } from './traffic.js';
  * milliseconds.
  */
 const SYSTEM_KEEP_ALIVE_MS = 15_000;
+const RECORD_BYTES_MAX = 4096;
 
 /**
  * Turns on TCP no-delay and keep-alive for a new socket, and ignores its `error` events, which
@@ -76,6 +78,14 @@ export function streamOf(socket: Socket, remote: Endpoint): ByteStream {
   streams.set(socket, stream);
   sockets.set(stream, socket);
   return stream;
+}
+
+/**
+ * Makes the TLS records of a stream small. The peer sees only whole records, and one of 16 KiB takes
+ * half a second at 256 kbit/s, so a link that has just slowed down would look silent between two.
+ */
+export function shortenRecords(stream: ByteStream): void {
+  (sockets.get(stream) as Partial<TLSSocket> | undefined)?.setMaxSendFragment?.(RECORD_BYTES_MAX);
 }
 
 /** Undefined for a stream that this package did not make. */
