@@ -1,6 +1,6 @@
-import { connect as connectTls } from 'node:tls';
+import { connect as connectTls, TLSSocket } from 'node:tls';
 import { errorCodesOf } from '@konsul/runtime';
-import { afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { type Authority, createAuthority } from '../../../test/support/certificate-authority.js';
 import {
   createTlsCredentials,
@@ -383,4 +383,14 @@ describe('new certificates', () => {
     clock.advanceBy(10_000);
     expect(read(await ours.call(peer, 'whoAmI', text('')))).toBe('encrypted');
   });
+});
+
+test('both ends shorten their TLS records between datacenters, and only there', async () => {
+  const shorten = vi.spyOn(TLSSocket.prototype, 'setMaxSendFragment');
+  cluster.onClose(() => shorten.mockRestore());
+  const { peer } = await secured(dc1);
+  await poolOf('dc1', dc1).call(peer, 'whoAmI', text(''));
+  expect(shorten).not.toHaveBeenCalled();
+  await poolOf('dc2', dc2).call(peer, 'whoAmI', new Uint8Array(10_000));
+  expect(shorten.mock.results.map(({ value }) => value)).toEqual([true, true]);
 });
