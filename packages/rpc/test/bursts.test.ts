@@ -1,5 +1,5 @@
 // Tests many small calls at once on simulated links. All times are virtual.
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import {
   type Body,
   type CallOptions,
@@ -97,12 +97,12 @@ test('waiting requests do not count as open calls of the server', async () => {
 });
 
 test('a request that times out while it waits is never sent', async () => {
-  let count = 0;
-  const { sim, call } = await pair({ methods: { count: () => void (count += 1) } });
+  const count = vi.fn(() => NOTHING);
+  const { sim, call } = await pair({ methods: { count } });
   const limits = { timeoutMs: 1_000, ...UNORDERED };
   await sim.run(times(60, () => call('count', new Uint8Array(3_000), limits).catch(() => {})));
   await sim.run(sim.sleep(8_000).then(() => call('put', NOTHING)));
-  expect(count).toBeLessThan(20);
+  expect(count.mock.calls.length).toBeLessThan(20);
 });
 
 test('each request of a burst runs once, although the server asks to redial', async () => {
