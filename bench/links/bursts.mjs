@@ -54,7 +54,8 @@ async function probeDuring(hub, to, work) {
   const ended = work.finally(() => {
     isOver = true;
   });
-  const [lookups, reads] = [[], []];
+  const lookups = [];
+  const reads = [];
   const lookUp = async (at) => {
     const { answers } = await hub.resolve('dc2', `s${at % SERVICE_COUNT}.service.${to}.consul`);
     if (answers.length === 0) throw new Error('no address');

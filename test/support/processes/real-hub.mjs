@@ -33,7 +33,7 @@ function connectThrough(router, device, id) {
 }
 
 /** Joins a spoke's network to this one twice: `wide` is its link, and `desk` carries its HTTP API. */
-async function connectSpoke(number, { hasRouters, tcp }) {
+async function connectSpoke(number, { hasRouters = false, tcp = '' }) {
   const { id, entry } = await emptyNetwork();
   const router = hasRouters ? await emptyNetwork() : undefined;
   for (const [kind, net] of [
@@ -53,7 +53,15 @@ async function connectSpoke(number, { hasRouters, tcp }) {
   return { id, entry, router };
 }
 
-async function createSite({ name, checkout, directory, delayMs, joins, config: more, ...link }) {
+async function createSite({
+  name,
+  checkout,
+  directory,
+  delayMs,
+  joins,
+  config: more = {},
+  ...link
+}) {
   siteCount += 1;
   const number = siteCount;
   const network = name === 'dc1' ? undefined : await connectSpoke(number, link);
