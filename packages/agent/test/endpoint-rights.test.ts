@@ -305,6 +305,7 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'Region.Apply': operatorWrite,
   'Region.Check': operatorWrite,
   'Region.Exit': anybody,
+  'Region.ForbiddenPlaces': anybody,
   'Region.List': operatorRead,
   'Region.Pin': operatorWrite,
   'Region.Write': operatorWrite,

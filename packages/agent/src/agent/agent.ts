@@ -216,7 +216,9 @@ class RunningAgent implements AgentRun {
     sidecars: SidecarStates,
   ): Promise<void> {
     const { config } = this.#context;
-    const dns = createDnsListeners({ config, requester, context: this.#context });
+    const { dataDirectory } = this.#options;
+    const dns = createDnsListeners({ config, requester, dataDirectory, context: this.#context });
+    this.#onReloaded(() => dns.reloaded());
     this.#parts = { ...this.#parts, dns };
     await dns.start();
     const watches = createAgentWatches(this.#context, { requester, local: shown });

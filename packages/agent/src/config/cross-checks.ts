@@ -23,6 +23,7 @@ export function crossCheck(settings: AgentSettings, findings: Findings): void {
   checkGossip(settings, findings);
   checkNames(settings, findings);
   checkHosts(settings, findings);
+  checkDnsCache(settings, findings);
   checkTelemetry(settings, findings);
   checkAcl(settings, findings);
   checkAudit(settings, findings);
@@ -33,6 +34,15 @@ export function crossCheck(settings: AgentSettings, findings: Findings): void {
   checkAutopilot(settings, findings);
   checkDefinitions(settings, findings);
   checkXds(settings, findings);
+}
+
+function checkDnsCache({ dns }: AgentSettings, findings: Findings): void {
+  if (dns.useCache && !dns.allowStale) {
+    const text = 'gives no last known DNS answers, because dns_config.allow_stale is false';
+    findings.warning('dns', 'dns_config.use_cache', text);
+  } else if (!dns.useCache && dns.cacheMaxAgeMs > 0) {
+    findings.warning('dns', 'dns_config.cache_max_age', 'has no effect without use_cache');
+  }
 }
 
 function checkRole(settings: AgentSettings, findings: Findings): void {

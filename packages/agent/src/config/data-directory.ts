@@ -32,6 +32,8 @@ const DATA_NAMES = [
   'datacenter-names.json',
   'leader-contact.json',
   'sidecars.json',
+  'dns-answers.json',
+  'remote-services.json',
   'datacenter-named-local',
   'acl-bootstrap-reset',
   'taken-over',

@@ -126,6 +126,9 @@ export const gossipFields = {
 
 export type GossipSettings = SettingsOf<typeof gossipFields>;
 
+/** How long `dns_config.use_cache` keeps answers by default. Source: Consul's agent cache. */
+export const OUTAGE_CACHE_MS = 259_200_000;
+
 /** `dns_config`: settings of DNS answers. */
 export const dnsFields = {
   allowStale: [
@@ -172,13 +175,13 @@ export const dnsFields = {
   ],
   useCache: [
     'flag',
-    'Answer DNS queries from a cache.',
-    { idle: 'the agent always reuses DNS answers while they are current' },
+    'Answer DNS queries from their last known results while no server can answer them, also after a restart. Needs `allow_stale`. Also keeps the answers of `?cached` for three days instead of five minutes.',
+    { isReloaded: true },
   ],
   cacheMaxAgeMs: [
     'duration',
-    'Maximum age of cached DNS answers.',
-    { idle: 'the agent always reuses DNS answers while they are current' },
+    'With `use_cache`, the greatest age of a last known DNS answer; 0 stands for three days.',
+    { isReloaded: true },
   ],
 } as const;
 

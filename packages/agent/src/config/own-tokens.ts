@@ -19,6 +19,11 @@ export function defaultTokenOf({ acl: { tokens } }: TokenHolder<'default'>): str
   return tokens.default ?? '';
 }
 
+/** Secret for the lookups of DNS; empty: none. */
+export function dnsTokenOf({ acl: { tokens } }: TokenHolder<'dns' | 'default'>): string {
+  return tokens.dns || tokens.default || '';
+}
+
 /** The token that another datacenter has issued for the DNS names there; undefined if there is none. */
 export function foreignDnsTokenOf(
   { acl: { tokens } }: TokenHolder<'dnsByDatacenter'>,

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Disk } from '@konsul/runtime';
-import { FileWriter } from './file-writer.js';
+import { FileWriter } from '../config/file-writer.js';
 import {
   type PersistedCheck,
   type PersistedService,

@@ -226,6 +226,13 @@ export const conditionKinds = {
     afterMs: 5000,
     lifetimeMs: 300_000,
   },
+  'dns-stale-answers': {
+    text: 'is resolved from last known DNS answers, because its lookups get no answer',
+    cure: 'Restore the servers of that datacenter, or the way to them. Until then, callers may get instances that have stopped. dns_config.cache_max_age limits the age of these answers.',
+    hiddenSubject: 'a datacenter',
+    lifetimeMs: 60_000,
+    namesDatacenters: true,
+  },
   'login-failing': {
     text: 'cannot check logins',
     cure: "Let the leader reach the auth method's issuer, or correct its address and authority there.",

@@ -31,6 +31,7 @@ const requests: readonly MetricDescription[] = [
     ['dns.queries', 'DNS queries.', 'transport'],
     ['dns.ready_answers', 'DNS queries that were answered with a cached response.'],
     ['dns.rejected', 'DNS queries refused, by response code.', 'reason'],
+    ['dns.stale_answers', 'DNS queries that got a last known answer, since no server answered.'],
     [
       'http.connections_refused',
       'Connections above the limit of one client, or too near the limit of open files.',

@@ -16,8 +16,13 @@ export interface DnsAnswer {
   readonly code: string;
   readonly answers: readonly DnsAnswerRecord[];
   readonly additionals: readonly DnsAnswerRecord[];
+  /** Present on a last known answer, which has the extended error "stale answer". */
+  readonly isStale?: true;
 }
 
+/** Source: RFC 8914. */
+const OPTION_EXTENDED_ERROR = 15;
+const ERROR_STALE_ANSWER = 3;
 const TIMEOUT_MS = 15_000;
 const DATAGRAM_BYTES_MAX = 65_000;
 
@@ -67,7 +72,14 @@ function answerOf(bytes: Uint8Array): DnsAnswer {
         ? []
         : [{ name: record.name, type: record.type, ttl: record.ttl ?? 0, data: record.data }],
     );
+  const isStale = (packet.additionals ?? [])
+    .flatMap((record) => (record.type === 'OPT' ? record.options : []))
+    .some(
+      ({ code, data }) =>
+        Number(code) === OPTION_EXTENDED_ERROR && data?.readUInt16BE(0) === ERROR_STALE_ANSWER,
+    );
   return {
+    ...(isStale && { isStale }),
     // The library sets `rcode`, but its types leave it out.
     code: String(Reflect.get(packet, 'rcode')),
     answers: recordsOf(packet.answers),

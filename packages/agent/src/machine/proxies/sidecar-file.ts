@@ -1,6 +1,6 @@
 import type { Logger } from '@konsul/runtime';
 import type { DataDirectory } from '../../config/data-directory.js';
-import { FileWriter } from '../file-writer.js';
+import { FileWriter } from '../../config/file-writer.js';
 
 const NAME = 'sidecars.json';
 

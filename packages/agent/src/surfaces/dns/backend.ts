@@ -51,7 +51,20 @@ export type DnsOutcome<T> =
   /** The name has no records, but names below it do (an empty non-terminal). */
   | { readonly type: 'branch' }
   /** The lookup failed, so it is unknown whether the name exists. */
-  | { readonly type: 'failed'; readonly reason: string };
+  | {
+      readonly type: 'failed';
+      readonly reason: string;
+      /** Whether no server could answer. */
+      readonly isOutage?: boolean;
+      /** The datacenter that does not know the token. */
+      readonly refusedBy?: string | undefined;
+    };
+
+/**
+ * Given by a caller that holds a former result. It is called once a lookup over several datacenters
+ * has found no instance in those that answer, and returns whether the caller knows of one in the others.
+ */
+export type SilenceListener = (isSilent: (datacenter: string) => boolean) => boolean;
 
 /** The address family that the client needs; absent: any. */
 export type AddressFamily = 'ipv4' | 'ipv6';
@@ -69,6 +82,7 @@ export interface ServiceLookup {
   readonly isConnect?: true;
   readonly datacenter: string | undefined;
   readonly family?: AddressFamily;
+  readonly onSilence?: SilenceListener | undefined;
 }
 
 /**
@@ -90,6 +104,7 @@ export interface DnsBackend {
     /** The client's address, for queries that sort by distance. */
     readonly clientAddress: string;
     readonly family?: AddressFamily;
+    readonly onSilence?: SilenceListener | undefined;
   }): Promise<DnsOutcome<DnsQueryResult>>;
   pointer(request: { readonly address: string }): Promise<DnsOutcome<DnsPointer>>;
   /** Servers of the agent's datacenter, for NS records. */

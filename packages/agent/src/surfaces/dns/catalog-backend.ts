@@ -19,7 +19,7 @@ import { type ServiceHealth, worstOf } from '../../features/data/catalog/service
 import { healthServiceNodes } from '../../features/data/health/endpoints.js';
 import { queryExecute } from '../../features/data/queries/endpoints.js';
 import { forgoRest } from '../../request/long-answer.js';
-import { RequestError, type RequestErrorCode } from '../../request/request-error.js';
+import { RequestError } from '../../request/request-error.js';
 import type { ReadOptions, Requester } from '../../request/requester.js';
 import type {
   AddressFamily,
@@ -31,6 +31,8 @@ import type {
 } from './backend.js';
 import { withLocalName } from './local-backend.js';
 import { NodeBranches } from './node-branches.js';
+import { BRANCH, found, MISSING, outcomeOf } from './outcome.js';
+import { reportSilentPlaces, requireAnswered } from './silent-datacenters.js';
 import { followResolvers, type ResolverParts, type SubsetLookup } from './service-resolvers.js';
 
 export interface CatalogBackendOptions {
@@ -100,7 +102,7 @@ class CatalogBackend implements DnsBackend {
     datacenter,
     family,
   }: Parameters<DnsBackend['node']>[0]): ReturnType<DnsBackend['node']> {
-    return outcome(async () => {
+    return this.#outcome(datacenter, async () => {
       const answer = await this.#options.requester.read(
         catalogNodeServices,
         { name: node },
@@ -116,19 +118,20 @@ class CatalogBackend implements DnsBackend {
   }
 
   serviceInstances(lookup: ServiceLookup): ReturnType<DnsBackend['serviceInstances']> {
-    const { requester, datacenter: ownDatacenter, onlyPassing } = this.#options;
+    const { requester, datacenter: ownDatacenter, onlyPassing, clock } = this.#options;
     const parts: ResolverParts = {
       requester,
       ownDatacenter,
       onlyPassing,
+      clock,
       reading: (datacenter) => this.#reading(datacenter),
       find: (narrowed) => this.#find(narrowed),
     };
-    return outcome(() => followResolvers(parts, lookup));
+    return this.#outcome(lookup.datacenter, () => followResolvers(parts, lookup));
   }
 
   #find(lookup: SubsetLookup): ReturnType<DnsBackend['serviceInstances']> {
-    return outcome(async () => {
+    return this.#outcome(lookup.datacenter, async () => {
       const { tag, port, family, datacenter } = lookup;
       if (datacenter === GLOBAL_NAME) {
         const everywhere = await this.#inSeveral(lookup, 'global-name');
@@ -164,8 +167,9 @@ class CatalogBackend implements DnsBackend {
     datacenter,
     clientAddress,
     family,
+    onSilence,
   }: Parameters<DnsBackend['preparedQuery']>[0]): ReturnType<DnsBackend['preparedQuery']> {
-    return outcome(async () => {
+    return this.#outcome(datacenter, async () => {
       const { requester, datacenter: own, nodeName, segment } = this.#options;
       const { consistency = 'default', maxStaleMs = 0 } = this.#reading(undefined);
       const pieces = await requester.serve(
@@ -184,8 +188,8 @@ class CatalogBackend implements DnsBackend {
         },
         this.#asking(datacenter),
       );
-      const { service = '', dnsTtl = '', isIncomplete } = pieces[0]?.outcome ?? {};
-      if (isIncomplete) throw new Error(`a datacenter that had "${service}" does not answer`);
+      const { service = '', dnsTtl = '' } = pieces[0]?.outcome ?? {};
+      requireAnswered(pieces[0]?.outcome, onSilence);
       return found({
         service,
         instances: pieces
@@ -197,7 +201,7 @@ class CatalogBackend implements DnsBackend {
   }
 
   pointer({ address }: Parameters<DnsBackend['pointer']>[0]): ReturnType<DnsBackend['pointer']> {
-    return outcome(async () => {
+    return this.#outcome(undefined, async () => {
       const { requester, datacenter } = this.#options;
       const request = { name: address };
       const { value } = await requester.read(
@@ -210,7 +214,7 @@ class CatalogBackend implements DnsBackend {
   }
 
   servers(): ReturnType<DnsBackend['servers']> {
-    return outcome(async () => {
+    return this.#outcome(undefined, async () => {
       const { requester } = this.#options;
       const lookup = { service: SERVER_SERVICE, tag: undefined, datacenter: undefined };
       const all = await this.#instances(lookup, (health) => this.#instanceOf(health));
@@ -224,7 +228,7 @@ class CatalogBackend implements DnsBackend {
   }
 
   datacenter(name: string): ReturnType<DnsBackend['datacenter']> {
-    return outcome(async () => {
+    return this.#outcome(undefined, async () => {
       const { requester, datacenter } = this.#options;
       if (name === datacenter || name === GLOBAL_NAME) return found(name);
       const options = { token: this.#options.token() };
@@ -242,7 +246,7 @@ class CatalogBackend implements DnsBackend {
    * is called `global`.
    */
   async #inSeveral(
-    { service, tag, port, family, isConnect, isInSubset }: SubsetLookup,
+    { service, tag, port, family, isConnect, isInSubset, onSilence }: SubsetLookup,
     scope: 'global-name' | 'own-failover',
   ): Promise<readonly DnsInstance[] | undefined> {
     const { requester, datacenter: own, onlyPassing, token } = this.#options;
@@ -255,8 +259,9 @@ class CatalogBackend implements DnsBackend {
     const request = { ...lookup, consistency, maxStaleMs, failsIfIncomplete: true };
     const pieces = await requester
       .serve(summaryInstances, request, { token: token() })
-      .catch((error: unknown) => {
+      .catch(async (error: unknown) => {
         if (error instanceof RequestError && error.code === 'NOT_FOUND') return undefined;
+        await reportSilentPlaces({ requester, token: token(), service, error }, onSilence);
         throw error;
       });
     let rank = -1;
@@ -310,6 +315,14 @@ class CatalogBackend implements DnsBackend {
     return views;
   }
 
+  #outcome<T>(
+    asked: string | undefined,
+    find: () => Promise<DnsOutcome<T>>,
+  ): Promise<DnsOutcome<T>> {
+    const isOwn = asked === undefined || asked === GLOBAL_NAME;
+    return outcomeOf(find, isOwn ? this.#options.datacenter : asked);
+  }
+
   #asking(datacenter: string | undefined): ReadOptions {
     const { token, tokenFor, datacenter: own } = this.#options;
     if (datacenter === undefined) return { token: token() };
@@ -358,37 +371,4 @@ class CatalogBackend implements DnsBackend {
     const isTranslated = translatesWanAddresses && datacenter !== own;
     return family === undefined ? { isTranslated } : { isTranslated, family };
   }
-}
-
-/** Error codes which mean that a datacenter or query does not exist. */
-const MISSING_CODES: ReadonlySet<RequestErrorCode> = new Set<RequestErrorCode>([
-  'NO_PATH_TO_DATACENTER',
-  'NOT_FOUND',
-]);
-const MISSING = { type: 'missing' } as const;
-const BRANCH = { type: 'branch' } as const;
-
-function found<T>(value: T): DnsOutcome<T> {
-  return { type: 'found', value };
-}
-
-async function outcome<T>(find: () => Promise<DnsOutcome<T>>): Promise<DnsOutcome<T>> {
-  try {
-    return await find();
-  } catch (error) {
-    // An unknown datacenter means that the name does not exist. An unreachable datacenter means
-    // that the lookup has failed.
-    if (error instanceof RequestError && (MISSING_CODES.has(error.code) || isForbidden(error))) {
-      return MISSING;
-    }
-    return { type: 'failed', reason: error instanceof Error ? error.message : String(error) };
-  }
-}
-
-/**
- * Whether access control denies the answer. The client is then told that the name does not exist.
- * An unknown token does not count as a denial, because it is a configuration error of this agent.
- */
-function isForbidden({ code, reason }: RequestError): boolean {
-  return code === 'DENIED' && reason !== 'UNKNOWN_TOKEN';
 }

@@ -145,7 +145,7 @@ export class DnsCache {
     return {
       resolver: resolverOver(recording, spoil),
       keep: (question, { response, bytes }) => {
-        if (!isRepeatable || validators.length === 0) return;
+        if (!isRepeatable || validators.length === 0 || response.staleAgeMs !== undefined) return;
         this.#keep(question, bytes, { validators, configVersion, serial: serialOf(response) });
       },
     };

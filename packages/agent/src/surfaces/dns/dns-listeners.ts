@@ -14,12 +14,17 @@ import {
 } from '@konsul/runtime';
 import ipaddr from 'ipaddr.js';
 import type { AgentConfig } from '../../config/agent-config.js';
-import { foreignDnsTokenOf } from '../../config/own-tokens.js';
+import type { DataDirectory } from '../../config/data-directory.js';
+import { dnsTokenOf, foreignDnsTokenOf } from '../../config/own-tokens.js';
 import { listenHost, openListener } from '../../kit/open-listener.js';
 import type { Requester } from '../../request/requester.js';
 import { type Conditions, conditionOf } from '../../telemetry/conditions.js';
+import type { DnsBackend } from './backend.js';
 import { type CatalogBackendOptions, catalogBackends } from './catalog-backend.js';
 import { DnsCache } from './dns-cache.js';
+import { type Fallback, LastKnownAnswers } from './last-known/last-known-answers.js';
+import { RESULT_FILE, ResultFile } from './last-known/result-file.js';
+import { KeepingRules } from './last-known/rules.js';
 import { DnsRecursor } from './recursor.js';
 import { refusalLog } from './refusal-log.js';
 import { DnsResolver } from './resolver.js';
@@ -35,12 +40,16 @@ export interface DnsListeners {
    * none of them listens.
    */
   start(): Promise<void>;
+  /** Called when a reload has changed the configuration. */
+  reloaded(): void;
   stop(): Promise<void>;
 }
 
 export interface DnsListenersOptions {
   readonly config: AgentConfig;
   readonly requester: Requester;
+  /** Without one, last known answers end with the process. */
+  readonly dataDirectory?: Pick<DataDirectory, 'path' | 'disk' | 'nodeId'> | undefined;
   readonly context: {
     readonly clock: Clock;
     readonly rng: Rng;
@@ -52,33 +61,19 @@ export interface DnsListenersOptions {
   };
 }
 
-export function createDnsListeners({
-  config,
-  requester,
-  context,
-}: DnsListenersOptions): DnsListeners {
+export function createDnsListeners(options: DnsListenersOptions): DnsListeners {
+  const { config, requester, context } = options;
   const { clock, rng, network, logger, metrics } = context;
   const recursor = createRecursor(config, context);
   const backendOver = catalogBackends({ requester, clock, ...backendSettings(config) });
   const logged = refusalLog({ datacenter: config.datacenter, clock, logger });
-  const resolverOver = (through: Requester, onForeignHost?: () => void): DnsResolver =>
-    new DnsResolver({
-      backend: backendOver(logged(through)),
-      settings: config.dns,
-      domains: domainsOf(config),
-      clock,
-      rng,
-      hasRecursor: recursor !== undefined,
-      ...(recursor === undefined
-        ? {}
-        : {
-            resolveHost: (name, type) => {
-              onForeignHost?.();
-              return recursor.resolveHost(name, type);
-            },
-          }),
-    });
-  const resolver = resolverOver(requester);
+  const direct = backendOver(logged(requester));
+  const lastKnown = createLastKnown(options, direct);
+  const resolverOver = (through: Requester, onForeignHost: () => void): DnsResolver => {
+    const backend = backendOver(logged(through));
+    return createResolver(options, lastKnown.over(backend) ?? { backend }, recursor, onForeignHost);
+  };
+  const resolver = createResolver(options, { backend: direct }, recursor);
   // Use the settings object as the version of the configuration: every reload and every change of a
   // token creates a new object.
   const configVersion = (): unknown => config.settings;
@@ -107,10 +102,12 @@ export function createDnsListeners({
   const stop = async (): Promise<void> => {
     await Promise.all(servers.map(({ server }) => server.stop()));
     cache.stop();
+    await lastKnown.stop();
   };
   return {
     async start(): Promise<void> {
       try {
+        await lastKnown.start();
         for (const { endpoint, server } of servers) {
           await openListener('DNS', endpoint, () => server.start());
         }
@@ -119,8 +116,53 @@ export function createDnsListeners({
         throw error;
       }
     },
+    reloaded: () => lastKnown.reloaded(),
     stop,
   };
+}
+
+function createResolver(
+  { config, context: { clock, rng } }: DnsListenersOptions,
+  { backend, staleAgeMs }: Pick<Fallback, 'backend'> & Partial<Fallback>,
+  recursor: DnsRecursor | undefined,
+  onForeignHost?: () => void,
+): DnsResolver {
+  return new DnsResolver({
+    backend,
+    staleAgeMs,
+    settings: config.dns,
+    domains: domainsOf(config),
+    clock,
+    rng,
+    hasRecursor: recursor !== undefined,
+    ...(recursor === undefined
+      ? {}
+      : {
+          resolveHost: (name, type) => {
+            onForeignHost?.();
+            return recursor.resolveHost(name, type);
+          },
+        }),
+  });
+}
+
+function createLastKnown(
+  { config, requester, dataDirectory: directory, context }: DnsListenersOptions,
+  backend: DnsBackend,
+): LastKnownAnswers {
+  const { clock, rng, logger, metrics, conditions } = context;
+  const condition = conditionOf(conditions, 'task-failing', `writing ${RESULT_FILE}`);
+  return new LastKnownAnswers({
+    rules: new KeepingRules(config, directory?.nodeId ?? ''),
+    file: directory && new ResultFile({ directory, clock, logger, condition }),
+    datacenter: config.datacenter,
+    backend,
+    requester,
+    clock,
+    rng,
+    metrics,
+    conditions,
+  });
 }
 
 function machineDatagrams(
@@ -139,7 +181,7 @@ export function backendSettings(
     datacenter: config.datacenter,
     nodeName: config.nodeName,
     segment: config.segment,
-    token: () => config.acl.tokens.dns || config.acl.tokens.default || '',
+    token: () => dnsTokenOf(config),
     tokenFor: (datacenter) => foreignDnsTokenOf(config, datacenter),
     translatesWanAddresses: config.translateWanAddresses,
     allowStale: config.dns.allowStale,

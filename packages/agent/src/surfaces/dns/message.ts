@@ -22,6 +22,9 @@ const FLAGS = {
 const CLASS_IN = 1;
 const TYPE_OPT = 41;
 const OPTION_CLIENT_SUBNET = 8;
+/** Source: RFC 8914 sections 2 and 4.4. */
+const OPTION_EXTENDED_ERROR = 15;
+const ERROR_STALE_ANSWER = 3;
 const POINTER_OFFSET_MAX = 0x3fff;
 const POINTER_BYTES = 2;
 const TEXT_BYTES_MAX = 255;
@@ -99,14 +102,23 @@ function writeOpt(writer: MessageWriter, response: DnsResponse): void {
   writer.uint16(TYPE_OPT);
   writer.uint16(Math.min(edns.udpPayloadBytes, UDP_PAYLOAD_BYTES_MAX));
   writer.uint32((response.rcode >> 4) << 24);
+  const options: (readonly [code: number, data: Uint8Array])[] = [];
   const subnet = edns.clientSubnet;
-  writer.uint16(subnet === undefined ? 0 : subnet.length + 4);
-  if (subnet === undefined) return;
-  writer.uint16(OPTION_CLIENT_SUBNET);
-  writer.uint16(subnet.length);
-  const echoed = Uint8Array.from(subnet);
-  echoed[3] = response.dependsOnClient ? (subnet[2] ?? 0) : 0;
-  writer.raw(echoed);
+  if (subnet !== undefined) {
+    const echoed = Uint8Array.from(subnet);
+    echoed[3] = response.dependsOnClient ? (subnet[2] ?? 0) : 0;
+    options.push([OPTION_CLIENT_SUBNET, echoed]);
+  }
+  if (response.staleAgeMs !== undefined) {
+    const text = Buffer.from(`${Math.round(response.staleAgeMs / 1000)} s old`);
+    options.push([OPTION_EXTENDED_ERROR, Uint8Array.of(0, ERROR_STALE_ANSWER, ...text)]);
+  }
+  writer.uint16(options.reduce((sum, [, data]) => sum + 4 + data.length, 0));
+  for (const [code, data] of options) {
+    writer.uint16(code);
+    writer.uint16(data.length);
+    writer.raw(data);
+  }
 }
 
 /** Writes into a growing buffer, and remembers the positions of names for compression. */

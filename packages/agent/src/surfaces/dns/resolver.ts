@@ -15,7 +15,7 @@ import { byRank } from './instance-order.js';
 import { type DnsLookup, parseDnsName } from './name.js';
 import { type DnsQuery, subnetAddressOf } from './query.js';
 import { type DnsRecord, targetOf } from './record.js';
-import { type DnsResponse, emptyResponse, RCODE, type Rcode } from './response.js';
+import { asStale, type DnsResponse, emptyResponse, RCODE, type Rcode } from './response.js';
 
 /** Largest TTL. Source: RFC 2181 section 8. */
 const TTL_SECONDS_MAX = 2 ** 31 - 1;
@@ -60,6 +60,8 @@ export interface DnsResolverOptions {
   readonly hasRecursor: boolean;
   /** Finds addresses of the host names with which instances are registered. */
   readonly resolveHost?: (name: string, type: string) => Promise<readonly DnsRecord[]>;
+  /** For a resolver of one query: the age of the last known result that its backend gave, if any. */
+  readonly staleAgeMs?: (() => number | undefined) | undefined;
 }
 
 /** The result of a query. */
@@ -120,7 +122,12 @@ export class DnsResolver {
     if (lookup.type === 'pointer' && result === MISSING && hasRecursor) {
       return this.#elsewhere(query);
     }
-    return { type: 'answered', response: await this.#respond(request, result) };
+    const response = await this.#respond(request, result);
+    const ageMs = this.#options.staleAgeMs?.();
+    return {
+      type: 'answered',
+      response: ageMs === undefined ? response : asStale(response, ageMs),
+    };
   }
 
   /**

@@ -30,6 +30,24 @@ export interface DnsResponse {
    * network.
    */
   readonly dependsOnClient: boolean;
+  /** For a last known answer, the time since a server last confirmed it. */
+  readonly staleAgeMs?: number;
+}
+
+/** A last known answer must expire soon, but not at once. Source: RFC 8767 section 4. */
+const STALE_TTL_SECONDS = 5;
+
+/** Marks a response as a last known answer. */
+export function asStale(response: DnsResponse, staleAgeMs: number): DnsResponse {
+  const marked = (records: readonly DnsRecord[]): readonly DnsRecord[] =>
+    records.map((record) => ({ ...record, ttlSeconds: STALE_TTL_SECONDS }));
+  return {
+    ...response,
+    answers: marked(response.answers),
+    authorities: marked(response.authorities),
+    additionals: marked(response.additionals),
+    staleAgeMs,
+  };
 }
 
 /** A response without records. */

@@ -1,11 +1,12 @@
 import { type ResolverEntry, resolveTargets, type Target } from '@konsul/mesh/core';
+import { type Clock, within } from '@konsul/runtime';
 import type { ServiceHealth } from '../../features/data/catalog/service-health.js';
 import { configGet } from '../../features/mesh/config-entries/endpoints.js';
 import { canonicalContent } from '../../features/mesh/config-entries/read-entry.js';
 import { subsetRule } from '../../features/mesh/config-entries/subset-rule.js';
 import { RequestError } from '../../request/request-error.js';
 import type { ReadOptions, Requester } from '../../request/requester.js';
-import type { DnsInstance, DnsOutcome, ServiceLookup } from './backend.js';
+import type { DnsInstance, DnsOutcome, ServiceLookup, SilenceListener } from './backend.js';
 
 const KIND = 'service-resolver';
 /**
@@ -15,8 +16,11 @@ const KIND = 'service-resolver';
 const SUBSET_TAG = /^(?:([^.]+)\.)?subset$/;
 /** Maximum number of config entries that are read for one question. */
 const ENTRY_COUNT_MAX = 32;
+/** Leaves the later targets half a second before a last known answer is due. */
+const SLOW_TARGET_MS = 1200;
 
 type Outcome = DnsOutcome<readonly DnsInstance[]>;
+type IsSilent = Parameters<SilenceListener>[0];
 type Entries = Map<string, ResolverEntry | undefined>;
 
 /** A lookup that can be restricted to the instances of a subset. */
@@ -30,6 +34,7 @@ export interface ResolverParts {
   readonly reading: (datacenter: string | undefined) => ReadOptions;
   readonly ownDatacenter: string;
   readonly onlyPassing: boolean;
+  readonly clock: Clock;
   /** Finds instances without regard to config entries. Never rejects. */
   readonly find: (lookup: SubsetLookup) => Promise<Outcome>;
 }
@@ -44,15 +49,24 @@ export async function followResolvers(
   parts: ResolverParts,
   lookup: ServiceLookup,
 ): Promise<Outcome> {
-  const { service, tag, datacenter } = lookup;
+  const { service, tag, datacenter, onSilence } = lookup;
   const named = SUBSET_TAG.exec(tag ?? '');
   if (datacenter !== undefined && named === null) return await parts.find(lookup);
   // Read the entry and the instances in parallel, because most services have no entry.
+  let isSilent: IsSilent | undefined;
+  const keep = (given: IsSilent): void => {
+    isSilent = given;
+  };
+  const note = onSilence && noting(keep);
   const [plain, entry] = await Promise.all([
-    parts.find(lookup),
+    parts.find(note === undefined ? lookup : { ...lookup, onSilence: note }),
     readEntry(parts, service, datacenter),
   ]);
-  if (entry === undefined) return plain;
+  if (entry === undefined) {
+    // With an entry, a former result may come from a target that the plain lookup knows nothing of.
+    if (isSilent !== undefined) onSilence?.(isSilent);
+    return plain;
+  }
   const subsets = Object.keys(entry.Subsets ?? {});
   const subset = subsets.find((name) => name.toLowerCase() === named?.[1]) ?? '';
   if (tag === 'subset' && subsets.length > 0 && !hasUsable(parts, plain)) return { type: 'branch' };
@@ -60,7 +74,8 @@ export async function followResolvers(
   const asked = subset === '' ? lookup : { ...lookup, tag: undefined };
   if (datacenter === undefined) {
     const targets = await targetsOf(parts, entries, { ...asked, subset });
-    return await firstUsable(parts, targets, (target) => narrowed(parts, asked, target, entries));
+    const lookups = targets.map((target) => narrowed(parts, asked, target, entries));
+    return await firstUsable(parts, lookups, onSilence);
   }
   if (subset === '') return plain;
   return await parts.find({ ...asked, isInSubset: subsetRule(entry, subset).matches });
@@ -129,19 +144,60 @@ function narrowed(
  * Returns the instances of the first target that has a healthy instance. If no target has one and
  * some target could not be asked, the result is a failure, so that clients do not cache the name as
  * nonexistent.
+ *
+ * A caller with a former result serves it soon, and a live target must come before that. So for such a
+ * caller, a slow target does not hold up the later ones.
  */
 async function firstUsable(
   parts: ResolverParts,
-  targets: readonly Target[],
-  lookupOf: (target: Target) => SubsetLookup,
+  lookups: readonly SubsetLookup[],
+  onSilence: SilenceListener | undefined,
 ): Promise<Outcome> {
-  const outcomes: Outcome[] = [];
-  for (const target of targets) {
-    const outcome = await parts.find(lookupOf(target));
-    if (hasUsable(parts, outcome)) return outcome;
-    outcomes.push(outcome);
-  }
-  return outcomes.find(({ type }) => type === 'failed') ?? outcomes[0] ?? { type: 'missing' };
+  const asked = new Map<SubsetLookup, Promise<Outcome>>();
+  /** For each target, the datacenters in which it may still have a healthy instance. */
+  const open = new Map<SubsetLookup, IsSilent>(
+    lookups.map((one) => [one, (name) => [undefined, 'global', name].includes(one.datacenter)]),
+  );
+  const find = async (lookup: SubsetLookup): Promise<Outcome> => {
+    const note = onSilence && noting((isSilent) => open.set(lookup, isSilent));
+    const outcome = await parts.find({ ...lookup, onSilence: note });
+    if (outcome.type !== 'failed' && !hasUsable(parts, outcome)) open.delete(lookup);
+    return outcome;
+  };
+  const ask = (lookup: SubsetLookup): Promise<Outcome> => {
+    const asking = asked.get(lookup) ?? find(lookup);
+    asked.set(lookup, asking);
+    return asking;
+  };
+  const reportSilence = (): void =>
+    void onSilence?.((name) => [...open.values()].some((isSilent) => isSilent(name)));
+  const inOrder = (async (): Promise<Outcome> => {
+    const outcomes: Outcome[] = [];
+    for (const lookup of lookups) {
+      const outcome = await ask(lookup);
+      if (hasUsable(parts, outcome)) return outcome;
+      outcomes.push(outcome);
+    }
+    reportSilence();
+    return outcomes.find(({ type }) => type === 'failed') ?? outcomes[0] ?? { type: 'missing' };
+  })();
+  if (onSilence === undefined) return await inOrder;
+  const early = await within(parts.clock, SLOW_TARGET_MS, inOrder);
+  if (early !== undefined) return early;
+  reportSilence();
+  const usable = async (lookup: SubsetLookup): Promise<Outcome> => {
+    const outcome = await ask(lookup);
+    return hasUsable(parts, outcome) ? outcome : await inOrder;
+  };
+  return await Promise.race([inOrder, ...lookups.map(usable)]);
+}
+
+/** A listener for one part of a lookup, whose report must wait for the other parts. */
+function noting(note: (isSilent: IsSilent) => unknown): SilenceListener {
+  return (isSilent) => {
+    note(isSilent);
+    return true;
+  };
 }
 
 function hasUsable({ onlyPassing }: ResolverParts, outcome: Outcome): boolean {

@@ -63,6 +63,7 @@ export function createHttpListeners(options: HttpListenersOptions): HttpListener
     whyUnavailable,
     rightsTtlMs: (): number => (config.acl.isEnabled === true ? rightsTtlMs(config.acl) : Infinity),
     deniesWhenDown: (): boolean => config.acl.downPolicy === 'deny',
+    keepsForDays: (): boolean => config.dns.useCache,
   };
   const stop = async (): Promise<void> => {
     await Promise.all(started.splice(0).map((server) => server.stop()));

@@ -73,6 +73,8 @@ export interface HttpServerOptions {
   readonly rightsTtlMs?: () => number;
   /** Whether `?cached` stops answering after that time without a server. Default: no. */
   readonly deniesWhenDown?: () => boolean;
+  /** Whether `?cached` keeps its answers for three days instead of five minutes. Default: no. */
+  readonly keepsForDays?: () => boolean;
   /**
    * Returns the reason why requests currently get status 503, or undefined if they are answered
    * normally.

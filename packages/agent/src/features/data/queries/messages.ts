@@ -9,6 +9,7 @@ import {
   messageCodec,
   nested,
   text,
+  texts,
 } from '../../../store/message.js';
 import { serviceHealthCodec } from '../catalog/messages.js';
 import type { ServiceHealth } from '../catalog/service-health.js';
@@ -100,6 +101,8 @@ export interface QueryOutcome {
   readonly isTrimmed: boolean;
   /** No instance was found, but a datacenter that gave no answer was last known to have the service. */
   readonly isIncomplete?: boolean;
+  /** If no instance was found, the datacenters of the failover that gave no answer. */
+  readonly unreachable?: readonly string[];
 }
 
 /** A part of the answer: the first part contains the outcome, each further one some instances. */
@@ -123,6 +126,7 @@ export const queryPiecesCodec: Codec<readonly QueryPiece[]> = listCodec(
         consistency: text(7),
         isTrimmed: flag(8),
         isIncomplete: maybe(flag(9)),
+        unreachable: maybe(texts(10)),
       }),
     ),
     instances: nested(2, serviceHealthCodec),

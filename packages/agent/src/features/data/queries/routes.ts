@@ -159,11 +159,13 @@ async function executeQuery(
     isTranslated: config.translateWanAddresses && datacenter !== config.datacenter,
   }));
   const outcome = pieces[0]?.outcome;
+  const unreachable = outcome?.unreachable?.join(', ');
   return withHeaders(json(view), {
     'X-Consul-Index': '1',
     'X-Consul-Knownleader': String(outcome?.isLeaderKnown ?? false),
     'X-Consul-Lastcontact': String(outcome?.lastContactMs ?? 0),
     'X-Consul-Effective-Consistency': outcome?.consistency ?? 'leader',
+    ...(unreachable ? { 'X-Konsul-Unreachable-Datacenters': unreachable } : {}),
     // Always report a cache miss. Results are not cached, because failover and the random order can
     // make every run different.
     ...(request.isOn('cached') ? { 'X-Cache': 'MISS' } : {}),

@@ -49,6 +49,7 @@ export type SummaryInput =
   | {
       readonly type: 'failed';
       readonly datacenter: string;
+      readonly isDenied?: boolean;
       readonly deniedTag?: string | undefined;
     };
 
@@ -75,6 +76,17 @@ export interface HeardSummary {
   readonly ageMs: number;
   /** The encoded summary. Undefined if the datacenter does not have the service. */
   readonly body: Uint8Array | undefined;
+}
+
+/** The names in one datacenter's summary. */
+export interface KnownNames {
+  readonly datacenter: string;
+  /** Follows the summary. */
+  readonly names: Pick<ReadonlySet<string>, 'has' | 'size'> & { keys(): Iterable<string> };
+  /** Changes with the names. */
+  readonly version: number;
+  /** `heard` needs a complete summary. */
+  readonly status: 'heard' | 'silent' | 'denied';
 }
 
 /** The summaries of other datacenters, and the requests that keep them up to date. */
@@ -115,6 +127,19 @@ export class KnownSummaries {
   lost(service: string, nowMs: number): readonly HeardSummary[] {
     const isLost = (known: Known): boolean => known.services.has(service) && !isHeard(known, nowMs);
     return this.#summariesOf(service, nowMs, isLost);
+  }
+
+  names(nowMs: number): readonly KnownNames[] {
+    return Array.from(this.#known, ([datacenter, known]) => {
+      const lost = known.isDenied ? 'denied' : 'silent';
+      const status = known.isComplete && isHeard(known, nowMs) ? 'heard' : lost;
+      return { datacenter, names: known.services, version: known.namesVersion, status };
+    });
+  }
+
+  /** Whether a datacenter answers, but withholds its summary, as after a removal from the federation. */
+  isDenied(datacenter: string): boolean {
+    return this.#known.get(datacenter)?.isDenied === true;
   }
 
   /** The time since a datacenter last answered. Undefined if it never did, or is forgotten. */
@@ -184,10 +209,11 @@ export class KnownSummaries {
 
   /** A denial lasts as long as its tag, unless its server lags or has other settings. So pauses double. */
   #onFailed(
-    { datacenter, deniedTag: tag }: Extract<SummaryInput, { type: 'failed' }>,
+    { datacenter, isDenied, deniedTag: tag }: Extract<SummaryInput, { type: 'failed' }>,
     nowMs: number,
   ): void {
     const known = this.#settle(datacenter);
+    if (known !== undefined && isDenied === true) known.isDenied = true;
     if (known === undefined || tag === undefined) return;
     const sinceMs = known.denial?.tag === tag ? known.denial.sinceMs : nowMs;
     const pauseMs = Math.min(nowMs - sinceMs, DENIED_PAUSE_MS_MAX);

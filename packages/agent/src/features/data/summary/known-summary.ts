@@ -15,6 +15,12 @@ export interface Known {
   clusterId: string;
   place: SummaryPlace;
   byteCount: number;
+  /** Rises when a service is added or removed. */
+  namesVersion: number;
+  /** Whether the last page of a listing has ever arrived. */
+  isComplete: boolean;
+  /** Whether the last answer was a denial. */
+  isDenied: boolean;
   /** During a full resend of the summary, the services that have not appeared in any page yet. */
   unconfirmed: Set<string> | undefined;
   heardAtMs: number;
@@ -47,6 +53,9 @@ export function nothingKnown(): Known {
     clusterId: '',
     place: START,
     byteCount: 0,
+    namesVersion: 0,
+    isComplete: false,
+    isDenied: false,
     unconfirmed: undefined,
     heardAtMs: Number.NEGATIVE_INFINITY,
     behindSinceMs: undefined,
@@ -71,7 +80,9 @@ export function takePage(known: Known, page: SummaryPage, nowMs: number): boolea
   if (page.isLast) {
     for (const key of known.unconfirmed ?? []) store(known, { key, index: 0, body: NOTHING });
     known.unconfirmed = undefined;
+    known.isComplete = true;
   }
+  known.isDenied = false;
   known.clusterId = page.clusterId;
   advance(known, page, nowMs);
   return isWhole;
@@ -87,6 +98,7 @@ function store(known: Known, { key, body }: SummaryEntry): boolean {
   const before = services.get(key);
   if (before !== undefined) known.byteCount -= sizeOf(key, before);
   services.delete(key);
+  if ((before === undefined) !== (body.length === 0)) known.namesVersion += 1;
   if (body.length === 0) return true;
   const size = sizeOf(key, body);
   if (known.byteCount + size > SUMMARY_BYTES_MAX) return false;

@@ -9,6 +9,7 @@ import {
   ownConditions,
   refusedReload,
   reportedConditions,
+  staleAnswers,
   withoutAbsences,
 } from './agent/condition-evidence.js';
 import { deniedUpstreams } from './agent/denied-upstreams.js';
@@ -87,7 +88,11 @@ async function explain(
   const isDatacenter = explanation.kinds.includes('datacenter');
   const place = isDatacenter ? explanation.name.toLowerCase() : datacenter;
   const inquiry = { ...asked, name: explanation.name, datacenter: place };
-  if (!isAnswer) return withEvidence(explanation, [await ownConditions(inquiry)]);
+  if (!isAnswer)
+    return withEvidence(
+      explanation,
+      await Promise.all([ownConditions(inquiry), staleAnswers(inquiry)]),
+    );
   const [lookup, intentions, nodes, ofPeer, ...told] = await Promise.all([
     lookUp(asked, explanation, {
       dnsName,
@@ -95,7 +100,11 @@ async function explain(
     }),
     explanation.kinds.includes('service') ? deniedUpstreams(asked) : {},
     isDatacenter && explanation.isWorking ? failedNodesOf(inquiry, explanation) : {},
-    isDatacenter ? conditionsAboutPeer(inquiry) : {},
+    isDatacenter
+      ? conditionsAboutPeer(inquiry)
+      : explanation.isWorking
+        ? {}
+        : staleAnswers(inquiry),
     ownConditions(inquiry),
     isDatacenter && !explanation.isWorking ? {} : reportedConditions(inquiry),
     compareOwnInstances(asked),

@@ -4,6 +4,7 @@ import { residencyHook, watchRegionsHook } from '../../residency.js';
 import { borderOf } from './border.js';
 import { pinRegion } from './commands.js';
 import { regionApply, regionCheck, regionExit, regionList, regionPin } from './endpoints.js';
+import { forbiddenPlaces } from './forbidden-places.js';
 import { regionRoutes } from './routes.js';
 import { regionServer } from './server/region-server.js';
 import { pinTable, watchRegions } from './table.js';
@@ -12,7 +13,15 @@ import { pinTable, watchRegions } from './table.js';
 export const regions: Feature = defineFeature({
   tables: [pinTable],
   commands: [pinRegion],
-  endpoints: [regionWrite, regionApply, regionCheck, regionPin, regionList, regionExit],
+  endpoints: [
+    regionWrite,
+    regionApply,
+    regionCheck,
+    regionPin,
+    regionList,
+    regionExit,
+    forbiddenPlaces,
+  ],
   hooks: [residencyHook.handle(borderOf), watchRegionsHook.handle(watchRegions)],
   routes: regionRoutes,
   server: regionServer,

@@ -47,6 +47,8 @@ export type FailoverResult = { readonly failoverCount: number } & (
       readonly type: 'none';
       /** Whether a datacenter that gave no answer was last known to have the service. */
       readonly isIncomplete: boolean;
+      /** The datacenters that gave no answer. */
+      readonly unreachable: readonly string[];
       /** The failure of a datacenter that is being moved from Consul. */
       readonly linkFailure: unknown;
     }
@@ -101,9 +103,11 @@ export class Failover {
         if (isMoving && !hasReason(error, 'DENIED', 'REGION')) linkFailure ??= error;
       }
     }
-    const isIncomplete = this.#isIncomplete(failed);
+    const missed = this.#missedWithService(failed);
+    const isIncomplete = missed.length > 0;
     if (isIncomplete) dependencies?.release();
-    return { type: 'none', isIncomplete, linkFailure, failoverCount: order.length };
+    const unreachable = [...new Set([...failed, ...missed])];
+    return { type: 'none', isIncomplete, unreachable, linkFailure, failoverCount: order.length };
   }
 
   /** Resolves to undefined if the datacenter falls silent while a later one can be asked. */
@@ -166,10 +170,10 @@ export class Failover {
   }
 
   /** A datacenter behind a hub leaves the list of known ones with its route, so it was not even asked. */
-  #isIncomplete(failed: readonly string[]): boolean {
+  #missedWithService(failed: readonly string[]): readonly string[] {
     const { datacenters, lastKnownWith } = this.#options;
     const known = datacenters();
-    return (lastKnownWith?.(this.#request.query.service.service) ?? []).some((one) =>
+    return (lastKnownWith?.(this.#request.query.service.service) ?? []).filter((one) =>
       known.includes(one) ? failed.includes(one) : this.#order([...known, one]).includes(one),
     );
   }

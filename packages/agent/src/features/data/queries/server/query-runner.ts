@@ -76,6 +76,7 @@ export class QueryRunner {
     const missed = away?.type === 'none' && !isHome ? away : undefined;
     // A datacenter that is being moved has its instances, so an empty answer would be false.
     if (missed?.linkFailure !== undefined) throw missed.linkFailure;
+    const told = missed?.unreachable.length && mayRead(query, caller) ? missed : undefined;
     const outcome = {
       service: query.service.service,
       dnsTtl: query.dnsTtl,
@@ -85,7 +86,8 @@ export class QueryRunner {
       isLeaderKnown: own.isLeaderKnown,
       consistency: own.consistency,
       isTrimmed,
-      isIncomplete: missed?.isIncomplete === true && mayRead(query, caller),
+      isIncomplete: told?.isIncomplete === true,
+      ...(told && { unreachable: told.unreachable }),
     };
     const instances = found === undefined ? own.value : shuffle(rng, found.answer.value);
     return [

@@ -32,12 +32,14 @@ import {
 } from '../service-summary.js';
 import { drawPlace } from './draw-place.js';
 import { LinkedPlaces } from './linked-places.js';
+import type { ServiceNames } from './service-names.js';
 import type { SummaryFetcher } from './summary-fetcher.js';
 
 export interface InstanceFinderOptions {
   readonly server: ServerParts;
   readonly fetcher: SummaryFetcher;
   readonly returns: GradualReturn;
+  readonly names?: ServiceNames;
 }
 
 /** The part of a lookup that selects instances. */
@@ -105,28 +107,32 @@ export class InstanceFinder {
 
   /**
    * The other datacenters that have a service, healthy or not, nearest first. They are followed by
-   * those that had it when they last answered.
+   * those that had it when they last answered. Of these, one whose summary is forgotten has the age 0.
    */
   placesOf(service: string, neighbour: string | undefined): readonly CoveredDatacenter[] {
-    const { server, fetcher } = this.#options;
+    const { server, fetcher, names } = this.#options;
     const lookup = { service, tags: [], passingOnly: false };
     const heard = this.#others(lookup, neighbour).filter(({ isRegistered }) => isRegistered);
-    const lost = fetcher.known
-      .lost(keyOf(lookup), server.context.clock.nowMs())
-      .flatMap((known) => this.#placeOf(known, lookup, neighbour));
+    const silent = fetcher.known.lost(keyOf(lookup), server.context.clock.nowMs());
+    const told = [...heard.map(({ covered }) => covered), ...silent].map((one) => one.datacenter);
+    const forgotten = (names?.datacentersWith(keyOf(lookup)) ?? [])
+      .filter((datacenter) => !told.includes(datacenter))
+      .map((datacenter) => ({ datacenter, ageMs: 0, body: undefined }));
+    const lost = [...silent, ...forgotten].flatMap((one) => this.#placeOf(one, lookup, neighbour));
     return [
       ...heard.map(({ covered }) => covered),
       ...lost.map(({ covered }) => ({ ...covered, linkType: 'lost' })),
     ];
   }
 
-  /** Like {@link placesOf}, without datacenters that were removed. */
+  /** Like {@link placesOf}, without datacenters that were removed, or that deny their summary. */
   lastKnownWith(service: string, neighbour?: string): readonly CoveredDatacenter[] {
     const { server, fetcher } = this.#options;
     const { reach } = server.use(reachServer);
     return this.placesOf(service, neighbour).filter(
-      ({ datacenter: name }) =>
-        fetcher.others.includes(name) || reach.wasRelayed(name) || reach.mayExist(name),
+      ({ datacenter: name, linkType }) =>
+        !(linkType === 'lost' && fetcher.known.isDenied(name)) &&
+        (fetcher.others.includes(name) || reach.wasRelayed(name) || reach.mayExist(name)),
     );
   }
 

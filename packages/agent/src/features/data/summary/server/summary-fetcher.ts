@@ -16,6 +16,7 @@ import {
   type SummaryInput,
 } from '../known-summaries.js';
 import { secretsDigest } from './own-revision.js';
+import { ServiceNames } from './service-names.js';
 
 /** A datacenter is asked this often while its routes do not confirm the copy of its summary. */
 const LOOK_INTERVAL_MS = 1000;
@@ -35,6 +36,7 @@ type TagOf = (revision: number, path: readonly string[]) => string;
 /** Asks the other datacenters for their summaries when these change, and keeps them in memory. */
 export class SummaryFetcher {
   readonly known: KnownSummaries = new KnownSummaries();
+  readonly names: ServiceNames;
   readonly #server: ServerParts;
   readonly #repeater: Repeater;
   #requester: Requester | undefined;
@@ -44,6 +46,9 @@ export class SummaryFetcher {
   constructor(server: ServerParts) {
     this.#server = server;
     const { clock, rng, logger } = server.context;
+    const mayExist = (name: string): boolean =>
+      this.#others.includes(name) || server.use(reachServer).mayBeLinked(name);
+    this.names = new ServiceNames({ dataDirectory: server.dataDirectory, clock, logger, mayExist });
     this.#repeater = createRepeater({
       intervalMs: LOOK_INTERVAL_MS,
       clock,
@@ -66,9 +71,10 @@ export class SummaryFetcher {
     });
   }
 
-  stop(): void {
+  stop(): Promise<void> {
     this.#isStopped = true;
     this.#repeater.stop();
+    return this.names.stop();
   }
 
   async #look(): Promise<void> {
@@ -85,6 +91,7 @@ export class SummaryFetcher {
       this.#others.map((name) => [name, this.#announcementOf(name, tagOf)]),
     );
     this.#step({ type: 'look', datacenters: this.#others, announcements });
+    if (!this.#isStopped) this.names.follow(this.known.names(this.#server.context.clock.nowMs()));
   }
 
   /** Makes tags for this datacenter's present membership. */
@@ -148,11 +155,13 @@ export class SummaryFetcher {
         requester().serve(statusSummary, request, { datacenter, signal, onRoute, onProgress }),
       );
       const tag = page.revision === undefined ? undefined : tagOf(page.revision, path);
+      this.names.noteRoute(datacenter, path[0] ?? datacenter);
       this.#step({ type: 'answered', datacenter, page, tag });
     } catch (error) {
       logger.debug('another datacenter gave no summary', { datacenter, error });
       const isDenied = error instanceof RequestError && error.code === 'DENIED';
-      this.#step({ type: 'failed', datacenter, deniedTag: isDenied ? announced : undefined });
+      const deniedTag = isDenied ? announced : undefined;
+      this.#step({ type: 'failed', datacenter, isDenied, deniedTag });
     }
   }
 }

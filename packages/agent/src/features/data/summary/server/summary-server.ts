@@ -3,6 +3,7 @@ import { bind, type ServerModule, type ServerParts } from '../../../../cluster/s
 import { RequestError } from '../../../../request/request-error.js';
 import type { RequestCaller } from '../../../../request/server-role.js';
 import { isByMember } from '../../../global/federation/server/member-proof.js';
+import { reachServer } from '../../../links/reach/server/reach-server.js';
 import { summaryInstances, summaryServices } from '../../catalog/lookup-endpoints.js';
 import { statusSummary, summaryPlaces } from '../endpoints.js';
 import { GradualReturn } from '../gradual-return.js';
@@ -32,7 +33,7 @@ export function summaryServer(server: ServerParts): SummaryModule {
   const fetcher = new SummaryFetcher(server);
   const revision = new OwnRevision(server, own, () => fetcher.others);
   const returns = new GradualReturn(failoverReturnMs);
-  const finder = new InstanceFinder({ server, fetcher, returns });
+  const finder = new InstanceFinder({ server, fetcher, returns, names: fetcher.names });
   const summaryFor = async (
     request: SummaryRequest,
     { may }: RequestCaller,
@@ -73,10 +74,14 @@ export function summaryServer(server: ServerParts): SummaryModule {
     lastKnownWith: (service) => finder.lastKnownWith(service).map((one) => one.datacenter),
     silenceMsOf: (other) => fetcher.known.silenceMsOf(other, context.clock.nowMs()),
     connect: (requester) => fetcher.connect(requester),
+    prepare() {
+      server.use(reachServer).recallHubs((other) => fetcher.names.hubOf(other));
+      return fetcher.names.load();
+    },
     stop() {
-      fetcher.stop();
       revision.stop();
       own.stop();
+      return fetcher.stop();
     },
   };
 }

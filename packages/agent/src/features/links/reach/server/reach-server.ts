@@ -34,6 +34,10 @@ export interface ReachModule extends ServerModule {
   mayLearn(neighbour: string | undefined, datacenter: string): boolean;
   /** Whether another datacenter has, or once had, the name `local`. */
   isLocalNameTaken(): Promise<boolean>;
+  /** Whether the state, the configuration or the WAN pool tells of a datacenter that may be silent. */
+  mayBeLinked(datacenter: string): boolean;
+  /** Tells behind which hub a datacenter was before the start, so that it counts as unreachable. */
+  recallHubs(hubOf: (datacenter: string) => string | undefined): void;
 }
 
 /** Exchanges adverts of reachable datacenters with the servers of linked datacenters. */
@@ -48,6 +52,7 @@ export function reachServer(server: ServerParts): ReachModule {
   };
   const usesTls = dialsWithTls(context.config);
   const isJoining = (datacenter: string): boolean => use(areaServer).isJoining(datacenter);
+  let formerHubOf = (_datacenter: string): string | undefined => undefined;
   const reach = new AgentReach({
     context,
     router,
@@ -58,7 +63,10 @@ export function reachServer(server: ServerParts): ReachModule {
     isTenant,
     policyVersion: () => treeOf(holder.state, areaTable),
     isJoining,
-    mayExist: (datacenter) => mayExist(server, datacenter),
+    mayExist: (datacenter) =>
+      [datacenter, formerHubOf(datacenter)].some(
+        (one) => one !== undefined && mayExist(server, one),
+      ),
   });
   const mayLearn = (neighbour: string | undefined, datacenter: string): boolean => {
     if (neighbour === undefined || datacenter === own || datacenter === neighbour) return true;
@@ -81,6 +89,10 @@ export function reachServer(server: ServerParts): ReachModule {
     datacenters,
     mayLearn,
     isLocalNameTaken: () => localName.isTaken(),
+    mayBeLinked: (datacenter) => mayExist(server, datacenter),
+    recallHubs(hubOf) {
+      formerHubOf = hubOf;
+    },
     answers: [
       bind(reachList, (_, { neighbour }) => {
         // The members of a federation know of each other, also where they may not call each other.

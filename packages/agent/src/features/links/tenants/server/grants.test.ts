@@ -35,7 +35,7 @@ const CLOSED: Record<string, string> = {
     RaftTransferLeader Segments Top Usage`,
   PreparedQuery: 'Apply Explain Get List',
   Reach: 'List',
-  Region: 'Apply Check Exit List Pin Write',
+  Region: 'Apply Check Exit ForbiddenPlaces List Pin Write',
   Rollout: 'Get List Overview PrefixApply PrefixList Report Start Steer Survey',
   Session: 'Apply Get List Renew',
   Sidecars: 'List Report',

@@ -102,6 +102,17 @@ export async function refusedReload(inquiry: Inquiry): Promise<Evidence> {
   return { causes: causes.filter(({ cause }) => cause === 'reload-failed') };
 }
 
+/** The last known DNS answers of the asked agent, since callers may still get a name that fails. */
+export async function staleAnswers(inquiry: Inquiry): Promise<Evidence> {
+  const { config, local } = inquiry.context;
+  const { nodeName: name, datacenter } = config;
+  const isStale = (kind: string): boolean => kind === 'dns-stale-answers';
+  const isShownAlready = [name.toLowerCase(), datacenter].includes(inquiry.name.toLowerCase());
+  if (isShownAlready || !local.conditions.list().some((one) => isStale(one.name))) return {};
+  const { causes = [] } = await ownConditions({ ...inquiry, name, datacenter });
+  return { causes: causes.filter(({ cause }) => isStale(cause)) };
+}
+
 /** Drops the conditions that only say why a service is missing. */
 export function withoutAbsences(evidence: Evidence): Evidence {
   const { causes = [] } = evidence;

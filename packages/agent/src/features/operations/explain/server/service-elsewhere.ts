@@ -60,7 +60,9 @@ function heardCause(name: string, { datacenter, passing, warning }: CoveredDatac
 function lostCause(name: string, place: CoveredDatacenter): Cause {
   const { datacenter, ageMs, passing, warning } = place;
   const health = `healthy instances at that time: ${passing + warning}`;
-  const evidence = [`${lastAnswerText(datacenter, ageMs)}; ${health}`];
+  const seen = `${lastAnswerText(datacenter, ageMs)}; ${health}`;
+  // Only the names of its services outlast a restart.
+  const evidence = [ageMs > 0 ? seen : `${datacenter} had it when it last answered`];
   return { cause: 'service-cut-off', subject: name, evidence };
 }
 

@@ -1,0 +1,252 @@
+import type { Cancel, Clock, Rng } from '@konsul/runtime';
+import { tokenRights } from '../../../features/access/acl/token-rights.js';
+import type { ServicePlace } from '../../../features/operations/regions/forbidden-places.js';
+import type { Requester } from '../../../request/requester.js';
+import type { DnsBackend, DnsInstance, SilenceListener } from '../backend.js';
+import { byRank } from '../instance-order.js';
+import {
+  type Asker,
+  ask,
+  datacenterOf,
+  type Item,
+  nameOf,
+  type Outcome,
+  type Question,
+  type Result,
+} from './question.js';
+import type { ResultFile } from './result-file.js';
+import { ResultStore } from './result-store.js';
+import type { Entry, ResultTable } from './result-table.js';
+import type { KeepingRules } from './rules.js';
+import { WithdrawalWatch } from './withdrawal-watch.js';
+
+const TICK_MS = 1000;
+/** A result that no query has confirmed is looked up again after this time, or a quarter of its idle time. */
+const REFRESH_MS = 300_000;
+const REFRESH_COUNT_MAX = 4;
+/** A longer list may be cut, so it is shuffled first: all agents must not keep the same instances. */
+const UNSHUFFLED_COUNT_MAX = 256;
+
+export interface ResultKeeperOptions {
+  readonly rules: KeepingRules;
+  /** For the lookups that no query waits for. */
+  readonly backend: DnsBackend;
+  readonly requester: Requester;
+  readonly file: ResultFile | undefined;
+  readonly datacenter: string;
+  readonly clock: Clock;
+  readonly rng: Rng;
+}
+
+/** The lookups of one name that are under way. */
+interface Flight {
+  count: number;
+  removalCount: number;
+}
+
+/** Runs lookups, and keeps the last result of each name true to what they and the servers report. */
+export class ResultKeeper {
+  readonly #options: ResultKeeperOptions;
+  readonly #store: ResultStore;
+  readonly #watch: WithdrawalWatch;
+  readonly #flights = new Map<string, Flight>();
+  #clearCount = 0;
+  #cancelTick: Cancel | undefined;
+  #isStopped = false;
+
+  constructor(options: ResultKeeperOptions) {
+    this.#options = options;
+    const { rules } = options;
+    this.#store = new ResultStore({ ...options, ageMsMax: () => rules.ageMsMax });
+    this.#watch = new WithdrawalWatch({
+      ...options,
+      token: () => rules.token,
+      places: () => this.#store.table.entries().flatMap(({ result }) => this.#placesOf(result)),
+      onForbidden: () => this.#removeAll((item, { result }) => this.#isForbidden(item, result)),
+      onUnlisted: (name) => doubt(this.#store.table.entries(), name),
+      onAccepted: (token) => this.#learnExpiry(token),
+      onUnknownToken: (token) => (token === rules.token ? this.clear() : undefined),
+    });
+  }
+
+  async start(): Promise<void> {
+    await this.#store.load();
+    if (!this.#options.rules.isOn) this.clear();
+    else if (this.#store.table.size > 0) this.#maintain([]);
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    this.#cancelTick?.();
+    this.#watch.stop();
+    await this.#store.close();
+  }
+
+  clear(): void {
+    this.#clearCount += 1;
+    this.#removeAll(() => true);
+  }
+
+  /** The last result of a name, if it may be served. That of another address family stands in. */
+  find(question: Question): Entry | undefined {
+    const { rules, clock } = this.#options;
+    const { table, expiry } = this.#store;
+    const { binding, servedAgeMsMax } = rules;
+    const hasExpired =
+      expiry?.binding === binding && expiry.wallMs > 0 && expiry.wallMs <= clock.wallMs();
+    if (hasExpired) return undefined;
+    const oldestMs = clock.nowMs() - servedAgeMsMax;
+    return table
+      .ofName(question)
+      .find((entry) => entry.binding === binding && entry.confirmedAtMs >= oldestMs);
+  }
+
+  /** Like {@link find}, for a query. It keeps the name in use, even if its result is too old. */
+  use(question: Question): Entry | undefined {
+    const { table } = this.#store;
+    const [nearest] = table.ofName(question);
+    if (nearest === undefined) return undefined;
+    table.use(nearest, this.#options.clock.nowMs());
+    return this.find(question);
+  }
+
+  /** Looks a name up, and takes note of the outcome. Never rejects. */
+  async lookUp(question: Question, backend: DnsBackend, asker: Asker = {}): Promise<Outcome> {
+    const { rules, clock } = this.#options;
+    const name = nameOf(question);
+    const flight = this.#flights.get(name) ?? { count: 0, removalCount: 0 };
+    this.#flights.set(name, flight);
+    flight.count += 1;
+    const startedAtMs = clock.nowMs();
+    const version = (): string => `${rules.binding} ${this.#clearCount} ${flight.removalCount}`;
+    const before = version();
+    const outcome = await ask(backend, question, asker).catch(
+      (error: unknown): Outcome => ({ type: 'failed', reason: String(error) }),
+    );
+    flight.count -= 1;
+    if (flight.count === 0) this.#flights.delete(name);
+    if (this.#isStopped) return outcome;
+    const result = outcome.type === 'found' ? this.#usablePart(question, outcome.value) : undefined;
+    if (result !== undefined) {
+      // A result that was on its way must not bring back a name that was removed meanwhile.
+      if (rules.isOn && version() === before) this.#keep(question, result, startedAtMs);
+    } else if (outcome.type !== 'failed' || outcome.refusedBy !== undefined) {
+      flight.removalCount += 1;
+      this.#removeName(question, outcome);
+    }
+    return outcome;
+  }
+
+  /** Removes the items of a name that its lookup has found to be gone, before it ends or fails. */
+  silenceListener(question: Question): SilenceListener {
+    return (isSilent) => {
+      this.#remove((table) =>
+        table.removeFromName(question, (item) => !isSilent(datacenterOf(item))),
+      );
+      return this.find(question) !== undefined;
+    };
+  }
+
+  #usablePart({ kind }: Question, result: Result): Result | undefined {
+    const { rules, rng } = this.#options;
+    // A prepared query has chosen its instances itself.
+    const items = result.items.filter(
+      (item) =>
+        (kind !== 'service' || rules.isUsable(item as DnsInstance)) &&
+        !this.#isForbidden(item, result),
+    );
+    if (items.length === 0) return undefined;
+    const isLong = kind === 'service' && items.length > UNSHUFFLED_COUNT_MAX;
+    const { service } = result;
+    return { service, items: isLong ? [...byRank(rng, items as DnsInstance[])] : items };
+  }
+
+  #keep(question: Question, result: Result, confirmedAtMs: number): void {
+    const { table } = this.#store;
+    const { binding } = this.#options.rules;
+    const { firstUsedAtMs = confirmedAtMs, usedAtMs = confirmedAtMs } = table.get(question) ?? {};
+    const known = { question, result, binding, confirmedAtMs, firstUsedAtMs, usedAtMs };
+    if (this.#store.keep(known)) {
+      const kept = table.get(question);
+      doubt(table.related(question).filter((entry) => entry !== kept));
+    }
+    this.#maintain(this.#placesOf(result));
+  }
+
+  #removeName(question: Question, outcome: Outcome): void {
+    const { datacenter: own } = this.#options;
+    const refusedBy = outcome.type === 'failed' ? outcome.refusedBy : undefined;
+    if (refusedBy === own) this.clear();
+    else if (refusedBy !== undefined) this.#removeAll((item) => datacenterOf(item) === refusedBy);
+    this.#remove((table) => table.removeName(question));
+    // A prepared query may have a token or rules of its own, so only a lookup can tell about it.
+    if (question.tag === undefined && question.port === undefined) {
+      doubt(this.#store.table.related(question), question.datacenter ?? own);
+    }
+  }
+
+  #removeAll(isGone: (item: Item, entry: Entry) => boolean): void {
+    this.#remove((table) => table.removeEverywhere(isGone));
+  }
+
+  #remove(removal: (table: ResultTable) => boolean): void {
+    if (!this.#isStopped) this.#store.remove(removal);
+  }
+
+  #isForbidden(item: Item, { service = '' }: Result): boolean {
+    return this.#watch.isForbidden({ service, datacenter: datacenterOf(item) });
+  }
+
+  #placesOf({ items, service = '' }: Result): readonly ServicePlace[] {
+    const datacenters = new Set(items.map(datacenterOf));
+    datacenters.delete(this.#options.datacenter);
+    return Array.from(datacenters, (datacenter) => ({ service, datacenter }));
+  }
+
+  async #learnExpiry(token: string): Promise<void> {
+    const { rules, requester, datacenter } = this.#options;
+    const { binding } = rules;
+    if (!rules.hasAccessControl || token !== rules.token) return;
+    if (this.#store.expiry?.binding === binding) return;
+    const request = { secretId: token, datacenter };
+    const [rights] = (await requester.read(tokenRights, request, { consistency: 'stale' })).value;
+    if (rights === undefined || this.#isStopped) return;
+    this.#store.expiry = { binding, wallMs: rights.expirationTimeMs };
+  }
+
+  #maintain(places: readonly ServicePlace[]): void {
+    const { clock } = this.#options;
+    if (this.#isStopped) return;
+    this.#watch.cover(places);
+    this.#cancelTick ??= clock.schedule(clock.nowMs() + TICK_MS, () => this.#tick());
+  }
+
+  #tick(): void {
+    const { clock, backend, rules } = this.#options;
+    const nowMs = clock.nowMs();
+    const entries = this.#store.table.entries();
+    const isUnused = ({ usedAtMs }: Entry): boolean => nowMs - usedAtMs > rules.idleMsMax;
+    if (entries.some(isUnused)) this.#removeAll((_, entry) => isUnused(entry));
+    const due = entries
+      .filter((one) => nowMs - one.checkedAtMs > Math.max(REFRESH_MS, (nowMs - one.usedAtMs) / 4))
+      .filter((one) => !isUnused(one) && !this.#flights.has(nameOf(one.question)))
+      .sort((left, right) => left.checkedAtMs - right.checkedAtMs || 0);
+    for (const entry of due.slice(0, REFRESH_COUNT_MAX)) {
+      entry.checkedAtMs = nowMs;
+      const onSilence = this.silenceListener(entry.question);
+      void this.lookUp(entry.question, backend, { onSilence });
+    }
+    this.#store.saveIfDue();
+    if (entries.length === 0) this.#watch.stop();
+    const isIdle = entries.length === 0 && this.#options.file?.hasFailed !== true;
+    this.#cancelTick = isIdle ? undefined : clock.schedule(nowMs + TICK_MS, () => this.#tick());
+  }
+}
+
+/** Has entries looked up again soon; with a datacenter, only those that lead there. */
+function doubt(entries: readonly Entry[], datacenter?: string): void {
+  for (const entry of entries) {
+    const isMeant = (item: Item): boolean => datacenterOf(item) === datacenter;
+    if (datacenter === undefined || entry.result.items.some(isMeant)) entry.checkedAtMs = -Infinity;
+  }
+}
