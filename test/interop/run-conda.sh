@@ -4,7 +4,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
-for test in consul-differential consul-checks consul-library consul-files bullmq-differential vault tenants nomad nomad-sidecars envoy-command envoy-bounds opentofu kubernetes-helm kubernetes-drain; do
+for test in consul-differential consul-checks consul-library consul-files consul-outages bullmq-differential vault tenants nomad nomad-sidecars envoy-command envoy-bounds opentofu kubernetes-helm kubernetes-drain; do
   printf '\n-- %s\n' "$test"
   node "test/interop/$test.mjs" "$@" || { echo "FAILED: $test" >&2; exit 1; }
 done

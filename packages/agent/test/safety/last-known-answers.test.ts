@@ -147,9 +147,9 @@ test('a slow lookup is waited for once, and the servers answer again as soon as 
   Object.assign(rig, { reply: DOWN, delayMs: 7000 });
   let first = '';
   void rig.look().then((text) => (first = text));
-  await rig.pass(1700);
+  await rig.pass(1650);
   expect(first).toBe('');
-  await rig.pass(100);
+  await rig.pass(150);
   expect(first).toBe('a stale');
   await rig.pass(10_000);
   expect(await rig.look()).toBe('a stale');

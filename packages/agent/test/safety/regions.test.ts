@@ -9,6 +9,7 @@ import { InstanceFinder } from '../../src/features/data/summary/server/instance-
 import { configTable, entryKey } from '../../src/features/mesh/config-entries/table.js';
 import { intentionAccess } from '../../src/features/mesh/intentions/access.js';
 import { intentionCheck } from '../../src/features/mesh/intentions/endpoints.js';
+import { forbiddenPlaces } from '../../src/features/operations/regions/forbidden-places.js';
 import { Pins } from '../../src/features/operations/regions/server/pins.js';
 import { regionRule } from '../../src/features/operations/regions/server/region-rule.js';
 import { writeRegion } from '../../src/features/operations/regions/server/write-region.js';
@@ -17,6 +18,7 @@ import { outsideName, residencyOf } from '../../src/features/residency.js';
 import type { AclDemand } from '../../src/request/access-rule.js';
 import { openAuthorizer } from '../../src/request/authorizer.js';
 import { rightsKeyOf } from '../../src/request/lists/rights-key.js';
+import { ignoredWatches } from '../../src/store/watch-set.js';
 import { noRelays } from '../support/datacenter-rules.js';
 import { serviceWith } from '../support/definitions.js';
 import { callOf, Datacenter, kvSet, rights } from './datacenter.js';
@@ -247,4 +249,16 @@ test('a global name leads to no outsider, no tenant, and no datacenter that is h
   const server = { holder: own, context: own.context(), router: { datacenters: () => [] }, use };
   const finder = new InstanceFinder({ server, fetcher: { others, known } } as never);
   expect(finder.placesOf('pay', 'dc5')).toMatchObject([{ datacenter: 'dc2' }]);
+});
+
+test('last known answers may cross the border of a region in neither direction', () => {
+  const forbidden = (datacenter: string, others: readonly string[]): readonly string[] => {
+    const places = others.flatMap((one) =>
+      ['pay', 'web', ''].map((service) => ({ service, datacenter: one })),
+    );
+    const { value } = forbiddenPlaces.read(holder.state, { datacenter, places }, ignoredWatches);
+    return value.map((place) => `${place.service}.${place.datacenter}`);
+  };
+  expect(forbidden('dc1', ['dc2', 'us'])).toEqual(['pay.us']);
+  expect(forbidden('us', ['dc2', 'asia'])).toEqual(['pay.dc2']);
 });

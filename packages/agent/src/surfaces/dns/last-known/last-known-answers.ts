@@ -9,7 +9,7 @@ import type { Entry } from './result-table.js';
  * How long a query waits for its lookups. The answer must be there after 1.8 s, since many resolvers
  * give up after 2 s. Source: RFC 8767 section 5.
  */
-const WAIT_MS = 1750;
+const WAIT_MS = 1700;
 /** Queries go on making lookups that fail within this time, and so see the end of an outage at once. */
 const QUICK_FAILURE_MS = 100;
 const PROBE_INTERVAL_MS = 1000;

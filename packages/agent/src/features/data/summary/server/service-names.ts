@@ -28,6 +28,8 @@ export interface ServiceNamesOptions {
   readonly logger: Logger;
   /** Whether a datacenter is linked, or may be one that has not answered since the start. */
   readonly mayExist: (datacenter: string) => boolean;
+  /** Whether a datacenter was removed from the federation. */
+  readonly isRemoved: (datacenter: string) => boolean;
 }
 
 /**
@@ -112,7 +114,8 @@ export class ServiceNames {
 
   /** A hub does not say whether it has lost a datacenter or unlinked it, so only time can tell. */
   #isGone(datacenter: string, { lostAtWallMs }: Remembered): boolean {
-    const { clock, mayExist } = this.#options;
+    const { clock, mayExist, isRemoved } = this.#options;
+    if (isRemoved(datacenter)) return true;
     return clock.wallMs() - lostAtWallMs > OUTAGE_CACHE_MS && !mayExist(datacenter);
   }
 

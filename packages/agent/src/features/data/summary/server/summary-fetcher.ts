@@ -48,7 +48,10 @@ export class SummaryFetcher {
     const { clock, rng, logger } = server.context;
     const mayExist = (name: string): boolean =>
       this.#others.includes(name) || server.use(reachServer).mayBeLinked(name);
-    this.names = new ServiceNames({ dataDirectory: server.dataDirectory, clock, logger, mayExist });
+    const isRemoved = (name: string): boolean =>
+      roleOf(server.holder.state).record?.gone.includes(name) === true;
+    const { dataDirectory } = server;
+    this.names = new ServiceNames({ dataDirectory, clock, logger, mayExist, isRemoved });
     this.#repeater = createRepeater({
       intervalMs: LOOK_INTERVAL_MS,
       clock,
