@@ -32,7 +32,8 @@ const NAMES = {
 
 /** For each stage, a letter for each name: `a` for an answer, `s` for one marked stale, `-` for none. */
 const EXPECTED = {
-  "the client's server is down": { Consul: 'aaa-aaa', Konsul: 'sssssss' },
+  // Konsul's client agent calls dc2 directly, so those answers are current.
+  "the client's server is down": { Consul: 'aaa-aaa', Konsul: 'ssssaas' },
   'the client restarts without its server': { Consul: '-------', Konsul: 'sssssss' },
   'dc2 is down': { Consul: 'aaaaaaa', Konsul: 'aaaasss' },
   'the client and its server restart without dc2': { Consul: 'aaaa---', Konsul: 'aaaasss' },

@@ -239,7 +239,7 @@ test('a datacenter that is unlinked loses its answers, although nobody asks for 
       const areas = await dc2.ok<{ ID: string }[]>('GET operator/area');
       for (const { ID } of areas) await dc2.ok(`DELETE operator/area/${ID}`);
       await federation.sleep(5000);
-      federation.world.crash('dc2-server1');
+      for (const name of ['dc2-server1', 'dc3-server1']) federation.world.crash(name);
       expect(await look('db.service.dc3')).toBe('SERVFAIL');
     },
   ));
