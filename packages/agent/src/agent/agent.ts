@@ -216,8 +216,10 @@ class RunningAgent implements AgentRun {
     sidecars: SidecarStates,
   ): Promise<void> {
     const { config } = this.#context;
-    const { dataDirectory } = this.#options;
-    const dns = createDnsListeners({ config, requester, dataDirectory, context: this.#context });
+    const { dataDirectory, certificate } = this.#options;
+    const isRefused = (): boolean => certificate?.refusal !== undefined;
+    const context = this.#context;
+    const dns = createDnsListeners({ config, requester, dataDirectory, isRefused, context });
     this.#onReloaded(() => dns.reloaded());
     this.#parts = { ...this.#parts, dns };
     await dns.start();

@@ -40,6 +40,7 @@ class Rig {
   wallStepMs = 0;
   writeCount = 0;
   isFileFailing = false;
+  isRefused = false;
   answers!: LastKnownAnswers;
   readonly #backend = backendOf(({ name }) =>
     outcomeOf(async (): Promise<Outcome> => {
@@ -72,7 +73,7 @@ class Rig {
     const file = new ResultFile({ directory, clock, logger: silentLogger, condition });
     const read = async () => ({ index: 1, value: this.forbidden });
     this.answers = new LastKnownAnswers({
-      rules: new KeepingRules(this.config, 'salt'),
+      rules: new KeepingRules(this.config, 'salt', () => this.isRefused),
       backend: this.#backend,
       requester: { read, serve: async () => ['dc1', 'dc2'] } as never,
       file: hasDirectory ? file : undefined,
@@ -235,6 +236,16 @@ test('a place that the servers forbid is removed, and is not kept again', async 
   expect(await rig.look()).toBe('a,b');
   rig.reply = DOWN;
   expect(await rig.look()).toBe('a stale');
+});
+
+test('a machine that the servers refuse loses its answers', async () => {
+  const rig = await saved();
+  Object.assign(rig, { reply: DOWN, isRefused: true });
+  expect(await rig.look()).toBe('failed');
+  await rig.pass(1000);
+  rig.isRefused = false;
+  await rig.crash();
+  expect(await rig.look()).toBe('failed');
 });
 
 test('a rate limit is no outage, but an overloaded server is', async () => {

@@ -50,6 +50,8 @@ export interface DnsListenersOptions {
   readonly requester: Requester;
   /** Without one, last known answers end with the process. */
   readonly dataDirectory?: Pick<DataDirectory, 'path' | 'disk' | 'nodeId'> | undefined;
+  /** Whether the servers refuse to enrol this machine. */
+  readonly isRefused?: () => boolean;
   readonly context: {
     readonly clock: Clock;
     readonly rng: Rng;
@@ -147,13 +149,13 @@ function createResolver(
 }
 
 function createLastKnown(
-  { config, requester, dataDirectory: directory, context }: DnsListenersOptions,
+  { config, requester, dataDirectory: directory, isRefused, context }: DnsListenersOptions,
   backend: DnsBackend,
 ): LastKnownAnswers {
   const { clock, rng, logger, metrics, conditions } = context;
   const condition = conditionOf(conditions, 'task-failing', `writing ${RESULT_FILE}`);
   return new LastKnownAnswers({
-    rules: new KeepingRules(config, directory?.nodeId ?? ''),
+    rules: new KeepingRules(config, directory?.nodeId ?? '', isRefused),
     file: directory && new ResultFile({ directory, clock, logger, condition }),
     datacenter: config.datacenter,
     backend,

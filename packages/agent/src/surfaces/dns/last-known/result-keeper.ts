@@ -224,6 +224,7 @@ export class ResultKeeper {
   #tick(): void {
     const { clock, backend, rules } = this.#options;
     const nowMs = clock.nowMs();
+    if (!rules.isOn) this.clear();
     const entries = this.#store.table.entries();
     const isUnused = ({ usedAtMs }: Entry): boolean => nowMs - usedAtMs > rules.idleMsMax;
     if (entries.some(isUnused)) this.#removeAll((_, entry) => isUnused(entry));

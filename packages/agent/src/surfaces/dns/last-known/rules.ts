@@ -10,17 +10,22 @@ import { isUsable } from '../resolver.js';
 export class KeepingRules {
   readonly #config: AgentConfig;
   readonly #salt: string;
+  readonly #isRefused: () => boolean;
   #hashed: { readonly tokens: object; readonly binding: string } | undefined;
 
-  /** @param salt - makes the hash of one token differ between machines. */
-  constructor(config: AgentConfig, salt: string) {
+  /**
+   * @param salt - makes the hash of one token differ between machines.
+   * @param isRefused - whether the servers refuse this machine. Its calls then fail as in an outage.
+   */
+  constructor(config: AgentConfig, salt: string, isRefused: () => boolean = () => false) {
+    this.#isRefused = isRefused;
     this.#config = config;
     this.#salt = salt;
   }
 
   get isOn(): boolean {
     const { useCache, allowStale } = this.#config.dns;
-    return useCache && allowStale;
+    return useCache && allowStale && !this.#isRefused();
   }
 
   get hasAccessControl(): boolean {
