@@ -189,7 +189,7 @@ describe('nothing old is served, also after a restart,', () => {
   test.each(Object.entries(changes))('%s', (title, change) => {
     const config = (): string => `${USE_CACHE}\nacl { enable_token_persistence = true }`;
     return inOutageScene({ datacenters: THREE, clientCount: 1, config }, async (scene) => {
-      const { dc1, dc2, dc3, federation, look } = scene;
+      const { dc1, dc2, dc3, federation } = scene;
       const token = await dc1.ok<Record<string, string>>('PUT acl/token', {
         TemplatedPolicies: [{ TemplateName: 'builtin/dns' }],
         ExpirationTTL: '5m',

@@ -32,8 +32,8 @@ import type {
 import { withLocalName } from './local-backend.js';
 import { NodeBranches } from './node-branches.js';
 import { BRANCH, found, MISSING, outcomeOf } from './outcome.js';
-import { reportSilentPlaces, requireAnswered } from './silent-datacenters.js';
 import { followResolvers, type ResolverParts, type SubsetLookup } from './service-resolvers.js';
+import { reportSilentPlaces, requireAnswered } from './silent-datacenters.js';
 
 export interface CatalogBackendOptions {
   readonly requester: Requester;
