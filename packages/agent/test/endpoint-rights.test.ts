@@ -179,6 +179,8 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'ACL.BindingRuleImport': aclWrite,
   'ACL.BootstrapTokens': anybody,
   'ACL.ReplicationStatus': open,
+  'ACL.TokenChanges': open,
+  'ACL.WaitingChanges': operatorRead,
   'ACL.Login': anybody,
   'ACL.Logout': { ...anybody, refusal: "Permission denied: token wasn't created via login" },
   'Agent.Certify': refused('node:write')({ name: 'x' }),

@@ -7,6 +7,7 @@ import { RemoteAuthorizer } from '../control/remote-authorizer.js';
 import { aclAuthorizer, isAwaitingTokens } from '../features/access/acl/authorizer.js';
 import { rightsTtlMs } from '../features/access/acl/known-tokens.js';
 import { tokenArrivals } from '../features/access/acl/server/token-arrivals.js';
+import { changeFollower } from '../features/access/acl/server/token-changes/change-follower.js';
 import { federationServer } from '../features/global/federation/server/federation-server.js';
 import { withMachineRights } from '../features/operations/machines/rights.js';
 import { isSameSecret } from '../kit/same-secret.js';
@@ -68,6 +69,7 @@ export function serverAuthorizer(
     server.role.isLeaderKnown &&
     blocker() === undefined;
   const setup = { clock, holdTimeoutMs: config.performance.rpcHoldTimeoutMs, isUnderWay };
+  const follower = server.use(changeFollower);
   const authorizer = aclAuthorizer({
     datacenter,
     isSetupSecret: (secret) =>
@@ -75,6 +77,7 @@ export function serverAuthorizer(
     defaultPolicy: acl.defaultPolicy,
     isListingGuarded: acl.enableKeyListPolicy,
     state: () => server.role.state,
+    viewFor: (state, secretId) => follower.viewFor(state, secretId),
     wallMs: () => clock.wallMs(),
     blocker,
   });

@@ -1,4 +1,5 @@
 import type { ServerParts } from '../cluster/server-module.js';
+import { changeFollower } from '../features/access/acl/server/token-changes/change-follower.js';
 import { dataLossServer } from '../features/global/federation/server/data-loss-server.js';
 import { namesServer } from '../features/governance/datacenter-names/server/names-server.js';
 import { boundsServer } from '../features/governance/global-bounds/server/bounds-server.js';
@@ -19,6 +20,7 @@ export function callRulesOf(use: ServerParts['use']): readonly CallRule[] {
     use(tenantShares).callRule,
     use(dataLossServer).callRule,
     use(importWait).callRule,
+    use(changeFollower).callRule,
     use(regionServer).callRule,
     use(namesServer).callRule,
     // After the federation's rule, so that it sees only the writes that enter this server's log.

@@ -91,6 +91,11 @@ export class StateHolder {
     return result;
   }
 
+  /** Wakes the requests that watch these keys, whose meaning has changed outside the state. */
+  wake(touched: readonly TouchedKeys[]): void {
+    this.#registry.fire(touched);
+  }
+
   /** Replaces the state by one from a snapshot, and wakes all requests that wait. */
   abandon(state: State, raftIndex: number): void {
     this.#state = state;

@@ -24,6 +24,11 @@ export interface AclAuthorizerOptions {
   readonly isListingGuarded?: boolean;
   /** The current replicated state. */
   state(): State;
+  /**
+   * The state by which the caller with a secret is judged, if the primary has told of a change to its
+   * token that the replicated state lacks. Otherwise it returns `state`.
+   */
+  viewFor?(state: State, secretId: string): State;
   /** The time in milliseconds since 1970, to judge whether tokens have expired. */
   wallMs(): number;
   /**
@@ -51,13 +56,15 @@ export function aclAuthorizer(options: AclAuthorizerOptions): Authorizer {
     },
     mayBeOwn(secretId) {
       const state = options.state();
-      const isKnown = tokensOf(state).bySecret(secretId) !== undefined;
+      const isKnown = [state, viewOf(options, secretId)].some(
+        (one) => tokensOf(one).bySecret(secretId) !== undefined,
+      );
       return isKnown || isAwaitingTokens(state, options.datacenter);
     },
     permissionsIn(secretId, datacenter) {
       const given = findToken(options, secretId);
       const token = given.isLocal ? findToken(options, '') : given;
-      const rules = rulesOfToken(options.state(), token, datacenter);
+      const rules = rulesOfToken(viewOf(options, secretId), token, datacenter);
       const { defaultPolicy } = options;
       return Object.assign(permissionsFrom({ rules, defaultPolicy, bearer: bearerOf(token) }), {
         isListingGuarded,
@@ -65,11 +72,13 @@ export function aclAuthorizer(options: AclAuthorizerOptions): Authorizer {
     },
     rightsIndexOf(secretId) {
       const state = options.state();
+      // No index tells when the primary's news came.
+      if (viewOf(options, secretId) !== state) return Infinity;
       const token = tokensOf(state).bySecret(secretId || anonymousToken.secretId);
       return token === undefined ? 0 : rulesIndexOf(state, token);
     },
     watchRights(secretId, watch) {
-      const state = options.state();
+      const state = viewOf(options, secretId);
       const token = tokensOf(state, watch).bySecret(secretId || anonymousToken.secretId);
       // The rights of the setup token end without a change to that token.
       if (isSetupToken(options, secretId)) return 0;
@@ -79,7 +88,7 @@ export function aclAuthorizer(options: AclAuthorizerOptions): Authorizer {
     },
     permissionsOf(secretId) {
       if (isSetupToken(options, secretId)) return setupPermissions(notReady(options));
-      const state = options.state();
+      const state = viewOf(options, secretId);
       const token = findToken(options, secretId);
       const { datacenter, defaultPolicy } = options;
       const bearer = bearerOf(token);
@@ -114,6 +123,11 @@ export function aclAuthorizer(options: AclAuthorizerOptions): Authorizer {
  * A stand-in for the anonymous token. It is used until the first leader has created the real one.
  */
 export const nobody: AclToken = { ...anonymousToken, createIndex: 0, modifyIndex: 0 };
+
+function viewOf(options: AclAuthorizerOptions, secretId: string): State {
+  const state = options.state();
+  return options.viewFor?.(state, secretId) ?? state;
+}
 
 function findToken(options: AclAuthorizerOptions, secretId: string): AclToken {
   const state = options.state();
@@ -151,7 +165,7 @@ export function isAwaitingTokens(state: State, datacenter: string): boolean {
  * have arrived, too: without them it would lack rights, or a denial.
  */
 function wholeToken(options: AclAuthorizerOptions, secretId: string): AclToken | undefined {
-  const state = options.state();
+  const state = viewOf(options, secretId);
   const token = tokensOf(state).bySecret(secretId);
   if (token === undefined || !isAwaitingTokens(state, options.datacenter)) return token;
   return hasAllLinks(state, token) ? token : undefined;

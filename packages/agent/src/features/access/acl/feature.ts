@@ -23,6 +23,7 @@ import { createRole, deleteRole, updateRole } from './role-commands.js';
 import { aclRoutes } from './routes.js';
 import { aclServer } from './server/acl-server.js';
 import { bootstrapTable, policyTable, roleTable, tokenTable } from './table.js';
+import { tokenChanges, waitingChanges } from './token-changes.js';
 import { createToken, deleteToken, reapTokens, updateToken } from './token-commands.js';
 import { tokenRights } from './token-rights.js';
 import {
@@ -76,6 +77,8 @@ export const acl: Feature = defineFeature({
     tokenSelf,
     tokenExpansion,
     tokenRights,
+    tokenChanges,
+    waitingChanges,
     tokenList,
     tokenCreate,
     tokenUpdate,

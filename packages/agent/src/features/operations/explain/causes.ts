@@ -47,8 +47,12 @@ const stateCauses = {
     cure: 'An election takes some seconds. If this lasts, repair datacenters or links until most voters reach each other: konsul datacenter list. Only if they are lost for good: konsul datacenter promote -without=majority.',
   },
   'replication-behind': {
-    text: 'is still copying global data from the primary, so later changes, such as deleted tokens, have no effect there yet',
+    text: 'is still copying global data from the primary, so later changes have no effect there yet',
     cure: 'Wait for the transfer, which continues by itself. If this happens often, write less global data, or give the link more bandwidth.',
+  },
+  'permissions-behind': {
+    text: 'does not enforce some changes of permissions yet, since they wait behind other global data',
+    cure: 'Wait for the transfer. To take a permission away sooner, delete the token and create another: both take effect there within seconds.',
   },
   'majority-behind': {
     text: 'has global writes that most voting datacenters lack, and delays further ones',

@@ -1,4 +1,5 @@
 import { shortDuration } from '../../../config/schema/short-duration.js';
+import type { SecondaryChanges } from '../../access/acl/token-changes.js';
 import type { FederationReport, TransferReport } from '../../global/federation/messages.js';
 import type { Cause } from './causes.js';
 
@@ -29,6 +30,19 @@ export function explainReplication(report: Report): readonly Cause[] {
     ];
     return [{ cause: 'replication-behind', subject: secondary.datacenter, evidence }];
   });
+}
+
+/** Names the changes of permissions that wait for a secondary, if there are any. */
+export function explainWaitingChanges(waiting: SecondaryChanges): readonly Cause[] {
+  const counts = [
+    ['changed policies', waiting.policies],
+    ['changed roles', waiting.roles],
+    ['edited tokens', waiting.tokens],
+    ['services with changed intentions', waiting.intentions],
+  ] as const;
+  const evidence = counts.filter(([, count]) => count > 0).map((parts) => parts.join(': '));
+  if (evidence.length === 0) return [];
+  return [{ cause: 'permissions-behind', subject: waiting.datacenter, evidence }];
 }
 
 function secondsLeft({ bytesLeft = 0, bytesPerSecond }: TransferReport): number {

@@ -1,8 +1,11 @@
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { globalLogOf } from '../../../global/federation/server/federation-server.js';
 import { aclBootstrap } from '../endpoints.js';
+import { waitingChanges } from '../token-changes.js';
 import { bootstrap } from './acl-bootstrap.js';
 import { AclReconciler } from './acl-reconciler.js';
+import { changeFollower } from './token-changes/change-follower.js';
+import { changeSource } from './token-changes/change-source.js';
 
 /** Bootstraps access control, creates built-in policies and tokens, and deletes expired tokens. */
 export function aclServer(server: ServerParts): ServerModule {
@@ -10,8 +13,10 @@ export function aclServer(server: ServerParts): ServerModule {
   const { config, disk, logger } = context;
   const log = globalLogOf(server);
   const reconciler = new AclReconciler({ ...context, ...log });
+  const ends = [server.use(changeSource), server.use(changeFollower)];
   return {
     answers: [
+      bind(waitingChanges, () => ends.flatMap(({ waiting }) => waiting.list())),
       bind(aclBootstrap, (token) => {
         const { datacenter, dataDirectory, settings } = config;
         const { primaryDatacenter } = settings;

@@ -11,6 +11,7 @@ const SERVICE_ENDPOINTS: ReadonlySet<string> = new Set([
 /** Endpoints that servers call for their own work. They count only if a user has named the datacenter. */
 const INTERNAL_ENDPOINTS: ReadonlySet<string> = new Set([
   'ACL.ReplicationStatus',
+  'ACL.TokenChanges',
   'ConnectCA.Found',
   'ConnectCA.Roots',
   'ConnectCA.SignIntermediate',

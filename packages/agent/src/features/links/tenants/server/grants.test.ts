@@ -8,8 +8,8 @@ const CLOSED: Record<string, string> = {
     BindingRuleDelete BindingRuleImport BindingRuleList BindingRuleRead BindingRuleUpdate
     BootstrapTokens Login Logout PolicyCreate PolicyDelete PolicyImport PolicyList
     PolicyRead PolicyUpdate ReplicationStatus RoleCreate RoleDelete RoleImport RoleList
-    RoleRead RoleUpdate TokenCreate TokenDelete TokenExpansion TokenImport TokenList
-    TokenRead TokenRights TokenSelf TokenUpdate`,
+    RoleRead RoleUpdate TokenChanges TokenCreate TokenDelete TokenExpansion TokenImport TokenList
+    TokenRead TokenRights TokenSelf TokenUpdate WaitingChanges`,
   Agent: 'Certify',
   Area: 'Apply CheckTls Get Join List Members',
   AutoEncrypt: 'Sign',

@@ -1,11 +1,12 @@
 import { timeoutSignal } from '@konsul/runtime';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import type { RequestCaller } from '../../../../request/server-role.js';
+import { waitingChanges } from '../../../access/acl/token-changes.js';
 import { federationStatus } from '../../../global/federation/endpoints.js';
 import { roleOf } from '../../../global/federation/table.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
 import type { Cause } from '../causes.js';
-import { explainReplication } from '../explain-replication.js';
+import { explainReplication, explainWaitingChanges } from '../explain-replication.js';
 
 const STATUS_TIMEOUT_MS = 2000;
 /** The probes wait for this answer of the datacenter's own leader. */
@@ -40,10 +41,18 @@ export async function replicationCauses(
   const own = context.config.datacenter;
   const datacenter = [own, explained].includes(record.primary) ? own : explained;
   const signal = timeoutSignal(context.clock, timeoutMs);
-  const causes = await requester()
-    .serve(federationStatus, {}, { datacenter, token, signal, isOverview: true })
+  const options = { datacenter, token, signal, isOverview: true };
+  const transfers = await requester()
+    .serve(federationStatus, {}, options)
     .then(explainReplication, () => []);
-  return causes.filter(
+  if (transfers.length === 0) return [];
+  const waiting = await requester()
+    .serve(waitingChanges, {}, options)
+    .catch(() => []);
+  const permissions = waiting
+    .filter((one) => transfers.some(({ subject }) => subject === one.datacenter))
+    .flatMap(explainWaitingChanges);
+  return [...transfers, ...permissions].filter(
     ({ subject }) => isShown(subject) && [subject, record.primary].includes(explained),
   );
 }

@@ -1,0 +1,257 @@
+import { drawId } from '@konsul/replicator/core';
+import { type Cancel, sleep, timeoutSignal } from '@konsul/runtime';
+import { createRepeater, type Repeater } from '../../../../../cluster/repeater.js';
+import type { ServerModule, ServerParts } from '../../../../../cluster/server-module.js';
+import type { CallRule } from '../../../../../request/call-rule.js';
+import { hasReason } from '../../../../../request/request-error.js';
+import type { State } from '../../../../../store/state.js';
+import { aclReplication } from '../../../../global/federation/acl-replication.js';
+import { otherPrimary, roleOf } from '../../../../global/federation/table.js';
+import { tokenSelf } from '../../endpoints.js';
+import { tokenExpansion } from '../../expansion.js';
+import { tokensOf } from '../../lookup.js';
+import { secretKey, tokenTable } from '../../table.js';
+import {
+  type TokenChanges,
+  tokenChanges,
+  tokenChangesCodec,
+  tokenChangesRequestCodec,
+} from '../../token-changes.js';
+import { tokenRights } from '../../token-rights.js';
+import { fingerprintOf } from './fingerprint.js';
+import { seal, unseal } from './seals.js';
+import { type Question, TokenOverlay } from './token-overlay.js';
+import { WaitingReports } from './waiting-reports.js';
+
+const INTERVAL_MS = 2000;
+/** The primary confirms every second that a secondary is in sync, so this allows one late heartbeat. */
+const LAG_SECONDS_MAX = 2.5;
+const LEADER_TIMEOUT_MS = 1000;
+/** A call that the transfer delays must still get through. */
+const CALL_TIMEOUT_MS = 10_000;
+/** The pause after the primary, or a hub on the way to it, has shown that it lacks the call. */
+const UNSUPPORTED_MS = 30_000;
+/** A new primary has this long to confirm the answers of the former one. */
+const HANDOVER_MS = 5000;
+/** After a call with secrets that are no tokens, further secrets wait this long. */
+const UNKNOWN_PAUSE_MS = 500;
+/** The reads that show callers their own tokens. */
+const OWN_TOKEN_READS: readonly string[] = [tokenSelf.name, tokenRights.name, tokenExpansion.name];
+
+type Parts = Pick<ServerParts, 'context' | 'holder' | 'requester'>;
+
+/**
+ * Asks the primary for changed tokens while this datacenter's copy lags (ADR 78). Each server asks
+ * for itself, so a change of the leader loses nothing. A failed call changes nothing.
+ */
+export class ChangeFollower implements ServerModule {
+  readonly waiting: WaitingReports;
+  readonly callRule: CallRule = {
+    wrapRead: (endpoint, { options: { token } }) =>
+      OWN_TOKEN_READS.includes(endpoint.name)
+        ? {
+            ...endpoint,
+            read: (state, request, watch) =>
+              endpoint.read(this.viewFor(state, token), request, watch),
+          }
+        : endpoint,
+  };
+  readonly #parts: Parts;
+  readonly #overlay = new TokenOverlay();
+  #repeater: Repeater | undefined;
+  #stopListening: Cancel | undefined;
+  /** The end of the last call. Calls take turns, so that a later answer is never the older one. */
+  #calls: Promise<unknown> = Promise.resolve();
+  /** The datacenter that gave the last answer. */
+  #source: string | undefined;
+  #cancelHandover: Cancel | undefined;
+  #unsupported: { readonly primary: string; readonly untilMs: number } | undefined;
+  #resolveAtMs = -Infinity;
+  #isFollowing = false;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+    this.waiting = new WaitingReports(parts.context.clock);
+  }
+
+  /** Whether the copy lags, and the primary has answered the last call. */
+  get isFollowing(): boolean {
+    return this.#isFollowing;
+  }
+
+  /** See {@link TokenOverlay.viewFor}. */
+  viewFor(state: State, secretId: string): State {
+    return this.#overlay.viewFor(state, secretId);
+  }
+
+  knows(secretId: string): boolean {
+    const view = this.viewFor(this.#parts.holder.state, secretId);
+    return tokensOf(view).bySecret(secretId) !== undefined;
+  }
+
+  start(): void {
+    const { context, holder } = this.#parts;
+    if (context.config.acl.isEnabled !== true) return;
+    this.#repeater = createRepeater({
+      ...context,
+      intervalMs: INTERVAL_MS,
+      task: () => this.#follow(),
+      onError: (error) => context.logger.warn('failed to follow changed tokens', { error }),
+    });
+    this.#stopListening = holder.onChanged((touched) => {
+      if (touched === undefined) this.#overlay.rewind();
+      if (this.#source !== undefined) this.#checkSource();
+    });
+  }
+
+  stop(): void {
+    this.#repeater?.stop();
+    this.#repeater = undefined;
+    this.#stopListening?.();
+    this.#cancelHandover?.();
+  }
+
+  /**
+   * Asks the primary for the tokens with these secrets. Only fingerprints leave this server.
+   *
+   * @returns false if there was no answer. Never rejects.
+   */
+  async resolve(secrets: readonly string[]): Promise<boolean> {
+    const { clock } = this.#parts.context;
+    if (clock.nowMs() < this.#resolveAtMs) await sleep(clock, this.#resolveAtMs - clock.nowMs());
+    const unknownOf = (some: readonly string[]): string[] => some.filter((one) => !this.knows(one));
+    let unknown = unknownOf([...new Set(secrets)]);
+    while (unknown.length > 0) {
+      const answer = await this.#ask(unknown);
+      if (answer === undefined) return false;
+      const askedCount = unknown.length;
+      unknown = unknownOf(unknown);
+      if (!answer.hasMore || unknown.length === askedCount) break;
+    }
+    // The share of each secret keeps a flood of them below 8 kB/s.
+    const pauseMs = Math.max(UNKNOWN_PAUSE_MS, 2 * unknown.length);
+    if (unknown.length > 0) this.#resolveAtMs = clock.nowMs() + pauseMs;
+    return true;
+  }
+
+  get #primary(): string | undefined {
+    return otherPrimary(this.#parts.holder.state, this.#parts.context.config.datacenter);
+  }
+
+  async #follow(): Promise<void> {
+    this.#overlay.prune(this.#parts.holder.state);
+    const isNeeded =
+      this.#primary !== undefined && (!this.#overlay.isEmpty || (await this.#isLagging()));
+    if (!isNeeded) {
+      this.#isFollowing = false;
+      return;
+    }
+    let answer = await this.#ask([]);
+    while (answer !== undefined && (answer.hasMore || this.#overlay.isSweeping)) {
+      answer = await this.#ask([]);
+    }
+  }
+
+  /** Only the leader knows the lag. Without one, nothing is copied. */
+  async #isLagging(): Promise<boolean> {
+    const { context, requester } = this.#parts;
+    try {
+      const signal = timeoutSignal(context.clock, LEADER_TIMEOUT_MS);
+      const { lagSeconds = Infinity } = await requester().serve(aclReplication, {}, { signal });
+      return lagSeconds > LAG_SECONDS_MAX;
+    } catch {
+      return true;
+    }
+  }
+
+  /** Resolves with undefined if there was no answer. */
+  #ask(secrets: readonly string[]): Promise<TokenChanges | undefined> {
+    const asked = this.#calls.then(async () => {
+      const answer = await this.#exchange(secrets);
+      this.#isFollowing = answer !== undefined;
+      return answer;
+    });
+    this.#calls = asked;
+    return asked;
+  }
+
+  async #exchange(secrets: readonly string[]): Promise<TokenChanges | undefined> {
+    const { context, holder } = this.#parts;
+    const primary = this.#primary;
+    if (primary === undefined || this.#repeater === undefined) return undefined;
+    const pause = this.#unsupported;
+    if (pause?.primary === primary && context.clock.nowMs() < pause.untilMs) return undefined;
+    const { restoredIndex } = holder;
+    try {
+      const question = this.#overlay.question(holder.state);
+      const answer = await this.#call(primary, question, secrets);
+      if (primary !== this.#primary || restoredIndex !== holder.restoredIndex) return undefined;
+      this.#setSource(primary);
+      this.#wake(this.#overlay.take(holder.state, question, answer));
+      this.waiting.note(context.config.datacenter, answer.waiting);
+      return answer;
+    } catch (error) {
+      // The failure of the link is reported by replication.
+      context.logger.debug('the primary has not said which tokens have changed', { error });
+      if (hasReason(error, 'UNSUPPORTED')) {
+        this.#unsupported = { primary, untilMs: context.clock.nowMs() + UNSUPPORTED_MS };
+        // Nobody would report that a deletion was undone.
+        this.#clear();
+      }
+      return undefined;
+    }
+  }
+
+  async #call(
+    primary: string,
+    question: Question,
+    secrets: readonly string[],
+  ): Promise<TokenChanges> {
+    const { context, holder, requester } = this.#parts;
+    const own = context.config.datacenter;
+    const nonce = drawId(context.rng);
+    const request = { nonce, wanted: secrets.map(fingerprintOf), ...question };
+    const outbound = { from: own, to: primary, codec: tokenChangesRequestCodec };
+    const answer = await requester().serve(tokenChanges, seal(holder.state, outbound, request), {
+      datacenter: primary,
+      token: '',
+      signal: timeoutSignal(context.clock, CALL_TIMEOUT_MS),
+    });
+    const inbound = { from: primary, to: own, codec: tokenChangesCodec, answers: nonce };
+    return unseal(holder.state, inbound, answer);
+  }
+
+  /** The next primary may lack a deletion of the former one. Its first answer says so. */
+  #checkSource(): void {
+    const { context, holder } = this.#parts;
+    const primary = this.#primary;
+    if (primary === this.#source) return;
+    if (primary === undefined && roleOf(holder.state).closed === undefined) this.#clear();
+    else if (this.#cancelHandover === undefined) {
+      const { clock } = context;
+      this.#cancelHandover = clock.schedule(clock.nowMs() + HANDOVER_MS, () => this.#clear());
+      this.#repeater?.trigger();
+    }
+  }
+
+  #setSource(source: string | undefined): void {
+    this.#source = source;
+    this.#cancelHandover?.();
+    this.#cancelHandover = undefined;
+  }
+
+  #clear(): void {
+    this.#setSource(undefined);
+    this.#wake(this.#overlay.clear(this.#parts.holder.state));
+  }
+
+  /** Ends the cached answers of these tokens, as a change of their rows would. */
+  #wake(secrets: readonly string[]): void {
+    const table = tokenTable.emptyTrees.secret.name;
+    if (secrets.length > 0) this.#parts.holder.wake([{ table, keys: secrets.map(secretKey) }]);
+  }
+}
+
+export function changeFollower(server: ServerParts): ChangeFollower {
+  return new ChangeFollower(server);
+}
