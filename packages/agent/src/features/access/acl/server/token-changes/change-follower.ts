@@ -76,7 +76,7 @@ export class ChangeFollower implements ServerModule {
 
   /** Whether the copy lags, and the primary has answered the last call. */
   get isFollowing(): boolean {
-    return this.#isFollowing;
+    return this.#isFollowing && this.#repeater !== undefined;
   }
 
   /** See {@link TokenOverlay.viewFor}. */

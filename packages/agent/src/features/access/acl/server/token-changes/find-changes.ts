@@ -70,7 +70,7 @@ export function* findChanges(
     else if (token !== undefined) {
       written.offer(version);
       if (token.modifyIndex !== token.createIndex) waiting.tokens += 1;
-      if (wanted.has(fingerprintOfToken(token))) found.push(key);
+      if (wanted.size > 0 && wanted.has(fingerprintOfToken(token))) found.push(key);
     }
   }
   const { items, isCut } = wantedItems(state, found, held);

@@ -5,8 +5,8 @@ import type { State } from '../../../../../store/state.js';
 import { isByMember, proveMember } from '../../../../global/federation/server/member-proof.js';
 import type { SealedMessage } from '../../token-changes.js';
 
-/** The ends of a message, and what it is. */
-export interface Envelope<Value> {
+/** The sender, the receiver and the codec of a message. */
+interface Envelope<Value> {
   readonly from: string;
   readonly to: string;
   readonly codec: Codec<Value>;
