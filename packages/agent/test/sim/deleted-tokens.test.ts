@@ -77,7 +77,7 @@ async function atSite(
 
 test('a rotation behind 10 MB takes effect at every agent, also for the replication token', async () => {
   await atSite({ serverCount: 3, clientCount: 1 }, async (site) => {
-    const { dc1, dc2, federation, makeToken, remove, statuses, all, expectSoon } = site;
+    const { dc2, federation, makeToken, remove, statuses, all, expectSoon } = site;
     const old = await makeToken();
     const replication = await makeToken(`acl = "write"\n${READER}`);
     const setReplication = async ({ SecretID: Token }: MadeToken) => {
@@ -105,20 +105,30 @@ test('a rotation behind 10 MB takes effect at every agent, also for the replicat
       expect(await statuses(nextReplication.SecretID, path), path).toEqual(all(200));
     }
     expect(await dc2.as(next.SecretID).ask('PUT kv/a', 'b')).toMatchObject({ status: 403 });
+    expect(await site.isBehind()).toBe(true);
+  });
+});
 
-    // The copy arrives in pieces, and neither token may change its fate meanwhile.
+test('a rotation holds while 10 MB arrive in pieces, and afterwards', async () => {
+  await atSite({}, async (site) => {
+    const { federation, statuses, all } = site;
+    const old = await site.makeToken();
+    await site.fillLink(10);
+    const next = await site.makeToken();
+    await site.remove(old);
+    await site.expectSoon(old.SecretID, 403);
     let roundCount = 0;
     for (; await site.isBehind(); roundCount += 1) {
       expect(await statuses(old.SecretID)).toEqual(all(403));
       expect(await statuses(next.SecretID)).toEqual(all(200));
-      await federation.sleep(15_000);
+      await federation.sleep(5000);
     }
-    expect(roundCount).toBeGreaterThan(10);
+    expect(roundCount).toBeGreaterThan(30);
     await federation.sleep(5000);
     expect(await statuses(old.SecretID)).toEqual(all(403));
     expect(await statuses(next.SecretID)).toEqual(all(200));
   });
-}, 180_000);
+});
 
 test('a deletion ends cached answers, DNS answers and open queries, and an undo lifts it', async () => {
   await atSite({ clientCount: 1 }, async (site) => {
@@ -232,7 +242,7 @@ test('a deletion counts through a hub, and after its tombstone is gone', async (
     expect(await site.statuses(kept.SecretID)).toEqual([200]);
     expect(await site.isBehind()).toBe(true);
   });
-}, 120_000);
+});
 
 test('a link in sync carries no question, and a flood of unknown secrets only a few', async () => {
   await atSite({}, async (site) => {
