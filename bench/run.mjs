@@ -19,6 +19,7 @@ const benches = {
   calls: 'agent/calls.mjs',
   global: 'agent/global.mjs',
   links: 'links/run.mjs',
+  tokens: 'links/tokens.mjs',
   hub: 'links/hub-load.mjs',
   fleet: 'fleet/run.mjs',
   scale: 'scale/run.mjs',
