@@ -21,6 +21,7 @@ const FILE = '/data/dns-answers.json';
 const DAY_MS = 86_400_000;
 const WEB: Question = { kind: 'service', name: 'web' };
 const DOWN = new RequestError('NO_SERVERS', 'none');
+const UNKNOWN_TOKEN = new RequestError('DENIED', 'no', { reason: 'UNKNOWN_TOKEN' });
 
 function instance(name: string, datacenter = 'dc1'): DnsInstance {
   const node = { node: name, address: '10.0.0.1', datacenter, meta: {} };
@@ -163,7 +164,7 @@ test.each([
   ['an empty answer', []],
   ['a critical instance', [{ ...instance('a'), status: 'critical' }]],
   ['a denial', new RequestError('DENIED', 'no')],
-  ['an unknown token', new RequestError('DENIED', 'no', { reason: 'UNKNOWN_TOKEN' })],
+  ['an unknown token', UNKNOWN_TOKEN],
   ['an unknown datacenter', new RequestError('NO_PATH_TO_DATACENTER', 'no')],
 ] as const)('%s removes all forms of a name from the disk at once', async (_, reply) => {
   const rig = await saved();
@@ -187,10 +188,23 @@ test('an unknown token removes the other names too, and an unknown tag removes n
   await rig.look({ ...WEB, tag: 'none' });
   rig.reply = DOWN;
   expect(await rig.look()).toBe('a stale');
-  rig.reply = new RequestError('DENIED', 'no', { reason: 'UNKNOWN_TOKEN' });
+  rig.reply = UNKNOWN_TOKEN;
   await rig.look({ ...WEB, name: 'other' });
   await rig.crash();
   expect(await rig.look()).toBe('failed');
+});
+
+test.each([
+  ['a token of its own', [instance('a')], 'a stale'],
+  ['the DNS token', UNKNOWN_TOKEN, 'failed'],
+])('a prepared query that is refused for %s', async (_, reply, expected) => {
+  const rig = await saved();
+  rig.reply = UNKNOWN_TOKEN;
+  await rig.look({ kind: 'query', name: 'other' });
+  rig.reply = reply;
+  await rig.pass(1000);
+  await rig.crash();
+  expect(await rig.look()).toBe(expected);
 });
 
 test('a filtered instance leaves the disk at once, and additions are written once a minute', async () => {
@@ -217,6 +231,18 @@ test('a result that was on its way does not bring back a name that is gone', asy
   expect(await rig.look()).toBe('failed');
 });
 
+test('a result that was on its way does not replace a later one', async () => {
+  const rig = await saved();
+  Object.assign(rig, { reply: [instance('a'), instance('b')], delayMs: 500 });
+  void rig.look();
+  await rig.pass(100);
+  Object.assign(rig, { reply: [instance('a')], delayMs: 0 });
+  await rig.look();
+  await rig.pass(1000);
+  rig.reply = DOWN;
+  expect(await rig.look()).toBe('a stale');
+});
+
 test('a name that is gone is noticed without a query', async () => {
   const rig = await saved();
   rig.reply = [];
@@ -236,6 +262,17 @@ test('a place that the servers forbid is removed, and is not kept again', async 
   expect(await rig.look()).toBe('a,b');
   rig.reply = DOWN;
   expect(await rig.look()).toBe('a stale');
+});
+
+test('a place that is allowed again is kept again, although it was the only one', async () => {
+  const rig = await saved([instance('b', 'dc2')]);
+  rig.forbidden = [{ service: 'web', datacenter: 'dc2' }];
+  await rig.pass(5000);
+  rig.forbidden = [];
+  await rig.pass(2000);
+  await rig.look();
+  rig.reply = DOWN;
+  expect(await rig.look()).toBe('b stale');
 });
 
 test('a machine that the servers refuse loses its answers', async () => {

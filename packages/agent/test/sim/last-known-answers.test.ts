@@ -309,3 +309,33 @@ test.each([
     if (status === 200) expect(Number(answer.headers['age'])).toBeGreaterThan(590);
   }),
 );
+
+test('?cached ends with its token, also while no server answers', () =>
+  inOutageScene({ clientCount: 1 }, async ({ dc1, dc2, federation }) => {
+    const { SecretID } = await dc1.ok<{ SecretID: string }>('PUT acl/token', {
+      ExpirationTTL: '1m',
+    });
+    const status = async () => (await dc2.as(SecretID).ask('GET health/service/web?cached')).status;
+    expect(await status()).toBe(200);
+    await federation.sleep(1000);
+    federation.world.crash('dc2-server1');
+    await federation.sleep(50_000);
+    expect(await status()).toBe(200);
+    await federation.sleep(10_000);
+    expect(await status()).toBe(500);
+  }));
+
+test('global writes cause no calls of the agents that keep answers', () =>
+  inOutageScene({ clientCount: 1 }, async ({ dc1, dc2, federation, look }) => {
+    await register(dc1, 'db');
+    await look('db.service.dc1');
+    for (let count = 0; count < 30; count += 1) {
+      await dc1.ok('PUT kv/global/a', String(count));
+      await federation.sleep(500);
+    }
+    type Load = { Endpoints: { Endpoint: string; Calls: number }[] };
+    const rows = (await dc2.ok<Load[]>('GET operator/top')).flatMap(({ Endpoints }) => Endpoints);
+    expect(rows.find(({ Endpoint }) => Endpoint === 'Region.ForbiddenPlaces')?.Calls).toBeLessThan(
+      4,
+    );
+  }));

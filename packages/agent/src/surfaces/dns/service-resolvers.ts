@@ -161,7 +161,8 @@ async function firstUsable(
   const find = async (lookup: SubsetLookup): Promise<Outcome> => {
     const note = onSilence && noting((isSilent) => open.set(lookup, isSilent));
     const outcome = await parts.find({ ...lookup, onSilence: note });
-    if (outcome.type !== 'failed' && !hasUsable(parts, outcome)) open.delete(lookup);
+    const isUnanswered = outcome.type === 'failed' && outcome.refusedBy === undefined;
+    if (!isUnanswered && !hasUsable(parts, outcome)) open.delete(lookup);
     return outcome;
   };
   const ask = (lookup: SubsetLookup): Promise<Outcome> => {

@@ -3,8 +3,9 @@ import type { AgentConfig } from '../../config/agent-config.js';
 import { demandUsable, readListenerPem } from '../../config/certificate-files.js';
 import { AgentError } from '../../errors.js';
 import { rightsTtlMs } from '../../features/access/acl/known-tokens.js';
+import { readExpiry } from '../../features/access/acl/token-rights.js';
 import type { LocalAgent } from '../../features/operations/agent/local-agent.js';
-import type { Requester } from '../../request/requester.js';
+import type { ReadOptions, Requester } from '../../request/requester.js';
 import { createAuditTrail } from '../../telemetry/audit-trail.js';
 import { createAuditor } from './auditor.js';
 import type { HttpServerOptions } from './http-options.js';
@@ -64,6 +65,8 @@ export function createHttpListeners(options: HttpListenersOptions): HttpListener
     rightsTtlMs: (): number => (config.acl.isEnabled === true ? rightsTtlMs(config.acl) : Infinity),
     deniesWhenDown: (): boolean => config.acl.downPolicy === 'deny',
     keepsForDays: (): boolean => config.dns.useCache,
+    readExpiry: async (caller: ReadOptions): Promise<number | undefined> =>
+      config.acl.isEnabled === true && caller.token ? await readExpiry(requester, caller) : 0,
   };
   const stop = async (): Promise<void> => {
     await Promise.all(started.splice(0).map((server) => server.stop()));

@@ -3,7 +3,7 @@ import type { Clock, Logger, Metrics, Network, Rng, TurnQueue } from '@konsul/ru
 import type { LocalAgent } from '../../features/operations/agent/local-agent.js';
 import type { Offload } from '../../host.js';
 import type { HttpConfig } from '../../kit/http/route.js';
-import type { Requester } from '../../request/requester.js';
+import type { ReadOptions, Requester } from '../../request/requester.js';
 import type { Tracer } from '../../request/tracer.js';
 import { WAITING_COUNT_MAX } from '../../request/waiting-room.js';
 import type { AgentLogger } from '../../telemetry/agent-logger.js';
@@ -75,6 +75,8 @@ export interface HttpServerOptions {
   readonly deniesWhenDown?: () => boolean;
   /** Whether `?cached` keeps its answers for three days instead of five minutes. Default: no. */
   readonly keepsForDays?: () => boolean;
+  /** Asks when the token of such an answer expires. Default: never. */
+  readonly readExpiry?: (caller: ReadOptions) => Promise<number | undefined>;
   /**
    * Returns the reason why requests currently get status 503, or undefined if they are answered
    * normally.

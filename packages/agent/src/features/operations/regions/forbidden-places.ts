@@ -1,7 +1,9 @@
+import type { Cancel } from '@konsul/runtime';
 import { demandAll } from '../../../kit/access-rules.js';
 import type { ReadEndpoint } from '../../../request/endpoint.js';
 import { listCodec, many, messageCodec, text } from '../../../store/message.js';
 import { type State, tablesIndex } from '../../../store/state.js';
+import type { StateHolder } from '../../../store/state-holder.js';
 import { federationRoleTable, roleOf } from '../../global/federation/table.js';
 import { areaTable } from '../../links/areas/table.js';
 import { configTable } from '../../mesh/config-entries/table.js';
@@ -11,6 +13,9 @@ import { watchRegions } from './table.js';
 
 /** Further places in a request are ignored. */
 export const PLACE_COUNT_MAX = 4096;
+
+/** The key of no row. The federation's own row changes with every global write, so no query watches it. */
+const REMOVAL_KEY = 'removal';
 
 /** A service in another datacenter. The service is empty for a node there. */
 export interface ServicePlace {
@@ -38,12 +43,30 @@ export const forbiddenPlaces: ReadEndpoint<PlacesQuestion, readonly ServicePlace
   request: messageCodec<PlacesQuestion>({ datacenter: text(1), places: many(2, placeCodec) }),
   response: listCodec(placeCodec),
   read(state, question, watch) {
-    for (const { name } of [federationRoleTable, areaTable]) watch.addPrefix(name, '');
-    const others = tablesIndex(state, configTable, federationRoleTable, areaTable);
-    const index = Math.max(watchRegions(state, watch), others);
-    return { index, value: forbiddenAmong(state, question) };
+    watch.addPrefix(areaTable.name, '');
+    watch.addKey(federationRoleTable.name, REMOVAL_KEY);
+    const index = Math.max(
+      1,
+      watchRegions(state, watch),
+      tablesIndex(state, configTable, areaTable),
+    );
+    return { index: index + removalCountOf(state), value: forbiddenAmong(state, question) };
   },
 };
+
+/** Wakes the queries of {@link forbiddenPlaces} when a datacenter is removed from the federation. */
+export function wakeAtRemovals(holder: Pick<StateHolder, 'state' | 'onChanged' | 'wake'>): Cancel {
+  let count = removalCountOf(holder.state);
+  return holder.onChanged(() => {
+    const before = count;
+    count = removalCountOf(holder.state);
+    if (count !== before) holder.wake([{ table: federationRoleTable.name, keys: [REMOVAL_KEY] }]);
+  });
+}
+
+function removalCountOf(state: State): number {
+  return roleOf(state).record?.cuts ?? 0;
+}
 
 function forbiddenAmong(
   state: State,

@@ -1,5 +1,5 @@
 import type { Cancel, Clock, Rng } from '@konsul/runtime';
-import { tokenRights } from '../../../features/access/acl/token-rights.js';
+import { readExpiry } from '../../../features/access/acl/token-rights.js';
 import type { ServicePlace } from '../../../features/operations/regions/forbidden-places.js';
 import type { Requester } from '../../../request/requester.js';
 import type { DnsBackend, DnsInstance, SilenceListener } from '../backend.js';
@@ -164,7 +164,9 @@ export class ResultKeeper {
   #keep(question: Question, result: Result, confirmedAtMs: number): void {
     const { table } = this.#store;
     const { binding } = this.#options.rules;
-    const { firstUsedAtMs = confirmedAtMs, usedAtMs = confirmedAtMs } = table.get(question) ?? {};
+    const former = table.get(question);
+    if (former !== undefined && former.confirmedAtMs > confirmedAtMs) return;
+    const { firstUsedAtMs = confirmedAtMs, usedAtMs = confirmedAtMs } = former ?? {};
     const known = { question, result, binding, confirmedAtMs, firstUsedAtMs, usedAtMs };
     if (this.#store.keep(known)) {
       const kept = table.get(question);
@@ -176,13 +178,23 @@ export class ResultKeeper {
   #removeName(question: Question, outcome: Outcome): void {
     const { datacenter: own } = this.#options;
     const refusedBy = outcome.type === 'failed' ? outcome.refusedBy : undefined;
-    if (refusedBy === own) this.clear();
-    else if (refusedBy !== undefined) this.#removeAll((item) => datacenterOf(item) === refusedBy);
+    if (refusedBy !== undefined) this.#onUnknownToken(question, refusedBy);
     this.#remove((table) => table.removeName(question));
     // A prepared query may have a token or rules of its own, so only a lookup can tell about it.
     if (question.tag === undefined && question.port === undefined) {
       doubt(this.#store.table.related(question), question.datacenter ?? own);
     }
+  }
+
+  #onUnknownToken({ kind }: Question, refusedBy: string): void {
+    const { datacenter: own } = this.#options;
+    if (kind === 'query') {
+      // The unknown token may be the query's own, so the lookup of another name decides.
+      const isWitness = ({ question: { kind: other, datacenter = own } }: Entry): boolean =>
+        (other === 'service' || other === 'node') && datacenter === refusedBy;
+      doubt(this.#store.table.entries().filter(isWitness).slice(0, 1));
+    } else if (refusedBy === own) this.clear();
+    else this.#removeAll((item) => datacenterOf(item) === refusedBy);
   }
 
   #removeAll(isGone: (item: Item, entry: Entry) => boolean): void {
@@ -208,10 +220,8 @@ export class ResultKeeper {
     const { binding } = rules;
     if (!rules.hasAccessControl || token !== rules.token) return;
     if (this.#store.expiry?.binding === binding) return;
-    const request = { secretId: token, datacenter };
-    const [rights] = (await requester.read(tokenRights, request, { consistency: 'stale' })).value;
-    if (rights === undefined || this.#isStopped) return;
-    this.#store.expiry = { binding, wallMs: rights.expirationTimeMs };
+    const wallMs = await readExpiry(requester, { token, datacenter });
+    if (wallMs !== undefined && !this.#isStopped) this.#store.expiry = { binding, wallMs };
   }
 
   #maintain(places: readonly ServicePlace[]): void {
@@ -238,8 +248,10 @@ export class ResultKeeper {
       void this.lookUp(entry.question, backend, { onSilence });
     }
     this.#store.saveIfDue();
-    if (entries.length === 0) this.#watch.stop();
-    const isIdle = entries.length === 0 && this.#options.file?.hasFailed !== true;
+    // Only the watch can tell that a place is allowed again.
+    const isWatchNeeded = entries.length > 0 || (rules.isOn && this.#watch.hasForbidden);
+    if (!isWatchNeeded) this.#watch.stop();
+    const isIdle = !isWatchNeeded && this.#options.file?.hasFailed !== true;
     this.#cancelTick = isIdle ? undefined : clock.schedule(nowMs + TICK_MS, () => this.#tick());
   }
 }

@@ -47,8 +47,12 @@ export class WithdrawalWatch {
     this.#options = options;
   }
 
+  get hasForbidden(): boolean {
+    return this.#forbidden.size > 0;
+  }
+
   isForbidden(place: ServicePlace): boolean {
-    return this.#forbidden.size > 0 && this.#forbidden.has(keyOf(place));
+    return this.hasForbidden && this.#forbidden.has(keyOf(place));
   }
 
   /** Starts the watch, or makes it include further places. */
@@ -65,6 +69,7 @@ export class WithdrawalWatch {
     this.#running?.abort();
     this.#query?.abort();
     this.#running = undefined;
+    this.#forbidden = new Map();
   }
 
   async #run(running: Cancellation): Promise<void> {
@@ -101,7 +106,7 @@ export class WithdrawalWatch {
       { token, consistency: 'stale', minIndex, waitMs: WAIT_MS, signal },
     );
     this.#forbidden = new Map(answer.value.map((place) => [keyOf(place), place]));
-    if (this.#forbidden.size > 0) onForbidden();
+    if (this.hasForbidden) onForbidden();
     await onAccepted(token).catch(() => undefined);
     return answer.index;
   }

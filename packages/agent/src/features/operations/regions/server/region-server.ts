@@ -3,6 +3,7 @@ import type { CallRule } from '../../../../request/call-rule.js';
 import { dataLossServer } from '../../../global/federation/server/data-loss-server.js';
 import { regionWrite } from '../../../mesh/config-entries/region-entry.js';
 import { regionCheck, regionList, regionPin } from '../endpoints.js';
+import { wakeAtRemovals } from '../forbidden-places.js';
 import { REGION_FORMAT } from '../table.js';
 import { Pins } from './pins.js';
 import { regionRule } from './region-rule.js';
@@ -11,6 +12,7 @@ import { writeRegion } from './write-region.js';
 /** The part of regions that runs only on servers: changes them, and keeps this datacenter's copy. */
 export function regionServer(server: ServerParts): ServerModule & { readonly callRule: CallRule } {
   const pins = new Pins(server);
+  const stopWaking = wakeAtRemovals(server.holder);
   return {
     callRule: regionRule({
       datacenter: server.context.config.datacenter,
@@ -24,6 +26,9 @@ export function regionServer(server: ServerParts): ServerModule & { readonly cal
       bind(regionList, () => pins.enforced),
     ],
     begin: () => pins.begin(),
-    stop: () => pins.stop(),
+    stop() {
+      stopWaking();
+      return pins.stop();
+    },
   };
 }
