@@ -38,6 +38,13 @@ export const mistakes = [
     test,
   },
   {
+    name: 'old answers outlast their token',
+    file: `${folder}/result-keeper.ts`,
+    text: 'if (hasExpired) return undefined;',
+    replacement: '',
+    test,
+  },
+  {
     name: 'a removed answer stays on the disk until the next save',
     file: `${folder}/result-store.ts`,
     text: 'if (removal(this.#saved)) this.#write();',

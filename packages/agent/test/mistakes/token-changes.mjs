@@ -66,6 +66,13 @@ export const mistakes = [
     test,
   },
   {
+    name: 'a new token keeps the permissions of a deleted policy',
+    file: `${FOLDER}/resolved-tokens.ts`,
+    text: 'if (row === undefined) transaction.table(table).delete(key);',
+    replacement: 'if (row === undefined) continue;',
+    test,
+  },
+  {
     name: 'a primary that lacks data tells of tokens',
     file: `${FOLDER}/change-source.ts`,
     text: ' && role.closed === undefined',

@@ -1,128 +1,12 @@
-import { seededRng, silentLogger, silentMetrics, sleep } from '@konsul/runtime';
-import { VirtualClock, VirtualDisk } from '@konsul/simulation';
 import { expect, test } from 'vitest';
-import type { AgentConfig } from '../../src/config/agent-config.js';
-import { defaultSettings } from '../../src/config/defaults.js';
 import { RequestError } from '../../src/request/request-error.js';
-import type { DnsInstance } from '../../src/surfaces/dns/backend.js';
-import { LastKnownAnswers } from '../../src/surfaces/dns/last-known/last-known-answers.js';
-import {
-  ask,
-  backendOf,
-  type Outcome,
-  type Question,
-} from '../../src/surfaces/dns/last-known/question.js';
-import { ResultFile } from '../../src/surfaces/dns/last-known/result-file.js';
+import type { Question } from '../../src/surfaces/dns/last-known/question.js';
 import { ENTRY_COUNT_MAX } from '../../src/surfaces/dns/last-known/result-table.js';
-import { KeepingRules } from '../../src/surfaces/dns/last-known/rules.js';
-import { outcomeOf } from '../../src/surfaces/dns/outcome.js';
+import { DOWN, instance, Rig, saved, WEB } from './last-known-rig.js';
 
 const FILE = '/data/dns-answers.json';
 const DAY_MS = 86_400_000;
-const WEB: Question = { kind: 'service', name: 'web' };
-const DOWN = new RequestError('NO_SERVERS', 'none');
 const UNKNOWN_TOKEN = new RequestError('DENIED', 'no', { reason: 'UNKNOWN_TOKEN' });
-
-function instance(name: string, datacenter = 'dc1'): DnsInstance {
-  const node = { node: name, address: '10.0.0.1', datacenter, meta: {} };
-  return { node, address: '', port: 80, weights: { passing: 1, warning: 1 }, status: 'passing' };
-}
-
-/** An agent whose lookups give `reply` after `delayMs`. */
-class Rig {
-  readonly clock = new VirtualClock();
-  readonly disk = new VirtualDisk({ rng: seededRng(1) });
-  readonly config = {
-    ...structuredClone({ dns: defaultSettings.dns, acl: defaultSettings.acl }),
-  } as AgentConfig;
-  reply: readonly DnsInstance[] | RequestError = [instance('a')];
-  forbidden: readonly object[] = [];
-  delayMs = 0;
-  wallStepMs = 0;
-  writeCount = 0;
-  isFileFailing = false;
-  isRefused = false;
-  answers!: LastKnownAnswers;
-  readonly #backend = backendOf(({ name }) =>
-    outcomeOf(async (): Promise<Outcome> => {
-      const { reply, delayMs } = this;
-      if (delayMs > 0) await sleep(this.clock, delayMs);
-      if (reply instanceof RequestError) throw reply;
-      return { type: 'found', value: { items: reply, service: name } };
-    }, 'dc1'),
-  );
-
-  set<Part extends 'dns' | 'acl'>(part: Part, changes: Partial<AgentConfig[Part]>): void {
-    Object.assign(this.config[part], changes);
-    this.answers?.reloaded();
-  }
-
-  async start(hasDirectory = true): Promise<this> {
-    await this.disk.makeDirectory('/data');
-    const clock = {
-      nowMs: () => this.clock.nowMs(),
-      wallMs: () => this.clock.wallMs() + this.wallStepMs,
-      schedule: this.clock.schedule.bind(this.clock),
-      defer: this.clock.defer.bind(this.clock),
-    };
-    const note = (isFailing: boolean) => (): void => {
-      this.isFileFailing = isFailing;
-      this.writeCount += 1;
-    };
-    const directory = { path: '/data', disk: this.disk.session() };
-    const condition = { raise: note(true), clear: note(false) };
-    const file = new ResultFile({ directory, clock, logger: silentLogger, condition });
-    const read = async () => ({ index: 1, value: this.forbidden });
-    this.answers = new LastKnownAnswers({
-      rules: new KeepingRules(this.config, 'salt', () => this.isRefused),
-      backend: this.#backend,
-      requester: { read, serve: async () => ['dc1', 'dc2'] } as never,
-      file: hasDirectory ? file : undefined,
-      datacenter: 'dc1',
-      clock,
-      rng: seededRng(1),
-      metrics: silentMetrics,
-      conditions: undefined,
-    });
-    await this.answers.start();
-    return this;
-  }
-
-  /** Starts again after a loss of power, while no server answers. */
-  async crash(): Promise<void> {
-    await this.pass(0);
-    this.disk.crash();
-    void this.answers.stop();
-    this.reply = DOWN;
-    await this.start();
-  }
-
-  async pass(durationMs: number): Promise<void> {
-    const untilMs = this.clock.nowMs() + durationMs;
-    do {
-      this.clock.advanceBy(Math.min(250, untilMs - this.clock.nowMs()));
-      await new Promise(setImmediate);
-    } while (this.clock.nowMs() < untilMs);
-  }
-
-  async look(question = WEB): Promise<string> {
-    const fallback = this.answers.over(this.#backend);
-    const outcome = await ask(fallback?.backend ?? this.#backend, question, {});
-    if (outcome.type !== 'found') return outcome.type;
-    const names = (outcome.value.items as DnsInstance[]).map(({ node }) => node.node).sort();
-    return names.join() + (fallback?.staleAgeMs() === undefined ? '' : ' stale');
-  }
-}
-
-/** An agent that has saved the answer of `web`. */
-async function saved(reply = [instance('a')]): Promise<Rig> {
-  const rig = new Rig();
-  rig.set('dns', { useCache: true });
-  rig.reply = reply;
-  await (await rig.start()).look();
-  await rig.pass(3000);
-  return rig;
-}
 
 test('an old answer needs the key and allow_stale', async () => {
   for (const changes of [{}, { useCache: false }, { allowStale: false }]) {
@@ -284,6 +168,51 @@ test('a machine that the servers refuse loses its answers', async () => {
   await rig.crash();
   expect(await rig.look()).toBe('failed');
 });
+
+test('another datacenter that does not know the token loses its instances in all names', async () => {
+  const rig = await saved([instance('a'), instance('b', 'dc2')]);
+  rig.reply = UNKNOWN_TOKEN;
+  await rig.look({ kind: 'service', name: 'other', datacenter: 'dc2' });
+  await rig.crash();
+  expect(await rig.look()).toBe('a stale');
+});
+
+test('a deleted token is noticed without a query', async () => {
+  const rig = await saved();
+  rig.forbidden = UNKNOWN_TOKEN;
+  await rig.pass(1000);
+  await rig.crash();
+  expect(await rig.look()).toBe('failed');
+});
+
+test('old answers end when the token expires, also after a restart', async () => {
+  const rig = new Rig();
+  rig.set('dns', { useCache: true });
+  rig.set('acl', { isEnabled: true });
+  rig.expirationTimeMs = rig.clock.wallMs() + 5000;
+  await (await rig.start()).look();
+  await rig.pass(3000);
+  rig.forbidden = DOWN;
+  await rig.crash();
+  expect(await rig.look()).toBe('a stale');
+  await rig.pass(3000);
+  expect(await rig.look()).toBe('failed');
+});
+
+test.each([DOWN, [instance('a')]])(
+  'a denial during a slow lookup leaves no old answer, %#',
+  async (reply) => {
+    const rig = await saved();
+    Object.assign(rig, { reply, delayMs: 3000 });
+    const slow = rig.look();
+    Object.assign(rig, { reply: UNKNOWN_TOKEN, delayMs: 0 });
+    await rig.look({ ...WEB, name: 'other' });
+    await rig.pass(3000);
+    expect(await slow).not.toContain('stale');
+    rig.reply = DOWN;
+    expect(await rig.look()).toBe('failed');
+  },
+);
 
 test('a rate limit is no outage, but an overloaded server is', async () => {
   const rig = await saved();

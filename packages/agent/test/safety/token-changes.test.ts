@@ -10,6 +10,8 @@ import {
   globalTokenKey,
   policyDefinitionCodec,
   policyKey,
+  roleDefinitionCodec,
+  roleKey,
   tokenDefinitionCodec,
 } from '../../src/features/access/acl/table.js';
 import { type SealedMessage, tokenChanges } from '../../src/features/access/acl/token-changes.js';
@@ -31,11 +33,11 @@ function deletion(accessorId: string): WriteOperation {
   return { type: 'delete', key: globalTokenKey(accessorId) };
 }
 
-function policy(access: string, description = '') {
+function policy(access: string, description = '', id = 'p') {
   const rules = `key "a" { policy = "${access}" }`;
-  const content = { id: 'p', name: 'p', description, rules, datacenters: [] };
+  const content = { id, name: id, description, rules, datacenters: [] };
   const value = policyDefinitionCodec.encode(content);
-  return { type: 'set', key: policyKey('p'), kind: itemKinds.aclPolicy, value } as const;
+  return { type: 'set', key: policyKey(id), kind: itemKinds.aclPolicy, value } as const;
 }
 
 /** The primary dc1, and a server of dc2 whose copy stands still. Both have the tokens `a` and `b`. */
@@ -195,6 +197,66 @@ test('the policies of a new token count for it alone, and no secret is sent', as
   primary.write(deletion('c'));
   await round();
   expect(accessOf('c')).toBe('refused');
+});
+
+test('a new token gets its new role, and nothing from a policy that is deleted', async () => {
+  // A datacenter without any policy would count as one that awaits its tokens.
+  const { primary, resolve, accessOf } = pair(policy('deny', '', 'other'));
+  const grants = { serviceIdentities: [], nodeIdentities: [], templatedPolicies: [] };
+  const policies = [{ id: 'p', name: '' }];
+  const role = roleDefinitionCodec.encode({
+    id: 'r',
+    name: 'r',
+    description: '',
+    policies,
+    ...grants,
+  });
+  const roles = [{ id: 'r', name: '' }];
+  const value = tokenDefinitionCodec.encode({
+    ...emptyToken,
+    accessorId: 'c',
+    secretId: 'secret-c',
+    roles,
+  });
+  primary.write(
+    { type: 'set', key: roleKey('r'), kind: itemKinds.aclRole, value: role },
+    { type: 'set', key: globalTokenKey('c'), kind: itemKinds.aclToken, value },
+  );
+  await resolve('c');
+  expect(accessOf('c')).toBe('read');
+  primary.write(token('d'), { type: 'delete', key: policyKey('p') });
+  await resolve('d');
+  expect(accessOf('d')).toBe('none');
+});
+
+test('a new token follows the copy as soon as that has caught up', async () => {
+  const { primary, authorizer, catchUp, resolve, accessOf } = pair();
+  primary.write(policy('write'), token('c'));
+  await resolve('c');
+  expect(authorizer.rightsIndexOf?.('secret-c')).toBe(Infinity);
+  primary.write(policy('deny'));
+  catchUp();
+  expect(accessOf('c')).toBe('none');
+});
+
+test('a new token is refused after its deletion, also without a tombstone', async () => {
+  const { primary, round, resolve, accessOf } = pair();
+  primary.write(token('c'));
+  await resolve('c');
+  primary.write(deletion('c'));
+  primary.act({ type: 'reap', keys: [globalTokenKey('c')] });
+  await round();
+  expect(accessOf('c')).toBe('refused');
+});
+
+test('a copy that goes back is told of deletions again', async () => {
+  const { copy, catchUp, round, accessOf } = await afterDeletion();
+  const { state, appliedIndex } = copy;
+  catchUp();
+  await round();
+  copy.abandon(state, appliedIndex);
+  await round();
+  expect(accessOf('a')).toBe('refused');
 });
 
 test('a new token works at once in a crowd of calls with the deleted one', async () => {
