@@ -40,12 +40,13 @@ async function play({ federation, dc1 }: Elected): Promise<void> {
   );
 
   const token = await dc1.ok<{ AccessorID: string }>('PUT acl/token', {});
-  const session = await dc1.ok<{ ID: string }>('PUT session/create', {});
+  const session = await dc1.ok<{ ID: string }>('PUT session/create', { Behavior: 'delete' });
   const rollout = { ID: 'r', Changes: [{ Key: 'global/r', Value: 'eA==' }], Waves: [['dc9']] };
   const urgent: readonly (readonly [string, (string | object)?])[] = [
     ['PUT kv/global/durable?durable', 'x'],
     [`PUT global/lock/global/lock?acquire=${LOCK_ID}&ttl=1h`, 'x'],
     [`PUT kv/global/by-session?acquire=${session.ID}`, 'x'],
+    [`PUT session/destroy/${session.ID}`],
     [`DELETE acl/token/${token.AccessorID}`],
     ['PUT config', { Kind: 'service-defaults', Name: 'web' }],
     ['PUT rollout', { ...rollout, Hold: '1h' }],

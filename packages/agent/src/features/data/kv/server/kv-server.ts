@@ -2,7 +2,10 @@ import type { Cancel } from '@konsul/runtime';
 import type { ServerModule, ServerParts } from '../../../../cluster/server-module.js';
 import { TombstoneClock } from '../../../../cluster/tombstone-clock.js';
 import { entryOf } from '../../../../store/command-set.js';
+import { federationServer } from '../../../global/federation/server/federation-server.js';
 import { reapTombstonesCommand } from '../commands.js';
+import { GLOBAL_PREFIX } from '../global-keys.js';
+import { lockTable } from '../table.js';
 import { earlyReaper } from './early-reaper.js';
 import { unlockedKeysServer } from './unlocked-keys-server.js';
 
@@ -14,17 +17,31 @@ export function kvServer(server: ServerParts): ServerModule {
   const reaper = new TombstoneReaper(server);
   const unlockedKeys = unlockedKeysServer(server);
   const early = earlyReaper(server);
+  let stopWatchingLocks: Cancel | undefined;
   return {
     ...unlockedKeys,
     begin() {
       reaper.begin();
       early.begin();
+      stopWatchingLocks ??= sendLockChanges(server);
     },
     end() {
       reaper.end();
       early.end();
+      stopWatchingLocks?.();
+      stopWatchingLocks = undefined;
     },
   };
+}
+
+/** The end of a session can delete a global key without any request, and that must not wait for a batch. */
+function sendLockChanges({ holder, use }: ServerParts): Cancel {
+  return holder.onChanged((touched = []) => {
+    for (const { table, keys } of touched) {
+      if (table === lockTable.name && keys.some((key) => key.startsWith(GLOBAL_PREFIX)))
+        use(federationServer).federation.sendBatch();
+    }
+  });
 }
 
 /** The dependencies of {@link TombstoneReaper}. */

@@ -107,7 +107,7 @@ export class Federation {
       store: this.#store,
       replicator: () => this.#leading(),
       logBlocker: options.elections?.logBlocker,
-      sendBatch: (datacenter) => this.#replicator?.sendBatch(datacenter),
+      sendBatch: (datacenter) => this.sendBatch(datacenter),
     });
     this.#checks = checks;
     this.#exchange = new WriteExchange({
@@ -332,7 +332,12 @@ export class Federation {
     author: Author = {},
   ): Promise<CommitResult> {
     const write = { type: 'write', claim: undefined, id: undefined, operations } as const;
-    return this.#exchange.commit(write, author).finally(() => this.#replicator?.sendBatch());
+    return this.#exchange.commit(write, author).finally(() => this.sendBatch());
+  }
+
+  /** Sends the writes that wait for a batch at once: to one secondary, or to all. */
+  sendBatch(datacenter?: string): void {
+    this.#replicator?.sendBatch(datacenter);
   }
 
   async #proposeInRun(action: RoleAction): Promise<CommitResult> {
