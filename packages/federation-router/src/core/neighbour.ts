@@ -76,10 +76,14 @@ export class NeighbourState {
     return !this.isSilent && this.rttMs !== undefined && this.failure?.type !== 'refused';
   }
 
-  /** Whether the server counts as reached, although all heartbeats since that time still wait. */
-  isDelayedSince(sinceMs: number): boolean {
+  /**
+   * Whether the link shows progress since that time, although all later heartbeats still wait.
+   * @param sampleMs - the time between two readings of the link.
+   */
+  isDelayedSince(sinceMs: number, sampleMs: number): boolean {
     const isConnected = this.failure === undefined || this.failure.type === 'silent';
-    return this.isUsable && isConnected && this.askedAtMs < sinceMs;
+    const isMoving = Math.max(this.heardAtMs, this.activity.busyAtMs + sampleMs) >= sinceMs;
+    return this.isUsable && isConnected && isMoving && this.askedAtMs < sinceMs;
   }
 
   /** Notes an answer. */

@@ -123,7 +123,7 @@ export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
 
   /** Whether a ping that was sent at `sinceMs` waits on a busy link, as the heartbeats after it do. */
   isDelayed(neighbour: Neighbour, sinceMs: number): boolean {
-    return this.#peers.get(keyOf(neighbour))?.isDelayedSince(sinceMs) === true;
+    return this.#peers.get(keyOf(neighbour))?.isDelayedSince(sinceMs, this.#msOf(1)) === true;
   }
 
   /** The datacenters that a neighbour may reach through this one. */

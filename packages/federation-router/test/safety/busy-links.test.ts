@@ -71,3 +71,29 @@ test('a transfer excuses no ping that later heartbeats have overtaken', async ()
   const isStalled = (method: string) => method !== REACH_METHOD;
   expect((await readAroundStall({ bytesPerMs: 30, isStalled })).isOffline).toBe(true);
 });
+
+test('on an idle link, a read leaves a silent server after 2 s, however rare heartbeats are', async () => {
+  const clock = new VirtualClock();
+  let silentPort: number | undefined;
+  const pool = {
+    async call({ port }: { port: number }, method: string) {
+      if (method === 'read') silentPort ??= port;
+      return port === silentPort ? new Promise<never>(() => {}) : NOTHING;
+    },
+    renew: async () => false,
+  };
+  const router = createFederationRouter({ localDatacenter: 'a', pool, clock });
+  router.addArea('wan');
+  for (let port = 1; port <= 300; port += 1)
+    router.serverJoined('wan', {
+      name: `${port}.b`,
+      datacenter: 'b',
+      endpoint: { host: 'b', port },
+    });
+  createReach({ localDatacenter: 'a', router, pool, clock }).start();
+  await pass(clock, 100);
+  await pass(clock, 100);
+  const read = outcomeOf(router.call('b', 'read', NOTHING, { isRepeatable: true }));
+  for (let nowMs = 0; nowMs < 2_200; nowMs += 100) await pass(clock, 100);
+  expect(read.value).toEqual(NOTHING);
+});
