@@ -91,6 +91,35 @@ test('waiting requests keep their order and their bytes, and each gets its own a
   expect(started.indexOf(99)).toBeLessThan(20);
 });
 
+test('the small answers of ordered calls keep their order, whatever their method and size', async () => {
+  const { sim, call } = await pair();
+  const answered: number[] = [];
+  const ask = async (at: number) => {
+    if (at >= 30) await sim.sleep(at * 20);
+    await call(at % 3 === 0 ? 'put' : 'get', `${(at * 397) % 4_000}`, {});
+    answered.push(at);
+  };
+  const heartbeat = sim.sleep(200).then(() => call('get', '10').then(() => answered.length));
+  const [countBefore] = await sim.run(Promise.all([heartbeat, times(40, ask)]));
+  expect(answered).toEqual([...Array(40).keys()]);
+  expect(countBefore).toBeLessThan(25);
+});
+
+test('the small answer of an ordered call overtakes a large one', async () => {
+  const { sim, call, timed } = await pair();
+  const [, smallMs] = await sim.run(
+    Promise.all([call('get', '100000', {}), timed(call('get', '10', {}))]),
+  );
+  expect(smallMs).toBeLessThan(600);
+});
+
+test('a server that closes delivers a burst that takes longer than its drain timeout', async () => {
+  const { sim, b, call } = await pair();
+  const closed = sim.sleep(300).then(() => b.server.close({ drainTimeoutMs: 1_000 }));
+  const [answers] = await sim.run(Promise.all([times(30, () => call('get', '3500')), closed]));
+  expect(answers).toHaveLength(30);
+});
+
 test('waiting requests do not count as open calls of the server', async () => {
   const { sim, call } = await pair({ limits: { callCountMax: 3 } });
   expect(await sim.run(times(30, () => call('put', new Uint8Array(3_000))))).toHaveLength(30);

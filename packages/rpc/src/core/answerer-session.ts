@@ -59,6 +59,7 @@ export type AnswererEffect =
       readonly deadlineMs: number;
       readonly isStreaming: boolean;
       readonly takesProgress?: boolean;
+      readonly isUnordered?: boolean;
     }
   /**
    * Asks a streaming call for its next answer, since the caller's flow control window has space for
@@ -212,7 +213,7 @@ export class AnswererSession implements ProtocolCore<AnswererInput, AnswererEffe
   }
 
   #start(frame: RequestFrame, nowMs: number): void {
-    const { id, method, body, metadata, deadlineMs, takesProgress } = frame;
+    const { id, method, body, metadata, deadlineMs, takesProgress, isUnordered } = frame;
     const { requestBytesMax } = this.#options;
     const requestBytes = body.length + metadataBytes(metadata);
     if (this.#requestBytes + requestBytes > requestBytesMax) {
@@ -236,7 +237,8 @@ export class AnswererSession implements ProtocolCore<AnswererInput, AnswererEffe
     });
     const isStreaming = windowBytes > 0;
     const plain = { type: 'run', id, method, body, deadlineMs, isStreaming } as const;
-    const run = takesProgress ? { takesProgress, ...plain } : plain;
+    const tracked = takesProgress ? { takesProgress, ...plain } : plain;
+    const run = isUnordered ? { isUnordered, ...tracked } : tracked;
     this.#effects.push(metadata === undefined ? run : { metadata, ...run });
   }
 

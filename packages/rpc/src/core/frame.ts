@@ -32,6 +32,8 @@ export interface RequestFrame {
   readonly metadata?: CallMetadata | undefined;
   /** The caller wants to hear of the progress that the handler reports. */
   readonly takesProgress?: boolean | undefined;
+  /** A small answer may overtake those of other calls, and be overtaken. */
+  readonly isUnordered?: boolean | undefined;
 }
 
 /** Answers a call, completely or in part. */

@@ -8,6 +8,7 @@ import {
   type Frame,
   type KeepAliveOptions,
 } from '../core/index.js';
+import type { SendOrder } from '../core/transfer/piece-sender.js';
 import { pacesBursts } from '../core/transfer/transfer-frame.js';
 import { FRAME_OVERHEAD_BYTES } from '../wire/frame-codec.js';
 import { type Body, bytesOf } from './body.js';
@@ -59,8 +60,8 @@ export class AnswererConnection {
   #waitingPulls: number[] = [];
   /** See {@link QUEUED_BYTES_MAX}. */
   readonly #waitingRuns = new Map<number, RunEffect>();
-  /** The classes of the calls that are still to be answered, if bursts are paced. */
-  readonly #classes: Map<number, string> | undefined;
+  /** The order of the answers that are still to come, while bursts are paced. */
+  #orders: Map<number, SendOrder> | undefined;
 
   constructor(options: AnswererConnectionOptions) {
     this.#options = options;
@@ -68,7 +69,7 @@ export class AnswererConnection {
     const answerBytesMax = connection.hello.frameBytesMax - FRAME_OVERHEAD_BYTES;
     const nowMs = clock.nowMs();
     if (connection.isPaced === true && pacesBursts(connection.hello)) {
-      this.#classes = new Map();
+      this.#orders = new Map();
       shortenRecords(connection.stream);
     }
     this.#driver = new Driver<AnswererInput, AnswererEffect>({
@@ -112,6 +113,12 @@ export class AnswererConnection {
   /** Accepts no more calls, and closes when the last one has ended. */
   drain(reason: string): void {
     this.#driver.input({ type: 'drain', reason });
+  }
+
+  /** Hands all small answers to the system at once, which still delivers them after a close. */
+  stopPacingBursts(): void {
+    this.#orders = undefined;
+    this.#channel.flush();
   }
 
   destroy(): void {
@@ -161,7 +168,7 @@ export class AnswererConnection {
         else this.#pull(effect.id);
         return;
       case 'abort':
-        this.#classes?.delete(effect.id);
+        this.#orders?.delete(effect.id);
         if (this.#waitingRuns.delete(effect.id)) this.#driver.input({ type: 'end', id: effect.id });
         this.#calls.get(effect.id)?.context.abort(effect.reason);
         this.#closeAnswers(effect.id);
@@ -177,12 +184,12 @@ export class AnswererConnection {
 
   /** A refused call has no class. Its answer never waits, so a peer cannot pile such answers up. */
   #send(frame: Frame): void {
-    if (frame.type !== 'response' || frame.more || this.#classes === undefined) {
+    if (frame.type !== 'response' || frame.more || this.#orders === undefined) {
       this.#channel.send(frame);
       return;
     }
-    this.#channel.send(frame, { isOrdered: false, trafficClass: this.#classes.get(frame.id) });
-    this.#classes.delete(frame.id);
+    this.#channel.send(frame, this.#orders.get(frame.id));
+    this.#orders.delete(frame.id);
   }
 
   #run(effect: RunEffect): void {
@@ -202,9 +209,12 @@ export class AnswererConnection {
       reportedAtMs: Number.NEGATIVE_INFINITY,
     };
     if (effect.takesProgress) context.reportProgress = (progress) => this.#report(id, progress);
-    const classes = this.#classes?.set(id, method);
+    const isOrdered = effect.isUnordered !== true;
+    const orders = this.#orders?.set(id, { isOrdered, trafficClass: method });
     context.setTrafficClass =
-      classes && ((name) => void (classes.has(id) && classes.set(id, name)));
+      orders &&
+      ((trafficClass) =>
+        void (orders.has(id) && orders.set(id, { isOrdered: false, trafficClass })));
     this.#calls.set(id, call);
     try {
       const result = handler(context, body);

@@ -118,6 +118,13 @@ export class CallChannel {
     this.#onDequeued(id);
   }
 
+  /** Writes the small frames that wait for the window. */
+  flush(): void {
+    const frames = this.#sender?.flush() ?? [];
+    for (const frame of frames) this.#write(frame);
+    for (const { id } of frames) this.#onDequeued(id);
+  }
+
   /** Sends the queued frames and closes. */
   end(): void {
     this.#isEndDue = this.#sender?.isEmpty === false;

@@ -53,8 +53,8 @@ export interface CallContext {
    */
   readonly reportProgress?: ((progress: CallProgress) => void) | undefined;
   /**
-   * Set if the caller is in another datacenter. A small answer overtakes the bursts of other classes.
-   * Its class is the method's name, unless the handler gives another.
+   * Set if the caller is in another datacenter. It lets a small answer overtake the bursts of other
+   * classes. Without it, only the answer of an unordered call does, and its class is the method's name.
    */
   readonly setTrafficClass?: ((name: string) => void) | undefined;
   /** A handler from `defineMethod` uses it in place of JSON. This package never sets it. */

@@ -274,8 +274,9 @@ export class CallerConnection {
     const isOpenEnded = frame.windowBytes > 0 && transfer?.isExtendedByProgress === true;
     const timed = isOpenEnded ? { ...frame, deadlineMs: 0 } : frame;
     const request = takesProgress ? { takesProgress, ...timed } : timed;
-    this.#channel.send(request, {
-      isOrdered: transfer?.isUnordered !== true,
+    const isUnordered = transfer?.isUnordered === true;
+    this.#channel.send(isUnordered && this.#ids ? { isUnordered, ...request } : request, {
+      isOrdered: !isUnordered,
       trafficClass: this.#ids && (transfer?.trafficClass ?? frame.method),
     });
   }

@@ -14,8 +14,8 @@ export interface TransferOptions {
    */
   readonly onProgress?: ((progress: CallProgress) => void) | undefined;
   /**
-   * If true, the request may overtake large requests to another datacenter, and be overtaken. Default
-   * false: a peer starts calls in the order in which they were made.
+   * If true, the request to another datacenter and its answer may overtake large bodies and bursts,
+   * and be overtaken. Default false: a peer starts calls in the order in which they were made.
    */
   readonly isUnordered?: boolean | undefined;
 }

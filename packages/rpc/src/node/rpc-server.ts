@@ -136,7 +136,10 @@ export function createRpcServer(options: RpcServerOptions): RpcServer {
     const cancel = clock.schedule(clock.nowMs() + timeoutMs, () => {
       for (const connection of connections.keys()) connection.destroy();
     });
-    for (const connection of connections.keys()) connection.drain('the server is going away');
+    for (const connection of connections.keys()) {
+      connection.stopPacingBursts();
+      connection.drain('the server is going away');
+    }
     await drained;
     cancel();
   };

@@ -42,6 +42,7 @@ const frame: fc.Arbitrary<WireFrame> = fc.oneof(
     windowBytes: uint32,
     body,
     takesProgress: fc.constant(true),
+    isUnordered: fc.constant(true),
     metadata: fc.dictionary(
       fc.stringMatching(/^[a-z]{1,9}$/),
       text.filter((value) => value !== ''),

@@ -60,6 +60,7 @@ const frames = fieldCodec(
         body: body(5),
         metadata: metadataField(6),
         takesProgress: maybe(flag(7)),
+        isUnordered: maybe(flag(8)),
       },
     ],
     response: [

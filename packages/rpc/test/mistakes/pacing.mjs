@@ -35,6 +35,13 @@ export const mistakes = [
     test: 'test/bursts.test.ts',
   },
   {
+    name: 'the small answers of ordered calls overtake each other',
+    file: 'node/answerer-connection.ts',
+    text: 'const isOrdered = effect.isUnordered !== true;',
+    replacement: 'const isOrdered = false;',
+    test: 'test/bursts.test.ts',
+  },
+  {
     name: 'a pause ends before our own queue has emptied, which then raises the floor',
     file: 'core/transfer/send-window.ts',
     text: ' || this.#drainBytes > 0',

@@ -32,7 +32,7 @@ type BodyFrame = RequestFrame | ResponseFrame;
 
 /** The frames behind which a frame waits. */
 export interface SendOrder {
-  /** Keeps a request behind all earlier ordered ones. */
+  /** Keeps a request, or a small answer, behind all earlier ordered ones. */
   readonly isOrdered: boolean;
   /**
    * A small frame waits only behind a burst of this class and of its own size. Without a class, it
@@ -54,7 +54,7 @@ interface SentPiece {
  * Releases requests and answers as the {@link SendWindow} allows: large bodies in pieces, and small ones
  * whole. Small frames pass without waiting until they fill a window of their own. After that, large
  * calls and bursts of small ones take turns. The answers of one call keep their order, and so do all
- * ordered requests.
+ * ordered frames.
  */
 export class PieceSender {
   readonly #window = new SendWindow();
@@ -93,7 +93,7 @@ export class PieceSender {
     const queues = this.#queues;
     const isBulk = body.length > SMALL_BODY_BYTES_MAX || (frame.type === 'response' && frame.more);
     const bytes = isBulk ? body.length : wholeBytesOf(frame);
-    const key = keyOf(order, isBulk, bytes);
+    const key = keyOf(frame, order, isBulk, bytes);
     let queue = queues.ofCall(id)?.[0]?.queue;
     if (key !== undefined) queue ??= queues.find(key, nowMs);
     if (queue === undefined && !isBulk) {
@@ -119,6 +119,16 @@ export class PieceSender {
       roomBytes -= this.#wasWholeLast
         ? this.#takeWhole(frames, nowMs)
         : this.#cut(frames, this.#withRoom(large as Outgoing), allowedBytes, nowMs);
+    }
+    return frames;
+  }
+
+  /** Takes the small frames that wait behind no large body, whatever the window allows. */
+  flush(): readonly BodyFrame[] {
+    const frames: BodyFrame[] = [];
+    for (let next = this.#queues.peek('whole'); next; next = this.#queues.peek('whole')) {
+      this.#queues.remove(next);
+      frames.push(next.frame);
     }
     return frames;
   }
@@ -246,8 +256,13 @@ function wholeBytesOf(frame: BodyFrame): number {
 }
 
 /** The key of a frame's queue; undefined for a queue of its own. Sizes count by powers of two. */
-function keyOf(order: SendOrder, isBulk: boolean, bytes: number): string | undefined {
-  if (order.isOrdered) return ORDERED;
+function keyOf(
+  { type }: BodyFrame,
+  order: SendOrder,
+  isBulk: boolean,
+  bytes: number,
+): string | undefined {
+  if (order.isOrdered && (type === 'request' || !isBulk)) return ORDERED;
   if (isBulk || order.trafficClass === undefined) return undefined;
   return `${Math.clz32(bytes)} ${order.trafficClass}`;
 }

@@ -28,7 +28,7 @@ export interface Queue {
   last: Outgoing | undefined;
 }
 
-/** The key of the requests that keep their order. That of a class is never empty. */
+/** The key of the frames that keep their order. That of a class is never empty. */
 export const ORDERED = '';
 
 /** The waiting frames of a connection, and the order in which their queues take turns. */
