@@ -113,11 +113,39 @@ test('the small answer of an ordered call overtakes a large one', async () => {
   expect(smallMs).toBeLessThan(600);
 });
 
-test('a server that closes delivers a burst that takes longer than its drain timeout', async () => {
-  const { sim, b, call } = await pair();
-  const closed = sim.sleep(300).then(() => b.server.close({ drainTimeoutMs: 1_000 }));
-  const [answers] = await sim.run(Promise.all([times(30, () => call('get', '3500')), closed]));
-  expect(answers).toHaveLength(30);
+test.each(['get', 'late'])(
+  'a server that closes delivers a burst that outlasts its drain timeout: %s',
+  async (method) => {
+    const late: MethodHandler = () => sim.sleep(500).then(() => new Uint8Array(3_500));
+    const { sim, b, call } = await pair({ methods: { late } });
+    const closed = sim.sleep(300).then(() => b.server.close({ drainTimeoutMs: 1_000 }));
+    const [answers] = await sim.run(Promise.all([times(30, () => call(method, '3500')), closed]));
+    expect(answers).toHaveLength(30);
+  },
+);
+
+test('a call that has overtaken a burst gets its own progress, credit and cancellation', async () => {
+  const onAbort = vi.fn();
+  const wait: MethodHandler = ({ signal }) =>
+    new Promise(() => signal.addEventListener('abort', onAbort));
+  const { sim, a, b, call } = await pair({ methods: { wait } });
+  const burst = times(40, () => call('put', new Uint8Array(3_000)));
+  let progressBytes = 0;
+  const read = async () => {
+    const items = [];
+    const options = {
+      windowBytes: 2_048,
+      onProgress: ({ bytes }: { bytes: number }) => void (progressBytes += bytes),
+      ...UNORDERED,
+    };
+    for await (const item of a.pool.callStreaming(b.peer, 'list', '9', options)) items.push(item);
+    return items;
+  };
+  const stop = new AbortController();
+  call('wait', NOTHING, { signal: stop.signal, ...UNORDERED }).catch(() => {});
+  void sim.sleep(1_500).then(() => stop.abort());
+  const [items] = await sim.run(Promise.all([read(), burst]));
+  expect([items.length, progressBytes, onAbort.mock.calls.length]).toEqual([9, 9_000, 1]);
 });
 
 test('waiting requests do not count as open calls of the server', async () => {
