@@ -135,7 +135,9 @@ test('a call that has overtaken a burst gets its own progress, credit and cancel
     const items = [];
     const options = {
       windowBytes: 2_048,
-      onProgress: ({ bytes }: { bytes: number }) => void (progressBytes += bytes),
+      onProgress: ({ bytes }: { bytes: number }) => {
+        progressBytes += bytes;
+      },
       ...UNORDERED,
     };
     for await (const item of a.pool.callStreaming(b.peer, 'list', '9', options)) items.push(item);
