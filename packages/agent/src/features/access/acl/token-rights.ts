@@ -1,6 +1,5 @@
 import { demandAll } from '../../../kit/access-rules.js';
 import type { ReadEndpoint } from '../../../request/endpoint.js';
-import type { ReadOptions, Requester } from '../../../request/requester.js';
 import { count, listCodec, messageCodec, text, texts } from '../../../store/message.js';
 import { listValues } from '../../../store/read-table.js';
 import { tablesIndex } from '../../../store/state.js';
@@ -59,13 +58,3 @@ export const tokenRights: ReadEndpoint<TokenRightsRequest, readonly TokenRights[
     return { index, value: [{ accessorId, expirationTimeMs, rules }] };
   },
 };
-
-/** Asks for the `expirationTimeMs` of the caller's token. Undefined if the server lacks the token. */
-export async function readExpiry(
-  requester: Requester,
-  caller: Pick<ReadOptions, 'token' | 'datacenter' | 'namedDatacenter'>,
-): Promise<number | undefined> {
-  const request = { secretId: caller.token ?? '', datacenter: caller.datacenter ?? '' };
-  const { value } = await requester.read(tokenRights, request, { ...caller, consistency: 'stale' });
-  return value[0]?.expirationTimeMs;
-}

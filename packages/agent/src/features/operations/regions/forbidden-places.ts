@@ -1,4 +1,3 @@
-import type { Cancel } from '@konsul/runtime';
 import { demandAll } from '../../../kit/access-rules.js';
 import type { ReadEndpoint } from '../../../request/endpoint.js';
 import { listCodec, many, messageCodec, text } from '../../../store/message.js';
@@ -55,7 +54,9 @@ export const forbiddenPlaces: ReadEndpoint<PlacesQuestion, readonly ServicePlace
 };
 
 /** Wakes the queries of {@link forbiddenPlaces} when a datacenter is removed from the federation. */
-export function wakeAtRemovals(holder: Pick<StateHolder, 'state' | 'onChanged' | 'wake'>): Cancel {
+export function wakeAtRemovals(
+  holder: Pick<StateHolder, 'state' | 'onChanged' | 'wake'>,
+): () => void {
   let count = removalCountOf(holder.state);
   return holder.onChanged(() => {
     const before = count;

@@ -1,5 +1,5 @@
 import type { Cancel, Clock, Rng } from '@konsul/runtime';
-import { readExpiry } from '../../../features/access/acl/token-rights.js';
+import { readExpiry } from '../../../features/access/acl/agent/token-expiry.js';
 import type { ServicePlace } from '../../../features/operations/regions/forbidden-places.js';
 import type { Requester } from '../../../request/requester.js';
 import type { DnsBackend, DnsInstance, SilenceListener } from '../backend.js';
