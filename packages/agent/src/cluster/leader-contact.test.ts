@@ -6,9 +6,13 @@ import { VirtualClock } from '@konsul/simulation';
 import { expect, onTestFinished, test } from 'vitest';
 import { LeaderContact } from './leader-contact.js';
 
+const LAST_INDEX = 9;
+const YEAR_MS = 365 * 86_400_000;
+
 interface Life {
   contactMs: number | undefined;
   isRecovered: boolean;
+  appliedIndex?: number;
 }
 
 async function directoryOfTest(): Promise<string> {
@@ -21,6 +25,7 @@ function begin(path: string, clock: VirtualClock, life: Life): LeaderContact {
   return new LeaderContact({
     contactMs: () => life.contactMs,
     isRecovered: () => life.isRecovered,
+    position: () => ({ appliedIndex: life.appliedIndex ?? LAST_INDEX, lastIndex: LAST_INDEX }),
     directory: { path, disk: nodeDisk },
     clock,
     rng: seededRng(1),
@@ -53,8 +58,42 @@ test('a server that never had a leader reports no age', async () => {
   const life = { contactMs: undefined, isRecovered: true };
   const contact = begin(await directoryOfTest(), new VirtualClock(), life);
   await contact.start(false);
-  expect(contact.agoMs).toBeUndefined();
+  expect([contact.agoMs, contact.ageMs]).toEqual([undefined, undefined]);
   await contact.stop();
+});
+
+async function ageAtStart(path: string, clock: VirtualClock, appliedIndex: number) {
+  const contact = begin(path, clock, { contactMs: undefined, isRecovered: true, appliedIndex });
+  await contact.start(true);
+  await contact.stop();
+  return contact.ageMs;
+}
+
+test('a stored time counts only for a state that has the entries of that time', async () => {
+  const path = await directoryOfTest();
+  const clock = new VirtualClock();
+  expect(await ageAtStart(path, clock, 9)).toBe(YEAR_MS);
+  for (const appliedIndex of [5, 8, 8]) {
+    const contact = begin(path, clock, { contactMs: 0, isRecovered: true, appliedIndex });
+    await contact.start(true);
+    await contact.stop();
+    clock.advanceBy(10_000);
+  }
+  expect(await ageAtStart(path, clock, 8)).toBe(10_000);
+  expect(await ageAtStart(path, clock, 7)).toBe(30_000);
+  expect(await ageAtStart(path, clock, 4)).toBe(YEAR_MS);
+});
+
+test.each([
+  ['of an older release counts for the whole log', -2000, LAST_INDEX, 2000],
+  ['of an older release does not count for a part of the log', -2000, LAST_INDEX - 1, YEAR_MS],
+  ['in the future does not count', 2000, LAST_INDEX, YEAR_MS],
+])('a stored time %s', async (_, offsetMs, appliedIndex, ageMs) => {
+  const path = await directoryOfTest();
+  const clock = new VirtualClock();
+  const heardAt = new Date(clock.wallMs() + offsetMs).toISOString();
+  await writeFile(join(path, 'leader-contact.json'), JSON.stringify({ heardAt }));
+  expect(await ageAtStart(path, clock, appliedIndex)).toBe(ageMs);
 });
 
 test.each([

@@ -7,12 +7,24 @@ const LOOK_INTERVAL_MS = 5000;
 const CLOCK_DRIFT_MS = 1000;
 /** How often the time of the last contact is written to disk while there is a leader. */
 const KEEP_INTERVAL_MS = 60_000;
+/**
+ * The age that a state of unknown age reports: a year. That exceeds the limits that callers set, but
+ * not the default of `dns_config.max_stale`, which stands for no limit.
+ */
+const UNKNOWN_AGE_MS = 365 * 86_400_000;
+
+/** The state with the entries up to `appliedIndex` was in sync with a leader's at `atMs` since 1970. */
+interface Contact {
+  readonly atMs: number;
+  readonly appliedIndex: number;
+}
 
 export interface LeaderContactOptions {
   /** The time since the state was last level with a leader's; undefined: never in this process. */
   readonly contactMs: () => number | undefined;
   /** Whether this process has applied all entries that were committed before its start. */
   readonly isRecovered: () => boolean;
+  readonly position: () => { readonly appliedIndex: number; readonly lastIndex: number };
   /**
    * The data directory. Without one, the time of the last contact is lost when the process ends.
    */
@@ -26,16 +38,17 @@ export interface LeaderContactOptions {
  * Measures the age of this server's state by its last contact with a leader. The time is written to
  * disk, so that a server which starts without a leader can answer from its state and say how old
  * the state is. The file also keeps the start of the cluster's {@link LeaderPeriod}.
+ *
+ * Raft does not flush its commit index, so after a crash the state can lack entries that it had at
+ * that time. A stored time therefore counts only for a state that has reached its stored index.
  */
 export class LeaderContact {
   readonly #options: LeaderContactOptions;
   readonly #period = new LeaderPeriod(LOOK_INTERVAL_MS);
   #repeater: Repeater | undefined;
-  /**
-   * Time of the last contact in an earlier process, in milliseconds since 1970; undefined: there
-   * was none.
-   */
-  #earlierAtMs: number | undefined;
+  /** The contacts on disk: the last one, and the last one with a lower index. */
+  #stored: readonly Contact[] = [];
+  #hadState = false;
   #isRecovered = false;
   #writtenAtMs = 0;
   #keepIntervalMs = KEEP_INTERVAL_MS;
@@ -45,15 +58,18 @@ export class LeaderContact {
   }
 
   /**
-   * The time since the last contact with a leader. Undefined until the state is recovered, and if
-   * there never was a leader.
+   * The time since the last contact with a leader. Undefined until the state is recovered, if there
+   * never was a leader, and if no stored time applies to the state.
    */
   get agoMs(): number | undefined {
     this.#isRecovered ||= this.#options.isRecovered();
     if (!this.#isRecovered) return undefined;
-    const { contactMs, clock } = this.#options;
-    const earlierAtMs = this.#earlierAtMs;
-    return contactMs() ?? (earlierAtMs && Math.max(0, clock.wallMs() - earlierAtMs));
+    return this.#options.contactMs() ?? this.#storedAgoMs();
+  }
+
+  /** The age for stale reads. Like {@link agoMs}, but a recovered state of unknown age is very old. */
+  get ageMs(): number | undefined {
+    return this.agoMs ?? (this.#isRecovered && this.#hadState ? UNKNOWN_AGE_MS : undefined);
   }
 
   /** Undefined while the cluster has been without a leader for longer than an election takes. */
@@ -81,12 +97,12 @@ export class LeaderContact {
    * Reads the stored time of the last contact with a leader, and starts to keep it up to date on
    * disk.
    *
-   * @param hasState - whether an earlier process had a leader. If it had one but stored no time,
-   * the current time is used.
+   * @param hasState - whether an earlier process had a leader.
    */
   async start(hasState: boolean): Promise<void> {
     const { clock, rng, logger } = this.#options;
-    if (hasState) this.#earlierAtMs = (await this.#recall()) ?? clock.wallMs();
+    if (hasState) this.#stored = await this.#recall();
+    this.#hadState = hasState;
     const onError = (error: unknown): void =>
       logger.warn('when the leader was last heard cannot be remembered', { file: FILE, error });
     const task = (): Promise<void> => this.#look();
@@ -110,6 +126,13 @@ export class LeaderContact {
     await this.#keep(isThere ? this.#keepIntervalMs : 0);
   }
 
+  #storedAgoMs(): number | undefined {
+    const { position, clock } = this.#options;
+    const { appliedIndex } = position();
+    const contact = this.#stored.find((one) => one.appliedIndex <= appliedIndex);
+    return contact && Math.max(0, clock.wallMs() - contact.atMs);
+  }
+
   #noteContact(): void {
     const agoMs = this.#options.contactMs();
     if (agoMs !== undefined) this.addPeriod({ beganAgoMs: agoMs, contactAgoMs: agoMs });
@@ -120,7 +143,7 @@ export class LeaderContact {
    * the tolerance.
    */
   async #keep(toleranceMs: number): Promise<void> {
-    const { contactMs, directory, clock } = this.#options;
+    const { contactMs, position, directory, clock } = this.#options;
     const agoMs = contactMs();
     if (directory === undefined || agoMs === undefined) return;
     const heardAtMs = clock.wallMs() - agoMs;
@@ -128,27 +151,34 @@ export class LeaderContact {
     if (heardAtMs - this.#writtenAtMs <= Math.max(toleranceMs, CLOCK_DRIFT_MS)) return;
     const ledSinceMs = clock.wallMs() - (this.period?.beganAgoMs ?? agoMs);
     const [heardAt, ledSince] = [heardAtMs, ledSinceMs].map((ms) => new Date(ms).toISOString());
-    const text = JSON.stringify({ heardAt, ledSince });
+    const { appliedIndex } = position();
+    const earlier = this.#stored.find((one) => one.appliedIndex < appliedIndex);
+    const text = JSON.stringify({ heardAt, ledSince, appliedIndex, earlier });
     await writeFileAtomically(directory.disk, directory.path, FILE, Buffer.from(`${text}\n`));
     this.#writtenAtMs = heardAtMs;
+    this.#stored = [{ atMs: heardAtMs, appliedIndex }, ...(earlier ? [earlier] : [])];
   }
 
-  async #recall(): Promise<number | undefined> {
-    const { directory, clock, logger } = this.#options;
+  async #recall(): Promise<readonly Contact[]> {
+    const { position, directory, clock, logger } = this.#options;
     try {
-      if (!(await directory?.disk.list(directory.path))?.includes(FILE)) return undefined;
+      if (!(await directory?.disk.list(directory.path))?.includes(FILE)) return [];
       const bytes = await directory?.disk.readFile(`${directory.path}/${FILE}`);
       const stored = JSON.parse(new TextDecoder().decode(bytes)) as Record<string, unknown>;
       const atMs = Date.parse(String(stored['heardAt']));
-      if (Number.isNaN(atMs)) return undefined;
+      if (Number.isNaN(atMs)) return [];
       const wallMs = clock.wallMs();
       const beganMs = Math.min(Date.parse(String(stored['ledSince'])) || atMs, wallMs);
       const contactAgoMs = Math.max(0, wallMs - atMs);
       this.addPeriod({ beganAgoMs: wallMs - beganMs, contactAgoMs });
-      return atMs;
+      // A file of an older release has no index, so its time counts only for the whole log.
+      const last = { atMs, appliedIndex: Number(stored['appliedIndex'] ?? position().lastIndex) };
+      const earlier = stored['earlier'] as Contact | undefined;
+      // A time in the future tells nothing: the clock has been set back.
+      return [last, ...(earlier ? [earlier] : [])].filter((one) => one.atMs <= wallMs);
     } catch (error) {
       logger.warn('when the leader was last heard is not remembered', { file: FILE, error });
-      return undefined;
+      return [];
     }
   }
 }

@@ -27,4 +27,18 @@ export const mistakes = [
     replacement: '',
     test: 'test/safety/reads.test.ts',
   },
+  {
+    name: 'a state of unknown age counts as current after a crash',
+    file: 'cluster/leader-contact.ts',
+    text: '? UNKNOWN_AGE_MS : undefined',
+    replacement: '? 0 : undefined',
+    test: 'test/safety/restarted-server.test.ts',
+  },
+  {
+    name: 'the stored time of a contact counts for a state that has lost entries',
+    file: 'cluster/leader-contact.ts',
+    text: 'one.appliedIndex <= appliedIndex',
+    replacement: 'true',
+    test: 'src/cluster/leader-contact.test.ts',
+  },
 ];

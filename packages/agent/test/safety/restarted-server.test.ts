@@ -1,0 +1,44 @@
+import { expect, test } from 'vitest';
+import { simulateFederation } from '../../src/testing/index.js';
+
+const SERVER = 'dc1-server1';
+
+/** Crashes all servers some time after two writes, starts one, and reads there at once. */
+async function readAfterCrash(serverCount: number, delayMs: number) {
+  const federation = await simulateFederation({ seed: 1, datacenters: ['dc1'], serverCount });
+  const { world, agent, sleep, namesIn } = federation;
+  const read = (mode: string) => agent(SERVER).request('GET', `/v1/kv/key?raw&${mode}`);
+  return await federation.run(async () => {
+    for (const body of ['old', 'new']) await agent(SERVER).request('PUT', '/v1/kv/key', { body });
+    await sleep(delayMs);
+    for (const name of namesIn('dc1')) world.crash(name);
+    await sleep(600);
+    world.restart(SERVER);
+    while (agent(SERVER).running === undefined) await sleep(5);
+    const [stale, bounded, node] = await Promise.all([
+      read('stale'),
+      read('max_stale=10s'),
+      agent(SERVER).resolve(`${SERVER}.node.consul`),
+    ]);
+    return { stale, bounded, node };
+  });
+}
+
+test.each([
+  [1, { status: 200, text: 'new' }],
+  [3, { status: 500 }],
+])(
+  'one of %i servers that has lost a change in a crash answers only stale reads without a limit',
+  async (serverCount, expected) => {
+    const { stale, bounded, node } = await readAfterCrash(serverCount, 100);
+    expect(stale).toMatchObject({ status: 200, text: 'old' });
+    expect(Number(stale.headers['x-consul-lastcontact'])).toBeGreaterThan(700);
+    expect(node.answers).toHaveLength(1);
+    expect(bounded).toMatchObject(expected);
+  },
+);
+
+test('a server that has lost nothing answers within a limit before it has a leader', async () => {
+  const { bounded } = await readAfterCrash(1, 6000);
+  expect(bounded).toMatchObject({ text: 'new', headers: { 'x-consul-knownleader': 'false' } });
+});
