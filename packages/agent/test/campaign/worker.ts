@@ -6,7 +6,7 @@ import { generateElections } from './elections/generate-elections.js';
 import { playScene } from './elections/scenes.js';
 import { generateScript, type Size } from './generate-script.js';
 import { drawThinLinks, playThinLinks } from './links/thin-links.js';
-import { drawRemoteReads, playRemoteReads } from './remote/remote-reads.js';
+import { playRemote } from './remote/episodes.js';
 import { describeViolations } from './report.js';
 import { type RunOptions, type RunResult, runScript } from './run-script.js';
 import { formatScript, parseScript, type Script } from './script.js';
@@ -18,7 +18,7 @@ type OnLine = RunOptions['onLine'];
 const STORIES = {
   copies: (seed: number, onLine: OnLine) => playStory(drawStory(seed), onLine),
   links: (seed: number, onLine: OnLine) => playThinLinks(drawThinLinks(seed), onLine),
-  remote: (seed: number, onLine: OnLine) => playRemoteReads(drawRemoteReads(seed), onLine),
+  remote: playRemote,
 };
 
 const isStory = (shape: string): shape is keyof typeof STORIES => shape in STORIES;

@@ -82,7 +82,7 @@ class RemoteRun extends StoryRun {
   /** The time by which a follower of the source may lag without a fault. */
   readonly #lagMs: number;
   readonly #staleMsMax: number;
-  /** A server that returns to its group gives old stale answers for a moment, also in its own datacenter. */
+  /** A frozen server that returns to its group gives old stale answers for a moment, also in its own datacenter. */
   #staleExcusedUntilMs = 0;
   readonly #sourceRestartsMs: number[] = [];
   #isOver = false;
@@ -142,14 +142,13 @@ class RemoteRun extends StoryRun {
     const startMs = this.nowMs;
     const seen = await read.ask(agent);
     if (seen === undefined || this.#isExcused(read, startMs)) return seen;
-    if (read.ageMsMax === Infinity && this.#overlapsReplay(startMs)) return seen;
     this.count(
       this.nowMs - startMs < this.#story.delayMs
         ? 'answers from a cache'
         : 'answers across the link',
     );
     const ageMs = startMs - this.#source.histories[read.item].heldUntilMs(seen.value);
-    const limits = this.#limitsOf(read, seen, followsOwnWrite);
+    const limits = this.#limitsOf(read, seen, followsOwnWrite, startMs);
     const [broken] = Object.entries(limits).find(([, limitMs]) => ageMs > limitMs) ?? [];
     if (broken === undefined) return seen;
     const call = `${read.name} at ${agent.name}, ${startMs.toFixed()}..${this.nowMs.toFixed()} ms`;
@@ -169,8 +168,18 @@ class RemoteRun extends StoryRun {
   }
 
   /** The greatest age that each promise allows. */
-  #limitsOf(read: Read, seen: Seen, followsOwnWrite: boolean): Record<string, number> {
+  #limitsOf(
+    read: Read,
+    seen: Seen,
+    followsOwnWrite: boolean,
+    startMs: number,
+  ): Record<string, number> {
     const staleMsMax = this.#staleMsMax + this.#lagMs;
+    const stated = {
+      'a stale answer keeps max_stale': read.ageMsMax + this.#lagMs,
+      'a stale answer states its age': (seen.ageMs ?? Infinity) + this.#lagMs,
+    };
+    if (read.ageMsMax === Infinity && this.#overlapsReplay(startMs)) return stated;
     if (read.isFromSummary)
       return {
         'a global name is at most 5.5 s and a round trip old': staleMsMax - STALE_MS + SUMMARY_MS,
@@ -179,8 +188,7 @@ class RemoteRun extends StoryRun {
       'a default read sees every acknowledged write': read.ageMsMax === 0 ? 0 : Infinity,
       'a stale answer shows a write through the same agent': followsOwnWrite ? -1e-9 : Infinity,
       'a stale answer is at most 1 s and a round trip old': staleMsMax,
-      'a stale answer keeps max_stale': read.ageMsMax + this.#lagMs,
-      'a stale answer states its age': (seen.ageMs ?? Infinity) + this.#lagMs,
+      ...stated,
     };
   }
 
@@ -264,7 +272,9 @@ class RemoteRun extends StoryRun {
       const startMs = this.nowMs;
       const call = `${read.name} at ${agent.name} at ${startMs.toFixed()} ms`;
       const seen = await read.ask(agent, token);
-      if (startMs > lostAtMs() + limitMs && !this.#isExcused(read, startMs)) {
+      const lacksChange =
+        this.#story.serverCount > 1 && read.ageMsMax === Infinity && this.#overlapsReplay(startMs);
+      if (startMs > lostAtMs() + limitMs && !this.#isExcused(read, startMs) && !lacksChange) {
         if (seen)
           throw new BrokenPromise(
             'lost rights take effect',
@@ -312,7 +322,7 @@ class RemoteRun extends StoryRun {
     return () => {
       world[isCrash ? 'restart' : 'resume'](server);
       if (isCrash) this.#sourceRestartsMs.push(this.nowMs);
-      if (serverCount > 1 && places[fault] === source)
+      else if (serverCount > 1 && places[fault] === source)
         this.#staleExcusedUntilMs = this.nowMs + 1000;
     };
   }
