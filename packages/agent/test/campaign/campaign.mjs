@@ -99,7 +99,7 @@ async function bundle(planted) {
     planted.has(path) ? { contents: planted.get(path), loader: 'ts' } : undefined;
   const plugin = {
     name: 'plant',
-    setup: ({ onLoad }) => onLoad({ filter: /(agent|replicator).src/ }, load),
+    setup: ({ onLoad }) => onLoad({ filter: /(agent|replicator|rpc).src/ }, load),
   };
   await build({
     entryPoints: [pathOf('worker.ts')],

@@ -38,7 +38,8 @@ test.each([
   },
 );
 
-test('a server that has lost nothing answers within a limit before it has a leader', async () => {
+test('a server that has lost nothing answers within a limit before it leads', async () => {
   const { bounded } = await readAfterCrash(1, 6000);
-  expect(bounded).toMatchObject({ text: 'new', headers: { 'x-consul-knownleader': 'false' } });
+  expect(bounded.text).toBe('new');
+  expect(Number(bounded.headers['x-consul-lastcontact'])).toBeGreaterThan(600);
 });

@@ -3,6 +3,7 @@ import type { SimulatedAgent } from '../../../src/testing/index.js';
 import { type Episode, type EpisodeRun, type OneOf, STARTS } from './episode-run.js';
 
 const THIN_KBIT_PER_S = 256;
+const FAST_KBIT_PER_S = 10_000;
 const CALL_TIMEOUT_MS = 120_000;
 /** Many resolvers give up after this time. */
 const LOOKUP_MS_MAX = 2000;
@@ -54,27 +55,23 @@ async function playBurst(
   await probeDuring(run, Promise.all(values.map(call)), LOOKUP_MS_MAX);
 }
 
-/** The rate falls to 256 kbit/s while the link carries global data. */
+/** The rate falls from 10 Mbit/s to 256 kbit/s while the link carries global data. */
 export function drawFallingRate(oneOf: OneOf): Episode {
-  const choices = {
-    kbitPerS: oneOf(2000, 10_000, 10_000),
-    valueBytes: oneOf(100_000, 400_000),
-    bytesBeforeFall: oneOf(400_000, 800_000),
-  };
+  const choices = { fastMs: oneOf(2000, 3000), valueBytes: oneOf(100_000, 400_000) };
   const play = async (run: EpisodeRun): Promise<void> => {
     const { sleep } = run.federation;
     await prepare(run);
     // The data must wait at the primary, or the fast link would never be full.
     run.limit(THIN_KBIT_PER_S);
-    const hasFirstPart = await run.writeBulk(choices.bytesBeforeFall, choices.valueBytes);
-    const hasAll = await run.writeBulk(1_200_000, choices.valueBytes);
+    const totalBytes = ((choices.fastMs + 500) * FAST_KBIT_PER_S) / 8;
+    const hasAll = await run.writeBulk(totalBytes, choices.valueBytes);
     const fall = async (): Promise<void> => {
-      run.limit(choices.kbitPerS);
-      for (let count = 0; count < 1000 && !(await hasFirstPart()); count += 1) await sleep(20);
+      run.limit(FAST_KBIT_PER_S);
+      await sleep(choices.fastMs);
       run.limit(THIN_KBIT_PER_S);
-      if (!(await hasAll())) run.count('rates that fell during a transfer');
       await sleep(15_000);
-      run.limit(choices.kbitPerS);
+      run.check(!(await hasAll()), 'the rate falls during a transfer', 'it has ended');
+      run.limit(FAST_KBIT_PER_S);
       await run.until('a transfer outlasts a fall of the rate', hasAll);
     };
     // No lookup can overtake the bytes that were sent at the higher rate, so it has no time limit.
