@@ -113,6 +113,8 @@ test.each([
     clock.advanceBy(6000);
     const sinceMs = clock.wallMs() - 6000;
     await expect.poll(async () => Date.parse((await stored()).heardAt)).toBeGreaterThan(sinceMs);
+    // The file shows before its write has ended, and only then is the next one scheduled.
+    await expect.poll(() => clock.pendingCount).toBe(1);
   }
   const { heardAt, ledSince } = await stored();
   const unstopped = await readFile(file);
