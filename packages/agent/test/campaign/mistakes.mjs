@@ -1,4 +1,5 @@
 import { electionMistakes } from './elections/mistakes.mjs';
+import { remoteMistakes } from './remote/mistakes.mjs';
 import { rolloutMistakes } from './rollouts/mistakes.mjs';
 
 /**
@@ -114,6 +115,7 @@ export const mistakes = [
     shape: 'remote',
     breaks: 'tokens share no answer',
   },
+  ...remoteMistakes,
   ...rolloutMistakes,
   ...electionMistakes,
 ];
