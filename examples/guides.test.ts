@@ -60,6 +60,7 @@ test.each([
   ['test-a-protocol', '127.0.91.4'],
   ['test-an-application', '127.0.91.5'],
   ['write-a-service', '127.0.91.6'],
+  ['mirrors', '127.0.91.7'],
 ])('%s does what it says', async (guide, usualHost) => {
   // The publish test may run beside the suite.
   const ownHost = process.env['GUIDES_PROJECT']

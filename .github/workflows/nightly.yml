@@ -73,6 +73,7 @@ jobs:
           - npm run e2e -- restore
           - npm run e2e -- duplicate
           - npm run e2e -- names
+          - npm run e2e -- mirrors
           - npm run e2e -- restore-global
           - npm run e2e -- zones
           - npm run e2e -- authorities

@@ -353,6 +353,23 @@ tests:
               summary: "No server of dc1 has reached dc2 for five minutes."
               description: "Run `konsul explain` with the name of the datacenter."
 
+  - name: KonsulMirrorOld
+    interval: 1m
+    input_series:
+      - series: 'konsul_mirror_age_seconds{dc="hub",node="a",source="shop-1",to="sites/shop-1/"}'
+        values: "30+60x11"
+      - series: 'konsul_mirror_age_seconds{dc="hub",node="a",source="shop-2",to="sites/shop-2/"}'
+        values: "40x11"
+    alert_rule_test:
+      - { alertname: KonsulMirrorOld, eval_time: 9m }
+      - alertname: KonsulMirrorOld
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { severity: warning, dc: hub, source: shop-1, to: sites/shop-1/ }
+            exp_annotations:
+              summary: "The copy of shop-1 in sites/shop-1/ of hub is over ten minutes old."
+              description: "Run `konsul mirror list`, which shows the reason and the next command."
+
   - name: KonsulWanGossipFailures
     interval: 1m
     input_series:

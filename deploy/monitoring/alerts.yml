@@ -91,7 +91,7 @@ groups:
           description: "Delete data, or restart the servers one by one with more memory."
 
       - alert: KonsulAgentCondition
-        expr: max by (dc, condition) (konsul_conditions_nodes{condition!~"health-out-of-date|heap-.*|duplicate-datacenter|datacenter-shut-out"}) > 0
+        expr: max by (dc, condition) (konsul_conditions_nodes{condition!~"health-out-of-date|heap-.*|duplicate-datacenter|datacenter-shut-out|mirror-unreachable"}) > 0
         for: 10m
         labels: { severity: warning }
         annotations:
@@ -160,6 +160,14 @@ groups:
         annotations:
           summary: "No server of {{ $labels.dc }} has reached {{ $labels.datacenter }} for five minutes."
           description: "Run `konsul explain` with the name of the datacenter."
+
+      - alert: KonsulMirrorOld
+        expr: max by (dc, source, to) (konsul_mirror_age_seconds) > 300
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The copy of {{ $labels.source }} in {{ $labels.to }} of {{ $labels.dc }} is over ten minutes old."
+          description: "Run `konsul mirror list`, which shows the reason and the next command."
 
       - alert: KonsulWanGossipFailures
         expr: max by (dc) (konsul_federation_wan_gossip_health) < 1

@@ -74,6 +74,7 @@ const TESTS = [
   ['publish', 4, 'the guides, with packages from a local registry by npm, pnpm and Yarn'],
   ['restore', 2, 'a datacenter that is restored from its snapshot on other servers'],
   ['names', 6, 'a staging joins production, and a cut-off site restores the primary'],
+  ['mirrors', 4, 'a hub mirrors shops on thin links, through a cut, a restart and a rebuilt shop'],
   ['duplicate', 3, 'a restored copy stays out while its original is down'],
   ['restore-global', 2, 'deleted global data comes back, and restores do what their plans say'],
   ['rollout', 2, 'rollouts of bad values, which must reach only the first datacenter'],

@@ -11,6 +11,7 @@ export const SIMULATION_TESTS: readonly string[] = [
   'packages/agent/test/campaign/remote/remote-reads.test.ts',
   'packages/agent/test/campaign/discovery/{discovery,scripts}.test.ts',
   'packages/agent/test/campaign/elections/elections.test.ts',
+  'packages/agent/test/campaign/mirrors/mirrors.test.ts',
   'packages/agent/test/campaign/minority/minority.test.ts',
   'packages/agent/test/client/applications.property.test.ts',
   'packages/agent/test/cures/{federations,joins,names,registrations,restarts,roots,services,sidecars}.test.ts',

@@ -10,7 +10,8 @@ import { ownCheckout } from '../../support/processes/agent-process.mjs';
 const NEEDS_CONSUL = 'It reads a real Consul; `npm run e2e -- move-from-consul` runs it.';
 const NEEDS_OTHER_FILES =
   'It changes the kind of files; `npm run e2e -- secure-move` and `secure-later` run these.';
-/** Commands that have no case here, each with the reason. */
+const NEEDS_REBUILT_SOURCE = 'It needs a rebuilt source; `npm run e2e -- mirrors` runs it.';
+/** Commands and routes that have no case here, each with the reason. */
 const EXEMPT = {
   'connect envoy':
     'It needs a real Envoy; `test/interop/envoy-command.mjs` runs it in a closed cluster.',
@@ -19,6 +20,8 @@ const EXEMPT = {
   'migrate record': NEEDS_CONSUL,
   'migrate start-empty': 'It needs a new datacenter that waits; `import-wait.test.ts` runs it.',
   'migrate verify': NEEDS_CONSUL,
+  'mirror accept': NEEDS_REBUILT_SOURCE,
+  'PUT /v1/mirror/:id/accept/:source': NEEDS_REBUILT_SOURCE,
   'secure federate': NEEDS_OTHER_FILES,
   'secure move': NEEDS_OTHER_FILES,
 };
@@ -94,7 +97,7 @@ export class Coverage {
 
   /** The routes and commands that no case has used with success. */
   get missing() {
-    const wanted = [...this.routes, ...this.commands.filter((name) => !(name in EXEMPT))];
+    const wanted = [...this.routes, ...this.commands].filter((name) => !(name in EXEMPT));
     return wanted.filter((name) => !this.#used.has(name));
   }
 }

@@ -196,6 +196,29 @@ async function ruleCases(fleet, check) {
   });
 }
 
+async function mirrorCases({ dc1, dc2 }, check) {
+  const { client } = dc2;
+  const copy = async () => (await client.get('mirror'))[0].Copies[0];
+
+  await check('a mirror needs a token that reads its whole prefix', async () => {
+    const create = 'mirror create -from=dc* -to=mirrored/{datacenter}/';
+    await dc1.client.ok('PUT kv/outbox/a', 'one');
+    assert.match((await client.run(`${create} outbox/`)).stderr, /lacks permission 'key:read'/);
+    await client.konsul(`${create} -from-token=${client.token} outbox/`);
+    await client.konsul('mirror update -max-bytes=2MiB mirrored/{datacenter}/');
+    await eventually('the key is copied', async () =>
+      assert.equal(await client.get('kv/mirrored/dc1/a?raw'), 'one'),
+    );
+    assert.match(await client.konsul('mirror list'), /mirrored\/dc1\/ +dc1 +current +1 /);
+    assert.ok(!(await client.ask('GET mirror')).text.includes(client.token));
+    assert.equal((await client.ask('PUT kv/mirrored/dc1/a', 'two')).status, 400);
+    await client.konsul('mirror delete -delete-keys mirrored/dc1/');
+    await eventually('it is copied again', async () => assert.equal((await copy()).Keys, 1));
+    await client.konsul('mirror delete -delete-keys mirrored/{datacenter}/');
+    assert.equal(await client.statusOf('kv/mirrored/?keys'), 404);
+  });
+}
+
 async function operatorCases(fleet, check) {
   const { dc1, dc2 } = fleet;
   const { client } = dc1;
@@ -263,5 +286,6 @@ async function operatorCases(fleet, check) {
 }
 
 export async function writeCases(fleet, check) {
-  for (const cases of [keyCases, serviceCases, ruleCases, operatorCases]) await cases(fleet, check);
+  for (const cases of [keyCases, mirrorCases, serviceCases, ruleCases, operatorCases])
+    await cases(fleet, check);
 }

@@ -1,5 +1,6 @@
 import type { ServerParts } from '../cluster/server-module.js';
 import { changeFollower } from '../features/access/acl/server/token-changes/change-follower.js';
+import { mirrorServer } from '../features/data/mirrors/server/mirror-server.js';
 import { dataLossServer } from '../features/global/federation/server/data-loss-server.js';
 import { namesServer } from '../features/governance/datacenter-names/server/names-server.js';
 import { boundsServer } from '../features/governance/global-bounds/server/bounds-server.js';
@@ -21,6 +22,8 @@ export function callRulesOf(use: ServerParts['use']): readonly CallRule[] {
     use(dataLossServer).callRule,
     use(importWait).callRule,
     use(changeFollower).callRule,
+    // Before the regions' rule, which wraps the read that this one supplies.
+    use(mirrorServer).callRule,
     use(regionServer).callRule,
     use(namesServer).callRule,
     // After the federation's rule, so that it sees only the writes that enter this server's log.

@@ -4,6 +4,7 @@ import { aclCommands } from './commands/acl/tree.js';
 import { globalCommands } from './commands/global/tree.js';
 import { machine } from './commands/machine/tree.js';
 import { migrateCommands } from './commands/migrate/tree.js';
+import { mirrorCommands } from './commands/mirror/tree.js';
 import { rolloutCommands } from './commands/rollout/tree.js';
 import { syncCommands } from './commands/sync/tree.js';
 import { config, connect, intention, secure, tls } from './security-commands.js';
@@ -322,6 +323,10 @@ export const commandTree: AgentCommands = {
     load: async () => (await import('./commands/members.js')).members,
   },
   migrate: { synopsis: 'Helps to move a cluster from Consul', children: migrateCommands },
+  mirror: {
+    synopsis: "Keeps read-only copies of other datacenters' keys",
+    children: mirrorCommands,
+  },
   monitor: {
     synopsis: 'Shows the log of an agent as it is written',
     load: async () => (await import('./commands/monitor.js')).monitor,

@@ -19,7 +19,11 @@ export const helpGroups: readonly HelpGroup[] = [
     commands: ['services', 'service', 'catalog', 'maint', 'sync'],
   },
   { title: 'Keys, locks and events', page: 'keys', commands: ['kv', 'lock', 'watch', 'event'] },
-  { title: 'Federation', page: 'federation', commands: ['datacenter', 'global', 'rollout'] },
+  {
+    title: 'Federation',
+    page: 'federation',
+    commands: ['datacenter', 'global', 'rollout', 'mirror'],
+  },
   { title: 'Service mesh', page: 'mesh', commands: ['intention', 'config', 'connect', 'gateway'] },
   { title: 'Access control', page: 'access-control', commands: ['acl', 'machine'] },
   {

@@ -11,11 +11,14 @@ const failureCodes: Readonly<Record<CommandFailureCode, RequestErrorCode>> = {
   AREA_INVALID: 'INVALID',
   AREA_CONFLICT: 'INVALID',
   AREA_MISSING: 'NOT_FOUND',
+  CONFLICT: 'INVALID',
+  MISSING: 'NOT_FOUND',
   UNSUPPORTED: 'INTERNAL',
 };
 
 const failureReasons: Readonly<Partial<Record<CommandFailureCode, RequestError['reason']>>> = {
   NODE_CONFLICT: 'CONFLICT',
+  CONFLICT: 'CONFLICT',
   UNSUPPORTED: 'UNSUPPORTED',
 };
 

@@ -10,6 +10,8 @@
  * - `AREA_INVALID`: the description of an area is invalid.
  * - `AREA_CONFLICT`: an area with that peer or id exists already.
  * - `AREA_MISSING`: no area has that id.
+ * - `CONFLICT`: the state does not allow the change.
+ * - `MISSING`: the object that the command names does not exist.
  * - `UNSUPPORTED`: the datacenter's own log has no such command.
  */
 export type CommandFailureCode =
@@ -22,6 +24,8 @@ export type CommandFailureCode =
   | 'AREA_INVALID'
   | 'AREA_CONFLICT'
   | 'AREA_MISSING'
+  | 'CONFLICT'
+  | 'MISSING'
   | 'UNSUPPORTED';
 
 /** A command that was refused, so that it changed nothing. */

@@ -183,6 +183,19 @@ export const conditionKinds = {
     afterMs: 10_000,
     namesDatacenters: true,
   },
+  'mirror-stopped': {
+    text: "is a mirror's copy that has stopped, and keeps its last keys",
+    hiddenSubject: 'a folder of keys',
+    cure: '"konsul mirror list" shows the next command for each copy. A denied copy needs another token, a too-large one a higher quota, a blocked one an empty folder, and an unsupported one an upgrade of its source. Accept a replaced source only if the keys that it lacks may be deleted. To end a loop, delete one of its mirrors.',
+    afterMs: 10_000,
+    namesDatacenters: true,
+  },
+  'mirror-unreachable': {
+    text: "is a mirror's copy that grows old, because its source does not answer",
+    hiddenSubject: 'a folder of keys',
+    cure: 'The copy keeps its keys, and catches up by itself. "konsul explain DATACENTER" says why the source does not answer. If it is gone for good, delete the copy with "konsul mirror delete".',
+    namesDatacenters: true,
+  },
   'backup-failing': {
     text: 'cannot make backups',
     cure: 'Fix the problem that the evidence names; the directory of the backups must be writable and have space.',

@@ -19,6 +19,7 @@ const USAGE = `${COMMAND} [options]
   --shape copies        backups that are restored beside their originals, or in their place
   --shape links         bulk data on long, thin links whose bandwidth changes, and that lose answers
   --shape remote        reads in another datacenter are compared with its history
+  --shape mirrors       chained mirrors under long cuts, restores, rebuilds and lost permissions
   --workloads a,b       choose among these workloads only
   --script FILE         run a script instead of seeds; may be repeated
   --seconds N           begin no further seed after this time
@@ -76,7 +77,7 @@ const [seedCount, firstSeed, jobCount, seconds] = ['seeds', 'from', 'jobs', 'sec
 );
 const { shape } = values;
 const SHAPES_WITH_WORKLOADS = ['small', 'large', 'elections'];
-const SHAPES = [...SHAPES_WITH_WORKLOADS, 'discovery', 'copies', 'links', 'remote'];
+const SHAPES = [...SHAPES_WITH_WORKLOADS, 'discovery', 'copies', 'links', 'remote', 'mirrors'];
 if (!SHAPES.includes(shape)) refuse(`--shape must be one of ${SHAPES.join(', ')}, not ${shape}`);
 const hasOwnFolder = ['elections', 'discovery'].includes(shape);
 if (!SHAPES_WITH_WORKLOADS.includes(shape) && values.workloads)

@@ -1,4 +1,5 @@
 import { electionMistakes } from './elections/mistakes.mjs';
+import { mirrorMistakes } from './mirrors/mistakes.mjs';
 import { remoteMistakes } from './remote/mistakes.mjs';
 import { rolloutMistakes } from './rollouts/mistakes.mjs';
 
@@ -115,6 +116,7 @@ export const mistakes = [
     shape: 'remote',
     breaks: 'tokens share no answer',
   },
+  ...mirrorMistakes,
   ...remoteMistakes,
   ...rolloutMistakes,
   ...electionMistakes,

@@ -6,6 +6,7 @@ import { generateElections } from './elections/generate-elections.js';
 import { playScene } from './elections/scenes.js';
 import { generateScript, type Size } from './generate-script.js';
 import { drawThinLinks, playThinLinks } from './links/thin-links.js';
+import { drawMirrors, playMirrors } from './mirrors/mirrors.js';
 import { playRemote } from './remote/episodes.js';
 import { describeViolations } from './report.js';
 import { type RunOptions, type RunResult, runScript } from './run-script.js';
@@ -18,6 +19,7 @@ type OnLine = RunOptions['onLine'];
 const STORIES = {
   copies: (seed: number, onLine: OnLine) => playStory(drawStory(seed), onLine),
   links: (seed: number, onLine: OnLine) => playThinLinks(drawThinLinks(seed), onLine),
+  mirrors: (seed: number, onLine: OnLine) => playMirrors(drawMirrors(seed), onLine),
   remote: playRemote,
 };
 

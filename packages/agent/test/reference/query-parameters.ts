@@ -24,6 +24,7 @@ export const clusterParameters: Readonly<Record<string, string>> = {
 
 /** All other parameters. */
 export const ownParameters: Readonly<Record<string, string>> = {
+  'delete-keys': "Also delete the keys of the mirror's copies.",
   'dry-run': 'Only check the request, and report which datacenters each wave would reach.',
   overwrite: 'Also replace values that were written after the item was set aside.',
   plan: 'Only report what would happen to each item.',

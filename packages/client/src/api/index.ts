@@ -23,6 +23,7 @@ export type * from './internal.js';
 export type * from './kv.js';
 export type * from './kv.js';
 export type * from './machines.js';
+export type * from './mirrors.js';
 export type * from './operator.js';
 export type * from './query.js';
 export type * from './rollouts.js';

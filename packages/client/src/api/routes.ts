@@ -15,6 +15,7 @@ import type { IntentionRoutes } from './intentions.js';
 import type { InternalRoutes } from './internal.js';
 import type { KvRoutes } from './kv.js';
 import type { MachineRoutes } from './machines.js';
+import type { MirrorRoutes } from './mirrors.js';
 import type { OperatorRoutes } from './operator.js';
 import type { PreparedQueryRoutes } from './query.js';
 import type { RolloutRoutes } from './rollouts.js';
@@ -50,6 +51,7 @@ export type ApiRoutes = AclRoutes &
   InternalRoutes &
   KvRoutes &
   MachineRoutes &
+  MirrorRoutes &
   OperatorRoutes &
   PreparedQueryRoutes &
   RolloutRoutes &

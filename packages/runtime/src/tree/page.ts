@@ -172,3 +172,20 @@ export function newestIndexOf<Value>(
   });
   return newest;
 }
+
+/** The rows with this prefix whose log index is above `index`, in order. Older pages are skipped. */
+export function* rowsChangedSince<Value>(
+  format: LeafFormat<Value>,
+  page: Page,
+  prefix: string,
+  index: number,
+): Generator<Value> {
+  if (page.newestIndex <= index) return;
+  const { items, isLeaf } = page;
+  const from = isLeaf ? format.search(items, prefix) : childFor(page, prefix);
+  const end = isLeaf ? endFor(format, page, prefix, from) : lastChildFor(page, prefix, from) + 1;
+  for (let at = from; at < end; at += 1) {
+    if (!isLeaf) yield* rowsChangedSince(format, items[at] as Page, prefix, index);
+    else if (changeIndexOf(format.rowOf(items[at])) > index) yield format.rowOf(items[at]);
+  }
+}

@@ -1,12 +1,31 @@
 import { type Page, visitRange } from './page.js';
 import type { Tree } from './tree.js';
 
+export interface PrefixSumsOptions {
+  /** Sums are taken modulo this number, so that a checksum stays exact. Default: none. */
+  readonly modulus?: number;
+  /** Whether {@link PrefixSums.of} also yields after each row, for amounts that take long to compute. */
+  readonly yieldsEachRow?: boolean;
+}
+
+type ItemAmount = (item: unknown) => number;
+
 /**
  * Adds up a number over the rows below a prefix. It remembers the sum of each page, so a later version
  * of the tree costs only its changed pages.
  */
 export class PrefixSums<Value> {
   readonly #sums = new WeakMap<Page, number>();
+  readonly #modulus: number;
+  readonly #yieldsEachRow: boolean;
+
+  constructor({
+    modulus = Number.POSITIVE_INFINITY,
+    yieldsEachRow = false,
+  }: PrefixSumsOptions = {}) {
+    this.#modulus = modulus;
+    this.#yieldsEachRow = yieldsEachRow;
+  }
 
   /**
    * Yields after each leaf that it has read.
@@ -19,29 +38,36 @@ export class PrefixSums<Value> {
     amountOf: (row: Value) => number,
   ): Generator<undefined, number> {
     const { format } = tree.shape;
-    const sumOf = (items: readonly unknown[]): number =>
-      items.reduce<number>((sum, item) => sum + amountOf(format.rowOf(item)), 0);
+    const itemAmount: ItemAmount = (item) => amountOf(format.rowOf(item));
     const pages: Page[] = [];
-    let sum = 0;
+    const ends: unknown[] = [];
     visitRange(format, tree.root, prefix, {
       page: (page) => void pages.push(page),
-      part({ items }, from, to) {
-        sum += sumOf(items.slice(from, to));
-      },
+      part: ({ items }, from, to) => void ends.push(...items.slice(from, to)),
     });
-    yield;
-    for (const page of pages) sum += yield* this.#ofPage(page, sumOf);
+    let sum = yield* this.#ofRows(ends, itemAmount);
+    for (const page of pages) sum = (sum + (yield* this.#ofPage(page, itemAmount))) % this.#modulus;
     return sum;
   }
 
-  *#ofPage(page: Page, sumOf: (items: readonly unknown[]) => number): Generator<undefined, number> {
+  *#ofPage(page: Page, amountOf: ItemAmount): Generator<undefined, number> {
     const known = this.#sums.get(page);
     if (known !== undefined) return known;
-    let sum = 0;
-    if (page.isLeaf) sum = sumOf(page.items);
-    else for (const child of page.items) sum += yield* this.#ofPage(child as Page, sumOf);
+    let sum = page.isLeaf ? yield* this.#ofRows(page.items, amountOf) : 0;
+    for (const child of page.isLeaf ? [] : (page.items as Page[])) {
+      sum = (sum + (yield* this.#ofPage(child, amountOf))) % this.#modulus;
+    }
     this.#sums.set(page, sum);
-    if (page.isLeaf) yield;
+    return sum;
+  }
+
+  *#ofRows(items: readonly unknown[], amountOf: ItemAmount): Generator<undefined, number> {
+    let sum = 0;
+    for (const item of items) {
+      sum = (sum + amountOf(item)) % this.#modulus;
+      if (this.#yieldsEachRow) yield;
+    }
+    yield;
     return sum;
   }
 }

@@ -124,6 +124,11 @@ describe('a tree', () => {
         for (const prefix of ['', probe, probe.slice(0, 1)]) {
           const under = [...model].filter(([key]) => key.startsWith(prefix));
           expect(tree.newestIndex(prefix)).toBe(Math.max(0, ...under.map(([, value]) => value)));
+          const values = Array.from(tree.entries(prefix), ({ value }) => value);
+          const since = values[values.length >> 1] ?? 0;
+          expect([...tree.changedSince(prefix, since)]).toEqual(
+            values.filter((one) => one > since),
+          );
         }
       });
     },

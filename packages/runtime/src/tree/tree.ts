@@ -1,7 +1,15 @@
 import { Cursor } from './cursor.js';
 import { type DroppedKeys, droppedKeys } from './dropped-keys.js';
 import { type LeafFormat, StoredKeys, type TreeEntry } from './leaf-format.js';
-import { countOf, EMPTY_PAGE, findValue, lastValue, newestIndexOf, type Page } from './page.js';
+import {
+  countOf,
+  EMPTY_PAGE,
+  findValue,
+  lastValue,
+  newestIndexOf,
+  type Page,
+  rowsChangedSince,
+} from './page.js';
 import { PageEditor, type TreeShape } from './page-editor.js';
 
 /** The most items in a leaf. Larger leaves take less memory for each row, and longer to copy. */
@@ -89,6 +97,14 @@ export class Tree<Value> {
    */
   newestIndex(prefix: string = ''): number {
     return newestIndexOf(this.#shape.format, this.#root, prefix);
+  }
+
+  /**
+   * The values below `prefix` that were changed after a log index, in the order of their keys. This
+   * visits only the pages that hold such a value.
+   */
+  changedSince(prefix: string, index: number): Iterable<Value> {
+    return rowsChangedSince(this.#shape.format, this.#root, prefix, index);
   }
 
   /** The number of keys that begin with `prefix`. They are not visited for this. */

@@ -5,7 +5,7 @@ import type { CliCommand } from '../command.js';
 /** `demo`: not a command of Consul. */
 export const demo: CliCommand = {
   usage: '[options]',
-  help: 'Starts two datacenters and a witness on this machine, and shows step by step how they survive the loss of their primary, roll back a bad change, find a service by one name and explain a fault. With -model, it demonstrates that network topology instead.',
+  help: 'Starts two datacenters and a witness on this machine, and shows step by step how they survive the loss of their primary, roll back a bad change, find a service by one name, explain a fault and mirror keys across a cut link. With -model, it demonstrates that network topology instead.',
   flags: [
     ...booleanFlags({
       once: 'Exit after the walkthrough; the exit code says whether every step succeeded.',

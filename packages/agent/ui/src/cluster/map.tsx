@@ -18,6 +18,7 @@ import { Explain } from './explain';
 import { globalSentence, isGlobalDataWell } from './global-data';
 import { roundTripOf } from './map-layout';
 import { Picture } from './map-picture';
+import { Mirrors } from './mirrors';
 import { type Examination, useExamination, VerdictLine } from './verdict';
 
 /** Each read of the states calls all datacenters, so it is repeated slowly. */
@@ -103,6 +104,7 @@ export function FederationMap({ name }: { readonly name: string }): JSX.Element 
           ))}
         </ul>
       )}
+      <Mirrors round={round} />
     </>
   );
 }

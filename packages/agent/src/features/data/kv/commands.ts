@@ -23,6 +23,7 @@ import {
   reapTombstones,
   setKv,
 } from './pairs.js';
+import { refuseReadOnly } from './write-guard.js';
 
 /**
  * The fields of the five KV commands in the log. All five are stored as one type of message, whose
@@ -82,6 +83,14 @@ function refuseGlobal(transaction: StateTransaction, key: ByteString): CommandFa
   return commandFailure('INVALID', 'global keys are written by the primary datacenter; try again');
 }
 
+function refuseWrite(
+  transaction: StateTransaction,
+  key: ByteString,
+  isTree: boolean = false,
+): CommandFailure | undefined {
+  return refuseGlobal(transaction, key) ?? refuseReadOnly(transaction, key, isTree);
+}
+
 /** A key, and the index of the last change that the client knows. */
 interface ExpectedKey {
   readonly key: ByteString;
@@ -99,7 +108,7 @@ export const setKvCommand: Command<'kv-set', KvWrite> = defineCommand({
     bodyOf: (write) => write,
     inputOf: ({ key, value, flags }) => ({ key, value, flags }),
   }),
-  reduce: (transaction, write) => refuseGlobal(transaction, write.key) ?? setKv(transaction, write),
+  reduce: (transaction, write) => refuseWrite(transaction, write.key) ?? setKv(transaction, write),
 });
 
 /**
@@ -117,7 +126,7 @@ export const casKvCommand: Command<'kv-cas', KvWrite & ExpectedKey, boolean> = d
     inputOf: (body) => body,
   }),
   reduce: (transaction, write) =>
-    refuseGlobal(transaction, write.key) ?? casKv(transaction, write, write.expectedIndex),
+    refuseWrite(transaction, write.key) ?? casKv(transaction, write, write.expectedIndex),
 });
 
 /** Deletes a key. */
@@ -131,7 +140,7 @@ export const deleteKvCommand: Command<'kv-delete', { readonly key: ByteString }>
     bodyOf: ({ key }) => ({ key }),
     inputOf: ({ key }) => ({ key }),
   }),
-  reduce: (transaction, { key }) => refuseGlobal(transaction, key) ?? deleteKv(transaction, key),
+  reduce: (transaction, { key }) => refuseWrite(transaction, key) ?? deleteKv(transaction, key),
 });
 
 /**
@@ -149,7 +158,7 @@ export const deleteKvCasCommand: Command<'kv-delete-cas', ExpectedKey, boolean> 
     inputOf: ({ key, expectedIndex }) => ({ key, expectedIndex }),
   }),
   reduce: (transaction, { key, expectedIndex }) =>
-    refuseGlobal(transaction, key) ?? deleteKvCas(transaction, key, expectedIndex),
+    refuseWrite(transaction, key) ?? deleteKvCas(transaction, key, expectedIndex),
 });
 
 /** Deletes every key with a prefix. In a federation, global keys are left untouched. */
@@ -165,7 +174,7 @@ export const deleteKvTreeCommand: Command<'kv-delete-tree', { readonly prefix: B
       inputOf: ({ key }) => ({ prefix: key }),
     }),
     reduce(transaction, { prefix }) {
-      const refusal = refuseGlobal(transaction, prefix);
+      const refusal = refuseWrite(transaction, prefix, true);
       if (refusal !== undefined) return refusal;
       // If the prefix is so short that it includes global keys, spare those: they belong to the
       // federation.

@@ -21,6 +21,7 @@ import { lockGrowth } from './growth.js';
 import { deleteKv, type KvWrite, setKv, unlock, writeKv } from './pairs.js';
 import { keyCodec, kvTable, lockTable } from './table.js';
 import { noteUnlocked } from './unlocked-keys.js';
+import { refuseReadOnly } from './write-guard.js';
 
 /** A write that takes or releases a lock. */
 export interface LockWrite extends KvWrite {
@@ -168,7 +169,7 @@ export const acquireKvCommand: Command<'kv-acquire', LockRequest, boolean> = def
     // the sessions that lock global keys.
     const refusal = isGlobal(transaction, request.key)
       ? refuseElsewhere(transaction, request.datacenter)
-      : undefined;
+      : refuseReadOnly(transaction, request.key);
     if (refusal !== undefined) return refusal;
     const outcome = acquireKv(transaction, request);
     if (typeof outcome !== 'string') return outcome;
@@ -185,7 +186,7 @@ export const releaseKvCommand: Command<'kv-release', LockRequest, boolean> = def
   format: () => 2,
   body: sharedBody(2, lockWriteCodec),
   reduce(transaction, request) {
-    const outcome = releaseKv(transaction, request);
+    const outcome = refuseReadOnly(transaction, request.key) ?? releaseKv(transaction, request);
     return typeof outcome === 'boolean' ? publishIf(outcome, transaction, request) : outcome;
   },
 });

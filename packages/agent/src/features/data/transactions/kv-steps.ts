@@ -6,6 +6,7 @@ import { globalHolderOf } from '../kv/global-lock-table.js';
 import { acquireKv, releaseKv } from '../kv/locks.js';
 import { casKv, deleteKv, deleteKvCas, deleteKvTree, setKv } from '../kv/pairs.js';
 import { type KvPair, kvTable } from '../kv/table.js';
+import { refuseReadOnly } from '../kv/write-guard.js';
 
 /** Verbs of operations that only read. */
 export const kvReadVerbs: ReadonlySet<string> = new Set([
@@ -41,6 +42,10 @@ export function stepKv(
   const find = (): KvPair | undefined => transaction.table(kvTable).get(key);
   const named = `key ${quoted(key)}`;
   if (key === '' && writeVerbs.has(verb)) return 'Must provide key';
+  const isTree = verb === 'delete-tree';
+  const refusal =
+    isTree || writeVerbs.has(verb) ? refuseReadOnly(transaction, key, isTree) : undefined;
+  if (refusal !== undefined) return refusal.message;
   switch (verb) {
     case 'set':
       setKv(transaction, given);

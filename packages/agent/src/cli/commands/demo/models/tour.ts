@@ -4,6 +4,7 @@ import { CURRENCY_KEY } from '../shop.js';
 import { failoverStep } from '../steps/failover-step.js';
 import { federateStep, promotionStep } from '../steps/federation-steps.js';
 import { healthStep } from '../steps/health-step.js';
+import { mirrorStep } from '../steps/mirror-step.js';
 import { rolloutStep } from '../steps/rollout-step.js';
 import { explainStep, globalNameStep } from '../steps/service-steps.js';
 import { clientOf, tourTopology } from '../tour-topology.js';
@@ -24,6 +25,7 @@ export const tour: DemoModel = {
     globalNameStep,
     explainStep,
     failoverStep,
+    mirrorStep,
     healthStep,
   ],
   commandsToTry({ places }, program) {

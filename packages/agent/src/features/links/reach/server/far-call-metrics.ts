@@ -18,6 +18,7 @@ const INTERNAL_ENDPOINTS: ReadonlySet<string> = new Set([
   'ConnectCA.SignWithRoot',
   'Federation.Call',
   'Internal.AnswerChanges',
+  'KVS.Changes',
   'Region.Check',
   'Region.Exit',
   'Rollout.Report',

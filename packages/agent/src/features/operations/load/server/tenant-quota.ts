@@ -7,8 +7,9 @@ import type { Conditions } from '../../../../telemetry/conditions.js';
 import type { KvCommand } from '../../../data/kv/commands.js';
 import { kvApply } from '../../../data/kv/endpoints.js';
 import type { KvWrite } from '../../../data/kv/pairs.js';
+import { bytesOfRow } from '../../../data/kv/row-bytes.js';
 import { kvTable } from '../../../data/kv/table.js';
-import { bytesOfRow, type StoredBytes, WritableBytes } from './writable-bytes.js';
+import { type StoredBytes, WritableBytes } from './writable-bytes.js';
 
 export interface TenantQuotaOptions {
   /** Read for every write, since a reload may change it. 0: no quota. */

@@ -10,11 +10,12 @@ import { silentConditions } from '../../../../telemetry/conditions.js';
 import { permissionsFrom } from '../../../access/acl/bearer-permissions.js';
 import { rulesOfTexts } from '../../../access/acl/caller-rules.js';
 import { kvApply } from '../../../data/kv/endpoints.js';
+import { bytesOfRow } from '../../../data/kv/row-bytes.js';
 import { kvTable, tombstoneTable } from '../../../data/kv/table.js';
 import { stateSchema } from '../../../state-machine.js';
 import { TenantQuota } from './tenant-quota.js';
 import { TenantTime } from './tenant-time.js';
-import { bytesOfRow, WritableBytes } from './writable-bytes.js';
+import { WritableBytes } from './writable-bytes.js';
 
 const put = (key: string, bytes: number) =>
   ({ type: 'kv-set', key, flags: 0n, value: new Uint8Array(bytes) }) as const;

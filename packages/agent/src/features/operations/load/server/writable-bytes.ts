@@ -4,20 +4,8 @@ import type { AclPermissions } from '../../../../request/access-rule.js';
 import type { ByteString } from '../../../../store/byte-string.js';
 import { type State, treeOf } from '../../../../store/state.js';
 import { RuleSet } from '../../../access/acl/rules/rule-set.js';
+import { bytesOfRow, type StoredRow } from '../../../data/kv/row-bytes.js';
 import { kvTable, tombstoneTable } from '../../../data/kv/table.js';
-
-/** The memory of a row besides its key and value, so that empty values are not free. */
-const ROW_BYTES = 256;
-
-/** A pair, or the tombstone of a deleted key. */
-interface Row {
-  readonly key: ByteString;
-  readonly value?: Uint8Array;
-}
-
-export function bytesOfRow({ key, value }: Row): number {
-  return ROW_BYTES + key.length + (value?.length ?? 0);
-}
 
 export interface StoredBytes {
   readonly liveBytes: number;
@@ -31,7 +19,7 @@ interface Meter {
   readonly id: string;
   /** Every writable key begins with exactly one of these. */
   readonly prefixes: readonly ByteString[];
-  readonly sums: PrefixSums<Row>;
+  readonly sums: PrefixSums<StoredRow>;
 }
 
 /** Counts the bytes of the keys that a caller may write, and of their tombstones. */
@@ -41,9 +29,9 @@ export class WritableBytes {
 
   async count(state: State, may: AclPermissions, pace: Pace): Promise<StoredBytes> {
     const { prefixes, sums } = this.#meterOf(may);
-    const amountOf = (row: Row): number =>
+    const amountOf = (row: StoredRow): number =>
       may({ resource: 'key', name: row.key, access: 'write' }) ? bytesOfRow(row) : 0;
-    const sumOf = async (tree: Tree<Row>): Promise<number> => {
+    const sumOf = async (tree: Tree<StoredRow>): Promise<number> => {
       let bytes = 0;
       for (const prefix of prefixes) {
         const steps = sums.of(tree, prefix, amountOf);
@@ -54,8 +42,8 @@ export class WritableBytes {
       return bytes;
     };
     return {
-      liveBytes: await sumOf(treeOf(state, kvTable) as Tree<Row>),
-      deletedBytes: await sumOf(treeOf(state, tombstoneTable) as Tree<Row>),
+      liveBytes: await sumOf(treeOf(state, kvTable) as Tree<StoredRow>),
+      deletedBytes: await sumOf(treeOf(state, tombstoneTable) as Tree<StoredRow>),
     };
   }
 
@@ -63,7 +51,7 @@ export class WritableBytes {
     const id = `${may.defaultPolicy} ${may.withheld?.id}`;
     const known = may.rules && this.#meters.get(may.rules);
     if (known?.id === id) return known;
-    const meter = { id, prefixes: writablePrefixes(may), sums: new PrefixSums<Row>() };
+    const meter = { id, prefixes: writablePrefixes(may), sums: new PrefixSums<StoredRow>() };
     if (may.rules !== undefined) this.#meters.set(may.rules, meter);
     return meter;
   }

@@ -7,6 +7,7 @@ import { SERF_CHECK_ID } from '../../../data/catalog/reserved-names.js';
 import { ensureService } from '../../../data/catalog/services.js';
 import { checkTable, nodeTable, serviceTable } from '../../../data/catalog/table.js';
 import { kvTable, lockTable, tombstoneTable } from '../../../data/kv/table.js';
+import { refuseReadOnly } from '../../../data/kv/write-guard.js';
 import { setQuery } from '../../../data/queries/commands.js';
 import { queryTable } from '../../../data/queries/table.js';
 import { createSession } from '../../../data/sessions/commands.js';
@@ -100,6 +101,8 @@ const sessions = importerOf(sessionTable, (writer, session, { nodeId }) => {
 const keys = importerOf(kvTable, (writer, pair, { isEphemeral }) => {
   const { transaction } = writer;
   const { key } = pair;
+  const refusal = refuseReadOnly(transaction, key);
+  if (refusal !== undefined) return leftOut(refusal.message);
   const existing = transaction.table(kvTable).get(key);
   const holder = existing?.session ?? '';
   if (holder !== '' && holder !== pair.session) return leftOut('another session locks it here');

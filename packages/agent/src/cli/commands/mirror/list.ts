@@ -1,0 +1,59 @@
+import type * as api from '@konsul/client/api';
+import { formatTable } from '@konsul/runtime/command-line';
+import { shortDuration } from '../../../config/schema/short-duration.js';
+import { refuseMore } from '../../attempt.js';
+import { serverFlags } from '../../client-flags.js';
+import type { CliCommand } from '../../command.js';
+import { formatFlag, sayJson, wantsJson } from '../../json-output.js';
+import { oneLine } from '../../printable.js';
+import { listMirrors } from './find.js';
+
+export const mirrorList: CliCommand = {
+  usage: '[options]',
+  help: 'Lists the mirrors, and the state and age of their copies. The age is the time since the source has last confirmed a copy; it is up to 45 s while nothing changes.',
+  flags: [...serverFlags, ...formatFlag],
+  async run(context) {
+    const { flags, positionals, say } = context;
+    refuseMore(positionals, 0);
+    const isJson = wantsJson(flags);
+    const mirrors = await listMirrors(context);
+    if (isJson) return sayJson(say, mirrors);
+    say(mirrors.length === 0 ? 'There are no mirrors.' : mirrors.map(describe).join('\n\n'));
+    return 0;
+  },
+};
+
+function describe(mirror: api.Mirror): string {
+  const { ID, From, Prefix, To, MaxBytes, HasToken, Copies } = mirror;
+  const token = HasToken ? 'with a token' : 'without a token';
+  const title = oneLine(
+    `${Prefix} in ${From} -> ${To} (mirror ${ID}, ${token}, quota ${MaxBytes} bytes)`,
+  );
+  if (Copies.length === 0) return `${title}\nNo datacenter matches yet.`;
+  const rows = Copies.map(({ To, Datacenter, State, Partial, Keys, AgeMs }) => {
+    const age = AgeMs === undefined ? '-' : shortDuration(Math.round(AgeMs / 1000) * 1000);
+    return [To, Datacenter, Partial ? `${State} (partial)` : State, `${Keys}`, age].map(oneLine);
+  });
+  const notes = Copies.filter(({ Reason }) => Reason !== '').flatMap((copy) => {
+    const fix = fixOf(mirror, copy);
+    return [`${copy.To}: ${copy.Reason}`, ...(fix === undefined ? [] : [`    ${fix}`])].map(
+      oneLine,
+    );
+  });
+  return [title, formatTable([['Copy', 'Source', 'State', 'Keys', 'Age'], ...rows]), ...notes].join(
+    '\n',
+  );
+}
+
+/** The command names a folder only if no shell would change it. */
+function fixOf({ ID }: api.Mirror, { State, To, Datacenter }: api.MirrorCopy): string | undefined {
+  const folder = /^\w[\w./-]*$/.test(To) ? To : 'FOLDER';
+  const fixes: Partial<Record<api.CopyState, string>> = {
+    denied: `To give it another token: konsul mirror update -from-token-file=FILE ${ID}`,
+    'too-large': `To raise the quota: konsul mirror update -max-bytes=SIZE ${ID}`,
+    replaced: `To delete these keys here, too: konsul mirror accept ${folder}`,
+    unreachable: `To find the cause: konsul explain ${Datacenter}`,
+    loop: 'Delete one mirror of the loop. Keep the keys that a datacenter writes outside of its copies.',
+  };
+  return fixes[State];
+}

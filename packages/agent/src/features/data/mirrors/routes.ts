@@ -1,0 +1,164 @@
+import type * as api from '@konsul/client/api';
+import { randomUuid } from '@konsul/runtime';
+import type { ApiRequest } from '../../../kit/http/api-request.js';
+import { type ApiResponse, done, json } from '../../../kit/http/api-response.js';
+import { HttpError } from '../../../kit/http/http-error.js';
+import {
+  converted,
+  type JsonReader,
+  optional,
+  type ReadersOf,
+  record,
+  text,
+  whole,
+} from '../../../kit/http/json-decode.js';
+import type { TypedRoute } from '../../../kit/http/typed-route.js';
+import type { ServerEndpoint } from '../../../request/endpoint.js';
+import { hasReason, RequestError } from '../../../request/request-error.js';
+import { fromByteString, toByteString } from '../../../store/byte-string.js';
+import type { RouteContext } from '../../route-context.js';
+import { asFolder, DEFAULT_BYTES_MAX } from './definition.js';
+import {
+  type CopyReport,
+  type MirrorReport,
+  mirrorAccept,
+  mirrorCreate,
+  mirrorDelete,
+  mirrorList,
+  mirrorUpdate,
+  type SourceCheck,
+} from './endpoints.js';
+
+const folder = converted(text, (given) => toByteString(asFolder(given)));
+const secret = converted(text, (given) => given.trim());
+const quota: JsonReader<number> = converted(whole, (bytes) => {
+  if (bytes >= 0) return bytes;
+  throw new HttpError(400, `MaxBytes must be a number of bytes above 0, got ${bytes}`);
+});
+
+const createBody = record({
+  From: converted(text, (given) => given.trim().toLowerCase()),
+  Prefix: folder,
+  To: folder,
+  Token: secret,
+  MaxBytes: quota,
+} satisfies ReadersOf<api.MirrorDefinition>);
+
+const updateBody = record({
+  Token: optional(secret),
+  MaxBytes: quota,
+} satisfies ReadersOf<api.MirrorChange>);
+
+export function mirrorRoutes({ requester, rng }: RouteContext): readonly TypedRoute[] {
+  const serve = <Request, Response>(
+    endpoint: ServerEndpoint<Request, Response>,
+    asked: Request,
+    { options }: ApiRequest,
+  ): Promise<Response> => requester.serve(endpoint, asked, options).catch(nameUpgrade);
+  const remove = async (request: ApiRequest, datacenter: string): Promise<ApiResponse<never>> => {
+    const isDeletingKeys = request.isOn('delete-keys');
+    await serve(mirrorDelete, { id: request.parameter('id'), datacenter, isDeletingKeys }, request);
+    return done();
+  };
+  return [
+    {
+      path: '/v1/mirror',
+      summary:
+        'GET lists the mirrors, with the state and age of each copy. POST creates one, after it has checked its token at the sources.',
+      methods: {
+        GET: async (request) => json((await serve(mirrorList, {}, request)).map(mirrorView)),
+        async POST(request) {
+          const { From: from, Prefix: prefix, To: to, ...rest } = await request.json(createBody);
+          const id = randomUuid(rng);
+          const limits = { token: rest.Token, bytesMax: rest.MaxBytes || DEFAULT_BYTES_MAX };
+          const checks = await serve(mirrorCreate, { id, from, prefix, to, ...limits }, request);
+          return json(checkedView(id, checks));
+        },
+      },
+    },
+    {
+      path: '/v1/mirror/:id',
+      summary:
+        'PUT changes the token or the quota of a mirror. DELETE ends it; its keys stay, as ordinary ones.',
+      methods: {
+        async PUT(request) {
+          const { Token: token, MaxBytes: bytesMax } = await request.json(updateBody);
+          const id = request.parameter('id');
+          const change = { id, token: token ?? '', isTokenGiven: token !== undefined, bytesMax };
+          return json(checkedView(id, await serve(mirrorUpdate, change, request)));
+        },
+        DELETE: (request) => remove(request, ''),
+      },
+    },
+    {
+      path: '/v1/mirror/:id/copy/:source',
+      summary: 'Ends the copy of one source, such as a datacenter that was removed.',
+      methods: { DELETE: (request) => remove(request, sourceOf(request)) },
+    },
+    {
+      path: '/v1/mirror/:id/accept/:source',
+      summary:
+        'Lets a copy follow its rebuilt source, which deletes the keys that the source lacks.',
+      methods: {
+        async PUT(request) {
+          const copy = { id: request.parameter('id'), datacenter: sourceOf(request) };
+          await serve(mirrorAccept, copy, request);
+          return done();
+        },
+      },
+    },
+  ];
+}
+
+/** An empty name would stand for all copies of the mirror. */
+function sourceOf(request: ApiRequest): string {
+  const source = request.parameter('source');
+  if (source === '') throw new HttpError(400, 'Missing the datacenter whose copy is meant');
+  return source;
+}
+
+function nameUpgrade(error: unknown): never {
+  if (!hasReason(error, 'UNSUPPORTED')) throw error;
+  const detail = 'mirrors need servers of release 0.8 or later; upgrade the servers first';
+  throw new RequestError('INVALID', detail, { reason: 'UPGRADE_REQUIRED' });
+}
+
+function checkedView(id: string, checks: readonly SourceCheck[]): api.CheckedMirror {
+  return {
+    ID: id,
+    Sources: checks.map(({ datacenter, result, reason }) => ({
+      Datacenter: datacenter,
+      Result: result,
+      Reason: reason,
+    })),
+  };
+}
+
+function mirrorView(mirror: MirrorReport): api.Mirror {
+  return {
+    ID: mirror.id,
+    From: mirror.from,
+    Prefix: fromByteString(mirror.prefix),
+    To: fromByteString(mirror.to),
+    HasToken: mirror.hasToken,
+    MaxBytes: mirror.bytesMax,
+    Copies: mirror.copies.map(copyView),
+  };
+}
+
+function copyView(copy: CopyReport): api.MirrorCopy {
+  const { confirmedAtWallMs, ageMs } = copy;
+  return {
+    Datacenter: copy.datacenter,
+    To: fromByteString(copy.key),
+    State: copy.state,
+    Reason: copy.reason,
+    Partial: copy.isPartial,
+    Keys: copy.keyCount,
+    ...(confirmedAtWallMs > 0 &&
+      ({
+        ConfirmedAt: new Date(confirmedAtWallMs).toISOString(),
+        AgeMs: ageMs,
+      } satisfies Partial<api.MirrorCopy>)),
+  };
+}

@@ -1,0 +1,90 @@
+import type { Pace } from '@konsul/runtime';
+import { PrefixSums, type Tree } from '@konsul/runtime/tree';
+import type { ByteString } from '../../../../store/byte-string.js';
+import { type State, treeOf } from '../../../../store/state.js';
+import { bytesOfRow, type StoredRow } from '../../kv/row-bytes.js';
+import { kvTable, tombstoneTable } from '../../kv/table.js';
+import { CHECKSUM_MODULUS, type ChangesItem, type PrefixSummary } from '../changes.js';
+import { Comparison } from '../comparison.js';
+import type { ComparedAnswer } from '../copy-core.js';
+import type { Content, Copy } from '../table.js';
+import { Checksums, hashOfKey } from './checksum.js';
+
+/** An answer of a source, whose rest may still be on its way. */
+export interface SourceAnswer {
+  readonly summary: PrefixSummary;
+  readonly value: readonly ChangesItem[];
+  readonly rest?: AsyncIterable<readonly ChangesItem[]>;
+}
+
+/** Compares the answers of one source with its copy, in turns of the event loop. */
+export class AnswerReader {
+  readonly #copy: Pick<Copy, 'id' | 'key' | 'prefix'>;
+  readonly #bytesMax: number;
+  readonly #checksums: Checksums;
+  readonly #sizes = new PrefixSums<StoredRow>();
+
+  constructor(copy: Pick<Copy, 'id' | 'key' | 'prefix'>, bytesMax: number) {
+    this.#copy = copy;
+    this.#bytesMax = bytesMax;
+    this.#checksums = new Checksums((pair) =>
+      pair.key === copy.key ? 0 : this.#hashOf(pair.key.slice(copy.key.length), pair),
+    );
+  }
+
+  async read(
+    answer: SourceAnswer,
+    { state, folder }: { readonly state: State; readonly folder: Content | undefined },
+    pace: Pick<Pace, 'spend'>,
+  ): Promise<ComparedAnswer> {
+    const { summary } = answer;
+    const { id, key } = this.#copy;
+    const pairs = treeOf(state, kvTable);
+    const keysSum = await inTurns(this.#checksums.of(pairs, key), pace);
+    const comparison = new Comparison({
+      copy: { id, key, folder },
+      pairs,
+      checksum: (keysSum + (folder ? this.#hashOf('', folder) : 0)) % CHECKSUM_MODULUS,
+      hashOf: (name, content) => this.#hashOf(name, content),
+    });
+    let receivedBytes = 0;
+    for await (const part of partsOf(answer)) {
+      for (const { change } of part) {
+        if (change === undefined) continue;
+        receivedBytes += bytesOfRow({ key: change.name, value: change.value });
+        comparison.add(change);
+        await pace.spend(change.value.length);
+      }
+      // The quota bounds the memory here, whatever the summary has said.
+      if (receivedBytes > this.#bytesMax) break;
+    }
+    const isWhole = receivedBytes <= this.#bytesMax && summary.bytes <= this.#bytesMax;
+    const difference = isWhole ? await inTurns(comparison.finish(summary), pace) : undefined;
+    const bytesIn = (tree: Tree<StoredRow>): Promise<number> =>
+      inTurns(this.#sizes.of(tree, key, bytesOfRow), pace);
+    const deletedBytes = await bytesIn(treeOf(state, tombstoneTable) as Tree<StoredRow>);
+    const usedBytes = deletedBytes + (await bytesIn(pairs as Tree<StoredRow>));
+    return { summary, receivedBytes, difference, usedBytes, deletedBytes };
+  }
+
+  #hashOf(name: ByteString, content: Content): number {
+    return hashOfKey(this.#copy.prefix + name, content);
+  }
+}
+
+async function* partsOf({ value, rest }: SourceAnswer): AsyncGenerator<readonly ChangesItem[]> {
+  yield value;
+  if (rest !== undefined) yield* rest;
+}
+
+async function inTurns<Result>(
+  steps: Generator<number | undefined, Result>,
+  pace: Pick<Pace, 'spend'>,
+): Promise<Result> {
+  for (;;) {
+    const step = steps.next();
+    if (step.done === true) return step.value;
+    const turn = pace.spend(step.value);
+    if (turn !== undefined) await turn;
+  }
+}

@@ -1,0 +1,37 @@
+import type { CopyStatus } from '@konsul/client/api';
+import { bytesOf, byteStringOf, fromByteString, toByteString } from '../../../store/byte-string.js';
+import type { Content, Copy } from './table.js';
+
+/** A longer value is shown as a string, so that no source can send one that is too deep to encode. */
+const NESTED_BYTES_MAX = 2048;
+
+/** The value of a copy's status key. It stays the same while the copy is current. */
+export function statusOf(copy: Copy): Uint8Array {
+  const { state, confirmedAtWallMs, folder } = copy;
+  const isAgeShown = state !== 'current' && confirmedAtWallMs > 0;
+  const status: CopyStatus = {
+    ID: copy.id,
+    From: copy.datacenter,
+    Prefix: fromByteString(copy.prefix),
+    State: state,
+    ...(copy.isPartial && { Partial: true }),
+    ...(isAgeShown && { ConfirmedAt: new Date(confirmedAtWallMs).toISOString() }),
+    ...(folder && { Source: sourceOf(folder) }),
+  };
+  return bytesOf(toByteString(JSON.stringify(status)));
+}
+
+function sourceOf({ value }: Content): NonNullable<CopyStatus['Source']> {
+  const text = fromByteString(byteStringOf(value));
+  if (value.length > NESTED_BYTES_MAX || !text.startsWith('{"ID":')) return text;
+  try {
+    return JSON.parse(text) as CopyStatus;
+  } catch {
+    return text;
+  }
+}
+
+/** Whether a value is the status of a copy, or has it inside. */
+export function mentions(value: Uint8Array, copyId: string): boolean {
+  return byteStringOf(value).includes(copyId);
+}
