@@ -11,7 +11,7 @@ import { playInOwnNetwork } from './production/own-fleet.mjs';
 import { commandsOf, shellIn } from './secure-files/guide.mjs';
 
 const KEY_COUNT = 100;
-const SLOW = { timeoutMs: 200_000 };
+const SLOW_MS = 200_000;
 const olderRelease = await builtRelease('b2f7e1072', console.log);
 
 const tc = (line) => execFileSync('tc', line.split(' '));
@@ -48,9 +48,9 @@ async function valuesAt({ server }, prefix) {
   return Object.fromEntries(pairs.map(({ Key, Value }) => [Key.slice(prefix.length), Value]));
 }
 
-async function timed(title, check, options) {
+async function timed(title, check, limitMs) {
   const startMs = performance.now();
-  await eventually(title, check, options);
+  await eventually(title, check, limitMs);
   console.log(`${title}, after ${((performance.now() - startMs) / 1000).toFixed(1)} s`);
 }
 
@@ -63,12 +63,18 @@ await playInOwnNetwork('mirrors', {}, async (fleet) => {
   const shops = [fleet.datacenter(2), fleet.datacenter(3)];
   const [first, second] = shops;
   limitLinks(hub, shops);
-  await Promise.all([hub.startServers(), first.startServers(), second.servers[0].start(olderRelease)]);
+  await Promise.all([
+    hub.startServers(),
+    first.startServers(),
+    second.servers[0].start(olderRelease),
+  ]);
   await eventually('the hub has tokens', () => hub.server.get('acl/token/self'));
   for (const shop of shops) {
     await shop.linkWith(hub);
     await eventually('a shop has tokens', () => shop.server.get('acl/token/self'));
-    const set = (_, at) => ({ KV: { Verb: 'set', Key: `out/${at}`, Value: randomBytes(3000).toString('base64') } });
+    const set = (_, at) => ({
+      KV: { Verb: 'set', Key: `out/${at}`, Value: randomBytes(3000).toString('base64') },
+    });
     await shop.server.ok('PUT txn', Array.from({ length: KEY_COUNT }, set));
   }
 
@@ -76,9 +82,12 @@ await playInOwnNetwork('mirrors', {}, async (fleet) => {
   const variables = `export CONSUL_CACERT=${join(fleet.directory, 'roots.pem')} CONSUL_HTTP_TOKEN=${fleet.token}`;
   /** Types a command of the guide, in which the shops have other names. */
   const type = (line) =>
-    shell.type(`set -o pipefail; ${variables}; ${line.replace(/shop-(\d)/g, (_, n) => `dc${Number(n) + 1}`)}`, {
-      address: `https://${hub.servers[0].host}:8501`,
-    });
+    shell.type(
+      `set -o pipefail; ${variables}; ${line.replace(/shop-(\d)/g, (_, n) => `dc${Number(n) + 1}`)}`,
+      {
+        address: `https://${hub.servers[0].host}:8501`,
+      },
+    );
   const copyOf = async ({ name }) =>
     (await hub.server.get('mirror'))[0].Copies.find(({ Datacenter }) => Datacenter === name);
   const isCopied = (shop) => async () => {
@@ -89,15 +98,19 @@ await playInOwnNetwork('mirrors', {}, async (fleet) => {
 
   const [policy, token, update] = commandsOf('mirrors', 'Access control');
   for (const line of [policy, token]) await type(line);
-  const create = "konsul mirror create -from='dc*' -to='sites/{datacenter}/' -from-token-file=mirror.token out/";
-  assert.match(await type(`${create} 2>&1`), /Readable: dc2\nNot checked: dc3: .* a release before 0.8/);
+  const create =
+    "konsul mirror create -from='dc*' -to='sites/{datacenter}/' -from-token-file=mirror.token out/";
+  assert.match(
+    await type(`${create} 2>&1`),
+    /Readable: dc2\nNot checked: dc3: .* a release before 0.8/,
+  );
   await type(update);
   await timed('300 kB of the first shop are copied', isCopied(first));
   await eventually('a shop that runs 0.7 has a clear state', hasState(second, 'unsupported'));
   await second.servers[0].stop('SIGTERM');
   await second.servers[0].start();
   fleet.reconnect();
-  await timed('the upgraded shop is copied', isCopied(second), SLOW);
+  await timed('the upgraded shop is copied', isCopied(second), SLOW_MS);
 
   const before = await valuesAt(hub, 'sites/dc2/');
   const heal = cut(hub, first);
@@ -105,31 +118,42 @@ await playInOwnNetwork('mirrors', {}, async (fleet) => {
   await first.server.ok('DELETE kv/out/1?recurse');
   await Promise.all([hub.killServers(), first.killServers()]);
   await Promise.all([hub.startServers(), first.startServers()]);
-  await eventually('the shop writes after its restart', () => first.server.ok('PUT kv/out/0', 'restarted'));
+  await eventually('the shop writes after its restart', () =>
+    first.server.ok('PUT kv/out/0', 'restarted'),
+  );
   await second.server.ok('PUT kv/out/0', 'beside the cut');
   await timed('the other shop is copied during the cut', isCopied(second));
-  await timed('the cut-off copy says so', hasState(first, 'unreachable'), SLOW);
+  await timed('the cut-off copy says so', hasState(first, 'unreachable'), SLOW_MS);
   assert.deepEqual(await valuesAt(hub, 'sites/dc2/'), before);
   assert.ok((await hub.server.get('kv/sites/dc2/?raw')).includes('"ConfirmedAt"'));
   assert.match((await hub.server.run('explain')).stdout, /sites\/dc2\/.*grows old/s);
   heal();
-  await timed('the copy has caught up', isCopied(first), SLOW);
+  await timed('the copy has caught up', isCopied(first), SLOW_MS);
 
-  const [exportKeys, importKeys, accept, ...deletions] = commandsOf('mirrors', 'A rebuilt or removed');
+  const [exportKeys, importKeys, accept, ...deletions] = commandsOf(
+    'mirrors',
+    'A rebuilt or removed',
+  );
   const installAgain = async () => {
     const kept = await valuesAt(hub, 'sites/dc2/');
     await first.destroyServers();
     await first.startServers();
-    await first.server.konsul(`operator area create -peer-datacenter=dc1 -retry-join=${hub.hostOf(1)}`);
-    await eventually('the new shop writes', () => first.server.ok('PUT kv/out/new', 'x'), SLOW);
-    await timed('a shop that was installed again stops its copy', hasState(first, 'replaced'), SLOW);
+    await first.server.konsul(
+      `operator area create -peer-datacenter=dc1 -retry-join=${hub.hostOf(1)}`,
+    );
+    await eventually('the new shop writes', () => first.server.ok('PUT kv/out/new', 'x'), SLOW_MS);
+    await timed(
+      'a shop that was installed again stops its copy',
+      hasState(first, 'replaced'),
+      SLOW_MS,
+    );
     assert.deepEqual(await valuesAt(hub, 'sites/dc2/'), kept);
     return kept;
   };
   const kept = await installAgain();
   console.log(await hub.server.konsul('mirror list'));
   for (const line of [exportKeys, importKeys]) await type(line);
-  await timed('it continues when the shop has its keys back', isCopied(first), SLOW);
+  await timed('it continues when the shop has its keys back', isCopied(first), SLOW_MS);
   assert.deepEqual(await valuesAt(first, 'out/'), { ...kept, new: btoa('x') });
   await installAgain();
   await type(accept);
