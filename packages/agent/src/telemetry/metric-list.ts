@@ -227,12 +227,6 @@ const federation: readonly MetricDescription[] = [
       'How many more datacenters may be lost before global writes stop. Only an elected primary reports it.',
     ],
     [
-      'mirror.age_seconds',
-      "Time since the `source` of a mirror's copy has confirmed it, or else since the copy has begun. It is up to 45 while nothing changes. Only the leader reports it.",
-      'source',
-      'to',
-    ],
-    [
       'reach.hops',
       'Number of datacenters on the route to a datacenter, including the destination; 0: there is no route.',
       'datacenter',
@@ -245,6 +239,12 @@ const federation: readonly MetricDescription[] = [
     ],
   ]),
   ...metrics('gauge', 's', [
+    [
+      'mirror.age_seconds',
+      "Time since the `source` of a mirror's copy has confirmed it, or else since the copy has begun. It is up to 45 while nothing changes. Only the leader reports it.",
+      'source',
+      'to',
+    ],
     [
       'federation.unheld_seconds',
       'Age of the oldest global write that a majority of the datacenters lacks; 0: there is none. Only the primary reports it.',

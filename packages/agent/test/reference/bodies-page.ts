@@ -25,6 +25,7 @@ export const TOPICS: Readonly<Record<string, string>> = {
   federation: 'the federation',
   'global-data': 'history and size of global data',
   rollouts: 'rollouts',
+  mirrors: 'mirrors',
   areas: 'network areas',
   agent: 'the agent',
   operator: 'Raft, autopilot and gossip keys',

@@ -91,6 +91,7 @@ const DESCRIBED_TOPICS = [
   'intentions',
   'internal',
   'machines',
+  'mirrors',
   'rollouts',
   'sidecars',
   'ui-cluster',

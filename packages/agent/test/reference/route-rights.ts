@@ -134,6 +134,13 @@ export const routeRights: Readonly<Record<string, RouteRights>> = {
   'GET /v1/kv/*': refused('key:read'),
   'PUT /v1/kv/*': refused('key:write'),
   'DELETE /v1/kv/*': refused('key:write'),
+  'GET /v1/mirror': operatorRead,
+  'POST /v1/mirror': refused('operator:write', 'key:write'),
+  // If the mirror exists, these also need `key:write` on its destination; `mirrors.test.ts` tries that.
+  'PUT /v1/mirror/:id': operatorWrite,
+  'DELETE /v1/mirror/:id': operatorWrite,
+  'PUT /v1/mirror/:id/accept/:source': operatorWrite,
+  'DELETE /v1/mirror/:id/copy/:source': operatorWrite,
   'GET /v1/operator/area': operatorRead,
   'POST /v1/operator/area': operatorWrite,
   'GET /v1/operator/area/:id': operatorRead,

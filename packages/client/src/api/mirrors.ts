@@ -57,9 +57,11 @@ export interface MirrorDefinition extends MirrorChange {
 
 /** The keys that a mirror holds of one source. */
 export interface MirrorCopy {
+  /** The source. */
   readonly Datacenter: string;
   /** The folder of the keys. */
   readonly To: string;
+  /** The copy keeps its keys in every state. */
   readonly State: CopyState;
   /** Why the last call has not confirmed the copy, for people; otherwise empty. */
   readonly Reason: string;
@@ -73,14 +75,19 @@ export interface MirrorCopy {
   readonly AgeMs?: number;
 }
 
+/** A mirror with its copies. */
 export interface Mirror extends Required<Omit<MirrorDefinition, 'Token'>> {
+  /** The id that the agent has chosen. */
   readonly ID: string;
+  /** False if the sources are read as the anonymous token. */
   readonly HasToken: boolean;
+  /** One for each source. */
   readonly Copies: readonly MirrorCopy[];
 }
 
 /** The result of reading one source with a mirror's token. */
 export interface SourceCheck {
+  /** The source. */
   readonly Datacenter: string;
   /** `unchecked`: the source did not answer within 5 s, or runs a release without mirrors. */
   readonly Result: 'readable' | 'denied' | 'too-large' | 'unchecked';
@@ -88,8 +95,11 @@ export interface SourceCheck {
   readonly Reason: string;
 }
 
+/** A mirror that was created or changed. */
 export interface CheckedMirror {
+  /** The id of the mirror. */
   readonly ID: string;
+  /** One for each source that is known at the moment. */
   readonly Sources: readonly SourceCheck[];
 }
 

@@ -79,7 +79,7 @@ export function mirrorRoutes({ requester, rng }: RouteContext): readonly TypedRo
     {
       path: '/v1/mirror/:id',
       summary:
-        'PUT changes the token or the quota of a mirror. DELETE ends it; its keys stay, as ordinary ones.',
+        'PUT changes the token or the quota of a mirror. DELETE ends it; its keys stay, as ordinary ones. Each change also needs `key:write` on the destination.',
       methods: {
         async PUT(request) {
           const { Token: token, MaxBytes: bytesMax } = await request.json(updateBody);

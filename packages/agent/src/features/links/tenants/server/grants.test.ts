@@ -27,10 +27,11 @@ const CLOSED: Record<string, string> = {
   Health: 'CheckOutputs ConnectNodes NodeReport',
   Intention: 'Access Apply Check Edit List Match',
   Internal: 'AnswerChanges EventFire Explain ExplainRelay FailedNodes NodeDump',
-  KVS: 'DeleteUnlocked',
+  KVS: 'Changes DeleteUnlocked',
   Keyring: 'Operate',
   Machine:
     'Allow CheckRoots Enrol List ListServices ReplaceSecret Revoke RotateSecret Services Status',
+  Mirror: 'Accept Create Delete List Update',
   Operator: `AutopilotApply AutopilotSettings AutopilotState Load RaftConfiguration RaftRemovePeer
     RaftTransferLeader Segments Top Usage`,
   PreparedQuery: 'Apply Explain Get List',
