@@ -1,4 +1,4 @@
-// The cost and the delay of mirrors, beside `konsul kv mirror`'s way of reading, on virtual time.
+// The cost and the delay of mirrors, on virtual time.
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { quantile, sorted } from '../../test/support/load/statistics.mjs';
@@ -51,7 +51,11 @@ export async function measureChanges(hub, keyCount) {
   for (let from = 0; from < keyCount; from += TRANSACTION_COUNT_MAX) {
     const length = Math.min(TRANSACTION_COUNT_MAX, keyCount - from);
     const operations = Array.from({ length }, (_, at) => ({
-      KV: { Verb: 'set', Key: `out/${from + at}`, Value: randomBytes(VALUE_BYTES).toString('base64') },
+      KV: {
+        Verb: 'set',
+        Key: `out/${from + at}`,
+        Value: randomBytes(VALUE_BYTES).toString('base64'),
+      },
     }));
     await must(hub, 'dc2', 'PUT /v1/txn', operations);
   }

@@ -7,6 +7,7 @@ import { withRealHub } from '../../test/support/processes/real-hub.mjs';
 import { isInOwnNetwork } from '../../test/support/processes/separate-network.mjs';
 import { BURSTS, measureBurst, measureFall, withLookups } from './bursts.mjs';
 import { measureBesideDownload } from './download.mjs';
+import { measureChanges, measureDelays } from './mirrors.mjs';
 import { measureFlaps, measureRestart } from './recovery.mjs';
 import { withSimulatedHub } from './simulated-hub.mjs';
 import { idleRates } from './steps.mjs';
@@ -27,6 +28,8 @@ const ROWS = {
   'real-fall': () => falls(real),
   'real-download': downloads,
   hub: hubs,
+  'mirror-changes': mirrorChanges,
+  'mirror-delays': mirrorDelays,
   'real-idle': realIdle,
   'real-first-copy': firstCopies,
 };
@@ -43,6 +46,8 @@ const options = readOptions({
   /** In `real-bursts` and `real-fall`, the hub runs the other side's checkout. */
   mixed: false,
   spokes: [10, 50, 99],
+  /** The sizes of the source in `mirror-changes`. */
+  keys: [1000, 100_000],
   /** The delay of each link in each direction, in milliseconds. */
   delay: 25,
   /** The seconds for which an idle link is measured. */
@@ -151,6 +156,25 @@ async function hubs() {
       });
     }
   }
+}
+
+async function mirrorChanges() {
+  const shape = { checkout: ownCheckout, spokeCount: 1, delayMs: options.delay };
+  for (const keyCount of options.keys)
+    print(
+      `${keyCount} keys`,
+      await withSimulatedHub(shape, (hub) => measureChanges(hub, keyCount)),
+    );
+}
+
+async function mirrorDelays() {
+  const shape = {
+    checkout: ownCheckout,
+    spokeCount: options.spokes.at(-1),
+    delayMs: options.delay,
+  };
+  const figures = await withSimulatedHub(shape, (hub) => measureDelays(hub, options.rounds));
+  print(`${shape.spokeCount} shops`, figures);
 }
 
 async function realIdle() {

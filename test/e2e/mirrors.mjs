@@ -126,7 +126,9 @@ await playInOwnNetwork('mirrors', {}, async (fleet) => {
   await timed('the cut-off copy says so', hasState(first, 'unreachable'), SLOW_MS);
   assert.deepEqual(await valuesAt(hub, 'sites/dc2/'), before);
   assert.ok((await hub.server.get('kv/sites/dc2/?raw')).includes('"ConfirmedAt"'));
-  assert.match((await hub.server.run('explain')).stdout, /sites\/dc2\/.*grows old/s);
+  await eventually('explain names the copy', async () =>
+    assert.match((await hub.server.run('explain')).stdout, /sites\/dc2\/.*grows old/s),
+  );
   heal();
   await timed('the copy has caught up', isCopied(first), SLOW_MS);
 

@@ -22,7 +22,7 @@ export function callRulesOf(use: ServerParts['use']): readonly CallRule[] {
     use(dataLossServer).callRule,
     use(importWait).callRule,
     use(changeFollower).callRule,
-    // Before the regions' rule, which wraps the read that this one supplies.
+    // Before the regions' rule, whose index for a read this one would replace.
     use(mirrorServer).callRule,
     use(regionServer).callRule,
     use(namesServer).callRule,

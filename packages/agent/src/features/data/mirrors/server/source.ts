@@ -111,10 +111,10 @@ function* asSkippedItems<Result>(
 /** Adds the facts to {@link kvChanges} that the state lacks, and keeps the keys of regions out of it. */
 export function sourceRule({ context, holder, clusterId }: ServerParts): CallRule {
   const { datacenter } = context.config;
-  const withPosition: typeof kvChanges = {
-    ...kvChanges,
+  const withPosition = (endpoint: typeof kvChanges): typeof kvChanges => ({
+    ...endpoint,
     read(state, request, watch) {
-      const { index, value } = kvChanges.read(state, request, watch);
+      const { index, value } = endpoint.read(state, request, watch);
       const position = { clusterId: clusterId() ?? '', index: holder.appliedIndex };
       // After a restore or a rebuild, the caller's index belongs to another history.
       const isOtherHistory = request.since < holder.restoredIndex || request.since > position.index;
@@ -125,7 +125,7 @@ export function sourceRule({ context, holder, clusterId }: ServerParts): CallRul
         ),
       };
     },
-  };
+  });
   return {
     restrict({ endpoint, request }, may) {
       if (endpoint.name !== kvChanges.name) return may;
@@ -141,6 +141,8 @@ export function sourceRule({ context, holder, clusterId }: ServerParts): CallRul
       );
     },
     wrapRead: (endpoint) =>
-      endpoint.name === kvChanges.name ? (withPosition as typeof endpoint) : endpoint,
+      endpoint.name === kvChanges.name
+        ? (withPosition(endpoint as typeof kvChanges) as typeof endpoint)
+        : endpoint,
   };
 }
