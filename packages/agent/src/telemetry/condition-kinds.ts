@@ -194,6 +194,7 @@ export const conditionKinds = {
     text: "is a mirror's copy that grows old, because its source does not answer",
     hiddenSubject: 'a folder of keys',
     cure: 'The copy keeps its keys, and catches up by itself. "konsul explain DATACENTER" says why the source does not answer. If it is gone for good, delete the copy with "konsul mirror delete".',
+    afterMs: 10_000,
     namesDatacenters: true,
   },
   'backup-failing': {

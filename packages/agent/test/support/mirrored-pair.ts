@@ -1,7 +1,7 @@
 // A source and a copy of it, with the real read, comparison, core and reducers, and without a network.
 import type { ServerParts } from '../../src/cluster/server-module.js';
 import { type ChangesItem, changesCodec } from '../../src/features/data/mirrors/changes.js';
-import { commitCopy, createMirror } from '../../src/features/data/mirrors/commands.js';
+import { commitCopy, commitOf, createMirror } from '../../src/features/data/mirrors/commands.js';
 import {
   CopyCore,
   type CopyCoreOptions,
@@ -10,7 +10,7 @@ import {
 } from '../../src/features/data/mirrors/copy-core.js';
 import { AnswerReader } from '../../src/features/data/mirrors/server/answer-reader.js';
 import { kvChanges, sourceRule } from '../../src/features/data/mirrors/server/source.js';
-import { statusOf } from '../../src/features/data/mirrors/status-key.js';
+import { emptyCopy } from '../../src/features/data/mirrors/definition.js';
 import { type Copy, copyTable } from '../../src/features/data/mirrors/table.js';
 import { stateSchema } from '../../src/features/state-machine.js';
 import { kvTable } from '../../src/features/data/kv/table.js';
@@ -104,13 +104,10 @@ export class MirroredPair {
     [this.source, this.reader, this.prefix, this.to] = [source, reader, prefix, to];
     this.#options = options;
     this.id = `mirror-to-${to}`;
-    reader.run(createMirror, { id: this.id, from: 'a', prefix, to, token: '', bytesMax: 1 });
-    const copy: Copy = {
-      ...{ key: to, id: `<copy in ${to}>`, mirrorId: this.id, datacenter: 'a', prefix },
-      ...{ createdAtWallMs: 1, confirmedAtWallMs: 0, revision: 0, state: 'copying', since: 0 },
-      ...{ isPartial: false, source: undefined, successor: undefined, folder: undefined },
-    };
-    reader.run(commitCopy, { copy, status: statusOf(copy), changes: [] });
+    const mirror = { id: this.id, from: 'a', prefix, to, token: '', bytesMax: 1 };
+    reader.run(createMirror, mirror);
+    const copy = emptyCopy(mirror, 'a', `<copy in ${to}>`, 1);
+    reader.run(commitCopy, commitOf(copy, copy, []));
     this.restart();
   }
 
@@ -192,7 +189,7 @@ export class MirroredPair {
       return { type: 'not-written', reason: this.logRefusal };
     }
     const copy = { ...this.copy, ...progress, confirmedAtWallMs: progress.confirmedAtMs ?? 0 };
-    const result = this.reader.run(commitCopy, { copy, status: statusOf(copy), changes });
+    const result = this.reader.run(commitCopy, commitOf(this.core.progress, copy, changes));
     if (result.type !== 'value') throw new Error(JSON.stringify(result));
     this.onCommit();
     return { type: 'written', revision: result.value as number };

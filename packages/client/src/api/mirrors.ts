@@ -33,7 +33,7 @@ export interface CopyStatus {
   readonly Partial?: boolean;
   /** The source had these keys at this time or later. Absent while the copy is current, and before its first answer. */
   readonly ConfirmedAt?: string;
-  /** The value of the source's key that is named like `Prefix`. It is a status if that is a copy, too. */
+  /** The value of the source's key that is named like `Prefix`, up to 2 KiB. It is a status if that is a copy, too. */
   readonly Source?: CopyStatus | string;
 }
 

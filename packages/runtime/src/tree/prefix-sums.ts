@@ -16,14 +16,11 @@ type ItemAmount = (item: unknown) => number;
  */
 export class PrefixSums<Value> {
   readonly #sums = new WeakMap<Page, number>();
-  readonly #modulus: number;
+  readonly #add: (sum: number, amount: number) => number;
   readonly #yieldsEachRow: boolean;
 
-  constructor({
-    modulus = Number.POSITIVE_INFINITY,
-    yieldsEachRow = false,
-  }: PrefixSumsOptions = {}) {
-    this.#modulus = modulus;
+  constructor({ modulus, yieldsEachRow = false }: PrefixSumsOptions = {}) {
+    this.#add = (sum, amount) => (modulus === undefined ? sum + amount : (sum + amount) % modulus);
     this.#yieldsEachRow = yieldsEachRow;
   }
 
@@ -46,7 +43,7 @@ export class PrefixSums<Value> {
       part: ({ items }, from, to) => void ends.push(...items.slice(from, to)),
     });
     let sum = yield* this.#ofRows(ends, itemAmount);
-    for (const page of pages) sum = (sum + (yield* this.#ofPage(page, itemAmount))) % this.#modulus;
+    for (const page of pages) sum = this.#add(sum, yield* this.#ofPage(page, itemAmount));
     return sum;
   }
 
@@ -55,7 +52,7 @@ export class PrefixSums<Value> {
     if (known !== undefined) return known;
     let sum = page.isLeaf ? yield* this.#ofRows(page.items, amountOf) : 0;
     for (const child of page.isLeaf ? [] : (page.items as Page[])) {
-      sum = (sum + (yield* this.#ofPage(child, amountOf))) % this.#modulus;
+      sum = this.#add(sum, yield* this.#ofPage(child, amountOf));
     }
     this.#sums.set(page, sum);
     return sum;
@@ -64,7 +61,7 @@ export class PrefixSums<Value> {
   *#ofRows(items: readonly unknown[], amountOf: ItemAmount): Generator<undefined, number> {
     let sum = 0;
     for (const item of items) {
-      sum = (sum + amountOf(item)) % this.#modulus;
+      sum = this.#add(sum, amountOf(item));
       if (this.#yieldsEachRow) yield;
     }
     yield;

@@ -13,7 +13,7 @@ export const mirrorMistakes = [
   {
     name: 'mirrors: a rebuilt source is followed',
     file: `${FOLDER}copy-core.ts`,
-    text: 'isReplaced && difference.deletedCount > 0',
+    text: 'isReplaced && difference.lostCount > 0',
     replacement: 'false',
     breaks: KEEPS,
   },

@@ -12,10 +12,10 @@ export const ALL = [SHOPS[0], HUB, SHOPS[1]] as const;
 export const QUOTA_KEY_COUNT = 150;
 const TOKEN = '7c1f3b1e-52a8-4c0f-9a52-6f2f0c7d9e10';
 const STEPS = 'the steps of the story succeed';
-/** The status says `current` for 150 s, and a new leader takes 10 s to correct it. */
-const CURRENT_MS = 160_000;
+/** The status says `current` for 150 s, and a new leader takes a moment to correct it. */
+const CURRENT_MS = 152_000;
 /** A restored reader has the status of its backup for this long. */
-const RESTORED_MS = 20_000;
+const RESTORED_MS = 2000;
 
 export class Shops extends StoryRun {
   readonly history = new History();
@@ -228,10 +228,7 @@ export class Shops extends StoryRun {
       const { AgeMs = Infinity } = listed.find(({ Datacenter }) => Datacenter === shop) ?? {};
       const isCurrent =
         reader === HUB && State === 'current' && startMs > this.#hubReplacedAtMs + RESTORED_MS;
-      const claimedMs = Math.max(
-        startMs - AgeMs - 2,
-        isCurrent ? startMs - CURRENT_MS : -Infinity,
-      );
+      const claimedMs = Math.max(startMs - AgeMs - 2, isCurrent ? startMs - CURRENT_MS : -Infinity);
       this.history.sights.push({ reader, shop, keys, atMs: this.nowMs, claimedMs, generation });
       if (reader === HUB) this.count(`looks at the hub's copy, which is ${State ?? 'not begun'}`);
     }

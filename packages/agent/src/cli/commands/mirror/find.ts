@@ -1,6 +1,6 @@
 import type * as api from '@konsul/client/api';
 import { AgentError } from '../../../errors.js';
-import { asFolder } from '../../../features/data/mirrors/definition.js';
+import { asFolder, isPattern } from '../../../features/data/mirrors/definition.js';
 import { attempt, refuseMore } from '../../attempt.js';
 import type { CommandContext } from '../../command.js';
 
@@ -28,7 +28,9 @@ export async function findMirror(context: CommandContext): Promise<Named> {
   const folder = asFolder(name);
   const isId = ({ ID }: api.Mirror): boolean =>
     name.length >= ID_PREFIX_LENGTH_MIN && ID.startsWith(name.toLowerCase());
-  const whole = mirrors.filter((mirror) => mirror.To === folder || isId(mirror));
+  const destinationsOf = ({ From, To, Copies }: api.Mirror): readonly string[] =>
+    isPattern(From) ? [To] : [To, ...Copies.map((copy) => copy.To)];
+  const whole = mirrors.filter((mirror) => destinationsOf(mirror).includes(folder) || isId(mirror));
   const copies = mirrors.flatMap((mirror) =>
     mirror.Copies.filter(({ To, State }) => To === folder && State !== 'blocked').map((copy) => ({
       mirror,

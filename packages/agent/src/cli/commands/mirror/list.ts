@@ -49,7 +49,7 @@ function describe(mirror: api.Mirror): string {
 function fixOf({ ID }: api.Mirror, { State, To, Datacenter }: api.MirrorCopy): string | undefined {
   const folder = /^\w[\w./-]*$/.test(To) ? To : 'FOLDER';
   const fixes: Partial<Record<api.CopyState, string>> = {
-    denied: `To give it another token: konsul mirror update -from-token-file=FILE ${ID}`,
+    denied: `If the token is the cause: konsul mirror update -from-token-file=FILE ${ID}`,
     'too-large': `To raise the quota: konsul mirror update -max-bytes=SIZE ${ID}`,
     replaced: `To delete these keys here, too: konsul mirror accept ${folder}`,
     unreachable: `To find the cause: konsul explain ${Datacenter}`,

@@ -3,7 +3,7 @@ import { MirroredPair, Site } from '../../../../test/support/mirrored-pair.js';
 import { writtenFormat } from '../../../store/log-format.js';
 import { importCommand } from '../../operations/snapshots/import/command.js';
 import { kvPairCodec, kvTable } from '../kv/table.js';
-import { commitCopy, deleteMirror } from './commands.js';
+import { commitCopy, commitOf, deleteMirror } from './commands.js';
 import { asFolder, definitionProblem, matches } from './definition.js';
 import { copyBlocker } from './ownership.js';
 
@@ -74,8 +74,7 @@ test('a commit for a copy that has changed, or has ended, changes nothing', asyn
   const { copy, reader } = pair;
   const changes = [{ name: 'k', value: new Uint8Array(0), flags: 0n, isDeleted: true }];
   const commit = (fields: object) =>
-    reader.run(commitCopy, { copy: { ...copy, ...fields }, status: Buffer.from('{}'), changes })
-      .type;
+    reader.run(commitCopy, commitOf(copy, { ...copy, ...fields }, changes)).type;
   expect([{ revision: copy.revision - 1 }, { id: 'other' }, { revision: 0 }].map(commit)).toEqual(
     Array(3).fill('failure'),
   );
@@ -124,7 +123,7 @@ test.each([
 });
 
 test('folders may be typed with or without their slashes', () => {
-  expect(['out', '/out/', 'sites/{Datacenter}', '/'].map(asFolder)).toEqual([
+  expect(['out', ' /out/ ', 'sites/{Datacenter}', '/'].map(asFolder)).toEqual([
     'out/',
     'out/',
     'sites/{datacenter}/',
@@ -140,6 +139,10 @@ test.each([
   [{ to: 'sites/{dc}/' }, 'no placeholder but {datacenter}'],
   [{ to: 'global/{datacenter}/' }, 'To cannot lie below "global/"'],
   [{ prefix: 'global/app/' }, 'Prefix cannot lie below "global/"'],
+  [{ prefix: 'out/*/' }, 'without *, control characters, and empty or dot segments, got "out/*/"'],
+  [{ to: 'a//{datacenter}/' }, 'empty or dot segments'],
+  [{ to: '../{datacenter}/' }, 'empty or dot segments'],
+  [{ prefix: 'a\n/' }, 'control characters'],
   [{ prefix: '' }, 'Prefix must be a folder'],
   [{ prefix: '{datacenter}/' }, 'Prefix is the same at all sources'],
   [{ prefix: `${'a'.repeat(512)}/` }, 'at most 512 bytes, got 513'],

@@ -16,6 +16,7 @@ import {
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { deleteKv, deleteKvTree, setKv } from '../kv/pairs.js';
 import { copyBlocker } from './ownership.js';
+import { statusOf } from './status-key.js';
 import {
   type Content,
   type Copy,
@@ -145,6 +146,8 @@ export interface KeyChange extends Content {
 export interface CopyCommit {
   /** Its `revision` is the one that the stored copy must have; 0 begins a copy. */
   readonly copy: Copy;
+  /** Whether the stored `folder` stays, so that `copy` need not repeat it. */
+  readonly keepsFolder: boolean;
   /** The value of the status key. */
   readonly status: Uint8Array;
   readonly changes: readonly KeyChange[];
@@ -168,16 +171,30 @@ export const commitCopy: Command<'mirror-commit', CopyCommit, number> = defineCo
     copy: nested(1, copyCodec),
     status: bytes(2),
     changes: many(3, keyChangeCodec),
+    keepsFolder: flag(4),
   }),
-  reduce(transaction, { copy, status, changes }) {
+  reduce(transaction, { copy, keepsFolder, status, changes }) {
     const problem = commitProblem(transaction, copy);
     if (problem !== undefined) return commandFailure('CONFLICT', problem);
-    transaction.table(copyTable).put({ ...copy, revision: transaction.index });
+    const copies = transaction.table(copyTable);
+    const folder = keepsFolder ? copies.get(copy.key)?.folder : copy.folder;
+    copies.put({ ...copy, folder, revision: transaction.index });
     setKv(transaction, { key: copy.key, value: status, flags: 0n });
     transaction.later(changing(transaction, copy.key, changes));
     return transaction.index;
   },
 });
+
+/** The commit that takes a copy from one state to the next. */
+export function commitOf(
+  before: Pick<Copy, 'folder'>,
+  copy: Copy,
+  changes: readonly KeyChange[],
+): CopyCommit {
+  const keepsFolder = copy.folder === before.folder;
+  const sent = keepsFolder ? { ...copy, folder: undefined } : copy;
+  return { copy: sent, keepsFolder, status: statusOf(copy), changes };
+}
 
 function commitProblem(transaction: StateTransaction, copy: Copy): string | undefined {
   const { key, id, mirrorId, revision } = copy;

@@ -12,7 +12,7 @@ const NO_CONTENT: Content = { value: new Uint8Array(0), flags: 0n };
 
 /** The keys that a copy holds. */
 export interface HeldKeys {
-  readonly copy: Pick<Copy, 'id' | 'key' | 'folder'>;
+  readonly copy: Pick<Copy, 'id' | 'key' | 'prefix' | 'folder'>;
   /** All keys of this datacenter. */
   readonly pairs: Tree<KvPair>;
   /** The checksum of the copy, with the source's folder key in place of the status key. */
@@ -28,9 +28,14 @@ export interface Difference {
   readonly folder: Content | undefined;
   readonly isFolderChanged: boolean;
   readonly heldCount: number;
-  readonly deletedCount: number;
-  /** The bytes that the changes add to the copy and its tombstones; below 0 if they free some. */
+  /** The number of deleted keys. An empty folder key holds nothing, and does not count. */
+  readonly lostCount: number;
+  /** One of them, by its name at the source. */
+  readonly firstLost: ByteString;
+  /** The bytes that the keys gain, without the new tombstones; below 0 if they shrink. */
   readonly addedBytes: number;
+  /** Whether a key is new, or its value longer. */
+  readonly isGrowing: boolean;
   /** Whether the answer has this copy's own status. */
   readonly isLoop: boolean;
 }
@@ -68,27 +73,32 @@ export class Comparison {
     const changes = [...deleted.values(), ...this.#different.values()];
     let { checksum } = this.#held;
     let addedBytes = 0;
+    let isGrowing = false;
     for (const change of changes) {
       const { name, isDeleted } = change;
       const held = this.#contentOf(name);
       const hashes = (isDeleted ? 0 : hashOf(name, change)) - (held ? hashOf(name, held) : 0);
       checksum = (checksum + hashes + CHECKSUM_MODULUS) % CHECKSUM_MODULUS;
-      // A deleted key leaves a tombstone, so only its value is freed.
-      addedBytes += held
-        ? change.value.length - held.value.length
-        : bytesOfRow({ key: copy.key + name, value: change.value });
+      const bytesOf = ({ value }: Content): number =>
+        bytesOfRow({ key: copy.prefix + name, value });
+      const added = (isDeleted ? 0 : bytesOf(change)) - (held ? bytesOf(held) : 0);
+      addedBytes += added;
+      isGrowing ||= added > 0;
       yield change.value.length + (held?.value.length ?? 0);
     }
     if (checksum !== summary.checksum) return undefined;
     const written = this.#different.get('');
     const kept = deleted.has('') ? undefined : copy.folder;
+    const lost = [...deleted.keys()].filter((name) => name !== '' || copy.folder?.value.length);
     return {
       changes: changes.filter(({ name }) => name !== ''),
       folder: written ? { value: written.value, flags: written.flags } : kept,
       isFolderChanged: written !== undefined || deleted.has(''),
       heldCount: pairs.count(copy.key) - (copy.folder === undefined ? 1 : 0),
-      deletedCount: deleted.size,
+      lostCount: lost.length,
+      firstLost: copy.prefix + (lost[0] ?? ''),
       addedBytes,
+      isGrowing,
       isLoop: this.#isLoop,
     };
   }

@@ -28,7 +28,9 @@ test('a copy is a past state of its source, shrinks only on purpose, and catches
       let trusted: string | undefined;
       pair.onCommit = () => {
         const { state, successor } = pair.copy;
-        const lost = Object.keys(before).filter((name) => !(name in pair.values));
+        const lost = Object.keys(before).filter(
+          (name) => !(name in pair.values) && name + before[name] !== '',
+        );
         if (lost.length > 0) expect(source.clusterId).toBe(trusted);
         // An entry that only records another cluster leaves the keys as they are.
         if (successor !== undefined) expect(pair.values).toEqual(before);

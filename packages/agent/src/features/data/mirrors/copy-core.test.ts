@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { MirroredPair, type PairOptions } from '../../../../test/support/mirrored-pair.js';
-import { acceptSource, confirmCopies, deleteMirror } from './commands.js';
+import { entryOf } from '../../../store/command-set.js';
+import { acceptSource, commitCopy, commitOf, confirmCopies, deleteMirror } from './commands.js';
 import { AGE_MS_MAX } from './copy-core.js';
 import { hashOfKey } from './server/checksum.js';
 
@@ -22,7 +23,9 @@ const accept = (pair: MirroredPair) => {
 };
 
 test('the hash of a key never changes', () => {
-  expect(hashOfKey('out/a\xff', { value: Buffer.from('one'), flags: 2n ** 63n })).toBe(20_501_789_060_760);
+  expect(hashOfKey('out/a\xff', { value: Buffer.from('one'), flags: 2n ** 63n })).toBe(
+    20_501_789_060_760,
+  );
 });
 
 describe('changes', () => {
@@ -92,6 +95,17 @@ describe('changes', () => {
     ]);
   });
 
+  test('a large folder key stays out of the status, and of later entries', async () => {
+    const pair = await copied(['a']);
+    pair.source.put('out/', '\x01'.repeat(300_000));
+    await pair.answer();
+    expect(JSON.stringify(pair.status).length).toBeLessThan(15_000);
+    expect(entryOf(commitCopy, commitOf(pair.copy, pair.copy, [])).length).toBeLessThan(15_000);
+    pair.source.put('out/b');
+    await pair.answer();
+    expect(pair.values).toEqual(pair.source.values('out/'));
+  });
+
   test("the source's folder key is kept in the status, and returns when the mirror ends", async () => {
     const pair = await copied(['', 'a']);
     expect(pair.status).toMatchObject({ State: 'current', Source: 'x' });
@@ -118,7 +132,7 @@ describe('a rebuilt source', () => {
       pair.restart();
       await pair.settle();
       expect([pair.status['State'], pair.values]).toEqual(['replaced', { a: 'x', b: 'x', c: 'x' }]);
-      expect(pair.core.reason).toContain('lacks 2 of the 3 keys');
+      expect(pair.core.reason).toContain('lacks 2 of the 3 keys in the copy, such as "out/b"');
       accept(pair);
       await pair.answer();
       expect([pair.status['State'], pair.values]).toEqual(['current', { a: 'new 8' }]);
@@ -146,6 +160,16 @@ describe('a rebuilt source', () => {
     pair.source.apply({ type: 'kv-delete', key: 'out/a' });
     await pair.answer();
     expect([pair.status['State'], pair.values['a']]).toEqual(['current', undefined]);
+  });
+
+  test('need not have an empty folder key again', async () => {
+    const pair = await copied(['a']);
+    pair.source.put('out/', '');
+    await pair.answer();
+    pair.source.rebuild('second');
+    pair.source.put('out/a');
+    await pair.settle();
+    expect([pair.status['State'], pair.values]).toEqual(['current', { a: 'x' }]);
   });
 
   test('is noticed by the index of a confirmation, after another leader has taken over', async () => {
@@ -191,6 +215,20 @@ describe('the quota', () => {
     pair.source.apply({ type: 'kv-delete-tree', prefix: 'out/' });
     await pair.answer();
     expect([pair.status['State'], pair.values]).toEqual(['current', {}]);
+  });
+
+  test('never stops a source that is within it for longer than tombstones last', async () => {
+    const names = (folder: string) => Array.from({ length: 11 }, (_, at) => `${folder}/${at}`);
+    const pair = await copied(names('v1'), { bytesMax, to: 'a/long/destination/' });
+    for (const folder of ['v2', 'v3']) {
+      pair.source.apply({ type: 'kv-delete-tree', prefix: 'out/' });
+      for (const name of names(folder)) pair.source.put(`out/${name}`);
+      await pair.settle();
+      expect(pair.status['State']).toBe(folder === 'v2' ? 'current' : 'too-large');
+    }
+    pair.reader.apply({ type: 'reap-tombstones', upToIndex: pair.reader.holder.appliedIndex });
+    await pair.answer();
+    expect(Object.keys(pair.values).sort()).toEqual(names('v3').sort());
   });
 
   test('holds for a source that understates its size', async () => {
@@ -254,6 +292,14 @@ describe('the age', () => {
     expect(pair.status['State']).toBe('current');
   });
 
+  test('is corrected first of all by a leader that begins a day later', async () => {
+    const pair = await copied(['a']);
+    pair.nowMs += 86_400_000;
+    pair.restart();
+    pair.step({ type: 'tick' });
+    expect([pair.status['State'], pair.asked.length]).toEqual(['unreachable', 1]);
+  });
+
   test('does not end a slow transfer, whose result is not current yet', async () => {
     const pair = await copied(['a']);
     pair.ask();
@@ -299,14 +345,17 @@ describe('a copy asks', () => {
     expect(pair.nowMs - nowMs).toBe(1000);
   });
 
-  test('so rarely that answers which it does not commit take 1 kB/s', async () => {
+  test('more rarely after long answers that it does not commit, but at least every five minutes', async () => {
     const pair = await copied(['a']);
     pair.source.rebuild('second');
-    pair.source.put('out/big', 'x'.repeat(100_000));
-    await pair.settle();
-    const { nowMs } = pair;
-    pair.ask();
-    expect(pair.nowMs - nowMs).toBeGreaterThan(100_000);
+    pair.source.put('out/big', 'x'.repeat(900_000));
+    await pair.answer();
+    const pausesMs = [];
+    for (let count = 0; count < 7; count += 1) {
+      await pair.answer();
+      pausesMs.push((pair.core.nextDeadlineMs() ?? 0) - pair.nowMs);
+    }
+    expect(pausesMs).toEqual([10, 20, 40, 80, 160, 300, 300].map((seconds) => seconds * 1000));
   });
 
   test('again after the log has refused its entries, and repeats none at once', async () => {

@@ -2,6 +2,7 @@ import { backoffMs, type ProtocolCore } from '@konsul/runtime/core';
 import type { PrefixSummary } from './changes.js';
 import type { KeyChange } from './commands.js';
 import type { Difference } from './comparison.js';
+import { quoted } from './definition.js';
 import type { CopyProgress, Position } from './table.js';
 
 /** A copy that has not been confirmed for this long is not current. */
@@ -9,12 +10,12 @@ export const AGE_MS_MAX = 150_000;
 const ASK_INTERVAL_MS = 1000;
 /** A call without a sign of its answer ends after this time. */
 const SILENCE_MS_MAX = 60_000;
-/** The time for which an outdated state stays at the start, and after a write has failed. */
-const GRACE_MS = 10_000;
+/** A state that the log has refused is written again after this time. */
+const REWRITE_MS = 10_000;
 const AFTER_FAILURE = { minMs: 1000, maxMs: 5000 };
 const WHILE_STOPPED = { minMs: 1000, maxMs: 30_000 };
-/** The rate at which a copy receives answers that it does not commit. */
-const UNUSED_BYTES_PER_MS = 1;
+/** After a long answer that was not committed, a pause lasts a millisecond for each byte, up to this factor. */
+const LONG_PAUSE_FACTOR = 10;
 /** The limits of one log entry, which are those of global data (ADR 48). */
 const ENTRY = { countMax: 5000, bytesMax: 5 * 1_048_576 };
 
@@ -26,6 +27,7 @@ export interface Progress extends CopyProgress {
 /** An answer of the source, compared with the copy. */
 export interface ComparedAnswer {
   readonly summary: PrefixSummary;
+  /** The bytes of its names and values. */
   readonly receivedBytes: number;
   /** Undefined if the answer does not lead to the source's checksum, or was not read to its end. */
   readonly difference: Difference | undefined;
@@ -80,7 +82,7 @@ export class CopyCore implements ProtocolCore<CopyInput, CopyEffect> {
   #effects: CopyEffect[] = [];
   #call: OpenCall | undefined;
   #askAtMs: number;
-  #graceEndMs: number;
+  #rewriteAtMs = Number.NEGATIVE_INFINITY;
   /** The number of keys at the source, while its last answer is the one that the copy equals. */
   #keyCount: number | undefined;
   #needsAllKeys = false;
@@ -88,13 +90,14 @@ export class CopyCore implements ProtocolCore<CopyInput, CopyEffect> {
   /** The calls in a row that have not confirmed the copy. */
   #missCount = 0;
   #failingSinceMs: number | undefined;
+  /** Whether the source has answered the last call, or is answering this one. */
+  #hasContact = false;
   #reason = '';
 
   constructor(options: CopyCoreOptions) {
     this.#options = options;
     this.#progress = options.progress;
     this.#askAtMs = options.nowMs;
-    this.#graceEndMs = options.nowMs + GRACE_MS;
   }
 
   /** As in the log, except for confirmations that have changed nothing. */
@@ -127,13 +130,13 @@ export class CopyCore implements ProtocolCore<CopyInput, CopyEffect> {
     const { state, confirmedAtMs = 0 } = this.#progress;
     const sinceMs = state === 'current' ? confirmedAtMs : this.#failingSinceMs;
     if (state === 'unreachable' || sinceMs === undefined) return Number.POSITIVE_INFINITY;
-    return Math.max(sinceMs + AGE_MS_MAX, this.#graceEndMs);
+    return Math.max(sinceMs + AGE_MS_MAX, this.#rewriteAtMs);
   }
 
   #onTick(nowMs: number): void {
     if (this.#writes.length > 0) return;
     if (nowMs >= this.#outdatedAtMs()) {
-      this.#write({ state: this.#failingSinceMs === undefined ? 'copying' : 'unreachable' });
+      this.#write({ state: this.#hasContact ? 'copying' : 'unreachable' });
     } else if (this.#call === undefined) {
       if (nowMs >= this.#askAtMs) this.#ask(nowMs);
     } else if (nowMs >= this.#call.heardAtMs + SILENCE_MS_MAX) {
@@ -156,6 +159,8 @@ export class CopyCore implements ProtocolCore<CopyInput, CopyEffect> {
 
   #onReply(call: OpenCall, input: CopyInput, nowMs: number): void {
     if (input.type === 'failed') return this.#fail(input.reason, nowMs);
+    if (!this.#hasContact) this.#reason = '';
+    this.#hasContact = true;
     this.#failingSinceMs = undefined;
     if (input.type === 'receiving') {
       call.heardAtMs = nowMs;
@@ -187,10 +192,11 @@ export class CopyCore implements ProtocolCore<CopyInput, CopyEffect> {
       this.#needsAllKeys = true;
     } else if (difference.isLoop) {
       stop('loop', 'the source has this copy among its keys, so mirrors copy each other in a loop');
-    } else if (isReplaced && difference.deletedCount > 0) {
-      const loss = `${difference.deletedCount} of the ${difference.heldCount} keys in the copy`;
+    } else if (isReplaced && difference.lostCount > 0) {
+      const { lostCount, heldCount, firstLost } = difference;
+      const loss = `${lostCount} of the ${heldCount} keys in the copy, such as ${quoted(firstLost)}`;
       stop('replaced', `the source was rebuilt, and lacks ${loss}`);
-    } else if (difference.addedBytes > 0 && usedBytes + difference.addedBytes > bytesMax) {
+    } else if (difference.isGrowing && usedBytes + difference.addedBytes > bytesMax) {
       const needed = `the copy would take ${usedBytes + difference.addedBytes} bytes`;
       const deleted = deletedBytes > 0 ? `, ${deletedBytes} of them for recently deleted keys` : '';
       stop('too-large', `${needed}${deleted}, and the quota is ${bytesMax}`);
@@ -224,6 +230,7 @@ export class CopyCore implements ProtocolCore<CopyInput, CopyEffect> {
 
   #fail(reason: string, nowMs: number): void {
     this.#call = undefined;
+    this.#hasContact = false;
     this.#failingSinceMs ??= nowMs;
     this.#pause(reason, nowMs, AFTER_FAILURE);
   }
@@ -243,8 +250,9 @@ export class CopyCore implements ProtocolCore<CopyInput, CopyEffect> {
     this.#reason = reason;
     this.#keyCount = undefined;
     this.#missCount += 1;
-    const unusedMs = this.#receivedBytes / UNUSED_BYTES_PER_MS;
-    this.#askAtMs = nowMs + Math.max(backoffMs(this.#missCount, backoff), unusedMs);
+    const pauseMs = backoffMs(this.#missCount, backoff);
+    const longMs = Math.min(this.#receivedBytes, LONG_PAUSE_FACTOR * pauseMs);
+    this.#askAtMs = nowMs + Math.max(pauseMs, longMs);
   }
 
   /** The progress after the writes that wait. */
@@ -276,7 +284,7 @@ export class CopyCore implements ProtocolCore<CopyInput, CopyEffect> {
     const hadAnswer = this.#writes.some(({ fields }) => 'source' in fields);
     this.#writes = [];
     if (hadAnswer) this.#pause(`the log does not take the changes: ${reason}`, nowMs);
-    else this.#graceEndMs = nowMs + GRACE_MS;
+    else this.#rewriteAtMs = nowMs + REWRITE_MS;
   }
 }
 

@@ -1,7 +1,7 @@
 import { DATACENTER_NAME, DATACENTER_NAME_WORDS } from '../../../config/datacenter-name.js';
 import { type ByteString, fromByteString } from '../../../store/byte-string.js';
 import { GLOBAL_PREFIX } from '../kv/global-keys.js';
-import type { MirrorDefinition } from './table.js';
+import type { Copy, MirrorDefinition } from './table.js';
 
 /** Stands for the name of the source in a destination. */
 const PLACEHOLDER = '{datacenter}';
@@ -11,7 +11,10 @@ export const DEFAULT_BYTES_MAX = 1_048_576;
 
 /** A folder as people type it, in its stored form: without a slash in front, and with one at the end. */
 export function asFolder(given: string): string {
-  const folder = given.replace(/^\/+/, '').replace(/\{datacenter\}/gi, PLACEHOLDER);
+  const folder = given
+    .trim()
+    .replace(/^\/+/, '')
+    .replace(/\{datacenter\}/gi, PLACEHOLDER);
   return folder === '' || folder.endsWith('/') ? folder : `${folder}/`;
 }
 
@@ -36,6 +39,31 @@ export function matches(from: string, datacenter: string): boolean {
 /** The folder of one source's copy. */
 export function destinationOf({ to }: Pick<MirrorDefinition, 'to'>, source: string): ByteString {
   return to.replaceAll(PLACEHOLDER, source);
+}
+
+/** A copy before its first commit. */
+export function emptyCopy(
+  mirror: MirrorDefinition,
+  datacenter: string,
+  id: string,
+  nowWallMs: number,
+): Copy {
+  return {
+    key: destinationOf(mirror, datacenter),
+    id,
+    mirrorId: mirror.id,
+    datacenter,
+    prefix: mirror.prefix,
+    createdAtWallMs: Math.floor(nowWallMs),
+    confirmedAtWallMs: 0,
+    revision: 0,
+    state: 'copying',
+    isPartial: false,
+    since: 0,
+    source: undefined,
+    successor: undefined,
+    folder: undefined,
+  };
 }
 
 /** The prefix that the folders of all copies of a mirror have. */
@@ -70,6 +98,9 @@ export function definitionProblem(
 
 function folderProblem(field: string, folder: ByteString): string | undefined {
   if (!folder.endsWith('/')) return `${field} must be a folder, such as "app/"`;
+  if (/[*\p{Cc}]|(^|\/)\.{0,2}\//u.test(fromByteString(folder))) {
+    return `${field} must be a folder without *, control characters, and empty or dot segments, got ${quoted(folder)}`;
+  }
   if (folder.length > FOLDER_BYTES_MAX) {
     return `${field} must have at most ${FOLDER_BYTES_MAX} bytes, got ${folder.length}`;
   }

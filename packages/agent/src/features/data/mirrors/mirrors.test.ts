@@ -69,6 +69,9 @@ scene('a hub gathers its shops, shows their age, and never shows the token', asy
     /400.*read-only: mirror/,
   );
   await federation.sleep(5000);
+  expect((await konsul('explain')).stdout).toMatch(
+    /Checked: the ages of 2 copies .* confirmed \d+ s ago/,
+  );
   const metrics = (await must('hub', 'GET agent/metrics')).text;
   expect(metrics).toMatch(/mirror\.age_seconds[^}]*shop-2/);
   expect((await konsul('mirror', 'delete', 'sites/{datacenter}/')).stdout).toContain(
@@ -163,7 +166,7 @@ scene('no mirror copies the keys of a region, not even inside it', async () => {
     Datacenters: ['hub', 'shop-1'],
     KeyPrefixes: ['out/eu/'],
   };
-  await create('-from=shop-1', '-to=sites/one/');
+  await create('-from=shop-1', '-to=sites/{datacenter}/');
   await must('hub', 'PUT config', region);
   await federation.sleep(3000);
   await must('shop-1', 'PUT kv/out/eu/customer');
@@ -173,6 +176,8 @@ scene('no mirror copies the keys of a region, not even inside it', async () => {
     Keys: 1,
     Reason: expect.stringContaining('keys of a region'),
   });
+  await konsul('mirror', 'delete', 'sites/shop-1/');
+  expect(await mirrors()).toEqual([]);
   await must('hub', 'DELETE config/region/eu');
   await must('shop-1', 'DELETE kv/out/eu/customer');
   await federation.sleep(3000);

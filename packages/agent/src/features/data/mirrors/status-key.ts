@@ -2,8 +2,8 @@ import type { CopyStatus } from '@konsul/client/api';
 import { bytesOf, byteStringOf, fromByteString, toByteString } from '../../../store/byte-string.js';
 import type { Content, Copy } from './table.js';
 
-/** A longer value is shown as a string, so that no source can send one that is too deep to encode. */
-const NESTED_BYTES_MAX = 2048;
+/** A longer value of the source's folder key is cut, so that the status stays small. */
+const SOURCE_BYTES_MAX = 2048;
 
 /** The value of a copy's status key. It stays the same while the copy is current. */
 export function statusOf(copy: Copy): Uint8Array {
@@ -22,8 +22,8 @@ export function statusOf(copy: Copy): Uint8Array {
 }
 
 function sourceOf({ value }: Content): NonNullable<CopyStatus['Source']> {
-  const text = fromByteString(byteStringOf(value));
-  if (value.length > NESTED_BYTES_MAX || !text.startsWith('{"ID":')) return text;
+  const text = fromByteString(byteStringOf(value.subarray(0, SOURCE_BYTES_MAX)));
+  if (!text.startsWith('{"ID":')) return text;
   try {
     return JSON.parse(text) as CopyStatus;
   } catch {

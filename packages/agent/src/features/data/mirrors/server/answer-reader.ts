@@ -38,32 +38,37 @@ export class AnswerReader {
     pace: Pick<Pace, 'spend'>,
   ): Promise<ComparedAnswer> {
     const { summary } = answer;
-    const { id, key } = this.#copy;
+    const { id, key, prefix } = this.#copy;
     const pairs = treeOf(state, kvTable);
     const keysSum = await inTurns(this.#checksums.of(pairs, key), pace);
     const comparison = new Comparison({
-      copy: { id, key, folder },
+      copy: { id, key, prefix, folder },
       pairs,
       checksum: (keysSum + (folder ? this.#hashOf('', folder) : 0)) % CHECKSUM_MODULUS,
       hashOf: (name, content) => this.#hashOf(name, content),
     });
-    let receivedBytes = 0;
+    let [receivedBytes, countedBytes] = [0, 0];
     for await (const part of partsOf(answer)) {
       for (const { change } of part) {
         if (change === undefined) continue;
-        receivedBytes += bytesOfRow({ key: change.name, value: change.value });
+        receivedBytes += change.name.length + change.value.length;
+        countedBytes += bytesOfRow({ key: change.name, value: change.value });
         comparison.add(change);
         await pace.spend(change.value.length);
       }
       // The quota bounds the memory here, whatever the summary has said.
-      if (receivedBytes > this.#bytesMax) break;
+      if (countedBytes > this.#bytesMax) break;
     }
-    const isWhole = receivedBytes <= this.#bytesMax && summary.bytes <= this.#bytesMax;
+    const isWhole = countedBytes <= this.#bytesMax && summary.bytes <= this.#bytesMax;
     const difference = isWhole ? await inTurns(comparison.finish(summary), pace) : undefined;
+    // Keys count as at the source, so that both ends agree on the size.
+    const bytesOf = (row: StoredRow): number =>
+      row.key === key ? 0 : bytesOfRow(row) - key.length + prefix.length;
     const bytesIn = (tree: Tree<StoredRow>): Promise<number> =>
-      inTurns(this.#sizes.of(tree, key, bytesOfRow), pace);
+      inTurns(this.#sizes.of(tree, key, bytesOf), pace);
     const deletedBytes = await bytesIn(treeOf(state, tombstoneTable) as Tree<StoredRow>);
-    const usedBytes = deletedBytes + (await bytesIn(pairs as Tree<StoredRow>));
+    const folderBytes = folder ? bytesOfRow({ key: prefix, value: folder.value }) : 0;
+    const usedBytes = deletedBytes + folderBytes + (await bytesIn(pairs as Tree<StoredRow>));
     return { summary, receivedBytes, difference, usedBytes, deletedBytes };
   }
 

@@ -3,11 +3,10 @@ import type { ServerParts } from '../../../../cluster/server-module.js';
 import { type ByteString, tableKey } from '../../../../store/byte-string.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { treeOf } from '../../../../store/state.js';
-import { commitCopy, confirmCopies } from '../commands.js';
-import { destinationOf } from '../definition.js';
+import { commitCopy, commitOf, confirmCopies } from '../commands.js';
+import { destinationOf, emptyCopy } from '../definition.js';
 import { COPY_COUNT_MAX, copyBlocker } from '../ownership.js';
-import { statusOf } from '../status-key.js';
-import { type Copy, copyTable, type Mirror, mirrorTable } from '../table.js';
+import { copyTable, type Mirror, mirrorTable } from '../table.js';
 import { sourcesOf } from './ask-source.js';
 import { CopyDriver } from './copy-driver.js';
 
@@ -110,14 +109,9 @@ export class Copies {
       .filter(({ key }) => !this.#beginning.has(key) && !this.#drivers.has(key))
       .filter(({ key }) => copyBlocker(holder.state, mirror.id, key) === undefined);
     return free.slice(0, COPY_COUNT_MAX).map(async ({ datacenter, key }) => {
-      const copy: Copy = {
-        ...{ key, datacenter, id: randomUuid(context.rng), mirrorId: mirror.id },
-        ...{ prefix: mirror.prefix, createdAtWallMs: Math.floor(context.clock.wallMs()) },
-        ...{ revision: 0, state: 'copying', isPartial: false, since: 0, confirmedAtWallMs: 0 },
-        ...{ source: undefined, successor: undefined, folder: undefined },
-      };
+      const copy = emptyCopy(mirror, datacenter, randomUuid(context.rng), context.clock.wallMs());
       this.#beginning.add(key);
-      await this.#propose(entryOf(commitCopy, { copy, status: statusOf(copy), changes: [] }));
+      await this.#propose(entryOf(commitCopy, commitOf(copy, copy, [])));
       this.#beginning.delete(key);
     });
   }

@@ -2,11 +2,11 @@ import { Cancellation, Driver, paceOf } from '@konsul/runtime';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { forgoRest } from '../../../../request/long-answer.js';
 import { fromRpcError } from '../../../../request/remote-failure.js';
+import { cancelled } from '../../../../request/request-error.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { treeOf } from '../../../../store/state.js';
-import { commitCopy } from '../commands.js';
+import { commitCopy, commitOf } from '../commands.js';
 import { CopyCore, type CopyEffect, type CopyInput, type Progress } from '../copy-core.js';
-import { statusOf } from '../status-key.js';
 import { type Copy, copyTable, type Mirror } from '../table.js';
 import { AnswerReader } from './answer-reader.js';
 import { askSource, failureOf } from './ask-source.js';
@@ -96,8 +96,10 @@ export class CopyDriver {
       const call = { datacenter, since, keyCount, signal, onProgress };
       const answer = await askSource(this.#server, this.mirror, call);
       const pace = paceOf(context.clock);
-      const spend = (bytes?: number): Promise<void> | undefined =>
-        pace.isDue(bytes) ? pace.next().then(onProgress) : undefined;
+      const spend = (bytes?: number): Promise<void> | undefined => {
+        if (signal.aborted) throw cancelled();
+        return pace.isDue(bytes) ? pace.next().then(onProgress) : undefined;
+      };
       const compared = await this.#reader
         .read(answer, { state: holder.state, folder }, { spend })
         .finally(() => forgoRest(answer));
@@ -110,13 +112,13 @@ export class CopyDriver {
   async #write({ progress, changes }: Extract<CopyEffect, { type: 'write' }>): Promise<void> {
     const { consensus, context } = this.#server;
     const copy = this.#copyWith(progress);
-    const stateBefore = this.#core.progress.state;
+    const before = this.#core.progress;
     try {
-      const commit = { copy, status: statusOf(copy), changes };
+      const commit = commitOf(before, copy, changes);
       const result = await consensus.propose(entryOf(commitCopy, commit));
       if (result.type !== 'value') return this.stop();
       this.#driver.input({ type: 'written', revision: result.value as number });
-      if (copy.state === stateBefore) return;
+      if (copy.state === before.state) return;
       const fields = { mirror: copy.mirrorId, source: copy.datacenter, state: copy.state };
       context.logger.info('a copy of a mirror has changed its state', fields);
     } catch (error) {

@@ -14,6 +14,7 @@ import {
 } from '../commands.js';
 import { definitionProblem, destinationOf, quoted } from '../definition.js';
 import {
+  type MirrorReport,
   mirrorAccept,
   mirrorCreate,
   mirrorDelete,
@@ -30,14 +31,14 @@ import { sourceRule } from './source.js';
 
 export interface MirrorModule extends ServerModule {
   readonly callRule: CallRule;
+  report(): readonly MirrorReport[];
 }
 
 /** Answers the mirrors of other datacenters, and runs those of this one while it leads. */
 export function mirrorServer(server: ServerParts): MirrorModule {
   const publish = createPublisher(server.context);
-  const copies: Copies = new Copies(server, () =>
-    publish(copies.isRunning ? reportMirrors(server, copies) : []),
-  );
+  const report = (): readonly MirrorReport[] => reportMirrors(server, copies);
+  const copies: Copies = new Copies(server, () => publish(copies.isRunning ? report() : []));
   const commit = async (entry: Uint8Array, onCommitted?: () => void): Promise<true> => {
     const result = await server.consensus.propose(entry);
     if (result.type === 'failure') throw commandError(result);
@@ -47,8 +48,9 @@ export function mirrorServer(server: ServerParts): MirrorModule {
   };
   return {
     callRule: sourceRule(server),
+    report,
     answers: [
-      bind(mirrorList, () => reportMirrors(server, copies)),
+      bind(mirrorList, report),
       bind(mirrorCreate, async (mirror) => {
         requireDefinable(server, mirror);
         const checks = await checkSources(server, mirror);

@@ -4,6 +4,7 @@ import { fromByteString, tableKey } from '../../../../store/byte-string.js';
 import { treeOf } from '../../../../store/state.js';
 import type { Failure } from '../../../../telemetry/conditions.js';
 import { kvTable } from '../../kv/table.js';
+import { AGE_MS_MAX } from '../copy-core.js';
 import { destinationOf } from '../definition.js';
 import type { CopyReport, MirrorReport } from '../endpoints.js';
 import { copyBlocker } from '../ownership.js';
@@ -36,16 +37,23 @@ export function reportMirrors(server: ServerParts, copies: Copies): readonly Mir
 }
 
 function reportCopy({ holder, context }: ServerParts, stored: Copy, copies: Copies): CopyReport {
-  const { datacenter, key, state, isPartial, folder } = stored;
+  const { datacenter, key, isPartial, folder } = stored;
   const driver = copies.driverOf(key);
   const running = driver?.copy;
   const { confirmedAtWallMs } = running?.revision === stored.revision ? running : stored;
   const sinceWallMs = confirmedAtWallMs || stored.createdAtWallMs;
+  const ageMs = Math.max(0, Math.round(context.clock.wallMs() - sinceWallMs));
+  // Without a leader, nobody can write that a copy is not current.
+  const isOutdated = driver === undefined && stored.state === 'current' && ageMs > AGE_MS_MAX;
   return {
-    ...{ datacenter, key, state, isPartial, confirmedAtWallMs },
+    datacenter,
+    key,
+    state: isOutdated ? 'unreachable' : stored.state,
     reason: driver?.reason ?? '',
+    isPartial,
     keyCount: treeOf(holder.state, kvTable).count(key) - (folder === undefined ? 1 : 0),
-    ageMs: Math.max(0, Math.round(context.clock.wallMs() - sinceWallMs)),
+    confirmedAtWallMs,
+    ageMs,
   };
 }
 
@@ -82,15 +90,18 @@ export function createPublisher({
     for (const copy of begun) gauge(copy, copy.ageMs / 1000);
     published = begun;
     const unreachable = all.filter(({ state }) => state === 'unreachable');
-    const stopped = all.filter(
-      ({ state }) => !['current', 'copying', 'unreachable'].includes(state),
-    );
-    conditions.replace('mirror-unreachable', unreachable.map(failureOf));
-    conditions.replace('mirror-stopped', stopped.map(failureOf));
+    conditions.replace('mirror-unreachable', unreachable.map(evidenceOf));
+    conditions.replace('mirror-stopped', all.filter(hasStopped).map(evidenceOf));
   };
 }
 
-function failureOf({
+/** A copy that is still `copying` has stopped if its answers keep being of no use, as at a full heap. */
+function hasStopped({ state, reason, ageMs }: CopyReport): boolean {
+  if (state === 'copying') return reason !== '' && ageMs > 2 * AGE_MS_MAX;
+  return state !== 'current' && state !== 'unreachable';
+}
+
+function evidenceOf({
   datacenter,
   key,
   state,

@@ -31,6 +31,7 @@ import { joinCauses } from './join-inquiry.js';
 import { leftServers, serverlessCauses } from './left-servers.js';
 import { inquireLifeCycle } from './life-cycle-inquiry.js';
 import { lostAddress } from './link-cause.js';
+import { checkedCopies } from './mirror-inquiry.js';
 import { checkNames } from './name-inquiry.js';
 import { NodeInquiry } from './node-inquiry.js';
 import type { JoinTarget, Prober } from './prober.js';
@@ -124,6 +125,7 @@ export class Explainer {
         {
           isWorking: true,
           causes: [...ofLeader, ...ofJoin, ...ofLinks, ...ofLag, ...(failover?.causes ?? [])],
+          checked: checkedCopies(this.#server, datacenter, asker),
           notes: isOwn ? preparedAreaNotes(this.#server, asker.neighbour) : [],
         },
       ],
