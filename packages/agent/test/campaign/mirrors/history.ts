@@ -69,7 +69,10 @@ export class History {
       const { reader, shop, keys, atMs, claimedMs, generation } = sight;
       const where = `${shop} at ${reader}, at ${Math.round(atMs)} ms`;
       const text = textOf(keys);
-      const period = this.#periods.get(shop)?.findLast((one) => one.text === text);
+      const period = this.#periods
+        .get(shop)
+        ?.filter((one) => one.text === text)
+        .at(-1);
       if (period === undefined) throw new BrokenPromise(PROMISES.past, `${where}: ${text}`);
       if (period.untilMs < claimedMs) {
         const times = `replaced at ${Math.round(period.untilMs)} ms, claimed for ${Math.round(claimedMs)} ms`;

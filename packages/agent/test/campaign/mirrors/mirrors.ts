@@ -58,11 +58,9 @@ export async function playMirrors(
   onLine?: (line: string) => void,
 ): Promise<RunResult> {
   const { seed, topology, serverCount, acl, hasFixedIds } = story;
-  const fixedId = 'node_id = "5f0c8a52-9d3e-4b7a-8c11-2e5f7a9b0c34"';
   const federation = await simulateFederation({
     ...{ seed, topology, serverCount, acl, datacenters: ALL, world: { tracesNetwork: false } },
-    config: ({ datacenter }) =>
-      `tombstone_ttl = "${TOMBSTONE_TTL}"\n${hasFixedIds && datacenter === SHOPS[1] ? fixedId : ''}`,
+    config: () => `tombstone_ttl = "${TOMBSTONE_TTL}"`,
     onLog: ({ name }, line) => onLine?.(`${name} ${line}`),
   });
   const shops = new Shops(federation, story);

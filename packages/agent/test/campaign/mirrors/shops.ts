@@ -1,9 +1,10 @@
 // A hub that mirrors two shops, which both mirror the hub, with the steps of their operators.
 import type * as api from '@konsul/client/api';
+import { randomUuid, writeFileAtomically } from '@konsul/runtime';
 import type { SimulatedAgent, SimulatedFederation } from '../../../src/testing/index.js';
 import { eraseDisk } from '../../support/erase-disk.js';
 import { BrokenPromise, StoryRun } from '../story-run.js';
-import { History, type Keys, PROMISES, textOf } from './history.js';
+import { History, type Keys, PROMISES, type Sight, textOf } from './history.js';
 
 export const HUB = 'hub';
 /** The first is the primary, which is never rebuilt, since it holds the tokens. */
@@ -21,15 +22,20 @@ export class Shops extends StoryRun {
   readonly history = new History();
   readonly #hasAreas: boolean;
   readonly #hasAcl: boolean;
+  readonly #hasFixedIds: boolean;
   readonly #backups = new Map<string, Uint8Array>();
   /** Odd while a datacenter is being restored or rebuilt. */
   readonly #generations = new Map<string, number>();
   #hubReplacedAtMs = -Infinity;
 
-  constructor(federation: SimulatedFederation, story: { topology: string; acl: boolean }) {
+  constructor(
+    federation: SimulatedFederation,
+    story: { topology: string; acl: boolean; hasFixedIds: boolean },
+  ) {
     super(federation);
     this.#hasAreas = story.topology === 'areas';
     this.#hasAcl = story.acl;
+    this.#hasFixedIds = story.hasFixedIds;
   }
 
   #at(datacenter: string): SimulatedAgent {
@@ -171,7 +177,7 @@ export class Shops extends StoryRun {
     const { world, namesIn, sleep, agents } = this.federation;
     await this.#replace(datacenter, async () => {
       for (const name of namesIn(datacenter)) world.crash(name);
-      for (const name of namesIn(datacenter)) await eraseDisk(world.disk(name));
+      for (const name of namesIn(datacenter)) await this.#erase(name, datacenter);
       await sleep(5000);
       for (const name of namesIn(datacenter)) world.restart(name);
       for (const peer of this.#hasAreas ? ALL.filter((name) => name !== datacenter) : []) {
@@ -184,6 +190,22 @@ export class Shops extends StoryRun {
     });
     await this.#define(datacenter);
     this.count(`rebuilds of ${datacenter === HUB ? 'the hub' : 'a shop'}`);
+  }
+
+  /** An erased disk keeps the file with the node's id. */
+  async #erase(name: string, datacenter: string): Promise<void> {
+    const { world } = this.federation;
+    const disk = world.disk(name);
+    await eraseDisk(disk);
+    if (this.#hasFixedIds && datacenter !== HUB) return;
+    const identity = JSON.parse(Buffer.from(await disk.readFile('/data/konsul.json')).toString());
+    const nodeId = randomUuid(world.rng(`${name} at ${this.nowMs}`));
+    await writeFileAtomically(
+      disk,
+      '/data',
+      'konsul.json',
+      Buffer.from(JSON.stringify({ ...identity, nodeId })),
+    );
   }
 
   async #replace(datacenter: string, change: () => Promise<unknown>): Promise<void> {
@@ -208,7 +230,7 @@ export class Shops extends StoryRun {
   }
 
   /** Reads all copies of one datacenter. The list comes first, since the keys only get newer. */
-  async look(reader: string): Promise<void> {
+  async look(reader: string): Promise<readonly Sight[]> {
     const generation = this.#generations.get(reader) ?? 0;
     const startMs = this.nowMs;
     const listed = reader === HUB ? ((await this.#mirrorAt(HUB))?.Copies ?? []) : [];
@@ -218,7 +240,7 @@ export class Shops extends StoryRun {
       generation % 2 === 1 ||
       generation !== (this.#generations.get(reader) ?? 0)
     )
-      return;
+      return [];
     for (const shop of SHOPS) {
       const below = Object.entries(all).filter(([name]) => name.startsWith(`${shop}/`));
       const { '': status, ...keys } = Object.fromEntries(
@@ -232,6 +254,7 @@ export class Shops extends StoryRun {
       this.history.sights.push({ reader, shop, keys, atMs: this.nowMs, claimedMs, generation });
       if (reader === HUB) this.count(`looks at the hub's copy, which is ${State ?? 'not begun'}`);
     }
+    return this.history.sights.slice(-SHOPS.length);
   }
 
   /** Accepts what has stopped, and waits until every copy is current and equal to its shop. */
@@ -241,16 +264,17 @@ export class Shops extends StoryRun {
       await this.acceptAll();
       await this.federation.sleep(1500);
       for (const reader of ALL) {
-        await this.look(reader);
-        const seen = this.history.sights.findLast((one) => one.reader === reader);
-        const sights = this.history.sights.filter(
-          (one) => one.reader === reader && one.atMs === seen?.atMs,
-        );
+        const sights = await this.look(reader);
         const copies = (await this.#mirrorAt(reader))?.Copies ?? [];
         const isEqual = sights.every(
           ({ shop, keys }) => textOf(keys) === textOf(this.history.keysOf(shop)),
         );
-        if (!isEqual || copies.length === 0 || copies.some(({ State }) => State !== 'current'))
+        if (
+          !isEqual ||
+          sights.length === 0 ||
+          copies.length === 0 ||
+          copies.some(({ State }) => State !== 'current')
+        )
           return false;
       }
       return true;
