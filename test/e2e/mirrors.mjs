@@ -102,7 +102,7 @@ await playInOwnNetwork('mirrors', {}, async (fleet) => {
     "konsul mirror create -from='dc*' -to='sites/{datacenter}/' -from-token-file=mirror.token out/";
   assert.match(
     await type(`${create} 2>&1`),
-    /Readable: dc2\nNot checked: dc3: .* a release before 0.8/,
+    /Readable: dc2 \(100 keys\)\nNot checked: dc3: .* a release before 0.8/,
   );
   await type(update);
   await timed('300 kB of the first shop are copied', isCopied(first));
@@ -132,10 +132,8 @@ await playInOwnNetwork('mirrors', {}, async (fleet) => {
   heal();
   await timed('the copy has caught up', isCopied(first), SLOW_MS);
 
-  const [exportKeys, importKeys, accept, ...deletions] = commandsOf(
-    'mirrors',
-    'A rebuilt or removed',
-  );
+  const steps = commandsOf('mirrors', 'A rebuilt or removed');
+  const [accept, ...deletions] = steps.splice(4);
   const installAgain = async () => {
     const kept = await valuesAt(hub, 'sites/dc2/');
     await first.destroyServers();
@@ -143,7 +141,7 @@ await playInOwnNetwork('mirrors', {}, async (fleet) => {
     await first.server.konsul(
       `operator area create -peer-datacenter=dc1 -retry-join=${hub.hostOf(1)}`,
     );
-    await eventually('the new shop writes', () => first.server.ok('PUT kv/out/new', 'x'), SLOW_MS);
+    await eventually('the new shop writes', () => first.server.ok('PUT kv/out/0', 'new'), SLOW_MS);
     await timed(
       'a shop that was installed again stops its copy',
       hasState(first, 'replaced'),
@@ -154,9 +152,9 @@ await playInOwnNetwork('mirrors', {}, async (fleet) => {
   };
   const kept = await installAgain();
   console.log(await hub.server.konsul('mirror list'));
-  for (const line of [exportKeys, importKeys]) await type(line);
+  for (const line of steps) await type(line);
   await timed('it continues when the shop has its keys back', isCopied(first), SLOW_MS);
-  assert.deepEqual(await valuesAt(first, 'out/'), { ...kept, new: btoa('x') });
+  assert.deepEqual(await valuesAt(first, 'out/'), { ...kept, 0: btoa('new') });
   await installAgain();
   await type(accept);
   await timed('an accepted shop is followed', isCopied(first));

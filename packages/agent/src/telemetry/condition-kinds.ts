@@ -186,8 +186,7 @@ export const conditionKinds = {
   'mirror-stopped': {
     text: "is a mirror's copy that has stopped, and keeps its last keys",
     hiddenSubject: 'a folder of keys',
-    cure: '"konsul mirror list" shows the next command for each copy. A denied copy needs another token, a too-large one a higher quota, a blocked one an empty folder, and an unsupported one an upgrade of its source. Accept a replaced source only if the keys that it lacks may be deleted. To end a loop, delete one of its mirrors.',
-    afterMs: 10_000,
+    cure: 'Run "konsul mirror list", which shows the next command for each copy.',
     namesDatacenters: true,
   },
   'mirror-unreachable': {

@@ -93,6 +93,8 @@ export interface SourceCheck {
   readonly Result: 'readable' | 'denied' | 'too-large' | 'unchecked';
   /** The cause in words, for people; empty if the source is readable. */
   readonly Reason: string;
+  /** The number of keys below the prefix; 0 if the source has not told it. */
+  readonly Keys: number;
 }
 
 /** A mirror that was created or changed. */

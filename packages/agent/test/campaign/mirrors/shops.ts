@@ -192,20 +192,17 @@ export class Shops extends StoryRun {
     this.count(`rebuilds of ${datacenter === HUB ? 'the hub' : 'a shop'}`);
   }
 
-  /** An erased disk keeps the file with the node's id. */
+  /** An erased disk keeps the file with the ids of its node and its cluster. */
   async #erase(name: string, datacenter: string): Promise<void> {
     const { world } = this.federation;
     const disk = world.disk(name);
     await eraseDisk(disk);
-    if (this.#hasFixedIds && datacenter !== HUB) return;
-    const identity = JSON.parse(Buffer.from(await disk.readFile('/data/konsul.json')).toString());
-    const nodeId = randomUuid(world.rng(`${name} at ${this.nowMs}`));
-    await writeFileAtomically(
-      disk,
-      '/data',
-      'konsul.json',
-      Buffer.from(JSON.stringify({ ...identity, nodeId })),
+    const { clusterId, ...identity } = JSON.parse(
+      Buffer.from(await disk.readFile('/data/konsul.json')).toString(),
     );
+    if (!this.#hasFixedIds || datacenter === HUB)
+      identity.nodeId = randomUuid(world.rng(`${name} at ${this.nowMs}`));
+    await writeFileAtomically(disk, '/data', 'konsul.json', Buffer.from(JSON.stringify(identity)));
   }
 
   async #replace(datacenter: string, change: () => Promise<unknown>): Promise<void> {

@@ -85,6 +85,7 @@ export function FederationMap({ name }: { readonly name: string }): JSX.Element 
         </Empty>
       )}
       {others.length > 0 && <Picture own={own} others={others} states={states} />}
+      <Mirrors round={round} />
       {entries.length > 0 && (
         <ul class="causes datacenters">
           {entries.map((entry, at) => (
@@ -104,7 +105,6 @@ export function FederationMap({ name }: { readonly name: string }): JSX.Element 
           ))}
         </ul>
       )}
-      <Mirrors round={round} />
     </>
   );
 }

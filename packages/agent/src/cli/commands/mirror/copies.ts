@@ -33,7 +33,7 @@ export const mirrorAccept: CliCommand = {
 
 export const mirrorDelete: CliCommand = {
   usage: '[options] DESTINATION|FOLDER|ID',
-  help: 'Ends a mirror. Given the folder of one copy of a pattern, it ends only that copy. The copied keys stay as ordinary ones, and the status keys are deleted.',
+  help: 'Ends a mirror. Given the folder of one copy of a pattern, it ends only that copy. The copied keys stay as ordinary ones, and the status key of each copy is deleted.',
   flags: [...serverFlags, ...booleanFlags({ 'delete-keys': 'Also delete the copied keys.' })],
   async run(context) {
     const { client, flags, say } = context;

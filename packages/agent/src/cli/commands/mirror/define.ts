@@ -98,11 +98,11 @@ async function changeOf({ flags, host }: CommandContext): Promise<api.MirrorChan
   };
 }
 
-/** `k`, `M` and `G` are powers of 1000, and with `i` of 1024. */
+/** `k`, `M`, `G` and `T` are powers of 1000, and with `i` of 1024. */
 function bytesIn(size: string): number {
   const [, count, unit = '', binary] =
-    /^(\d+(?:\.\d+)?) *(?:([kmg])(i)?)?b?$/i.exec(size.trim()) ?? [];
-  const power = unit === '' ? 0 : 'kmg'.indexOf(unit.toLowerCase()) + 1;
+    /^(\d+(?:\.\d+)?) *(?:([kmgt])(i)?)?b?$/i.exec(size.trim()) ?? [];
+  const power = unit === '' ? 0 : 'kmgt'.indexOf(unit.toLowerCase()) + 1;
   const bytes = Math.floor(Number(count) * (binary ? 1024 : 1000) ** power);
   if (Number.isSafeInteger(bytes) && bytes > 0) return bytes;
   const detail = `-max-bytes must be a size above 0, such as 500kB or 10MiB, got ${JSON.stringify(size)}`;
@@ -116,13 +116,15 @@ const FINDINGS: Readonly<Record<api.SourceCheck['Result'], string>> = {
   unchecked: 'Not checked',
 };
 
+function withKeyCount({ Datacenter, Keys }: api.SourceCheck): string {
+  return `${Datacenter} (${Keys} ${Keys === 1 ? 'key' : 'keys'})`;
+}
+
 function sayChecks({ say, complain }: CommandContext, checks: readonly api.SourceCheck[]): void {
   const readable = checks.filter(({ Result }) => Result === 'readable');
   if (checks.length === 0) say('No datacenter matches yet, so nothing was checked.');
   if (readable.length > 0) {
-    say(
-      oneLine(`${FINDINGS.readable}: ${readable.map(({ Datacenter }) => Datacenter).join(', ')}`),
-    );
+    say(oneLine(`${FINDINGS.readable}: ${readable.map(withKeyCount).join(', ')}`));
   }
   for (const { Datacenter, Result, Reason } of checks) {
     if (Result !== 'readable') complain(oneLine(`${FINDINGS[Result]}: ${Datacenter}: ${Reason}`));

@@ -34,26 +34,29 @@ function describe(mirror: api.Mirror): string {
     const age = AgeMs === undefined ? '-' : shortDuration(Math.round(AgeMs / 1000) * 1000);
     return [To, Datacenter, Partial ? `${State} (partial)` : State, `${Keys}`, age].map(oneLine);
   });
-  const notes = Copies.filter(({ Reason }) => Reason !== '').flatMap((copy) => {
-    const fix = fixOf(mirror, copy);
-    return [`${copy.To}: ${copy.Reason}`, ...(fix === undefined ? [] : [`    ${fix}`])].map(
-      oneLine,
-    );
-  });
-  return [title, formatTable([['Copy', 'Source', 'State', 'Keys', 'Age'], ...rows]), ...notes].join(
-    '\n',
-  );
+  const notes = Copies.filter(({ Reason }) => Reason !== '').flatMap((copy) => [
+    `${copy.To}: ${copy.Reason}`,
+    ...fixesOf(mirror, copy).map((fix) => `    ${fix}`),
+  ]);
+  const table = formatTable([['Copy', 'Source', 'State', 'Keys', 'Age'], ...rows]);
+  return [title, table, ...notes.map(oneLine)].join('\n');
 }
 
-/** The command names a folder only if no shell would change it. */
-function fixOf({ ID }: api.Mirror, { State, To, Datacenter }: api.MirrorCopy): string | undefined {
+/** A command names a folder only if no shell would change it. */
+function fixesOf({ ID }: api.Mirror, { State, To, Datacenter }: api.MirrorCopy): readonly string[] {
   const folder = /^\w[\w./-]*$/.test(To) ? To : 'FOLDER';
-  const fixes: Partial<Record<api.CopyState, string>> = {
-    denied: `If the token is the cause: konsul mirror update -from-token-file=FILE ${ID}`,
-    'too-large': `To raise the quota: konsul mirror update -max-bytes=SIZE ${ID}`,
-    replaced: `To delete these keys here, too: konsul mirror accept ${folder}`,
-    unreachable: `To find the cause: konsul explain ${Datacenter}`,
-    loop: 'Delete one mirror of the loop. Keep the keys that a datacenter writes outside of its copies.',
+  const retry = `then: konsul mirror update ${ID}`;
+  const fixes: Partial<Record<api.CopyState, readonly string[]>> = {
+    denied: [`If the token is the cause: konsul mirror update -from-token-file=FILE ${ID}`],
+    'too-large': [
+      `Delete keys at the source, or raise the quota: konsul mirror update -max-bytes=SIZE ${ID}`,
+    ],
+    replaced: [
+      `To keep these keys, write them at the source again ("konsul kv export ${folder}" has them), ${retry}`,
+      `To delete them here, too: konsul mirror accept ${folder}`,
+    ],
+    unreachable: [`To find the cause: konsul explain ${Datacenter}`],
+    loop: [`Delete the mirror that copies into a mirrored folder, with -delete-keys, ${retry}`],
   };
-  return fixes[State];
+  return fixes[State] ?? [];
 }

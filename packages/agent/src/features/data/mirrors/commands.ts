@@ -13,6 +13,7 @@ import {
   text,
   wide,
 } from '../../../store/message.js';
+import { type State, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { deleteKv, deleteKvTree, setKv } from '../kv/pairs.js';
 import { copyBlocker } from './ownership.js';
@@ -38,19 +39,30 @@ function copyMissing({ id, datacenter }: CopyRequest): CommandFailure {
 
 export const definitionCodec: Codec<MirrorDefinition> = messageCodec(definitionFields);
 
+export function refuseTwin(
+  state: State,
+  { from, to }: MirrorDefinition,
+): CommandFailure | undefined {
+  for (const { value: other } of treeOf(state, mirrorTable).entries()) {
+    if (other.from !== from || other.to !== to) continue;
+    return commandFailure(
+      'CONFLICT',
+      `a mirror with this source and destination exists: ${other.id}`,
+    );
+  }
+  return undefined;
+}
+
 export const createMirror: Command<'mirror-create', MirrorDefinition> = defineCommand({
   type: 'mirror-create',
   number: 150,
   format: () => MIRROR_FORMAT,
   body: definitionCodec,
   reduce(transaction, definition) {
-    const mirrors = transaction.table(mirrorTable);
-    for (const { value: other } of mirrors.scan()) {
-      if (other.from !== definition.from || other.to !== definition.to) continue;
-      return commandFailure('CONFLICT', `mirror ${other.id} has the same source and destination`);
-    }
+    const twin = refuseTwin(transaction.base, definition);
+    if (twin !== undefined) return twin;
     const { index } = transaction;
-    mirrors.put({ ...definition, createIndex: index, modifyIndex: index });
+    transaction.table(mirrorTable).put({ ...definition, createIndex: index, modifyIndex: index });
     return undefined;
   },
 });

@@ -49,6 +49,7 @@ export interface SourceCheck {
   readonly datacenter: string;
   readonly result: SourceCheckView['Result'];
   readonly reason: string;
+  readonly keyCount: number;
 }
 
 export interface UpdateRequest extends Pick<MirrorDefinition, 'id' | 'token'> {
@@ -83,6 +84,7 @@ const checksCodec: Codec<readonly SourceCheck[]> = listCodec(
     datacenter: text(1),
     result: text(2) as Field<SourceCheck['result']>,
     reason: text(3),
+    keyCount: count(4),
   }),
 );
 

@@ -56,7 +56,7 @@ beforeAll(async () => {
 scene('a hub gathers its shops, shows their age, and never shows the token', async () => {
   const created = await create(...PATTERN);
   expect(created.stdout).toMatch(
-    /^Created mirror \S+, from out\/ in Shop-\* to sites\/\{datacenter\}\/\nReadable: shop-1, shop-2\n$/,
+    /^Created mirror \S+, from out\/ in Shop-\* to sites\/\{datacenter\}\/\nReadable: shop-1 \(1 key\), shop-2 \(1 key\)\n$/,
   );
   const { headers } = await must('hub', 'GET kv/sites/shop-1/stock');
   const watched = must('hub', `GET kv/sites/shop-1/stock?raw&index=${headers['x-consul-index']}`);
@@ -68,9 +68,10 @@ scene('a hub gathers its shops, shows their age, and never shows the token', asy
   expect((await konsul('kv', 'put', 'sites/shop-1/stock', '0')).stderr).toMatch(
     /400.*read-only: mirror/,
   );
+  expect((await create(...PATTERN)).stderr).toContain('with this source and destination exists');
   await federation.sleep(5000);
   expect((await konsul('explain')).stdout).toMatch(
-    /Checked: the ages of 2 copies .* confirmed \d+ s ago/,
+    /Checked: 2 copies of mirrors, of which 2 are current: .* confirmed \d+ s ago/,
   );
   const metrics = (await must('hub', 'GET agent/metrics')).text;
   expect(metrics).toMatch(/mirror\.age_seconds[^}]*shop-2/);
@@ -90,7 +91,7 @@ scene('a token that no source accepts is refused, with the permission that it la
   expect(await failure(`-from-token=${READER}`, 'other/')).toMatch(
     /could not read "other\/" in "shop-1" and 1 more: .*lacks permission 'key:read' on "other\/"/,
   );
-  expect(await failure('out/')).toContain('anonymous token lacks');
+  expect(await failure('out/')).toContain('has no token; give it one with -from-token-file');
   expect(await failure(`-from-token=${LOCAL}`, 'out/')).toContain(
     "The mirror's token is a local one",
   );
@@ -119,7 +120,7 @@ scene('a hidden key or an exceeded quota stops a copy, which keeps its keys', as
     { State: 'too-large', Keys: 1 },
   ]);
   expect((await konsul('mirror', 'list')).stdout).toContain(
-    'To raise the quota: konsul mirror update -max-bytes=SIZE',
+    'raise the quota: konsul mirror update -max-bytes=SIZE',
   );
   await konsul('mirror', 'update', '-max-bytes=1mb', 'sites/shop-2/');
   await federation.sleep(500);
@@ -132,7 +133,7 @@ scene('a hidden key or an exceeded quota stops a copy, which keeps its keys', as
   });
   await federation.sleep(1000);
   await must('shop-1', 'PUT kv/out/stock', 'hidden');
-  await federation.sleep(16_000);
+  await federation.sleep(6000);
   expect(await copyOf('shop-1')).toMatchObject({ State: 'denied', Keys: 1 });
   expect((await konsul('explain')).stdout).toMatch(/sites\/shop-1\/.*has stopped/s);
   expect((await konsul('mirror', 'accept', 'sites/shop-1/')).stderr).toContain('nothing to accept');
@@ -148,7 +149,7 @@ scene('a source that does not answer is named, and is copied when it does', asyn
   const { code, stdout, stderr } = await create(...PATTERN);
   expect([code, stdout, stderr]).toEqual([
     0,
-    expect.stringContaining('Readable: shop-1\n'),
+    expect.stringContaining('Readable: shop-1 (1 key)\n'),
     expect.stringMatching(/^Not checked: shop-2: /),
   ]);
   expect(await copyOf('shop-2')).toMatchObject({ State: 'copying', Keys: 0 });

@@ -126,10 +126,11 @@ function nameUpgrade(error: unknown): never {
 function checkedView(id: string, checks: readonly SourceCheck[]): api.CheckedMirror {
   return {
     ID: id,
-    Sources: checks.map(({ datacenter, result, reason }) => ({
+    Sources: checks.map(({ datacenter, result, reason, keyCount }) => ({
       Datacenter: datacenter,
       Result: result,
       Reason: reason,
+      Keys: keyCount,
     })),
   };
 }

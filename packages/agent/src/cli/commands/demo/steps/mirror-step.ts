@@ -22,8 +22,8 @@ export const mirrorStep: DemoStep<DemoStage> = {
     await stage.prepare('dc2', 'kv', 'put', OWN_KEY, '12');
     await stage.untilPrinted('dc1', ['kv', 'get', COPIED_KEY], '12');
     await stage.prepare('dc1', 'operator', 'area', 'delete', '-peer-datacenter=dc2');
-    await untilCutOff(stage);
     await stage.konsul('dc2', 'kv', 'put', OWN_KEY, '11');
+    await untilCutOff(stage);
     const kept = await readCopy('12');
     const [target] = serversOf('dc2').map((server) => stage.cluster.places(server));
     const join = `-retry-join=${target?.address}:${target?.ports.server}`;

@@ -42,6 +42,10 @@ test('reads are consistent, and those of a pattern are marked as overviews', asy
   expect(sent).toMatchObject([true, false].map((isOverview) => ({ ...common, isOverview })));
 });
 
+test('an answer is dropped if the link to its source was deleted meanwhile', async () => {
+  await expect(hubWithTenant().ask('gone', 'gone')).rejects.toThrow('No path to datacenter "gone"');
+});
+
 test.each([
   [unknownEndpoint('KVS.Changes'), 'unsupported'],
   [new RequestError('DENIED', 'ACL not found', { reason: 'UNKNOWN_TOKEN' }), 'denied'],
@@ -55,5 +59,5 @@ test.each([
 
 test('a reason never shows the token, even if the source does', () => {
   const error = new RequestError('DENIED', 'rpc error making call: no token secret');
-  expect(failureOf(error, mirror).reason).toBe('no token <hidden>');
+  expect(failureOf(error, mirror).reason).toMatch(/^no token <hidden>\./);
 });

@@ -41,7 +41,7 @@ export function sourcesOf(server: ServerParts, { from }: MirrorDefinition): read
 
 /** Reads with the mirror's own token, and never with one of the agent. Rejects with a RequestError. */
 export async function askSource(
-  { holder, requester }: ServerParts,
+  { holder, requester, use }: ServerParts,
   { from, prefix, token, bytesMax }: MirrorDefinition,
   { datacenter, since, keyCount, signal, onProgress }: SourceCall,
 ): Promise<ReadAnswer<readonly ChangesItem[]> & { readonly summary: PrefixSummary }> {
@@ -66,8 +66,12 @@ export async function askSource(
     },
   );
   const summary = answer.value[0]?.summary;
-  if (summary !== undefined) return { summary, ...answer };
+  // A call that waits at the source outlasts the deletion of its area.
+  const isLinked = use(reachServer).datacenters().includes(datacenter);
+  if (isLinked && summary !== undefined) return { summary, ...answer };
   await forgoRest(answer);
+  if (!isLinked)
+    throw new RequestError('NO_PATH_TO_DATACENTER', `No path to datacenter "${datacenter}"`);
   throw new RequestError('INTERNAL', 'the answer of the source begins with no summary');
 }
 
@@ -92,11 +96,22 @@ export function failureOf(
   if (!isLeftOut && (failure.code !== 'DENIED' || hasReason(failure, 'RIGHTS_UNKNOWN'))) {
     return { type: 'failed', reason: shown };
   }
-  const isStripped = token !== '' && text.includes('anonymous token');
-  const hint = isStripped
-    ? " The mirror's token is a local one, which no other datacenter gets."
-    : '';
-  return { type: 'refused', state: 'denied', reason: shown + hint };
+  const hint = hintFor(failure, token);
+  return {
+    type: 'refused',
+    state: 'denied',
+    reason: hint ? `${shown.replace(/\.$/, '')}. ${hint}` : shown,
+  };
+}
+
+function hintFor({ reason, detail }: RequestError, token: string): string | undefined {
+  if (reason === 'UNKNOWN_TOKEN')
+    return "Without a federation, create the mirror's token at the source.";
+  if (reason !== 'DENIED') return undefined;
+  if (token === '') return 'The mirror has no token; give it one with -from-token-file (Token).';
+  return detail.includes('anonymous token')
+    ? "The mirror's token is a local one, which no other datacenter gets."
+    : "The mirror's token needs that permission on every key in the folder.";
 }
 
 /** Asks each source for its summary alone. */
@@ -119,13 +134,19 @@ export function checkSources(
           return answer;
         },
       );
-      if (summary.bytes <= mirror.bytesMax) return { datacenter, result: 'readable', reason: '' };
-      const reason = `the source has ${summary.bytes} bytes, and the quota is ${mirror.bytesMax}`;
-      return { datacenter, result: 'too-large', reason };
+      const { bytes, keyCount } = summary;
+      if (bytes <= mirror.bytesMax) return { datacenter, result: 'readable', reason: '', keyCount };
+      const reason = `the source has ${bytes} bytes, and the quota is ${mirror.bytesMax}`;
+      return { datacenter, result: 'too-large', reason, keyCount };
     } catch (error) {
       const failure = failureOf(error, mirror);
       const isDenied = failure.type === 'refused' && failure.state === 'denied';
-      return { datacenter, result: isDenied ? 'denied' : 'unchecked', reason: failure.reason };
+      return {
+        datacenter,
+        result: isDenied ? 'denied' : 'unchecked',
+        reason: failure.reason,
+        keyCount: 0,
+      };
     }
   };
   return Promise.all(sourcesOf(server, mirror).map(check));

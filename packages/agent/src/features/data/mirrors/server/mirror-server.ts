@@ -10,6 +10,7 @@ import {
   createMirror,
   deleteMirror,
   mirrorMissing,
+  refuseTwin,
   updateMirror,
 } from '../commands.js';
 import { definitionProblem, destinationOf, quoted } from '../definition.js';
@@ -94,6 +95,8 @@ function requireDefinable(server: ServerParts, mirror: MirrorDefinition): void {
   const upgrade = server.formatBlocker(MIRROR_FORMAT);
   if (upgrade !== undefined)
     throw new RequestError('INVALID', upgrade, { reason: 'UPGRADE_REQUIRED' });
+  const twin = refuseTwin(server.holder.state, mirror);
+  if (twin !== undefined) throw commandError(twin);
   for (const source of sourcesOf(server, mirror)) {
     const blocker = copyBlocker(server.holder.state, mirror.id, destinationOf(mirror, source));
     if (blocker !== undefined) throw new RequestError('INVALID', blocker, { reason: 'CONFLICT' });

@@ -22,8 +22,14 @@ export function checkedCopies(
     .sort((one, other) => other.ageMs - one.ageMs);
   const [oldest] = copies;
   if (oldest === undefined) return [];
-  const age = `${quoted(oldest.key)}, was confirmed ${Math.round(oldest.ageMs / 1000)} s ago`;
-  return copies.length === 1
-    ? [`the age of a mirror's copy: the only one, ${age}`]
-    : [`the ages of ${copies.length} copies of mirrors: the oldest, ${age}`];
+  const [folder, age] = [
+    quoted(oldest.key),
+    `was confirmed ${Math.round(oldest.ageMs / 1000)} s ago`,
+  ];
+  if (copies.length === 1)
+    return [`the mirror's copy ${folder}, which is ${oldest.state}, and ${age}`];
+  const currentCount = copies.filter(({ state }) => state === 'current').length;
+  return [
+    `${copies.length} copies of mirrors, of which ${currentCount} are current: the oldest, ${folder}, ${age}`,
+  ];
 }
