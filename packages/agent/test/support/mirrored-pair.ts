@@ -1,19 +1,20 @@
 // A source and a copy of it, with the real read, comparison, core and reducers, and without a network.
 import type { ServerParts } from '../../src/cluster/server-module.js';
+import { kvTable } from '../../src/features/data/kv/table.js';
 import { type ChangesItem, changesCodec } from '../../src/features/data/mirrors/changes.js';
-import { commitCopy, commitOf, createMirror } from '../../src/features/data/mirrors/commands.js';
+import { commitCopy, createMirror } from '../../src/features/data/mirrors/commands.js';
 import {
   CopyCore,
   type CopyCoreOptions,
   type CopyEffect,
   type CopyInput,
 } from '../../src/features/data/mirrors/copy-core.js';
-import { AnswerReader } from '../../src/features/data/mirrors/server/answer-reader.js';
-import { kvChanges, sourceRule } from '../../src/features/data/mirrors/server/source.js';
 import { emptyCopy } from '../../src/features/data/mirrors/definition.js';
+import { AnswerReader } from '../../src/features/data/mirrors/server/answer-reader.js';
+import { commitOf } from '../../src/features/data/mirrors/server/commit.js';
+import { kvChanges, sourceRule } from '../../src/features/data/mirrors/server/source.js';
 import { type Copy, copyTable } from '../../src/features/data/mirrors/table.js';
 import { stateSchema } from '../../src/features/state-machine.js';
-import { kvTable } from '../../src/features/data/kv/table.js';
 import type { Call } from '../../src/request/call.js';
 import type { Command as StoreCommand } from '../../src/store/command.js';
 import type { CommandResult } from '../../src/store/command-failure.js';

@@ -3,9 +3,10 @@ import { MirroredPair, Site } from '../../../../test/support/mirrored-pair.js';
 import { writtenFormat } from '../../../store/log-format.js';
 import { importCommand } from '../../operations/snapshots/import/command.js';
 import { kvPairCodec, kvTable } from '../kv/table.js';
-import { commitCopy, commitOf, deleteMirror } from './commands.js';
+import { commitCopy, deleteMirror } from './commands.js';
 import { asFolder, definitionProblem, matches } from './definition.js';
 import { copyBlocker } from './ownership.js';
+import { commitOf } from './server/commit.js';
 
 const pairOf = (key: string) => ({
   ...{ key, value: Buffer.from('mine'), flags: 0n, session: 'session', datacenter: '' },

@@ -17,7 +17,6 @@ import { type State, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { deleteKv, deleteKvTree, setKv } from '../kv/pairs.js';
 import { copyBlocker } from './ownership.js';
-import { statusOf } from './status-key.js';
 import {
   type Content,
   type Copy,
@@ -196,17 +195,6 @@ export const commitCopy: Command<'mirror-commit', CopyCommit, number> = defineCo
     return transaction.index;
   },
 });
-
-/** The commit that takes a copy from one state to the next. */
-export function commitOf(
-  before: Pick<Copy, 'folder'>,
-  copy: Copy,
-  changes: readonly KeyChange[],
-): CopyCommit {
-  const keepsFolder = copy.folder === before.folder;
-  const sent = keepsFolder ? { ...copy, folder: undefined } : copy;
-  return { copy: sent, keepsFolder, status: statusOf(copy), changes };
-}
 
 function commitProblem(transaction: StateTransaction, copy: Copy): string | undefined {
   const { key, id, mirrorId, revision } = copy;

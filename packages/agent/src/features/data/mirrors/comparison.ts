@@ -1,11 +1,10 @@
 import type { Tree } from '@konsul/runtime/tree';
-import type { ByteString } from '../../../store/byte-string.js';
+import { type ByteString, byteStringOf } from '../../../store/byte-string.js';
 import { isSameBytes } from '../../../store/structural-equality.js';
 import { bytesOfRow } from '../kv/row-bytes.js';
 import type { KvPair } from '../kv/table.js';
 import { CHECKSUM_MODULUS, type PrefixSummary, type SourceChange } from './changes.js';
 import type { KeyChange } from './commands.js';
-import { mentions } from './status-key.js';
 import type { Content, Copy } from './table.js';
 
 const NO_CONTENT: Content = { value: new Uint8Array(0), flags: 0n };
@@ -56,7 +55,7 @@ export class Comparison {
     const { name, value, flags, isDeleted } = change;
     if (isDeleted) return void this.#deletions.push(change);
     this.#written.add(name);
-    this.#isLoop ||= change.isCopiedFolder && mentions(value, this.#held.copy.id);
+    this.#isLoop ||= change.isCopiedFolder && byteStringOf(value).includes(this.#held.copy.id);
     const held = this.#contentOf(name);
     if (held?.flags === flags && isSameBytes(held.value, value)) return;
     this.#different.set(name, { name, value, flags, isDeleted });

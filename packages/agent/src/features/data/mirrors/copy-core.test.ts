@@ -1,9 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { MirroredPair, type PairOptions } from '../../../../test/support/mirrored-pair.js';
 import { entryOf } from '../../../store/command-set.js';
-import { acceptSource, commitCopy, commitOf, confirmCopies, deleteMirror } from './commands.js';
+import { acceptSource, commitCopy, confirmCopies, deleteMirror } from './commands.js';
 import { AGE_MS_MAX } from './copy-core.js';
 import { hashOfKey } from './server/checksum.js';
+import { commitOf } from './server/commit.js';
 
 async function copied(keys: readonly string[], options: PairOptions = {}): Promise<MirroredPair> {
   const pair = new MirroredPair(options);

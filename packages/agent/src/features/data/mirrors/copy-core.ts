@@ -158,7 +158,10 @@ export class CopyCore implements ProtocolCore<CopyInput, CopyEffect> {
   }
 
   #onReply(call: OpenCall, input: CopyInput, nowMs: number): void {
-    if (input.type === 'failed') return this.#fail(input.reason, nowMs);
+    if (input.type === 'failed') {
+      this.#fail(input.reason, nowMs);
+      return;
+    }
     if (!this.#hasContact) this.#reason = '';
     this.#hasContact = true;
     this.#failingSinceMs = undefined;

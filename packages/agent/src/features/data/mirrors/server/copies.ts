@@ -3,11 +3,12 @@ import type { ServerParts } from '../../../../cluster/server-module.js';
 import { type ByteString, tableKey } from '../../../../store/byte-string.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { treeOf } from '../../../../store/state.js';
-import { commitCopy, commitOf, confirmCopies } from '../commands.js';
+import { commitCopy, confirmCopies } from '../commands.js';
 import { destinationOf, emptyCopy } from '../definition.js';
 import { COPY_COUNT_MAX, copyBlocker } from '../ownership.js';
 import { copyTable, type Mirror, mirrorTable } from '../table.js';
 import { sourcesOf } from './ask-source.js';
+import { commitOf } from './commit.js';
 import { CopyDriver } from './copy-driver.js';
 
 /** A pattern finds a new datacenter within this time. */

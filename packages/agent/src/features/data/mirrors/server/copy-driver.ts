@@ -5,11 +5,12 @@ import { fromRpcError } from '../../../../request/remote-failure.js';
 import { cancelled } from '../../../../request/request-error.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { treeOf } from '../../../../store/state.js';
-import { commitCopy, commitOf } from '../commands.js';
+import { commitCopy } from '../commands.js';
 import { CopyCore, type CopyEffect, type CopyInput, type Progress } from '../copy-core.js';
 import { type Copy, copyTable, type Mirror } from '../table.js';
 import { AnswerReader } from './answer-reader.js';
 import { askSource, failureOf } from './ask-source.js';
+import { commitOf } from './commit.js';
 
 /** Makes the calls and the log entries of one copy's core, until it is stopped. */
 export class CopyDriver {
@@ -100,10 +101,12 @@ export class CopyDriver {
         if (signal.aborted) throw cancelled();
         return pace.isDue(bytes) ? pace.next().then(onProgress) : undefined;
       };
-      const compared = await this.#reader
-        .read(answer, { state: holder.state, folder }, { spend })
-        .finally(() => forgoRest(answer));
-      tell({ type: 'answered', ...compared });
+      try {
+        const held = { state: holder.state, folder };
+        tell({ type: 'answered', ...(await this.#reader.read(answer, held, { spend })) });
+      } finally {
+        await forgoRest(answer);
+      }
     } catch (error) {
       tell(failureOf(error, this.mirror));
     }

@@ -1,12 +1,29 @@
 import type { CopyStatus } from '@konsul/client/api';
-import { bytesOf, byteStringOf, fromByteString, toByteString } from '../../../store/byte-string.js';
-import type { Content, Copy } from './table.js';
+import {
+  byteStringOf,
+  bytesOf,
+  fromByteString,
+  toByteString,
+} from '../../../../store/byte-string.js';
+import type { CopyCommit, KeyChange } from '../commands.js';
+import type { Content, Copy } from '../table.js';
 
 /** A longer value of the source's folder key is cut, so that the status stays small. */
 const SOURCE_BYTES_MAX = 2048;
 
+/** The commit that takes a copy from one state to the next. */
+export function commitOf(
+  before: Pick<Copy, 'folder'>,
+  copy: Copy,
+  changes: readonly KeyChange[],
+): CopyCommit {
+  const keepsFolder = copy.folder === before.folder;
+  const sent = keepsFolder ? { ...copy, folder: undefined } : copy;
+  return { copy: sent, keepsFolder, status: statusOf(copy), changes };
+}
+
 /** The value of a copy's status key. It stays the same while the copy is current. */
-export function statusOf(copy: Copy): Uint8Array {
+function statusOf(copy: Copy): Uint8Array {
   const { state, confirmedAtWallMs, folder } = copy;
   const isAgeShown = state !== 'current' && confirmedAtWallMs > 0;
   const status: CopyStatus = {
@@ -29,9 +46,4 @@ function sourceOf({ value }: Content): NonNullable<CopyStatus['Source']> {
   } catch {
     return text;
   }
-}
-
-/** Whether a value is the status of a copy, or has it inside. */
-export function mentions(value: Uint8Array, copyId: string): boolean {
-  return byteStringOf(value).includes(copyId);
 }
