@@ -17,7 +17,12 @@ const WHILE_STOPPED = { minMs: 1000, maxMs: 30_000 };
 /** After a long answer that was not committed, a pause lasts a millisecond for each byte, up to this factor. */
 const LONG_PAUSE_FACTOR = 10;
 /** The limits of one log entry, which are those of global data (ADR 48). */
-const ENTRY = { countMax: 5000, bytesMax: 5 * 1_048_576 };
+const ENTRY: EntryLimits = { countMax: 5000, bytesMax: 5 * 1_048_576 };
+
+interface EntryLimits {
+  readonly countMax: number;
+  readonly bytesMax: number;
+}
 
 export interface Progress extends CopyProgress {
   /** The time at which the last call was sent whose answer the copy equals. */
@@ -56,7 +61,7 @@ export interface CopyCoreOptions {
   readonly progress: Progress;
   readonly bytesMax: number;
   readonly nowMs: number;
-  readonly entry?: typeof ENTRY | undefined;
+  readonly entry?: EntryLimits | undefined;
 }
 
 interface Write {
@@ -298,7 +303,7 @@ function continues(position: Position, earlier: Position | undefined): boolean {
 }
 
 /** Cuts changes into log entries. There is at least one. */
-function piecesOf(changes: readonly KeyChange[], limits: typeof ENTRY): KeyChange[][] {
+function piecesOf(changes: readonly KeyChange[], limits: EntryLimits): KeyChange[][] {
   let piece: KeyChange[] = [];
   const pieces = [piece];
   let pieceBytes = 0;
