@@ -17,7 +17,7 @@ import { KeepingRules } from '../../src/surfaces/dns/last-known/rules.js';
 import { outcomeOf } from '../../src/surfaces/dns/outcome.js';
 
 export const WEB: Question = { kind: 'service', name: 'web' };
-export const DOWN = new RequestError('NO_SERVERS', 'none');
+export const DOWN: RequestError = new RequestError('NO_SERVERS', 'none');
 
 export function instance(name: string, datacenter = 'dc1'): DnsInstance {
   const node = { node: name, address: '10.0.0.1', datacenter, meta: {} };
@@ -26,8 +26,8 @@ export function instance(name: string, datacenter = 'dc1'): DnsInstance {
 
 /** An agent whose lookups give `reply` after `delayMs`. */
 export class Rig {
-  readonly clock = new VirtualClock();
-  readonly disk = new VirtualDisk({ rng: seededRng(1) });
+  readonly clock: VirtualClock = new VirtualClock();
+  readonly disk: VirtualDisk = new VirtualDisk({ rng: seededRng(1) });
   readonly config = {
     ...structuredClone({ dns: defaultSettings.dns, acl: defaultSettings.acl }),
   } as AgentConfig;
@@ -106,7 +106,7 @@ export class Rig {
     } while (this.clock.nowMs() < untilMs);
   }
 
-  async look(question = WEB): Promise<string> {
+  async look(question: Question = WEB): Promise<string> {
     const fallback = this.answers.over(this.#backend);
     const outcome = await ask(fallback?.backend ?? this.#backend, question, {});
     if (outcome.type !== 'found') return outcome.type;
@@ -116,7 +116,7 @@ export class Rig {
 }
 
 /** An agent that has saved the answer of `web`. */
-export async function saved(reply = [instance('a')]): Promise<Rig> {
+export async function saved(reply: DnsInstance[] = [instance('a')]): Promise<Rig> {
   const rig = new Rig();
   rig.set('dns', { useCache: true });
   rig.reply = reply;

@@ -30,7 +30,7 @@ type Ask = Extract<CopyEffect, { type: 'ask' }>;
 
 /** The state of one datacenter. */
 export class Site {
-  holder = new StateHolder(stateSchema);
+  holder: StateHolder = new StateHolder(stateSchema);
   clusterId = 'first';
 
   apply(command: Command): CommandResult {
@@ -61,7 +61,11 @@ export class Site {
   }
 
   /** Reads as a server does. `isWaiting` tells whether a blocking query would not be answered yet. */
-  changes(prefix: string, { since, keyCount }: Omit<Ask, 'type'>, bytesMax: number) {
+  changes(
+    prefix: string,
+    { since, keyCount }: Omit<Ask, 'type'>,
+    bytesMax: number,
+  ): { items: readonly ChangesItem[]; isWaiting: boolean } {
     const { holder, clusterId } = this;
     const parts = { context: { config: { datacenter: 'a' } }, holder, clusterId: () => clusterId };
     const rule = sourceRule(parts as unknown as ServerParts);

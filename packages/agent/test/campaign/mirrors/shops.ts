@@ -9,7 +9,7 @@ import { History, type Keys, PROMISES, type Sight, textOf } from './history.js';
 export const HUB = 'hub';
 /** The first is the primary, which is never rebuilt, since it holds the tokens. */
 export const SHOPS = ['shop-1', 'shop-2'] as const;
-export const ALL = [SHOPS[0], HUB, SHOPS[1]] as const;
+export const ALL = ['shop-1', 'hub', 'shop-2'] as const;
 export const QUOTA_KEY_COUNT = 150;
 const TOKEN = '7c1f3b1e-52a8-4c0f-9a52-6f2f0c7d9e10';
 const STEPS = 'the steps of the story succeed';
@@ -19,7 +19,7 @@ const CURRENT_MS = 152_000;
 const RESTORED_MS = 2000;
 
 export class Shops extends StoryRun {
-  readonly history = new History();
+  readonly history: History = new History();
   readonly #hasAreas: boolean;
   readonly #hasAcl: boolean;
   readonly #hasFixedIds: boolean;
