@@ -66,6 +66,8 @@ async function startFederation(fleet) {
   const dc2 = fleet.datacenter(2);
   await Promise.all([dc1.startServers(), dc2.startServers()]);
   await eventually('dc1 has tokens', () => dc1.server.get('acl/token/self'));
+  // The command must come before the leader founds the federation by itself, after 10 s.
+  await dc1.server.konsul('datacenter federate -primary=dc1 -yes');
   await dc1.clientAgent.start();
   fleet.coverage.noteCommand(['agent']);
   await eventually('the client of dc1 is served', () => dc1.client.get('acl/token/self'));

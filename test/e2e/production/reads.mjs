@@ -160,6 +160,7 @@ function keyReads() {
     forManagers('global/history/global/classified/0', /"Revision"/),
     forOperators('global/lock/global/app/0', /"Held"/),
     forOperators('global/usage', /"Items"/),
+    forOperators('mirror', /^\[\]/, { isNew: true }),
     read('rollout-prefixes', 2, 2, 0, ofRollouts),
     forOperators('rollout/open-rollout', /global\/app\/0/),
     forOperators('rollout/open-rollout/datacenters', /"dc2"/),
