@@ -92,6 +92,8 @@ test('a deleted copy takes its keys along only on request', async () => {
   });
   reader.run(deleteMirror, { id, datacenter: 'a', isDeletingKeys: true });
   expect(reader.values('')).toEqual({});
+  const whole = { id, datacenter: '', isDeletingKeys: false };
+  expect(reader.run(deleteMirror, whole)).toMatchObject({ type: 'done' });
 });
 
 test('a copy begins only in an empty folder of its own', async () => {

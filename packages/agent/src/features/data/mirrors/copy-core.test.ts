@@ -48,6 +48,7 @@ describe('changes', () => {
   test('a deletion without a tombstone ends the wait, and costs one read of all keys', async () => {
     const pair = await copied(['a', 'b']);
     const isWaiting = () => pair.source.changes('out/', pair.ask(), 999_999).isWaiting;
+    expect(isWaiting()).toBe(true);
     pair.source.put('elsewhere');
     expect(isWaiting()).toBe(true);
     pair.source.apply({ type: 'kv-delete', key: 'out/a' });
@@ -240,6 +241,13 @@ describe('the quota', () => {
     await pair.answer(() => [{ summary }, ...rest]);
     expect(pair.values).toEqual({});
   });
+});
+
+test('a copy of another copy is no loop', async () => {
+  const first = await copied(['a']);
+  const second = new MirroredPair({ source: first.reader, prefix: 'in/', to: 'second/' });
+  await second.settle();
+  expect([second.status['State'], second.values['a']]).toEqual(['current', 'x']);
 });
 
 test('mirrors that copy each other stop, and grow no further', async () => {

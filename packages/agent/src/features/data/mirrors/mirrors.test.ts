@@ -100,7 +100,9 @@ scene('a token that no source accepts is refused, with the permission that it la
 });
 
 scene('defining a mirror needs the permission to write its destination', async () => {
-  await must('hub', 'PUT acl/policy', { Name: 'operator', Rules: 'operator = "write"' });
+  const Rules = `operator = "write" key_prefix "sites/" { policy = "write" }
+    key_prefix "sites/shop-2/" { policy = "read" }`;
+  await must('hub', 'PUT acl/policy', { Name: 'operator', Rules });
   const created = await must('hub', 'PUT acl/token', { Policies: [{ Name: 'operator' }] });
   const token = `-token=${created.json<api.AclToken>().SecretID}`;
   expect((await create(...PATTERN, token)).stderr).toContain(
@@ -158,6 +160,22 @@ scene('a source that does not answer is named, and is copied when it does', asyn
   expect(await copyOf('shop-2')).toMatchObject({ State: 'current', Keys: 1 });
   await konsul('mirror', 'delete', 'sites/shop-2');
   expect(await copyOf('shop-2')).toMatchObject({ State: 'blocked' });
+});
+
+scene('a copy that is cut off keeps its age through a restart, and is reported', async () => {
+  await create(...PATTERN);
+  const [hub = ''] = federation.namesIn('hub');
+  const heal = federation.world.partition([[hub], federation.namesIn('shop-2')]);
+  const faults = async () => (await konsul('explain')).stdout.match(/sites\/shop-.*grows old/g);
+  federation.world.restart(hub);
+  await federation.sleep(30_000);
+  expect(await copyOf('shop-2')).toMatchObject({ State: 'current' });
+  expect(await faults()).toBeNull();
+  await federation.sleep(140_000);
+  expect(await copyOf('shop-2')).toMatchObject({ State: 'unreachable', Keys: 1 });
+  expect(await faults()).toEqual([expect.stringContaining('sites/shop-2/')]);
+  heal();
+  await federation.sleep(15_000);
 });
 
 scene('no mirror copies the keys of a region, not even inside it', async () => {

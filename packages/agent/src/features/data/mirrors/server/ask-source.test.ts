@@ -23,8 +23,10 @@ function hubWithTenant() {
     use: () => ({ datacenters: () => ['shop-hub', 'shop-t', 'shop-1', 'depot'] }),
     requester: () => ({ read }),
   } as unknown as ServerParts;
-  const ask = (from: string, datacenter: string) =>
-    askSource(server, { ...mirror, from }, { datacenter, since: 0, signal: new Cancellation() });
+  const ask = (from: string, datacenter: string, held: { keyCount?: number } = {}) => {
+    const call = { datacenter, since: 7, signal: new Cancellation(), ...held };
+    return askSource(server, { ...mirror, from }, call);
+  };
   return { server, sent, ask };
 }
 
@@ -40,6 +42,13 @@ test('reads are consistent, and those of a pattern are marked as overviews', asy
   for (const from of ['shop-*', 'shop-1']) await ask(from, 'shop-1');
   const common = { consistency: 'consistent', token: 'secret' };
   expect(sent).toMatchObject([true, false].map((isOverview) => ({ ...common, isOverview })));
+});
+
+test('a call for changes waits at the source, and a first one does not', async () => {
+  const { sent, ask } = hubWithTenant();
+  await ask('shop-1', 'shop-1');
+  await ask('shop-1', 'shop-1', { keyCount: 0 });
+  expect(sent).toMatchObject([{ minIndex: 0 }, { minIndex: 7 }]);
 });
 
 test('an answer is dropped if the link to its source was deleted meanwhile', async () => {
