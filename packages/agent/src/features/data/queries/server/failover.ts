@@ -25,6 +25,8 @@ export interface FailoverOptions {
   readonly isSilent?: (datacenter: string) => boolean;
   /** The other datacenters that had a service when they last answered. */
   readonly lastKnownWith?: (service: string) => readonly string[];
+  /** Whether a datacenter may exist although this server has not heard of it since its start. */
+  readonly mayExist?: (datacenter: string) => boolean;
   /** The datacenters that may still run Consul. */
   readonly linked?: () => readonly string[];
   readonly clock: Clock;
@@ -106,7 +108,7 @@ export class Failover {
     const missed = this.#missedWithService(failed);
     const isIncomplete = missed.length > 0;
     if (isIncomplete) dependencies?.release();
-    const unreachable = [...new Set([...failed, ...missed])];
+    const unreachable = [...new Set([...failed, ...missed, ...this.#unheard()])];
     return { type: 'none', isIncomplete, unreachable, linkFailure, failoverCount: order.length };
   }
 
@@ -167,6 +169,20 @@ export class Failover {
       checkedAtMs = clock.nowMs();
       return this.#silentLast(this.#order()).join() === queue;
     };
+  }
+
+  /**
+   * The named datacenters that were not asked, since they have been away since this server's start.
+   * The caller may know that they have the service, even if this server had not saved that.
+   */
+  #unheard(): readonly string[] {
+    const { datacenters, mayExist } = this.#options;
+    const { failover } = this.#request.query.service;
+    const known = datacenters();
+    const absent = [...failover.datacenters, ...failover.targets]
+      .map((name) => name.toLowerCase())
+      .filter((one) => !known.includes(one) && mayExist?.(one));
+    return absent.filter((one) => this.#order([...known, one]).includes(one));
   }
 
   /** A datacenter behind a hub leaves the list of known ones with its route, so it was not even asked. */

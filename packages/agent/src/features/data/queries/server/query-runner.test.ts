@@ -159,3 +159,33 @@ test('callers come back in steps after their datacenter had no instance', async 
   expect(second).toBeGreaterThan(first);
   expect(await countHome()).toBe(200);
 });
+
+test('a named datacenter that has been away since the start counts as unreachable', async () => {
+  const named = { nearestCount: 0, datacenters: ['Away', 'removed', 'dc2'], targets: [] };
+  const { state: withNames } = applyCommand(
+    emptyState(stateSchema),
+    encodeCommand({
+      type: 'query-set',
+      query: { ...query, service: { ...query.service, failover: named } },
+      isNew: true,
+      isCalledLocal: false,
+    }),
+    1,
+  );
+  const runner = new QueryRunner({
+    datacenter: 'dc1',
+    state: () => withNames,
+    datacenters,
+    mayLearn: () => false,
+    mayExist: (datacenter) => datacenter !== 'removed',
+    returns: new GradualReturn(30_000),
+    clock: new VirtualClock(),
+    rng: seededRng(1),
+    logger,
+  });
+  runner.connect({ read: async () => ({ ...freshness, value: [] }) } as unknown as Requester);
+  const outcomeFor = async (neighbour?: string) =>
+    (await runner.run(request, { token: '', may: () => true, neighbour }))[0]?.outcome;
+  expect(await outcomeFor()).toMatchObject({ isIncomplete: false, unreachable: ['away'] });
+  expect(await outcomeFor('dc9')).not.toHaveProperty('unreachable');
+});

@@ -19,6 +19,7 @@ export function queryServer({ context, holder, use }: ServerParts): ServerModule
     isSilent: (other) =>
       use(reachServer).reach.pathsTo(other).length === 0 && !linked().includes(other),
     lastKnownWith: (service) => use(summaryServer).lastKnownWith(service),
+    mayExist: (other) => use(reachServer).reach.mayExist(other),
     linked,
     returns: new GradualReturn(context.config.failoverReturnMs),
   });
