@@ -91,7 +91,7 @@ async function untilDone(
 test('the demo tells its story in at most 120 lines, and ends with everything green', async () => {
   const { demo, exitCode, text } = runDemo();
   await until(() => text().includes('Ctrl-C') || demo.exitCode !== null);
-  expect(text(), text().slice(text().indexOf('✘'))).toContain('All 8 steps passed');
+  expect(text(), text().slice(text().indexOf('✘'))).toContain('All 9 steps passed');
   for (const [, datacenter, address] of text().matchAll(/(dc\d) client-1 +pid \d+ +(http\S+)/g)) {
     const client = new ApiClient(fetchTransport({ address: address ?? '' }));
     const checks = await client.call('GET /v1/health/state/*state', { params: { state: 'any' } });

@@ -48,14 +48,13 @@ export const promotionStep: DemoStep<DemoStage> = {
   agents: demoNodes,
   async run(stage) {
     const { clock, screen } = stage;
-    await stage.konsul('dc1', 'kv', 'put', '-durable', CURRENCY_KEY, 'USD');
+    await stage.prepare('dc1', 'kv', 'put', '-durable', CURRENCY_KEY, 'USD');
     await stage.kill(serversOf('dc1'), 'every server of dc1');
     const killedAtMs = clock.nowMs();
     await untilPrimary(stage, 'dc2');
     const kept = await stage.konsul('dc2', 'kv', 'get', CURRENCY_KEY);
-    const put = await stage.konsul('dc2', 'kv', 'put', CURRENCY_KEY, 'EUR');
+    await stage.prepare('dc2', 'kv', 'put', CURRENCY_KEY, 'EUR');
     const took = formatSeconds(clock.nowMs() - killedAtMs);
-    if (put.exitCode !== 0) return { holds: false, saw: put.text };
     screen.line(screen.colors.bold(`Global keys were written again ${took} after the loss.`));
     await stage.restart(serversOf('dc1'));
     const hasReturned = await untilPrimary(stage, 'dc1');

@@ -8,8 +8,7 @@ const [OWN_KEY, COPIED_KEY] = ['out/stock', 'sites/dc2/stock'];
 export const mirrorStep: DemoStep<DemoStage> = {
   title: 'A datacenter writes its own keys while it is cut off',
   explanation: [
-    'dc1 mirrors the folder out/ of dc2: it keeps a read-only copy of these keys.',
-    'Their link is removed, dc2 writes, and the link is repaired.',
+    'dc1 keeps a read-only copy of the folder out/ of dc2. Their link is removed, and then repaired.',
   ],
   expectation: 'dc1 kept its copy during the cut, and has the write of dc2 after it',
   agents: [...serversOf('dc1'), ...serversOf('dc2')],
@@ -22,7 +21,7 @@ export const mirrorStep: DemoStep<DemoStage> = {
     await stage.prepare('dc2', 'kv', 'put', OWN_KEY, '12');
     await stage.untilPrinted('dc1', ['kv', 'get', COPIED_KEY], '12');
     await stage.prepare('dc1', 'operator', 'area', 'delete', '-peer-datacenter=dc2');
-    await stage.konsul('dc2', 'kv', 'put', OWN_KEY, '11');
+    await stage.prepare('dc2', 'kv', 'put', OWN_KEY, '11');
     await untilCutOff(stage);
     const kept = await readCopy('12');
     const [target] = serversOf('dc2').map((server) => stage.cluster.places(server));

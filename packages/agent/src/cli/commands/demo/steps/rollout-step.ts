@@ -12,8 +12,7 @@ export const rolloutStep: DemoStep<DemoStage> = {
   title: 'A bad change rolls itself back',
   explanation: [
     'The service "shop" runs in both datacenters, and fails its health check on an unknown currency.',
-    'A rollout changes global data in waves, here dc1 first. If a check fails, the rollout halts',
-    'and the old value returns.',
+    'A rollout changes global data in waves, here dc1 first. If a check fails, the old value returns.',
   ],
   expectation: 'dc1 got EUR back by itself, dc2 never served EURO, and a good value reached both',
   agents: demoNodes,

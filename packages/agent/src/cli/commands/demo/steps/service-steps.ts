@@ -26,7 +26,8 @@ export const explainStep: DemoStep<DemoStage> = {
   expectation: 'explain names the failing check, and the shop is healthy after its restart',
   agents: [clientOf('dc1')],
   async run(stage) {
-    const { exitCode, text } = await stage.konsul('dc1', 'explain', 'shop');
+    const { exitCode, text } = await stage.ask(clientOf('dc1'), 'explain', 'shop');
+    stage.show('dc1', 'konsul explain shop | head -6', text.split('\n').slice(0, 6).join('\n'));
     const shop = shopIn(stage, 'dc1');
     await shop.start();
     stage.screen.line('The shop in dc1 is started again.');
