@@ -217,15 +217,19 @@ async function gateway(directory) {
   const [at, far] = agents;
   await Promise.all(agents.map(leaderOf));
   const words = ['gateway', `-http-addr=${far.address}`, `-address=${address}`];
-  const startGateway = () => startProgram(PROGRAM, words, join(directory, 'gateway.log'));
-  let child = startGateway();
+  let child = startProgram(PROGRAM, words, join(directory, 'gateway.log'));
   await far.post('/v1/operator/area', { PeerDatacenter: 'dc1' });
   await at.post('/v1/operator/area', { PeerDatacenter: 'dc2', RetryJoin: [address] });
   await knowsDatacenters(at, 2);
   await endProgram(child, 'SIGKILL');
   const faults = [{ cause: 'gateway-down', at, name: 'dc2', command: 'konsul gateway' }];
-  await cure(agents, faults, () => {
-    child = startGateway();
+  await cure(agents, faults, async () => {
+    const log = join(directory, 'gateway-again.log');
+    child = startProgram(PROGRAM, words, log);
+    // The gateway carries calls before it has registered, and ends if its agent stops meanwhile.
+    await eventually('the gateway has started', async () =>
+      assert.match(await readFile(log, 'utf8'), /^Gateway of dc2/m),
+    );
   });
   await endProgram(child, 'SIGKILL');
   await stop(agents);

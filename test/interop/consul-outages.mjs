@@ -85,7 +85,7 @@ async function startAgents(command, network, { directory, env }) {
     const own = { node_name: `node-${host.at(-1)}`, bind_addr: host, client_addr: host };
     const all = { ...file, ...own, data_dir: join(directory, host), disable_update_check: true };
     await writeFile(`${join(directory, host)}.json`, JSON.stringify(all));
-    start(host);
+    if (host !== client) start(host);
   }
   return { server, far, client, start, kill: (host) => endProgram(running.get(host), 'SIGKILL') };
 }
@@ -103,6 +103,9 @@ async function play(command, network, given) {
     const body = { Name: Service, Service: { Service, Failover: { Datacenters: ['dc2'] } } };
     await api('POST', server, 'query', body);
   }
+  // A client that starts later learns of dc2 at once, and not only at its next refresh.
+  await api('GET', server, 'catalog/nodes?dc=dc2');
+  start(client);
   const useAll = async () => {
     // Consul would cache the empty answer of a query that cannot fail over yet.
     await api('GET', client, 'catalog/nodes?dc=dc2');

@@ -109,6 +109,8 @@ function samples(): Readonly<Record<string, Sample>> {
     'GET /v1/internal/ui/service/*': { path: '/v1/internal/ui/service/web' },
     'GET /v1/internal/ui/short-node/*': { path: '/v1/internal/ui/short-node/n1' },
     'PUT /v1/kv/*': { body: 1 },
+    'POST /v1/mirror': { body: { From: 'dc2', Prefix: 'out/', To: 'in/' } },
+    'PUT /v1/mirror/:id': { body: {} },
     'POST /v1/operator/area': { body: { PeerDatacenter: 'dc2' } },
     'PUT /v1/operator/area/:id': { path: `/v1/operator/area/${ids['area']}`, body: {} },
     'PUT /v1/operator/area/:id/join': { body: [] },
