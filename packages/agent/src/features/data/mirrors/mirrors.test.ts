@@ -167,6 +167,7 @@ scene('a copy that is cut off keeps its age through a restart, and is reported',
   const [hub = ''] = federation.namesIn('hub');
   const heal = federation.world.partition([[hub], federation.namesIn('shop-2')]);
   const faults = async () => (await konsul('explain')).stdout.match(/sites\/shop-.*grows old/g);
+  federation.world.crash(hub);
   federation.world.restart(hub);
   await federation.sleep(30_000);
   expect(await copyOf('shop-2')).toMatchObject({ State: 'current' });
