@@ -73,6 +73,7 @@ export async function startFleet(directory) {
       assert.equal((await agent.get('/v1/operator/federation')).State, 'level');
     });
   }
+  await first.post('/v1/mirror', { From: 'dc2', Prefix: 'out/', To: 'sites/dc2/' });
   await eventually('dc2 signs certificates', () => far.get('/v1/agent/connect/ca/leaf/echo'));
   const run = (name, agent, line) => {
     const words = [...line.split(' '), `-http-addr=${agent.address}`];
