@@ -9,8 +9,15 @@ import { copyBlocker } from './ownership.js';
 import { commitOf } from './server/commit.js';
 
 const pairOf = (key: string) => ({
-  ...{ key, value: Buffer.from('mine'), flags: 0n, session: 'session', datacenter: '' },
-  ...{ expectedIndex: 0, lockIndex: 0, createIndex: 0, modifyIndex: 0 },
+  key,
+  value: Buffer.from('mine'),
+  flags: 0n,
+  session: 'session',
+  datacenter: '',
+  expectedIndex: 0,
+  lockIndex: 0,
+  createIndex: 0,
+  modifyIndex: 0,
 });
 const NAMES_MIRROR = /read-only: mirror mirror-to-sites\/a\/ copies them from "out\/" in "a"/;
 

@@ -19,7 +19,8 @@ function hubWithTenant() {
     return { value: [{ summary: {} }] };
   };
   const server = {
-    ...{ holder: site.holder, context: { config: { datacenter: 'shop-hub' } } },
+    holder: site.holder,
+    context: { config: { datacenter: 'shop-hub' } },
     use: () => ({ datacenters: () => ['shop-hub', 'shop-t', 'shop-1', 'depot'] }),
     requester: () => ({ read }),
   } as unknown as ServerParts;
