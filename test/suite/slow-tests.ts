@@ -122,6 +122,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/serf/test/snapshot.test.ts',
   'packages/simulation/src/fault-plan.test.ts',
   'packages/simulation/src/report/report.property.test.ts',
+  'packages/simulation/test/programs/cases-on-node.test.ts',
   'packages/swim/src/wire/lzw.property.test.ts',
   'packages/swim/src/wire/msgpack.property.test.ts',
   'packages/swim/test/broken-transports.test.ts',

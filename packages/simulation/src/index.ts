@@ -57,6 +57,7 @@ export type {
   NetworkEvent,
   NetworkEventType,
 } from './network-options.js';
+export type { ProgramOptions, SimulatedProgram } from './programs/program.js';
 export type { ScenarioBlock, ScenarioCommand, ScenarioHost, VerifyOptions } from './scenario.js';
 export {
   formatScenario,

@@ -1,11 +1,41 @@
-import { type Endpoint, formatEndpoint } from '@konsul/runtime';
+import { type Endpoint, formatEndpoint, type Rng } from '@konsul/runtime';
+import { MemoryNetwork } from './memory-network.js';
 import type { NetworkEvent } from './network-options.js';
+import type { SimulatedDns } from './simulated-dns.js';
 import { checksum } from './trace.js';
+import type { VirtualClock } from './virtual-clock.js';
+import type { WorldOptions } from './world-options.js';
+
+/** The parts of a world that its network uses. */
+interface NetworkOwner {
+  readonly clock: VirtualClock;
+  readonly dns: SimulatedDns;
+  rng(concern: string): Rng;
+  note(who: string, text: string): void;
+}
+
+export function createWorldNetwork(
+  world: NetworkOwner,
+  options: WorldOptions,
+  nameOfAddress: ReadonlyMap<string, string>,
+): MemoryNetwork {
+  const { tracesNetwork = true } = options;
+  // Libraries such as `ws` keep random bytes in their modules, from one run to the next.
+  const hasChecksums = !options.interceptsNodeApis;
+  const traceEvent = (event: NetworkEvent): void =>
+    world.note('net', describeNetworkEvent(event, nameOfAddress, hasChecksums));
+  return new MemoryNetwork({
+    ...options.network,
+    clock: world.clock,
+    rng: world.rng('network'),
+    resolve: (name, from) => world.dns.resolve(name, nameOfAddress.get(from)),
+    ...(options.link === undefined ? {} : { link: options.link }),
+    ...networkObserver(tracesNetwork ? traceEvent : undefined, options.observeNetwork),
+  });
+}
 
 /** Combines up to two observers into one; those that are undefined are left out. */
-export function networkObserver(
-  ...observers: readonly (((event: NetworkEvent) => void) | undefined)[]
-): {
+function networkObserver(...observers: readonly (((event: NetworkEvent) => void) | undefined)[]): {
   readonly observe?: (event: NetworkEvent) => void;
 } {
   const [first, second] = observers.filter((observer) => observer !== undefined);
@@ -30,7 +60,7 @@ export function defaultAddress(index: number): string {
 }
 
 /** The text of a network event in the trace. */
-export function describeNetworkEvent(
+function describeNetworkEvent(
   { type, from, to, bytes, reason }: NetworkEvent,
   nameOfAddress: ReadonlyMap<string, string>,
   hasChecksum = true,

@@ -37,6 +37,8 @@ export interface WorldOptions {
    * Use the world's asynchronous methods, and `close` it to restore the globals. Default false.
    */
   readonly interceptsNodeApis?: boolean;
+  /** The wall clock of all nodes at the world's start, in ms since 1970. Default 2020-01-01T00:00:00Z. */
+  readonly wallStartMs?: number;
   /** Whether the seed determines the order of events at the same instant. Default true. */
   readonly shufflesTies?: boolean;
 }
@@ -94,6 +96,7 @@ const RULES: OptionRules<WorldOptions> = {
     trapsAmbient: option.flag,
     warnsOfRealIo: option.flag,
     interceptsNodeApis: option.flag,
+    wallStartMs: option.rule('a number of ms since 1970', Number.isFinite),
     shufflesTies: option.flag,
   },
 };

@@ -1,10 +1,12 @@
 import { type ProtocolCore, type Rng, seededRng } from '@konsul/runtime';
 import type { DiskImage } from './disk-image.js';
-import { MemoryNetwork } from './memory-network.js';
+import type { MemoryNetwork } from './memory-network.js';
 import type { LinkScope, Undo } from './network-faults.js';
 import type { LinkOptions } from './network-link.js';
-import type { NetworkEvent } from './network-options.js';
 import { Interception } from './node-apis/interception.js';
+import { Program, type ProgramOptions, type SimulatedProgram } from './programs/program.js';
+import { standardGlobals } from './programs/program-global.js';
+import { ProgramExit } from './programs/program-process.js';
 import { RealWork } from './real-work.js';
 import { type CreateCore, createSimulatedCore, type SimulatedCore } from './simulated-core.js';
 import { SimulatedDns } from './simulated-dns.js';
@@ -23,7 +25,7 @@ import {
 } from './world-checks.js';
 import { nextTurn, WorldGuards } from './world-guards.js';
 import { WorldLinks } from './world-links.js';
-import { describeNetworkEvent, networkObserver } from './world-network.js';
+import { createWorldNetwork } from './world-network.js';
 import { type CrashOptions, WorldNode } from './world-node.js';
 import { WorldNodes } from './world-nodes.js';
 import { checkWorldOptions, type WorldOptions } from './world-options.js';
@@ -57,6 +59,7 @@ export class World {
   readonly #realWork = new RealWork();
   readonly #guards: WorldGuards;
   readonly #interception: Interception | undefined;
+  readonly #globals: object | undefined;
   readonly #runNext = (): void => void this.clock.runNext();
   readonly #where = (): string => `seed ${this.seed} at ${this.clock.nowMs().toFixed(3)} ms`;
   readonly #verdict: WorldVerdict<World>;
@@ -69,22 +72,13 @@ export class World {
     this.trace = new Trace(options.trace);
     this.#verdict = new WorldVerdict(this.trace, this.#where);
     this.#guards = new WorldGuards(options);
-    const shufflesTies = options.shufflesTies ?? true;
-    this.clock = new VirtualClock(shufflesTies ? { tieRng: this.rng('ties') } : {});
-    const tracesNetwork = options.tracesNetwork ?? true;
-    const { nameOfAddress } = this.#nodes;
-    // Libraries such as `ws` keep random bytes in their modules, from one run to the next.
-    const hasChecksums = !options.interceptsNodeApis;
-    const traceEvent = (event: NetworkEvent): void =>
-      this.note('net', describeNetworkEvent(event, nameOfAddress, hasChecksums));
-    this.network = new MemoryNetwork({
-      ...options.network,
-      clock: this.clock,
-      rng: this.rng('network'),
-      resolve: (name, from) => this.dns.resolve(name, nameOfAddress.get(from)),
-      ...(options.link === undefined ? {} : { link: options.link }),
-      ...networkObserver(tracesNetwork ? traceEvent : undefined, options.observeNetwork),
+    const { shufflesTies = true, wallStartMs } = options;
+    this.clock = new VirtualClock({
+      ...(shufflesTies ? { tieRng: this.rng('ties') } : {}),
+      ...(wallStartMs === undefined ? {} : { wallStartMs }),
     });
+    const { nameOfAddress } = this.#nodes;
+    this.network = createWorldNetwork(this, options, nameOfAddress);
     this.#links = new WorldLinks({
       network: this.network,
       addressOf: (name) => this.addressOf(name),
@@ -92,6 +86,7 @@ export class World {
       note: (text) => this.note('world', text),
     });
     if (options.interceptsNodeApis) this.#interception = new Interception(this.#nodes, this.dns);
+    if (options.interceptsNodeApis) this.#globals = standardGlobals();
   }
 
   /** Creates a random generator for `concern` from the seed, independent of all other ones. */
@@ -127,6 +122,20 @@ export class World {
     });
     this.#nodes.add(name, node);
     this.#guards.run(() => node.start());
+  }
+
+  /**
+   * Adds a node that runs a JavaScript or TypeScript file as `node file` would, with modules, globals
+   * and a `process` of its own at each start. It needs `interceptsNodeApis`.
+   *
+   * @param file - a `file:` URL, or a path from the working directory.
+   * @throws SimulationError as `addNode`.
+   */
+  addProgram(name: string, file: string | URL, options: ProgramOptions = {}): SimulatedProgram {
+    const crash = (): void => this.crash(name, { type: 'process' });
+    const program = new Program(file, options, { globals: this.#globals, crash });
+    this.addNode(name, () => program.boot(), options);
+    return program;
   }
 
   /** Adds a node that runs one core with the production driver. */
@@ -377,7 +386,8 @@ export class World {
       this.#guards.run(this.#runNext);
     } catch (error) {
       const isLivelock = error instanceof SimulationError && error.code === 'LIVELOCK';
-      this.#verdict.fail(isLivelock ? 'LIVELOCK' : 'NODE_FAULT', 'an event threw', error);
+      if (!(error instanceof ProgramExit))
+        this.#verdict.fail(isLivelock ? 'LIVELOCK' : 'NODE_FAULT', 'an event threw', error);
     }
     this.#verdict.runCheckers(this);
     this.#verdict.throwFailure();

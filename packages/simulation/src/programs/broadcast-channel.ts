@@ -1,0 +1,42 @@
+import type { NodeProcess } from '../node-apis/node-process.js';
+
+/** A `BroadcastChannel` that reaches only the channels of the same start. Node's reaches all nodes. */
+export function createBroadcastChannel(node: NodeProcess): unknown {
+  const open = new Set<BroadcastChannel>();
+
+  class BroadcastChannel extends EventTarget {
+    readonly name: string;
+    onmessage: ((event: Event) => void) | null = null;
+
+    constructor(name: unknown) {
+      super();
+      this.name = String(name);
+      this.addEventListener('message', (event) => this.onmessage?.(event));
+      open.add(this);
+    }
+
+    postMessage(message: unknown): void {
+      if (!open.has(this))
+        throw new DOMException('BroadcastChannel is closed.', 'InvalidStateError');
+      const sent = structuredClone(message);
+      for (const channel of open) {
+        if (channel === this || channel.name !== this.name) continue;
+        const event = new MessageEvent('message', { data: structuredClone(sent) });
+        node.defer(() => open.has(channel) && channel.dispatchEvent(event));
+      }
+    }
+
+    close(): void {
+      open.delete(this);
+    }
+
+    ref(): this {
+      return this;
+    }
+
+    unref(): this {
+      return this;
+    }
+  }
+  return BroadcastChannel;
+}

@@ -1,0 +1,79 @@
+import process from 'node:process';
+import { ownCopy, replace } from './own-copy.js';
+
+/** Node's other globals are not enumerable, unlike those that a test or a library assigns. */
+const ENUMERABLE =
+  /^((set|clear)(Timeout|Interval|Immediate)|queueMicrotask|structuredClone|atob|btoa|performance|fetch|crypto|navigator)$/;
+
+/** The key under which `setGlobalDispatcher` of undici leaves a dispatcher for Node's `fetch`. */
+const DISPATCHER = Symbol.for(
+  `undici.globalDispatcher.${Number.parseInt(process.versions['undici'] ?? '', 10) >= 8 ? 2 : 1}`,
+);
+
+/** Node's globals as they are now, without those that the test and its libraries have added. */
+export function standardGlobals(): object {
+  const names = Object.getOwnPropertyNames(globalThis).filter(
+    (name) => ENUMERABLE.test(name) || (!isEnumerable(name) && !name.startsWith('__')),
+  );
+  return ownCopy(globalThis, [...names, Symbol.toStringTag]);
+}
+
+function isEnumerable(name: string): boolean {
+  return Object.prototype.propertyIsEnumerable.call(globalThis, name);
+}
+
+/** The `globalThis` of one start of a program. */
+export function createGlobal(standard: object, own: object): object {
+  const global = Object.setPrototypeOf(ownCopy(standard), Object.prototype);
+  for (const [name, { set }] of Object.entries(Object.getOwnPropertyDescriptors(global))) {
+    const setOwn = (value: unknown): void => void replace(global, { [name]: value });
+    if (set) Object.defineProperty(global, name, { set: setOwn });
+  }
+  const realFetch: typeof fetch = global.fetch;
+  return replace(replace(global, own), {
+    global,
+    globalThis: global,
+    WebAssembly: synchronousWebAssembly(global.WebAssembly),
+    fetch(input: Request, init?: RequestInit): Promise<Response> {
+      const dispatcher = init?.dispatcher ?? global[DISPATCHER];
+      return realFetch(input, dispatcher === undefined ? init : { ...init, dispatcher });
+    },
+  });
+}
+
+/**
+ * The outermost scope of a file. It hides the test's own globals, and keeps a variable that the
+ * source assigns without declaring it, which would otherwise become a global of all nodes.
+ */
+export function undeclaredVariables(global: object, source = ''): object {
+  const isAssigned = (name: string): boolean => {
+    const variable = name.replaceAll('$', '\\$');
+    const assignment = `(?<![.\\w$]|(var|let|const) )${variable}(\\s*=(?![=>])| (in|of) )`;
+    return !/^\s*['"]use strict/m.test(source) && new RegExp(assignment).test(source);
+  };
+  const answers = new Map<string, boolean>();
+  return new Proxy(Object.create(null), {
+    has(_, name: string) {
+      if (!answers.has(name)) answers.set(name, isAssigned(name));
+      return answers.get(name) === true || name in globalThis;
+    },
+    set: (_, name, value) => Reflect.set(global, name, value),
+  });
+}
+
+interface Wasm {
+  readonly Module: new (bytes: unknown) => object;
+  readonly Instance: new (module: object, imports: unknown) => object;
+}
+
+/** V8 compiles in other threads, so a result would arrive at a different event in each run. */
+function synchronousWebAssembly(real: Wasm): object {
+  return replace(ownCopy(real), {
+    compile: async (bytes: unknown) => new real.Module(bytes),
+    async instantiate(source: object, imports: unknown) {
+      if (source instanceof real.Module) return new real.Instance(source, imports);
+      const module = new real.Module(source);
+      return { module, instance: new real.Instance(module, imports) };
+    },
+  });
+}

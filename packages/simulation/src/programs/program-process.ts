@@ -1,0 +1,157 @@
+import { EventEmitter } from 'node:events';
+import { constants } from 'node:os';
+import realProcess from 'node:process';
+import { Readable } from 'node:stream';
+import { realTimers } from '@konsul/runtime';
+import type { NodeProcess } from '../node-apis/node-process.js';
+import { ownCopy, replace } from './own-copy.js';
+import { createOutputStream, type WriteOutput } from './standard-streams.js';
+
+export interface ProgramProcessOptions {
+  readonly node: NodeProcess;
+  readonly path: string;
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly output: WriteOutput;
+  /** Ends the node. */
+  readonly end: (exitCode: number) => void;
+}
+
+/** Unwinds the stack after `process.exit`, which must not return. */
+export class ProgramExit extends Error {
+  override readonly name = 'ProgramExit';
+}
+
+/** These would change the test's own process. */
+const REFUSED =
+  /^(chdir|dlopen|execve|loadEnvFile|initgroups|set(e?[ug]id|groups|UncaughtExceptionCaptureCallback))$/;
+/** The test's listeners, and the channel to the test runner. */
+const HIDDEN = /^(_events|_eventsCount|_?send|_?disconnect|connected|channel)$/;
+const IGNORED_SIGNALS = /^SIG(CHLD|CONT|PIPE|URG|USR1|WINCH)$/;
+const PID_MIN = 1000;
+
+/** The `process` of one start of a program, and the ways in which that start ends. */
+export class ProgramProcess {
+  readonly process: NodeJS.Process;
+  readonly #options: ProgramProcessOptions;
+  readonly #events: EventEmitter;
+  #isExiting = false;
+
+  constructor(options: ProgramProcessOptions) {
+    this.#options = options;
+    const { node, path, args, env, output } = options;
+    const names = Object.getOwnPropertyNames(realProcess).filter(
+      (name) => !HIDDEN.test(name) && !(name in EventEmitter.prototype),
+    );
+    const process = ownCopy(realProcess, [...names, Symbol.toStringTag]);
+    this.#events = Object.setPrototypeOf(process, EventEmitter.prototype);
+    Reflect.apply(EventEmitter, process, []);
+    for (const name of names.filter((key) => REFUSED.test(key)))
+      replace(process, { [name]: () => node.refuse(`process.${name}`) });
+    this.process = replace(process as NodeJS.Process, {
+      argv: [realProcess.execPath, path, ...args],
+      execArgv: [],
+      env: createEnvironment(env),
+      pid: PID_MIN + node.host.incarnation,
+      ppid: 1,
+      title: 'node',
+      exitCode: undefined,
+      stdin: Object.assign(Readable.from([]), { fd: 0 }),
+      stdout: createOutputStream(1, output),
+      stderr: createOutputStream(2, output),
+      exit: (code?: number) => this.#unwind(() => this.exit(code)),
+      reallyExit: (code = 0) => this.#unwind(() => this.#end(code)),
+      abort: () => this.#unwind(() => this.#end(128 + constants.signals.SIGABRT)),
+      kill: (pid: number, signal?: string | number) => this.#kill(pid, signal),
+      emitWarning: (...values: [string]) => this.#warn(...values),
+      nextTick(callback: (...values: unknown[]) => void, ...values: unknown[]) {
+        if (typeof callback !== 'function') realProcess.nextTick(callback);
+        realTimers.nextTick(() => node.isAlive() && callback(...values));
+      },
+    });
+  }
+
+  /** Calls the `exit` listeners, and ends the node. */
+  exit(code?: number): void {
+    const { process } = this;
+    if (code !== undefined) process.exitCode = code;
+    if (!this.#isExiting && this.#options.node.isAlive()) {
+      this.#isExiting = true;
+      this.#events.emit('exit', Number(process.exitCode ?? 0));
+    }
+    this.#end(Number(process.exitCode ?? 0));
+  }
+
+  /** Delivers a signal as an event of the node. Without a listener, most signals end the process. */
+  signal(name: NodeJS.Signals): void {
+    const number = constants.signals[name];
+    if (name === 'SIGKILL' || this.#events.listenerCount(name) === 0) {
+      if (!IGNORED_SIGNALS.test(name)) this.#end(128 + number);
+    } else this.#options.node.defer(() => this.#events.emit(name, name, number));
+  }
+
+  /** Returns whether the program has dealt with an error that nothing caught. */
+  handleUncaught(error: unknown, origin: NodeJS.UncaughtExceptionOrigin): boolean {
+    const { node } = this.#options;
+    if (!node.isAlive()) return true;
+    const events = this.#events;
+    try {
+      return node.run(() => {
+        if (origin === 'unhandledRejection' && events.emit(origin, error, rejected(error)))
+          return true;
+        events.emit('uncaughtExceptionMonitor', error, origin);
+        return events.emit('uncaughtException', error, origin);
+      });
+    } catch (thrown) {
+      // This has no effect if the listener has ended the process.
+      node.host.fail(thrown);
+      return true;
+    }
+  }
+
+  #end(code: number): void {
+    if (this.#options.node.isAlive()) this.#options.end(code & 0xff);
+  }
+
+  #unwind(end: () => void): never {
+    end();
+    throw new ProgramExit(`the program of node ${this.#options.node.host.name} has ended`);
+  }
+
+  #kill(pid: number, signal: string | number = 'SIGTERM'): true {
+    const { node } = this.#options;
+    if (pid !== this.process.pid) node.refuse('process.kill of another process');
+    if (signal === 0) return true;
+    const [name] = Object.entries(constants.signals).find((pair) => pair.includes(signal)) ?? [];
+    if (name === undefined || /STOP|TSTP/.test(name)) node.refuse(`process.kill with ${signal}`);
+    this.signal(name as NodeJS.Signals);
+    return node.isAlive() || this.#unwind(() => undefined);
+  }
+
+  #warn(warning: string | Error, kind?: string | { type?: string; code?: string }, id?: string) {
+    const { type = 'Warning', code = id } =
+      typeof kind === 'string' ? { type: kind } : (kind ?? {});
+    const error =
+      typeof warning === 'string'
+        ? Object.assign(new Error(warning), { name: type, code })
+        : warning;
+    this.process.nextTick(() => {
+      this.process.stderr.write(`(node:${this.process.pid}) ${error.name}: ${error.message}\n`);
+      this.#events.emit('warning', error);
+    });
+  }
+}
+
+/** As in Node, every value becomes a string. */
+function createEnvironment(values: ProgramProcessOptions['env']): object {
+  const given = Object.entries(values).filter(([, value]) => value !== undefined);
+  return new Proxy(Object.fromEntries(given), {
+    set: (env, name, value) => Reflect.set(env, name, String(value)),
+  });
+}
+
+function rejected(reason: unknown): Promise<never> {
+  const promise = Promise.reject(reason);
+  promise.catch(() => undefined);
+  return promise;
+}

@@ -1,0 +1,123 @@
+import { Console } from 'node:console';
+import type { NodeProcess } from '../node-apis/node-process.js';
+import { createBroadcastChannel } from './broadcast-channel.js';
+import type { ModuleHost } from './commonjs-loader.js';
+import { ModuleLoader } from './module-loader.js';
+import { ownCopy, replace } from './own-copy.js';
+import { createGlobal } from './program-global.js';
+import { ProgramProcess, type ProgramProcessOptions } from './program-process.js';
+import { realModule } from './real-modules.js';
+import { outputFileFunctions } from './standard-streams.js';
+
+/** The members of `node:module` that would load code past the program's own loader. */
+const LOADER_INTERNALS = /^(_load|_cache|_extensions|register|registerHooks|runMain|prototype)$/;
+
+/** One start of a program: its process, its globals and its modules. */
+export class ProgramStart implements ModuleHost {
+  readonly global: object;
+  readonly process: ProgramProcess;
+  readonly #options: ProgramProcessOptions;
+  readonly #node: NodeProcess;
+  readonly #loader: ModuleLoader;
+  readonly #builtins = new Map<string, object>();
+  readonly #broadcastChannel: unknown;
+
+  constructor(options: ProgramProcessOptions, standardGlobals: object) {
+    this.#options = options;
+    this.#node = options.node;
+    this.#loader = new ModuleLoader(this, options.node.isAlive);
+    this.#broadcastChannel = createBroadcastChannel(options.node);
+    this.process = new ProgramProcess(options);
+    const { process } = this.process;
+    const { commonJs } = this.#loader;
+    replace(process, {
+      get mainModule() {
+        return commonJs.main;
+      },
+      getBuiltinModule: (name: string) =>
+        realModule().isBuiltin(name) ? this.builtin(name.replace(/^(node:)?/, 'node:')) : undefined,
+    });
+    const console = createConsole(process);
+    this.#builtins.set('node:process', process).set('node:console', console);
+    const BroadcastChannel = this.#broadcastChannel;
+    this.global = createGlobal(standardGlobals, { process, console, BroadcastChannel });
+  }
+
+  /** Rejects with an error of the main file that the program does not handle. */
+  async run(): Promise<void> {
+    Object.assign(this.#node, { onUncaught: this.process.handleUncaught.bind(this.process) });
+    try {
+      await this.#loader.runMain(this.#options.path);
+    } catch (error) {
+      if (!this.process.handleUncaught(error, 'uncaughtException')) throw error;
+    }
+  }
+
+  builtin(name: string): object {
+    const exports = this.#builtins.get(name) ?? this.#copyBuiltin(name);
+    this.#builtins.set(name, exports);
+    return exports;
+  }
+
+  /** Fails the run even if the program catches the error, as libraries do for optional addons. */
+  refuse(call: string): never {
+    const error = new Error(`${call} is not simulated in a program file`);
+    this.#node.host.fail(error);
+    throw error;
+  }
+
+  #copyBuiltin(name: string): object {
+    if (name === 'node:module') return this.#moduleFunctions();
+    const real: object = realModule().createRequire(this.#options.path)(name);
+    if (typeof real === 'function') return real;
+    return replace(ownCopy(real), this.#ownMembers(name, real));
+  }
+
+  #ownMembers(name: string, real: object): object {
+    const { node, output } = this.#options;
+    switch (name) {
+      case 'node:fs':
+        return outputFileFunctions(real, node, output);
+      case 'node:util':
+        return {
+          parseArgs: (config?: { args?: string[] }) =>
+            Reflect.get(
+              real,
+              'parseArgs',
+            )({
+              ...config,
+              args: config?.args ?? this.process.process.argv.slice(2),
+            }),
+        };
+      case 'node:worker_threads': {
+        // A test runner may run the test in a worker.
+        const thread = { isMainThread: true, threadId: 0, parentPort: null, workerData: null };
+        return { ...thread, BroadcastChannel: this.#broadcastChannel };
+      }
+      default:
+        return {};
+    }
+  }
+
+  #moduleFunctions(): object {
+    const refuse = (name: PropertyKey): never => this.refuse(`Module.${String(name)}`);
+    const createRequire = (from: string): unknown => this.#loader.commonJs.createRequire(from);
+    const module: object = new Proxy(realModule(), {
+      get(real, name) {
+        if (name === 'createRequire') return createRequire;
+        if (name === 'Module') return module;
+        return LOADER_INTERNALS.test(String(name)) ? refuse(name) : Reflect.get(real, name);
+      },
+      set: (_, name) => refuse(name),
+      defineProperty: (_, name) => refuse(name),
+      construct: () => this.refuse('new Module'),
+    });
+    return module;
+  }
+}
+
+function createConsole({ stdout, stderr }: NodeJS.Process): object {
+  const nothing = (): void => undefined;
+  const ofInspector = { profile: nothing, profileEnd: nothing, timeStamp: nothing };
+  return Object.assign(new Console({ stdout, stderr, colorMode: false }), ofInspector, { Console });
+}

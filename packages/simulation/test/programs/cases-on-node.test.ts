@@ -1,0 +1,11 @@
+import { spawnSync } from 'node:child_process';
+import { expect, it } from 'vitest';
+import { ARGS, CASES, ENV } from './cases.js';
+import { writeProgram } from './program-files.js';
+
+it.each(Object.entries(CASES))('Node agrees: %s', (_, { files, stdout, exitCode = 0 }) => {
+  const values = [writeProgram(files), ...ARGS];
+  const result = spawnSync(process.execPath, values, { env: ENV, encoding: 'utf8' });
+  expect(result.stdout, result.stderr).toBe(stdout);
+  expect(result.status).toBe(exitCode);
+});
