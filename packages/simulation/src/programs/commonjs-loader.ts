@@ -5,7 +5,7 @@ import { type CommonJsFile, type CompiledFile, compileFile } from './compile.js'
 import type { ModuleHooks } from './module-syntax.js';
 import { foldersFrom } from './package-files.js';
 import { undeclaredVariables } from './program-global.js';
-import { realModule } from './real-modules.js';
+import { realModule } from './real-node.js';
 import { resolveRequire } from './resolve.js';
 
 /** The parts of one start of a program that its modules use. */

@@ -7,7 +7,8 @@ import { ModuleRecord } from './module-record.js';
 import type { ModuleHooks } from './module-syntax.js';
 import { nodeError } from './node-error.js';
 import { undeclaredVariables } from './program-global.js';
-import { REQUIRES_ES_MODULES, resolveImport } from './resolve.js';
+import { requiresEsModules } from './real-node.js';
+import { resolveImport } from './resolve.js';
 import { isTypeScript } from './typescript.js';
 
 /** All modules of one start of a program. It handles `import`, and leaves `require` to `commonJs`. */
@@ -40,7 +41,7 @@ export class ModuleLoader implements EsModules {
   }
 
   require(path: string): unknown {
-    if (!REQUIRES_ES_MODULES)
+    if (!requiresEsModules())
       throw nodeError('ERR_REQUIRE_ESM', `require() of ES Module ${path} not supported.`);
     const record = this.#load(pathToFileURL(path).href);
     if (record.isAsync()) {

@@ -1,5 +1,6 @@
 import process from 'node:process';
 import { ownCopy, replace } from './own-copy.js';
+import { realGlobal } from './real-node.js';
 
 /** Node's other globals are not enumerable, unlike those that a test or a library assigns. */
 const ENUMERABLE =
@@ -12,14 +13,12 @@ const DISPATCHER = Symbol.for(
 
 /** Node's globals as they are now, without those that the test and its libraries have added. */
 export function standardGlobals(): object {
-  const names = Object.getOwnPropertyNames(globalThis).filter(
-    (name) => ENUMERABLE.test(name) || (!isEnumerable(name) && !name.startsWith('__')),
+  const real = realGlobal();
+  const assigned = new Set(Object.keys(real));
+  const names = Object.getOwnPropertyNames(real).filter(
+    (name) => ENUMERABLE.test(name) || !(assigned.has(name) || name.startsWith('__')),
   );
   return ownCopy(globalThis, [...names, Symbol.toStringTag]);
-}
-
-function isEnumerable(name: string): boolean {
-  return Object.prototype.propertyIsEnumerable.call(globalThis, name);
 }
 
 /** The `globalThis` of one start of a program. */

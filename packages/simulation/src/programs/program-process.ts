@@ -5,6 +5,7 @@ import { Readable } from 'node:stream';
 import { realTimers } from '@konsul/runtime';
 import type { NodeProcess } from '../node-apis/node-process.js';
 import { ownCopy, replace } from './own-copy.js';
+import { realGlobal } from './real-node.js';
 import { createOutputStream, type WriteOutput } from './standard-streams.js';
 
 export interface ProgramProcessOptions {
@@ -51,6 +52,7 @@ export class ProgramProcess {
     this.process = replace(process as NodeJS.Process, {
       argv: [realProcess.execPath, path, ...args],
       execArgv: [],
+      features: realGlobal().process.features,
       env: createEnvironment(env),
       pid: PID_MIN + node.host.incarnation,
       ppid: 1,

@@ -3,10 +3,11 @@ import type { NodeProcess } from '../node-apis/node-process.js';
 import { createBroadcastChannel } from './broadcast-channel.js';
 import type { ModuleHost } from './commonjs-loader.js';
 import { ModuleLoader } from './module-loader.js';
+import { asyncHooksMembers, diagnosticsMembers } from './observers.js';
 import { ownCopy, replace } from './own-copy.js';
 import { createGlobal } from './program-global.js';
 import { ProgramProcess, type ProgramProcessOptions } from './program-process.js';
-import { realModule } from './real-modules.js';
+import { realModule } from './real-node.js';
 import { outputFileFunctions } from './standard-streams.js';
 
 /** The members of `node:module` that would load code past the program's own loader. */
@@ -76,6 +77,10 @@ export class ProgramStart implements ModuleHost {
   #ownMembers(name: string, real: object): object {
     const { node, output } = this.#options;
     switch (name) {
+      case 'node:async_hooks':
+        return asyncHooksMembers(node);
+      case 'node:diagnostics_channel':
+        return diagnosticsMembers(node);
       case 'node:fs':
         return outputFileFunctions(real, node, output);
       case 'node:util':

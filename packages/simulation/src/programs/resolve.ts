@@ -3,18 +3,13 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
-import process from 'node:process';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { hasCode, nodeError } from './node-error.js';
 import { foldersFrom, isFile, type Package, packageAt, packageOf } from './package-files.js';
-import { realModule } from './real-modules.js';
+import { realModule, requiresEsModules } from './real-node.js';
 import { isTypeScript } from './typescript.js';
 
-/** Whether `require` loads ES modules on this version of Node. */
-export const REQUIRES_ES_MODULES: boolean =
-  Reflect.get(process.features, 'require_module') === true;
-
-const CONDITIONS = ['node', 'import', 'default', ...(REQUIRES_ES_MODULES ? ['module-sync'] : [])];
+const CONDITIONS = ['node', 'import', 'default'];
 const PATH = /^(\.\.?(\/|$)|\/)/;
 const found = new Map<string, string>();
 
@@ -125,9 +120,12 @@ function match(map: object, key: string): string | null | undefined {
 function choose(target: unknown): string | null | undefined {
   if (typeof target === 'string' || target === null) return target;
   for (const [condition, value] of Object.entries(target ?? {})) {
-    const applies = Array.isArray(target) || CONDITIONS.includes(condition);
-    const chosen = applies ? choose(value) : undefined;
+    const chosen = Array.isArray(target) || applies(condition) ? choose(value) : undefined;
     if (chosen !== undefined) return chosen;
   }
   return undefined;
+}
+
+function applies(condition: string): boolean {
+  return condition === 'module-sync' ? requiresEsModules() : CONDITIONS.includes(condition);
 }

@@ -2,7 +2,7 @@ import { SourceMap } from 'node:module';
 import { join } from 'node:path';
 import process from 'node:process';
 import { parse, type Token } from 'acorn';
-import { realModule } from './real-modules.js';
+import { realModule } from './real-node.js';
 
 /** The part of esbuild that is used here, so that the declarations do not need the package. */
 interface Esbuild {

@@ -1,3 +1,4 @@
+import diagnostics from 'node:diagnostics_channel';
 import { writeFileSync } from 'node:fs';
 import http from 'node:http';
 import { pathToFileURL } from 'node:url';
@@ -75,6 +76,28 @@ describe('a program', () => {
     const programs = ['a', 'b'].map((name) => world.addProgram(name, file, { args: [name] }));
     await world.runAsync(100);
     expect(programs.map(({ stdout }) => stdout)).toEqual(['a\na\n', 'b\nb\n']);
+  });
+
+  it('observes only itself, until the world closes', async () => {
+    const file = writeProgram({
+      'main.js': `const diagnostics = require('diagnostics_channel'), hooks = require('async_hooks');
+        const name = process.argv[2], storage = new hooks.AsyncLocalStorage();
+        diagnostics.subscribe('programs.test', (message) => console.log(message, storage.getStore()));
+        const tracing = diagnostics.tracingChannel('programs.test');
+        tracing.subscribe({ end: ({ result }) => console.log(result) });
+        hooks.createHook({ init: (_, type) => type.startsWith('of ') && console.log(type) }).enable();
+        storage.run(1, () => setTimeout(() => {
+          diagnostics.channel('programs.test').publish(name);
+          tracing.traceSync(() => name, {});
+          new hooks.AsyncResource('of ' + name);
+        }, 5));`,
+    });
+    const world = emptyWorld();
+    const programs = ['a', 'b'].map((name) => world.addProgram(name, file, { args: [name] }));
+    await world.runAsync(100);
+    expect(programs.map(({ stdout }) => stdout)).toEqual(['a 1\na\nof a\n', 'b 1\nb\nof b\n']);
+    await world.close();
+    expect(diagnostics.hasSubscribers('programs.test')).toBe(false);
   });
 
   it('gets signals, and keeps its listeners out of the process of the test', async () => {
