@@ -25,12 +25,24 @@ export class MemoryDatagramTransport implements DatagramTransport {
   listen(receive: DatagramHandler): Promise<Endpoint> {
     if (this.#isClosed) return Promise.reject(transportClosed());
     if (this.#host.incarnation !== this.#incarnation) return new Promise(() => undefined);
+    const endpoint = this.listenAtOnce(receive);
+    if (endpoint !== undefined) return Promise.resolve(endpoint);
+    return Promise.reject(addressInUse(this.#host.address, this.#wantedPort));
+  }
+
+  /** Like `listen`. Returns undefined if the port is taken. */
+  listenAtOnce(receive: DatagramHandler): Endpoint | undefined {
     const { datagramSockets, address } = this.#host;
     const port = this.#host.choosePort(this.#wantedPort, datagramSockets);
-    if (port === undefined) return Promise.reject(addressInUse(address, this.#wantedPort));
+    if (port === undefined) return undefined;
     this.#endpoint = { host: address, port };
     datagramSockets.set(port, { endpoint: this.#endpoint, receive });
-    return Promise.resolve(this.#endpoint);
+    return this.#endpoint;
+  }
+
+  /** Whether a socket of the same host has this port. */
+  isBoundHere(port: number): boolean {
+    return this.#host.datagramSockets.has(port);
   }
 
   send(wanted: Endpoint, bytes: Uint8Array): void {

@@ -58,6 +58,7 @@ export class MemoryNetwork {
    */
   cut(cut: Cut, port?: number, isDataOnly = false): Undo {
     const undo = this.#fabric.faults.cut(cut, port, isDataOnly);
+    this.#fabric.noteFault();
     return () => {
       undo();
       this.#fabric.wakeStalled();
@@ -85,6 +86,7 @@ export class MemoryNetwork {
     for (const stream of target.streams) stream.kill(true);
     target.killProcess();
     target.isUp = false;
+    this.#fabric.noteFault();
   }
 
   /** Starts the machine again, with no process on it. */

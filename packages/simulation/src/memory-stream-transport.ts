@@ -1,5 +1,5 @@
 import type { ByteStream, ConnectOptions, Endpoint, StreamTransport } from '@konsul/runtime';
-import { createStreamPair } from './memory-stream.js';
+import { createStreamPair, type MemoryStream } from './memory-stream.js';
 import {
   addressInUse,
   connectionRefused,
@@ -8,12 +8,18 @@ import {
   transportClosed,
 } from './network-error.js';
 import type { NetworkFabric } from './network-fabric.js';
-import type { HostedStream, NetworkHost } from './network-host.js';
+import type { DialedAddresses, HostedStream, NetworkHost, StreamListener } from './network-host.js';
+
+interface DialOrigin {
+  readonly fromPort?: number;
+  readonly addresses?: DialedAddresses;
+}
 
 interface Dial {
   readonly to: Endpoint;
   readonly local: Endpoint;
-  settle(outcome: HostedStream | Error): void;
+  readonly addresses: DialedAddresses | undefined;
+  settle(outcome: MemoryStream | Error): void;
 }
 
 /** A stream transport on a memory network; made by `MemoryNetwork.stream`. */
@@ -37,26 +43,43 @@ export class MemoryStreamTransport implements StreamTransport {
   listen(accept: (stream: ByteStream) => void): Promise<Endpoint> {
     if (this.#isClosed) return Promise.reject(transportClosed());
     if (!this.#isAlive()) return new Promise(() => undefined);
+    const endpoint = this.listenAtOnce({ accept: (stream) => accept(stream) });
+    if (endpoint !== undefined) return Promise.resolve(endpoint);
+    return Promise.reject(addressInUse(this.#host.address, this.#wantedPort));
+  }
+
+  /** Like `listen`. Returns undefined if the port is taken. */
+  listenAtOnce(listener: StreamListener): Endpoint | undefined {
     const { listeners, address } = this.#host;
     const port = this.#host.choosePort(this.#wantedPort, listeners);
-    if (port === undefined) return Promise.reject(addressInUse(address, this.#wantedPort));
+    if (port === undefined) return undefined;
     this.#listeningPort = port;
     listeners.set(port, {
-      accept: (stream) => {
+      admits: listener.admits,
+      accept: (stream, addresses) => {
         this.#track(stream);
-        this.#host.call(() => accept(stream));
+        this.#host.call(() => listener.accept(stream, addresses));
       },
     });
-    return Promise.resolve({ host: address, port });
+    return { host: address, port };
   }
 
   connect(wanted: Endpoint, { timeoutMs }: ConnectOptions): Promise<ByteStream> {
+    return this.connectFrom({}, wanted, timeoutMs);
+  }
+
+  chooseOutgoingPort(): number {
+    return this.#host.choosePort(0, this.#host.listeners) ?? 0;
+  }
+
+  /** Like `connect`, for a caller that has chosen its end of the connection. */
+  connectFrom(origin: DialOrigin, wanted: Endpoint, timeoutMs: number): Promise<MemoryStream> {
     if (this.#isClosed) return Promise.reject(transportClosed());
     if (!this.#isAlive()) return new Promise(() => undefined);
     const to = this.#fabric.resolve(this.#host, wanted);
     if (to === undefined) return Promise.reject(nameNotFound(wanted.host));
     const { clock } = this.#fabric;
-    const port = this.#host.choosePort(0, this.#host.listeners) ?? 0;
+    const port = origin.fromPort ?? this.chooseOutgoingPort();
     return new Promise((resolve, reject) => {
       const cancelTimer = clock.schedule(clock.nowMs() + timeoutMs, () => {
         if (!this.#isAlive()) return;
@@ -66,6 +89,7 @@ export class MemoryStreamTransport implements StreamTransport {
       const dial: Dial = {
         to,
         local: { host: this.#host.address, port },
+        addresses: origin.addresses,
         settle: (outcome) => {
           // Do nothing if the process was killed: its promises must never settle, although its
           // timers may still fire.
@@ -114,7 +138,7 @@ export class MemoryStreamTransport implements StreamTransport {
     const { clock } = fabric;
     const listener = target.listeners.get(dial.to.port);
     const answerAtMs = clock.nowMs() + fabric.segmentMs(target, this.#host, 0);
-    if (listener === undefined) {
+    if (listener === undefined || listener.admits?.(dial.addresses) === false) {
       fabric.note('stream-refused', dial.local, dial.to);
       clock.schedule(answerAtMs, () => {
         if (fabric.canPass(target, this.#host)) dial.settle(connectionRefused(dial.to));
@@ -126,7 +150,7 @@ export class MemoryStreamTransport implements StreamTransport {
       { fabric, host: target, local: dial.to, remote: dial.local },
     );
     fabric.note('stream-opened', dial.local, dial.to);
-    listener.accept(server);
+    listener.accept(server, dial.addresses);
     clock.schedule(answerAtMs, () => {
       const isHeard = fabric.canPass(target, this.#host);
       if (isHeard && this.#isAlive() && this.#dials.has(dial)) {

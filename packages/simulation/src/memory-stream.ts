@@ -1,8 +1,9 @@
-import { type ByteStreamHandlers, type Endpoint, invariant } from '@konsul/runtime';
+import { type ByteStreamHandlers, type Cancel, type Endpoint, invariant } from '@konsul/runtime';
 import { networkError } from './network-error.js';
 import type { NetworkFabric } from './network-fabric.js';
 import type { HostedStream, NetworkHost } from './network-host.js';
 import { happens } from './network-link.js';
+import { type KeepAliveOptions, keepAlive, type ProbeResult } from './stream-keep-alive.js';
 import { type Segment, StreamSender } from './stream-sender.js';
 
 /** `write` returns false once this many bytes are queued, as Node's sockets do. */
@@ -53,11 +54,14 @@ export class MemoryStream implements HostedStream {
   #onGone: (() => void) | undefined;
   #isDispatchScheduled = false;
   #isDispatching = false;
+  #lastHeardMs: number;
+  #stopKeepAlive: Cancel | undefined;
 
   constructor(options: MemoryStreamOptions) {
     this.#options = options;
     this.remote = options.remote;
     this.#incarnation = options.host.incarnation;
+    this.#lastHeardMs = options.fabric.clock.nowMs();
     options.host.streams.add(this);
   }
 
@@ -85,10 +89,7 @@ export class MemoryStream implements HostedStream {
       toPort: this.remote.port,
       target: peer,
       onEmptied: () => this.#onEmptied(),
-      onStallTimeout: () => {
-        this.#note('stream-timed-out');
-        this.#break(networkError('ETIMEDOUT', 'read ETIMEDOUT'));
-      },
+      onStallTimeout: () => this.#timeOut(),
     });
   }
 
@@ -127,6 +128,18 @@ export class MemoryStream implements HostedStream {
     if (this.#isGone || this.#isEndRequested || !this.#isAlive()) return;
     this.#isEndRequested = true;
     this.#sender?.end();
+  }
+
+  /** Turns the keepalive probes of TCP on, or without options off. */
+  keepAlive(options: KeepAliveOptions | undefined): void {
+    this.#stopKeepAlive?.();
+    const stream = {
+      lastHeardMs: () => this.#lastHeardMs,
+      probe: () => this.#probe(),
+      timeOut: () => this.#timeOut(),
+    };
+    const isOn = options !== undefined && !this.#isGone;
+    this.#stopKeepAlive = isOn ? keepAlive(this.#options.fabric, stream, options) : undefined;
   }
 
   /** Like `destroy`, but the peer always gets `ECONNRESET`. */
@@ -174,6 +187,7 @@ export class MemoryStream implements HostedStream {
       if (segment.type === 'data') this.#answerWithReset();
       return;
     }
+    this.#lastHeardMs = this.#options.fabric.clock.nowMs();
     switch (segment.type) {
       case 'data':
         this.#unread.push(segment.bytes);
@@ -206,6 +220,20 @@ export class MemoryStream implements HostedStream {
     return this.#options.host.incarnation === this.#incarnation;
   }
 
+  #probe(): ProbeResult {
+    const peer = this.#peer;
+    if (this.#isGone || peer === undefined) return 'closed';
+    if (!this.#sender?.canPass()) return this.#sender?.isSending ? 'postponed' : 'unanswered';
+    // The peer's machine answers for a connection that it has forgotten with a reset.
+    if (peer.#isGone && !peer.#sender?.isSending) peer.#answerWithReset();
+    return 'answered';
+  }
+
+  #timeOut(): void {
+    this.#note('stream-timed-out');
+    this.#break(networkError('ETIMEDOUT', 'read ETIMEDOUT'));
+  }
+
   #onEmptied(): void {
     if (this.#wantsDrain) {
       this.#wantsDrain = false;
@@ -221,6 +249,7 @@ export class MemoryStream implements HostedStream {
     this.#unread = [];
     this.#unreadBytes = 0;
     this.#options.host.streams.delete(this);
+    this.#stopKeepAlive?.();
     this.#onGone?.();
     this.scheduleDispatch();
   }

@@ -30,6 +30,8 @@ export class NetworkFabric {
     >
   >;
   readonly stalled: Set<Stalled> = new Set();
+  /** Are called when a cut begins or a machine goes down. */
+  readonly faultWatchers: Set<() => void> = new Set();
   /** Number of datagrams on their way. */
   underWayCount = 0;
   readonly #hosts = new Map<string, NetworkHost>();
@@ -123,6 +125,10 @@ export class NetworkFabric {
   /** Lets everything that is stalled try again. Call it when a path may have opened. */
   wakeStalled(): void {
     for (const stalled of [...this.stalled]) stalled.wake();
+  }
+
+  noteFault(): void {
+    for (const watcher of this.faultWatchers) watcher();
   }
 
   count(type: NetworkEventType): number {

@@ -16,9 +16,17 @@ export interface HostedStream extends ByteStream {
   onGone(callback: () => void): void;
 }
 
+/** The addresses of a connection as its program gave them. Within a host, they can be loopback addresses. */
+export interface DialedAddresses {
+  readonly from: string;
+  readonly to: string;
+}
+
 /** A listening stream socket. */
 export interface StreamListener {
-  accept(stream: HostedStream): void;
+  /** Whether the socket listens on the dialed address. Default: it does. */
+  readonly admits?: ((addresses: DialedAddresses | undefined) => boolean) | undefined;
+  accept(stream: HostedStream, addresses: DialedAddresses | undefined): void;
 }
 
 const EPHEMERAL_PORT_MIN = 32_768;

@@ -61,6 +61,11 @@ export class StreamSender {
     return this.#queuedBytes;
   }
 
+  /** Whether a segment is on its way, or waits for a cut to end. */
+  get isSending(): boolean {
+    return this.#underWay.length > 0;
+  }
+
   /** Whether the end of the stream was sent. */
   get hasEnded(): boolean {
     return this.#hasSentLast;
@@ -111,7 +116,7 @@ export class StreamSender {
 
   /** Resumes a stalled stream if its network path is open again; otherwise does nothing. */
   wake(): void {
-    if (!this.#canPass()) return;
+    if (!this.canPass()) return;
     this.#unstall();
     const head = this.#underWay[0];
     if (head === undefined) return;
@@ -180,7 +185,7 @@ export class StreamSender {
 
   #arrive(): void {
     if (this.#isStalled || this.#isDiscarded) return;
-    if (!this.#canPass()) {
+    if (!this.canPass()) {
       this.#stall();
       return;
     }
@@ -196,7 +201,7 @@ export class StreamSender {
    * Whether the network path is open in both directions. A cut in either one stops the stream,
    * because acknowledgements must come back.
    */
-  #canPass(): boolean {
+  canPass(): boolean {
     const { fabric, from, to, fromPort, toPort } = this.#options;
     return fabric.canPass(from, to, toPort) && fabric.canPass(to, from, fromPort, true);
   }

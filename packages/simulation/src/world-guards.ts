@@ -1,11 +1,7 @@
-import { setImmediate } from 'node:timers/promises';
 import { AmbientTrap } from './ambient-trap.js';
 import { RealIoWarning } from './node-apis/real-io-warning.js';
 import { refuseOption } from './simulation-error.js';
 import type { WorldOptions } from './world-options.js';
-
-/** Waits for a real turn of the event loop. It is taken before any world wraps the function. */
-export const nextTurn: () => Promise<void> = setImmediate;
 
 /** The checks that keep a world's events away from the real machine, as its options ask. */
 export class WorldGuards {

@@ -68,7 +68,13 @@ function describeNetworkEvent(
   const place = (endpoint: Endpoint): string =>
     `${nameOfAddress.get(endpoint.host) ?? formatEndpoint(endpoint)}:${endpoint.port}`;
   const sum = bytes && hasChecksum ? ` #${checksum(bytes).toString(16)}` : '';
-  const payload = bytes === undefined ? '' : ` ${bytes.length} B${sum}`;
+  const size = bytes && !hasChecksum && isTlsRecord(bytes) ? 'TLS' : `${bytes?.length} B`;
+  const payload = bytes === undefined ? '' : ` ${size}${sum}`;
   const why = reason === undefined ? '' : ` ${reason}`;
   return `${type}${why} ${place(from)} > ${place(to)}${payload}`;
+}
+
+/** The size of a handshake differs from run to run, since OpenSSL draws its own random numbers. */
+function isTlsRecord([type = 0, major, minor = 0]: Uint8Array): boolean {
+  return type >= 20 && type <= 23 && major === 3 && minor >= 1 && minor <= 3;
 }

@@ -4,9 +4,9 @@ import type { MemoryNetwork } from './memory-network.js';
 import type { LinkScope, Undo } from './network-faults.js';
 import type { LinkOptions } from './network-link.js';
 import { Interception } from './node-apis/interception.js';
+import { inTick, nextTurn } from './node-apis/real-turns.js';
 import { Program, type ProgramOptions, type SimulatedProgram } from './programs/program.js';
 import { standardGlobals } from './programs/program-global.js';
-import { ProgramExit } from './programs/program-process.js';
 import { RealWork } from './real-work.js';
 import { type CreateCore, createSimulatedCore, type SimulatedCore } from './simulated-core.js';
 import { SimulatedDns } from './simulated-dns.js';
@@ -23,7 +23,7 @@ import {
   requirePromise,
   requireWait,
 } from './world-checks.js';
-import { nextTurn, WorldGuards } from './world-guards.js';
+import { WorldGuards } from './world-guards.js';
 import { WorldLinks } from './world-links.js';
 import { createWorldNetwork } from './world-network.js';
 import { type CrashOptions, WorldNode } from './world-node.js';
@@ -299,10 +299,7 @@ export class World {
   async runAsync(untilMs: number): Promise<void> {
     requireInstant(untilMs, this.clock.nowMs());
     await this.settle();
-    while (this.#isDue(untilMs)) {
-      this.#step();
-      await this.settle();
-    }
+    while (this.#isDue(untilMs)) await this.#stepAndSettle();
     this.clock.moveTo(untilMs);
     this.#verdict.throwFailure();
   }
@@ -319,8 +316,7 @@ export class World {
         if (endMs < Number.POSITIVE_INFINITY) await this.runAsync(endMs);
         return this.#verdict.holds(predicate);
       }
-      this.#step();
-      await this.settle();
+      await this.#stepAndSettle();
     }
     return true;
   }
@@ -352,7 +348,7 @@ export class World {
     const unwatch = watchUncaught(this.#where);
     this.#guards.runPromises();
     // Node empties its microtask queue before it runs an immediate.
-    await nextTurn();
+    await (this.#interception?.turns.finish() ?? nextTurn());
     if (this.#realWork.isWaiting) await this.#realWork.finish();
     unwatch();
     this.#verdict.throwFailure();
@@ -381,13 +377,19 @@ export class World {
     return nextMs !== undefined && nextMs <= untilMs;
   }
 
+  #stepAndSettle(): Promise<void> {
+    if (this.#interception !== undefined)
+      return inTick(() => this.#step()).then(() => this.settle());
+    this.#step();
+    return this.settle();
+  }
+
   #step(): void {
     try {
       this.#guards.run(this.#runNext);
     } catch (error) {
       const isLivelock = error instanceof SimulationError && error.code === 'LIVELOCK';
-      if (!(error instanceof ProgramExit))
-        this.#verdict.fail(isLivelock ? 'LIVELOCK' : 'NODE_FAULT', 'an event threw', error);
+      this.#verdict.fail(isLivelock ? 'LIVELOCK' : 'NODE_FAULT', 'an event threw', error);
     }
     this.#verdict.runCheckers(this);
     this.#verdict.throwFailure();

@@ -4,17 +4,23 @@ import type { Boot, ResolvingHost } from '../simulated-node.js';
 import { refuseOption } from '../simulation-error.js';
 import type { WorldNodes } from '../world-nodes.js';
 import { boundHost } from './bound-host.js';
+import { patchCertificates } from './certificates.js';
 import { patchFetch } from './fetch.js';
 import { patchHttp } from './http.js';
 import { patchNames } from './names.js';
-import { NodeProcess, outsideNodes, stopTracking } from './node-process.js';
+import { NodeProcess, type ProcessWorld, stopTracking } from './node-process.js';
 import { Patches } from './patches.js';
 import { patchRandomness } from './randomness.js';
-import { patchRefusals, watchRealWork } from './refusals.js';
+import { RealTurns } from './real-turns.js';
+import { patchRefusals } from './refusals.js';
+import { watchResources } from './resources.js';
+import { patchStandardOutput } from './standard-output.js';
 import { patchTcp } from './tcp.js';
+import { patchThreadPool } from './thread-pool.js';
 import { patchTime } from './time.js';
 import { patchTimers } from './timers.js';
 import { patchUdp } from './udp.js';
+import { patchUncaught } from './uncaught.js';
 
 const PARTS = [
   patchFetch,
@@ -25,8 +31,11 @@ const PARTS = [
   patchTcp,
   patchUdp,
   patchHttp,
+  patchCertificates,
+  patchThreadPool,
+  patchUncaught,
   patchRefusals,
-  patchConsole,
+  patchStandardOutput,
 ];
 
 /** All open worlds share one set of patches. */
@@ -37,7 +46,8 @@ let uninstall: (() => void) | undefined;
  * Makes Node's own functions follow the nodes of one world until `close`. It cannot end with a run: between
  * two runs, a test can resume a node's code, which would then reach the real network.
  */
-export class Interception {
+export class Interception implements ProcessWorld {
+  readonly turns: RealTurns = new RealTurns();
   readonly #nodes: WorldNodes;
   readonly #dns: SimulatedDns;
   /** Each node's processes, the latest one last. */
@@ -51,6 +61,10 @@ export class Interception {
     openCount += 1;
   }
 
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
   /** Returns a `boot` that runs in a new process at each start. */
   wrap(boot: Boot<ResolvingHost>): Boot<ResolvingHost> {
     const processes: NodeProcess[] = [];
@@ -59,7 +73,7 @@ export class Interception {
       const node: NodeProcess = new NodeProcess({
         host,
         isAlive: () => processes.at(-1) === node && this.#nodes.get(host.name).isRunning,
-        resolve: (name) => this.#resolve(name, host.name),
+        world: this,
       });
       processes.push(node);
       this.#processes.set(host.name, processes);
@@ -84,7 +98,7 @@ export class Interception {
   }
 
   /** A name of the world's DNS, or else of a node. URLs give their hosts in lower case. */
-  #resolve(host: string, asker: string): readonly string[] | undefined {
+  resolve(host: string, asker: string): readonly string[] | undefined {
     const listed = this.#dns.resolve(host, asker);
     if (listed !== undefined) return listed;
     for (const [address, name] of this.#nodes.nameOfAddress) {
@@ -92,25 +106,21 @@ export class Interception {
     }
     return undefined;
   }
+
+  nameOf(address: string): string | undefined {
+    return this.#nodes.nameOfAddress.get(address);
+  }
 }
 
 function install(): () => void {
   const patches = new Patches();
   for (const patch of PARTS) patch(patches);
   syncBuiltinESMExports();
-  const hook = watchRealWork();
+  const hook = watchResources();
   return () => {
     hook.disable();
     patches.restore();
     syncBuiltinESMExports();
     stopTracking();
   };
-}
-
-/** The console of a test runner has timers and connections of its own. */
-function patchConsole(patches: Patches): void {
-  for (const name of ['log', 'info', 'warn', 'error', 'debug', 'dir', 'table', 'trace'])
-    patches.inNodes(console, name, ({ real }, ...values: unknown[]) =>
-      outsideNodes(() => real(...values)),
-    );
 }

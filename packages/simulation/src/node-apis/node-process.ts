@@ -1,6 +1,6 @@
-import { AsyncLocalStorage } from 'node:async_hooks';
-import { isIP } from 'node:net';
+import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
 import type { ResolvingHost } from '../simulated-node.js';
+import type { RealTurns } from './real-turns.js';
 import { TimerQueue } from './timer-queue.js';
 
 const current = new AsyncLocalStorage<NodeProcess | undefined>();
@@ -22,52 +22,75 @@ export function stopTracking(): void {
   current.disable();
 }
 
-export function isLoopback(host: string | undefined): boolean {
-  return /^(localhost|127(\.\d+){3}|::1)$/i.test(host ?? '');
+export type UncaughtOrigin = 'uncaughtException' | 'unhandledRejection';
+
+/** The world of a process, as far as Node's own functions need it. */
+export interface ProcessWorld {
+  readonly isClosed: boolean;
+  readonly turns: RealTurns;
+  /** The addresses of a name for the node `asker`; undefined for an unknown name. */
+  resolve(name: string, asker: string): readonly string[] | undefined;
+  nameOf(address: string): string | undefined;
 }
 
 export interface ProcessOptions {
   readonly host: ResolvingHost;
   readonly isAlive: () => boolean;
-  readonly resolve: (name: string) => readonly string[] | undefined;
+  readonly world: ProcessWorld;
 }
 
 /** One run of a node, from its start to its crash, as Node's own functions see it. */
 export class NodeProcess {
   readonly host: ResolvingHost;
+  readonly world: ProcessWorld;
   readonly timers: TimerQueue;
   readonly isAlive: () => boolean;
   /** Each releases something that Node would otherwise keep after the world has closed. */
   readonly cleanups: Set<() => void> = new Set();
-  readonly #resolve: ProcessOptions['resolve'];
+  /** Returns whether the program has handled the error. An unhandled one fails the run. */
+  onUncaught: ((error: unknown, origin: UncaughtOrigin) => boolean) | undefined;
   #chosenPortCount = 0;
 
-  constructor({ host, isAlive, resolve }: ProcessOptions) {
+  constructor({ host, isAlive, world }: ProcessOptions) {
     this.host = host;
+    this.world = world;
     this.timers = new TimerQueue(host.clock);
     this.isAlive = isAlive;
-    this.#resolve = resolve;
   }
 
   run<Value>(work: () => Value): Value {
     return current.run(this, work);
   }
 
-  /** The world calls timers and handlers from outside of all nodes; this one enters the node. */
+  /**
+   * The world calls timers and handlers from outside of all nodes. The returned function enters the node, and the
+   * program's own `AsyncLocalStorage` of this moment. It does not throw.
+   */
   bind<Values extends unknown[]>(
     callback: (...values: Values) => void,
   ): (...values: Values) => void {
-    return (...values) => current.run(this, callback, ...values);
+    const scope = this.run(() => new AsyncResource('SimulatedCallback'));
+    return (...values) => {
+      try {
+        scope.runInAsyncScope(callback, undefined, ...values);
+      } catch (error) {
+        this.uncaught(error, 'uncaughtException');
+      }
+    };
   }
 
   defer(callback: () => void): void {
     this.host.clock.defer(this.bind(callback));
   }
 
-  /** Returns no address for an unknown name. */
-  resolve(name: string): readonly string[] {
-    if (isLoopback(name) || name === '0.0.0.0' || name === '::') return [this.host.address];
-    return isIP(name) === 0 ? (this.#resolve(name) ?? []) : [name];
+  /** Takes an error that would end a real process. */
+  uncaught(error: unknown, origin: UncaughtOrigin): void {
+    if (!this.isAlive()) return;
+    try {
+      if (!this.run(() => this.onUncaught?.(error, origin))) this.host.fail(error);
+    } catch (handlerError) {
+      this.host.fail(handlerError);
+    }
   }
 
   /** A port for `listen(0)`, which callers may read before the network has answered. */
@@ -89,10 +112,12 @@ export function notSimulated(call: string): Error {
 }
 
 /** Creates a value for each process at its first use. */
-export function perProcess<Value>(create: () => Value): (node: NodeProcess) => Value {
+export function perProcess<Value>(
+  create: (node: NodeProcess) => Value,
+): (node: NodeProcess) => Value {
   const values = new WeakMap<NodeProcess, Value>();
   return (node) => {
-    const value = values.get(node) ?? create();
+    const value = values.get(node) ?? create(node);
     values.set(node, value);
     return value;
   };

@@ -12,7 +12,7 @@ export interface Call<Self = unknown> {
 export class Patches {
   readonly #undos: (() => void)[] = [];
 
-  set(owner: object, name: string, value: unknown): void {
+  set(owner: object, name: PropertyKey, value: unknown): void {
     const original: unknown = Reflect.get(owner, name);
     const isOwn = Object.hasOwn(owner, name);
     Reflect.set(owner, name, value);
@@ -27,7 +27,7 @@ export class Patches {
   /** Replaces a function for callers inside a node. Skips one that this version of Node lacks. */
   inNodes<Self>(
     owner: Self & object,
-    name: string,
+    name: PropertyKey,
     simulated: (call: Call<Self>, ...values: never[]) => unknown,
   ): void {
     const original: unknown = Reflect.get(owner, name);
@@ -40,6 +40,32 @@ export class Patches {
     };
     // A proxy keeps the function's own properties, which `util.promisify` reads.
     this.set(owner, name, new Proxy(original, { apply }));
+  }
+
+  /** Gives each node its own value of a property. */
+  perNode<Value>(
+    owner: object,
+    name: string,
+    cellOf: (node: NodeProcess) => { value: Value },
+  ): void {
+    const original = Object.getOwnPropertyDescriptor(owner, name);
+    if (original === undefined) return;
+    const { get = () => original.value, set = (value) => Object.assign(original, { value }) } =
+      original;
+    Object.defineProperty(owner, name, {
+      configurable: true,
+      enumerable: original.enumerable ?? false,
+      get() {
+        const node = currentProcess();
+        return node === undefined ? get.call(this) : cellOf(node).value;
+      },
+      set(value: Value) {
+        const node = currentProcess();
+        if (node === undefined) set.call(this, value);
+        else cellOf(node).value = value;
+      },
+    });
+    this.#undos.push(() => Object.defineProperty(owner, name, original));
   }
 
   restore(): void {

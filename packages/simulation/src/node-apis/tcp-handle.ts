@@ -1,177 +1,212 @@
-import { executionAsyncId } from 'node:async_hooks';
-import type { Socket } from 'node:net';
-import type { ByteStream, Cancel } from '@konsul/runtime';
+import type { Cancel, Endpoint } from '@konsul/runtime';
 import type { MemoryStream } from '../memory-stream.js';
-import { addressInfo, codedError } from './names.js';
+import type { KeepAliveOptions } from '../stream-keep-alive.js';
+import { addressInfo, destinationOf, fromIp, isOwn, isWildcard, sourceOf } from './addresses.js';
+import { statusOf } from './internals.js';
+import {
+  createNativeStream,
+  type NativeStream,
+  type StreamEnd,
+  type StreamRequest,
+} from './native-stream.js';
 import type { NodeProcess } from './node-process.js';
+import { dial } from './tcp-dial.js';
+import { TcpReader } from './tcp-reader.js';
 
-type Done = (error?: Error) => void;
-interface Chunk {
-  readonly chunk: string | Uint8Array;
-  readonly encoding: BufferEncoding;
+interface ConnectRequest {
+  oncomplete?(
+    status: number,
+    handle: object,
+    request: ConnectRequest,
+    ...directions: boolean[]
+  ): void;
 }
 
-const idleTimers = new WeakMap<Socket, Cancel>();
+/** A write ends at once if it fits into this buffer. */
+const SEND_BUFFER_BYTES = 65_536;
+/** The defaults of Linux and of libuv. */
+const KEEP_ALIVE = { idleSeconds: 7200, intervalSeconds: 1, probeCount: 10 };
 
-/** `socket.setTimeout` on the node's clock. Programs also call it before they connect. */
-export function setIdleTimeout(
-  node: NodeProcess,
-  socket: Socket,
-  ms: number,
-  listener?: () => void,
-): Socket {
-  Object.assign(socket, { timeout: ms });
-  if (listener) socket[ms === 0 ? 'off' : 'once']('timeout', listener);
-  restartIdleTimer(node, socket);
-  return socket;
-}
+const handles = new WeakMap<object, TcpHandle>();
 
-function restartIdleTimer(node: NodeProcess, socket: Socket): void {
-  idleTimers.get(socket)?.();
-  if (!socket.timeout || socket.destroyed) return;
-  const expire = node.bind(() => socket.emit('timeout'));
-  idleTimers.set(socket, node.timers.after(socket.timeout, expire));
-}
-
-/**
- * Takes the place of the native handle of a `net.Socket`, which calls the public members by Node's
- * names. The socket stays Node's own, with its events, its half-close and its subclasses.
- */
-export class TcpHandle {
-  reading = false;
-  bytesRead = 0;
-  bytesWritten = 0;
-  isClosed = false;
-  readonly #node: NodeProcess;
-  readonly #socket: Socket;
+/** A TCP connection of the kernel, on the world's network. Node's own socket uses it through `native`. */
+export class TcpHandle implements StreamEnd {
+  readonly node: NodeProcess;
+  readonly native: NativeStream;
+  /** Are called when the handle closes. */
+  readonly closeListeners: (() => void)[] = [];
+  readonly #reader: TcpReader;
   #stream: MemoryStream | undefined;
-  #onOpen: Done | undefined;
-  #onDrain: Done | undefined;
+  #local: Endpoint = { host: '0.0.0.0', port: 0 };
+  #remote: Endpoint | undefined;
+  #cancelDial: Cancel | undefined;
+  #keepAlive: KeepAliveOptions | undefined;
+  #blockedWrite: StreamRequest | undefined;
+  /** The code of the error that a write gets. */
+  #writeError: string | undefined;
+  #bytesWritten = 0;
+  #isClosed = false;
 
-  constructor(node: NodeProcess, socket: Socket) {
-    this.#node = node;
-    this.#socket = socket;
-    node.cleanups.add(this.#freeParser);
-    Object.assign(socket, {
-      _handle: this,
-      _write: (chunk: Chunk['chunk'], encoding: BufferEncoding, done: Done) =>
-        this.#write([{ chunk, encoding }], done),
-      _writev: (chunks: Chunk[], done: Done) => this.#write(chunks, done),
-      _final: (done: Done) =>
-        this.#whenOpen(done, (stream) => {
-          stream.end();
-          done();
-        }),
-      setTimeout: (ms: number, listener?: () => void) => setIdleTimeout(node, socket, ms, listener),
-      resetAndDestroy: () => {
-        this.#stream?.reset();
-        return socket.destroy();
-      },
-    });
+  static of(native: object): TcpHandle | undefined {
+    return handles.get(native);
   }
 
-  open(stream: ByteStream): void {
-    const [node, socket] = [this.#node, this.#socket];
-    this.#stream = stream as MemoryStream;
-    restartIdleTimer(node, socket);
+  constructor(node: NodeProcess) {
+    this.node = node;
+    this.native = createNativeStream(this);
+    this.#reader = new TcpReader(node, this.native);
+    handles.set(this.native, this);
+    this.#addTcpMethods();
+  }
+
+  /** Begins to use a stream that has been accepted or connected. */
+  open(stream: MemoryStream, local: Endpoint, remote: Endpoint): void {
+    this.#stream = stream;
+    this.#local = local;
+    this.#remote = remote;
+    stream.keepAlive(this.#keepAlive);
+    if (!this.#reader.isReading) stream.pause();
     stream.setHandlers({
-      data: node.bind((bytes) => {
-        if (this.isClosed) return stream.destroy();
-        this.bytesRead += bytes.length;
-        restartIdleTimer(node, socket);
-        if (!socket.push(Buffer.from(bytes))) this.readStop();
-      }),
-      end: node.bind(() => {
-        if (this.isClosed) return;
-        socket.push(null);
-        socket.read(0);
-      }),
-      drain: node.bind(() => this.#endWrite()),
-      close: node.bind((error) => {
-        if (error !== undefined && !this.isClosed) socket.destroy(error);
-      }),
-    });
-    this.#onOpen?.();
-  }
-
-  // A simulated socket never keeps the real process alive.
-  readonly ref = (): void => undefined;
-  readonly unref = (): void => undefined;
-
-  getAsyncId(): number {
-    return executionAsyncId();
-  }
-
-  readStart(): void {
-    this.#stream?.resume();
-  }
-
-  readStop(): void {
-    this.reading = false;
-    this.#stream?.pause();
-  }
-
-  getpeername(into: object): void {
-    if (this.#stream) Object.assign(into, addressInfo(this.#stream.remote));
-  }
-
-  getsockname(into: object): void {
-    if (this.#stream) Object.assign(into, addressInfo(this.#stream.local));
-  }
-
-  close(done: () => void): void {
-    this.isClosed = true;
-    idleTimers.get(this.#socket)?.();
-    // The kernel still sends the bytes of completed writes. Further bytes from the peer reset the stream.
-    if (this.#onDrain) this.#stream?.destroy();
-    this.#stream?.end();
-    this.#stream?.resume();
-    this.#node.defer(() => {
-      this.#node.cleanups.delete(this.#freeParser);
-      const error = codedError('ECANCELED', 'write ECANCELED');
-      this.#onOpen?.(error);
-      this.#endWrite(error);
-      done();
+      // The kernel answers bytes for a closed socket with a reset.
+      data: (bytes) => (this.#isClosed ? stream.reset() : this.#reader.add(bytes)),
+      end: () => this.#reader.add(null),
+      drain: () => this.#unblockWrite(0),
+      close: (error) => error && this.#fail(String(Reflect.get(error, 'code'))),
     });
   }
 
-  #write(chunks: readonly Chunk[], done: Done): void {
-    const parts = chunks.map(({ chunk, encoding }) =>
-      typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk,
-    );
-    this.#whenOpen(done, (stream) => {
-      const bytes = Buffer.concat(parts);
-      this.bytesWritten += bytes.length;
-      restartIdleTimer(this.#node, this.#socket);
-      if (stream.write(bytes)) done();
-      else this.#onDrain = done;
-    });
+  isClosing(): boolean {
+    return this.#isClosed;
   }
 
-  #endWrite(error?: Error): void {
-    const done = this.#onDrain;
-    this.#onDrain = undefined;
-    done?.(error);
+  setReading(isReading: boolean): void {
+    if (this.#isClosed) return;
+    this.#reader.setReading(isReading);
+    if (isReading) this.#stream?.resume();
+    else this.#stream?.pause();
   }
 
-  #whenOpen(fail: Done, use: (stream: ByteStream) => void): void {
-    this.#onOpen = (error) => {
-      this.#onOpen = undefined;
-      if (this.#stream) use(this.#stream);
-      else fail(error);
+  tryWrite(bytes: Uint8Array): number | undefined {
+    const stream = this.#stream;
+    if (stream === undefined || this.#isClosed) return statusOf('EBADF');
+    if (this.#writeError !== undefined) return statusOf(this.#writeError);
+    if (stream.bufferedBytes + bytes.length > SEND_BUFFER_BYTES) return undefined;
+    this.#bytesWritten += bytes.length;
+    stream.write(bytes);
+    return 0;
+  }
+
+  write(request: StreamRequest, bytes: Uint8Array): number {
+    const status = this.tryWrite(bytes);
+    if (status === 0) this.node.defer(() => this.native.finishWrite(request, 0));
+    if (status !== undefined) return status;
+    this.#blockedWrite = request;
+    this.#bytesWritten += bytes.length;
+    this.#stream?.write(bytes);
+    return 0;
+  }
+
+  shutdown(request: StreamRequest): number {
+    if (this.#stream === undefined) return statusOf('ENOTCONN');
+    this.#writeError ??= 'EPIPE';
+    this.#stream.end();
+    this.node.defer(() => this.native.finishShutdown(request, 0));
+    return 0;
+  }
+
+  #addTcpMethods(): void {
+    const bind = (ip: string, port: number): number => this.#bind(fromIp(this.node, ip), port || 0);
+    const connect = (request: ConnectRequest, ip: string, port: number): number =>
+      this.#connect(request, { host: destinationOf(this.node, ip), port });
+    const describe = (into: object, endpoint: Endpoint | undefined): number => {
+      if (endpoint === undefined) return statusOf('ENOTCONN');
+      Object.assign(into, addressInfo(endpoint));
+      return 0;
     };
-    if (this.#stream) this.#onOpen();
+    const noEffect = (): number => 0;
+    Object.assign(this.native, {
+      bind,
+      bind6: bind,
+      connect,
+      connect6: connect,
+      getsockname: (into: object) => describe(into, this.#local),
+      getpeername: (into: object) => describe(into, this.#remote),
+      close: (done?: () => void) => this.#close(false, done),
+      reset: (done?: () => void) => this.#close(true, done),
+      setKeepAlive: (isOn: boolean, ...settings: number[]) => this.#setKeepAlive(isOn, settings),
+      setNoDelay: noEffect,
+      ref: noEffect,
+      unref: noEffect,
+    });
+    Object.defineProperties(this.native, {
+      bytesWritten: { get: () => this.#bytesWritten },
+      writeQueueSize: { get: () => (this.#blockedWrite ? this.#stream?.bufferedBytes : 0) },
+    });
   }
 
-  /** Native code holds the HTTP parser of an open socket, and through it the whole world. */
-  readonly #freeParser = (): void => {
-    const socket: Socket & { parser?: { socket: unknown; remove(): void; close(): void } | null } =
-      this.#socket;
-    if (socket.parser?.socket !== socket) return;
-    // Node's listeners would use the freed parser.
-    socket.removeAllListeners().on('error', () => undefined);
-    socket.parser.remove();
-    socket.parser.close();
-    socket.parser = null;
-  };
+  #bind(host: string, port: number): number {
+    if (!isWildcard(host) && !isOwn(this.node, host)) return statusOf('EADDRNOTAVAIL');
+    this.#local = { host, port };
+    return 0;
+  }
+
+  #connect(request: ConnectRequest, to: Endpoint): number {
+    if (this.#stream !== undefined) return statusOf('EISCONN');
+    if (this.#cancelDial !== undefined) return statusOf('EALREADY');
+    const host = sourceOf(this.node, this.#local.host, to.host);
+    if (host === undefined) return statusOf('EINVAL');
+    const { port, cancel } = dial(this.node, { from: { ...this.#local, host }, to }, (outcome) => {
+      this.#cancelDial = undefined;
+      if (typeof outcome !== 'string') this.open(outcome, this.#local, to);
+      const status = typeof outcome === 'string' ? statusOf(outcome) : 0;
+      request.oncomplete?.(status, this.native, request, true, true);
+    });
+    this.#local = { host, port };
+    this.#cancelDial = cancel;
+    return 0;
+  }
+
+  #setKeepAlive(isOn: boolean, [idleSeconds, intervalSeconds, probeCount]: number[]): number {
+    const options = {
+      idleMs: 1000 * (idleSeconds || KEEP_ALIVE.idleSeconds),
+      intervalMs: 1000 * (intervalSeconds || KEEP_ALIVE.intervalSeconds),
+      probeCount: probeCount || KEEP_ALIVE.probeCount,
+    };
+    this.#keepAlive = isOn ? options : undefined;
+    this.#stream?.keepAlive(this.#keepAlive);
+    return 0;
+  }
+
+  /** Linux reports a broken connection once: to a waiting write, or else to the next read. */
+  #fail(code: string): void {
+    this.#writeError = 'EPIPE';
+    if (this.#blockedWrite === undefined) this.#reader.add(code);
+    else this.#unblockWrite(statusOf(code));
+  }
+
+  #unblockWrite(status: number): void {
+    const request = this.#blockedWrite;
+    this.#blockedWrite = undefined;
+    if (request !== undefined) this.node.defer(() => this.native.finishWrite(request, status));
+  }
+
+  #close(isReset: boolean, done: (() => void) | undefined): number {
+    if (this.#isClosed) return 0;
+    this.#isClosed = true;
+    this.#cancelDial?.();
+    const stream = this.#stream;
+    // The kernel still sends the bytes of completed writes. Unread bytes turn the close into a reset.
+    if (isReset || this.#reader.hasUnreadBytes || stream?.unreadBytes)
+      this.node.defer(() => stream?.reset());
+    else if (this.#blockedWrite !== undefined) stream?.destroy();
+    else stream?.end();
+    stream?.resume();
+    this.#reader.close();
+    this.#unblockWrite(statusOf('ECANCELED'));
+    this.node.defer(() => {
+      for (const listener of this.closeListeners) listener();
+      done?.();
+    });
+    return 0;
+  }
 }

@@ -1,144 +1,170 @@
-import net, { type Server, type Socket } from 'node:net';
-import tls from 'node:tls';
-import type { ByteStream } from '@konsul/runtime';
-import type { MemoryStreamTransport } from '../memory-stream-transport.js';
-import { nameNotFound } from '../network-error.js';
-import { addressInfo, codedError, parsePort } from './names.js';
-import { isLoopback, type NodeProcess } from './node-process.js';
+import net, { isIPv6, type Server, type Socket } from 'node:net';
+import tls, { type TLSSocket } from 'node:tls';
+import { fromIp } from './addresses.js';
+import { watchHttpServer } from './http-server.js';
+import { nativePrototype, ownerOf, setOwner, symbolOf } from './internals.js';
+import { type NativeStream, noteLayer, topLayerOf } from './native-stream.js';
+import { currentProcess, type NodeProcess } from './node-process.js';
 import type { Call, Patches } from './patches.js';
-import { setIdleTimeout, TcpHandle } from './tcp-handle.js';
+import { noteUse } from './sharing.js';
+import { TcpHandle } from './tcp-handle.js';
+import { TcpListener } from './tcp-listener.js';
 
-interface Target {
-  readonly port?: unknown;
-  readonly host?: string;
-  readonly path?: string;
-  readonly fd?: number;
-  readonly signal?: AbortSignal;
+/** A native handle. One of TLS has the handle below it as its parent. */
+interface Handle {
+  readonly _parent?: Handle;
+  close(): void;
 }
-type Arguments = [Target, (() => void) | null];
-type ServerState = Server & {
-  _connections: number;
-  allowHalfOpen: boolean;
-  pauseOnConnect: boolean;
-};
 
-/** Linux repeats a connection request after 1, 2, 4 and so on up to this many milliseconds. */
-const ATTEMPT_MS_MAX = 64_000;
+type SocketState = Socket & { _handle?: Handle | null; _reset(): Socket };
+type ListenArguments = [
+  address: string | null,
+  port: number,
+  addressType: number | null,
+  backlog?: number,
+  fd?: number,
+  flags?: number,
+];
 
-/** Patches prototypes, so that it also covers functions that a module has imported earlier. */
+/**
+ * Node's own sockets and servers run, on simulated handles. These patches are on prototypes, so they
+ * also cover functions that a module has imported earlier.
+ */
 export function patchTcp(patches: Patches): void {
-  const { prototype } = net.Socket;
-  patches.inNodes(net.Server.prototype, 'listen', listen);
-  patches.inNodes(prototype, 'connect', ({ node, self }, ...values: unknown[]) =>
-    connect(node, self, values),
-  );
-  patches.inNodes(prototype, 'setTimeout', ({ node, self }, ms: number, listener?: () => void) =>
-    setIdleTimeout(node, self, ms, listener),
-  );
-  // Only real sockets get here. Those without a peer's address are pipes, such as standard output.
-  patches.inNodes(prototype, '_writeGeneric', ({ node, self, real }, ...values: unknown[]) =>
-    self.connecting || self.remoteAddress
-      ? node.refuse('socket.write on a real connection')
-      : real(...values),
-  );
-}
-
-function parseArguments(values: unknown[]): Arguments {
-  // `net.connect` passes its arguments already parsed.
-  if (Array.isArray(values[0])) return values[0] as Arguments;
-  return (Reflect.get(net, '_normalizeArgs') as (values: unknown[]) => Arguments)(values);
-}
-
-function connect(node: NodeProcess, socket: Socket, values: unknown[]): Socket {
-  const [target, listener] = parseArguments(values);
-  if (socket instanceof tls.TLSSocket) node.refuse('tls.connect');
-  if (target.path) node.refuse('net.connect to a Unix socket');
-  const port = parsePort(target.port);
-  if (listener) socket.once('connect', listener);
-  // A closed socket may connect again.
-  if (socket.destroyed) (socket as Socket & { _undestroy(): void })._undestroy();
-  Object.assign(socket, {
-    connecting: true,
-    _peername: null,
-    _sockname: null,
-    write: net.Socket.prototype.write,
-    connect: (...again: unknown[]) => node.run(() => connect(node, socket, again)),
+  const prototype = net.Socket.prototype as SocketState;
+  const reinitialize = symbolOf(prototype, 'kReinitializeHandle');
+  const setHandle = Reflect.get(prototype, reinitialize) as (handle: object) => void;
+  patches.inNodes(prototype, 'connect', ({ node, self, real }, ...values: unknown[]) => {
+    if (self.destroyed || !self._handle) {
+      Object.assign(self, { _handle: null, _peername: null });
+      setHandle.call(self, createHandle(node, self, values));
+    }
+    return real(...values);
   });
-  const handle = new TcpHandle(node, socket);
-  const name = target.host || 'localhost';
-  const [host] = node.resolve(name);
-  const opened = (stream: ByteStream): void => {
-    if (handle.isClosed) return void stream.destroy();
-    Object.assign(socket, { connecting: false });
-    handle.open(stream);
-    socket.emit('connect');
-    socket.emit('ready');
-  };
-  const attempt = (timeoutMs: number): void => {
-    if (handle.isClosed || !node.isAlive()) return;
-    if (host === undefined) return void socket.destroy(nameNotFound(name));
-    const failed = (error: NodeJS.ErrnoException): void => {
-      if (error.code === 'ETIMEDOUT' && timeoutMs < ATTEMPT_MS_MAX) attempt(2 * timeoutMs);
-      else if (!handle.isClosed)
-        socket.destroy(Object.assign(error, { syscall: 'connect', address: host, port }));
-    };
-    node.host
-      .stream(0)
-      .connect({ host, port }, { timeoutMs })
-      .then(opened, failed)
-      .catch(node.host.fail);
-  };
-  // A failed lookup takes time, so that a loop of retries does not stop the clock.
-  if (host === undefined)
-    node.timers.after(
-      1,
-      node.bind(() => attempt(0)),
+  // Each further address of a name gets a new handle.
+  patches.inNodes(prototype, reinitialize, ({ node, self, real }, handle: Handle) =>
+    real(replaceReal(node, self, handle)),
+  );
+  patches.inNodes(tls.TLSSocket.prototype, '_wrapHandle', wrapInTls);
+  patches.inNodes(prototype, '_writeGeneric', ({ node, self, real }, ...values: unknown[]) => {
+    checkUse(node, self);
+    return real(...values);
+  });
+  // Node's method accepts only a real handle.
+  const { resetAndDestroy } = prototype;
+  patches.set(prototype, 'resetAndDestroy', function (this: SocketState) {
+    if (!TcpHandle.of(Object(this._handle))) return resetAndDestroy.call(this);
+    return this.connecting ? this.once('connect', () => this._reset()) : this._reset();
+  });
+  patches.inNodes(net.Server.prototype, '_listen2', listen);
+  patches.inNodes(net.Server.prototype, 'listen', ({ node, real }, ...values: unknown[]) => {
+    const { _handle, handle } = Object(values[0]);
+    return _handle || handle ? node.refuse('server.listen on a handle') : real(...values);
+  });
+  for (const name of ['bind', 'bind6', 'connect', 'connect6', 'listen']) {
+    patches.inNodes(nativePrototype('tcp_wrap', 'TCP'), name, ({ node }) =>
+      node.refuse(`${name} on a real TCP socket`),
     );
-  else attempt(1000);
-  return socket;
-}
-
-function listen({ node, self: server }: Call<Server>, ...values: unknown[]): Server {
-  const [target, listener] = parseArguments(values);
-  if (server instanceof tls.Server) node.refuse('server.listen with TLS');
-  if (target.path || target.fd !== undefined)
-    node.refuse('server.listen on a Unix socket or a descriptor');
-  if (server.listening) throw codedError('ERR_SERVER_ALREADY_LISTEN', 'the server listens already');
-  if (!node.isAlive()) return server;
-  const port = parsePort(target.port === listener ? 0 : target.port) || node.choosePort();
-  const isLocal = isLoopback(target.host);
-  const address = addressInfo({ host: isLocal ? '127.0.0.1' : node.host.address, port });
-  const transport = node.host.stream(port) as MemoryStreamTransport;
-  Reflect.set(server, '_handle', {
-    close: () => transport.stopListening(),
-    getsockname: (into: object) => void Object.assign(into, address),
-    ref: () => undefined,
-    unref: () => undefined,
-  });
-  if (listener) server.once('listening', listener);
-  target.signal?.addEventListener('abort', () => server.close(), { once: true });
-  const onStream = (stream: ByteStream): void => {
-    if (isLocal && stream.remote.host !== node.host.address) stream.destroy();
-    else accept(node, server as ServerState, stream);
-  };
-  transport
-    .listen(node.bind(onStream))
-    .then(
-      () => node.isAlive() && server.listening && server.emit('listening'),
-      (error: unknown) => Object.assign(server, { _handle: null }).emit('error', error),
-    )
-    .catch(node.host.fail);
-  return server;
-}
-
-function accept(node: NodeProcess, server: ServerState, stream: ByteStream): void {
-  if (!server.listening || server._connections >= (server.maxConnections ?? Infinity)) {
-    stream.destroy();
-    return;
+    patches.inNodes(nativePrototype('pipe_wrap', 'Pipe'), name, ({ node }) =>
+      node.refuse(`${name} on a Unix socket`),
+    );
   }
-  const socket = new net.Socket({ allowHalfOpen: server.allowHalfOpen });
-  new TcpHandle(node, socket).open(stream);
-  if (server.pauseOnConnect) socket.pause();
-  server._connections += 1;
-  server.emit('connection', Object.assign(socket, { server, _server: server }));
+}
+
+function createHandle(node: NodeProcess, socket: Socket, connectValues: unknown[]): NativeStream {
+  const normalize = Reflect.get(net, '_normalizeArgs') as (values: unknown[]) => unknown[];
+  // `net.connect` passes its arguments already parsed.
+  const [target] = Array.isArray(connectValues[0]) ? connectValues[0] : normalize(connectValues);
+  if (target.path) node.refuse('net.connect to a Unix socket');
+  return attach(new TcpHandle(node), socket);
+}
+
+function replaceReal(node: NodeProcess, socket: Socket, handle: Handle): object {
+  if (!isRealTcp(handle)) return handle;
+  handle.close();
+  return attach(new TcpHandle(node), socket);
+}
+
+function wrapInTls(
+  { node, self, real }: Call<TLSSocket>,
+  wrapped: SocketState | null,
+  given: Handle | undefined,
+  ...rest: unknown[]
+): unknown {
+  if (Object(Reflect.get(self, '_tlsOptions')).pipe) node.refuse('tls.connect to a Unix socket');
+  if (wrapped) checkUse(node, wrapped);
+  else given?.close();
+  const below = wrapped && given ? given : attach(new TcpHandle(node), self);
+  const above = real(wrapped, below, ...rest) as NativeStream;
+  noteLayer(below, above);
+  keepInNode(node, self);
+  node.world.turns.expectImmediates();
+  return above;
+}
+
+function listen({ node, self: server, real }: Call<Server>, ...values: ListenArguments): unknown {
+  const [ip, port, addressType, backlog, fd, flags = 0] = values;
+  if (addressType === -1 || typeof fd === 'number')
+    node.refuse('server.listen on a Unix socket or a descriptor');
+  // Without a host, Node listens on IPv6 only if the machine has it.
+  const host = ip || (isIPv6(node.host.address) ? '::' : '0.0.0.0');
+  const listener = new TcpListener(node, { host: fromIp(node, host), port, flags }, (handle) => {
+    const socket = ownerOf<Socket | undefined>(handle.native);
+    if (socket !== undefined) attach(handle, socket);
+  });
+  Reflect.set(server, '_handle', listener);
+  watchHttpServer(node, server);
+  return real(host, port, addressType, backlog, fd, flags);
+}
+
+function attach(handle: TcpHandle, socket: Socket): NativeStream {
+  const { node, native } = handle;
+  if (ownerOf(native) === undefined) setOwner(native, socket);
+  keepInNode(node, socket);
+  const cleanup = (): void => freeParser(ownerOf(topLayerOf(native)));
+  node.cleanups.add(cleanup);
+  handle.closeListeners.push(() => node.cleanups.delete(cleanup));
+  return native;
+}
+
+/** A test may call a node's socket from outside, and must not get a real timer or connection. */
+function keepInNode(node: NodeProcess, socket: Socket): void {
+  for (const name of ['connect', 'setTimeout'] as const) {
+    if (Object.hasOwn(socket, name)) continue;
+    const method = socket[name] as (...values: unknown[]) => unknown;
+    const value = (...values: unknown[]): unknown =>
+      (currentProcess() ?? node).run(() => method.apply(socket, values));
+    Object.defineProperty(socket, name, { value, configurable: true, writable: true });
+  }
+}
+
+function checkUse(node: NodeProcess, socket: SocketState): void {
+  let handle = socket._handle;
+  while (handle?._parent) handle = handle._parent;
+  if (!handle) return;
+  if (isRealTcp(handle)) node.refuse('socket.write on a real connection');
+  noteUse(TcpHandle.of(handle)?.node ?? node, 'a socket');
+}
+
+function isRealTcp(handle: object): boolean {
+  return Object.getPrototypeOf(handle) === nativePrototype('tcp_wrap', 'TCP');
+}
+
+interface Parser {
+  readonly socket: unknown;
+  unconsume(): void;
+  remove(): void;
+  close(): void;
+}
+
+/** Native code holds the HTTP parser of an open socket, and through it the whole world. */
+function freeParser(socket: Socket & { parser?: Parser | null }): void {
+  const { parser } = socket;
+  if (parser?.socket !== socket) return;
+  // Node's listeners would use the freed parser.
+  socket.removeAllListeners().on('error', () => undefined);
+  parser.unconsume();
+  parser.remove();
+  parser.close();
+  socket.parser = null;
 }

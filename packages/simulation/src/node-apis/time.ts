@@ -1,3 +1,4 @@
+import os from 'node:os';
 import process from 'node:process';
 import { systemClock } from '@konsul/runtime';
 import { currentProcess, type NodeProcess } from './node-process.js';
@@ -11,6 +12,10 @@ const nowNs = ({ host }: NodeProcess): bigint => BigInt(Math.round(host.clock.no
 export function patchTime(patches: Patches): void {
   patchDate(patches);
   patches.inNodes(Object.getPrototypeOf(performance), 'now', ({ node }) => node.host.clock.nowMs());
+  patches.perNode(Object.getPrototypeOf(performance), 'timeOrigin', ({ host: { clock } }) => ({
+    value: clock.wallMs() - clock.nowMs(),
+  }));
+  patches.inNodes(os, 'uptime', ({ node }) => node.host.clock.nowMs() / 1000);
   patches.inNodes(process, 'uptime', ({ node }) => node.host.clock.nowMs() / 1000);
   patches.inNodes(process.hrtime, 'bigint', ({ node }) => nowNs(node));
   patches.inNodes(process, 'hrtime', ({ node }, [seconds, ns]: [number, number] = [0, 0]) => {

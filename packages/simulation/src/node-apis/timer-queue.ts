@@ -1,6 +1,10 @@
 import type { Cancel, Clock } from '@konsul/runtime';
 import { EventHeap, type ScheduledEvent } from '../event-heap.js';
 
+/** A chain of this many immediates takes no time. Each further one takes `TURN_MS`, so a loop lets timers fire. */
+const FREE_TURN_COUNT = 100;
+const TURN_MS = 0.01;
+
 /**
  * The timers of one process. A world shuffles simultaneous events, but programs rely on Node's order:
  * by due time, then by creation, also after a pause. So only the first timer is on the clock.
@@ -11,6 +15,7 @@ export class TimerQueue {
   #sequence = 0;
   #first: ScheduledEvent | undefined;
   #disarm: Cancel | undefined;
+  #lastImmediate = { atMs: Number.NaN, turn: 0 };
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -26,6 +31,18 @@ export class TimerQueue {
       this.#heap.cancel(event);
       this.#arm();
     };
+  }
+
+  /** Calls back in the next turn of the process's event loop. */
+  immediately(callback: () => void): void {
+    const last = this.#lastImmediate;
+    const turn = last.atMs === this.#clock.nowMs() ? last.turn + 1 : 0;
+    const run = (): void => {
+      this.#lastImmediate = { atMs: this.#clock.nowMs(), turn };
+      callback();
+    };
+    if (turn < FREE_TURN_COUNT) this.#clock.defer(run);
+    else this.after(TURN_MS, run);
   }
 
   #arm(): void {

@@ -1,112 +1,60 @@
-import { AsyncResource } from 'node:async_hooks';
 import timers from 'node:timers';
 import promises from 'node:timers/promises';
 import { type Cancel, timeoutSignal } from '@konsul/runtime';
-import { currentProcess, type NodeProcess, perProcess } from './node-process.js';
+import { longStack } from './internals.js';
+import { type NodeProcess, perProcess } from './node-process.js';
 import type { Patches } from './patches.js';
+import { noteUse } from './sharing.js';
 
-type TimerType = 'Timeout' | 'Interval' | 'Immediate';
-type Callback = (...values: unknown[]) => void;
-interface WaitOptions {
-  readonly signal?: AbortSignal;
+/** Node's `Timeout`, with the members that Node's timer lists use. */
+export interface Timeout extends NodeJS.Timeout {
+  _onTimeout: ((...values: unknown[]) => void) | null;
+  _timerArgs: unknown[] | undefined;
+  _idleTimeout: number;
+  _repeat: number | null;
+  _destroyed: boolean;
+  _idleNext: Timeout | null;
+  _idlePrev: Timeout | null;
 }
 
-const DELAY_MS_MAX = 0x7fffffff;
-/** The timers that a program has converted to numbers. */
-const numbered = perProcess(() => ({ lastId: 0, timers: new Map<number, Timer>() }));
-
-/** Has the methods of Node's `Timeout` and `Immediate`. */
-class Timer {
-  /** Carries the node, and the program's own `AsyncLocalStorage`, to the callback. */
-  readonly #scope = new AsyncResource('SimulatedTimer');
-  readonly #node: NodeProcess;
-  readonly #type: TimerType;
-  readonly #delayMs: number;
-  readonly #callback: () => void;
-  #cancel: Cancel | undefined;
-  #isClosed = false;
-  #hasRef = true;
-  #id = 0;
-
-  constructor(node: NodeProcess, type: TimerType, delay: unknown, callback: () => void) {
-    const delayMs = Math.trunc(Number(delay));
-    this.#node = node;
-    this.#type = type;
-    this.#delayMs = delayMs >= 1 && delayMs <= DELAY_MS_MAX ? delayMs : 1;
-    this.#callback = callback;
-    if (type === 'Immediate') node.defer(() => this.#fire());
-    else this.refresh();
-  }
-
-  refresh(): this {
-    this.#cancel?.();
-    if (!this.#isClosed) this.#cancel = this.#node.timers.after(this.#delayMs, () => this.#fire());
-    return this;
-  }
-
-  close(): this {
-    this.#isClosed = true;
-    this.#cancel?.();
-    numbered(this.#node).timers.delete(this.#id);
-    return this;
-  }
-
-  ref(): this {
-    this.#hasRef = true;
-    return this;
-  }
-
-  unref(): this {
-    this.#hasRef = false;
-    return this;
-  }
-
-  hasRef(): boolean {
-    return this.#hasRef;
-  }
-
-  [Symbol.toPrimitive](): number {
-    const known = numbered(this.#node);
-    this.#id ||= ++known.lastId;
-    known.timers.set(this.#id, this);
-    return this.#id;
-  }
-
-  [Symbol.dispose](): void {
-    this.close();
-  }
-
-  #fire(): void {
-    if (this.#isClosed) return;
-    if (this.#type === 'Interval') this.refresh();
-    this.#scope.runInAsyncScope(this.#callback);
-  }
+export interface Immediate extends NodeJS.Immediate {
+  _onImmediate: (...values: unknown[]) => void;
+  _argv: unknown[] | undefined;
+  _destroyed: boolean;
 }
 
+/** Taken before a test can install fake timers. */
+const REAL = { timers: { ...timers }, promises: { ...promises } };
+
+/** The timers that a program has converted to numbers. Node's own numbers differ from run to run. */
+const numbered = perProcess(() => ({ lastId: 0, timers: new Map<number, Timeout>() }));
+const immediates = new WeakMap<object, Cancel>();
+let isProgramCalling = false;
+
+/**
+ * Node creates all timers itself, also those of its sockets, and `adoptTimeout` and `adoptImmediate` move them
+ * to the node's clock. These patches only keep fake timers out of the nodes, and add what Node cannot clear.
+ */
 export function patchTimers(patches: Patches): void {
   for (const owner of [globalThis, timers]) {
-    for (const type of ['Timeout', 'Interval', 'Immediate'] as const)
-      patchPair(patches, owner, type);
+    for (const name of ['setTimeout', 'setInterval', 'setImmediate'] as const)
+      patches.inNodes(owner, name, (_, ...values) => callForProgram(REAL.timers[name], values));
+    for (const name of ['clearTimeout', 'clearInterval'] as const) {
+      patches.inNodes(owner, name, ({ node }, timer: Timeout | number | string) =>
+        REAL.timers[name](
+          typeof timer === 'object' ? timer : numbered(node).timers.get(Number(timer)),
+        ),
+      );
+    }
+    const clear = owner.clearImmediate;
+    // A test may stop a node's immediate from outside, so the immediate decides, not the caller.
+    patches.set(owner, 'clearImmediate', (immediate: Immediate) =>
+      (immediates.get(immediate) ?? clear)(immediate),
+    );
   }
-  patches.inNodes(
-    promises,
-    'setTimeout',
-    ({ node }, ms: number, value: unknown, options?: WaitOptions) =>
-      wait(node, 'Timeout', ms, options).then(() => value),
-  );
-  patches.inNodes(promises, 'setImmediate', ({ node }, value: unknown, options?: WaitOptions) =>
-    wait(node, 'Immediate', 0, options).then(() => value),
-  );
-  patches.inNodes(
-    promises,
-    'setInterval',
-    ({ node }, ms: number, value: unknown, options?: WaitOptions) =>
-      ticks(node, ms, value, options),
-  );
-  patches.inNodes(promises.scheduler, 'wait', ({ node }, ms: number, options?: WaitOptions) =>
-    wait(node, 'Timeout', ms, options),
-  );
-  patches.inNodes(promises.scheduler, 'yield', ({ node }) => wait(node, 'Immediate', 0));
+  for (const name of ['setTimeout', 'setInterval', 'setImmediate'] as const)
+    patches.inNodes(promises, name, (_, ...values) => callForProgram(REAL.promises[name], values));
+  // Node's signal would drop its timer at a garbage collection, whose time no seed determines.
   patches.inNodes(AbortSignal, 'timeout', ({ node, real }, ms: number) => {
     if (!Number.isInteger(ms) || ms < 0) return real(ms);
     const schedule = (delayMs: number, abort: () => void): Cancel =>
@@ -115,60 +63,108 @@ export function patchTimers(patches: Patches): void {
   });
 }
 
-function patchPair(patches: Patches, owner: object, type: TimerType): void {
-  patches.inNodes(
-    owner,
-    `set${type}`,
-    ({ node, real }, callback: Callback, ...values: unknown[]) => {
-      if (typeof callback !== 'function') return real(callback);
-      const delay = type === 'Immediate' ? 0 : values.shift();
-      const timer: Timer = new Timer(node, type, delay, () => callback.apply(timer, values));
+function callForProgram(create: (...values: never[]) => unknown, values: never[]): unknown {
+  isProgramCalling = true;
+  try {
+    return create(...values);
+  } finally {
+    isProgramCalling = false;
+  }
+}
+
+/** Moves a timer that Node is just creating to the node's clock. */
+export function adoptTimeout(node: NodeProcess, timer: Timeout): void {
+  // Node's cache of the `Date` header serves the whole process.
+  if (!isProgramCalling && timer._onTimeout?.name === 'resetCache') return;
+  let cancel: Cancel | undefined;
+  let isDestroyed = false;
+  let id = 0;
+  const fire = node.bind(() => {
+    cancel = undefined;
+    try {
+      timer._onTimeout?.(...(timer._timerArgs ?? []));
+    } finally {
+      if (timer._repeat) arm();
+      if (cancel === undefined) timer._destroyed = true;
+    }
+  });
+  const arm = (): void => {
+    if (timer._idleTimeout < 0) return;
+    cancel?.();
+    isDestroyed = false;
+    cancel = node.timers.after(Math.trunc(timer._idleTimeout), fire);
+  };
+  // All of Node's ways to clear a timer set this field.
+  Object.defineProperty(timer, '_destroyed', {
+    get: () => isDestroyed,
+    set(value: boolean) {
+      isDestroyed = value;
+      if (!value) return;
+      if (node.isAlive()) noteUse(node, 'a timer');
+      cancel?.();
+      numbered(node).timers.delete(id);
+    },
+  });
+  replaceMethods(timer, {
+    ...referenceMethods(timer),
+    refresh() {
+      noteUse(node, 'a timer');
+      arm();
       return timer;
     },
-  );
-  const clear = Reflect.get(owner, `clear${type}`) as Callback;
-  // A test may stop a node's timer from outside, so the timer decides, not the caller.
-  patches.set(owner, `clear${type}`, (given: unknown) => {
-    const node = currentProcess();
-    if (given instanceof Timer) given.close();
-    else if (node && typeof given !== 'object') numbered(node).timers.get(Number(given))?.close();
-    else clear(given);
+    [Symbol.toPrimitive]() {
+      const known = numbered(node);
+      id ||= ++known.lastId;
+      known.timers.set(id, timer);
+      return id;
+    },
+  });
+  arm();
+  // Node puts the timer into its own list only after this call.
+  void Promise.resolve().then(() => leaveRealList(timer));
+}
+
+function leaveRealList(timer: Timeout): void {
+  Object.getPrototypeOf(timer).unref.call(timer);
+  const { _idleNext: next, _idlePrev: previous } = timer;
+  if (next) next._idlePrev = previous;
+  if (previous) previous._idleNext = next;
+  timer._idleNext = null;
+  timer._idlePrev = null;
+}
+
+/** Moves an immediate that Node is just creating to the node's clock. */
+export function adoptImmediate(node: NodeProcess, immediate: Immediate): void {
+  // Node's lists of performance entries serve the whole process.
+  if (!isProgramCalling && longStack().stack?.includes('node:internal/perf/observe')) return;
+  const { _onImmediate: callback, _argv: values = [] } = immediate;
+  let isCleared = false;
+  const clear = (): void => {
+    isCleared = true;
+  };
+  immediates.set(immediate, clear);
+  node.timers.immediately(node.bind(() => isCleared || callback.apply(immediate, values)));
+  // Node puts the immediate into its own queue only after this call.
+  void Promise.resolve().then(() => {
+    if (immediate._destroyed) clear();
+    replaceMethods(immediate, { ...referenceMethods(immediate), [Symbol.dispose]: clear });
+    REAL.timers.clearImmediate(immediate);
   });
 }
 
-function wait(
-  node: NodeProcess,
-  type: TimerType,
-  ms: number,
-  { signal }: WaitOptions = {},
-): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const timer = new Timer(node, type, ms, () => {
-      signal?.removeEventListener('abort', abort);
-      resolve();
-    });
-    const abort = (): void => {
-      timer.close();
-      const error = new Error('The operation was aborted', { cause: signal?.reason });
-      if (node.isAlive()) reject(Object.assign(error, { name: 'AbortError', code: 'ABORT_ERR' }));
-    };
-    if (signal?.aborted) abort();
-    else signal?.addEventListener('abort', abort, { once: true });
-  });
+/** A simulated timer never keeps the real process alive. */
+function referenceMethods(timer: { hasRef(): boolean }): object {
+  let hasRef = timer.hasRef();
+  const setter = (value: boolean) => (): object => {
+    hasRef = value;
+    return timer;
+  };
+  return { ref: setter(true), unref: setter(false), hasRef: () => hasRef };
 }
 
-/** As in Node, a slow consumer gets the ticks that it has missed. */
-async function* ticks(
-  node: NodeProcess,
-  ms: number,
-  value: unknown,
-  options?: WaitOptions,
-): AsyncGenerator<unknown> {
-  const { clock } = node.host;
-  const periodMs = ms >= 1 ? Math.trunc(ms) : 1;
-  for (let dueMs = clock.nowMs() + periodMs; ; dueMs += periodMs) {
-    const leftMs = Math.round(dueMs - clock.nowMs());
-    await wait(node, leftMs > 0 ? 'Timeout' : 'Immediate', leftMs, options);
-    yield value;
+function replaceMethods(timer: object, methods: object): void {
+  for (const name of Reflect.ownKeys(methods)) {
+    const value: unknown = Reflect.get(methods, name);
+    Object.defineProperty(timer, name, { value, configurable: true, writable: true });
   }
 }

@@ -98,7 +98,7 @@ it('node:dgram sends, answers, connects and closes', async () => {
     socket.send(Buffer.from('-hi-'), 1, 2, 53, 'b');
     expect(await once(socket, 'message')).toEqual([
       Buffer.from('hi!'),
-      { size: 3, ...server.address() },
+      { size: 3, address: '10.0.0.2', family: 'IPv4', port: 53 },
     ]);
     socket.send('lost', 53, 'nobody.invalid');
     expect(await errorOf(socket)).toBe('ENOTFOUND');

@@ -1,12 +1,13 @@
 import { onTestFinished } from 'vitest';
-import { World } from '../../src/index.js';
+import { World, type WorldOptions } from '../../src/index.js';
 
 /** A world with the idle nodes `a` and `b`, 5 ms apart. It closes with the test. */
-export function openWorld(seed = 1): World {
+export function openWorld(seed = 1, options: Partial<WorldOptions> = {}): World {
   const world = new World({
     seed,
     interceptsNodeApis: true,
     link: { latency: { type: 'fixed', ms: 5 } },
+    ...options,
   });
   onTestFinished(() => world.close());
   for (const name of ['a', 'b']) world.addNode(name, () => undefined);

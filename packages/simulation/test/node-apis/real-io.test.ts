@@ -1,17 +1,16 @@
 import { execFileSync } from 'node:child_process';
-import { pbkdf2 } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import dgram from 'node:dgram';
-import { Resolver } from 'node:dns';
+import { lookupService, Resolver } from 'node:dns';
 import { once } from 'node:events';
-import { readFileSync, stat } from 'node:fs';
+import { readFileSync, stat, write } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import http from 'node:http';
-import https from 'node:https';
 import net, { type AddressInfo } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import tls from 'node:tls';
 import { Worker } from 'node:worker_threads';
-import { gzip, gzipSync } from 'node:zlib';
+import { createGzip, gzipSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { expectWarning } from '../../../../test/support/warnings.js';
 import { World } from '../../src/index.js';
@@ -22,9 +21,9 @@ const file = new URL('../../package.json', import.meta.url);
 /** As a library takes them when it loads. */
 const early = {
   fetch,
-  setTimeout,
   readFile,
-  pbkdf2,
+  randomBytes,
+  gzip: createGzip(),
   resolveTxt: Resolver.prototype.resolveTxt,
   connect: net.connect,
   tls: tls.connect,
@@ -49,11 +48,19 @@ describe('with interceptsNodeApis', () => {
     ['fs.stat is not', () => stat(file, String)],
     ['child_process.execFileSync is not', () => execFileSync(process.execPath, ['-v'])],
     ['new Worker is not', () => new Worker('', { eval: true })],
-    ['zlib.Gzip is not', () => gzip('x', String)],
-    ['crypto.subtle.digest is not', () => crypto.subtle.digest('SHA-256', Buffer.of())],
-    ['server.listen with TLS is not', () => https.createServer().listen(0, HOST)],
-    ['tls.connect is not', (port) => early.tls(port, HOST)],
-    ['fetch with TLS is not', (port) => fetch(`https://${HOST}:${port}`)],
+    ['net.connect to a Unix socket is not', () => net.connect('missing.sock')],
+    ['tls.connect to a Unix socket is not', () => tls.connect({ path: 'missing.sock' })],
+    ['on a Unix socket or a descriptor is not', () => net.createServer().listen('missing.sock')],
+    ['server.listen on a handle is not', () => net.createServer().listen({ handle: {} })],
+    ['socket.setBroadcast is not', () => dgram.createSocket('udp4').setBroadcast(true)],
+    ['socket.bind to a descriptor is not', () => dgram.createSocket('udp4').bind({ fd: 99 })],
+    [
+      'sharing a port by reuseAddr or reusePort is not',
+      () => [1, 2].map(() => dgram.createSocket({ type: 'udp4', reuseAddr: true }).bind(53, HOST)),
+    ],
+    ['dns.lookupService is not', () => lookupService(HOST, 80, String)],
+    ['fs.write is not', () => write(99, 'x', String)],
+    ['a zlib stream older than the world is not', () => early.gzip.end('x')],
     [
       'queryTxt is not',
       (port) => {
@@ -62,9 +69,8 @@ describe('with interceptsNodeApis', () => {
         early.resolveTxt.call(resolver, 'a.test', String);
       },
     ],
-    ['setTimeout .* uses the real machine', () => early.setTimeout(String, 1)],
     ['readFile .* uses the real machine', () => early.readFile(file)],
-    ['pbkdf2 .* uses the real machine', () => early.pbkdf2('', '', 1, 8, 'sha256', String)],
+    ['randomBytes .* uses the real machine', () => early.randomBytes(1, String)],
   ])('the run fails even if the node catches the error: %s', async (message, call) => {
     const { port } = await realServer();
     const world = openWorld();
@@ -93,11 +99,12 @@ describe('with interceptsNodeApis', () => {
       () => early.fetch(url),
       () => once(http.get(url), 'response'),
       () => once(early.connect(port, HOST), 'connect'),
+      () => once(early.tls(port, HOST), 'connect'),
     ]) {
       const outcome = await inNode<unknown>(world, 'a', call).catch(
         (error) => error.cause ?? error,
       );
-      expect(String(outcome)).toContain('ECONNREFUSED 10.0.0.1');
+      expect(String(outcome)).toContain('ECONNREFUSED 127.0.0.1');
     }
     const real = net.connect(port, HOST).on('error', String);
     await once(real, 'connect');

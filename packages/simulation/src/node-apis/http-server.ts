@@ -1,0 +1,97 @@
+import type { Server as HttpServer } from 'node:http';
+import type { OutgoingHttpHeaders, ServerHttp2Stream } from 'node:http2';
+import type { Server, Socket } from 'node:net';
+import tls from 'node:tls';
+import { symbolOf } from './internals.js';
+import type { NodeProcess } from './node-process.js';
+import type { Timeout } from './timers.js';
+
+interface Parser {
+  readonly incoming: { readonly complete: boolean } | null;
+  readonly constructor: { readonly kOnMessageBegin: number };
+}
+
+interface ParserList {
+  /** The parsers that wait for the rest of a request. */
+  active(): Parser[];
+}
+
+const watched = new WeakSet<Server>();
+
+/** Moves the parts of an HTTP server that read the machine's clock to the node's. Ignores other servers. */
+export function watchHttpServer(node: NodeProcess, server: Server): void {
+  if (watched.has(server)) return;
+  watched.add(server);
+  if ('updateSettings' in server) server.prependListener('stream', addDate);
+  if ('connectionsCheckingInterval' in server) watchTimeouts(node, server as unknown as HttpServer);
+}
+
+function addDate(stream: ServerHttp2Stream): void {
+  for (const name of ['respond', 'respondWithFD', 'respondWithFile'] as const) {
+    const method = stream[name] as (...values: unknown[]) => void;
+    const at = name === 'respond' ? 0 : 1;
+    stream[name] = (...values: unknown[]): void => {
+      if (Object(values[at + 1]).sendDate !== false) values[at] = withDate(values[at]);
+      method.apply(stream, values);
+    };
+  }
+}
+
+function withDate(headers: unknown = {}): unknown {
+  const date = new Date().toUTCString();
+  if (Array.isArray(headers))
+    return headers.includes('date') ? headers : [...headers, 'date', date];
+  if (headers === null || typeof headers !== 'object') return headers;
+  return { ...headers, date: (headers as OutgoingHttpHeaders).date ?? date };
+}
+
+/**
+ * Enforces `headersTimeout` and `requestTimeout`, which Node measures in native code. The periodic check runs only
+ * while a request is incomplete, so that an idle server has no events.
+ */
+function watchTimeouts(node: NodeProcess, server: HttpServer): void {
+  const { clock } = node.host;
+  const startsMs = new WeakMap<Parser, number>();
+  let onMessageBegin = (): void => undefined;
+  const deadlineMs = (parser: Parser): number => {
+    const hasHeaders = parser.incoming?.complete === false;
+    const limitsMs = [server.requestTimeout, hasHeaders ? 0 : server.headersTimeout];
+    return (startsMs.get(parser) ?? Infinity) + Math.min(...limitsMs.filter((ms) => ms > 0));
+  };
+  server.on('listening', () => {
+    const list = Reflect.get(server, symbolOf(server, 'http.server.connections')) as ParserList;
+    const key = symbolOf(server, 'http.server.connectionsCheckingInterval');
+    const interval = Reflect.get(server, key) as Timeout;
+    const [check, periodMs, firstMs] = [interval._onTimeout, interval._idleTimeout, clock.nowMs()];
+    clearInterval(interval);
+    Reflect.set(list, 'expired', () => {
+      const expired = list.active().filter((parser) => deadlineMs(parser) < clock.nowMs());
+      for (const parser of expired) startsMs.delete(parser);
+      return expired;
+    });
+    let isArmed = false;
+    const arm = (): void => {
+      if (isArmed || !list.active().some((parser) => deadlineMs(parser) < Infinity)) return;
+      isArmed = true;
+      const run = node.bind(() => {
+        isArmed = false;
+        if (!server.listening) return;
+        check?.();
+        arm();
+      });
+      node.timers.after(Math.max(1, periodMs - ((clock.nowMs() - firstMs) % periodMs)), run);
+    };
+    // Most requests are complete when the bytes of this read have been parsed.
+    onMessageBegin = () => queueMicrotask(arm);
+  });
+  server.on(server instanceof tls.Server ? 'secureConnection' : 'connection', (socket: Socket) => {
+    const parser = Reflect.get(socket, 'parser') as Parser | null | undefined;
+    if (!parser) return;
+    const begin = (): void => {
+      startsMs.set(parser, clock.nowMs());
+      onMessageBegin();
+    };
+    Reflect.set(parser, parser.constructor.kOnMessageBegin, begin);
+    begin();
+  });
+}

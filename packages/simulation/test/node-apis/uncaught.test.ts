@@ -1,0 +1,65 @@
+import { EventEmitter } from 'node:events';
+import net from 'node:net';
+import { expect, it } from 'vitest';
+import type { ResolvingHost } from '../../src/index.js';
+import { openWorld } from './open-world.js';
+
+const fail = (): never => {
+  throw new Error('forgotten');
+};
+
+it.each<[string, (node: ResolvingHost) => unknown, string?]>([
+  ['a socket without an error listener', () => net.connect(9, 'b'), 'ECONNREFUSED'],
+  ['a throw in a timer', () => setTimeout(fail, 1)],
+  ['a throw in nextTick', () => process.nextTick(fail)],
+  ['a throw in a microtask', () => queueMicrotask(fail)],
+  ['an unhandled rejection', () => Promise.resolve().then(fail)],
+  ['a rejection that is no error', () => Promise.reject('forgotten')],
+  ['a rejected offload', ({ offload }) => offload(async () => fail())],
+  ['a rejected lookup', ({ lookup }) => lookup('nobody.invalid'), 'ENOTFOUND'],
+  [
+    'a throw in a listener of an EventTarget',
+    () => AbortSignal.timeout(1).addEventListener('abort', fail),
+  ],
+  [
+    'a throw in a listener of data',
+    () => {
+      net.createServer((socket) => socket.on('data', fail)).listen(1);
+      net.connect(1).end('x');
+    },
+  ],
+  [
+    'an error event in a tick',
+    () => process.nextTick(() => new EventEmitter().emit('error', 'forgotten')),
+  ],
+])('%s fails the run, and not the process', async (_, mistake, message = 'forgotten') => {
+  const world = openWorld();
+  world.addNode('c', (node) => void mistake(node));
+  await expect(world.runAsync(100)).rejects.toMatchObject({
+    code: 'NODE_FAULT',
+    message: expect.stringMatching(new RegExp(`node c threw: .*${message}`)),
+  });
+});
+
+it('the errors of a crashed process are ignored', async () => {
+  const world = openWorld();
+  world.runIn('a', () => {
+    process.nextTick(fail);
+    void Promise.resolve().then(fail);
+  });
+  world.crash('a');
+  world.restart('a');
+  await expect(world.runAsync(100)).resolves.toBeUndefined();
+});
+
+it('a fault of the simulator in fetch does not pass for a network error', async () => {
+  const world = openWorld();
+  const dispatcher = [2, 1]
+    .map((version) => Reflect.get(globalThis, Symbol.for(`undici.globalDispatcher.${version}`)))
+    .find(Boolean);
+  const request = { origin: 'http://b', path: '/', method: 'GET' };
+  void world
+    .runIn('a', async () => dispatcher.dispatch(request, { onFuture: String }))
+    .catch(String);
+  await expect(world.runAsync(100)).rejects.toThrow('the fetch of this version of Node is not');
+});
