@@ -63,6 +63,29 @@ test('datacenters start in any order, and calls outlast a lost server and a cut'
   expect(await askAt('o')).toEqual({ berlin: 'b', lima: 'l', oslo: 'o' });
 });
 
+test.each(['peers', 'link'])('servers of one datacenter find each other by %s', async (way) => {
+  const world = new World({ seed: 1 });
+  const own = ['10.0.1.1:8300', '10.0.1.2:8300'];
+  const servers: FederatedServer[] = [];
+  for (const host of ['10.0.1.1', '10.0.1.2']) {
+    world.addNode(
+      host,
+      async ({ network, clock, rng }) => {
+        const name = host.replaceAll('.', '-');
+        const peers = way === 'peers' ? { berlin: own } : {};
+        const options = { datacenter: 'berlin', name, peers, methods: [], network, clock, rng };
+        const server = await startFederatedServer({ ...options, bind: { host, port: 8300 } });
+        await server.link('oslo');
+        if (way === 'link') await server.link('berlin', own);
+        servers.push(server);
+      },
+      { address: host },
+    );
+  }
+  await world.runAsync(10_000);
+  expect(servers.map(({ router }) => router.servers('oslo', 'berlin').length)).toEqual([2, 2]);
+});
+
 test('a datacenter that has left is joined again when it returns without a list', async () => {
   const world = new World({ seed: 1 });
   const servers = new Map<string, FederatedServer>();

@@ -12,6 +12,7 @@ interface Link {
   readonly sinceMs: number;
   readonly detach: () => void;
   readonly metrics: AreaMetrics;
+  addresses: readonly string[];
   joins?: AbortController;
 }
 
@@ -25,11 +26,15 @@ export class Links {
   readonly #running: Set<Serf> = new Set();
   /** The last change of each link. The port serves one pool for an area, so changes take turns. */
   readonly #changes: Map<string, Promise<unknown>> = new Map();
+  /** The addresses of our own datacenter's servers. They meet in the pool of each link. */
+  #own: readonly string[];
   #isClosed = false;
 
   constructor(parts: ServerParts, onChange: () => void) {
     this.#parts = parts;
     this.#onChange = onChange;
+    const { peers, datacenter } = parts.options;
+    this.#own = new Map(Object.entries(peers)).get(datacenter) ?? [];
   }
 
   linkedAtMs(datacenter: string): number | undefined {
@@ -43,21 +48,14 @@ export class Links {
   }
 
   link(datacenter: string, addresses: readonly string[], endpoint: Endpoint): Promise<void> {
-    const { options, host, pool } = this.#parts;
-    const listed = new Map(Object.entries(options.peers)).get(options.datacenter) ?? [];
-    const own = listed.filter((text) => text !== formatEndpoint(endpoint));
+    if (datacenter === this.#parts.options.datacenter) return this.#linkOwn(addresses, endpoint);
     return this.#inTurn(datacenter, async () => {
       if (this.#isClosed) throw new RpcError('CLOSED', 'the server has been closed');
       const known = this.#links.get(datacenter);
       if (known !== undefined) await checkAddresses(known.serf, addresses);
-      const link = known ?? (await this.#open(datacenter, [...addresses, ...own], endpoint));
-      link.joins?.abort();
-      link.joins = new AbortController();
-      const target = { serf: link.serf, signal: link.joins.signal, ...host };
-      // Two joins, since the first answer ends one.
-      stayJoined({ datacenter, addresses, ...target });
-      stayJoined({ datacenter: options.datacenter, addresses: own, ...target });
-      rejoinRestarted({ datacenter, addresses, ...target }, pool);
+      const link = known ?? (await this.#open(datacenter, [...addresses, ...this.#own], endpoint));
+      link.addresses = addresses;
+      this.#join(datacenter, link, endpoint);
     });
   }
 
@@ -81,6 +79,27 @@ export class Links {
     this.#isClosed = true;
     await Promise.allSettled([...this.#running].map((serf) => this.#stop(serf)));
     await Promise.all(this.#changes.values());
+  }
+
+  async #linkOwn(addresses: readonly string[], endpoint: Endpoint): Promise<void> {
+    const [any] = this.areas.values();
+    if (any !== undefined) await checkAddresses(any, addresses);
+    if (this.#isClosed) throw new RpcError('CLOSED', 'the server has been closed');
+    this.#own = addresses;
+    for (const [datacenter, link] of this.#links) this.#join(datacenter, link, endpoint);
+  }
+
+  #join(datacenter: string, link: Link, endpoint: Endpoint): void {
+    const { options, host, pool } = this.#parts;
+    const { serf, addresses } = link;
+    const own = this.#own.filter((text) => text !== formatEndpoint(endpoint));
+    link.joins?.abort();
+    link.joins = new AbortController();
+    const target = { serf, signal: link.joins.signal, ...host };
+    // Two joins, since the first answer ends one.
+    stayJoined({ datacenter, addresses, ...target });
+    stayJoined({ datacenter: options.datacenter, addresses: own, ...target });
+    rejoinRestarted({ datacenter, addresses, ...target }, pool);
   }
 
   #inTurn(datacenter: string, change: () => Promise<void>): Promise<void> {
@@ -131,7 +150,7 @@ export class Links {
       toServer: (member) => serverOf(member, [datacenter, peerDatacenter]),
     });
     serf.on('members-changed', this.#onChange);
-    const link: Link = { serf, detach, metrics, sinceMs: clock.nowMs() };
+    const link: Link = { serf, detach, metrics, addresses: [], sinceMs: clock.nowMs() };
     this.#links.set(peerDatacenter, link);
     this.areas.set(peerDatacenter, serf);
     this.#onChange();

@@ -90,7 +90,8 @@ export function readOptions(given: FederatedServerOptions): FederatedServerOptio
   const names = Object.keys(peers);
   if (usesRelays(options))
     [datacenter, ...names, ...(options.hubs ?? [])].forEach(checkRelayedName);
-  else if (names.length === 1 && names[0] === datacenter) {
+  // With addresses, the entry serves the links that are added later.
+  else if (names.length === 1 && names[0] === datacenter && peers[datacenter]?.length === 0) {
     refuseOption(`peers must name a datacenter other than "${datacenter}"`);
   }
   return options;
@@ -109,7 +110,6 @@ export function checkLink(
   const problem =
     datacenterRule(datacenter, 'the datacenter') ?? option.texts(addresses, 'addresses');
   if (problem !== undefined) refuseOption(problem);
-  if (datacenter === options.datacenter) refuseOption(`"${datacenter}" is our own datacenter`);
   if (usesRelays(options)) checkRelayedName(datacenter);
 }
 
