@@ -33,6 +33,7 @@ test('the flags outlast a lost leader, a cut, a restored hub and an emptied one'
           bind: { host, port: 8300 },
           peers: { hub: HUB.map((ip) => `${ip}:8300`), ...(datacenter === 'hub' && spokes) },
           mayJoin: (name) => name !== 'guest',
+          mayWrite: (name, key) => name === 'hub' || key !== 'reserved',
           cluster: await startCluster({ name: datacenter, host, peers: own, disk, ...machine }),
           methods: [['origin', ({ origin }) => origin ?? '']],
           directory: '/data',
@@ -47,8 +48,10 @@ test('the flags outlast a lost leader, a cut, a restored hub and an emptied one'
     expect(await world.runUntilAsync(() => Boolean(isMet()), 60_000), String(isMet)).toBe(true);
   const set = (host: string, key: string, value: unknown) =>
     world.complete(at(host).set(key, value), 20_000);
+  const read = (host: string, key: string) =>
+    sites.has(host) && at(host).problem() === undefined ? at(host).get(key) : undefined;
   const copied = (key: string) =>
-    until(() => [...HUB, EAST, WEST].every((host) => sites.get(host)?.get(key)));
+    until(() => [...HUB, EAST, WEST].every((host) => read(host, key)));
   const leader = (): string => HUB.find((host) => sites.get(host)?.replicator()) ?? '';
   const restart = (hosts: readonly string[], change?: (host: string) => void): void => {
     for (const host of hosts) {
@@ -67,6 +70,7 @@ test('the flags outlast a lost leader, a cut, a restored hub and an emptied one'
   await copied('large');
   await set(WEST, 'large', undefined);
   await until(() => at(EAST).get('large') === undefined);
+  await expect(set(WEST, 'reserved', 1)).rejects.toThrow('west may not write reserved');
   const origin = await world.complete(at(EAST).server.call('west', 'origin', ''), 5_000);
   expect(Buffer.from(origin).toString()).toBe('east');
   const { id } = at(EAST).store.state.record ?? expect.unreachable();
@@ -81,9 +85,10 @@ test('the flags outlast a lost leader, a cut, a restored hub and an emptied one'
 
   const heal = world.partition([HUB, [EAST], [WEST]]);
   restart([EAST]);
-  await until(() => sites.get(EAST)?.get('late') === 2);
+  await until(() => read(EAST, 'late') === 2);
   restart(HUB, (host) => world.restoreDisk(host, backups.get(host) ?? expect.unreachable()));
   await until(leader);
+  await world.complete(at(leader()).whenReady());
   expect(at(leader()).get('late')).toBeUndefined();
   for (const key of ['a', 'b', 'c']) await set(leader(), key, 3);
   heal();
@@ -98,7 +103,7 @@ test('the flags outlast a lost leader, a cut, a restored hub and an emptied one'
   add('guest', GUEST);
   const links = HUB.flatMap((host) => ['north', 'guest'].map((name) => at(host).server.link(name)));
   await world.complete(Promise.all(links), 1_000);
-  await until(() => sites.get(NORTH)?.get('late'));
+  await until(() => read(NORTH, 'late'));
   await until(() => sites.get(GUEST)?.replicator()?.status().lastError?.includes('mayJoin'));
   await expect(set(GUEST, 'late', 0)).rejects.toThrow('guest is no member');
 

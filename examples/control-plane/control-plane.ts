@@ -39,6 +39,7 @@ async function start(datacenter: string, peers: Record<string, string[]>): Promi
       privateKeyPem: read(`${datacenter}-server-consul-0-key.pem`),
     }),
     mayJoin: (site) => SITES.includes(site),
+    mayWrite: (site, key) => site === 'hub' || (site === 'east' && key === 'checkout'),
     cluster: await startCluster({ name: datacenter, host, port: 0, secret, logger: silentLogger }),
     directory: join(folder, datacenter),
     expect: 1,
@@ -54,21 +55,24 @@ const hubAddresses = () => [`${host}:${hub.server.endpoint.port}`];
 let east = await start('east', { hub: hubAddresses() });
 const west = await start('west', { hub: hubAddresses() });
 
-await until(() => east.store.state.record);
+await Promise.all([east.whenReady(), west.whenReady()]);
 await east.set('checkout', 'on');
 await until(() => east.get('checkout') && west.get('checkout'));
 console.log(`east has set the flag, and west reads: ${west.get('checkout')}`);
+await west.set('checkout', 'off').catch(() => console.log('west may not change the flag'));
 
 await hub.close();
 console.log(`the hub is down, and west reads: ${west.get('checkout')}`);
-await west.set('checkout', 'off').catch(() => console.log('west cannot write without the hub'));
+await east.set('checkout', 'off').catch(() => console.log('east cannot write without the hub'));
 await east.close();
 east = await start('east', { hub: [] });
-console.log(`east has restarted, and reads: ${await east.group.read(() => east.get('checkout'))}`);
+await east.whenReady();
+console.log(`east has restarted, and reads: ${east.get('checkout')}`);
 
 // The hub returns at another port, which the spokes learn without a restart.
 hub = await start('hub', { east: [], west: [] });
 for (const { server } of [east, west]) await server.link('hub', hubAddresses());
+await hub.whenReady();
 await until(() => hub.replicator());
 console.log(`the hub is back, and reads: ${hub.get('checkout')}`);
 await hub.set('checkout', 'off');

@@ -8,7 +8,8 @@ import type { RoleRefusal } from './core/index.js';
  * - `STOPPED`: the replicator was stopped. Calls under way may have taken effect.
  * - `REFUSED`: the state of the datacenter, or of the one to be joined, does not allow the command;
  *   `refusal` has the reason, unless that is `mayJoin`. Nothing changed.
- * - `UNREACHABLE`: no datacenter that can handle the call has answered. Try again later.
+ * - `UNREACHABLE`: no datacenter that can handle the call has answered, or a `StoreView` is not
+ *   ready. Try again later.
  */
 export type ReplicatorErrorCode = 'INVALID_CONFIG' | 'STOPPED' | 'REFUSED' | 'UNREACHABLE';
 

@@ -18,6 +18,7 @@ export { ReplicatedStore } from './node/replicated-store.js';
 export { createReplicator } from './node/replicator.js';
 export type { Route } from './node/seal.js';
 export { sealFinder, sealsOf } from './node/seal.js';
+export type { StoreView } from './node/store-view.js';
 export type { PacingReplicator, Replicator, ReplicatorOptions } from './replicator.js';
 export type {
   ElectionHost,

@@ -1,5 +1,5 @@
 import { type Codec, isMalformed } from '@konsul/rpc/protobuf';
-import { type Cancel, option, warnOnce } from '@konsul/runtime';
+import { type Cancel, option } from '@konsul/runtime';
 import type { CommitResult, RoleCommand } from '../core/index.js';
 import { isFit } from '../core/role/writing.js';
 import { ReplicatorError, refuseOption } from '../errors.js';
@@ -7,6 +7,7 @@ import type { ReplicationTarget } from '../store.js';
 import { commandCodec } from '../wire/command-codec.js';
 import { roleCodec } from '../wire/role-codec.js';
 import { MemoryState, type StoredData } from './memory-state.js';
+import { callListener, GatedView, type StoreView } from './store-view.js';
 
 /** With base64, a piece stays well below the 1 MiB of a command of `@konsul/cluster`. */
 const PIECE_BYTES = 384 * 1_024;
@@ -44,13 +45,15 @@ interface Saved {
 }
 
 /**
- * A store in memory that your log makes persistent, and equal on all servers of a datacenter. Every
- * server can read it. Large commands are split into entries of about 512 KiB.
+ * A store in memory that your log makes persistent, and equal on all servers of a datacenter. Large
+ * commands are split into entries of about 512 KiB. Applications read `view`, on any server: the
+ * store's own `get` and `watch` also show the old values through which a replay of the log passes.
  *
  * @example
  * ```ts
  * const store: ReplicatedStore = new ReplicatedStore('oslo', (entry) => group.submit(entry));
  * const group = await cluster.replicate({ directory, expect: 3, machine: store.machine });
+ * await group.read(() => store.markReplayed());
  * ```
  */
 export class ReplicatedStore extends MemoryState implements ReplicationTarget {
@@ -64,6 +67,7 @@ export class ReplicatedStore extends MemoryState implements ReplicationTarget {
     }),
     restore: (saved) => this.#restore(saved as Saved),
   };
+  readonly #view: GatedView = new GatedView(this);
   readonly #submit: (entry: StoreEntry) => Promise<number>;
   #unfinished: Map<string, StoreEntry[]> = new Map();
   /** Results by log index. They stay out of the log's answers, since set-aside items can be large. */
@@ -80,17 +84,25 @@ export class ReplicatedStore extends MemoryState implements ReplicationTarget {
     const problem = option.text(datacenter, 'datacenter') ?? option.callback(submit, 'submit');
     if (problem !== undefined) refuseOption(problem);
     this.#submit = submit;
+    super.watch((keys) => this.#view.noteChange(keys));
   }
 
-  /** An error of the listener becomes a warning. In `apply`, it would make this server's outcome differ. */
+  /** The data for applications. It is not ready before `markReplayed`. */
+  get view(): StoreView {
+    return this.#view;
+  }
+
+  /**
+   * Says that this server has applied every entry that was committed before its start, as after a
+   * linearizable read. The commit index on its own disk is no proof, since that may lag.
+   */
+  markReplayed(): void {
+    this.#view.markReplayed();
+  }
+
+  /** An error of the listener becomes a warning. */
   override watch(listener: (keys: readonly string[]) => void): Cancel {
-    return super.watch((keys) => {
-      try {
-        listener(keys);
-      } catch (error) {
-        warnOnce(`a listener of ReplicatedStore threw: ${String(error)}`);
-      }
-    });
+    return super.watch((keys) => callListener(listener, keys));
   }
 
   async commit(command: RoleCommand): Promise<CommitResult> {

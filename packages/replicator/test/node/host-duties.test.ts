@@ -381,6 +381,44 @@ describe('ReplicatedStore', () => {
     run(logged('dc1').store),
   );
 
+  test('its view hides the replay of the log', async () => {
+    const { store, entries } = logged('hub');
+    const hub = federation().start('hub', { store });
+    await hub.found();
+    for (const text of ['v1', 'v2', 'v3']) await hub.write(set('flag', text));
+    const restarted = logged('hub', entries.length).store;
+    const { view } = restarted;
+    const seen: unknown[] = [];
+    view.watch((keys) => seen.push(keys.map((key) => view.get(key))));
+    const ready = view.whenReady();
+    for (const [at, entry] of entries.entries()) restarted.machine.apply(entry, { index: at + 1 });
+    expect(() => view.values()).toThrow('catching up after its start');
+    restarted.markReplayed();
+    await ready;
+    await federation().start('hub', { store: restarted }).write(set('other'));
+    expect(seen).toEqual([[bytesOf('v3')], [bytesOf('other')]]);
+  });
+
+  test('its view is not ready before the first copy', async () => {
+    const { start, clock, wait } = federation();
+    const { store } = logged('east');
+    const [hub, east] = [start('hub'), start('east', { store })];
+    await hub.found();
+    await hub.write(set('flag'));
+    store.markReplayed();
+    await finish(clock, east.join('hub'));
+    const seen: unknown[] = [];
+    store.view.watch((keys) => seen.push(keys));
+    expect(() => store.view.get('flag')).toThrow('no complete copy');
+    const closing = new AbortController();
+    const ready = store.view.whenReady(closing);
+    closing.abort(new Error('closed'));
+    await expect(ready).rejects.toThrow('closed');
+    await wait(3_000);
+    expect(seen).toEqual([['flag']]);
+    expect(store.view.get('other')).toBeUndefined();
+  });
+
   test('splits large commands, and reports large items that were set aside', async () => {
     const { start, clock, wait } = federation();
     const { store, copy } = logged('east');
