@@ -9,7 +9,14 @@ import {
   randomBetween,
   shuffle,
 } from '@konsul/runtime';
-import type { Fault, FaultPlan, FaultType, PlannedFault } from './fault-plan.js';
+import type {
+  AnyFaultPlan,
+  AnyPlannedFault,
+  Fault,
+  FaultPlan,
+  FaultType,
+  ResetFault,
+} from './fault-plan.js';
 import { happens } from './network-link.js';
 import { checkArgument, refuseOption, requireWithin } from './simulation-error.js';
 
@@ -31,7 +38,15 @@ export interface FaultPlanOptions {
   readonly types?: readonly FaultType[];
 }
 
-const DEFAULT_TYPES: readonly FaultType[] = [
+type DrawnType = FaultType | 'reset';
+
+/** As `FaultPlanOptions`, with resets of single connections. */
+export interface AnyFaultPlanOptions extends Omit<FaultPlanOptions, 'types'> {
+  /** Kinds of faults to draw from. By default, only `faultPlans` draws `reset`, and nothing `disk-error`. */
+  readonly types?: readonly (FaultType | 'reset')[];
+}
+
+export const DEFAULT_TYPES: readonly FaultType[] = [
   'partition',
   'cut',
   'block',
@@ -49,7 +64,7 @@ const DEFAULT_FAULT_COUNT_MAX = 20;
  * drawn, a partition had an empty side, or too many nodes would have been down.
  */
 const DRAW_COUNT_MAX = 100;
-const DOWN_TYPES: ReadonlySet<FaultType> = new Set(['pause', 'crash', 'slow-disk', 'disk-error']);
+const DOWN_TYPES: ReadonlySet<string> = new Set(['pause', 'crash', 'slow-disk', 'disk-error']);
 
 const count = option.integer(0, Number.MAX_SAFE_INTEGER);
 const durationRule = option.number(1, Number.MAX_SAFE_INTEGER);
@@ -58,13 +73,13 @@ const durationRule = option.number(1, Number.MAX_SAFE_INTEGER);
  * The rule for a list of fault types. Its error message names the item that is not a fault type.
  */
 const typesRule: OptionRule = (value, key) => {
-  const typeRule = option.oneOf(...FAULT_TYPES);
+  const typeRule = option.oneOf('reset', ...FAULT_TYPES);
   const items = Array.isArray(value) ? [...value.entries()] : [];
   const problems = items.map(([index, type]) => typeRule(type, `${key}[${index}]`));
   return option.texts(value, key) ?? problems.find((problem) => problem !== undefined);
 };
 
-const RULES: OptionRules<FaultPlanOptions> = {
+const RULES: OptionRules<AnyFaultPlanOptions> = {
   required: { nodes: option.texts, durationMs: durationRule },
   optional: {
     faultCountMax: count,
@@ -82,10 +97,12 @@ const RULES: OptionRules<FaultPlanOptions> = {
  *
  * Source: Groce and others, "Swarm Testing", ISSTA 2012; partition shapes after Jepsen's nemeses.
  */
-export function generateFaultPlan(rng: Rng, options: FaultPlanOptions): FaultPlan {
+export function generateFaultPlan(rng: Rng, options: FaultPlanOptions): FaultPlan;
+/** With `reset` among the `types`, the plan also resets single connections. */
+export function generateFaultPlan(rng: Rng, options: AnyFaultPlanOptions): AnyFaultPlan;
+export function generateFaultPlan(rng: Rng, options: AnyFaultPlanOptions): AnyFaultPlan {
   checkArgument('rng', rng, option.rng);
-  checkOptions(options, RULES, refuseOption);
-  requireWithin('nodes.length', options.nodes.length, [1, Number.MAX_SAFE_INTEGER]);
+  checkPlanOptions(options);
   for (let draw = 0; draw < DRAW_COUNT_MAX; draw += 1) {
     const plan = drawPlan(rng, options);
     if (plan.length > 0) return plan;
@@ -93,15 +110,26 @@ export function generateFaultPlan(rng: Rng, options: FaultPlanOptions): FaultPla
   return [];
 }
 
-function drawPlan(rng: Rng, options: FaultPlanOptions): FaultPlan {
+/** @throws SimulationError `OPTION_INVALID`. */
+export function checkPlanOptions(options: AnyFaultPlanOptions): void {
+  checkOptions(options, RULES, refuseOption);
+  requireWithin('nodes.length', options.nodes.length, [1, Number.MAX_SAFE_INTEGER]);
+}
+
+/** Whether no more nodes are down at once than the options allow. */
+export function sparesEnoughNodes(plan: AnyFaultPlan, options: AnyFaultPlanOptions): boolean {
+  const minority = Math.max(1, Math.floor((options.nodes.length - 1) / 2));
+  return downAtOnce(plan) <= (options.downCountMax ?? minority);
+}
+
+function drawPlan(rng: Rng, options: AnyFaultPlanOptions): AnyFaultPlan {
   const { nodes, durationMs } = options;
   const allowed = options.types ?? DEFAULT_TYPES;
   const drawn = allowed.filter(() => happens(0.5, rng));
   const types = drawn.length === 0 ? allowed : drawn;
-  const downCountMax = options.downCountMax ?? Math.max(1, Math.floor((nodes.length - 1) / 2));
   const faultCount = randomBelow(rng, (options.faultCountMax ?? DEFAULT_FAULT_COUNT_MAX) + 1);
   const longestMs = Math.min(durationMs, options.faultDurationMsMax ?? durationMs / 4);
-  const plan: PlannedFault[] = [];
+  const plan: AnyPlannedFault[] = [];
   for (let index = 0; index < faultCount; index += 1) {
     const type = pick(rng, types);
     if (type === undefined) break;
@@ -111,13 +139,13 @@ function drawPlan(rng: Rng, options: FaultPlanOptions): FaultPlan {
     // Skip a fault that would cut nobody off: with few nodes, one side of a partition may be empty.
     if (isOfNobody(fault)) continue;
     const planned = { atMs, durationMs: lastsMs, fault };
-    if (!DOWN_TYPES.has(type) || downAtOnce([...plan, planned]) <= downCountMax) plan.push(planned);
+    if (!DOWN_TYPES.has(type) || sparesEnoughNodes([...plan, planned], options)) plan.push(planned);
   }
   return plan.sort((left, right) => left.atMs - right.atMs);
 }
 
 /** The largest number of different nodes that are down at the same time. */
-function downAtOnce(plan: FaultPlan): number {
+function downAtOnce(plan: AnyFaultPlan): number {
   const downs = plan.filter(({ fault }) => DOWN_TYPES.has(fault.type));
   const counts = downs.map(({ atMs }) => {
     const names = downs
@@ -128,8 +156,10 @@ function downAtOnce(plan: FaultPlan): number {
   return Math.max(0, ...counts);
 }
 
-function isOfNobody(fault: Fault): boolean {
+function isOfNobody(fault: Fault | ResetFault): boolean {
   switch (fault.type) {
+    case 'reset':
+      return fault.from === fault.to;
     case 'partition':
       return fault.groups.some((group) => group.length === 0);
     case 'cut':
@@ -141,7 +171,7 @@ function isOfNobody(fault: Fault): boolean {
   }
 }
 
-function drawFault(type: FaultType, nodes: readonly string[], rng: Rng): Fault {
+function drawFault(type: DrawnType, nodes: readonly string[], rng: Rng): Fault | ResetFault {
   const node = pick(rng, nodes) ?? '';
   switch (type) {
     case 'partition':
@@ -151,6 +181,10 @@ function drawFault(type: FaultType, nodes: readonly string[], rng: Rng): Fault {
     case 'block': {
       const [from = [], to = []] = drawGroups(nodes, rng);
       return { type, from, to };
+    }
+    case 'reset': {
+      const others = nodes.filter((name) => name !== node);
+      return { type, from: node, to: pick(rng, others) ?? node };
     }
     case 'links':
       return drawLinks(node, rng);

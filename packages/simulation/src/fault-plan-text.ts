@@ -10,11 +10,14 @@ import {
 import type { DiskFault } from './disk-faults.js';
 import { parseDuration } from './duration-text.js';
 import {
+  type AnyFault,
+  type AnyFaultPlan,
   type DeploymentPlan,
   type Fault,
   type FaultPlan,
   type FaultType,
   type PlannedFault,
+  type ResetFault,
   requirePlan,
   requirePlannable,
 } from './fault-plan.js';
@@ -22,12 +25,12 @@ import type { Latency, LinkOptions } from './network-link.js';
 import { requireOption, SimulationError } from './simulation-error.js';
 
 /**
- * Writes a plan as text that `parseFaultPlan` or `parseDeploymentPlan` reads. Each fault has a line:
+ * Writes a plan as text that `parseAnyFaultPlan` reads. Each fault has a line:
  * `at 1500ms for 800ms partition a b | c`.
  *
  * @throws SimulationError `OPTION_INVALID` when the plan is not a list, for example the promise of one.
  */
-export function formatFaultPlan(plan: DeploymentPlan): string {
+export function formatFaultPlan(plan: AnyFaultPlan): string {
   requirePlan(plan);
   return plan
     .map(
@@ -48,16 +51,31 @@ export function parseFaultPlan(text: string): FaultPlan {
 
 /** Like `parseFaultPlan`, and also reads the faults of deployments. */
 export function parseDeploymentPlan(text: string): DeploymentPlan {
-  return parsePlan<Fault | DeploymentFault>(text, (type, rest, line) => {
-    if (isFaultType(type)) return parseFault(type, rest, line);
-    if (!isDeploymentType(type)) throw unknownFault(type, { ...FORMS, ...DEPLOYMENT_FORMS }, line);
-    const fault = parseDeploymentFault(type, words(rest));
-    if (fault === undefined) throw syntaxError(line, `expected: ${type} ${DEPLOYMENT_FORMS[type]}`);
-    return fault;
-  });
+  return parsePlan(text, parseWithDeployments);
 }
 
-function parsePlan<Kind extends Fault | DeploymentFault>(
+/** Like `parseFaultPlan`, and reads faults of every kind, such as the resets of `faultPlans`. */
+export function parseAnyFaultPlan(text: string): AnyFaultPlan {
+  return parsePlan<AnyFault>(text, (type, rest, line) =>
+    type === 'reset' ? parseReset(rest, line) : parseWithDeployments(type, rest, line),
+  );
+}
+
+function parseWithDeployments(type: string, rest: string, line: string): Fault | DeploymentFault {
+  if (isFaultType(type)) return parseFault(type, rest, line);
+  if (!isDeploymentType(type)) throw unknownFault(type, { ...FORMS, ...DEPLOYMENT_FORMS }, line);
+  const fault = parseDeploymentFault(type, words(rest));
+  if (fault === undefined) throw syntaxError(line, `expected: ${type} ${DEPLOYMENT_FORMS[type]}`);
+  return fault;
+}
+
+function parseReset(rest: string, line: string): ResetFault {
+  const [, from, to] = /^\s*([^\s>]+)\s*>\s*([^\s>]+)$/.exec(rest) ?? [];
+  if (from !== undefined && to !== undefined) return { type: 'reset', from, to };
+  throw syntaxError(line, 'expected: reset <node> > <node>');
+}
+
+function parsePlan<Kind extends AnyFault>(
   text: string,
   parse: (type: string, rest: string, line: string) => Kind,
 ): PlannedFault<Kind>[] {
@@ -81,12 +99,14 @@ function parsePlan<Kind extends Fault | DeploymentFault>(
   return plan;
 }
 
-function formatFault(fault: Fault | DeploymentFault): string {
+function formatFault(fault: AnyFault): string {
   return isDeploymentFault(fault) ? formatDeploymentFault(fault) : formatBasicFault(fault);
 }
 
-function formatBasicFault(fault: Fault): string {
+function formatBasicFault(fault: Fault | ResetFault): string {
   switch (fault.type) {
+    case 'reset':
+      return `reset ${fault.from} > ${fault.to}`;
     case 'partition':
       return `partition ${fault.groups.map((group) => group.join(' ')).join(' | ')}`;
     case 'cut':
@@ -305,6 +325,7 @@ function words(text: string): string[] {
 }
 
 function unknownFault(type: string, forms: object, line: string): SimulationError {
+  if (type === 'reset') return syntaxError(line, 'only parseAnyFaultPlan reads a reset');
   const known = Object.keys(forms);
   const hint = suggestion(type, known) || `; known: ${known.join(', ')}`;
   return syntaxError(line, `there is no fault ${type}${hint}`);

@@ -60,12 +60,30 @@ export type FaultPlan = readonly PlannedFault[];
 export type DeploymentPlan = readonly PlannedFault<Fault | DeploymentFault>[];
 
 /**
+ * Resets one connection between two nodes, whichever of them has opened it: the first on which bytes
+ * of `from` arrive at `to` during the fault, or else an idle one when the fault ends. These bytes are
+ * lost, and both ends get `ECONNRESET`.
+ */
+export interface ResetFault {
+  readonly type: 'reset';
+  readonly from: string;
+  readonly to: string;
+}
+
+/** Every fault that a plan can have. Later releases may add kinds, so give a `switch` a default case. */
+export type AnyFault = Fault | DeploymentFault | ResetFault;
+export type AnyPlannedFault = PlannedFault<AnyFault>;
+
+/** A plan that may have faults of every kind. */
+export type AnyFaultPlan = readonly PlannedFault<AnyFault>[];
+
+/**
  * Schedules the faults of a plan, counted from the world's present instant.
  *
  * @returns the instant of the world's clock at which the last fault ends; pass it to `world.run`.
  * @throws SimulationError `NODE_UNKNOWN`, `PLAN_SYNTAX` or `OPTION_INVALID`, before anything is scheduled.
  */
-export function applyFaultPlan(world: World, plan: DeploymentPlan): number {
+export function applyFaultPlan(world: World, plan: AnyFaultPlan): number {
   requirePlan(plan);
   for (const planned of plan) {
     requirePlannable(planned);
@@ -92,18 +110,24 @@ export function requirePlan(plan: unknown): void {
 }
 
 /** The time from applying the plan until its last fault has ended. */
-export function planEndMs(plan: DeploymentPlan): number {
+export function planEndMs(plan: AnyFaultPlan): number {
   return plan.reduce((endMs, { atMs, durationMs }) => Math.max(endMs, atMs + durationMs), 0);
 }
 
 /** Begins one fault now. @returns a function that ends it. */
-export function beginFault(world: World, fault: Fault | DeploymentFault): Undo {
+export function beginFault(world: World, fault: AnyFault): Undo {
   if (isDeploymentFault(fault)) return beginDeploymentFault(world, fault);
   return beginBasicFault(world, fault);
 }
 
-function beginBasicFault(world: World, fault: Fault): Undo {
+function beginBasicFault(world: World, fault: Fault | ResetFault): Undo {
   switch (fault.type) {
+    case 'reset':
+      for (const name of nodesOf(fault)) world.addressOf(name);
+      world.note('world', `reset ${fault.from} > ${fault.to}`);
+      return world.network.reset(
+        (from, to) => from === world.addressOf(fault.from) && to === world.addressOf(fault.to),
+      );
     case 'partition':
       return world.partition(fault.groups);
     case 'cut': {
@@ -141,7 +165,7 @@ function beginBasicFault(world: World, fault: Fault): Undo {
 }
 
 /** The nodes that a fault names. */
-export function nodesOf(fault: Fault | DeploymentFault): string[] {
+export function nodesOf(fault: AnyFault): string[] {
   switch (fault.type) {
     case 'partition':
     case 'long-partition':
@@ -153,6 +177,8 @@ export function nodesOf(fault: Fault | DeploymentFault): string[] {
       return [...fault.from, ...fault.to];
     case 'links':
       return [fault.from ?? [], fault.to ?? []].flat();
+    case 'reset':
+      return [fault.from, fault.to];
     case 'reuse-address':
       return [fault.node, fault.by];
     case 'dns-omit':
@@ -169,7 +195,7 @@ export function nodesOf(fault: Fault | DeploymentFault): string[] {
  *
  * @throws SimulationError `PLAN_SYNTAX`, or `OPTION_INVALID` for an impossible setting of a link or a clock.
  */
-export function requirePlannable({ atMs, durationMs, fault }: DeploymentPlan[number]): void {
+export function requirePlannable({ atMs, durationMs, fault }: AnyPlannedFault): void {
   const isSane = atMs >= 0 && durationMs >= 0 && Number.isFinite(atMs + durationMs);
   if (!isSane) {
     const times = `at ${atMs} ms for ${durationMs} ms`;

@@ -21,11 +21,26 @@ export { rollOut } from './deployment/roll-out.js';
 export type { DiskFault, DiskOperation } from './disk-faults.js';
 export type { DiskImage } from './disk-image.js';
 export type { VirtualDiskOptions } from './disk-state.js';
-export type { DeploymentPlan, Fault, FaultPlan, FaultType, PlannedFault } from './fault-plan.js';
+export type {
+  AnyFault,
+  AnyFaultPlan,
+  DeploymentPlan,
+  Fault,
+  FaultPlan,
+  FaultType,
+  PlannedFault,
+  ResetFault,
+} from './fault-plan.js';
 export { applyFaultPlan, beginFault, planEndMs } from './fault-plan.js';
-export type { FaultPlanOptions } from './fault-plan-generator.js';
+export type { AnyFaultPlanOptions, FaultPlanOptions } from './fault-plan-generator.js';
 export { generateFaultPlan } from './fault-plan-generator.js';
-export { formatFaultPlan, parseDeploymentPlan, parseFaultPlan } from './fault-plan-text.js';
+export {
+  formatFaultPlan,
+  parseAnyFaultPlan,
+  parseDeploymentPlan,
+  parseFaultPlan,
+} from './fault-plan-text.js';
+export { faultPlans } from './fault-plans.js';
 export type {
   CheckOptions,
   LinearizabilityResult,

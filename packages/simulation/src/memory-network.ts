@@ -65,6 +65,16 @@ export class MemoryNetwork {
     };
   }
 
+  /**
+   * Resets one stream: the first whose bytes arrive over a path for which the function returns true.
+   * These bytes are lost, and both ends get `ECONNRESET`.
+   *
+   * @returns a function that ends the wait. If no bytes have come, it resets an idle stream of such a path.
+   */
+  reset(path: Cut): Undo {
+    return this.#fabric.resets.add(path);
+  }
+
   /** Ends all cuts. Overrides of links stay. */
   heal(): void {
     this.#fabric.faults.removeCuts();

@@ -168,6 +168,11 @@ export class MemoryStream implements HostedStream {
     this.#unreadBytes = 0;
   }
 
+  sever(): void {
+    this.#receiveReset();
+    if (this.#peer !== undefined) this.#peer.#receiveReset();
+  }
+
   /** Registers a callback for the moment when this end is closed or broken. */
   onGone(callback: () => void): void {
     this.#onGone = callback;
@@ -190,6 +195,10 @@ export class MemoryStream implements HostedStream {
     this.#lastHeardMs = this.#options.fabric.clock.nowMs();
     switch (segment.type) {
       case 'data':
+        if (this.#options.fabric.resets.take(this.remote.host, this.local.host)) {
+          this.sever();
+          return;
+        }
         this.#unread.push(segment.bytes);
         this.#unreadBytes += segment.bytes.length;
         break;
@@ -198,9 +207,7 @@ export class MemoryStream implements HostedStream {
         this.#hasReceivedEnd = true;
         break;
       case 'reset':
-        this.#note('stream-reset');
-        this.#sender?.discard();
-        this.#break(networkError('ECONNRESET', 'read ECONNRESET'));
+        this.#receiveReset();
         return;
     }
     this.#dispatch();
@@ -214,6 +221,12 @@ export class MemoryStream implements HostedStream {
       this.#isDispatchScheduled = false;
       this.#dispatch();
     });
+  }
+
+  #receiveReset(): void {
+    if (!this.#isGone) this.#note('stream-reset');
+    this.#sender?.discard();
+    this.#break(networkError('ECONNRESET', 'read ECONNRESET'));
   }
 
   #isAlive(): boolean {
@@ -257,7 +270,12 @@ export class MemoryStream implements HostedStream {
   #dispatch(): void {
     const handlers = this.#handlers;
     const { host } = this.#options;
-    if (handlers === undefined || !this.#isAlive() || host.isHeld || this.#isDispatching) return;
+    if (handlers === undefined || !this.#isAlive() || this.#isDispatching) return;
+    if (host.isHeld) {
+      // A process that resumes wakes only its open streams.
+      if (this.#isGone) host.call(() => this.#dispatch());
+      return;
+    }
     this.#isDispatching = true;
     try {
       this.#deliver(handlers);

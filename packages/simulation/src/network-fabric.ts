@@ -3,6 +3,7 @@ import { NetworkFaults } from './network-faults.js';
 import { NetworkHost } from './network-host.js';
 import { drawLatencyMs, happens, LOOPBACK_LINK, type ResolvedLink } from './network-link.js';
 import type { MemoryNetworkOptions, NetworkEvent, NetworkEventType } from './network-options.js';
+import { NetworkResets } from './network-resets.js';
 import type { VirtualClock } from './virtual-clock.js';
 
 /** Something that waits for a cut network path. It is woken when the path may be open again. */
@@ -19,6 +20,7 @@ export class NetworkFabric {
   readonly clock: VirtualClock;
   readonly rng: Rng;
   readonly faults: NetworkFaults;
+  readonly resets: NetworkResets;
   readonly limits: Required<
     Pick<
       MemoryNetworkOptions,
@@ -43,6 +45,7 @@ export class NetworkFabric {
     this.clock = options.clock;
     this.rng = options.rng;
     this.faults = new NetworkFaults(options.link ?? {});
+    this.resets = new NetworkResets(this.#hosts, this.rng);
     this.#observe = options.observe;
     this.#resolve = options.resolve;
     this.limits = {

@@ -10,6 +10,8 @@ export interface DatagramSocket {
 export interface HostedStream extends ByteStream {
   /** The process that owns this end was killed, and maybe its whole machine went down. */
   kill(isMachineDown: boolean): void;
+  /** Breaks both ends with `ECONNRESET`, as a firewall or a proxy may. Bytes on their way are lost. */
+  sever(): void;
   /** Schedules delivery of the pending events to the handlers, at the end of this turn. */
   scheduleDispatch(): void;
   /** Registers a callback for the moment when this end is closed or broken. */

@@ -55,15 +55,20 @@ export async function shrinkPlan<Planned extends Lasting>(
 export function* smallerPlans<Planned extends Lasting>(
   plan: readonly Planned[],
 ): Generator<readonly Planned[]> {
-  for (let size = plan.length; size > 0; size = size === 1 ? 0 : Math.ceil(size / 2)) {
-    for (let start = 0; start < plan.length; start += size) {
-      yield [...plan.slice(0, start), ...plan.slice(start + size)];
-    }
-  }
+  yield* withFewerFaults(plan);
   for (const planned of plan) {
     const durationMs = Math.floor(planned.durationMs / 2);
     if (durationMs < SHRUNK_MS_MIN) continue;
     yield plan.map((one) => (one === planned ? { ...one, durationMs } : one));
+  }
+}
+
+/** The plan without all, half, a quarter and finally one of its faults. */
+export function* withFewerFaults<Planned>(plan: readonly Planned[]): Generator<readonly Planned[]> {
+  for (let size = plan.length; size > 0; size = size === 1 ? 0 : Math.ceil(size / 2)) {
+    for (let start = 0; start < plan.length; start += size) {
+      yield [...plan.slice(0, start), ...plan.slice(start + size)];
+    }
   }
 }
 

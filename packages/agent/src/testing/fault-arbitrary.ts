@@ -68,7 +68,7 @@ const FAST_CHECK = option.rule(
  * @throws AgentError `INVALID_CONFIG` for a wrong option, or a kind that needs a larger federation.
  */
 export function faultScripts(
-  fc: Pick<typeof FastCheck, 'Arbitrary' | 'Stream' | 'Value' | 'toStringMethod'>,
+  fc: Pick<typeof FastCheck, 'Arbitrary' | 'Value' | 'toStringMethod'>,
   options: FaultScriptOptions = {},
 ): FastCheck.Arbitrary<FaultScript> {
   requireArgument('the first argument of faultScripts', fc, FAST_CHECK);
@@ -76,6 +76,9 @@ export function faultScripts(
     throw new AgentError('INVALID_CONFIG', problem);
   });
   const generate = generatorOf(options);
+  type Shrinks = ReturnType<FastCheck.Arbitrary<FaultScript>['shrink']>;
+  // Version 5 has no `Stream`, and takes an iterator.
+  const { Stream } = fc as { Stream?: new (values: Iterator<unknown>) => unknown };
 
   /** The context holds the texts that were offered for one failure; a second run would tell nothing new. */
   const wrap = (script: FaultScript, offered: Set<string>): FastCheck.Value<FaultScript> => {
@@ -101,8 +104,9 @@ export function faultScripts(
     canShrinkWithoutContext(value: unknown): value is FaultScript {
       return Array.isArray((value as Partial<FaultScript> | undefined)?.faults);
     }
-    shrink(script: FaultScript, offered: unknown): FastCheck.Stream<FastCheck.Value<FaultScript>> {
-      return new fc.Stream(shrunk(script, offered instanceof Set ? offered : new Set()));
+    shrink(script: FaultScript, offered: unknown): Shrinks {
+      const values = shrunk(script, offered instanceof Set ? offered : new Set());
+      return (Stream === undefined ? values : new Stream(values)) as Shrinks;
     }
   })();
 }

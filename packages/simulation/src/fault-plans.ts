@@ -1,0 +1,94 @@
+import type { Rng } from '@konsul/runtime';
+import { type AnyFaultPlan, type AnyPlannedFault, nodesOf } from './fault-plan.js';
+import {
+  type AnyFaultPlanOptions,
+  checkPlanOptions,
+  DEFAULT_TYPES,
+  generateFaultPlan,
+  sparesEnoughNodes,
+} from './fault-plan-generator.js';
+import { happens } from './network-link.js';
+import { type Arbitrary, type FastCheckModule, planArbitrary } from './plan-arbitrary.js';
+import { withFewerFaults } from './shrink-plan.js';
+
+/** The share of plans whose first fault begins at 0 ms. Many programs do most of their work at their start. */
+const AT_START_RATIO = 0.5;
+/** A fault of many nodes has many pairs, and each costs a run. */
+const RESET_TRY_COUNT_MAX = 12;
+
+/**
+ * A fast-check arbitrary of fault plans for the nodes of a world. By default it draws the faults of
+ * `generateFaultPlan`, and resets of single connections. A failing plan shrinks to fewer, earlier
+ * and shorter faults, and to a reset where that is enough. fast-check prints it as a text that
+ * `parseAnyFaultPlan` reads.
+ *
+ * @example
+ * ```js
+ * const plans = faultPlans(fc, { nodes: ['server', 'client'], durationMs: 10_000 });
+ * await fc.assert(fc.asyncProperty(plans, (plan) => survives(plan)));
+ * ```
+ *
+ * @param fc - the module `fast-check`, which this package does not load itself.
+ * @throws SimulationError `OPTION_INVALID`.
+ */
+export function faultPlans(
+  fc: FastCheckModule,
+  options: AnyFaultPlanOptions,
+): Arbitrary<AnyFaultPlan> {
+  const plans = planArbitrary<AnyFaultPlan>(fc, {
+    caller: 'faultPlans',
+    generate: (rng) => drawPlan(rng, filled),
+    smaller: (plan) => simplerPlans(plan, filled),
+  });
+  checkPlanOptions(options);
+  const filled = { ...options, types: options.types ?? [...DEFAULT_TYPES, 'reset' as const] };
+  return plans;
+}
+
+function drawPlan(rng: Rng, options: AnyFaultPlanOptions): AnyFaultPlan {
+  const plan = generateFaultPlan(rng, options);
+  const firstMs = happens(AT_START_RATIO, rng) ? (plan[0]?.atMs ?? 0) : 0;
+  return plan.map((planned) => ({ ...planned, atMs: planned.atMs - firstMs }));
+}
+
+/** Each plan has fewer faults, or more resets, or an earlier or a shorter fault. So shrinking ends. */
+function* simplerPlans(plan: AnyFaultPlan, options: AnyFaultPlanOptions): Generator<AnyFaultPlan> {
+  yield* withFewerFaults(plan);
+  for (const simplify of [asReset, earlier, shorter]) {
+    for (const planned of plan) {
+      for (const simpler of simplify(planned, options)) {
+        const changed = plan.map((one) => (one === planned ? simpler : one));
+        if (sparesEnoughNodes(changed, options)) yield changed.sort((a, b) => a.atMs - b.atMs);
+      }
+    }
+  }
+}
+
+/** A reset is the mildest fault, so it shows best what the program gets wrong. */
+function asReset(planned: AnyPlannedFault, { nodes, types }: AnyFaultPlanOptions): AnyFaultPlan {
+  if (planned.fault.type === 'reset' || !types?.includes('reset')) return [];
+  const named = nodesOf(planned.fault);
+  const isHit = (node: string): boolean => named.length === 0 || named.includes(node);
+  return nodes
+    .flatMap((from) => nodes.map((to) => ({ type: 'reset' as const, from, to })))
+    .filter(({ from, to }) => from !== to && (isHit(from) || isHit(to)))
+    .slice(0, RESET_TRY_COUNT_MAX)
+    .map((fault) => ({ ...planned, fault }));
+}
+
+function* earlier(planned: AnyPlannedFault): Generator<AnyPlannedFault> {
+  for (const atMs of planned.atMs > 0 ? [0, ...roundNumbersBelow(planned.atMs)] : []) {
+    yield { ...planned, atMs };
+  }
+}
+
+function shorter(planned: AnyPlannedFault): AnyFaultPlan {
+  return roundNumbersBelow(planned.durationMs).map((durationMs) => ({ ...planned, durationMs }));
+}
+
+/** 1, 2, 5, 10, 20 and so on. They cost fewer runs than the exact bound, and are easier to read. */
+function roundNumbersBelow(limit: number): number[] {
+  const numbers: number[] = [];
+  for (let unit = 1; unit < limit; unit *= 10) numbers.push(unit, 2 * unit, 5 * unit);
+  return numbers.filter((number) => number < limit);
+}
