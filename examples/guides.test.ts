@@ -2,40 +2,16 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, expect, test } from 'vitest';
 import { eventually } from '../test/support/eventually.js';
+import { hasLines, stepsOf } from '../test/support/guide-steps.js';
 import { LACK_OF_ADDRESSES } from '../test/support/more-addresses.js';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 /** The packages that the guides use. `npm run e2e -- publish` sets a project that has installed them. */
 const modules = join(process.env['GUIDES_PROJECT'] ?? root, 'node_modules');
-
-/** A step of a guide: a file to save, commands to type, the expected output, or Ctrl-C. */
-type Step =
-  | { readonly type: 'file'; readonly name: string; readonly text: string }
-  | { readonly type: 'type' | 'terminal' | 'output'; readonly text: string }
-  | { readonly type: 'interrupt' };
-
-const STEP =
-  /<!-- (examples\/guides\/\S+) -->\n```\w+\n([\s\S]*?)```|```(sh|text)\n([\s\S]*?)```|^.*\bCtrl-C\b.*$/gm;
-
-/** The steps of a guide, in order. Commands after "in a terminal of its own" keep running. */
-function stepsOf(page: string): Step[] {
-  const steps: Step[] = [];
-  let end = 0;
-  for (const match of page.matchAll(STEP)) {
-    const before = page.slice(end, match.index);
-    end = match.index + match[0].length;
-    const [, path, file = '', kind, text = ''] = match;
-    if (path !== undefined) steps.push({ type: 'file', name: basename(path), text: file });
-    else if (kind === 'text') steps.push({ type: 'output', text });
-    else if (kind === undefined) steps.push({ type: 'interrupt' });
-    else steps.push({ type: /terminal of its own/.test(before) ? 'terminal' : 'type', text });
-  }
-  return steps;
-}
 
 const children: ChildProcess[] = [];
 const folders: string[] = [];
@@ -74,6 +50,7 @@ test.each([
   const env = {
     ...process.env,
     PATH: `${modules}/.bin:${process.env['PATH']}`,
+    NO_COLOR: '1',
     CONSUL_HTTP_ADDR: `${host}:8500`,
   };
   const moved = (text: string): string =>
@@ -109,7 +86,7 @@ test.each([
       typed = moved(step.text);
       unread = type(typed);
     } else {
-      const wanted = moved(step.text).trim().split('\n');
+      const wanted = moved(step.text).trimEnd().split('\n');
       await eventually(() => {
         // The guide shows the final output, so the test repeats the commands until that output appears.
         const said = [...running.map((terminal) => terminal.said), unread ?? type(typed)];
@@ -128,8 +105,3 @@ test.each([
     return stdout + stderr;
   }
 });
-
-function hasLines(text: string, wanted: readonly string[]): boolean {
-  const lines = text.split('\n').map((line) => line.trimEnd());
-  return wanted.every((line) => lines.includes(line.trimEnd()));
-}

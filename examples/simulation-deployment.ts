@@ -1,5 +1,5 @@
 import { applyFaultPlan, type DeploymentPlan, deploymentPlans, World } from '@konsul/simulation';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** A client greets its server every second. @returns whether only the server gets the last greeting. */
 async function reachesServer(plan: DeploymentPlan, resolves: 'once' | 'always'): Promise<boolean> {
@@ -35,9 +35,7 @@ const plans = deploymentPlans(fc, {
 const property = (resolves: 'once' | 'always') =>
   fc.asyncProperty(plans, (plan) => reachesServer(plan, resolves));
 
-const { counterexample } = await fc.check(property('once'), { seed: 1 });
-if (counterexample === null) throw new Error('a client that resolves once must lose its server');
-console.log(
-  `a client that resolves once loses its server after ${fc.stringify(counterexample[0])}`,
-);
+const failure = await fc.assert(property('once'), { seed: 1 }).catch((error: Error) => error);
+if (failure === undefined) throw new Error('a client that resolves once must lose its server');
+console.log(`a client that resolves once loses its server: ${failure.message}`);
 await fc.assert(property('always'), { seed: 1, numRuns: 30 });

@@ -25,7 +25,15 @@ const WORKFLOW = {
   GITHUB_ACTIONS: '',
 };
 /** The other packages that the guides install, and the peer without which one entry point cannot load. */
-const OTHERS = ['zod', 'fast-check', 'express', 'typescript', '@types/node', 'socket.io-adapter'];
+const OTHERS = [
+  'zod',
+  'fast-check',
+  'express',
+  'vitest',
+  'typescript',
+  '@types/node',
+  'socket.io-adapter',
+];
 
 /**
  * For each package manager, its settings and its command. The scope `@konsul` comes from `local`,

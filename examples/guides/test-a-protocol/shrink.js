@@ -1,17 +1,8 @@
-import { applyFaultPlan, formatFaultPlan, World } from '@konsul/simulation';
-import fc from 'fast-check';
+import { applyFaultPlan, faultPlans, World } from '@konsul/simulation';
+import * as fc from 'fast-check';
 import { pay } from './coins.js';
 
-const fault = fc.constantFrom(
-  { type: 'pause', node: 'ann' },
-  { type: 'pause', node: 'bob' },
-  { type: 'block', from: ['ann'], to: ['bob'] },
-  { type: 'block', from: ['bob'], to: ['ann'] },
-);
-const plans = fc.array(
-  fc.record({ atMs: fc.nat(500), durationMs: fc.integer({ min: 1, max: 500 }), fault }),
-  { maxLength: 10 },
-);
+const plans = faultPlans(fc, { nodes: ['ann', 'bob'], types: ['block'], durationMs: 500 });
 
 const hasFive = fc.property(plans, (plan) => {
   const world = new World({ seed: 1 });
@@ -21,7 +12,5 @@ const hasFive = fc.property(plans, (plan) => {
   return taken.length === 5;
 });
 
-const { failed, counterexample } = fc.check(hasFive, { seed: 1 });
-console.log(
-  failed ? `It takes no more than\n${formatFaultPlan(counterexample[0])}` : 'always five',
-);
+await fc.assert(hasFive, { seed: 1 });
+console.log('always five');

@@ -1,5 +1,5 @@
 import { simulateFederation } from '@konsul/agent/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const { redeem } = await import(process.argv[2]);
 
@@ -21,13 +21,14 @@ async function hasOneWinner({ victim, atMs }) {
       crash(),
     ]),
   );
-  return ann !== bob;
+  if (ann === bob) throw new Error('not exactly one winner');
 }
 
 const crash = fc.record({
   victim: fc.constantFrom('dc1-server1', 'dc2-server1', 'dc3-server1'),
   atMs: fc.nat(10).map((steps) => steps * 10),
 });
-const result = await fc.check(fc.asyncProperty(crash, hasOneWinner), { seed: 1, numRuns: 10 });
-console.log(result.failed ? 'not exactly one winner' : `one winner in ${result.numRuns} runs`);
-if (result.failed) console.log(result.counterexample[0]);
+await fc.assert(fc.asyncProperty(crash, hasOneWinner), { seed: 1, numRuns: 10 }).then(
+  () => console.log('one winner in 10 runs'),
+  (error) => console.log(`${error.cause.message}\n${error.message}`),
+);

@@ -73,7 +73,7 @@ const durationRule = option.number(1, Number.MAX_SAFE_INTEGER);
  * The rule for a list of fault types. Its error message names the item that is not a fault type.
  */
 const typesRule: OptionRule = (value, key) => {
-  const typeRule = option.oneOf('reset', ...FAULT_TYPES);
+  const typeRule = option.oneOf(...DEFAULT_TYPES, 'reset', 'disk-error');
   const items = Array.isArray(value) ? [...value.entries()] : [];
   const problems = items.map(([index, type]) => typeRule(type, `${key}[${index}]`));
   return option.texts(value, key) ?? problems.find((problem) => problem !== undefined);

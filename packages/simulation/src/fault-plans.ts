@@ -11,8 +11,8 @@ import { happens } from './network-link.js';
 import { type Arbitrary, type FastCheckModule, planArbitrary } from './plan-arbitrary.js';
 import { withFewerFaults } from './shrink-plan.js';
 
-/** The share of plans whose first fault begins at 0 ms. Many programs do most of their work at their start. */
-const AT_START_RATIO = 0.5;
+/** The share of faults that begin at 0 ms. Many programs do most of their work at their start. */
+const AT_START_RATIO = 0.25;
 /** A fault of many nodes has many pairs, and each costs a run. */
 const RESET_TRY_COUNT_MAX = 12;
 
@@ -46,9 +46,17 @@ export function faultPlans(
 }
 
 function drawPlan(rng: Rng, options: AnyFaultPlanOptions): AnyFaultPlan {
-  const plan = generateFaultPlan(rng, options);
-  const firstMs = happens(AT_START_RATIO, rng) ? (plan[0]?.atMs ?? 0) : 0;
-  return plan.map((planned) => ({ ...planned, atMs: planned.atMs - firstMs }));
+  const drawn = generateFaultPlan(rng, options);
+  let plan = drawn;
+  for (const planned of drawn.filter(() => happens(AT_START_RATIO, rng))) {
+    const changed = replace(plan, planned, { ...planned, atMs: 0 });
+    if (sparesEnoughNodes(changed, options)) plan = changed;
+  }
+  return plan;
+}
+
+function replace(plan: AnyFaultPlan, old: AnyPlannedFault, next: AnyPlannedFault): AnyFaultPlan {
+  return plan.map((one) => (one === old ? next : one)).sort((a, b) => a.atMs - b.atMs);
 }
 
 /** Each plan has fewer faults, or more resets, or an earlier or a shorter fault. So shrinking ends. */
@@ -57,8 +65,8 @@ function* simplerPlans(plan: AnyFaultPlan, options: AnyFaultPlanOptions): Genera
   for (const simplify of [asReset, earlier, shorter]) {
     for (const planned of plan) {
       for (const simpler of simplify(planned, options)) {
-        const changed = plan.map((one) => (one === planned ? simpler : one));
-        if (sparesEnoughNodes(changed, options)) yield changed.sort((a, b) => a.atMs - b.atMs);
+        const changed = replace(plan, planned, simpler);
+        if (sparesEnoughNodes(changed, options)) yield changed;
       }
     }
   }

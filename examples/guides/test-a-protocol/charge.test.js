@@ -1,0 +1,23 @@
+import { applyFaultPlan, faultPlans, World } from '@konsul/simulation';
+import * as fc from 'fast-check';
+import { expect, test } from 'vitest';
+
+const plans = faultPlans(fc, {
+  nodes: ['server', 'client'],
+  types: ['reset', 'partition', 'pause'],
+  durationMs: 1000,
+});
+
+async function chargesOnce(plan) {
+  const world = new World({ seed: 1, interceptsNodeApis: true });
+  const server = world.addProgram('server', 'server.js');
+  const client = world.addProgram('client', 'client.js', { args: ['server'] });
+  applyFaultPlan(world, plan);
+  await world.runAsync(10_000).finally(() => world.close());
+  expect(server.stdout).toBe('charged order-1\n');
+  expect(client.exitCode).toBe(0);
+}
+
+test('an order is charged once', { timeout: 120_000 }, async () => {
+  await fc.assert(fc.asyncProperty(plans, chargesOnce), { seed: 1, numRuns: 30 });
+});
