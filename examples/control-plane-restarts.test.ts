@@ -6,7 +6,8 @@ import { type Site, startSite } from './control-plane/site.js';
 
 const HUB = ['10.0.0.1', '10.0.0.2', '10.0.0.3'];
 const [EAST, WEST] = ['10.0.1.1', '10.0.2.1'];
-const SEEDS = Array.from({ length: Number(process.env['SEEDS'] ?? 1) }, (_, index) => index + 1);
+/** `SEEDS=2,3,4` runs others. */
+const SEEDS = (process.env['SEEDS'] ?? '1').split(',').map(Number);
 
 /** A hub of three servers and two spokes. One flag counts up, and no server may show it falling. */
 async function deploy(seed: number) {
@@ -17,13 +18,11 @@ async function deploy(seed: number) {
   const restoring = new Set<string>();
   const at = (host: string): Site => sites.get(host) ?? expect.unreachable();
   const note = (host: string, site: Site): void => {
-    if (site.problem() !== undefined) return;
     const [before = 0, now] = [shown.get(host), Number(site.get('flag') ?? 0)];
     if (now < before) falls.push(`${host} showed ${now} after ${before}`);
     shown.set(host, now);
   };
   world.check('the flag never falls', () => {
-    for (const [host, site] of sites) note(host, site);
     if (falls.length > 0) throw new Error(falls.join());
   });
   for (const host of [...HUB, EAST, WEST]) {
@@ -48,6 +47,7 @@ async function deploy(seed: number) {
           ...machine,
         });
         site.watch(() => note(host, site));
+        if (site.problem() === undefined) note(host, site);
         sites.set(host, site);
         if (datacenter === 'hub')
           for (const spoke of ['east', 'west']) await site.server.link(spoke);
@@ -115,7 +115,11 @@ describe.each(SEEDS)('no server shows an older value (seed %i)', (seed) => {
     const reconnect = world.partition([HUB, [EAST]]);
     await count(4, [...HUB, WEST]);
     reconnect();
+    const reconnectWest = world.partition([HUB, [WEST]]);
     restart(HUB, (host) => world.loseDisk(host));
+    await wait(20_000);
+    for (const host of HUB) expect(() => at(host).get('flag')).toThrow('not ready');
+    reconnectWest();
     await shows(4, [...HUB, EAST, WEST]);
   }, 120_000);
 
