@@ -108,7 +108,10 @@ describe('faultPlans', () => {
       return !events.includes('server got 1') || events.includes('busy got 1');
     });
     const { counterexample } = await fc.check(isAnswered, { seed: 1 });
-    expect(fc.stringify(counterexample?.[0])).toBe('`\nat 0ms for 200ms reset server > client\n`');
+    // The answer arrives at 110 ms, and the next round time is 200 ms.
+    expect(fc.stringify(counterexample?.[0])).toMatch(
+      /^`\nat 0ms for (1[1-9]\d|200)ms reset server > client\n`$/,
+    );
   });
 
   it('replaces a fault by a reset only if the types allow it', () => {
