@@ -1,4 +1,7 @@
 import type { Rng } from '@konsul/runtime';
+// biome-ignore lint/suspicious/noTsIgnore: the declarations must compile with and without the package.
+/** @ts-ignore fast-check is an optional peer. */
+import type * as FastCheck from 'fast-check';
 import { type AnyFaultPlan, type AnyPlannedFault, nodesOf } from './fault-plan.js';
 import {
   type AnyFaultPlanOptions,
@@ -8,7 +11,7 @@ import {
   sparesEnoughNodes,
 } from './fault-plan-generator.js';
 import { happens } from './network-link.js';
-import { type Arbitrary, type FastCheckModule, planArbitrary } from './plan-arbitrary.js';
+import { planArbitrary } from './plan-arbitrary.js';
 import { withFewerFaults } from './shrink-plan.js';
 
 /** The share of faults that begin at 0 ms. Many programs do most of their work at their start. */
@@ -32,9 +35,9 @@ const RESET_TRY_COUNT_MAX = 12;
  * @throws SimulationError `OPTION_INVALID`.
  */
 export function faultPlans(
-  fc: FastCheckModule,
+  fc: Pick<typeof FastCheck, 'Arbitrary' | 'Value' | 'toStringMethod'>,
   options: AnyFaultPlanOptions,
-): Arbitrary<AnyFaultPlan> {
+): FastCheck.Arbitrary<AnyFaultPlan> {
   const plans = planArbitrary<AnyFaultPlan>(fc, {
     caller: 'faultPlans',
     generate: (rng) => drawPlan(rng, filled),

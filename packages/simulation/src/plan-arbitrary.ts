@@ -7,8 +7,7 @@ import { formatFaultPlan } from './fault-plan-text.js';
 import { checkArgument } from './simulation-error.js';
 
 /** The parts of the module `fast-check` that all its versions from 3 on have. */
-export type FastCheckModule = Pick<typeof FastCheck, 'Arbitrary' | 'Value' | 'toStringMethod'>;
-export type Arbitrary<Value> = FastCheck.Arbitrary<Value>;
+type FastCheckModule = Pick<typeof FastCheck, 'Arbitrary' | 'Value' | 'toStringMethod'>;
 
 interface PlanSource<Plan> {
   /** The name of the exported function, for errors. */
@@ -32,9 +31,9 @@ const FAST_CHECK = option.rule(
 export function planArbitrary<Plan extends AnyFaultPlan>(
   fc: FastCheckModule,
   source: PlanSource<Plan>,
-): Arbitrary<Plan> {
+): FastCheck.Arbitrary<Plan> {
   checkArgument(`the first argument of ${source.caller}`, fc, FAST_CHECK);
-  type Shrinks = ReturnType<Arbitrary<Plan>['shrink']>;
+  type Shrinks = ReturnType<FastCheck.Arbitrary<Plan>['shrink']>;
   // Version 5 has no `Stream`, and takes an iterator.
   const { Stream } = fc as { Stream?: new (values: Iterator<unknown>) => unknown };
 

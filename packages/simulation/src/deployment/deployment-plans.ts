@@ -1,5 +1,8 @@
+// biome-ignore lint/suspicious/noTsIgnore: the declarations must compile with and without the package.
+/** @ts-ignore fast-check is an optional peer. */
+import type * as FastCheck from 'fast-check';
 import type { DeploymentPlan } from '../fault-plan.js';
-import { type Arbitrary, type FastCheckModule, planArbitrary } from '../plan-arbitrary.js';
+import { planArbitrary } from '../plan-arbitrary.js';
 import { smallerPlans } from '../shrink-plan.js';
 import {
   allowedTypes,
@@ -21,9 +24,9 @@ import {
  * @throws SimulationError `OPTION_INVALID`.
  */
 export function deploymentPlans(
-  fc: FastCheckModule,
+  fc: Pick<typeof FastCheck, 'Arbitrary' | 'Value' | 'toStringMethod'>,
   options: DeploymentPlanOptions,
-): Arbitrary<DeploymentPlan> {
+): FastCheck.Arbitrary<DeploymentPlan> {
   const plans = planArbitrary<DeploymentPlan>(fc, {
     caller: 'deploymentPlans',
     generate: (rng) => generateDeploymentPlan(rng, options),
