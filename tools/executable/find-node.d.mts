@@ -1,0 +1,1 @@
+export function findNode(given: string | undefined): string;
