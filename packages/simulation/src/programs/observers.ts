@@ -24,8 +24,8 @@ export function asyncHooksMembers(node: NodeProcess): object {
       }
     },
     createHook(callbacks: HookCallbacks) {
-      const { init } = callbacks;
-      const hook = createHook({ ...callbacks, init: init && onlyIn(node, init as Observer) });
+      const { init = () => undefined } = callbacks;
+      const hook = createHook({ ...callbacks, init: onlyIn(node, init as Observer) });
       node.cleanups.add(() => hook.disable());
       return hook;
     },

@@ -55,7 +55,8 @@ function restoreLines(code: string, format: 'esm' | 'cjs', map: SourceMap): stri
   const onToken = ({ start, end: nextEnd, loc }: Token): void => {
     let gap = code.slice(end, start);
     if (loc && (end === 0 || gap.includes('\n'))) {
-      const { originalLine = 0 } = map.findEntry(loc.start.line - 1, loc.start.column);
+      const entry = map.findEntry(loc.start.line - 1, loc.start.column);
+      const originalLine = 'originalLine' in entry ? entry.originalLine : 0;
       gap = originalLine > line ? '\n'.repeat(originalLine - line) : ' ';
       line = Math.max(line, originalLine);
     }
