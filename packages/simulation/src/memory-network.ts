@@ -115,6 +115,11 @@ export class MemoryNetwork {
     target.killProcess();
   }
 
+  /** Closes the streams of a process that exits, in order. Call `killProcess` afterwards. */
+  closeStreams(host: string): void {
+    for (const stream of this.#fabric.host(host).streams) stream.exit();
+  }
+
   /** Suspends the process on a host. Incoming data wait, within limits, until `release`. */
   hold(host: string): void {
     this.#fabric.host(host).isHeld = true;

@@ -173,6 +173,13 @@ export class MemoryStream implements HostedStream {
     if (this.#peer !== undefined) this.#peer.#receiveReset();
   }
 
+  /** Handles the exit of the process that owns this end. Its machine still sends the written bytes. */
+  exit(): void {
+    if (this.#unreadBytes > 0) this.reset();
+    else this.end();
+    this.#isGone = true;
+  }
+
   /** Registers a callback for the moment when this end is closed or broken. */
   onGone(callback: () => void): void {
     this.#onGone = callback;

@@ -12,6 +12,7 @@ export interface HostedStream extends ByteStream {
   kill(isMachineDown: boolean): void;
   /** Breaks both ends with `ECONNRESET`, as a firewall or a proxy may. Bytes on their way are lost. */
   sever(): void;
+  exit(): void;
   /** Schedules delivery of the pending events to the handlers, at the end of this turn. */
   scheduleDispatch(): void;
   /** Registers a callback for the moment when this end is closed or broken. */

@@ -54,6 +54,10 @@ export class WorldNode {
     return this.#view !== undefined;
   }
 
+  get isPaused(): boolean {
+    return this.#isPaused;
+  }
+
   start(): void {
     if (this.#view !== undefined) return;
     const { name, boot, clock, clockOptions, network, resolve, rng } = this.#options;
@@ -94,7 +98,18 @@ export class WorldNode {
   crash(type: CrashType): void {
     if (this.#view === undefined) return;
     this.#options.trace(`crash ${type}`);
-    this.#view.end();
+    this.#end(type);
+  }
+
+  /** Ends the process of a running node. Unlike after a crash, peers get all that it has written. */
+  exit(code: number): void {
+    this.#options.trace(`exit ${code}`);
+    this.#options.network.closeStreams(this.address);
+    this.#end('process');
+  }
+
+  #end(type: CrashType): void {
+    this.#view?.end();
     this.#view = undefined;
     this.#isPaused = false;
     const { network } = this.#options;

@@ -5,13 +5,13 @@ import type { LinkScope, Undo } from './network-faults.js';
 import type { LinkOptions } from './network-link.js';
 import { Interception } from './node-apis/interception.js';
 import { inTick, nextTurn } from './node-apis/real-turns.js';
-import { Program, type ProgramOptions, type SimulatedProgram } from './programs/program.js';
-import { standardGlobals } from './programs/program-global.js';
+import type { ProgramOptions, SimulatedProgram } from './programs/program.js';
+import { Programs } from './programs/programs.js';
 import { RealWork } from './real-work.js';
 import { type CreateCore, createSimulatedCore, type SimulatedCore } from './simulated-core.js';
 import { SimulatedDns } from './simulated-dns.js';
 import type { Boot, NodeOptions, ResolvingHost } from './simulated-node.js';
-import { requireOption, SimulationError } from './simulation-error.js';
+import { refuseOption, requireOption, SimulationError } from './simulation-error.js';
 import { checksum, Trace } from './trace.js';
 import { watchUncaught } from './uncaught-watch.js';
 import { VirtualClock } from './virtual-clock.js';
@@ -59,7 +59,7 @@ export class World {
   readonly #realWork = new RealWork();
   readonly #guards: WorldGuards;
   readonly #interception: Interception | undefined;
-  readonly #globals: object | undefined;
+  readonly #programs: Programs | undefined;
   readonly #runNext = (): void => void this.clock.runNext();
   readonly #where = (): string => `seed ${this.seed} at ${this.clock.nowMs().toFixed(3)} ms`;
   readonly #verdict: WorldVerdict<World>;
@@ -86,7 +86,7 @@ export class World {
       note: (text) => this.note('world', text),
     });
     if (options.interceptsNodeApis) this.#interception = new Interception(this.#nodes, this.dns);
-    if (options.interceptsNodeApis) this.#globals = standardGlobals();
+    if (options.interceptsNodeApis) this.#programs = new Programs(this.#nodes);
   }
 
   /** Creates a random generator for `concern` from the seed, independent of all other ones. */
@@ -132,10 +132,8 @@ export class World {
    * @throws SimulationError as `addNode`.
    */
   addProgram(name: string, file: string | URL, options: ProgramOptions = {}): SimulatedProgram {
-    const crash = (): void => this.crash(name, { type: 'process' });
-    const program = new Program(file, options, { globals: this.#globals, crash });
-    this.addNode(name, () => program.boot(), options);
-    return program;
+    const programs = this.#programs ?? refuseOption('addProgram needs interceptsNodeApis: true');
+    return programs.add(name, file, options, (boot) => this.addNode(name, boot, options));
   }
 
   /** Adds a node that runs one core with the production driver. */
@@ -350,6 +348,7 @@ export class World {
     // Node empties its microtask queue before it runs an immediate.
     await (this.#interception?.turns.finish() ?? nextTurn());
     if (this.#realWork.isWaiting) await this.#realWork.finish();
+    this.#programs?.endIdle(this.clock);
     unwatch();
     this.#verdict.throwFailure();
   }

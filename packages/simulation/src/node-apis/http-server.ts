@@ -79,7 +79,11 @@ function watchTimeouts(node: NodeProcess, server: HttpServer): void {
         check?.();
         arm();
       });
-      node.timers.after(Math.max(1, periodMs - ((clock.nowMs() - firstMs) % periodMs)), run);
+      node.timers.after(
+        Math.max(1, periodMs - ((clock.nowMs() - firstMs) % periodMs)),
+        run,
+        () => false,
+      );
     };
     // Most requests are complete when the bytes of this read have been parsed.
     onMessageBegin = () => queueMicrotask(arm);

@@ -47,6 +47,8 @@ export class NodeProcess {
   readonly isAlive: () => boolean;
   /** Each releases something that Node would otherwise keep after the world has closed. */
   readonly cleanups: Set<() => void> = new Set();
+  /** Each says whether an open handle keeps the process running, as a referenced one does in Node. */
+  readonly holds: Set<() => boolean> = new Set();
   /** Returns whether the program has handled the error. An unhandled one fails the run. */
   onUncaught: ((error: unknown, origin: UncaughtOrigin) => boolean) | undefined;
   #chosenPortCount = 0;
@@ -54,8 +56,14 @@ export class NodeProcess {
   constructor({ host, isAlive, world }: ProcessOptions) {
     this.host = host;
     this.world = world;
-    this.timers = new TimerQueue(host.clock);
+    this.timers = new TimerQueue(host.clock, this.holds);
     this.isAlive = isAlive;
+  }
+
+  /** Whether Node would keep this process running once the events of this instant are over. */
+  isHeld(): boolean {
+    for (const holds of this.holds) if (holds()) return true;
+    return false;
   }
 
   run<Value>(work: () => Value): Value {

@@ -46,6 +46,9 @@ export class TcpHandle implements StreamEnd {
   #writeError: string | undefined;
   #bytesWritten = 0;
   #isClosed = false;
+  #hasRef = true;
+  readonly #holds = (): boolean =>
+    Boolean(this.#cancelDial ?? this.#blockedWrite) || (this.#hasRef && this.#reader.isWaiting);
 
   static of(native: object): TcpHandle | undefined {
     return handles.get(native);
@@ -56,6 +59,7 @@ export class TcpHandle implements StreamEnd {
     this.native = createNativeStream(this);
     this.#reader = new TcpReader(node, this.native);
     handles.set(this.native, this);
+    node.holds.add(this.#holds);
     this.#addTcpMethods();
   }
 
@@ -135,8 +139,12 @@ export class TcpHandle implements StreamEnd {
       reset: (done?: () => void) => this.#close(true, done),
       setKeepAlive: (isOn: boolean, ...settings: number[]) => this.#setKeepAlive(isOn, settings),
       setNoDelay: noEffect,
-      ref: noEffect,
-      unref: noEffect,
+      ref: () => {
+        this.#hasRef = true;
+      },
+      unref: () => {
+        this.#hasRef = false;
+      },
     });
     Object.defineProperties(this.native, {
       bytesWritten: { get: () => this.#bytesWritten },
@@ -193,6 +201,7 @@ export class TcpHandle implements StreamEnd {
   #close(isReset: boolean, done: (() => void) | undefined): number {
     if (this.#isClosed) return 0;
     this.#isClosed = true;
+    this.node.holds.delete(this.#holds);
     this.#cancelDial?.();
     const stream = this.#stream;
     // The kernel still sends the bytes of completed writes. Unread bytes turn the close into a reset.

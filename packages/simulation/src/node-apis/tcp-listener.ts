@@ -32,6 +32,7 @@ export class TcpListener {
   onconnection: ((status: number, native: object) => void) | undefined;
   readonly #node: NodeProcess;
   readonly #onAccepted: (handle: TcpHandle) => void;
+  readonly #holds = (): boolean => true;
   #binding: Binding;
 
   /** @param onAccepted - is called when Node has created the socket of a connection, or has dropped it. */
@@ -48,10 +49,12 @@ export class TcpListener {
     const bound = listenersOf(this.#node).bind(this.#binding, this);
     if (typeof bound === 'number') return bound;
     this.#binding = bound;
+    this.ref();
     return 0;
   }
 
   close(): void {
+    this.unref();
     listenersOf(this.#node).unbind(this.#binding);
   }
 
@@ -60,9 +63,13 @@ export class TcpListener {
     return 0;
   }
 
-  // A simulated server never keeps the real process alive.
-  readonly ref = (): void => undefined;
-  readonly unref = (): void => undefined;
+  ref(): void {
+    this.#node.holds.add(this.#holds);
+  }
+
+  unref(): void {
+    this.#node.holds.delete(this.#holds);
+  }
 
   accept(stream: MemoryStream, addresses: DialedAddresses | undefined): void {
     const { local, remote } = stream;

@@ -39,6 +39,11 @@ export class TcpReader {
     return this.#isReading;
   }
 
+  /** Whether a read waits for input. */
+  get isWaiting(): boolean {
+    return this.#isReading && !this.#hasEnded;
+  }
+
   setReading(isReading: boolean): void {
     this.#isReading = isReading;
     this.#readLater();

@@ -11,23 +11,32 @@ const TURN_MS = 0.01;
  */
 export class TimerQueue {
   readonly #clock: Clock;
+  readonly #holds: Set<() => boolean>;
   readonly #heap = new EventHeap();
   #sequence = 0;
   #first: ScheduledEvent | undefined;
   #disarm: Cancel | undefined;
   #lastImmediate = { atMs: Number.NaN, turn: 0 };
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, holds: Set<() => boolean>) {
+    this.#holds = holds;
     this.#clock = clock;
   }
 
-  after(delayMs: number, callback: () => void): Cancel {
+  /** @param hasRef - whether the timer keeps its process running. */
+  after(delayMs: number, fire: () => void, hasRef: () => boolean = () => true): Cancel {
+    const callback = (): void => {
+      this.#holds.delete(hasRef);
+      fire();
+    };
+    this.#holds.add(hasRef);
     this.#sequence += 1;
     const atMs = this.#clock.nowMs() + delayMs;
     const event: ScheduledEvent = { atMs, tie: 0, sequence: this.#sequence, callback };
     this.#heap.push(event);
     this.#arm();
     return () => {
+      this.#holds.delete(hasRef);
       this.#heap.cancel(event);
       this.#arm();
     };

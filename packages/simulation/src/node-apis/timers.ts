@@ -8,7 +8,6 @@ import { noteUse } from './sharing.js';
 
 /** Node's `Timeout`, with the members that Node's timer lists use. */
 export interface Timeout extends NodeJS.Timeout {
-  _onTimeout: ((...values: unknown[]) => void) | null;
   _timerArgs: unknown[] | undefined;
   _idleTimeout: number;
   _repeat: number | null;
@@ -58,7 +57,7 @@ export function patchTimers(patches: Patches): void {
   patches.inNodes(AbortSignal, 'timeout', ({ node, real }, ms: number) => {
     if (!Number.isInteger(ms) || ms < 0) return real(ms);
     const schedule = (delayMs: number, abort: () => void): Cancel =>
-      node.timers.after(delayMs, node.bind(abort));
+      node.timers.after(delayMs, node.bind(abort), () => false);
     return timeoutSignal({ nowMs: () => 0, schedule }, Math.max(1, ms));
   });
 }
@@ -82,6 +81,7 @@ export function adoptTimeout(node: NodeProcess, timer: Timeout): void {
   const fire = node.bind(() => {
     cancel = undefined;
     try {
+      // Clearing a timer removes its callback.
       timer._onTimeout?.(...(timer._timerArgs ?? []));
     } finally {
       if (timer._repeat) arm();
@@ -92,7 +92,7 @@ export function adoptTimeout(node: NodeProcess, timer: Timeout): void {
     if (timer._idleTimeout < 0) return;
     cancel?.();
     isDestroyed = false;
-    cancel = node.timers.after(Math.trunc(timer._idleTimeout), fire);
+    cancel = node.timers.after(Math.trunc(timer._idleTimeout), fire, () => timer.hasRef());
   };
   // All of Node's ways to clear a timer set this field.
   Object.defineProperty(timer, '_destroyed', {

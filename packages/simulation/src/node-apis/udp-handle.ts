@@ -40,11 +40,13 @@ export class UdpHandle {
   readonly #node: NodeProcess;
   readonly #emit: (status: number, bytes?: Buffer, from?: object) => void;
   readonly #bufferBytes = [BUFFER_BYTES, BUFFER_BYTES];
+  readonly #holds = (): boolean => this.#binding !== undefined;
   #binding: Binding | undefined;
   #peer: Endpoint | undefined;
 
   constructor(node: NodeProcess) {
     this.#node = node;
+    this.ref();
     this.#emit = node.bind((status, bytes, from) => {
       if (this.#binding !== undefined) this.onmessage?.(status, this, bytes, from);
     });
@@ -94,7 +96,16 @@ export class UdpHandle {
     this.#emit(bytes.length, Buffer.from(bytes), sender);
   }
 
+  ref(): void {
+    this.#node.holds.add(this.#holds);
+  }
+
+  unref(): void {
+    this.#node.holds.delete(this.#holds);
+  }
+
   close(): void {
+    this.unref();
     if (this.#binding !== undefined) portsOf(this.#node).table.unbind(this.#binding);
     this.#binding = undefined;
   }

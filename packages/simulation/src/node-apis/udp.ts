@@ -24,10 +24,8 @@ const WITHOUT_EFFECT = [
   'getSendQueueSize',
   'recvStart',
   'recvStop',
-  'ref',
   'setMulticastLoopback',
   'setMulticastTTL',
-  'unref',
 ];
 
 /** Node's own UDP sockets run, on simulated handles. */

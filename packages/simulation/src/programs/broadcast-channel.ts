@@ -6,13 +6,14 @@ export function createBroadcastChannel(node: NodeProcess): unknown {
 
   class BroadcastChannel extends EventTarget {
     readonly name: string;
+    readonly #holds = (): boolean => open.has(this);
     onmessage: ((event: Event) => void) | null = null;
 
     constructor(name: unknown) {
       super();
       this.name = String(name);
       this.addEventListener('message', (event) => this.onmessage?.(event));
-      open.add(this);
+      open.add(this.ref());
     }
 
     postMessage(message: unknown): void {
@@ -27,14 +28,16 @@ export function createBroadcastChannel(node: NodeProcess): unknown {
     }
 
     close(): void {
-      open.delete(this);
+      open.delete(this.unref());
     }
 
     ref(): this {
+      node.holds.add(this.#holds);
       return this;
     }
 
     unref(): this {
+      node.holds.delete(this.#holds);
       return this;
     }
   }

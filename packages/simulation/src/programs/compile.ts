@@ -3,6 +3,7 @@ import { statSync } from 'node:fs';
 import { extname } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { runInThisContext } from 'node:vm';
+import { realGlobal } from '../node-apis/internals.js';
 import { outsideNodes } from '../node-apis/node-process.js';
 import {
   HOOKS,
@@ -12,7 +13,6 @@ import {
   rewriteEsModule,
 } from './module-syntax.js';
 import { packageOf, readText } from './package-files.js';
-import { realGlobal } from './real-node.js';
 import { compileTypeScript, isTypeScript } from './typescript.js';
 
 /** The objects in which a file's free variables are looked up, the last one first. */
@@ -107,7 +107,7 @@ function evaluate<Body>(code: string, filename: string): Instantiate<Body> {
   const scopes = 'with(this.undeclared)with(this.global)';
   const head = `(function(${HOOKS}){${scopes}return((${CONSTANTS})=>{`;
   const script = `${head}${code}})(${CONSTANTS})})`;
-  if (realGlobal() === globalThis) return runInThisContext(script, { filename });
+  if (realGlobal === globalThis) return runInThisContext(script, { filename });
   // Jest runs a test in a context of its own, and the world has replaced the globals of that one.
   // biome-ignore lint/security/noGlobalEval: only `eval` compiles in a context without a handle to it
   return globalThis.eval(`${script}\n//# sourceURL=${filename.replaceAll(' ', '%20')}`);

@@ -1,6 +1,6 @@
 import process from 'node:process';
+import { realGlobal } from '../node-apis/internals.js';
 import { ownCopy, replace } from './own-copy.js';
-import { realGlobal } from './real-node.js';
 
 /** Node's other globals are not enumerable, unlike those that a test or a library assigns. */
 const ENUMERABLE =
@@ -13,9 +13,8 @@ const DISPATCHER = Symbol.for(
 
 /** Node's globals as they are now, without those that the test and its libraries have added. */
 export function standardGlobals(): object {
-  const real = realGlobal();
-  const assigned = new Set(Object.keys(real));
-  const names = Object.getOwnPropertyNames(real).filter(
+  const assigned = new Set(Object.keys(realGlobal));
+  const names = Object.getOwnPropertyNames(realGlobal).filter(
     (name) => ENUMERABLE.test(name) || !(assigned.has(name) || name.startsWith('__')),
   );
   return ownCopy(globalThis, [...names, Symbol.toStringTag]);
@@ -32,7 +31,6 @@ export function createGlobal(standard: object, own: object): object {
   return replace(replace(global, own), {
     global,
     globalThis: global,
-    WebAssembly: synchronousWebAssembly(global.WebAssembly),
     fetch(input: Request, init?: RequestInit): Promise<Response> {
       const dispatcher = init?.dispatcher ?? global[DISPATCHER];
       return realFetch(input, dispatcher === undefined ? init : { ...init, dispatcher });
@@ -57,22 +55,5 @@ export function undeclaredVariables(global: object, source = ''): object {
       return answers.get(name) === true || name in globalThis;
     },
     set: (_, name, value) => Reflect.set(global, name, value),
-  });
-}
-
-interface Wasm {
-  readonly Module: new (bytes: unknown) => object;
-  readonly Instance: new (module: object, imports: unknown) => object;
-}
-
-/** V8 compiles in other threads, so a result would arrive at a different event in each run. */
-function synchronousWebAssembly(real: Wasm): object {
-  return replace(ownCopy(real), {
-    compile: async (bytes: unknown) => new real.Module(bytes),
-    async instantiate(source: object, imports: unknown) {
-      if (source instanceof real.Module) return new real.Instance(source, imports);
-      const module = new real.Module(source);
-      return { module, instance: new real.Instance(module, imports) };
-    },
   });
 }

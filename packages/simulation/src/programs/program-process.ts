@@ -3,9 +3,9 @@ import { constants } from 'node:os';
 import realProcess from 'node:process';
 import { Readable } from 'node:stream';
 import { realTimers } from '@konsul/runtime';
+import { realGlobal } from '../node-apis/internals.js';
 import type { NodeProcess } from '../node-apis/node-process.js';
 import { ownCopy, replace } from './own-copy.js';
-import { realGlobal } from './real-node.js';
 import { createOutputStream, type WriteOutput } from './standard-streams.js';
 
 export interface ProgramProcessOptions {
@@ -19,7 +19,7 @@ export interface ProgramProcessOptions {
 }
 
 /** Unwinds the stack after `process.exit`, which must not return. */
-export class ProgramExit extends Error {
+class ProgramExit extends Error {
   override readonly name = 'ProgramExit';
 }
 
@@ -37,6 +37,7 @@ export class ProgramProcess {
   readonly #options: ProgramProcessOptions;
   readonly #events: EventEmitter;
   #isExiting = false;
+  #hasWarnedOfExit = false;
 
   constructor(options: ProgramProcessOptions) {
     this.#options = options;
@@ -52,7 +53,7 @@ export class ProgramProcess {
     this.process = replace(process as NodeJS.Process, {
       argv: [realProcess.execPath, path, ...args],
       execArgv: [],
-      features: realGlobal().process.features,
+      features: realGlobal.process.features,
       env: createEnvironment(env),
       pid: PID_MIN + node.host.incarnation,
       ppid: 1,
@@ -84,6 +85,19 @@ export class ProgramProcess {
     this.#end(Number(process.exitCode ?? 0));
   }
 
+  /** Takes the next step by which Node ends a process that has nothing to wait for. */
+  endIfIdle(defaultCode: number): void {
+    const { node } = this.#options;
+    if (!node.isAlive()) return;
+    if (node.isHeld()) this.#hasWarnedOfExit = false;
+    else if (this.#hasWarnedOfExit)
+      node.defer(() => this.exit(Number(this.process.exitCode ?? defaultCode)));
+    else {
+      this.#hasWarnedOfExit = true;
+      node.defer(() => this.#events.emit('beforeExit', Number(this.process.exitCode ?? 0)));
+    }
+  }
+
   /** Delivers a signal as an event of the node. Without a listener, most signals end the process. */
   signal(name: NodeJS.Signals): void {
     const number = constants.signals[name];
@@ -94,21 +108,10 @@ export class ProgramProcess {
 
   /** Returns whether the program has dealt with an error that nothing caught. */
   handleUncaught(error: unknown, origin: NodeJS.UncaughtExceptionOrigin): boolean {
-    const { node } = this.#options;
-    if (!node.isAlive()) return true;
     const events = this.#events;
-    try {
-      return node.run(() => {
-        if (origin === 'unhandledRejection' && events.emit(origin, error, rejected(error)))
-          return true;
-        events.emit('uncaughtExceptionMonitor', error, origin);
-        return events.emit('uncaughtException', error, origin);
-      });
-    } catch (thrown) {
-      // This has no effect if the listener has ended the process.
-      node.host.fail(thrown);
-      return true;
-    }
+    if (origin === 'unhandledRejection' && events.emit(origin, error, rejected(error))) return true;
+    events.emit('uncaughtExceptionMonitor', error, origin);
+    return events.emit('uncaughtException', error, origin);
   }
 
   #end(code: number): void {

@@ -13,6 +13,9 @@ import { outputFileFunctions } from './standard-streams.js';
 /** The members of `node:module` that would load code past the program's own loader. */
 const LOADER_INTERNALS = /^(_load|_cache|_extensions|register|registerHooks|runMain|prototype)$/;
 
+/** Node's exit code when a top-level `await` can never end. */
+const UNSETTLED_AWAIT_CODE = 13;
+
 /** One start of a program: its process, its globals and its modules. */
 export class ProgramStart implements ModuleHost {
   readonly global: object;
@@ -22,6 +25,7 @@ export class ProgramStart implements ModuleHost {
   readonly #loader: ModuleLoader;
   readonly #builtins = new Map<string, object>();
   readonly #broadcastChannel: unknown;
+  #hasRunMain = false;
 
   constructor(options: ProgramProcessOptions, standardGlobals: object) {
     this.#options = options;
@@ -44,14 +48,18 @@ export class ProgramStart implements ModuleHost {
     this.global = createGlobal(standardGlobals, { process, console, BroadcastChannel });
   }
 
-  /** Rejects with an error of the main file that the program does not handle. */
   async run(): Promise<void> {
-    Object.assign(this.#node, { onUncaught: this.process.handleUncaught.bind(this.process) });
+    this.#node.onUncaught = (error, origin) => this.process.handleUncaught(error, origin);
     try {
       await this.#loader.runMain(this.#options.path);
     } catch (error) {
-      if (!this.process.handleUncaught(error, 'uncaughtException')) throw error;
+      this.#node.uncaught(error, 'uncaughtException');
     }
+    this.#hasRunMain = true;
+  }
+
+  endIfIdle(): void {
+    this.process.endIfIdle(this.#hasRunMain ? 0 : UNSETTLED_AWAIT_CODE);
   }
 
   builtin(name: string): object {

@@ -7,6 +7,7 @@ import { checkOptions, type OptionRules, option } from '@konsul/runtime';
 import { currentProcess } from '../node-apis/node-process.js';
 import type { NodeOptions } from '../simulated-node.js';
 import { refuseOption, requireOption } from '../simulation-error.js';
+import type { WorldNode } from '../world-node.js';
 import { isFile } from './package-files.js';
 import { ProgramStart } from './program-start.js';
 
@@ -37,10 +38,9 @@ export interface SimulatedProgram {
 
 /** The parts of a world that a program needs. */
 export interface ProgramPlace {
-  /** Undefined unless the world intercepts Node's functions. */
-  readonly globals: object | undefined;
-  /** Ends the node's process. */
-  readonly crash: () => void;
+  readonly globals: object;
+  /** Finds the program's node, which is added after the program. */
+  readonly node: () => WorldNode;
 }
 
 const isText = (value: unknown): boolean => typeof value === 'string';
@@ -69,18 +69,15 @@ export class Program implements SimulatedProgram {
   exitCode: number | undefined;
   readonly #path: string;
   readonly #options: ProgramOptions;
-  readonly #globals: object;
-  readonly #crash: () => void;
+  readonly #place: ProgramPlace;
   #start: ProgramStart | undefined;
 
   /** @throws SimulationError `OPTION_INVALID`. */
-  constructor(file: string | URL, options: ProgramOptions, { globals, crash }: ProgramPlace) {
-    this.#globals =
-      globals ?? refuseOption('addProgram needs a world with the option interceptsNodeApis: true');
+  constructor(file: string | URL, options: ProgramOptions, place: ProgramPlace) {
     checkOptions(options, RULES, refuseOption);
     this.#path = findProgram(file);
     this.#options = options;
-    this.#crash = crash;
+    this.#place = place;
   }
 
   /** Must be called inside the node. */
@@ -97,13 +94,17 @@ export class Program implements SimulatedProgram {
     };
     const end = (exitCode: number): void => {
       this.exitCode = exitCode;
-      node.host.trace(`exit ${exitCode}`);
-      this.#crash();
+      this.#place.node().exit(exitCode);
     };
     this.exitCode = undefined;
     const options = { node, path: this.#path, args, env, output, end };
-    this.#start = new ProgramStart(options, this.#globals);
+    this.#start = new ProgramStart(options, this.#place.globals);
     return this.#start.run();
+  }
+
+  /** Must be called only when no event of this instant is left. */
+  endIfIdle(): void {
+    if (!this.#place.node().isPaused) this.#start?.endIfIdle();
   }
 
   kill(signal = 'SIGTERM'): void {

@@ -172,6 +172,70 @@ ERR_PACKAGE_IMPORT_NOT_DEFINED\nERR_UNKNOWN_BUILTIN_MODULE\n`,
     },
     stdout: 'early uncaughtException\n',
   },
+  'an end with nothing left to wait for': {
+    files: {
+      'main.js': `process.exitCode = 2;
+        setInterval(() => console.log('never'), 9000).unref(); AbortSignal.timeout(9000).onabort = console.log;
+        require('net').createServer().listen(0, '127.0.0.1').unref();
+        require('dgram').createSocket('udp4').bind(0, '127.0.0.1').unref();
+        process.once('beforeExit', (code) => setTimeout(console.log, 5, 'before', code));
+        process.on('exit', (code) => console.log('exit', code));`,
+    },
+    stdout: 'before 2\nexit 2\n',
+    exitCode: 2,
+  },
+  'handles that keep it running': {
+    files: {
+      'main.mjs': `import net from 'node:net'; import dgram from 'node:dgram'; import { once } from 'node:events';
+        const later = (work) => new Promise((done) => setTimeout(() => done(work()), 20).unref());
+        const server = net.createServer((socket) => socket.unref().resume()).listen(0, '127.0.0.1');
+        await later(() => console.log('server'));
+        const socket = net.connect(server.unref().address().port, '127.0.0.1');
+        await once(socket, 'connect');
+        await later(() => (console.log('socket'), socket.unref()));
+        const udp = dgram.createSocket('udp4').bind(0, '127.0.0.1');
+        await later(() => (console.log('udp'), udp.close()));
+        await crypto.subtle.digest('SHA-256', Buffer.of());
+        console.log('digest');
+        await new Promise(() => {});`,
+    },
+    stdout: 'server\nsocket\nudp\ndigest\n',
+    exitCode: 13,
+  },
+  'an end after a fetch, whose connection is idle': {
+    files: {
+      'main.mjs': `import http from 'node:http'; import { once } from 'node:events';
+        const server = http.createServer((_, response) => response.end('hello')).listen(0, '127.0.0.1');
+        await once(server.on('connection', (socket) => socket.unref()).unref(), 'listening');
+        console.log(await (await fetch('http://127.0.0.1:' + server.address().port)).text());
+        setTimeout(console.log, 2000, 'never').unref();`,
+    },
+    stdout: 'hello\n',
+  },
+  'listeners for later errors and rejections': {
+    files: {
+      'main.js': `process.on('uncaughtException', (error, origin) => console.log(error.message, origin));
+        process.once('unhandledRejection', (error) => console.log('rejected', error.message));
+        process.nextTick(() => { throw new Error('tick'); });
+        setTimeout(() => Promise.reject(new Error('one')), 5);
+        setTimeout(() => Promise.reject(new Error('two')), 10);
+        setTimeout(() => { throw new Error('timer'); }, 15);`,
+    },
+    stdout:
+      'tick uncaughtException\nrejected one\ntwo unhandledRejection\ntimer uncaughtException\n',
+  },
+  'process.exit in a promise callback': {
+    files: { 'main.js': 'Promise.resolve().then(() => process.exit(6))' },
+    stdout: '',
+    exitCode: 6,
+  },
+  'process.exit in a tick, and again in a listener': {
+    files: {
+      'main.js': `process.on('exit', () => process.exit(9)); process.nextTick(() => process.exit(8))`,
+    },
+    stdout: '',
+    exitCode: 9,
+  },
   warnings: {
     files: {
       'main.js': `process.on('warning', ({ name, code }) => console.log(name, code));

@@ -121,6 +121,35 @@ describe('a program', () => {
     expect(() => program.kill('TERM')).toThrow('signal must be a signal such as SIGTERM');
   });
 
+  it.each([1, 2, 3, 4])(
+    'delivers the bytes that it writes before its exit, seed %i',
+    async (seed) => {
+      const world = emptyWorld({ seed });
+      const server = `require('net').createServer((socket) => {
+      socket.on('data', (bytes) => console.log(String(bytes))).on('end', () => console.log('end'));
+    }).listen(80);`;
+      const client = `const socket = require('net').connect(80, 'a', () => {
+      socket.write('last words');
+      process.exit();
+    });`;
+      const a = world.addProgram('a', writeProgram({ 'main.js': server }));
+      world.addProgram('b', writeProgram({ 'main.js': client }));
+      await world.runAsync(1000);
+      expect([a.stdout, a.exitCode]).toEqual(['last words\nend\n', undefined]);
+    },
+  );
+
+  it('does not end while it is paused', async () => {
+    const world = emptyWorld();
+    const file = writeProgram({ 'main.js': 'setImmediate(() => setTimeout(console.log, 5, 1))' });
+    const program = world.addProgram('a', file);
+    world.pause('a');
+    await world.runAsync(100);
+    world.resume('a');
+    await world.runAsync(200);
+    expect([program.stdout, program.exitCode]).toEqual(['1\n', 0]);
+  });
+
   it('does not run if it crashes before its modules do', async () => {
     const world = emptyWorld();
     const marked = writeProgram({ 'main.mjs': 'Object.prototype.marked = true' });

@@ -15,6 +15,7 @@ if (process.argv[2] === 'server') {
       await once(socket, 'open');
     }
     socket.send(text);
-    return JSON.parse(await once(socket, 'message'));
+    const [bytes] = await once(socket, 'message');
+    return JSON.parse(bytes);
   });
 }
