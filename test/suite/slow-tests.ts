@@ -123,7 +123,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/serf/test/snapshot.test.ts',
   'packages/simulation/src/fault-plan.test.ts',
   'packages/simulation/src/report/report.property.test.ts',
-  'packages/simulation/test/programs/{cases-on-node,libraries}.test.ts',
+  'packages/simulation/test/programs/{cases-on-node,conformance,libraries}.test.ts',
   'packages/swim/src/wire/lzw.property.test.ts',
   'packages/swim/src/wire/msgpack.property.test.ts',
   'packages/swim/test/broken-transports.test.ts',

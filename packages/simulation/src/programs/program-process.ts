@@ -5,6 +5,7 @@ import { Readable } from 'node:stream';
 import { realTimers } from '@konsul/runtime';
 import { realGlobal } from '../node-apis/internals.js';
 import type { NodeProcess } from '../node-apis/node-process.js';
+import { createEnvironment, type Variables } from './environment.js';
 import { ownCopy, replace } from './own-copy.js';
 import { createOutputStream, type WriteOutput } from './standard-streams.js';
 
@@ -12,7 +13,7 @@ export interface ProgramProcessOptions {
   readonly node: NodeProcess;
   readonly path: string;
   readonly args: readonly string[];
-  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly env: Variables;
   readonly output: WriteOutput;
   /** Ends the node. */
   readonly end: (exitCode: number) => void;
@@ -54,7 +55,7 @@ export class ProgramProcess {
       argv: [realProcess.execPath, path, ...args],
       execArgv: [],
       features: realGlobal.process.features,
-      env: createEnvironment(env),
+      env: createEnvironment(env, node.host.fail),
       pid: PID_MIN + node.host.incarnation,
       ppid: 1,
       title: 'node',
@@ -145,14 +146,6 @@ export class ProgramProcess {
       this.#events.emit('warning', error);
     });
   }
-}
-
-/** As in Node, every value becomes a string. */
-function createEnvironment(values: ProgramProcessOptions['env']): object {
-  const given = Object.entries(values).filter(([, value]) => value !== undefined);
-  return new Proxy(Object.fromEntries(given), {
-    set: (env, name, value) => Reflect.set(env, name, String(value)),
-  });
 }
 
 function rejected(reason: unknown): Promise<never> {

@@ -13,6 +13,18 @@ import { outputFileFunctions } from './standard-streams.js';
 /** The members of `node:module` that would load code past the program's own loader. */
 const LOADER_INTERNALS = /^(_load|_cache|_extensions|register|registerHooks|runMain|prototype)$/;
 
+/** Programs replace these in order to change Node's own sockets, which would not see the program's copy. */
+const READ_BY_NODE: Readonly<Record<string, readonly string[]>> = {
+  'node:dns': ['lookup'],
+  'node:tls': [
+    'checkServerIdentity',
+    'DEFAULT_CIPHERS',
+    'DEFAULT_ECDH_CURVE',
+    'DEFAULT_MAX_VERSION',
+    'DEFAULT_MIN_VERSION',
+  ],
+};
+
 /** Node's exit code when a top-level `await` can never end. */
 const UNSETTLED_AWAIT_CODE = 13;
 
@@ -79,7 +91,12 @@ export class ProgramStart implements ModuleHost {
     if (name === 'node:module') return this.#moduleFunctions();
     const real: object = realModule().createRequire(this.#options.path)(name);
     if (typeof real === 'function') return real;
-    return replace(ownCopy(real), this.#ownMembers(name, real));
+    const copy = replace(ownCopy(real), this.#ownMembers(name, real));
+    for (const key of READ_BY_NODE[name] ?? []) {
+      const set = (): never => this.refuse(`replacing ${key} of ${name}`);
+      Object.defineProperty(copy, key, { get: () => Reflect.get(real, key), set });
+    }
+    return copy;
   }
 
   #ownMembers(name: string, real: object): object {
@@ -91,6 +108,8 @@ export class ProgramStart implements ModuleHost {
         return diagnosticsMembers(node);
       case 'node:fs':
         return outputFileFunctions(real, node, output);
+      case 'node:tty':
+        return { isatty: () => false };
       case 'node:util':
         return {
           parseArgs: (config?: { args?: string[] }) =>

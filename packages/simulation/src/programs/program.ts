@@ -8,6 +8,7 @@ import { currentProcess } from '../node-apis/node-process.js';
 import type { NodeOptions } from '../simulated-node.js';
 import { refuseOption, requireOption } from '../simulation-error.js';
 import type { WorldNode } from '../world-node.js';
+import { variableProblem } from './environment.js';
 import { isFile } from './package-files.js';
 import { ProgramStart } from './program-start.js';
 
@@ -50,9 +51,13 @@ const RULES: OptionRules<ProgramOptions> = {
     args: option.rule('a list of strings', (list) => Array.isArray(list) && list.every(isText)),
     env: (env, key) => {
       const problem = option.group(env, key);
-      const entries = problem === undefined ? Object.entries(env as object) : [];
-      const [name] = entries.find(([, value]) => value !== undefined && !isText(value)) ?? [];
-      return name === undefined ? problem : `${key}.${name} must be a string`;
+      if (problem !== undefined) return problem;
+      for (const [name, value] of Object.entries(env as object)) {
+        if (value === undefined) continue;
+        const wrong = isText(value) ? variableProblem(name, value) : `${name} must be a string`;
+        if (wrong !== undefined) return `${key}.${wrong}`;
+      }
+      return undefined;
     },
     address: option.anything,
     diskImage: option.anything,

@@ -206,6 +206,8 @@ b\` };
 describe('the run fails', () => {
   it.each([
     ["require('./addon.node')", /the native addon .*addon\.node is not simulated/],
+    ["require('dns').lookup = () => {}", 'replacing lookup of node:dns is not simulated'],
+    ["process.env.TZ = 'Pacific/Chatham'", 'process.env.TZ is not simulated for a single program'],
     ["process.chdir('/')", 'process.chdir is not simulated'],
     ['process.kill(process.pid + 1, 0)', 'process.kill of another process'],
     ["require('module').register('x')", 'Module.register is not simulated'],
@@ -235,6 +237,7 @@ it('addProgram names a wrong call, and adds no node', () => {
   expect(() => world.addProgram('a', `${file}x`)).toThrow(`there is no file ${file}x`);
   expect(add({ args: [80] })).toThrow('args must be a list of strings');
   expect(add({ env: { PORT: 80 } })).toThrow('env.PORT must be a string');
+  expect(add({ env: { NODE_OPTIONS: '-r x' } })).toThrow('env.NODE_OPTIONS is not simulated');
   expect(add({ argv: [] })).toThrow('argv');
   expect(world.nodeNames()).toEqual([]);
 });
