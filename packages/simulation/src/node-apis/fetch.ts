@@ -1,11 +1,15 @@
 import { dispatch, isSupported } from './dispatch.js';
 import type { Dispatch, Handler } from './dispatch-handler.js';
 import { realGlobal } from './internals.js';
-import { perProcess } from './node-process.js';
+import { type NodeProcess, perProcess } from './node-process.js';
 import type { Patches } from './patches.js';
+import { noteUse } from './sharing.js';
 
 /** The garbage collector cancels an unread response, at a time that no seed determines. */
 const responsesOf = perProcess(() => new Set<unknown>());
+
+/** The first node that has used another dispatcher. Undici runs all later timeouts on a timer of that node. */
+let timerOwner: NodeProcess | undefined;
 
 /**
  * Node's own `fetch` runs, and so does a dispatcher that the program has chosen. Only the default dispatcher
@@ -16,6 +20,11 @@ export function patchFetch(patches: Patches): void {
     const response = await real(...values);
     responsesOf(node).add(response);
     return response;
+  });
+  patches.observe('undici:request:create', (node) => {
+    if (node.hasOwnModules) return;
+    timerOwner ??= node;
+    noteUse(timerOwner, 'a timer');
   });
   // Node creates the dispatcher at the first use of such a class.
   new Headers().has('date');

@@ -51,6 +51,7 @@ export class NodeProcess {
   readonly holds: Set<() => boolean> = new Set();
   /** Returns whether the program has handled the error. An unhandled one fails the run. */
   onUncaught: ((error: unknown, origin: UncaughtOrigin) => boolean) | undefined;
+  hasOwnModules = false;
   #chosenPortCount = 0;
 
   constructor({ host, isAlive, world }: ProcessOptions) {

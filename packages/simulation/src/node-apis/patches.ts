@@ -1,3 +1,4 @@
+import { channel } from 'node:diagnostics_channel';
 import { currentProcess, type NodeProcess } from './node-process.js';
 
 /** An intercepted call. */
@@ -66,6 +67,17 @@ export class Patches {
       },
     });
     this.#undos.push(() => Object.defineProperty(owner, name, original));
+  }
+
+  /** Listens to a channel of `node:diagnostics_channel` inside nodes. */
+  observe(name: string, listener: (node: NodeProcess) => void): void {
+    const observed = channel(name);
+    const onMessage = (): void => {
+      const node = currentProcess();
+      if (node !== undefined) listener(node);
+    };
+    observed.subscribe(onMessage);
+    this.#undos.push(() => observed.unsubscribe(onMessage));
   }
 
   restore(): void {

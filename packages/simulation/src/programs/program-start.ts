@@ -61,6 +61,7 @@ export class ProgramStart implements ModuleHost {
   }
 
   async run(): Promise<void> {
+    this.#node.hasOwnModules = true;
     this.#node.onUncaught = (error, origin) => this.process.handleUncaught(error, origin);
     try {
       await this.#loader.runMain(this.#options.path);

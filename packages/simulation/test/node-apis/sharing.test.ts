@@ -45,7 +45,9 @@ it.each(CASES)(
   'a node that uses %s of another gets a warning with both names',
   async (thing, create) => {
     const world = openWorld();
-    world.runIn('a', () => (thing.includes('HTTP') ? http2 : net).createServer().listen(1));
+    world.runIn('a', () =>
+      (thing.includes('HTTP') ? http2.createServer() : net.createServer()).listen(1),
+    );
     const use = world.runIn('a', create);
     await world.runAsync(10);
     expectWarning(`node b used ${thing} of node a. `);

@@ -78,12 +78,7 @@ export const threadPoolPrograms: Programs = {
   'derived keys': () =>
     Promise.all([
       promisify(crypto.pbkdf2)('a', 'b', 1, 8, 'sha256'),
-      promisify(crypto.scrypt as (...values: [string, string, number, object, never]) => void)(
-        'a',
-        'b',
-        8,
-        { N: 2 },
-      ),
+      new Promise((resolve) => crypto.scrypt('a', 'b', 8, { N: 2 }, (_, key) => resolve(key))),
     ]),
   WebCrypto: async () => {
     const digest = await crypto.subtle.digest('SHA-256', Buffer.from('a'));
