@@ -20,7 +20,8 @@ const GROUPS = {
   'the thread pool and other parts': threadPoolPrograms,
 };
 
-describe.each(Object.entries(GROUPS))(
+// The simulated machine follows Linux.
+describe.runIf(process.platform === 'linux').each(Object.entries(GROUPS))(
   '%s gives the same result on Node and in a node',
   (_, programs) => {
     it.each(Object.entries(programs))('%s', async (_, program) => {

@@ -28,7 +28,10 @@ const bodyOf = async (request: http.ClientRequest): Promise<string> =>
 async function raw(url: string, request: string): Promise<string> {
   const socket = net.connect(Number(new URL(url).port), HOST);
   socket.write(request);
-  return (await text(socket)).replace(/Date: \w{3}, .* GMT/g, 'Date: now');
+  let answer = '';
+  // On a busy machine, a timeout can close the connection before the request is read, which resets it.
+  await eventOf(socket.on('data', (bytes) => (answer += bytes)).on('error', String), 'close');
+  return answer.replace(/Date: \w{3}, .* GMT/g, 'Date: now');
 }
 
 const CLOSING = 'GET / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n';
@@ -65,7 +68,7 @@ export const httpPrograms: Programs = {
       keepAliveTimeoutBuffer: 1,
     } as http.ServerOptions),
   'the timeout of a server closes an idle connection': () =>
-    overHttp(silent, (url, server) => server.setTimeout(5) && errorOf(http.get(url))),
+    overHttp(silent, (url, server) => server.setTimeout(5) && raw(url, '')),
   'the events of a request': () =>
     overHttp(ok, (url) =>
       eventsOf(
