@@ -3,7 +3,7 @@ import { currentProcess, type NodeProcess, type UncaughtOrigin } from './node-pr
 import type { Patches } from './patches.js';
 
 /** Holds the node that created a promise. Since Node 24, a rejection has only the context of the code that rejects. */
-const CREATOR = Symbol('simulated node');
+const CREATOR: unique symbol = Symbol('simulated node');
 type Tagged = { [CREATOR]?: NodeProcess };
 
 export function notePromise(node: NodeProcess, promise: Tagged): void {
