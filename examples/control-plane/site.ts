@@ -127,7 +127,8 @@ export async function startSite(options: SiteOptions) {
     const primary = store.state.record?.primary ?? hub;
     const sources = primary === datacenter ? members() : [primary];
     const answers = await Promise.all(sources.map((site) => server.call(site, VERSIONS, null)));
-    if (primary !== datacenter && answers.flat().length === 0) throw new Error(`${primary} is empty`);
+    if (primary !== datacenter && answers.flat().length === 0)
+      throw new Error(`${primary} is empty`);
     const isHeld = () => answers.flat().every((version) => holdsVersion(store.state, version));
     for (let turn = 0; turn < 300 && !isHeld(); turn += 1) await sleep(clock, 200, signal);
     if (!isHeld()) throw new Error('the restored data is still behind');
