@@ -68,6 +68,8 @@ export class ReplicatedStore extends MemoryState implements ReplicationTarget {
     restore: (saved) => this.#restore(saved as Saved),
   };
   readonly #view: GatedView = new GatedView(this);
+  /** The data for applications. It is not ready before `markReplayed`. */
+  readonly view: StoreView = this.#view;
   readonly #submit: (entry: StoreEntry) => Promise<number>;
   #unfinished: Map<string, StoreEntry[]> = new Map();
   /** Results by log index. They stay out of the log's answers, since set-aside items can be large. */
@@ -85,11 +87,6 @@ export class ReplicatedStore extends MemoryState implements ReplicationTarget {
     if (problem !== undefined) refuseOption(problem);
     this.#submit = submit;
     super.watch((keys) => this.#view.noteChange(keys));
-  }
-
-  /** The data for applications. It is not ready before `markReplayed`. */
-  get view(): StoreView {
-    return this.#view;
   }
 
   /**

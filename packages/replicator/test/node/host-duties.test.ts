@@ -399,6 +399,10 @@ describe('ReplicatedStore', () => {
     expect(seen).toEqual([[bytesOf('v3')], [bytesOf('other')]]);
   });
 
+  test('a subclass may have a property `view` of its own', () => {
+    expect(Object.assign(logged('hub').store, { view: 1 }).view).toBe(1);
+  });
+
   test('its view is not ready before the first copy', async () => {
     const { start, clock, wait } = federation();
     const { store } = logged('east');
