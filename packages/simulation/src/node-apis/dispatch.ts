@@ -23,9 +23,13 @@ const METHODS_WITH_BODY = ['POST', 'PUT', 'PATCH', 'QUERY', 'PROPFIND', 'PROPPAT
 /** The options of undici's own calls that change what is sent, and that `dispatch` does not know. */
 const OTHER_OPTIONS = ['query', 'maxRedirections', 'expectContinue', 'servername', 'reset'];
 
+/** Undici refuses these header fields, and most other values of `connection`. */
+const REFUSED_FIELD =
+  /^(transfer-encoding|keep-alive|upgrade|expect):|^connection:(?!(close|keep-alive)$)/i;
+
 const agentsOf = perProcess(() => ({ http: new http.Agent(POOL), https: new https.Agent(POOL) }));
 
-/** True for all requests of `fetch` and `WebSocket`. */
+/** True for all valid requests of `fetch` and `WebSocket`. */
 export function isSupported(wanted: Dispatch): boolean {
   const { method, headers, body } = wanted;
   const isPlain = !body || typeof body === 'string' || ArrayBuffer.isView(body);
@@ -33,6 +37,7 @@ export function isSupported(wanted: Dispatch): boolean {
     (isPlain || Symbol.asyncIterator in body) &&
     method !== 'CONNECT' &&
     !(Symbol.iterator in Object(headers)) &&
+    !Object.entries(headers ?? {}).some((field) => REFUSED_FIELD.test(field.join(':'))) &&
     !OTHER_OPTIONS.some((name) => Reflect.get(wanted, name))
   );
 }
@@ -115,7 +120,7 @@ class Exchange implements Controller {
     request.on('upgrade', (response, socket, head) => this.#onUpgrade(response, socket, head));
     if (!body || typeof body === 'string' || ArrayBuffer.isView(body))
       request.end(body ?? undefined);
-    else Readable.from(body).on('error', this.abort).pipe(request);
+    else Readable.from(withLength(body, this.#wanted)).on('error', this.abort).pipe(request);
   }
 
   #onResponse(response: IncomingMessage): void {
@@ -136,6 +141,11 @@ class Exchange implements Controller {
   }
 
   #onUpgrade(response: IncomingMessage, socket: Socket, head: Buffer): void {
+    if (!this.#wanted.upgrade) {
+      socket.destroy();
+      this.#fail(undiciError('Socket', 'SOCKET', 'bad upgrade'));
+      return;
+    }
     if (head.length > 0) socket.unshift(head);
     const headers = this.#readHeaders(response);
     socket.setTimeout(0);
@@ -206,6 +216,23 @@ function headersOf(url: URL, { method, headers, body, upgrade }: Dispatch): stri
     'content-length': length,
     'transfer-encoding': isStream && length === undefined ? 'chunked' : undefined,
   });
+}
+
+/** Passes a body on, and throws if it does not have the length that its header announces. */
+async function* withLength(
+  body: AsyncIterable<Uint8Array>,
+  { headers }: Dispatch,
+): AsyncIterable<Uint8Array> {
+  const field = Object.entries(headers ?? {}).find(([name]) => /^content-length$/i.test(name));
+  let restBytes = Number(field?.[1] ?? Infinity);
+  for await (const bytes of body) {
+    restBytes -= Buffer.byteLength(bytes);
+    if (restBytes < 0) break;
+    yield bytes;
+  }
+  if (restBytes === 0 || restBytes === Infinity) return;
+  const message = 'Request body length does not match content-length header';
+  throw undiciError('RequestContentLengthMismatch', 'REQ_CONTENT_LENGTH_MISMATCH', message);
 }
 
 function translate(error: NodeJS.ErrnoException): Error {

@@ -102,6 +102,18 @@ export const fetchPrograms: Programs = {
       net.createServer((socket) => socket.on('data', () => socket.end('nonsense\r\n\r\n'))),
       (port) => fetch(`http://${HOST}:${port}`).catch(({ name, cause }) => [name, cause.name]),
     ),
+  'headers that fetch refuses': () =>
+    Promise.all(
+      ['Transfer-Encoding', 'keep-alive', 'upgrade', 'expect'].map((name) =>
+        outcome(mirror, () => ({ headers: { [name]: 'chunked' } }))(),
+      ),
+    ),
+  'a stream that is shorter than its content-length': outcome(String, () => ({
+    method: 'PUT',
+    headers: { 'content-length': '9' },
+    body: new Blob(['a']).stream(),
+    duplex: 'half',
+  })),
   'a timeout': outcome(String, () => ({ signal: AbortSignal.timeout(5) })),
   'an aborted signal': outcome(String, () => ({ signal: AbortSignal.abort() })),
   'a dispatcher of the call': outcome(mirror, () => ({ dispatcher: refusing }) as never),
