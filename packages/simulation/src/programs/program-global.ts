@@ -27,15 +27,25 @@ export function createGlobal(standard: object, own: object): object {
     const setOwn = (value: unknown): void => void replace(global, { [name]: value });
     if (set) Object.defineProperty(global, name, { set: setOwn });
   }
-  const realFetch: typeof fetch = global.fetch;
-  return replace(replace(global, own), {
-    global,
-    globalThis: global,
-    fetch(input: Request, init?: RequestInit): Promise<Response> {
-      const dispatcher = init?.dispatcher ?? global[DISPATCHER];
-      return realFetch(input, dispatcher === undefined ? init : { ...init, dispatcher });
-    },
-  });
+  const handler: ProxyHandler<() => unknown> = {
+    apply: (...values) => withDispatcher(global[DISPATCHER], () => Reflect.apply(...values)),
+    construct: (...values) =>
+      withDispatcher(global[DISPATCHER], () => Reflect.construct(...values)),
+  };
+  for (const name of ['fetch', 'WebSocket'])
+    if (name in global) replace(global, { [name]: new Proxy(global[name], handler) });
+  return replace(replace(global, own), { global, globalThis: global });
+}
+
+/** Node reads its global dispatcher from the real `globalThis`, at the start of a request that has no other. */
+function withDispatcher<Value>(dispatcher: unknown, start: () => Value): Value {
+  const before: unknown = Reflect.get(realGlobal, DISPATCHER);
+  Reflect.set(realGlobal, DISPATCHER, dispatcher ?? before);
+  try {
+    return start();
+  } finally {
+    Reflect.set(realGlobal, DISPATCHER, before);
+  }
 }
 
 /**

@@ -20,6 +20,16 @@ export const CASES: Readonly<Record<string, ProgramCase>> = {
     },
     stdout: 'true 80 red\nstring undefined undefined [object process]\n',
   },
+  'a global dispatcher serves the requests that have none': {
+    files: {
+      'main.js': `const refusing = (name) => ({ dispatch({ method }) { throw new Error(name + method); } });
+        for (const version of [1, 2]) globalThis[Symbol.for('undici.globalDispatcher.' + version)] = refusing('global ');
+        const url = 'http://127.0.0.1:4', print = ({ cause }) => console.log(cause.message);
+        fetch(new Request(url, { dispatcher: refusing('own ') })).catch(print)
+          .then(() => fetch(url, new Request(url, { method: 'PUT' }))).catch(print);`,
+    },
+    stdout: 'own GET\nglobal PUT\n',
+  },
   CommonJS: {
     files: {
       'main.js': `const name = 'li' + 'b';
