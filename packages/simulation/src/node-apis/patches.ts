@@ -1,4 +1,5 @@
 import { channel } from 'node:diagnostics_channel';
+import type { EventEmitter } from 'node:events';
 import { currentProcess, type NodeProcess } from './node-process.js';
 
 /** An intercepted call. */
@@ -78,6 +79,20 @@ export class Patches {
     };
     observed.subscribe(onMessage);
     this.#undos.push(() => observed.unsubscribe(onMessage));
+  }
+
+  /** Listens to an event of an emitter inside nodes. */
+  listen(
+    emitter: EventEmitter,
+    event: string,
+    listener: (node: NodeProcess, ...values: never[]) => void,
+  ): void {
+    const onEvent = (...values: unknown[]): void => {
+      const node = currentProcess();
+      if (node !== undefined) listener(node, ...(values as never[]));
+    };
+    emitter.on(event, onEvent);
+    this.#undos.push(() => emitter.off(event, onEvent));
   }
 
   restore(): void {

@@ -5,6 +5,7 @@ import { Readable } from 'node:stream';
 import { realTimers } from '@konsul/runtime';
 import { realGlobal } from '../node-apis/internals.js';
 import type { NodeProcess } from '../node-apis/node-process.js';
+import { rejected } from '../node-apis/uncaught.js';
 import { createEnvironment, type Variables } from './environment.js';
 import { ownCopy, replace } from './own-copy.js';
 import { createOutputStream, type WriteOutput } from './standard-streams.js';
@@ -146,10 +147,4 @@ export class ProgramProcess {
       this.#events.emit('warning', error);
     });
   }
-}
-
-function rejected(reason: unknown): Promise<never> {
-  const promise = Promise.reject(reason);
-  promise.catch(() => undefined);
-  return promise;
 }

@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
 import net from 'node:net';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import type { ResolvingHost } from '../../src/index.js';
 import { openWorld } from './open-world.js';
 
@@ -40,6 +40,22 @@ it.each<[string, (node: ResolvingHost) => unknown, string?]>([
     message: expect.stringMatching(new RegExp(`node c threw: .*${message}`)),
   });
 });
+
+it.each(['unhandledRejection', 'uncaughtException'])(
+  'a listener of %s handles the errors of its own node',
+  async (event) => {
+    const world = openWorld();
+    const seen: unknown[] = [];
+    const listener = (error: Error): number => seen.push(error.message);
+    onTestFinished(() => void process.off(event, listener));
+    world.runIn('a', () => process.on(event, listener));
+    world.runIn('a', () => void Promise.resolve().then(fail));
+    await world.runAsync(100);
+    world.runIn('b', () => void Promise.resolve().then(fail));
+    await expect(world.runAsync(200)).rejects.toThrow('node b threw');
+    expect(seen).toEqual(['forgotten']);
+  },
+);
 
 it('the errors of a crashed process are ignored', async () => {
   const world = openWorld();
