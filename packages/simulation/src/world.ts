@@ -363,7 +363,7 @@ export class World {
   async close(): Promise<void> {
     for (const name of this.nodeNames()) this.crash(name);
     await nextTurn();
-    this.#interception?.close();
+    await this.#interception?.close();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -3,6 +3,7 @@ import tls, { type DetailedPeerCertificate } from 'node:tls';
 import { nativePrototype } from './internals.js';
 import { type NodeProcess, perProcess } from './node-process.js';
 import type { Call, Patches } from './patches.js';
+import { type Verdict, verdictOf } from './tls-sessions.js';
 
 type VerifyError = Error & { code?: string };
 
@@ -13,7 +14,6 @@ interface TlsHandle {
   readonly oncertcb?: unknown;
   isSessionReused(): boolean;
   getPeerCertificate(hasChain: boolean): DetailedPeerCertificate | undefined;
-  getpeername(into: object): void;
 }
 
 const DATE_CODES = ['CERT_HAS_EXPIRED', 'CERT_NOT_YET_VALID'];
@@ -24,8 +24,8 @@ const PEM = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
 /** The CAs of each context in PEM; `opaque` if it also has a revocation list or a PFX file. */
 const trusted = new WeakMap<object, string[] | 'opaque'>();
-/** A resumed session has no chain, and keeps the result of its first handshake. */
-const resultsOf = perProcess(() => new Map<string, VerifyError | null>());
+/** A server's verdicts on the certificates of clients, by fingerprint. */
+const clientVerdictsOf = perProcess(() => new Map<string | undefined, Verdict>());
 
 /**
  * Checks the dates of a peer's certificates against the node's clock. OpenSSL uses the machine's clock, and
@@ -51,16 +51,20 @@ export function patchCertificates(patches: Patches): void {
 function verifyError({ node, self: handle, real }: Call<TlsHandle>): VerifyError | null {
   const found = real() as VerifyError | null;
   const chain = chainOf(handle.getPeerCertificate(true));
-  const peer = {};
-  handle.getpeername(peer);
-  const key = handle.oncertcb ? String(chain[0]?.fingerprint256) : JSON.stringify(peer);
-  const results = resultsOf(node);
-  if (handle.isSessionReused() && results.has(key)) return results.get(key) ?? null;
+  const verdict = handle.oncertcb ? clientVerdict(node, chain) : verdictOf(handle);
+  // A resumed session keeps the result of its first handshake.
+  if (handle.isSessionReused() && verdict.error !== undefined) return verdict.error;
   if (chain.length === 0) return found;
   const isMasked = DATE_CODES.includes(found?.code ?? '');
-  const result = checkDates(node, chain) ?? (isMasked ? checkChain(node, handle, chain) : found);
-  results.set(key, result);
-  return result;
+  verdict.error = checkDates(node, chain) ?? (isMasked ? checkChain(node, handle, chain) : found);
+  return verdict.error;
+}
+
+function clientVerdict(node: NodeProcess, [leaf]: X509Certificate[]): Verdict {
+  const verdicts = clientVerdictsOf(node);
+  const verdict = verdicts.get(leaf?.fingerprint256) ?? {};
+  verdicts.set(leaf?.fingerprint256, verdict);
+  return verdict;
 }
 
 /** The peer's certificate and its issuers, as far as the peer or the context has them. */

@@ -5,13 +5,14 @@ import { refuseOption } from '../simulation-error.js';
 import type { WorldNodes } from '../world-nodes.js';
 import { boundHost } from './bound-host.js';
 import { patchCertificates } from './certificates.js';
+import { patchDefaults } from './defaults.js';
 import { patchFetch } from './fetch.js';
 import { patchHttp } from './http.js';
 import { patchNames } from './names.js';
 import { NodeProcess, type ProcessWorld, stopTracking } from './node-process.js';
 import { Patches } from './patches.js';
 import { patchRandomness } from './randomness.js';
-import { RealTurns } from './real-turns.js';
+import { nextTurn, RealTurns } from './real-turns.js';
 import { patchRefusals } from './refusals.js';
 import { watchResources } from './resources.js';
 import { patchStandardOutput } from './standard-output.js';
@@ -19,6 +20,7 @@ import { patchTcp } from './tcp.js';
 import { patchThreadPool } from './thread-pool.js';
 import { patchTime } from './time.js';
 import { patchTimers } from './timers.js';
+import { patchTlsSessions } from './tls-sessions.js';
 import { patchUdp } from './udp.js';
 import { patchUncaught } from './uncaught.js';
 
@@ -32,6 +34,8 @@ const PARTS = [
   patchUdp,
   patchHttp,
   patchCertificates,
+  patchTlsSessions,
+  patchDefaults,
   patchThreadPool,
   patchUncaught,
   patchRefusals,
@@ -86,13 +90,16 @@ export class Interception implements ProcessWorld {
     return (this.#processes.get(name)?.at(-1) ?? refuseOption('the world is closed')).run(work);
   }
 
-  close(): void {
+  async close(): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;
     for (const node of [...this.#processes.values()].flat()) {
-      for (const cleanup of node.cleanups) cleanup();
+      // A session of HTTP/2 ends before its socket.
+      for (const cleanup of [...node.cleanups].reverse()) node.run(cleanup);
     }
     this.#processes.clear();
+    // Native code reports cancelled writes in the next turn, and the nodes' callbacks must not reach the real machine.
+    await nextTurn();
     openCount -= 1;
     if (openCount === 0) uninstall?.();
   }

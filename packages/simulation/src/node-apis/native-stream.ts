@@ -14,6 +14,8 @@ export interface NativeStream {
   finishShutdown(request: StreamRequest, status: number): void;
   writeBuffer(request: StreamRequest, bytes: Uint8Array): unknown;
   onread?: () => void;
+  /** Only a TLS stream has this function. */
+  destroySSL?(): void;
 }
 
 /** The far end of a native stream. A number is a status of libuv, and 0 means success. */

@@ -1,8 +1,8 @@
 import { type AsyncHook, createHook } from 'node:async_hooks';
+import { adoptHttp2Session } from './http2-session.js';
 import { adoptMessagePort } from './message-ports.js';
 import { currentProcess, type NodeProcess } from './node-process.js';
 import { refuseResource } from './refusals.js';
-import { noteCalls } from './sharing.js';
 import { adoptCryptoJob } from './thread-pool.js';
 import { adoptImmediate, adoptTimeout } from './timers.js';
 import { notePromise } from './uncaught.js';
@@ -35,9 +35,4 @@ export function watchResources(): AsyncHook {
     else if (REFUSED.test(type)) refuseResource(node, type);
   };
   return createHook({ init }).enable();
-}
-
-function adoptHttp2Session(node: NodeProcess, session: object): void {
-  node.world.turns.expectImmediates();
-  noteCalls(node, session, 'request', 'an HTTP/2 session');
 }

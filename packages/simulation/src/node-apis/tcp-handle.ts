@@ -36,6 +36,8 @@ export class TcpHandle implements StreamEnd {
   /** Are called when the handle closes. */
   readonly closeListeners: (() => void)[] = [];
   readonly #reader: TcpReader;
+  /** The writes and shutdowns that native code waits for. */
+  readonly #requests = new Map<StreamRequest, 'finishWrite' | 'finishShutdown'>();
   #stream: MemoryStream | undefined;
   #local: Endpoint = { host: '0.0.0.0', port: 0 };
   #remote: Endpoint | undefined;
@@ -102,8 +104,12 @@ export class TcpHandle implements StreamEnd {
 
   write(request: StreamRequest, bytes: Uint8Array): number {
     const status = this.tryWrite(bytes);
-    if (status === 0) this.node.defer(() => this.native.finishWrite(request, 0));
-    if (status !== undefined) return status;
+    if (status) return status;
+    this.#requests.set(request, 'finishWrite');
+    if (status === 0) {
+      this.node.defer(() => this.#finish(request, 0));
+      return 0;
+    }
     this.#blockedWrite = request;
     this.#bytesWritten += bytes.length;
     this.#stream?.write(bytes);
@@ -114,8 +120,24 @@ export class TcpHandle implements StreamEnd {
     if (this.#stream === undefined) return statusOf('ENOTCONN');
     this.#writeError ??= 'EPIPE';
     this.#stream.end();
-    this.node.defer(() => this.native.finishShutdown(request, 0));
+    this.#requests.set(request, 'finishShutdown');
+    this.node.defer(() => this.#finish(request, 0));
     return 0;
+  }
+
+  /** Ends the requests of a process that has ended. Native code holds them, and through them the whole world. */
+  free(): void {
+    this.#stream = undefined;
+    for (const request of [...this.#requests.keys()]) {
+      Reflect.set(request, 'oncomplete', () => undefined);
+      this.#finish(request, statusOf('ECANCELED'));
+    }
+  }
+
+  #finish(request: StreamRequest, status: number): void {
+    const method = this.#requests.get(request);
+    this.#requests.delete(request);
+    if (method !== undefined) this.native[method](request, status);
   }
 
   #addTcpMethods(): void {
@@ -195,7 +217,7 @@ export class TcpHandle implements StreamEnd {
   #unblockWrite(status: number): void {
     const request = this.#blockedWrite;
     this.#blockedWrite = undefined;
-    if (request !== undefined) this.node.defer(() => this.native.finishWrite(request, status));
+    if (request !== undefined) this.node.defer(() => this.#finish(request, status));
   }
 
   #close(isReset: boolean, done: (() => void) | undefined): number {

@@ -121,7 +121,7 @@ function attach(handle: TcpHandle, socket: Socket): NativeStream {
   const { node, native } = handle;
   if (ownerOf(native) === undefined) setOwner(native, socket);
   keepInNode(node, socket);
-  const cleanup = (): void => freeParser(ownerOf(topLayerOf(native)));
+  const cleanup = (): void => free(handle);
   node.cleanups.add(cleanup);
   handle.closeListeners.push(() => node.cleanups.delete(cleanup));
   return native;
@@ -157,12 +157,23 @@ interface Parser {
   close(): void;
 }
 
-/** Native code holds the HTTP parser of an open socket, and through it the whole world. */
+/** Native code holds the HTTP parser and the unfinished writes of a socket, and through them the whole world. */
+function free(handle: TcpHandle): void {
+  const layer = topLayerOf(handle.native);
+  const top = ownerOf<Socket>(layer);
+  // The node has ended, so its listeners must not run. Node's own would use the freed parser.
+  top.removeAllListeners().on('error', () => undefined);
+  freeParser(top);
+  handle.free();
+  // TLS holds a write until the handshake has ended.
+  if (layer.destroySSL === undefined || top.writableLength === 0) return;
+  top.destroy();
+  layer.destroySSL();
+}
+
 function freeParser(socket: Socket & { parser?: Parser | null }): void {
   const { parser } = socket;
   if (parser?.socket !== socket) return;
-  // Node's listeners would use the freed parser.
-  socket.removeAllListeners().on('error', () => undefined);
   parser.unconsume();
   parser.remove();
   parser.close();

@@ -1,14 +1,17 @@
 import { once } from 'node:events';
 import http2 from 'node:http2';
+import net from 'node:net';
 import { text } from 'node:stream/consumers';
 import tls from 'node:tls';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
 import {
   createAuthority,
   type IssuedCertificate,
   selfSigned,
 } from '../../../../test/support/certificate-authority.js';
-import type { World } from '../../src/index.js';
+import { World } from '../../src/index.js';
 import { inNode, openWorld } from './open-world.js';
 
 const DAY_MS = 86_400_000;
@@ -61,6 +64,58 @@ describe('certificates are checked against the clock of the node', () => {
     expect(await greeting(world, identityOf(current)).catch(() => '')).toBe('');
     expect(world.trace.lines().join()).toContain('b: certificate has expired');
   });
+});
+
+it.each<[tls.TlsOptions, number]>([
+  [{}, 7200],
+  [{ sessionTimeout: 60 }, 60],
+  [{ sessionTimeout: 60, maxVersion: 'TLSv1.2' }, 60],
+])('with %o, a session can be resumed for %i seconds', async (options, seconds) => {
+  const world = openWorld(1, { wallStartMs: Date.now() });
+  serve(world, current, options);
+  const connect = (session?: Buffer): tls.TLSSocket =>
+    tls.connect(443, 'b', { ca: authority.pem, session });
+  const [session] = await inNode(world, 'a', () => once(connect(), 'session'));
+  const isResumedAt = async (atSeconds: number): Promise<boolean> => {
+    await world.runAsync(atSeconds * 1000);
+    const socket = world.runIn('a', () => connect(session));
+    await world.complete(once(socket, 'secureConnect'));
+    return socket.isSessionReused();
+  };
+  expect([await isResumedAt(seconds - 1), await isResumedAt(seconds + 1)]).toEqual([true, false]);
+});
+
+it('a ping of HTTP/2 measures the time of its node', async () => {
+  const world = openWorld();
+  world.runIn('b', () => http2.createServer().listen(1));
+  const answer = await inNode(world, 'a', async () => {
+    const [session] = await once(http2.connect('http://b:1'), 'connect');
+    return new Promise((resolve) => session.ping((...values: unknown[]) => resolve(values)));
+  });
+  expect(answer).toEqual([null, 10, Buffer.alloc(8)]);
+});
+
+it.each<[string, (bytes: Buffer) => unknown]>([
+  ['HTTP/2', (bytes) => http2.connect('http://b:1').request({ ':method': 'PUT' }).end(bytes)],
+  ['TLS', (bytes) => tls.connect(2, 'b').write(bytes)],
+  ['TCP', (bytes) => net.connect(2, 'b').write(bytes)],
+])('a closed world with an unfinished write of %s is collected', async (_, send) => {
+  setFlagsFromString('--expose-gc');
+  const collect = runInNewContext('gc');
+  const run = async (): Promise<WeakRef<object>> => {
+    const world = new World({ seed: 1, interceptsNodeApis: true });
+    world.addNode('b', () => void [http2.createServer().listen(1), net.createServer().listen(2)]);
+    world.addNode('a', () => void send(Buffer.alloc(5_000_000)));
+    await world.runAsync(100).finally(() => world.close());
+    return new WeakRef(world.trace);
+  };
+  const traces = [await run(), await run(), await run()];
+  await expect
+    .poll(() => {
+      collect();
+      return traces.filter((trace) => trace.deref()).length;
+    })
+    .toBeLessThan(2);
 });
 
 describe('a certificate that has expired only on the machine’s clock', () => {

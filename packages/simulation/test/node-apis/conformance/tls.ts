@@ -129,6 +129,17 @@ export const tlsPrograms: Programs = {
       second.destroy();
       return result;
     }),
+  'a resumed session keeps the result of its own handshake': () =>
+    overTls(
+      async (client, _, port) => {
+        const [session] = await once(client, 'session');
+        const options = { port, host: HOST, rejectUnauthorized: false };
+        await echoed(tls.connect({ ...options, ca }).on('error', String));
+        const resumed = tls.connect({ ...options, session }).on('error', String);
+        return [await echoed(resumed), resumed.isSessionReused(), resumed.authorized];
+      },
+      { ca: undefined, rejectUnauthorized: false },
+    ),
   'the second address of a name': () =>
     overTls((client) => echoed(client), { host: 'localhost', lookup: lookupOf('::1', HOST) }),
   'a refused connection': () => errorOf(tls.connect(CLOSED_PORT, HOST)),
