@@ -19,6 +19,8 @@ interface Channel {
 const FIRST_FAMILY: Readonly<Record<string, number>> = { 1: 4, 2: 6 };
 const QUERY_MS = 1;
 
+const cancelCounts = new WeakMap<Channel, number>();
+
 /** Replaces the native resolvers, so that Node's own code checks the arguments and builds the errors. */
 export function patchNames(patches: Patches): void {
   patches.inNodes(os, 'hostname', ({ node }) => node.host.name);
@@ -35,11 +37,19 @@ export function patchNames(patches: Patches): void {
     patches.inNodes(prototype, type, ({ node, self }, request: Request, name: string) => {
       if (JSON.stringify(self.getServers()) !== machineServers)
         node.refuse(`after setServers, the DNS call ${type}`);
-      const answer = node.bind(() => request.oncomplete(...query(node, type, name)));
+      const askedAt = cancelCounts.get(self);
+      const answer = node.bind(() =>
+        cancelCounts.get(self) === askedAt
+          ? request.oncomplete(...query(node, type, name))
+          : request.oncomplete('ECANCELLED'),
+      );
       node.timers.after(QUERY_MS, answer);
       return 0;
     });
   }
+  patches.inNodes(prototype, 'cancel', ({ self }) => {
+    cancelCounts.set(self, (cancelCounts.get(self) ?? 0) + 1);
+  });
 }
 
 function lookup(

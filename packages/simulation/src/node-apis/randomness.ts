@@ -14,7 +14,9 @@ export function patchRandomness(patches: Patches): void {
     fill(node, real(size) as Buffer);
   patches.inNodes(Math, 'random', ({ node }) => randomRatio(node.host.rng));
   patches.inNodes(crypto, 'randomUUID', randomUuid);
-  patches.inNodes(crypto, 'randomBytes', withCallback(randomBytes));
+  patches.inNodes(crypto, 'randomUUIDv7', randomUuidV7);
+  for (const name of ['randomBytes', 'pseudoRandomBytes', 'prng', 'rng'])
+    patches.inNodes(crypto, name, withCallback(randomBytes));
   patches.inNodes(crypto, 'randomFill', withCallback(randomFill));
   patches.inNodes(crypto, 'randomFillSync', randomFill);
   patches.inNodes(crypto, 'randomInt', withCallback(randomInt));
@@ -46,6 +48,11 @@ function randomInt({ node, real }: Call, first: number, second?: number): number
   real(first, second);
   const [min, max] = second === undefined ? [0, first] : [first, second];
   return min + Math.floor(randomRatio(node.host.rng) * (max - min));
+}
+
+function randomUuidV7(call: Call): string {
+  const time = Math.floor(call.node.host.clock.wallMs()).toString(16).padStart(12, '0');
+  return `${time.slice(0, 8)}-${time.slice(8)}-7${randomUuid(call).slice(15)}`;
 }
 
 function randomUuid({ node }: Call): string {

@@ -17,6 +17,7 @@ export function patchRefusals(patches: Patches): void {
   const listed = Object.entries(REFUSED).flatMap(([path, names]) => functionsOf(path, names));
   for (const { owner, name, call } of [...asynchronousFileFunctions(), ...listed])
     patches.inNodes(owner, name, ({ node }) => node.refuse(isLoadingModule() ? IMPORT : call));
+  patches.inNodes(Atomics, 'waitAsync', ({ node }) => node.refuse('Atomics.waitAsync'));
   const threads = builtin('worker_threads');
   const worker = new Proxy(Reflect.get(threads, 'Worker'), {
     construct: (...values) =>
