@@ -43,7 +43,7 @@ function isLoadingModule(): boolean {
 
 function describe(type: string, origin: Error): Error {
   // Of Node's own frames below the hook, the outermost with a name is the function that the program called.
-  const frames = /(?:\n +at .*\bnode:.*)+/.exec(origin.stack ?? '')?.[0] ?? type;
+  const frames = /(?:\n +at (?:.*\bnode:|new Promise ).*)+/.exec(origin.stack ?? '')?.[0] ?? type;
   if (frames.includes('modules/esm')) return notSimulated(IMPORT);
   const call =
     frames
