@@ -100,6 +100,8 @@ const RULES: OptionRules<AnyFaultPlanOptions> = {
 export function generateFaultPlan(rng: Rng, options: FaultPlanOptions): FaultPlan;
 /** With `reset` among the `types`, the plan also resets single connections. */
 export function generateFaultPlan(rng: Rng, options: AnyFaultPlanOptions): AnyFaultPlan;
+// `ReturnType` and `Parameters` see only the last signature.
+export function generateFaultPlan(rng: Rng, options: FaultPlanOptions): FaultPlan;
 export function generateFaultPlan(rng: Rng, options: AnyFaultPlanOptions): AnyFaultPlan {
   checkArgument('rng', rng, option.rng);
   checkPlanOptions(options);
