@@ -6,6 +6,7 @@ import type { WorldNodes } from '../world-nodes.js';
 import { boundHost } from './bound-host.js';
 import { patchCertificates } from './certificates.js';
 import { patchDefaults } from './defaults.js';
+import { patchFakeTimers } from './fake-timers.js';
 import { patchFetch } from './fetch.js';
 import { patchHttp } from './http.js';
 import { patchNames } from './names.js';
@@ -25,6 +26,7 @@ import { patchUdp } from './udp.js';
 import { patchUncaught } from './uncaught.js';
 
 const PARTS = [
+  patchFakeTimers,
   patchFetch,
   patchTimers,
   patchTime,

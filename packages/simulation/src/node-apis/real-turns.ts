@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { SimulationError } from '../simulation-error.js';
+import { refuseChangedFakeClock } from './fake-clock.js';
 import { realProcess } from './internals.js';
 
 /** Waits for a real turn of the event loop. It is taken before any world wraps the function. */
@@ -41,8 +42,9 @@ export class RealTurns {
     this.#hasMessage = true;
   }
 
-  /** @throws SimulationError `LIVELOCK`. */
+  /** @throws SimulationError `LIVELOCK`, or `OPTION_INVALID` after a change of fake timers. */
   async finish(): Promise<void> {
+    refuseChangedFakeClock();
     for (let turn = 0; turn < MESSAGE_TURNS_MAX; turn += 1) {
       waitingCount += 1;
       await nextTurn();

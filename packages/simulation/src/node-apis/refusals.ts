@@ -24,6 +24,10 @@ export function patchRefusals(patches: Patches): void {
       currentProcess()?.refuse('new Worker') ?? Reflect.construct(...values),
   });
   patches.set(threads, 'Worker', worker);
+  // The locks of Node 24 belong to the whole process, so nodes would wait for each other.
+  const locks = Object.getPrototypeOf(Reflect.get(threads, 'locks') ?? {});
+  for (const name of ['request', 'query'])
+    patches.inNodes(locks, name, ({ node }) => node.refuse(`navigator.locks.${name}`));
 }
 
 /** Fails a node that has started real work past the patches, through a function that was taken earlier. */

@@ -1,4 +1,5 @@
 import os from 'node:os';
+import { performance } from 'node:perf_hooks';
 import process from 'node:process';
 import { systemClock } from '@konsul/runtime';
 import { currentProcess, type NodeProcess } from './node-process.js';
