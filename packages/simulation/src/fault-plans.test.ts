@@ -122,6 +122,16 @@ describe('faultPlans', () => {
     expect(text(['crash', 'reset'])).toMatch(/^at 0ms for 1ms reset \w+ > \w+\n$/);
   });
 
+  it('offers no plan that is as long as the present one, so shrinking ends', () => {
+    const plans = faultPlans(fc, { nodes, durationMs: 60_000, types: ['pause'] });
+    let tryCount = 0;
+    const isLong = (plan: AnyFaultPlan) => {
+      expect(++tryCount).toBeLessThan(1000);
+      return plan.some(({ durationMs }) => durationMs >= 50);
+    };
+    expect(shrunk(plans, isLong).map(({ durationMs }) => durationMs)).toEqual([50]);
+  });
+
   it('keeps downCountMax while it shrinks', () => {
     const plans = faultPlans(fc, { nodes, durationMs: 60_000, types: ['pause'] });
     const hitsBoth = (plan: AnyFaultPlan) =>

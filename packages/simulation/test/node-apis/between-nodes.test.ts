@@ -142,6 +142,17 @@ describe('keepalive', () => {
     expect(errors).toEqual(['ECONNRESET', 120]);
   });
 
+  it('sends no probes after it is turned off', async () => {
+    const world = openWorld();
+    world.runIn('b', () => net.createServer().listen(7));
+    const socket = world.runIn('a', () => net.connect(7, 'b'));
+    await world.complete(once(socket, 'connect'));
+    socket.setKeepAlive(true, 1000).setKeepAlive(false);
+    world.crash('b');
+    await world.runAsync(1e8);
+    expect(socket.destroyed).toBe(false);
+  });
+
   it('survives a cut that ends before the last probe', async () => {
     const world = openWorld();
     const { errors } = await idleConnection(world);

@@ -20,6 +20,14 @@ const COUNTER = `let count = 0;
   }).listen(80);`;
 
 describe('a program', () => {
+  it('knows which of its modules is the main one', async () => {
+    const output = await outputOf({
+      'main.mjs': `import { main } from './lib.mjs'; console.log(import.meta.main, main);`,
+      'lib.mjs': 'export const { main } = import.meta;',
+    });
+    expect(output).toBe('true false\n');
+  });
+
   it('forgets its modules at a crash or an exit, which ends no other node', async () => {
     const world = emptyWorld();
     const file = pathToFileURL(writeProgram({ 'server.js': COUNTER }));
