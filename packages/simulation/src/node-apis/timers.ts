@@ -45,11 +45,11 @@ export function patchTimers(patches: Patches): void {
         ),
       );
     }
-    const clear = owner.clearImmediate;
     // A test may stop a node's immediate from outside, so the immediate decides, not the caller.
-    patches.set(owner, 'clearImmediate', (immediate: Immediate) =>
-      (immediates.get(immediate) ?? clear)(immediate),
-    );
+    const apply = (clear: (given: Immediate) => void, _: unknown, [immediate]: [Immediate]): void =>
+      (immediates.get(immediate) ?? clear)(immediate);
+    // A proxy keeps the properties by which fake timers restore the original.
+    patches.set(owner, 'clearImmediate', new Proxy(owner.clearImmediate, { apply }));
   }
   for (const name of ['setTimeout', 'setInterval', 'setImmediate'] as const)
     patches.inNodes(promises, name, (_, ...values) => callForProgram(REAL.promises[name], values));

@@ -30,11 +30,12 @@ it('a run fails by name if fake timers come after the world', async () => {
 });
 
 it('a run fails by name if fake timers go before the world', async () => {
-  const real = performance;
+  const real = [performance, clearImmediate, setTimeout, Date];
   vi.useFakeTimers();
   const world = openWorld();
   vi.useRealTimers();
   await expect(world.runAsync(10)).rejects.toThrow('useRealTimers after world.close');
   await world.close();
-  expect(performance).toBe(real);
+  const restored = [performance, clearImmediate, setTimeout, Date];
+  for (const [at, value] of restored.entries()) expect(value).toBe(real[at]);
 });
