@@ -127,12 +127,14 @@ it('code outside of nodes is untouched, and the last close restores the globals'
 
 // Node has them since version 24.
 const locks = globalThis.navigator?.locks;
-it.runIf(locks)('the locks of the whole process are refused', async () => {
-  const world = openWorld();
-  void world.runIn('a', async () => locks.request('job', String)).catch(String);
-  await expect(world.runAsync(1)).rejects.toThrow('navigator.locks.request is not');
-  expect(await locks.request('job', () => 'outside')).toBe('outside');
-});
+if (locks !== undefined) {
+  it('the locks of the whole process are refused', async () => {
+    const world = openWorld();
+    void world.runIn('a', async () => locks.request('job', String)).catch(String);
+    await expect(world.runAsync(1)).rejects.toThrow('navigator.locks.request is not');
+    expect(await locks.request('job', () => 'outside')).toBe('outside');
+  });
+}
 
 it('calls that would test nothing are refused', async () => {
   const world = openWorld();
