@@ -88,7 +88,7 @@ export interface FederatedServer extends DatacenterCalls, AsyncDisposable {
   readonly pool: TypedConnectionPool;
   /**
    * Adds an entry to this server's `peers` until it closes, or replaces the entry's addresses. It does
-   * not wait for the other side. As in `peers`, the entry may be that of our own datacenter.
+   * not wait for the other side. As in `peers`, the entry may list the servers of our own datacenter.
    */
   link(datacenter: string, addresses?: readonly string[]): Promise<void>;
   /**

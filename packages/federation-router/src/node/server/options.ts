@@ -110,6 +110,8 @@ export function checkLink(
   const problem =
     datacenterRule(datacenter, 'the datacenter') ?? option.texts(addresses, 'addresses');
   if (problem !== undefined) refuseOption(problem);
+  if (datacenter === options.datacenter && addresses.length === 0)
+    refuseOption(`"${datacenter}" is our own datacenter`);
   if (usesRelays(options)) checkRelayedName(datacenter);
 }
 
