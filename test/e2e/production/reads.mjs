@@ -115,6 +115,8 @@ function ruleReads(ids) {
   return [
     read('config/service-defaults', 50, 25, 0),
     read('config/service-intentions', 50, 25, 0),
+    forAll('exported-services', /^\[\]/, { isNew: true }),
+    forAll('peerings', /^\[\]/, { isNew: true }),
     forOperators('config/service-defaults/open-svc-1', /"tcp"/),
     forManagers('config/service-intentions/classified-svc-1', /"deny"/),
     forOperators('connect/ca/configuration', /"LeafCertTTL"/),
@@ -188,6 +190,8 @@ function operatorReads(ids) {
     read('internal/ui/instances/open-svc-1', 100, 50, 0),
     read('internal/ui/keys?search=99', /"classified\/99"/, /"open\/99"/, NOTHING),
     forOperators('internal/ui/map', /"dc2"/),
+    read('internal/ui/node/open-node-1', 50, 25, MISSING, { isNew: true, ...itemsOf('Services') }),
+    read('internal/ui/nodes', 100, 50, 0, { isNew: true }),
     read('internal/ui/now', /classified-node-0/, /open-node-0/, NOTHING, ofRollouts),
     forOperators('internal/ui/servers', /dc1-server-3/),
     read(
@@ -199,6 +203,7 @@ function operatorReads(ids) {
     read('internal/ui/services', 52, 26, 0),
     read('internal/ui/short-node/open-node-1', 50, 25, 0, itemsOf('Instances')),
     read('internal/ui/short-nodes', 100, 50, 0),
+    read('internal/ui/short-services', 52, 26, 0, { isNew: true }),
     forOperators('operator/area', /"dc2"/),
     forOperators(`operator/area/${ids.area}`, /"dc2"/),
     forOperators(`operator/area/${ids.area}/members`, /dc2-server-1/),

@@ -14,8 +14,20 @@ const laterReleases = [
   {
     reason: 'later releases have more fields, which are empty here',
     kind: ANY,
-    path: /\.(Interval|Timeout|ExposedPort|(Service)?Proxy\.Mode|ServiceSocketPath|NotModified|Backend)$/,
-    when: (found) => isAdded(found) && (!found.konsul || found.konsul === '0s'),
+    path: /\.(Interval|Timeout|ExposedPort|(Service)?Proxy\.Mode|ServiceSocketPath|NotModified|Backend|PeerName|Service\.(Peer|SamenessGroup)|TransparentProxy|AccessLogs)$/,
+    when: (found) => isAdded(found) && (isEmpty(found.konsul) || found.konsul === '0s'),
+  },
+  {
+    reason: "later releases have more empty fields in the definitions of an agent's checks",
+    kind: /^agent health$/,
+    path: /\.Definition\.(TLSServerName|TCPUseTLS|UDP|GRPC|GRPCUseTLS|OSService)$/,
+    when: (found) => isAdded(found) && !found.konsul,
+  },
+  {
+    reason: 'later releases say in the body whether the token has hidden something',
+    kind: /^(txn |query (execute|explain)|unusual)/,
+    path: /^body\.ResultsFilteredByACLs$/,
+    when: (found) => isAdded(found) && (isNarrow(found) || found.konsul === false),
   },
   {
     reason: "later releases name the datacenter of an agent's service",
@@ -104,24 +116,31 @@ const laterReleases = [
 /** The same meaning in another form. */
 const forms = [
   {
-    reason: 'an empty list or map is null or missing in one answer',
+    reason: 'an empty list or map is null in one answer',
     kind: ANY,
-    path: /(Meta|TaggedAddresses|Tags|Checks|Datacenters|MeshGateway|Expose)$|^body\.(Services|web|db|api|\*)$/,
+    path: /(Meta|TaggedAddresses|Tags|Checks|Datacenters|Header)$|^body\.(Services|web|db|api|\*)$/,
     when: ({ consul, konsul }) =>
+      (konsul !== undefined || consul === null) &&
       [consul, konsul].every((one) => typeof (one ?? null) === 'object' && isEmpty(one)),
   },
   {
-    reason: "an agent's health shows the type of a check, and no empty definition",
+    reason: "an agent's health shows the type of a check",
     kind: /^agent health$/,
-    path: /^body\.Checks\.\*\.(Type|Definition\.\w+)$/,
+    path: /^body\.Checks\.\*\.Type$/,
     when: ({ consul, konsul }) =>
-      (!consul || consul === '0s') && [undefined, 'ttl', 'maintenance'].includes(konsul),
+      !consul && ['ttl', 'maintenance'].includes(konsul),
   },
   {
     reason: 'Consul repeats some headers in the body, and fills them only in part',
     kind: /^(txn |query explain|unusual)/,
     path: /^body\.(Index|ConsistencyLevel|LastContact|KnownLeader)$/,
-    when: ({ consul, konsul }) => konsul === undefined || consul === 0 || consul === '',
+    when: ({ consul, konsul }) => konsul !== undefined && (consul === 0 || consul === ''),
+  },
+  {
+    reason: 'a transaction with an unknown verb fails as a write; in Consul it fails as a read',
+    kind: /^unusual$/,
+    path: /^body\.(Index|ConsistencyLevel|LastContact|KnownLeader)$/,
+    when: (found) => isDropped(found) && found.operation.body?.[0]?.KV?.Verb === 'unheard',
   },
   {
     reason: 'the built-in policy is described in other words',

@@ -29,7 +29,10 @@ test("an entry is written in the format of files, and shown with the API's names
     Protocol: 'http',
     ExternalSNI: 'web.example',
     Meta: { team_name: 'a' },
-    UpstreamConfig: { Defaults: { ConnectTimeoutMs: 500 } },
+    UpstreamConfig: { Defaults: { ConnectTimeoutMs: 500, Peer: '', MeshGateway: {} } },
+    TransparentProxy: {},
+    MeshGateway: {},
+    Expose: {},
     CreateIndex: 1,
     ModifyIndex: 1,
   };
@@ -165,10 +168,11 @@ test.each([
     },
     {
       UpstreamConfig: {
-        Overrides: [{ Name: 'db', EnvoyListenerJSON: '{}', EnvoyClusterJSON: '' }],
+        Overrides: [{ Name: 'db', EnvoyListenerJSON: '{}', EnvoyClusterJSON: '', Peer: '', MeshGateway: {} }],
       },
       MaxRequestHeadersKB: 96,
-      EnvoyExtensions: [{ Name: 'builtin/lua', Arguments: { proxy_type: 'x', Script: 'y' } }],
+      EnvoyExtensions: [{ Name: 'builtin/lua', Arguments: { proxy_type: 'x', Script: 'y' }, Required: false, ConsulVersion: '', EnvoyVersion: '' }],
+ Protocol: '', TransparentProxy: {}, MeshGateway: {}, Expose: {},
     },
   ],
   [
@@ -198,7 +202,7 @@ test.each([
   ],
   [
     { kind: 'mesh', tls: { incoming: { tls_min_version: 'TLSv1_2' } }, peering: null },
-    { TLS: { Incoming: { TLSMinVersion: 'TLSv1_2' } }, Peering: null },
+    { TLS: { Incoming: { TLSMinVersion: 'TLSv1_2' } }, Peering: null, TransparentProxy: { MeshDestinationsOnly: false } },
   ],
   [
     {

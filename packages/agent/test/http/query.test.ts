@@ -99,6 +99,8 @@ describe('a prepared query', () => {
         NodeMeta: null,
         ServiceMeta: null,
         Connect: false,
+        Peer: '',
+        SamenessGroup: '',
       },
       DNS: { TTL: '10s' },
       CreateIndex: 1,

@@ -106,6 +106,7 @@ function samples(): Readonly<Record<string, Sample>> {
     'GET /v1/health/service/*': { path: '/v1/health/service/web' },
     'GET /v1/health/state/*': { path: '/v1/health/state/any' },
     'GET /v1/internal/ui/instances/*': { path: '/v1/internal/ui/instances/web' },
+    'GET /v1/internal/ui/node/*': { path: '/v1/internal/ui/node/n1' },
     'GET /v1/internal/ui/service/*': { path: '/v1/internal/ui/service/web' },
     'GET /v1/internal/ui/short-node/*': { path: '/v1/internal/ui/short-node/n1' },
     'PUT /v1/kv/*': { body: 1 },

@@ -63,6 +63,8 @@ export const ownParameters: Readonly<Record<string, string>> = {
   logjson: 'Return each line as JSON.',
   loglevel: 'The lowest level to show: `trace`, `debug`, `info`, `warn` or `error`.',
   name: 'The name of a datacenter or event; for intentions, the names of services.',
+  'merge-central-config':
+    'Has no effect, which the header `X-Konsul-No-Effect` says: proxies are shown as they were registered.',
   near: 'Sort by distance from this node. `_agent` is the node of the agent that is asked. For prepared queries, `_ip` is the node of the caller, or that with the address in the client subnet of a DNS query.',
   node: 'Only this node; for an event, the nodes whose name matches this regular expression.',
   'node-meta': 'Only nodes with this `key:value`; repeatable.',

@@ -1,5 +1,5 @@
 import type { Coordinate } from './coordinate.js';
-import type { FilterQuery, Float64, TextMap } from './shared.js';
+import type { FilterQuery, Float64, TextMap, Timestamp } from './shared.js';
 
 /** A member of a gossip pool. */
 export interface AgentMember {
@@ -32,6 +32,10 @@ export interface AgentSelfConfig {
   readonly Version: string;
   /** Absent for an agent of Consul. */
   readonly KonsulVersion?: string;
+  /** The first second of 1970, since Konsul's builds have no date. */
+  readonly BuildDate?: Timestamp;
+  /** The address on which the agent listens for other agents. */
+  readonly BindAddr?: string;
 }
 
 /** The description that an agent gives of itself. */
@@ -47,12 +51,20 @@ export interface AgentSelf {
   /** The metadata of the node. */
   readonly Meta: TextMap;
   /** Present if the agent serves xDS. It lists the tested releases of `envoy`, the newest first. */
-  readonly xDS?: { readonly SupportedProxies: Readonly<Record<string, readonly string[]>> };
+  readonly xDS?: {
+    readonly SupportedProxies: Readonly<Record<string, readonly string[]>>;
+    /** The port with TLS if there is one, else that without. */
+    readonly Port?: number;
+    /** A port that is off is -1. */
+    readonly Ports?: { readonly Plaintext: number; readonly TLS: number };
+  };
 }
 
 /** The build of an agent. */
 export interface AgentVersion {
   readonly SHA: string;
+  /** The first second of 1970, since Konsul's builds have no date. */
+  readonly BuildDate?: Timestamp;
   readonly HumanVersion: string;
   readonly FIPS: string;
 }

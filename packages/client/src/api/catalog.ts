@@ -17,10 +17,12 @@ export interface Node extends RaftIndexes {
   readonly ID: string;
   /** The name, unique in the datacenter regardless of letter case. */
   readonly Node: string;
+  /** Without a port. */
   readonly Address: string;
   readonly Datacenter: string;
   /** Further addresses by purpose, such as `lan` and `wan`. */
   readonly TaggedAddresses: TextMap | null;
+  /** The metadata of the node. */
   readonly Meta: TextMap | null;
 }
 
@@ -103,8 +105,14 @@ export interface NodesQuery extends CatalogQuery {
   readonly 'node-meta'?: readonly string[];
 }
 
+/** The query parameter with which Consul adds the defaults of config entries to proxies. */
+export interface MergeQuery {
+  /** Has no effect, which the header `X-Konsul-No-Effect` says. */
+  readonly 'merge-central-config'?: boolean;
+}
+
 /** The query parameters of a list of a service's instances. */
-export interface InstancesQuery extends NodesQuery {
+export interface InstancesQuery extends NodesQuery, MergeQuery {
   /** Only instances with all these tags. */
   readonly tag?: readonly string[];
 }
@@ -136,5 +144,8 @@ export interface CatalogRoutes {
   };
   /** Answers null if there is no such node. */
   'GET /v1/catalog/node/*name': { query: CatalogQuery; response: CatalogNode | null };
-  'GET /v1/catalog/node-services/*name': { query: CatalogQuery; response: CatalogNodeServiceList };
+  'GET /v1/catalog/node-services/*name': {
+    query: CatalogQuery & MergeQuery;
+    response: CatalogNodeServiceList;
+  };
 }

@@ -246,6 +246,8 @@ export interface ConfigEntryRoutes {
   'GET /v1/config/:kind': { query: ReadQuery & FilterQuery; response: readonly ConfigEntry[] };
   /** Answers 404 if there is no such entry. */
   'GET /v1/config/:kind/:name': { query: ReadQuery; response: ConfigEntry };
+  'GET /v1/peerings': { query: ReadQuery; response: readonly StoredSettings[] };
+  'GET /v1/exported-services': { query: ReadQuery; response: readonly StoredSettings[] };
   'GET /v1/operator/regions': { response: readonly EnforcedRegion[] };
   'GET /v1/connect/region/*name': {
     query: ReadQuery & { readonly target: string };

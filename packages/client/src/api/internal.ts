@@ -1,5 +1,8 @@
+import type { Node } from './catalog.js';
+import type { HealthCheck } from './check.js';
 import type { Explanation, Verdict } from './explain.js';
-import type { HashQuery, ReadQuery, TextMap } from './shared.js';
+import type { NodeService } from './service.js';
+import type { FilterQuery, HashQuery, ReadQuery, TextMap } from './shared.js';
 import type { UiChange, UiDatacenter, UiMap, UiNow, UiPart, UiServers } from './ui-cluster.js';
 
 /** A service with the number of its instances by health. */
@@ -18,6 +21,48 @@ export interface UiService {
   readonly InstancesUsable?: number;
   /** Whether callers can use the service. */
   readonly Verdict: Verdict;
+}
+
+/** The fields of a service that consoles for Consul read. They cover what the token may read. */
+export interface UiServiceSummary {
+  /** The kind of proxy or gateway, such as `connect-proxy`. Absent for an ordinary service. */
+  readonly Kind?: string;
+  /** The one that was asked. */
+  readonly Datacenter: string;
+  /** Those of all instances, sorted. */
+  readonly Tags: readonly string[];
+  /** The names of the nodes with an instance, sorted. */
+  readonly Nodes: readonly string[];
+  /** The values of the key `external-source` in the metadata of the instances. */
+  readonly ExternalSources: readonly string[];
+  /** Counts the checks of the instances, of their proxies and of their nodes, each once. */
+  readonly ChecksPassing: number;
+  /** Counts the same checks as `ChecksPassing`. */
+  readonly ChecksWarning: number;
+  /** Counts the same checks as `ChecksPassing`. */
+  readonly ChecksCritical: number;
+  /** Empty, since config entries of gateways have no effect. */
+  readonly GatewayConfig: Readonly<Record<string, never>>;
+  /** Whether the service has proxies, and all are registered with the mode `transparent`. */
+  readonly TransparentProxy: boolean;
+  /** Whether an instance takes part in the mesh without a proxy. */
+  readonly ConnectNative: boolean;
+  /** Whether a proxy is registered for the service. */
+  readonly ConnectedWithProxy: boolean;
+  /** False, since config entries of gateways have no effect. */
+  readonly ConnectedWithGateway: boolean;
+}
+
+/** A service in the list for consoles. Agents of earlier releases give no summary. */
+export interface UiSummarizedService extends UiService, Partial<UiServiceSummary> {}
+
+/** A node with everything that is registered on it. */
+export interface UiNodeInfo
+  extends Pick<Node, 'ID' | 'Node' | 'Address' | 'TaggedAddresses' | 'Meta'> {
+  /** The instances that the token may read. */
+  readonly Services: readonly NodeService[];
+  /** The checks of the node and of those instances. */
+  readonly Checks: readonly HealthCheck[];
 }
 
 /** The services of one datacenter. */
@@ -192,7 +237,15 @@ export interface InternalRoutes {
     query: { readonly dial?: boolean; readonly 'try-dial'?: boolean };
     response: Explanation;
   };
-  'GET /v1/internal/ui/services': { query: ReadQuery; response: readonly UiService[] };
+  /** A filter selects instances. `InstancesUsable` and `Verdict` still describe the whole service. */
+  'GET /v1/internal/ui/services': {
+    query: ReadQuery & FilterQuery;
+    response: readonly UiSummarizedService[];
+  };
+  'GET /v1/internal/ui/nodes': { query: ReadQuery & FilterQuery; response: readonly UiNodeInfo[] };
+  /** Answers 404 if there is no such node. */
+  'GET /v1/internal/ui/node/*node': { query: ReadQuery; response: UiNodeInfo };
+  'GET /v1/internal/ui/short-services': { query: ReadQuery; response: readonly UiService[] };
   'GET /v1/internal/ui/all-services': { response: readonly UiDatacenterServices[] };
   'GET /v1/internal/ui/service/*service': { response: UiServiceDetail };
   'GET /v1/internal/ui/instances/*service': { query: ReadQuery; response: readonly UiInstance[] };

@@ -20,6 +20,8 @@ export interface QueryFailover {
 
 /** A datacenter in which a query continues. */
 export interface QueryFailoverTarget {
+  /** Empty, since Konsul has no cluster peering. */
+  readonly Peer?: string;
   readonly Datacenter: string;
 }
 
@@ -39,6 +41,10 @@ export interface ServiceQuery {
   readonly ServiceMeta: TextMap | null;
   /** Whether to select only the instances through which the mesh reaches the service. */
   readonly Connect: boolean;
+  /** Empty, since Konsul has no cluster peering. */
+  readonly Peer?: string;
+  /** Empty, since Konsul has no sameness groups. */
+  readonly SamenessGroup?: string;
 }
 
 /** The settings of a template, which matches every name that begins with its own. */
@@ -90,12 +96,14 @@ export interface PreparedQueryResult extends ReadMetadata {
   readonly DNS: QueryDns;
   /** The datacenter of the instances. */
   readonly Datacenter: string;
+  /** Empty, since Konsul has no cluster peering. */
+  readonly PeerName?: string;
   /** The number of other datacenters that were tried. */
   readonly Failovers: number;
 }
 
 /** The query that a name stands for, with its template filled in. */
-export interface PreparedQueryExplanation {
+export interface PreparedQueryExplanation extends Partial<ReadMetadata> {
   readonly Query: PreparedQuery;
 }
 

@@ -34,7 +34,10 @@ export interface AgentService {
 }
 
 /** An instance of a service in the catalogue. */
-export interface NodeService extends Omit<AgentService, 'ContentHash'>, RaftIndexes {}
+export interface NodeService extends Omit<AgentService, 'ContentHash'>, RaftIndexes {
+  /** Empty, since Konsul has no cluster peering. */
+  readonly PeerName?: string;
+}
 
 /** One of several ports of a service. */
 export interface ServicePort {

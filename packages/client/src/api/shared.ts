@@ -42,6 +42,8 @@ export interface ReadMetadata {
   readonly ConsistencyLevel: string;
   readonly NotModified?: boolean;
   readonly Backend?: number;
+  /** Whether the answer lacks items that the token may not read. */
+  readonly ResultsFilteredByACLs?: boolean;
 }
 
 /** The query parameters of every route. */

@@ -56,7 +56,7 @@ export interface GatheringRoute<Request, Response, Body = unknown>
    */
   gather(part: Response): unknown;
   /** Makes the answer from all parts. */
-  answer(): ApiResponse<Body>;
+  answer(): ApiResponse<Body> | Promise<ApiResponse<Body>>;
 }
 
 /** A filter up to this cost is applied to a whole part in one turn. */
@@ -118,7 +118,7 @@ export async function answerGathered<Request, Response, Body>(
   return await answerWith(context, request, route, async ({ value, rest }) => {
     await route.gather(value);
     if (rest !== undefined) for await (const part of rest) await route.gather(part);
-    return route.answer();
+    return await route.answer();
   });
 }
 

@@ -265,6 +265,11 @@ export class ApiRequest {
     this.#leftOut.set(datacenter, `${datacenter}${role}${link}`);
   }
 
+  /** Whether a read has left out items that the caller's token may not see. */
+  get isTrimmed(): boolean {
+    return this.#isTrimmed;
+  }
+
   /** Headers that are added to any answer that the route returns, but not if it throws. */
   get answerHeaders(): HttpHeaders {
     return {

@@ -1,17 +1,16 @@
 import type * as api from '@konsul/client/api';
 import type { Freshness, ReadAnswer } from '../../request/requester.js';
+import type { ApiRequest } from './api-request.js';
 import type { HttpHeaders } from './http-error.js';
 
 /**
  * The metadata of a read, in the form in which some of Consul's responses repeat it in their body
  * as well as in the headers.
  */
-export function readMetadata({
-  index,
-  lastContactMs,
-  isLeaderKnown,
-  consistency,
-}: Omit<ReadAnswer<unknown>, 'value'>): api.ReadMetadata {
+export function readMetadata(
+  { index, lastContactMs, isLeaderKnown, consistency }: Omit<ReadAnswer<unknown>, 'value'>,
+  { isTrimmed }: Pick<ApiRequest, 'isTrimmed'>,
+): api.ReadMetadata {
   return {
     Index: index,
     LastContact: Math.round(lastContactMs) * 1e6,
@@ -19,6 +18,7 @@ export function readMetadata({
     ConsistencyLevel: consistency,
     NotModified: false,
     Backend: 0,
+    ResultsFilteredByACLs: isTrimmed,
   };
 }
 

@@ -13,7 +13,7 @@ import { findServices, useServiceSearch, useTags } from './service-search';
 
 /** All services, the failing ones first. */
 export function Services(): JSX.Element {
-  const live = useLive('GET /v1/internal/ui/services', { query: { stale: true } });
+  const live = useLive('GET /v1/internal/ui/short-services', { query: { stale: true } });
   const tagsOf = useTags(undefined, live.asOfMs);
   const [sought, setSought] = useSought();
   const search = useServiceSearch(sought);

@@ -19,6 +19,7 @@ import type { DeregisterCommand, RegisterCommand } from './commands.js';
 import { catalogRegister } from './endpoints.js';
 import { nodeFields } from './model.js';
 import { catalogServiceBody } from './service-body.js';
+import { localityBody } from './unused-input.js';
 
 const registration = record({
   Datacenter: datacenterName,
@@ -31,7 +32,7 @@ const registration = record({
   Check: catalogCheckBody,
   Checks: list(catalogCheckBody),
   SkipNodeUpdate: flag,
-  Locality: ignored,
+  Locality: localityBody,
   PeerName: onlyDefault,
   Namespace: onlyDefault,
   Partition: onlyDefault,
@@ -44,8 +45,9 @@ const registration = record({
 export async function registrationBody(
   request: ApiRequest,
   ownDatacenter: string,
-): Promise<RegisterCommand> {
-  return commandOf(await request.json(registration), ownDatacenter);
+): Promise<{ readonly command: RegisterCommand; readonly hasLocality: boolean }> {
+  const body = await request.json(registration);
+  return { command: commandOf(body, ownDatacenter), hasLocality: body.Locality };
 }
 
 /** Reads a registration as the API would. @throws HttpError if the API would refuse it. */

@@ -94,20 +94,18 @@ const proxy: FilterField = {
 };
 const connect: FilterField = { type: 'record', fields: { Native: boolean } };
 
-/** The schema of a node in the form of `/catalog/nodes`. */
-export const nodeSchema: FilterField = {
-  type: 'record',
-  fields: {
-    ...plainSchema(nodeFields),
-    Node: text,
-    Address: text,
-    TaggedAddresses: textMap,
-    Meta: textMap,
-    Partition: text,
-    PeerName: text,
-    ...indexes,
-  },
+const ofNode = {
+  ...plainSchema(nodeFields),
+  Node: text,
+  Address: text,
+  TaggedAddresses: textMap,
+  Meta: textMap,
+  Partition: text,
+  PeerName: text,
 };
+
+/** The schema of a node in the form of `/catalog/nodes`. */
+export const nodeSchema: FilterField = { type: 'record', fields: { ...ofNode, ...indexes } };
 
 /** The schema of a service instance in the form of `/catalog/service`. */
 export const serviceNodeSchema: FilterField = {
@@ -179,6 +177,16 @@ export const serviceHealthSchema: FilterField = {
   fields: {
     Node: nodeSchema,
     Service: serviceSchema,
+    Checks: { type: 'list', item: checkSchema },
+  },
+};
+
+/** The schema of a node in the form of `/internal/ui/nodes`. */
+export const nodeInfoSchema: FilterField = {
+  type: 'record',
+  fields: {
+    ...ofNode,
+    Services: { type: 'list', item: serviceSchema },
     Checks: { type: 'list', item: checkSchema },
   },
 };

@@ -8,6 +8,7 @@ import { answerGlobally, type GlobalRoute, globalScopeOf } from './global-view.j
 import { filterOf, isTranslated, nodesRequestOf } from './list-query.js';
 import type { ServiceRequest } from './messages.js';
 import type { AddressView } from './reachable-address.js';
+import { withMergeNotice } from './unused-input.js';
 
 /** Describes a route that lists the instances of a service. */
 export interface InstanceList<Instance, View> {
@@ -28,6 +29,14 @@ export interface InstanceList<Instance, View> {
 
 /** Answers with the instances of the service that the path names. */
 export function listInstances<Instance, View>(
+  context: RouteContext,
+  request: ApiRequest,
+  list: InstanceList<Instance, View>,
+): Promise<ApiResponse<readonly View[]>> {
+  return withMergeNotice(request, readInstances(context, request, list));
+}
+
+function readInstances<Instance, View>(
   context: RouteContext,
   request: ApiRequest,
   { endpoint, schema, viewOf, isPassingOnly, globalViewOf }: InstanceList<Instance, View>,

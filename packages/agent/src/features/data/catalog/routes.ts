@@ -22,6 +22,7 @@ import type { NodePart } from './messages.js';
 import { nodeView } from './node-views.js';
 import { nodeServiceView, serviceNodeView } from './service-view.js';
 import { listServices } from './services-routes.js';
+import { localityNotice, withMergeNotice } from './unused-input.js';
 
 const instances = { schema: serviceNodeSchema, viewOf: serviceNodeView };
 
@@ -36,11 +37,12 @@ export function catalogRoutes(context: RouteContext): readonly TypedRoute[] {
       summary: 'Writes a node, service or check into the catalogue directly, without an agent.',
       methods: {
         PUT: async (request) => {
-          const command = await registrationBody(request, config.datacenter);
+          const { command, hasLocality } = await registrationBody(request, config.datacenter);
           const datacenter = await meant(command.node.datacenter);
           const node = { ...command.node, datacenter };
           return json(
             await requester.write(catalogRegister, { ...command, node }, request.options),
+            localityNotice(hasLocality),
           );
         },
       },
@@ -113,7 +115,7 @@ export function catalogRoutes(context: RouteContext): readonly TypedRoute[] {
       methods: {
         GET: (request) => {
           const missing = { Node: null, Services: null };
-          return getNode(context, request, { missing, shape: json });
+          return withMergeNotice(request, getNode(context, request, { missing, shape: json }));
         },
       },
     },

@@ -38,8 +38,9 @@ export function nodeServiceView(service: NodeService, addresses: AddressView): a
     ...(ports && ({ Ports: portsView(ports) } satisfies Part)),
     Weights: weightsView(service),
     ...(plainView(serviceFields, service) satisfies PlainPart),
-    Proxy: proxyView(service.proxy),
+    Proxy: catalogProxyView(service.proxy),
     Connect: connectView(service),
+    PeerName: '',
     ...(locality && ({ Locality: localityView(locality) } satisfies Part)),
     ...(failover && ({ Failover: failoverView(failover) } satisfies Part)),
     CreateIndex: service.createIndex,
@@ -74,7 +75,7 @@ export function serviceNodeView(
     ServicePort: port,
     ...(ports && ({ ServicePorts: portsView(ports) } satisfies FlatPart)),
     ...(plainView(serviceFields, service, 'Service') satisfies FlatPlainPart),
-    ServiceProxy: proxyView(service.proxy),
+    ServiceProxy: catalogProxyView(service.proxy),
     ServiceConnect: connectView(service),
     ...(locality && ({ ServiceLocality: localityView(locality) } satisfies FlatPart)),
     ...(failover && ({ ServiceFailover: failoverView(failover) } satisfies FlatPart)),
@@ -158,6 +159,13 @@ function proxyView(given: ServiceProxy | undefined): api.ServiceProxy {
     ...NO_PROXY,
     ...proxySettings(given),
   };
+}
+
+/** In the catalog, unlike at the agent, every upstream has a `Datacenter`. */
+function catalogProxyView(given: ServiceProxy | undefined): api.ServiceProxy {
+  const view = proxyView(given);
+  if (!Array.isArray(view.Upstreams)) return view;
+  return { ...view, Upstreams: view.Upstreams.map((one) => ({ Datacenter: '', ...one })) };
 }
 
 /** All settings of a proxy except for the service that it serves. */

@@ -3,6 +3,7 @@ import { answerRead } from '../../../kit/http/answer-read.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { done, json, text, withHeaders } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
+import { readMetadata } from '../../../kit/http/read-metadata.js';
 import { consistencyOf } from '../../../kit/http/read-options.js';
 import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import { uuidProblem } from '../../../kit/http/uuid.js';
@@ -160,7 +161,7 @@ async function executeQuery(
   }));
   const outcome = pieces[0]?.outcome;
   const unreachable = outcome?.unreachable?.join(', ');
-  return withHeaders(json(view), {
+  return withHeaders(json({ ResultsFilteredByACLs: request.isTrimmed, ...view }), {
     'X-Consul-Index': '1',
     'X-Consul-Knownleader': String(outcome?.isLeaderKnown ?? false),
     'X-Consul-Lastcontact': String(outcome?.lastContactMs ?? 0),
@@ -187,9 +188,10 @@ function explainQuery(
   return answerRead(context, request, {
     endpoint: queryExplain,
     query: { idOrName: request.parameter('id'), segment: context.config.segment },
-    answer({ query, problem }) {
+    answer({ query, problem }, read) {
       if (problem !== '') throw new HttpError(500, problem);
-      return query === undefined ? MISSING : json({ Query: queryView(query) });
+      if (query === undefined) return MISSING;
+      return json({ Query: queryView(query), ...(read && readMetadata(read, request)) });
     },
   });
 }

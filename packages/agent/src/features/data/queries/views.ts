@@ -37,6 +37,7 @@ export function executionView(
     ),
     DNS: { TTL: outcome?.dnsTtl ?? '' },
     Datacenter: datacenter,
+    PeerName: '',
     Failovers: outcome?.failoverCount ?? 0,
     Index: 0,
     LastContact: (outcome?.lastContactMs ?? 0) * 1e6,
@@ -61,16 +62,18 @@ export function definitionView(
     Template: plainView(queryTemplateFields, template),
     Service: {
       Service: service.service,
+      SamenessGroup: '',
       Failover: {
         NearestN: failover.nearestCount,
         Datacenters: orNull(failover.datacenters),
         ...(failover.targets.length === 0
           ? {}
           : ({
-              Targets: failover.targets.map((datacenter) => ({ Datacenter: datacenter })),
+              Targets: failover.targets.map((datacenter) => ({ Peer: '', Datacenter: datacenter })),
             } satisfies Partial<api.QueryFailover>)),
       },
       ...plainView(queryServiceFields, service),
+      Peer: '',
     },
     DNS: { TTL: query.dnsTtl },
     ...(query.isGlobal ? ({ Global: true } satisfies Partial<api.PreparedQuery>) : {}),

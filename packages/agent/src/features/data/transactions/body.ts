@@ -19,6 +19,7 @@ import { addressBody } from '../catalog/address-body.js';
 import { catalogCheckBody } from '../catalog/catalog-check-body.js';
 import { type CheckDefinition, nodeFields, type ServiceDefinition } from '../catalog/model.js';
 import { catalogServiceBody } from '../catalog/service-body.js';
+import { localityBody } from '../catalog/unused-input.js';
 import { noRecord, type TxnOperation } from './messages.js';
 
 const UINT64_MAX = 2n ** 64n - 1n;
@@ -86,7 +87,7 @@ const node = record({
   Meta: mapOf(text),
   ModifyIndex: index,
   CreateIndex: ignored,
-  Locality: ignored,
+  Locality: localityBody,
   PeerName: onlyDefault,
   Partition: onlyDefault,
 } satisfies ReadersOf<api.Node>);
@@ -139,18 +140,31 @@ const LONG_FLAGS = /("flags"\s*:\s*)(\d{16,20})(?=\s*[,}])/gi;
 
 const DECODE_FAILED = /^Request decode failed: /;
 
+/** The body of a transaction. */
+export interface TxnBody {
+  readonly operations: readonly TxnOperation[];
+  /** Whether a node has a `Locality`, which is not stored. */
+  readonly hasLocality: boolean;
+}
+
 /**
  * Reads the operations in the body of a request.
  *
  * @throws HttpError 400 that says what is wrong with it.
  */
-export function operationsOfBody(body: Uint8Array, datacenter: string): readonly TxnOperation[] {
+export function operationsOfBody(body: Uint8Array, datacenter: string): TxnBody {
   try {
     const text = Buffer.from(body.buffer, body.byteOffset, body.byteLength).toString('latin1');
     const exact = Buffer.from(text.replace(LONG_FLAGS, '$1"$2"'), 'latin1');
-    return decodeJson(exact, anyList).map((given, at) =>
-      explained(at, () => operationOf(operation.read(given ?? {}, 'body'), datacenter)),
+    let hasLocality = false;
+    const operations = decodeJson(exact, anyList).map((given, at) =>
+      explained(at, () => {
+        const read = operation.read(given ?? {}, 'body');
+        hasLocality ||= read.Node?.Node.Locality === true;
+        return operationOf(read, datacenter);
+      }),
     );
+    return { operations, hasLocality };
   } catch (error) {
     if (!(error instanceof HttpError)) throw error;
     const reason = error.text.replace(DECODE_FAILED, '');

@@ -1,6 +1,12 @@
 import type * as api from '@konsul/client/api';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
-import { type ApiResponse, inField, json, jsonList } from '../../../kit/http/api-response.js';
+import {
+  type ApiResponse,
+  inField,
+  json,
+  jsonList,
+  withHeaders,
+} from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import { orNull } from '../../../kit/http/or-null.js';
 import { freshnessHeaders, readMetadata } from '../../../kit/http/read-metadata.js';
@@ -11,11 +17,12 @@ import { fromByteString } from '../../../store/byte-string.js';
 import type { RouteContext } from '../../route-context.js';
 import { checkView, nodeView } from '../catalog/node-views.js';
 import { nodeServiceView } from '../catalog/service-view.js';
+import { localityNotice } from '../catalog/unused-input.js';
 import { refuseLongKey } from '../kv/key-length.js';
 import { kvPairView } from '../kv/view.js';
-import { operationsOfBody } from './body.js';
+import { operationsOfBody, type TxnBody } from './body.js';
 import { txnApply, txnRead } from './endpoints.js';
-import type { TxnItem, TxnOperation } from './messages.js';
+import type { TxnItem } from './messages.js';
 import { isRead } from './run.js';
 
 const OPERATION_COUNT_MAX = 128;
@@ -42,16 +49,17 @@ async function runTransaction(
   request: ApiRequest,
 ): Promise<AnswerTo<'PUT /v1/txn'>> {
   const { requester } = context;
-  const operations = await operationsOf(context, request);
+  const { operations, hasLocality } = await operationsOf(context, request);
   if (!operations.every(isRead)) {
     // The leader fills in its own datacenter.
     const transaction = { operations, datacenter: '' };
-    return await answer({ value: await requester.write(txnApply, transaction, request.options) });
+    const value = await requester.write(txnApply, transaction, request.options);
+    return withHeaders(await answer({ value }), localityNotice(hasLocality));
   }
   const freshness = consistencyOf(request);
   const options = { ...request.options, ...freshness, inParts: true };
   const read = await requester.read(txnRead, { operations }, options);
-  const response = await answer(read, readMetadata(read));
+  const response = await answer(read, readMetadata(read, request));
   return { ...response, headers: freshnessHeaders(read) };
 }
 
@@ -72,13 +80,14 @@ async function answer(
 async function operationsOf(
   { config, requester }: RouteContext,
   request: ApiRequest,
-): Promise<readonly TxnOperation[]> {
+): Promise<TxnBody> {
   const { kvMaxValueBytes, txnMaxRequestBytes } = config.limits;
   const body = await request.bytes({
     bytesMax: Math.max(txnMaxRequestBytes, kvMaxValueBytes),
     advice: 'See txn_max_req_len in the limits of the configuration.',
   });
-  const operations = operationsOfBody(body, request.datacenter || config.datacenter);
+  const given = operationsOfBody(body, request.datacenter || config.datacenter);
+  const { operations } = given;
   if (operations.length > OPERATION_COUNT_MAX) {
     const counts = `${operations.length} > ${OPERATION_COUNT_MAX}`;
     throw new HttpError(413, `Transaction contains too many operations (${counts})`);
@@ -93,7 +102,7 @@ async function operationsOf(
     if (kv !== undefined && CREATING_VERBS.has(verb))
       await refuseLongKey(kv.key, requester, request);
   }
-  return operations;
+  return given;
 }
 
 const AS_REGISTERED = { isTranslated: false };

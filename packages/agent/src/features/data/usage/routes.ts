@@ -32,8 +32,8 @@ async function showUsage(
     answer: (usage, read) =>
       json({
         Usage: { ...others, [datacenter]: usageView(usage) },
-        ...(read === undefined ? {} : readMetadata(read)),
-        ResultsFilteredByACLs: false,
+        ...(read === undefined ? {} : readMetadata(read, request)),
+        ResultsFilteredByACLs: request.isTrimmed,
       }),
   });
 }

@@ -2,6 +2,7 @@ import { defineFeature, type Feature } from '../../feature.js';
 import { deleteEntry, setEntry } from './commands.js';
 import { configApply, configDelete, configGet, configList } from './endpoints.js';
 import { firstEntryWrite, globalEntries } from './global-entries.js';
+import { peeringRoutes } from './peering-routes.js';
 import { configRoutes } from './routes.js';
 import { configServer } from './server/config-server.js';
 import { configTable } from './table.js';
@@ -13,6 +14,6 @@ export const configEntries: Feature = defineFeature({
   endpoints: [configGet, configList, configApply, configDelete],
   globalKinds: [globalEntries],
   ownWrites: [firstEntryWrite],
-  routes: configRoutes,
+  routes: (context) => [...configRoutes(context), ...peeringRoutes(context)],
   server: configServer,
 });

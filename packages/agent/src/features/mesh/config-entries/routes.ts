@@ -15,6 +15,7 @@ import { missingDatacenterNotice, missingServiceNotice } from './missing-service
 import { missingSubsetNotice } from './missing-subsets.js';
 import { REGION_KIND, regionWrite } from './region-entry.js';
 import { configEntrySchema, entryView } from './view.js';
+import { storedFormOf } from './written-back.js';
 
 /** The routes of config entries. */
 export function configRoutes(context: RouteContext): readonly TypedRoute[] {
@@ -25,8 +26,10 @@ export function configRoutes(context: RouteContext): readonly TypedRoute[] {
       summary: 'Writes a config entry.',
       methods: {
         PUT: async (request) => {
-          const entry = await request.json(entryBody);
-          const change = { entry, ...conditionOf(request) };
+          const given = await request.json(entryBody);
+          const condition = conditionOf(request);
+          const entry = await storedFormOf(given, requester, request.options);
+          const change = { entry, ...condition };
           const isDone = await (entry.kind === REGION_KIND
             ? requester.serve(regionWrite, { ...change, isDeleted: false }, request.options)
             : requester.write(configApply, change, request.options));

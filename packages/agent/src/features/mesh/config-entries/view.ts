@@ -1,6 +1,6 @@
 import type * as api from '@konsul/client/api';
 import { type FilterField, indexes, text, textMap } from '../../../kit/filter/filter-schema.js';
-import { canonicalContent } from './read-entry.js';
+import { shownContent } from './shown-content.js';
 import type { ConfigEntry } from './table.js';
 
 /**
@@ -23,12 +23,12 @@ export const configEntrySchema: FilterField = {
 
 /** An entry in the form that Consul's clients read. */
 export function entryView(entry: ConfigEntry): api.ConfigEntry {
-  const { kind, name, content, createIndex, modifyIndex } = entry;
+  const { kind, name, createIndex, modifyIndex } = entry;
   // The content was checked against the fields of its kind when it was written.
   const definition = {
     Kind: kind,
     Name: name,
-    ...canonicalContent(kind, content),
+    ...shownContent(entry),
   } as api.ConfigEntryDefinition;
   return { ...definition, CreateIndex: createIndex, ModifyIndex: modifyIndex };
 }

@@ -6,6 +6,7 @@ import { type Filtered, filteredOut } from '../../../store/filtered.js';
 import { isForeignSource } from '../config-entries/foreign-source.js';
 import { intentionFields } from '../config-entries/intention-fields.js';
 import { demandsJwt } from '../config-entries/jwt-requirement.js';
+import { precedenceOf } from '../config-entries/precedence.js';
 import type { ConfigEntry, EntryDefinition, JsonObject } from '../config-entries/table.js';
 
 /** The kind of the config entries that hold intentions: one entry for each destination. */
@@ -26,18 +27,6 @@ export interface Intention extends PlainPart<typeof intentionFields> {
   readonly meta: JsonObject;
   readonly createIndex: number;
   readonly modifyIndex: number;
-}
-
-/**
- * The precedence of an intention: the more exactly it names its source and destination, the higher.
- * Source: Consul's table of precedence.
- */
-export function precedenceOf({
-  source,
-  destination,
-}: Pick<Intention, 'source' | 'destination'>): number {
-  if (destination === WILDCARD) return source === WILDCARD ? 5 : 6;
-  return source === WILDCARD ? 8 : 9;
 }
 
 /**

@@ -9,7 +9,8 @@ import {
 } from '../../../kit/filter/filter-schema.js';
 import { type PlainIn, plainView } from '../../../kit/plain-views.js';
 import { intentionFields } from '../config-entries/intention-fields.js';
-import { type Intention, precedenceOf } from './model.js';
+import { precedenceOf } from '../config-entries/precedence.js';
+import type { Intention } from './model.js';
 
 /** The schema of an intention in the form of `/connect/intentions`. */
 export const intentionSchema: FilterField = {

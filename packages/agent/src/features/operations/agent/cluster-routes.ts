@@ -120,6 +120,9 @@ async function listMembers(
 /** The releases that the tests run. Nomad starts the image of the first. */
 const ENVOY_VERSIONS = ['1.40.0'];
 
+/** Konsul's builds have no date. Consul shows this one for such a build. */
+export const NO_BUILD_DATE = '1970-01-01T00:00:01Z';
+
 /** The answer of `/v1/agent/self`. */
 export function agentSelfView(self: AgentSelf): api.AgentSelf {
   return {
@@ -132,6 +135,8 @@ export function agentSelfView(self: AgentSelf): api.AgentSelf {
       Server: self.isServer,
       Version: CONSUL_VERSION,
       KonsulVersion: self.version,
+      BuildDate: NO_BUILD_DATE,
+      BindAddr: String(self.debugConfig['BindAddr'] ?? ''),
     },
     DebugConfig: self.debugConfig,
     Coord: self.coordinate === undefined ? null : positionView(self.coordinate),
@@ -142,7 +147,16 @@ export function agentSelfView(self: AgentSelf): api.AgentSelf {
     }),
     Stats: self.stats,
     Meta: self.meta,
-    ...(self.servesXds &&
-      ({ xDS: { SupportedProxies: { envoy: ENVOY_VERSIONS } } } satisfies Partial<api.AgentSelf>)),
+    ...(self.servesXds && ({ xDS: xdsView(self) } satisfies Partial<api.AgentSelf>)),
+  };
+}
+
+function xdsView({ debugConfig }: AgentSelf): NonNullable<api.AgentSelf['xDS']> {
+  const Plaintext = Number(debugConfig['GRPCPort'] ?? -1);
+  const TLS = Number(debugConfig['GRPCTLSPort'] ?? -1);
+  return {
+    SupportedProxies: { envoy: ENVOY_VERSIONS },
+    Port: TLS > 0 ? TLS : Plaintext,
+    Ports: { Plaintext, TLS },
   };
 }

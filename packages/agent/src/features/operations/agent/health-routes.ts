@@ -1,4 +1,9 @@
-import type { AgentServiceChecksInfo, AggregatedStatus } from '@konsul/client/api';
+import type {
+  AgentServiceChecksInfo,
+  AggregatedStatus,
+  HealthCheck,
+  HealthCheckDefinition,
+} from '@konsul/client/api';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, json, text, withHeaders } from '../../../kit/http/api-response.js';
 import { errorHeader } from '../../../kit/http/http-error.js';
@@ -102,9 +107,31 @@ function serviceHealth(
   const view = {
     AggregatedStatus: status,
     Service: agentServiceView(service, config.datacenter),
-    Checks: checks.map(checkView),
+    Checks: checks.map(checkView).map(withWholeDefinition),
   };
   return { status, view };
+}
+
+/** Consul shows the empty fields of a definition in these answers alone. */
+const EMPTY_DEFINITION: HealthCheckDefinition = {
+  Interval: '0s',
+  Timeout: '0s',
+  DeregisterCriticalServiceAfter: '0s',
+  HTTP: '',
+  Method: '',
+  Body: '',
+  TLSServerName: '',
+  TLSSkipVerify: false,
+  TCP: '',
+  TCPUseTLS: false,
+  UDP: '',
+  GRPC: '',
+  OSService: '',
+  GRPCUseTLS: false,
+};
+
+function withWholeDefinition(check: HealthCheck): HealthCheck {
+  return Object.assign(check, { Definition: { ...EMPTY_DEFINITION, ...check.Definition } });
 }
 
 function statusOfCheck({ checkId, status }: LocalCheck): AggregatedStatus {

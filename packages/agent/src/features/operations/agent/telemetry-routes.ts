@@ -16,6 +16,7 @@ import { type BufferedLine, isAtLeast } from '../../../telemetry/log-buffer.js';
 import { metricsJson } from '../../../telemetry/metrics-json.js';
 import { PROMETHEUS_CONTENT_TYPE, prometheusText } from '../../../telemetry/prometheus-text.js';
 import { VERSION } from '../../../version.js';
+import { NO_BUILD_DATE } from './cluster-routes.js';
 import type { AgentRouteContext } from './local-agent.js';
 
 /** The agent's metrics, its log and version, and the machine it runs on. */
@@ -49,7 +50,9 @@ export function agentTelemetryRoutes(context: AgentRouteContext): readonly Typed
       path: '/v1/agent/version',
       summary: 'The version of the agent.',
       rights: { GET: [] },
-      methods: { GET: () => json({ SHA: '', HumanVersion: VERSION, FIPS: '' }) },
+      methods: {
+        GET: () => json({ SHA: '', BuildDate: NO_BUILD_DATE, HumanVersion: VERSION, FIPS: '' }),
+      },
     },
     {
       path: '/v1/agent/host',

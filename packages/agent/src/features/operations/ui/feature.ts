@@ -2,6 +2,7 @@ import { defineFeature, type Feature } from '../../feature.js';
 import type { AgentRouteContext } from '../agent/local-agent.js';
 import { statusOpinion } from '../autopilot/opinion.js';
 import { clusterRoutes } from './cluster-routes.js';
+import { consoleRoutes } from './console-routes.js';
 import { uiCauses, uiChanges, uiInstances, uiServices } from './endpoints.js';
 import { federationRoutes } from './federation-routes.js';
 import { uiInstanceSearch } from './instance-search.js';
@@ -32,6 +33,7 @@ export const ui: Feature<AgentRouteContext> = defineFeature<AgentRouteContext>({
   pages: pageRoutes,
   routes: (context) => [
     ...clusterRoutes(context),
+    ...consoleRoutes(context),
     ...federationRoutes(context),
     ...listRoutes(context),
   ],

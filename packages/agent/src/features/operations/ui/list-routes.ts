@@ -36,7 +36,7 @@ const TERM_COUNT_MAX = 20;
 export function listRoutes(context: ExplainContext): readonly TypedRoute[] {
   return [
     {
-      path: '/v1/internal/ui/services',
+      path: '/v1/internal/ui/short-services',
       summary: 'Every service with the number of its instances by health.',
       methods: {
         GET(request) {

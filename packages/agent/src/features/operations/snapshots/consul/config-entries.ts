@@ -3,13 +3,14 @@ import { foldCase } from '../../../../store/byte-string.js';
 import type { Indexed } from '../../../../store/indexed.js';
 import { FREE, type Shape, shapeOfField } from '../../../mesh/config-entries/fields/shape.js';
 import { kindNamed } from '../../../mesh/config-entries/kinds.js';
+import { precedenceOf } from '../../../mesh/config-entries/precedence.js';
 import { entryProblem, readEntry } from '../../../mesh/config-entries/read-entry.js';
 import {
   configTable,
   type EntryDefinition,
   type JsonObject,
 } from '../../../mesh/config-entries/table.js';
-import { INTENTIONS_KIND, precedenceOf } from '../../../mesh/intentions/model.js';
+import { INTENTIONS_KIND } from '../../../mesh/intentions/model.js';
 import { fieldOf, jsonOf, textOf, timeMsOf, withoutZeros } from './consul-records.js';
 import { type Conversion, demandValid, indexesOf, type Subject } from './conversion.js';
 import { MsgpackReader, type Packed } from './msgpack.js';
