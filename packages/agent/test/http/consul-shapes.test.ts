@@ -211,6 +211,17 @@ test('instances and queries name no peer, and can be written back', async () => 
   expect((await api.put(`/v1/query/${explained.Query.ID}`, explained.Query)).status).toBe(200);
 });
 
+test('the agent shows a build date, and the whole definition of its checks', async () => {
+  const BuildDate = '1970-01-01T00:00:01Z';
+  expect(await read('agent/version')).toMatchObject({ BuildDate });
+  expect(await read('agent/self')).toMatchObject({ Config: { BuildDate } });
+  const web = { Name: 'web', Check: { TTL: '1m', Status: 'passing' } };
+  await api.put('/v1/agent/service/register', web);
+  expect(await read('agent/health/service/id/web')).toMatchObject({
+    Checks: [{ Definition: { HTTP: '', TCP: '', Interval: '0s', TLSSkipVerify: false } }],
+  });
+});
+
 test("a node's Locality is reported as not stored", async () => {
   const Locality = { Region: 'eu', Zone: 'eu-1' };
   const notice = expect.stringContaining('Locality is not stored');

@@ -86,8 +86,13 @@ const defaultsOfKinds: Readonly<Record<string, Defaults>> = {
 export function shownContent({ kind, name, content }: EntryDefinition): JsonObject {
   const stored = canonicalContent(kind, content);
   if (kind === 'service-intentions') return withRankedSources(name, stored);
-  const defaults = Object.hasOwn(defaultsOfKinds, kind) ? defaultsOfKinds[kind] : undefined;
+  const defaults = isShownAsStored(kind) ? undefined : defaultsOfKinds[kind];
   return defaults === undefined ? stored : (withDefaults(stored, defaults) as JsonObject);
+}
+
+/** Whether {@link shownContent} adds nothing to the entries of a kind. */
+export function isShownAsStored(kind: string): boolean {
+  return kind !== 'service-intentions' && !Object.hasOwn(defaultsOfKinds, kind);
 }
 
 /** Earlier releases stored values of any form. Those that are no objects stay as they are. */

@@ -1,7 +1,7 @@
 import type { Requester, RequestOptions } from '../../../request/requester.js';
 import { isSame } from '../../../store/structural-equality.js';
 import { configGet } from './endpoints.js';
-import { shownContent } from './shown-content.js';
+import { isShownAsStored, shownContent } from './shown-content.js';
 import type { EntryDefinition } from './table.js';
 
 /**
@@ -14,8 +14,8 @@ export async function storedFormOf(
   requester: Requester,
   options: RequestOptions,
 ): Promise<EntryDefinition> {
-  if (!isSame(shownContent(entry), entry.content)) return entry;
   const { kind, name } = entry;
+  if (isShownAsStored(kind) || !isSame(shownContent(entry), entry.content)) return entry;
   // Both forms mean the same, so an outdated answer or a failed read does no harm.
   const read = await requester
     .read(configGet, { kind, name }, { ...options, consistency: 'stale' })

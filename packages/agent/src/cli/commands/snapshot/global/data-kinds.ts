@@ -13,7 +13,6 @@ import { prefixTable } from '../../../../features/governance/rollouts/table.js';
 import { prefixView } from '../../../../features/governance/rollouts/views.js';
 import { canonicalContent } from '../../../../features/mesh/config-entries/read-entry.js';
 import { type ConfigEntry, configTable } from '../../../../features/mesh/config-entries/table.js';
-import { entryView } from '../../../../features/mesh/config-entries/view.js';
 import { flagsView } from '../../../../kit/plain-views.js';
 import { fromByteString } from '../../../../store/byte-string.js';
 import { treeOf } from '../../../../store/state.js';
@@ -57,7 +56,7 @@ export const configEntries: EntryKind = {
         name: `config-entry/${saved.kind}/${saved.name}`,
         status: statusOf(present, (one) => isSame(contentOf(one), contentOf(saved))),
         write(client) {
-          const { CreateIndex, ModifyIndex, ...body } = entryView(saved);
+          const body = { Kind: saved.kind, Name: saved.name, ...contentOf(saved) };
           const query = { cas: present?.modifyIndex ?? 0 };
           return client.call('PUT /v1/config', {
             body: unchecked<api.ConfigEntryDefinition>(body),
