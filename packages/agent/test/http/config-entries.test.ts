@@ -210,7 +210,7 @@ test.each([
       name: 'okta',
       json_web_key_set: { remote: { uri: 'https://a', jwks_cluster: { connect_timeout: '5s' } } },
     },
-    { JSONWebKeySet: { Remote: { URI: 'https://a', JWKSCluster: { ConnectTimeout: '5s' } } } },
+    { JSONWebKeySet: { Remote: { URI: 'https://a', JWKSCluster: { ConnectTimeout: '5s' } } }, ClockSkewSeconds: 30 },
   ],
 ])("%j is returned with the API's names", async (entry, shown) => {
   expect(await api.put('/v1/config', entry)).toMatchObject({ status: 200, body: 'true' });

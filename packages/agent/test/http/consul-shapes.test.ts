@@ -42,6 +42,7 @@ describe('config entries', () => {
       },
     ],
     ['proxy-defaults', 'global', {}, { ...ofProxies, AccessLogs: {} }],
+    ['jwt-provider', 'okta', { Issuer: 'okta' }, { ClockSkewSeconds: 30 }],
     ['mesh', 'mesh', {}, { TransparentProxy: { MeshDestinationsOnly: false } }],
     [
       'ingress-gateway',
@@ -215,8 +216,8 @@ test('the agent shows a build date, and the whole definition of its checks', asy
   const BuildDate = '1970-01-01T00:00:01Z';
   expect(await read('agent/version')).toMatchObject({ BuildDate });
   expect(await read('agent/self')).toMatchObject({ Config: { BuildDate } });
-  const web = { Name: 'web', Check: { TTL: '1m', Status: 'passing' } };
-  await api.put('/v1/agent/service/register', web);
+  await api.put('/v1/agent/service/register', { Name: 'web' });
+  api.local.services.setCheck({ checkId: 'c', serviceId: 'web', status: 'passing' });
   expect(await read('agent/health/service/id/web')).toMatchObject({
     Checks: [{ Definition: { HTTP: '', TCP: '', Interval: '0s', TLSSkipVerify: false } }],
   });
