@@ -144,7 +144,11 @@ function openSidecar(token: string, service: string): ReturnType<typeof open> {
 test('the agent tells Nomad its port and a release of Envoy', async () => {
   expect(JSON.parse(await api('GET', 'agent/self'))).toMatchObject({
     DebugConfig: { GRPCPort: PORT, GRPCTLSPort: -1 },
-    xDS: { SupportedProxies: { envoy: [expect.stringMatching(/^1\.\d+\.\d+$/)] }, Port: PORT, Ports: { Plaintext: PORT, TLS: -1 } },
+    xDS: {
+      SupportedProxies: { envoy: [expect.stringMatching(/^1\.\d+\.\d+$/)] },
+      Port: PORT,
+      Ports: { Plaintext: PORT, TLS: -1 },
+    },
   });
 });
 

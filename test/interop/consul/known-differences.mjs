@@ -127,8 +127,7 @@ const forms = [
     reason: "an agent's health shows the type of a check",
     kind: /^agent health$/,
     path: /^body\.Checks\.\*\.Type$/,
-    when: ({ consul, konsul }) =>
-      !consul && ['ttl', 'maintenance'].includes(konsul),
+    when: ({ consul, konsul }) => !consul && ['ttl', 'maintenance'].includes(konsul),
   },
   {
     reason: 'Consul repeats some headers in the body, and fills them only in part',

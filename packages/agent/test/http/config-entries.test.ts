@@ -168,11 +168,24 @@ test.each([
     },
     {
       UpstreamConfig: {
-        Overrides: [{ Name: 'db', EnvoyListenerJSON: '{}', EnvoyClusterJSON: '', Peer: '', MeshGateway: {} }],
+        Overrides: [
+          { Name: 'db', EnvoyListenerJSON: '{}', EnvoyClusterJSON: '', Peer: '', MeshGateway: {} },
+        ],
       },
       MaxRequestHeadersKB: 96,
-      EnvoyExtensions: [{ Name: 'builtin/lua', Arguments: { proxy_type: 'x', Script: 'y' }, Required: false, ConsulVersion: '', EnvoyVersion: '' }],
- Protocol: '', TransparentProxy: {}, MeshGateway: {}, Expose: {},
+      EnvoyExtensions: [
+        {
+          Name: 'builtin/lua',
+          Arguments: { proxy_type: 'x', Script: 'y' },
+          Required: false,
+          ConsulVersion: '',
+          EnvoyVersion: '',
+        },
+      ],
+      Protocol: '',
+      TransparentProxy: {},
+      MeshGateway: {},
+      Expose: {},
     },
   ],
   [
@@ -202,7 +215,11 @@ test.each([
   ],
   [
     { kind: 'mesh', tls: { incoming: { tls_min_version: 'TLSv1_2' } }, peering: null },
-    { TLS: { Incoming: { TLSMinVersion: 'TLSv1_2' } }, Peering: null, TransparentProxy: { MeshDestinationsOnly: false } },
+    {
+      TLS: { Incoming: { TLSMinVersion: 'TLSv1_2' } },
+      Peering: null,
+      TransparentProxy: { MeshDestinationsOnly: false },
+    },
   ],
   [
     {
@@ -210,7 +227,10 @@ test.each([
       name: 'okta',
       json_web_key_set: { remote: { uri: 'https://a', jwks_cluster: { connect_timeout: '5s' } } },
     },
-    { JSONWebKeySet: { Remote: { URI: 'https://a', JWKSCluster: { ConnectTimeout: '5s' } } }, ClockSkewSeconds: 30 },
+    {
+      JSONWebKeySet: { Remote: { URI: 'https://a', JWKSCluster: { ConnectTimeout: '5s' } } },
+      ClockSkewSeconds: 30,
+    },
   ],
 ])("%j is returned with the API's names", async (entry, shown) => {
   expect(await api.put('/v1/config', entry)).toMatchObject({ status: 200, body: 'true' });

@@ -66,27 +66,36 @@ describe('config entries', () => {
         ],
       },
     ],
-  ])('%s %s is completed, and keeps its index if it is written back', async (Kind, Name, given, added) => {
-    const written = await api.put('/v1/config', { Kind, Name, ...given });
-    const shown = { Kind, Name, ...given, ...added, CreateIndex: 1, ModifyIndex: 1 };
-    expect(await read(`config/${Kind}/${Name}`)).toEqual(shown);
-    expect(await read(`config/${Kind}`)).toEqual([shown]);
+  ])(
+    '%s %s is completed, and keeps its index if it is written back',
+    async (Kind, Name, given, added) => {
+      const written = await api.put('/v1/config', { Kind, Name, ...given });
+      const shown = { Kind, Name, ...given, ...added, CreateIndex: 1, ModifyIndex: 1 };
+      expect(await read(`config/${Kind}/${Name}`)).toEqual(shown);
+      expect(await read(`config/${Kind}`)).toEqual([shown]);
 
-    const again = await api.put('/v1/config?cas=1', shown);
-    expect(again.body).toBe('true');
-    expect(again.headers[NO_EFFECT]).toBe(written.headers[NO_EFFECT]);
-    expect(await read(`config/${Kind}/${Name}`)).toEqual(shown);
+      const again = await api.put('/v1/config?cas=1', shown);
+      expect(again.body).toBe('true');
+      expect(again.headers[NO_EFFECT]).toBe(written.headers[NO_EFFECT]);
+      expect(await read(`config/${Kind}/${Name}`)).toEqual(shown);
 
-    const changed = { ...shown, Meta: { team: 'a' } };
-    expect((await api.put('/v1/config', changed)).headers[NO_EFFECT]).toBe(written.headers[NO_EFFECT]);
-    expect(await read(`config/${Kind}/${Name}`)).toEqual({ ...changed, ModifyIndex: 3 });
-  });
+      const changed = { ...shown, Meta: { team: 'a' } };
+      expect((await api.put('/v1/config', changed)).headers[NO_EFFECT]).toBe(
+        written.headers[NO_EFFECT],
+      );
+      expect(await read(`config/${Kind}/${Name}`)).toEqual({ ...changed, ModifyIndex: 3 });
+    },
+  );
 });
 
 describe('the lists for consoles', () => {
   beforeEach(async () => {
     const nodeCheck = { CheckID: 'disk', Name: 'disk', Status: 'passing' };
-    const check = (ServiceID: string, Status: string) => ({ CheckID: ServiceID, ServiceID, Status });
+    const check = (ServiceID: string, Status: string) => ({
+      CheckID: ServiceID,
+      ServiceID,
+      Status,
+    });
     await register('b', {
       NodeMeta: { rack: '2' },
       Service: { ID: 'web-1', Service: 'web', Tags: ['v2', 'blue'] },
@@ -142,7 +151,9 @@ describe('the lists for consoles', () => {
     expect(parse(await filtered('services', 'Node.Meta.rack == "2"'))).toMatchObject([
       { Name: 'web', Nodes: ['b'], InstanceCount: 2, InstancesPassing: 1, ChecksWarning: 0 },
     ]);
-    expect(parse(await filtered('nodes', 'Checks.Status == warning'))).toMatchObject([{ Node: 'a' }]);
+    expect(parse(await filtered('nodes', 'Checks.Status == warning'))).toMatchObject([
+      { Node: 'a' },
+    ]);
     expect(await filtered('nodes', 'Bogus == 1')).toMatchObject({ status: 400 });
   });
 
@@ -175,13 +186,16 @@ describe('the lists for consoles', () => {
     ]);
   });
 
-  test.each(['services', 'nodes', 'node/a'])('a blocking query of %s sees a new check', async (path) => {
-    const before = await api.get(`/v1/internal/ui/${path}`);
-    const waiting = api.get(`/v1/internal/ui/${path}?index=${before.headers['X-Consul-Index']}`);
-    await until(() => api.requester.waiterCount > 0);
-    await register('a', { Check: { CheckID: 'new', Status: 'passing' } });
-    expect((await waiting).body).toMatch(/"CheckID":"new"|"ChecksPassing":3/);
-  });
+  test.each(['services', 'nodes', 'node/a'])(
+    'a blocking query of %s sees a new check',
+    async (path) => {
+      const before = await api.get(`/v1/internal/ui/${path}`);
+      const waiting = api.get(`/v1/internal/ui/${path}?index=${before.headers['X-Consul-Index']}`);
+      await until(() => api.requester.waiterCount > 0);
+      await register('a', { Check: { CheckID: 'new', Status: 'passing' } });
+      expect((await waiting).body).toMatch(/"CheckID":"new"|"ChecksPassing":3/);
+    },
+  );
 });
 
 test.each(['peerings', 'exported-services'])('%s is an empty list', async (path) => {
@@ -194,10 +208,16 @@ test.each(['peerings', 'exported-services'])('%s is an empty list', async (path)
 });
 
 test('instances and queries name no peer, and can be written back', async () => {
-  const Proxy = { DestinationServiceName: 'web', Upstreams: [{ DestinationName: 'db', LocalBindPort: 1 }] };
+  const Proxy = {
+    DestinationServiceName: 'web',
+    Upstreams: [{ DestinationName: 'db', LocalBindPort: 1 }],
+  };
   await register('a', { Service: { Kind: 'connect-proxy', Service: 'proxy', Port: 2, Proxy } });
   const [entry] = (await read('health/service/proxy')) as { Service: object }[];
-  expect(entry?.Service).toMatchObject({ PeerName: '', Proxy: { Upstreams: [{ Datacenter: '' }] } });
+  expect(entry?.Service).toMatchObject({
+    PeerName: '',
+    Proxy: { Upstreams: [{ Datacenter: '' }] },
+  });
   await register('a', { Service: entry?.Service });
   expect(await read('health/service/proxy')).toEqual([entry]);
 
@@ -228,7 +248,9 @@ test("a node's Locality is reported as not stored", async () => {
   const notice = expect.stringContaining('Locality is not stored');
   expect((await register('a', { Locality })).headers[NO_EFFECT]).toEqual(notice);
   const Node = { Node: 'b', Address: '10.0.0.2', Locality };
-  expect((await api.put('/v1/txn', [{ Node: { Verb: 'set', Node } }])).headers[NO_EFFECT]).toEqual(notice);
+  expect((await api.put('/v1/txn', [{ Node: { Verb: 'set', Node } }])).headers[NO_EFFECT]).toEqual(
+    notice,
+  );
   for (const empty of [null, { Region: '', Zone: '' }]) {
     expect((await register('a', { Locality: empty })).headers).not.toHaveProperty(NO_EFFECT);
   }

@@ -1,6 +1,5 @@
 import type * as api from '@konsul/client/api';
 import type { Freshness, ReadAnswer } from '../../request/requester.js';
-import type { ApiRequest } from './api-request.js';
 import type { HttpHeaders } from './http-error.js';
 
 /**
@@ -9,7 +8,7 @@ import type { HttpHeaders } from './http-error.js';
  */
 export function readMetadata(
   { index, lastContactMs, isLeaderKnown, consistency }: Omit<ReadAnswer<unknown>, 'value'>,
-  { isTrimmed }: Pick<ApiRequest, 'isTrimmed'>,
+  { isTrimmed }: { readonly isTrimmed: boolean },
 ): api.ReadMetadata {
   return {
     Index: index,

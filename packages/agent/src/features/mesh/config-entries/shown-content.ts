@@ -43,7 +43,10 @@ const defaultsOfKinds: Readonly<Record<string, Defaults>> = {
   },
   'proxy-defaults': { ...ofProxies, always: { ...ofProxies.always, AccessLogs: {} } },
   'service-splitter': { within: { Splits: { always: { Weight: 0 } } } },
-  'jwt-provider': { always: { ClockSkewSeconds: 30 }, within: { Forwarding: { always: { PadForwardPayloadHeader: false } } } },
+  'jwt-provider': {
+    always: { ClockSkewSeconds: 30 },
+    within: { Forwarding: { always: { PadForwardPayloadHeader: false } } },
+  },
   mesh: {
     always: { TransparentProxy: {} },
     within: {
