@@ -208,11 +208,13 @@ test.each(['peerings', 'exported-services'])('%s is an empty list', async (path)
 });
 
 test('instances and queries name no peer, and can be written back', async () => {
-  const Proxy = {
+  const proxy = {
     DestinationServiceName: 'web',
     Upstreams: [{ DestinationName: 'db', LocalBindPort: 1 }],
   };
-  await register('a', { Service: { Kind: 'connect-proxy', Service: 'proxy', Port: 2, Proxy } });
+  await register('a', {
+    Service: { Kind: 'connect-proxy', Service: 'proxy', Port: 2, Proxy: proxy },
+  });
   const [entry] = (await read('health/service/proxy')) as { Service: object }[];
   expect(entry?.Service).toMatchObject({
     PeerName: '',
