@@ -191,7 +191,10 @@ function operatorReads(ids) {
     read('internal/ui/keys?search=99', /"classified\/99"/, /"open\/99"/, NOTHING),
     forOperators('internal/ui/map', /"dc2"/),
     read('internal/ui/node/open-node-1', 50, 25, MISSING, { isNew: true, ...itemsOf('Services') }),
-    read('internal/ui/nodes', 100, 50, 0, { isNew: true }),
+    read('internal/ui/nodes', 100, 50, 0, {
+      isNew: true,
+      items: (nodes) => nodes.map(({ Node }) => Node),
+    }),
     read('internal/ui/now', /classified-node-0/, /open-node-0/, NOTHING, ofRollouts),
     forOperators('internal/ui/servers', /dc1-server-3/),
     read(
