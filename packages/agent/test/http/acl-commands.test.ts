@@ -222,6 +222,11 @@ describe('a file with templated policies', () => {
     await said('acl role create -name=r -templated-policy=builtin/dns');
     const role = 'acl role update -name=r -templated-policy-file=service';
     expect(await changed(role)).toMatchObject([other, web]);
+    for (const line of [update, 'acl role update -name=r']) {
+      expect(await changed(`${line} -replace-templated-policy=builtin/dns`)).toMatchObject([other]);
+      expect(await changed(`${line} -replace-templated-policy-file=service`)).toMatchObject([web]);
+      expect(await changed(`${line} -append-templated-policy-file=dns`)).toHaveLength(2);
+    }
   });
 
   test('can be previewed', async () => {

@@ -61,7 +61,11 @@ function durationOf(
 }
 
 function targetsOf(flags: FlagValues): readonly CaptureTarget[] {
-  const wanted = flags.list('capture').flatMap((text) => text.split(','));
+  const wanted = flags
+    .list('capture')
+    .flatMap((text) => text.split(','))
+    // Older releases of Consul call the members `cluster`.
+    .map((name) => (name === 'cluster' ? 'members' : name));
   const unknown = wanted.find((name) => !CAPTURE_TARGETS.some((target) => target === name));
   if (unknown === 'pprof') {
     throw new AgentError('INVALID_USAGE', PROFILE_HINT);

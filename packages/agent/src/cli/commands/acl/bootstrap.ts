@@ -1,27 +1,23 @@
 import type * as api from '@konsul/client/api';
 import { AgentError } from '../../../errors.js';
 import { attempt, refuseMore } from '../../attempt.js';
-import { clientFlags } from '../../client-flags.js';
-import type { CliCommand } from '../../command.js';
+import { serverFlags } from '../../client-flags.js';
+import type { CliCommand, CliHost } from '../../command.js';
 import { readData, textOf } from '../../given-data.js';
 import { checkFormat, outputFlags, show } from './output.js';
 import { renderToken } from './render.js';
 
 /** `acl bootstrap`. Source: Consul's command of that name. */
 export const aclBootstrap: CliCommand = {
-  usage: '[options] [@FILE|-]',
+  usage: '[options] [FILE|-]',
   help: 'Creates the first token, which may do everything. Its secret is generated, or read from a file or from standard input.',
-  flags: [...outputFlags, ...clientFlags],
+  flags: [...outputFlags, ...serverFlags],
   async run(context) {
     const { client, host, positionals } = context;
     refuseMore(positionals, 1);
     checkFormat(context);
     const [from] = positionals;
-    // Refuse a secret as an argument: it would stay in the shell's history.
-    if (from !== undefined && !/^(-|@.+)$/.test(from)) {
-      throw new AgentError('INVALID_USAGE', 'The secret must come from @FILE or, as -, from stdin');
-    }
-    const secret = from === undefined ? '' : textOf(await readData(from, host)).trim();
+    const secret = from === undefined ? '' : textOf(await readSecret(from, host)).trim();
     const body =
       secret === ''
         ? undefined
@@ -30,3 +26,14 @@ export const aclBootstrap: CliCommand = {
     return show(context, await attempt('Failed ACL bootstrapping', call), renderToken);
   },
 };
+
+/** The argument is never the secret itself, which would stay in the shell's history. */
+async function readSecret(from: string, host: CliHost): Promise<Uint8Array> {
+  if (/^(-|@.+)$/.test(from)) return await readData(from, host);
+  // Do not show the system's error: it contains the argument, which may be a secret.
+  return await host.readFile(from).catch(() => {
+    const detail =
+      'The secret must come from @FILE or, as -, from stdin, and the argument is no readable file';
+    throw new AgentError('INVALID_USAGE', detail);
+  });
+}

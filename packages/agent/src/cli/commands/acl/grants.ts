@@ -48,6 +48,23 @@ export const appendFlags: readonly FlagSpec[] = [
   ...valueFlags(appending(fileHelp)),
 ];
 
+/** Consul's flags that replace the templated policies of a token or role. */
+export const replaceTemplateFlags: readonly FlagSpec[] = [
+  ...listFlags({
+    'replace-templated-policy': 'Name of a template that replaces the existing ones. Repeatable.',
+  }),
+  ...valueFlags({
+    'replace-templated-policy-file': 'As -templated-policy-file, but replaces the existing ones.',
+  }),
+];
+
+/** Consul's flags that add templated policies to a role. */
+export const appendTemplateFlags: readonly FlagSpec[] = appendFlags.filter(({ name }) =>
+  name.startsWith('append-templated-policy'),
+);
+
+type FlagPrefix = '' | 'append-' | 'replace-';
+
 function appending(help: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
   const names = Object.keys(help);
   return Object.fromEntries(
@@ -56,10 +73,7 @@ function appending(help: Readonly<Record<string, string>>): Readonly<Record<stri
 }
 
 /** The rights that flags describe, under the field names of the API. @throws AgentError */
-export async function grantsOf(
-  context: CommandContext,
-  prefix: '' | 'append-' = '',
-): Promise<Grants> {
+export async function grantsOf(context: CommandContext, prefix: FlagPrefix = ''): Promise<Grants> {
   const { flags } = context;
   const given = (name: string): readonly string[] => flags.list(prefix + name);
   const all: Required<Grants> = {
@@ -70,6 +84,12 @@ export async function grantsOf(
     TemplatedPolicies: (await templatesOf(context, prefix)).map(templateItem),
   };
   return Object.fromEntries(Object.entries(all).filter(([, items]) => items.length > 0));
+}
+
+/** The rights of the flags without a prefix, together with those of the flags with this one. */
+export async function grantsWith(context: CommandContext, prefix: FlagPrefix): Promise<Grants> {
+  const plain = await grantsOf(context);
+  return { ...plain, ...added(plain, await grantsOf(context, prefix)) };
 }
 
 async function linksOf(
@@ -105,7 +125,7 @@ function nodeIdentity(text: string): api.AclNodeIdentity {
 
 async function templatesOf(
   { flags, host }: CommandContext,
-  prefix: '' | 'append-',
+  prefix: FlagPrefix,
 ): Promise<readonly FilledTemplate[]> {
   const flag = `${prefix}templated-policy`;
   const names = flags.list(flag);

@@ -3,7 +3,14 @@ import { booleanFlags, type FlagSpec, valueFlags } from '@konsul/runtime/command
 import { AgentError } from '../../../errors.js';
 import { attempt } from '../../attempt.js';
 import type { CliCommand } from '../../command.js';
-import { added, grantsOf, roleGrantFlags } from './grants.js';
+import {
+  added,
+  appendTemplateFlags,
+  grantsOf,
+  grantsWith,
+  replaceTemplateFlags,
+  roleGrantFlags,
+} from './grants.js';
 import { idOrName } from './lookup.js';
 import {
   type AccessObjects,
@@ -68,6 +75,8 @@ export const roleUpdate: CliCommand = shownCommand({
       name: 'With -id: the new name of the role. Without -id: the name of the role to change.',
     }),
     ...content,
+    ...appendTemplateFlags,
+    ...replaceTemplateFlags,
     ...booleanFlags({ 'no-merge': 'Remove everything that is not given as a flag.' }),
   ],
   failure: 'Error updating role',
@@ -76,14 +85,14 @@ export const roleUpdate: CliCommand = shownCommand({
     const { client, flags } = context;
     const id = await roles.find(context);
     const before = await attempt('Error when retrieving current role', roles.read(client, id));
-    const grants = await grantsOf(context);
+    const grants = await grantsWith(context, 'append-');
+    const replacing = await grantsOf(context, 'replace-');
     const own = {
       Name: flags.text('name') || before.Name,
       ...defined<api.AclRoleDefinition>({ Description: flags.text('description') || undefined }),
     };
-    const body = flags.isOn('no-merge')
-      ? { ...own, ...grants }
-      : { ...before, ...own, ...added(before, grants) };
+    const kept = { ...(flags.isOn('no-merge') ? {} : before), ...replacing };
+    const body = { ...kept, ...own, ...added(kept, grants) };
     return () => client.call('PUT /v1/acl/role/*id', { params: { id }, body });
   },
 });

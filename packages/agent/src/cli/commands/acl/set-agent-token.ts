@@ -1,8 +1,11 @@
+import { booleanFlags, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
 import { attempt } from '../../attempt.js';
 import { clientFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
 import { readData, textOf } from '../../given-data.js';
+
+const NOT_FORWARDED = 'Has no effect: the token is for the agent that is asked.';
 
 /** Maps the token types of this command to their names in the API. */
 const TYPES: Readonly<Record<string, string>> = {
@@ -10,6 +13,7 @@ const TYPES: Readonly<Record<string, string>> = {
   agent: 'agent',
   recovery: 'agent_recovery',
   replication: 'replication',
+  config_file_service_registration: 'config_file_service_registration',
   config_file_registration: 'config_file_service_registration',
   dns: 'dns',
 };
@@ -18,7 +22,11 @@ const TYPES: Readonly<Record<string, string>> = {
 export const setAgentToken: CliCommand = {
   usage: '[options] TYPE TOKEN',
   help: `Gives the agent a token for its own use: TYPE is one of ${Object.keys(TYPES).join(', ')}. Give the token itself, @FILE to read it from a file, or - to read it from standard input.`,
-  flags: clientFlags,
+  flags: [
+    ...clientFlags,
+    ...valueFlags({ datacenter: NOT_FORWARDED }),
+    ...booleanFlags({ stale: NOT_FORWARDED }),
+  ],
   dataAt: 1,
   async run({ client, host, positionals, say }) {
     const [type, given, ...more] = positionals;

@@ -9,6 +9,8 @@ import {
   type GrantField,
   type Grants,
   grantsOf,
+  grantsWith,
+  replaceTemplateFlags,
   tokenGrantFlags,
 } from './grants.js';
 import { shownCommand } from './object-commands.js';
@@ -36,6 +38,7 @@ export const tokenUpdate: CliCommand = shownCommand({
     ...valueFlags({ description: 'Human-readable description.' }),
     ...tokenGrantFlags,
     ...appendFlags,
+    ...replaceTemplateFlags,
     ...booleanFlags(
       Object.fromEntries(
         Object.values(MERGING).map((name) => [
@@ -50,7 +53,10 @@ export const tokenUpdate: CliCommand = shownCommand({
   async callOf(context) {
     const { client, flags } = context;
     const params = { accessor: await accessorOf(context) };
-    const [wanted, more] = [await grantsOf(context), await grantsOf(context, 'append-')];
+    const [wanted, more] = [
+      await grantsWith(context, 'replace-'),
+      await grantsOf(context, 'append-'),
+    ];
     const both = Object.keys(wanted).find((field) => field in more);
     if (both !== undefined) {
       const detail = `${both}: flags that replace them cannot be combined with -append-... ones`;

@@ -47,13 +47,21 @@ export const configRead: CliCommand = {
 export const configList: CliCommand = {
   usage: '-kind=KIND [options]',
   help: 'Lists the names of all entries of a kind.',
-  flags: [...serverFlags, ...kindFlag, ...formatFlag],
+  flags: [
+    ...serverFlags,
+    ...kindFlag,
+    ...valueFlags({ filter: 'Expression that the entries must match.' }),
+    ...formatFlag,
+  ],
   async run({ client, flags, positionals, suggestions, say }) {
     refuseMore(positionals, 0);
     const isJson = wantsJson(flags);
     const kind = required(flags, 'kind');
     suggestions.ifFailed(kinds, kind);
-    const call = client.call('GET /v1/config/:kind', { params: { kind } });
+    const call = client.call('GET /v1/config/:kind', {
+      params: { kind },
+      query: { filter: flags.text('filter') },
+    });
     const entries = await attempt(`Error listing config entries for kind "${kind}"`, call);
     if (isJson) return sayJson(say, entries);
     for (const entry of entries) say(oneLine(entry.Name));

@@ -23,7 +23,7 @@ export const kvMirror: CliCommand = {
       from: 'The source: a datacenter, or an address such as http://10.0.0.1:8500.',
       'from-token': 'ACL token for the source, if -from is an address.',
       status: `Key below which the mirror keeps its records. Default: one below ${STATUS_ROOT}.`,
-      to: 'Destination prefix, if only one PREFIX is given. Default: the source prefix.',
+      to: 'Destination prefix, if only one PREFIX is given. It replaces PREFIX as it is, so end both with / or neither. Default: the source prefix.',
     }),
     ...booleanFlags({
       'allow-empty':

@@ -8,8 +8,8 @@ import { servicesOfFiles } from './service-files.js';
 
 /** `services deregister`. Source: Consul's command of that name. */
 export const servicesDeregister: CliCommand = {
-  usage: '[options] [FILE...]',
-  help: 'Removes services from the agent: those that the given files define, or the one that -id names. A service that is defined in the configuration files of the agent is registered again at the next reload or restart.',
+  usage: '[options] [FILE_OR_DIRECTORY...]',
+  help: 'Removes services from the agent: those that the given files and directories define, or the one that -id names. A service that is defined in the configuration files of the agent is registered again at the next reload or restart.',
   flags: [...serverFlags, ...valueFlags({ id: 'Id of the service.' })],
   async run({ client, flags, host, positionals, suggestions, say }) {
     const id = flags.text('id');

@@ -30,8 +30,8 @@ const describingFlags: readonly FlagSpec[] = [
 
 /** `services register`. Source: Consul's command of that name. */
 export const servicesRegister: CliCommand = {
-  usage: '[options] [FILE...]',
-  help: 'Registers services with the agent: those that the given files define, or one that the flags describe. They stay until they are deregistered.',
+  usage: '[options] [FILE_OR_DIRECTORY...]',
+  help: 'Registers services with the agent: those that the given files and directories define, or one that the flags describe. They stay until they are deregistered.',
   flags: [...serverFlags, ...describingFlags],
   async run(context) {
     const { client, flags, host, positionals, say } = context;

@@ -85,3 +85,30 @@ it.each([
   host.files['web.hcl'] = `service { name = "web" datacenter = "${name}" }`;
   expect(await host.run('services', 'register', 'web.hcl')).toMatchObject({ code, stderr });
 });
+
+function hostWithDirectory(files: Record<string, string>): FakeHost {
+  const host = new FakeHost();
+  for (const [name, text] of Object.entries(files)) host.files[`conf.d/${name}`] = text;
+  const isDirectory = (path: string): boolean => path === 'conf.d';
+  host.configHost = { ...host.configHost, isDirectory, list: () => Object.keys(files) };
+  return host;
+}
+
+it('a directory stands for its files, and their ignored parts are named', async () => {
+  const host = hostWithDirectory({
+    'agent.hcl': 'datacenter = "dc1" check { name = "disk" ttl = "1m" }',
+    'db.json': '{ "service": { "name": "db", "namespace": "shop" } }',
+    'web.hcl': 'service { name = "web" }',
+    'x.yml': 'service: { name: x }',
+    README: 'text',
+  });
+  expect(await servicesOfFiles(['conf.d'], host)).toMatchObject([{ name: 'db' }, { name: 'web' }]);
+  expect(host.err).toMatch(
+    /x\.yml: is skipped.*\n.*agent\.hcl: checks.*\n.*namespace has no effect/,
+  );
+});
+
+it('a directory without a service is refused', async () => {
+  const host = hostWithDirectory({ 'agent.hcl': 'datacenter = "dc1"' });
+  await expect(servicesOfFiles(['conf.d'], host)).rejects.toThrow('conf.d: defines no service');
+});

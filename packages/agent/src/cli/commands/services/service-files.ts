@@ -2,29 +2,43 @@ import type * as api from '@konsul/client/api';
 import type { OrUndefined } from '@konsul/client/fetch';
 import { checkFields } from '../../../config/check-fields.js';
 import type { CheckRegistration, ConfiguredService } from '../../../config/definitions.js';
-import { parseConfigText, readConfigText } from '../../../config/document.js';
+import {
+  listConfigFiles,
+  parseConfigText,
+  readConfigText,
+  skippedFileWarnings,
+} from '../../../config/document.js';
 import { readFragment } from '../../../config/fragment.js';
 import { plainPart } from '../../../config/plain-fields.js';
 import { serviceFields } from '../../../config/service-fields.js';
 import { AgentError } from '../../../errors.js';
 import { filledView, type PlainIn } from '../../../kit/plain-views.js';
 import type { CliHost } from '../../command.js';
+import { printable } from '../../printable.js';
 
-/** The services that configuration files define. @throws AgentError `INVALID_CONFIG` for an invalid file. */
+/**
+ * The services that configuration files define. A directory stands for the files that an agent
+ * reads in it.
+ *
+ * @throws AgentError `INVALID_CONFIG` for an invalid file, or if no file defines a service.
+ */
 export async function servicesOfFiles(
   paths: readonly string[],
-  { configHost }: CliHost,
+  { configHost: host, stderr }: CliHost,
 ): Promise<readonly ConfiguredService[]> {
   const services: ConfiguredService[] = [];
-  for (const path of paths) {
-    const text = readConfigText(path, { host: configHost });
-    const { fragment, problems } = readFragment(path, await parseConfigText(text));
+  const warn = (line: string): void => stderr(printable(`Warning: ${line}\n`));
+  for (const line of paths.flatMap((path) => skippedFileWarnings(path, { host }))) warn(line);
+  for (const file of paths.flatMap((path) => listConfigFiles(path, { host }))) {
+    const document = await parseConfigText(readConfigText(file, { host }));
+    const { fragment, problems, warnings } = readFragment(file, document);
     if (problems.length > 0) throw new AgentError('INVALID_CONFIG', problems.join('\n'));
-    const found = fragment.services ?? [];
-    if (found.length === 0) throw new AgentError('INVALID_CONFIG', `${path}: defines no service`);
-    services.push(...found);
+    for (const line of warnings) warn(line);
+    if (fragment.checks?.length) warn(`${file}: checks outside of a service are left out`);
+    services.push(...(fragment.services ?? []));
   }
-  return services;
+  if (services.length > 0) return services;
+  throw new AgentError('INVALID_CONFIG', `${paths.join(', ')}: defines no service`);
 }
 
 /** Converts a service into the format of the API. */

@@ -2,7 +2,7 @@ import type * as api from '@konsul/client/api';
 import { booleanFlags, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError, isAgentError } from '../../../errors.js';
 import { apiErrorOf, attempt } from '../../attempt.js';
-import { clientFlags } from '../../client-flags.js';
+import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { printDryRun } from '../../confirm.js';
 import type { CommandClient } from '../../http-client.js';
@@ -33,7 +33,7 @@ export const snapshotRestore: CliCommand = {
   usage: '[options] FILE',
   help: 'Replaces the data of one datacenter by the data saved in a file, after printing a plan of the effects. Writes since the file was saved are lost. In a federation this brings back no global data, which needs -global. With automatic failover, a restore at the primary makes another datacenter the primary. The file - is standard input.',
   flags: [
-    ...clientFlags,
+    ...serverFlags,
     ...restoreFlags,
     ...formatFlag,
     ...booleanFlags({

@@ -127,14 +127,14 @@ let mirror: Mirror;
 let warnings: string[];
 let readsPerSecond: number;
 
-function createMirror(allowsEmpty = false): Mirror {
+function createMirror(allowsEmpty = false, fromPrefix = 'app/', toPrefix = 'copy/'): Mirror {
   return new Mirror({
     source: source.client,
     datacenter: undefined,
     sourceName: 'there',
     target: target.client,
-    fromPrefix: 'app/',
-    toPrefix: 'copy/',
+    fromPrefix,
+    toPrefix,
     status: new StatusStore(target.client, 'konsul-mirror/1'),
     allowsEmpty,
     warn: (text) => warnings.push(text),
@@ -315,3 +315,19 @@ test('a mirror waits for the rate limit of its source, but not for ever', async 
   readsPerSecond = 1;
   expect(await mirror.round()).toMatchObject({ putCount: 1, deleteCount: 100 });
 });
+
+test.each([
+  ['app/', 'backup', 'backupa'],
+  ['app', 'backup/', 'backup//a'],
+])(
+  'from %s to %s, the keys keep their odd names, and one warning shows %s',
+  async (from, to, key) => {
+    source.delete('app/__proto__');
+    mirror = createMirror(false, from, to);
+    await mirror.round();
+    source.put('app/b', '2');
+    await mirror.round();
+    expect(target.own()[key]).toBe('1');
+    expect(warnings).toEqual([expect.stringContaining(`"app/a" is copied to "${key}"`)]);
+  },
+);

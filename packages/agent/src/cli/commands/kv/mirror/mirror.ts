@@ -77,6 +77,7 @@ export class Mirror {
   #status: MirrorStatus | undefined;
   #index = 0;
   #hasWarnedOfRegions = false;
+  #hasWarnedOfSlash = false;
 
   constructor(options: MirrorOptions) {
     this.#options = options;
@@ -117,6 +118,7 @@ export class Mirror {
       doubtOf(answer, allowsEmpty ? emptyAllowed : memory) ??
       (await this.#doubtOfRegions(plan.puts));
     if (last !== undefined) return this.#doubted(last);
+    this.#warnOfSlash(answer.tree);
     await this.#carryOut(plan, answer.tree, held);
     if (answer.index !== memory.index) await status.saveIndex(sourceName, answer.index);
     this.#status = { index: answer.index, written };
@@ -124,6 +126,20 @@ export class Mirror {
     const { puts, deletes, kept, lost } = plan;
     const counts = { putCount: puts.length, deleteCount: deletes.length, lostCount: lost.length };
     return { doubt: undefined, kept, ...counts };
+  }
+
+  /** Names the first key that loses or doubles a slash, because only one prefix ends with one. */
+  #warnOfSlash(tree: KeyTree): void {
+    const { fromPrefix, toPrefix, warn } = this.#options;
+    const isFolder = (prefix: string): boolean => prefix === '' || prefix.endsWith('/');
+    if (this.#hasWarnedOfSlash || isFolder(fromPrefix) === isFolder(toPrefix)) return;
+    const key = [...tree.keys()].find((rest) =>
+      isFolder(fromPrefix) ? rest !== '' : rest.startsWith('/'),
+    );
+    if (key === undefined) return;
+    this.#hasWarnedOfSlash = true;
+    const [from, to] = [fromPrefix, toPrefix].map((prefix) => JSON.stringify(prefix + key));
+    warn(`${from} is copied to ${to}, because only one of the two prefixes ends with "/"`);
   }
 
   /**
