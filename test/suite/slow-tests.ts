@@ -44,6 +44,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/agent/test/client/recipes.test.ts',
   'packages/agent/test/clouds/providers.test.ts',
   'packages/agent/test/consul-metrics.test.ts',
+  'packages/agent/test/consul-settings.test.ts',
   'packages/agent/test/dns-rights.test.ts',
   'packages/agent/test/heap-policy.test.ts',
   'packages/agent/test/http/acl-commands.test.ts',

@@ -105,11 +105,11 @@ test("a reload applies the agent's tokens, except those that the API has set", a
 
 test('the API, the log and konsul validate name the same settings without effect', async () => {
   const { config: running } = await start(
-    'acl { enable_token_replication = true } ports { grpc = 8502 }',
+    'acl { enable_token_replication = false } ports { grpc = 8502 }',
   );
   const warnings = [
-    'flag -hcl: acl.enable_token_replication has no effect here, because every datacenter of a federation has all tokens that are not local',
-    'flag -hcl: ports.grpc: has no effect here, because xds.enabled is not true',
+    'flag -hcl: acl.enable_token_replication has no effect here, because every datacenter of a federation gets all tokens that are not local, with their secrets',
+    'flag -hcl: ports.grpc: has no effect here, because xds.enabled is not true: no port is open for Envoy',
   ];
   expect(running.warnings).toEqual(warnings);
   const self = (await (await ask('/agent/self')).json()) as Record<string, object>;

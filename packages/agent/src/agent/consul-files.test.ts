@@ -24,7 +24,7 @@ test('a server with the mesh settings of common tutorials starts, and names the 
     config_entries { bootstrap { kind = "proxy-defaults" name = "global" config { protocol = "http" } } }
     telemetry { prometheus_retention_time = "30s", disable_hostname = true }`;
   expect(await said('/etc/consul.d/server.hcl', text)).toEqual([
-    'ports.grpc: has no effect here, because xds.enabled is not true',
+    'ports.grpc: has no effect here, because xds.enabled is not true: no port is open for Envoy',
     'config_entries.bootstrap[0]: proxy-defaults is in effect, but only Envoy acts on Config.protocol',
   ]);
 });

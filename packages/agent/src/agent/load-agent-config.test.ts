@@ -121,23 +121,23 @@ describe('configuration files that start Consul', () => {
       disable_update_check = true disable_remote_exec = true ui_dir = "/a" session_ttl_min = "20s"
       raft_logstore { backend = "wal" } service { name = "a" connect { sidecar_service {} } }`);
     expect(warnings).toEqual([
-      'acl_ttl has no effect here, because access control does not use it',
-      'version has no effect here, because an agent reports its own version',
-      'ports.proxy_min_port has no effect here, because neither proxy has such a setting',
+      'acl_enforce_version_8 has no effect here, because these rules always apply, as in current Consul',
+      'version has no effect here, because Consul overrides it with a fixed value, too',
+      'ports.proxy_min_port has no effect here, because current Consul has no managed proxies either',
       'telemetry.circonus_api_token has no effect here, because nothing is sent to Circonus; see `statsd_address` and `prometheus_retention_time`',
-      'server_name has no effect here, because certificates are checked by the names that they carry',
-      'snapshot_agent has no effect here, because it belongs to another product or program',
-      'ui_dir has no effect here, because the pages are part of the agent',
-      'raft_logstore has no effect here, because the log of a server is stored in one way only',
+      'server_name has no effect here, because checks expect their `tls_server_name` or their host in a certificate, as in current Consul',
+      "snapshot_agent has no effect here, because Consul's agent ignores it, too; servers make backups with the block `backup`",
+      'ui_dir has no effect here, because the files of that directory are not served; `ui_config.enabled` serves the built-in web interface',
+      "raft_logstore has no effect here, because the log is always in Konsul's own write-ahead log, and servers do not compare its checksums with each other",
     ]);
   });
 
   test('may have keys that Consul has removed', async () => {
     const text = 'ports { rpc = 8400 } addresses { rpc = "127.0.0.1" } atlas_join = true';
     expect(await warningsOf(text)).toEqual([
-      'ports.rpc has no effect here, because commands use the HTTP API',
-      'addresses.rpc has no effect here, because commands use the HTTP API',
-      'atlas_join has no effect here, because it belongs to another product or program',
+      'ports.rpc has no effect here, because current Consul has removed the key',
+      'addresses.rpc has no effect here, because current Consul has removed the key',
+      'atlas_join has no effect here, because current Consul has removed the key',
     ]);
     const { telemetry } = await load(hcl('statsd_addr = "10.0.0.9:8125" dogstatsd_tags = ["a:b"]'));
     expect(telemetry).toMatchObject({ statsdAddress: '10.0.0.9:8125', dogstatsdTags: ['a:b'] });
@@ -161,8 +161,8 @@ describe('configuration files that start Consul', () => {
         'disable_remote_exec = false disable_host_node_id = false enable_debug = false',
       ),
     ).toEqual([
-      'disable_remote_exec has no effect here, because there is no remote execution',
-      'disable_host_node_id has no effect here, because generated ids are always random',
+      'disable_remote_exec has no effect here, because the agent runs nothing that `exec` sends; use a watch of type `event`',
+      'disable_host_node_id has no effect here, because generated ids are always random, so a machine that loses its data directory gets a new one; set `node_id` to keep it',
     ]);
   });
 
@@ -340,7 +340,10 @@ describe('the networks in which members may be', () => {
 
 describe('services and checks are tested by the rules that the agent applies to the API', () => {
   test.each([
-    ['service { name = "a" address = "0.0.0.0" }', 'service "a": Invalid service address'],
+    [
+      'service { name = "a" address = "0.0.0.0" }',
+      `service "a": Invalid service address: nobody can call 0.0.0.0 or ::, and Consul's catalog refuses them, too; leave the address out to use that of the node`,
+    ],
     [
       'service { name = "a" datacenter = "dc9" }',
       'service "a": belongs to the datacenter of this agent, "dc1", not to "dc9"',

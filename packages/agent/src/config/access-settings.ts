@@ -1,3 +1,4 @@
+import { REASONS } from './schema/reasons.js';
 import type { SettingsOf } from './setting-fields.js';
 
 /** Access control. */
@@ -20,13 +21,18 @@ export const aclFields = {
   enableTokenReplication: [
     'flag',
     'Copies tokens from the primary.',
-    { idle: 'every datacenter of a federation has all tokens that are not local' },
+    { idle: REASONS.allTokens, same: true },
   ],
   enableTokenPersistence: [
     'flag',
     'Stores the tokens that `konsul acl set-agent-token` gives to this agent in the data directory, so that they survive a restart.',
   ],
   enableKeyListPolicy: ['flag', 'Requires the right `list` for lists of keys.'],
+  isBootstrapDisabled: [
+    'flag',
+    'On servers: refuse `konsul acl bootstrap`. The first token then comes from `tokens.initial_management`.',
+    { key: 'msp_disable_bootstrap', ignoresInvalid: true },
+  ],
   tokenTtlMs: [
     'duration',
     'How long a client caches the rights of a token. The shortest of `token_ttl`, `policy_ttl` and `role_ttl` applies.',

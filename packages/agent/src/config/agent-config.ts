@@ -13,6 +13,7 @@ type Worked =
   | 'advertiseAddressIpv6'
   | 'advertiseAddressWanIpv4'
   | 'advertiseAddressWanIpv6'
+  | 'taggedAddresses'
   | 'serfLanBindAddress'
   | 'serfWanBindAddress'
   | 'clientAddress'

@@ -46,7 +46,7 @@ export const agentFlags: readonly AgentFlag[] = [
     ['read-replica', 'read_replica', 'A server that never votes.'],
     ['rejoin', 'rejoin_after_leave', 'Rejoin the cluster even after leaving it.'],
     ['server', 'server', 'Take part in consensus.'],
-    ['syslog', 'enable_syslog', 'Accepted without effect.'],
+    ['syslog', 'enable_syslog', 'No effect: nothing is sent to syslog.'],
     ['ui', 'ui', 'Serve the web interface.'],
   ]),
   ...flags('number', [
@@ -67,7 +67,7 @@ export const agentFlags: readonly AgentFlag[] = [
       'log_rotate_max_files',
       'Rotated log files to keep; 0: all, -1: none.',
     ],
-    ['protocol', 'protocol', 'Accepted without effect.'],
+    ['protocol', 'protocol', "No effect: Konsul does not speak Consul's protocol."],
     ['raft-protocol', 'raft_protocol', 'Must be 3.'],
     ['retry-max', 'retry_max', 'Attempts of -retry-join; 0 never gives up.'],
     ['retry-max-wan', 'retry_max_wan', 'Attempts of -retry-join-wan; 0 never gives up.'],
@@ -93,14 +93,18 @@ export const agentFlags: readonly AgentFlag[] = [
     ['node', 'node_name', 'Name of this node.'],
     ['node-id', 'node_id', 'UUID of this node.'],
     ['pid-file', 'pid_file', 'Write the process id here.'],
-    ['primary-gateway', 'primary_gateways', 'Not supported.'],
+    [
+      'primary-gateway',
+      'primary_gateways',
+      'No effect: join gateways by "operator area create -retry-join".',
+    ],
     ['retry-interval', 'retry_interval', 'Longest pause between attempts of -retry-join.'],
     ['retry-interval-wan', 'retry_interval_wan', 'Longest pause between WAN join attempts.'],
     ['segment', 'segment', 'Segment of a client.'],
     ['serf-lan-bind', 'serf_lan', 'Address for LAN gossip.'],
     ['serf-wan-bind', 'serf_wan', 'Address for WAN gossip.'],
     ['ui-content-path', 'ui_config.content_path', 'Path of the web interface.'],
-    ['ui-dir', 'ui_dir', 'No effect: the pages are part of the agent.'],
+    ['ui-dir', 'ui_dir', 'No effect: -ui serves the built-in web interface.'],
   ]),
   ...flags('list', [
     [

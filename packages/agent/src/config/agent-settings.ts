@@ -105,6 +105,11 @@ export const networkFields = {
       otherwise: '`advertise_addr_wan`, if it is of this IP version',
     },
   ],
+  taggedAddresses: [
+    'textMap',
+    'Further addresses of the node in the catalog, by name. The advertised addresses take precedence for `lan`, `wan` and their forms such as `lan_ipv4`.',
+    { ignoresInvalid: true },
+  ],
   serfLanBindAddress: [
     'text',
     'Address for LAN gossip.',
@@ -203,7 +208,13 @@ export const serverFields = {
   raftProtocol: [
     'count',
     "Version of the servers' protocol.",
-    { default: 3, max: 3, idle: 'there is one version', same: 3 },
+    {
+      default: 3,
+      max: 3,
+      idle: 'current Consul has only version 3, too',
+      isHarmless: true,
+      same: 3,
+    },
   ],
   raftSnapshotThreshold: [
     'count',
@@ -216,7 +227,7 @@ export const serverFields = {
     {
       default: '30s',
       min: '1s',
-      idle: 'the threshold is checked after every entry',
+      idle: 'the threshold is checked after every entry, so a long interval delays no snapshot',
       isLenient: true,
     },
   ],
@@ -274,6 +285,11 @@ export const serverFields = {
 export const machineFields = {
   enableScriptChecks: ['flag', 'Allow checks that run programs, from files and from the API.'],
   enableLocalScriptChecks: ['flag', 'Allow checks that run programs, from files only.'],
+  enableAgentTlsForChecks: [
+    'flag',
+    "Checks with TLS also trust the CA of `tls.internal_rpc`, and present this agent's certificate. That includes checks that are registered by the API.",
+    { ignoresInvalid: true },
+  ],
   checkUpdateIntervalMs: [
     'duration',
     'Longest delay before the new output of a check reaches the catalogue while its status stays the same; 0 sends at once.',
@@ -332,11 +348,19 @@ export const machineFields = {
   disableRemoteExec: [
     'flag',
     'Refuse to run what `exec` sends.',
-    { default: true, idle: 'there is no remote execution', same: true },
+    {
+      default: true,
+      idle: 'the agent runs nothing that `exec` sends; use a watch of type `event`',
+      same: true,
+    },
   ],
   disableHostNodeId: [
     'flag',
     'Generate a random node id instead of deriving one from the machine.',
-    { default: true, idle: 'generated ids are always random', same: true },
+    {
+      default: true,
+      idle: 'generated ids are always random, so a machine that loses its data directory gets a new one; set `node_id` to keep it',
+      same: true,
+    },
   ],
 } as const;

@@ -201,9 +201,9 @@ describe('sources', () => {
       ),
     );
     expect(config.warnings).toEqual([
-      'flag -hcl: xds.update_max_per_second has no effect here, because a proxy gets the next change when it has taken the last',
-      'flag -hcl: telemetry.disable_compat_1.9 has no effect here, because the set of metrics is fixed',
-      'flag -hcl: ports.grpc: has no effect here, because xds.enabled is not true',
+      'flag -hcl: xds.update_max_per_second has no effect here, because there is no such limit: a proxy gets the next change when it has taken the last',
+      'flag -hcl: telemetry.disable_compat_1.9 has no effect here, because current Consul has removed the key',
+      'flag -hcl: ports.grpc: has no effect here, because xds.enabled is not true: no port is open for Envoy',
     ]);
   });
 });

@@ -1,3 +1,4 @@
+import { REASONS } from './schema/reasons.js';
 import type { SettingsOf } from './setting-fields.js';
 
 /** Ports. -1 disables a listener, 0 lets the system choose. */
@@ -218,6 +219,8 @@ export const soaFields = {
 
 export type SoaSettings = SettingsOf<typeof soaFields>;
 
+const httpTimeout = { min: '1s', max: 86_400_000, isLenient: true, ignoresInvalid: true } as const;
+
 /** `http_config`. */
 export const httpFields = {
   blockEndpoints: ['texts', 'Path prefixes whose requests are refused.'],
@@ -242,6 +245,26 @@ export const httpFields = {
       readsNegativeAsZero: true,
     },
   ],
+  useCache: [
+    'flag',
+    'Answer `?cached` from the cache of the agent. If false, the parameter is ignored.',
+    { default: true, ignoresInvalid: true },
+  ],
+  readHeaderTimeoutMs: [
+    'duration',
+    'Timeout for receiving the headers of a request; at most `read_timeout`.',
+    { default: '10s', ...httpTimeout },
+  ],
+  readTimeoutMs: [
+    'duration',
+    'Timeout for receiving a whole request. The wait of a blocking query does not count.',
+    { default: '1m', ...httpTimeout },
+  ],
+  idleTimeoutMs: [
+    'duration',
+    'How long a connection stays open between two requests.',
+    { default: '2m', ...httpTimeout },
+  ],
 } as const;
 
 export type HttpSettings = SettingsOf<typeof httpFields>;
@@ -264,7 +287,7 @@ export const uiFields = {
   directory: [
     'text',
     'Files to serve instead of the built-in web interface.',
-    { key: 'dir', idle: 'the pages are part of the agent' },
+    { key: 'dir', idle: REASONS.ownPages },
   ],
 } as const;
 
@@ -287,6 +310,10 @@ export interface TlsListenerSettings {
   readonly verifyServerHostname: boolean;
   /** Default `TLSv1_2`. */
   readonly minVersion: 'TLSv1_2' | 'TLSv1_3';
+  /** IANA names, separated by commas. Default: those of Node.js. */
+  readonly cipherSuites?: string | undefined;
+  /** Names of key exchanges, separated by commas. Default: those of Node.js. */
+  readonly curves?: string | undefined;
 }
 
 /** The TLS versions that files may name. Versions below 1.2 are broken, and never offered. */

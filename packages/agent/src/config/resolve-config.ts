@@ -60,6 +60,7 @@ export function resolveConfig(settings: AgentSettings, options: ResolveOptions):
   return {
     ...settings,
     ...addresses,
+    taggedAddresses: withGivenAddresses(addresses, settings, findings),
     tls,
     wanGateways: resolveGateways(settings, tls, findings),
     security,
@@ -79,6 +80,21 @@ export function resolveConfig(settings: AgentSettings, options: ResolveOptions):
     settings,
     warnings: findings.warnings,
   };
+}
+
+/** Adds `tagged_addresses` to the advertised ones, which take precedence, as in Consul. */
+function withGivenAddresses(
+  { taggedAddresses: advertised }: ResolvedAddresses,
+  { taggedAddresses: given }: AgentSettings,
+  findings: Findings,
+): Readonly<Record<string, string>> {
+  const all = { ...given, ...advertised };
+  for (const [tag, address] of Object.entries(given)) {
+    if (all[tag] === address) continue;
+    const text = `has no effect here, because the advertised address ${all[tag]} takes precedence`;
+    findings.warning('taggedAddresses', `tagged_addresses.${tag}`, text);
+  }
+  return all;
 }
 
 /**

@@ -3,6 +3,7 @@ import { checkAutoEncrypt, fetchedCertificate, withFetchedCertificate } from './
 import { Findings } from './findings.js';
 import type { TlsListenerSettings, TlsListenerSource } from './network-settings.js';
 import type { AgentSettings } from './settings.js';
+import { checkAlgorithms } from './tls-algorithms.js';
 import { grpcTlsOf, xdsPortsOf } from './xds-settings.js';
 
 /** Applies `tls.defaults` to each kind of listener, and checks that the settings can work. */
@@ -26,6 +27,7 @@ export function resolveTls(settings: AgentSettings, findings: Findings): TlsConf
   }
   if (xdsPortsOf(settings).grpcTls >= 0) checkGrpc(grpcTlsOf(settings, resolved), findings);
   warnOfOldVersions(settings, findings);
+  checkAlgorithms(tls, findings);
   return resolved;
 }
 
@@ -84,6 +86,8 @@ function withDefaults(
     // Checking the server's name requires checking its certificate.
     verifyOutgoing: (given.verifyOutgoing ?? false) || verifyServerHostname,
     verifyServerHostname,
+    cipherSuites: given.cipherSuites,
+    curves: given.curves,
     minVersion: given.minVersion === 'TLSv1_3' ? 'TLSv1_3' : 'TLSv1_2',
   };
 }

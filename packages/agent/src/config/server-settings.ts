@@ -173,6 +173,19 @@ export const limitFields = {
       readsNegativeAsZero: true,
     },
   ],
+  grpcMaxConnectionsPerClient: [
+    'count',
+    'Connections to the ports of xDS from one address; 0 is no limit.',
+    {
+      key: 'grpc_max_conns_per_client',
+      default: null,
+      otherwise: 'twice `http_max_conns_per_client`',
+      max: 65_535,
+      isReloaded: true,
+      isLenient: true,
+      readsNegativeAsZero: true,
+    },
+  ],
   httpsHandshakeTimeoutMs: [
     'duration',
     'How long a TLS handshake with the HTTP API may take.',

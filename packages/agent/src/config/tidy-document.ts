@@ -23,6 +23,7 @@ export interface TidyDocument {
  * - Keys in other spellings, such as `ServiceID` or `serviceid`, get the documented one.
  * - Empty texts count as not given: templates write them for unset variables.
  * - Keys without effect are removed and reported.
+ * - Invalid values of keys that earlier releases ignored are removed and reported.
  * - Values of lenient settings that are beyond their bounds are replaced and reported.
  *
  * Unknown keys stay, so that the schema refuses them.
@@ -70,7 +71,7 @@ class Tidier {
     // A key that is turned off normally needs no warning. The exception is a key for behaviour that
     // is always on in Konsul (`same` is true): setting it to false asks for something that Konsul
     // cannot do.
-    const isMeant = value !== key.same && (key.same === true || !isOff(value));
+    const isMeant = !isSame(value, key.same) && (key.same === true || !isOff(value));
     if (refused !== undefined && isMeant) this.problems.push(`${at}: ${refused}`);
     if (idle !== undefined && isMeant) {
       this.warnings.push(`${at} has no effect here, because ${idle}`);
@@ -80,6 +81,10 @@ class Tidier {
       const text = `${at} acts as ${nearest}, because it must be ${kind?.expected}; got ${value}`;
       if (idle === undefined) this.warnings.push(text);
       return nearest;
+    }
+    if (key.ignoresInvalid === true && kind?.schema.safeParse(value).success === false) {
+      this.warnings.push(`${at} is ignored, because it must be ${kind.expected}`);
+      return undefined;
     }
     const tidied = kind?.keys === undefined ? value : this.#blocks(value, key, at);
     return to === undefined ? undefined : tidied;
@@ -104,6 +109,11 @@ class Tidier {
         : map,
     );
   }
+}
+
+/** Templates write booleans and numbers in quotes. */
+function isSame(value: unknown, same: unknown): boolean {
+  return same !== undefined && (value === same || value === String(same));
 }
 
 /** Whether a value is off: not set, empty, false, a disabled port, or a block with `enabled = false`. */

@@ -14,7 +14,8 @@ test("Consul's settings for gRPC alone open nothing, and say so", async () => {
   expect(config.listeners).not.toHaveProperty('grpc');
   expect(config.warnings).toEqual(
     ['ports.grpc', 'ports.grpc_tls', 'addresses.grpc', 'tls.grpc'].map(
-      (key) => `flag -hcl: ${key}: has no effect here, because xds.enabled is not true`,
+      (key) =>
+        `flag -hcl: ${key}: has no effect here, because xds.enabled is not true: no port is open for Envoy`,
     ),
   );
 });

@@ -26,8 +26,8 @@ export function checkXds(settings: AgentSettings, findings: Findings): void {
       ['tls', 'tls.grpc', Object.values(tls.grpc ?? {}).some(Boolean)],
     ] as const;
     for (const [blamed, key, isGiven] of given) {
-      if (isGiven)
-        findings.warning(blamed, key, 'has no effect here, because xds.enabled is not true');
+      const text = 'has no effect here, because xds.enabled is not true: no port is open for Envoy';
+      if (isGiven) findings.warning(blamed, key, text);
     }
     return;
   }
@@ -56,6 +56,8 @@ export function grpcTlsOf(
     ...https,
     ...{ certFile, keyFile, caFile, caPath },
     verifyIncoming: grpc.verifyIncoming ?? defaults.verifyIncoming ?? false,
+    cipherSuites: grpc.cipherSuites ?? defaults.cipherSuites,
+    curves: grpc.curves ?? defaults.curves,
     minVersion: (grpc.minVersion ?? defaults.minVersion) === 'TLSv1_3' ? 'TLSv1_3' : 'TLSv1_2',
   };
 }

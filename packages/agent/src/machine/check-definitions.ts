@@ -9,6 +9,7 @@ import { agentServiceView } from '../features/data/catalog/service-view.js';
 import { configuredChecks, configuredServices, isServersOwn } from './definitions.js';
 import { RecordMaker } from './record-maker.js';
 import type { CheckRecord } from './records.js';
+import { WILDCARD_ADDRESS } from './registration-rules.js';
 import { collisionNotices } from './shared-check-ids.js';
 import { sidecarIdOf, sidecarPortNotice, sidecarPortProblem } from './sidecar.js';
 
@@ -38,7 +39,7 @@ export function checkDefinitions(config: AgentConfig, findings: Findings): void 
     if (notice) findings.warning('services', subject, notice);
     const records =
       sidecarPortProblem(sidecar, config.ports) ?? maker.ofService(registration, 'file');
-    if (typeof records === 'string') findings.problem('services', subject, records);
+    if (typeof records === 'string') findings.problem('services', subject, withFix(records));
     else checks.push(...records.checks);
   }
   for (const { name } of config.services.filter(isServersOwn)) {
@@ -105,4 +106,10 @@ function noteUnusedValues(
     const text = 'has a shell, which has no effect without docker_container_id';
     findings.warning(setting, subject, text);
   }
+}
+
+/** Consul starts with a wildcard address in a file, so the refusal needs more than the API's text. */
+function withFix(problem: string): string {
+  if (problem !== WILDCARD_ADDRESS) return problem;
+  return `${problem}: nobody can call 0.0.0.0 or ::, and Consul's catalog refuses them, too; leave the address out to use that of the node`;
 }

@@ -22,6 +22,8 @@ export type LocalServicesConfig = Pick<
   | 'ports'
   | 'enableScriptChecks'
   | 'enableLocalScriptChecks'
+  | 'enableAgentTlsForChecks'
+  | 'tls'
   | 'checkUpdateIntervalMs'
   | 'discardCheckOutput'
   | 'checkOutputBytesMax'

@@ -11,13 +11,13 @@ import type {
 import { isRunning } from '../features/data/catalog/local-services.js';
 import type { ServiceDefinition } from '../features/data/catalog/model.js';
 import { unknownCheck, unknownService } from '../features/operations/agent/local-rights.js';
-import { createMachineTrust } from '../outgoing/machine-trust.js';
 import { headOf } from '../outgoing/program-output.js';
 import { openAuthorizer } from '../request/authorizer.js';
 import { RequestError } from '../request/request-error.js';
 import { AntiEntropy } from './anti-entropy.js';
 import { CheckSupervisor } from './check-supervisor.js';
 import type { AliasSource } from './checks/alias-check.js';
+import { createCheckTrust } from './checks/check-trust.js';
 import { createRunner } from './checks/create-runner.js';
 import { type ConfiguredDefinitions, localNode, type ReloadedDefinitions } from './definitions.js';
 import {
@@ -341,7 +341,7 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
   #createSupervisor(): CheckSupervisor {
     const { config, clock, rng, requester, logger } = this.#options;
     const state = this.#state;
-    const trust = createMachineTrust(process.env, logger);
+    const trust = createCheckTrust({ config, clock, logger });
     const source: AliasSource = {
       serviceNameOf: (id) => state.services.get(id)?.service.service,
       checks: () => Array.from(state.checks.values(), ({ check }) => check),

@@ -18,6 +18,9 @@ const WEIGHT_MAX = 65_535;
  */
 const ADDRESS = /^[\w.:%[\]-]*$/;
 
+/** Consul's answer to an address such as 0.0.0.0. */
+export const WILDCARD_ADDRESS = 'Invalid service address';
+
 /** The agent's settings that limit registrations. */
 export interface RegistrationLimits {
   /** Whether checks may run programs on this machine. */
@@ -33,7 +36,7 @@ export interface RegistrationLimits {
 export function serviceProblem(service: ServiceDefinition): string | undefined {
   if (service.service === '') return 'Missing service name';
   if (isWildcard(service.address) || Object.values(service.taggedAddresses).some(isWildcardTag)) {
-    return 'Invalid service address';
+    return WILDCARD_ADDRESS;
   }
   const addresses = [service, ...Object.values(service.taggedAddresses)];
   const odd = addresses.find(({ address }) => !ADDRESS.test(address));

@@ -51,14 +51,16 @@ export function createMachineTrust(
 
 /**
  * Creates a TLS context that trusts this machine's authorities, as {@link createMachineTrust}
- * describes. `identity` is an optional client certificate to send.
+ * describes. `own` has an optional client certificate to send, and further CAs to trust.
  */
 export async function machineContext(
   env: Readonly<Record<string, string | undefined>>,
   logger: Logger,
-  identity: Pick<SecureContextOptions, 'cert' | 'key'> = {},
+  own: Pick<SecureContextOptions, 'cert' | 'key'> & { readonly ca?: string } = {},
 ): Promise<SecureContext> {
-  const known = [...new Set([...rootCertificates, ...(await machineCertificates(env, logger))])];
+  const { ca = '', ...identity } = own;
+  const added = [...(await machineCertificates(env, logger)), ...(ca.match(CERTIFICATE) ?? [])];
+  const known = [...new Set([...rootCertificates, ...added])];
   // An empty list keeps Node from loading its own authorities, which it would do in one go.
   const secure = createSecureContext({ ...identity, ca: [] });
   for (const [at, certificate] of known.entries()) {

@@ -114,7 +114,10 @@ export function consulKeysPage(): string {
     ...['## Keys without effect', ''],
     'Konsul accepts these keys of Consul so that existing files load, but ignores them. The agent and `konsul validate`\nwarn about such a key, unless its value asks for nothing or for what Konsul does anyway. The keys marked "refused"\nare an exception: turning one on makes the configuration invalid.',
     '',
-    ...table(['key', 'what it is', 'why it has no effect'], idleRows(agentKeys, '')),
+    ...['### With another result than in Consul', ''],
+    ...table(['key', 'in Consul', 'in Konsul'], idleRows(false)),
+    ...['### With the same result', ''],
+    ...table(['key', 'in Consul', 'why it does not matter'], idleRows(true)),
   ]);
 }
 
@@ -230,12 +233,24 @@ function olderRows(keys: KeyList, path: string): readonly (readonly string[])[] 
   });
 }
 
-function idleRows(keys: KeyList, path: string): readonly (readonly string[])[] {
-  return keys.keys.flatMap(({ name, idle, refused, meaning, kind, to }) => {
-    const key = path === '' ? name : `${path}.${name}`;
-    const reason = refused === undefined ? idle : `refused: ${refused}`;
-    const own = reason === undefined ? [] : [[code(key), meaning, reason]];
-    const isInner = kind?.keys !== undefined && (to === undefined || kind.form === 'block');
-    return isInner && kind?.keys !== undefined ? [...own, ...idleRows(kind.keys, key)] : own;
+function idleRows(isHarmless: boolean): readonly (readonly string[])[] {
+  return idleKeys(agentKeys, '', new Set())
+    .filter(([, key]) => (key.isHarmless ?? false) === isHarmless)
+    .map(([path, { meaning, idle = '', refused }]) => [
+      code(path),
+      meaning,
+      refused === undefined ? idle : `refused: ${refused}`,
+    ]);
+}
+
+/** The ignored and refused keys with their paths. One that several blocks share is listed once. */
+function idleKeys(keys: KeyList, above: string, seen: Set<string>): readonly [string, Key][] {
+  return keys.keys.flatMap((key): readonly [string, Key][] => {
+    const { name, meaning, idle, refused, kind } = key;
+    if (kind?.keys !== undefined) return idleKeys(kind.keys, `${above}${name}.`, seen);
+    const identity = `${name} ${meaning}`;
+    if ((idle ?? refused) === undefined || seen.has(identity)) return [];
+    seen.add(identity);
+    return [[above + name, key]];
   });
 }

@@ -13,6 +13,7 @@ const PUBLIC: readonly RegExp[] = [
   /(^|[._])(addr|address|addr_wan|ipv4|ipv6|cidrs|san|recursors?|response_headers)$/,
   /^(addresses|unix_sockets|http_config|segments|config_entries|audit)\./,
   /^(serf_lan|serf_wan|wan_gateway|start_join|start_join_wan|consul_link\.mirror)$/,
+  /(^|\.)(tagged_addresses|tls_cipher_suites|tls_ecdh_curves)$/,
   /^telemetry\.(metrics_prefix|prefix_filter)$/,
   /^watches\.(key|prefix|service|state|filter)$/,
   /^checks\.(expected_text|tcp|udp|grpc|h2ping|shell|alias_node|alias_service)$/,

@@ -13,7 +13,8 @@ import {
   connectFields,
 } from '../access-settings.js';
 import { plainKeys } from './plain-keys.js';
-import { type Fragment, idle, section } from './section.js';
+import { REASONS } from './reasons.js';
+import { type Fragment, harmless, idle, section } from './section.js';
 import {
   blocks,
   durationMs,
@@ -30,9 +31,6 @@ import {
 
 /** Marks the keys of tokens as reloadable: a running agent applies changed tokens. */
 const changeable = { isReloaded: true };
-
-/** The reason that a warning gives for an ACL key that has no effect. */
-export const NO_ACL = 'access control does not use it';
 
 export function defaultPolicy(): ValueKind<'allow' | 'deny'> {
   return oneOf('allow', 'deny');
@@ -52,7 +50,7 @@ const tokens: ValueKind<Fragment<AclTokenSettings>> = section<AclTokenSettings>(
   ],
   master: ['initialManagement', secret(), 'Older spelling of `initial_management`.'],
   agent_master: ['agentRecovery', secret(), 'Older spelling of `agent_recovery`.', changeable],
-  ...idle('it belongs to a managed service', {
+  ...harmless(REASONS.paid, {
     managed_service_provider: 'Tokens of a service provider.',
   }),
 });
@@ -60,10 +58,9 @@ const tokens: ValueKind<Fragment<AclTokenSettings>> = section<AclTokenSettings>(
 export const acl: ValueKind<Fragment<AclSettings>> = section<AclSettings>({
   ...plainKeys(aclFields),
   tokens: ['tokens', tokens, 'Tokens that the agent itself uses.'],
-  ...idle(NO_ACL, {
+  ...harmless(REASONS.removed, {
     disabled_ttl: 'How long a client remembers that access control is off.',
     enable_legacy_policy: 'Reads rules of old releases.',
-    msp_disable_bootstrap: 'Refuses to make the first token.',
   }),
 });
 
@@ -85,11 +82,22 @@ const sink: ValueKind<Fragment<AuditSinkSettings>> = section<AuditSinkSettings>(
     'Age at which the file is renamed and a new one begun.',
   ],
   rotate_max_files: ['rotateMaxFiles', whole(0), 'Number of renamed files that are kept; 0: all.'],
-  type: { meaning: 'What it is.', idle: 'every sink is a file', same: 'file' },
-  format: { meaning: 'How lines are written.', idle: 'they are JSON', same: 'json' },
+  type: {
+    meaning: 'The kind of sink.',
+    idle: 'every sink is a file, as in Consul',
+    isHarmless: true,
+    same: 'file',
+  },
+  format: {
+    meaning: 'How lines are written.',
+    idle: 'records are always JSON, as in Consul',
+    isHarmless: true,
+    same: 'json',
+  },
   delivery_guarantee: {
     meaning: 'Whether requests wait until they are written down.',
-    idle: 'requests never wait for the audit log',
+    idle: 'requests never wait for the audit log, as in Consul',
+    isHarmless: true,
     same: 'best-effort',
   },
 });
@@ -112,24 +120,34 @@ export const autoEncrypt: ValueKind<Fragment<AutoEncryptSettings>> = section<Aut
 
 export const connect: ValueKind<Fragment<ConnectSettings>> = section<ConnectSettings>({
   ...plainKeys(connectFields),
-  ...idle('it is changed by `konsul connect ca set-config`', {
-    ca_config: 'How certificates are issued.',
-  }),
+  ...idle(
+    'a new CA generates its own key and root, and has the default lifetimes; change them by `konsul connect ca set-config`',
+    {
+      ca_config: 'The settings of a new CA, such as its root and the lifetime of certificates.',
+    },
+  ),
   ca_provider: {
     meaning: 'The provider that issues certificates.',
     idle: 'only the built-in provider `consul` exists: the servers issue all certificates themselves, and hold the key',
     same: 'consul',
   },
-  ...idle('servers are put behind gateways by `wan_gateway`', {
-    enable_mesh_gateway_wan_federation: 'Datacenters reach each other by gateways of the mesh.',
-  }),
-  ...idle("it exists only for Consul's own tests", {
+  ...idle(
+    'servers dial other datacenters directly, and can be dialled by them; `wan_gateway` puts a server behind gateways',
+    {
+      enable_mesh_gateway_wan_federation: 'Datacenters reach each other by gateways of the mesh.',
+    },
+  ),
+  ...harmless(REASONS.fixed, {
     test_ca_leaf_root_change_spread: 'Spreads the renewals after a change of the root.',
   }),
-  ...idle('neither proxy has such a setting', {
+  ...idle('services get no virtual addresses, and `NAME.virtual` does not resolve', {
+    virtual_ip_cidr_v4: 'Network of the virtual addresses for transparent proxies.',
+    virtual_ip_cidr_v6: 'Network of the virtual addresses for transparent proxies.',
+  }),
+  ...harmless(REASONS.removed, {
     enable_serverless_plugin: 'Support for serverless cloud functions.',
   }),
-  ...idle('an agent runs the registered proxies with `connect.run_proxies`', {
+  ...harmless(`${REASONS.removed}; \`connect.run_proxies\` makes an agent run its proxies`, {
     proxy: 'Programs that agents once started as proxies.',
     proxy_defaults: 'Default settings of the proxies that agents once started.',
   }),

@@ -7,6 +7,7 @@ import {
   effectiveCheck,
 } from '../definitions.js';
 import { plainKeys } from './plain-keys.js';
+import { REASONS } from './reasons.js';
 import { type Fragment, idle, section } from './section.js';
 import {
   blocks,
@@ -53,16 +54,17 @@ const anyCheck: ValueKind<Fragment<CheckRegistration>> = section<CheckRegistrati
   ],
   script_args: ['args', exactTexts(), 'Older spelling of `args`.'],
   script: {
-    meaning: 'A command line for a shell.',
+    meaning: 'A command line for a shell. Current Consul refuses it, too.',
+    isHarmless: true,
     refused: 'a program is given with its arguments; for a shell: args = ["sh", "-c", "..."]',
   },
   os_service: {
     meaning: 'A service of the operating system.',
     refused: 'services of the operating system are not looked at; run a program with args',
   },
-  ...idle('there is one namespace', {
-    namespace: 'Where it belongs.',
-    partition: 'Where it belongs.',
+  ...idle(REASONS.oneNamespace, {
+    namespace: 'The namespace that the check belongs to.',
+    partition: 'The partition that the check belongs to.',
   }),
 });
 

@@ -11,6 +11,7 @@ import { check } from './check-keys.js';
 import { datacenterName } from './name-values.js';
 import { plainKeys } from './plain-keys.js';
 import { proxyKeys } from './proxy-keys.js';
+import { REASONS } from './reasons.js';
 import { type Fragment, idle, type KeyTable, section } from './section.js';
 import {
   blocks,
@@ -149,9 +150,15 @@ const commonKeys: KeyTable<Omit<ConfiguredService, 'connect'>> = {
     'Settings of a proxy. The built-in proxy and Envoy follow them, and `konsul validate` names those that one of them ignores.',
   ],
   datacenter: ['datacenter', datacenterName(), 'May only name the datacenter of the agent.'],
-  ...idle('there is one namespace', {
-    namespace: 'Where it belongs.',
-    partition: 'Where it belongs.',
+  ...idle(
+    'the service is registered as an ordinary one, and its proxy applies nothing of this block',
+    {
+      ai: 'Marks the service as a model, an MCP server or an AI agent.',
+    },
+  ),
+  ...idle(REASONS.oneNamespace, {
+    namespace: 'The namespace that the service belongs to.',
+    partition: 'The partition that the service belongs to.',
   }),
 };
 

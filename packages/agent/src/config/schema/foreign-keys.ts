@@ -1,15 +1,11 @@
 import type { AgentSettings } from '../settings.js';
-import { defaultPolicy, downPolicy, NO_ACL } from './access-keys.js';
+import { defaultPolicy, downPolicy } from './access-keys.js';
 import { tlsVersion } from './name-values.js';
-import { OWN_PAGES } from './network-keys.js';
-import { type ForeignKey, idle, type KeyTable } from './section.js';
-import { flag, secret, text, textMap, texts } from './values.js';
+import { REASONS } from './reasons.js';
+import { type ForeignKey, harmless, idle, type KeyTable } from './section.js';
+import { durationMs, flag, secret, text, textMap, texts } from './values.js';
 
-const NO_MESH = 'both proxies always follow the config entries';
-const NO_STREAM = 'answers to `?cached` are kept up to date without it';
-const NO_SYSLOG = 'logs go to standard output and to log_file';
-const NOT_SENT = 'the agent sends no update checks or usage reports';
-const NOT_TUNED = "it exists only for Consul's own tests";
+const ignoresInvalid = true;
 
 const older = (key: string): string => `Older spelling of \`${key}\`.`;
 
@@ -20,6 +16,12 @@ export const olderKeys: KeyTable<AgentSettings> = {
   cert_file: ['tls.defaults.certFile', text(), older('tls.defaults.cert_file')],
   key_file: ['tls.defaults.keyFile', text(), older('tls.defaults.key_file')],
   tls_min_version: ['tls.defaults.minVersion', tlsVersion(), older('tls.defaults.tls_min_version')],
+  tls_cipher_suites: [
+    'tls.defaults.cipherSuites',
+    text(),
+    older('tls.defaults.tls_cipher_suites'),
+    { ignoresInvalid },
+  ],
   verify_incoming: ['tls.defaults.verifyIncoming', flag(), older('tls.defaults.verify_incoming')],
   verify_incoming_rpc: [
     'tls.internalRpc.verifyIncoming',
@@ -42,6 +44,13 @@ export const olderKeys: KeyTable<AgentSettings> = {
   ],
   acl_default_policy: ['acl.defaultPolicy', defaultPolicy(), older('acl.default_policy')],
   acl_down_policy: ['acl.downPolicy', downPolicy(), older('acl.down_policy')],
+  acl_enable_key_list_policy: [
+    'acl.enableKeyListPolicy',
+    flag(),
+    older('acl.enable_key_list_policy'),
+    { ignoresInvalid },
+  ],
+  acl_ttl: ['acl.tokenTtlMs', durationMs(), older('acl.token_ttl'), { ignoresInvalid }],
   acl_master_token: [
     'acl.tokens.initialManagement',
     secret(),
@@ -56,7 +65,7 @@ export const olderKeys: KeyTable<AgentSettings> = {
   acl_token: ['acl.tokens.default', secret(), older('acl.tokens.default')],
   acl_replication_token: ['acl.tokens.replication', secret(), older('acl.tokens.replication')],
   ui: ['ui.isEnabled', flag(), older('ui_config.enabled')],
-  ui_dir: ['ui.directory', text(), older('ui_config.dir'), { idle: OWN_PAGES }],
+  ui_dir: ['ui.directory', text(), older('ui_config.dir'), { idle: REASONS.ownPages }],
   ui_content_path: ['ui.contentPath', text(), older('ui_config.content_path')],
   recursor: ['recursors', texts(), older('recursors')],
   http_api_response_headers: [
@@ -85,103 +94,153 @@ export const foreignKeys: Readonly<Record<string, ForeignKey>> = {
     ...refused('admin partitions are not supported', 'A part of the datacenter.'),
     same: 'default',
   },
-  ...idle(NO_ACL, {
-    acl_disabled_ttl: 'How long a client remembers that access control is off.',
-    acl_enable_key_list_policy: older('acl.enable_key_list_policy'),
-    acl_enforce_version_8: 'Rules of Consul 0.8.',
-    acl_ttl: older('acl.token_ttl'),
-    enable_acl_replication: older('acl.enable_token_replication'),
+  acl_enforce_version_8: {
+    meaning: 'Applies the rules for nodes, sessions and agents.',
+    idle: 'these rules always apply, as in current Consul',
+    isHarmless: true,
+    same: true,
+  },
+  enable_acl_replication: {
+    meaning: older('acl.enable_token_replication'),
+    idle: REASONS.allTokens,
+    same: true,
+  },
+  enable_central_service_config: {
+    meaning: 'Merges `proxy-defaults` and `service-defaults` into the proxies of this agent.',
+    idle: 'proxies always follow the config entries',
+    same: true,
+  },
+  ...idle(
+    'this server does not join the primary through these gateways; join them by `konsul operator area create -retry-join`',
+    { primary_gateways: 'Mesh gateways through which a secondary first reaches the primary.' },
+  ),
+  ...idle('`primary_gateways` has none', {
+    primary_gateways_interval: 'Time between two lookups of `primary_gateways`.',
   }),
-  ...idle(NO_MESH, {
-    enable_central_service_config: 'Applies `service-defaults` to services.',
-  }),
-  ...idle('gateways are joined by `konsul operator area create -retry-join`', {
-    primary_gateways: 'Gateways of the primary.',
-    primary_gateways_interval: 'How often the gateways of the primary are looked up.',
-  }),
-  ...idle('the gateways of a datacenter are read from its catalogue', {
+  ...harmless('the gateways of a datacenter are read from its catalog, so no reports are sent', {
     federation_state_anti_entropy_sync_interval:
       'Least time between two reports of the gateways to the primary.',
   }),
-  ...idle(NO_STREAM, {
-    cache: 'Bounds how often answers to `?cached` are fetched.',
-    use_streaming_backend: 'Keeps cached answers up to date by streaming.',
-    rpc: 'Lets servers stream updates to clients.',
+  ...idle('the agent refreshes cached answers without this limit', {
+    cache: 'Limits the rate at which each cached answer is fetched.',
   }),
-  ...idle(NO_SYSLOG, {
+  ...harmless('it only chooses how changes reach a client agent, and the answers are the same', {
+    use_streaming_backend: 'Follows the health of services by streaming, not by blocking queries.',
+    rpc: 'Lets servers stream changes to clients.',
+  }),
+  ...idle('nothing is sent to syslog; logs go to standard output and to `log_file`', {
     enable_syslog: 'Logs to syslog.',
     syslog_facility: 'The syslog facility to log to.',
   }),
-  ...idle(NOT_TUNED, {
-    ae_interval: 'Time between two comparisons with the catalogue.',
+  ...harmless(REASONS.fixed, {
+    ae_interval: 'Time between two comparisons with the catalog.',
+    build_date: 'Build information of Consul.',
     check_deregister_interval_min: 'Minimum of `deregister_critical_service_after`.',
     check_reap_interval: 'Time between two searches for services to remove.',
     consul: 'Timing of servers.',
-    segment_limit: 'Maximum number of segments.',
+    revision: 'Build information of Consul.',
     segment_name_limit: 'Maximum length of a segment name.',
     sync_coordinate_interval_min: 'Minimum time between two coordinate updates.',
     sync_coordinate_rate_target: 'Coordinate updates per second in the whole datacenter.',
-  }),
-  ...idle('an agent reports its own version', {
-    build_date: 'Build information of Consul.',
-    revision: 'Build information of Consul.',
     version: 'Build information of Consul.',
     version_metadata: 'Build information of Consul.',
     version_prerelease: 'Build information of Consul.',
   }),
-  ...idle('it belongs to another product or program', {
+  ...idle("only the size of a server's gossip tags limits its segments, to about nine", {
+    segment_limit: 'Maximum number of segments.',
+  }),
+  ...harmless(REASONS.removed, {
+    acl_disabled_ttl: 'How long a client remembers that access control is off.',
     atlas_acl_token: "A setting for HashiCorp's Atlas.",
     atlas_endpoint: "A setting for HashiCorp's Atlas.",
     atlas_infrastructure: "A setting for HashiCorp's Atlas.",
     atlas_join: "A setting for HashiCorp's Atlas.",
     atlas_token: "A setting for HashiCorp's Atlas.",
+    reap: 'Ends orphaned processes.',
+  }),
+  ...idle("the datacenter is not linked to HashiCorp's cloud, and sends nothing there", {
     cloud: "Links the datacenter to HashiCorp's cloud.",
+  }),
+  ...harmless(REASONS.paid, {
     license_path: 'A licence.',
     license_poll_base_time: 'How often a licence is renewed.',
     license_poll_max_time: 'How often a licence is renewed.',
     license_update_base_time: 'How often a licence is renewed.',
     license_update_max_time: 'How often a licence is renewed.',
     reporting: 'Reports for a licence.',
+  }),
+  ...harmless("Consul's agent ignores it, too; servers make backups with the block `backup`", {
     snapshot_agent: 'Settings of `consul snapshot agent`.',
   }),
-  ...idle('the log of a server is stored in one way only', {
-    raft_boltdb: 'How the log is stored.',
-    raft_logstore: 'How the log is stored.',
+  ...harmless('it only tunes BoltDB, and the log is not stored in BoltDB', {
+    raft_boltdb: 'Whether BoltDB writes its list of free pages to disk.',
   }),
-  ...idle('there is nothing to turn on', {
-    disable_http_unprintable_char_filter: 'Allows unprintable characters in paths.',
-    disable_kv_key_validation: 'Accepts any key name, as Konsul always does.',
-    enable_agent_tls_for_checks: "Presents the agent's certificate to the targets of checks.",
-    enable_debug: 'Serves profiles of Go.',
-    experiments: 'Features of coming releases.',
-    peering: 'Peering of clusters; see network areas.',
+  ...idle(
+    "the log is always in Konsul's own write-ahead log, and servers do not compare its checksums with each other",
+    { raft_logstore: 'How the log is stored and verified.' },
+  ),
+  disable_http_unprintable_char_filter: {
+    meaning: 'Allows unprintable characters in paths.',
+    idle: 'there is no such filter, so paths with unprintable characters are accepted',
+    same: true,
+  },
+  disable_kv_key_validation: {
+    meaning: 'Turns the validation of key names off.',
+    idle: 'key names that Consul refuses, such as those with `../`, are accepted',
+    same: true,
+  },
+  ...idle('`/debug/pprof` always answers 404; take profiles with `node --cpu-prof`', {
+    enable_debug: 'Serves profiles at `/debug/pprof`, even without access control.',
+  }),
+  ...idle("Konsul has none of Consul's experimental or gated features, so they stay off", {
+    experiments: 'Turns experimental features on.',
+    feature_gates: 'The first values of the switches for new features of gateways and sidecars.',
+  }),
+  ...idle('no peering can be created; link datacenters by `konsul operator area create`', {
+    peering: 'Allows the peering of clusters.',
+  }),
+  ...idle('servers always hold a pre-vote before an election', {
     raft_prevote_disabled: 'Elections without pre-votes.',
-    reap: 'Ends orphaned processes.',
-    server_rejoin_age_max: 'Keeps servers from rejoining after a long absence.',
+  }),
+  ...idle('a server starts and rejoins with its old data, however long it was down', {
+    server_rejoin_age_max: 'Keeps a server from starting after it was down for this long.',
+  }),
+  ...harmless('there is no Vault provider, so no credentials are read for one', {
+    token_dirs: 'Directories from which the Vault provider of the CA may read credentials.',
   }),
   disable_anonymous_signature: {
     meaning: 'Leaves the anonymous id out of update checks.',
-    idle: NOT_SENT,
+    idle: 'it only changes update checks, and the agent sends none',
+    isHarmless: true,
     same: true,
   },
   disable_update_check: {
     meaning: 'Does not look for new releases.',
-    idle: NOT_SENT,
+    idle: 'the agent never looks for new releases or security bulletins',
     same: true,
   },
-  ...idle('each member applies its own reconnect timeout', {
-    advertise_reconnect_timeout: 'How long other members remember this node after it has failed.',
-  }),
-  ...idle('they are derived from the advertised addresses', {
-    tagged_addresses: 'Addresses of the node by name.',
-  }),
-  ...idle('certificates are checked by the names that they carry', {
-    server_name: 'Name of this node in certificates.',
-  }),
-  ...idle('Node.js chooses them', {
-    tls_cipher_suites: 'Cipher suites.',
+  ...idle(
+    'this node stays in the catalog after it has failed, until the `reconnect_timeout` of the servers ends or `konsul force-leave` removes it',
+    {
+      advertise_reconnect_timeout:
+        'How long other members remember this client after it has failed.',
+    },
+  ),
+  ...harmless(
+    'checks expect their `tls_server_name` or their host in a certificate, as in current Consul',
+    {
+      server_name:
+        'The name that checks of older releases expected in certificates, with `enable_agent_tls_for_checks`.',
+    },
+  ),
+  ...harmless('current Consul ignores it, too', {
     tls_prefer_server_cipher_suites: "Prefers the server's order of cipher suites.",
   }),
-  ...idle('there is one version', { protocol: "Version of the agents' protocol." }),
-  ...idle('the datacenter is one zone', { locality: 'Region and zone.' }),
+  ...harmless("it chooses among the versions of Consul's protocol, which Konsul does not speak", {
+    protocol: "Version of the agents' protocol.",
+  }),
+  ...idle(
+    'the node has no `Locality` in the catalog, and proxies do not prefer instances in their zone',
+    { locality: 'Region and zone of the node.' },
+  ),
 };

@@ -20,9 +20,16 @@ export interface ValueKind<T> {
 export interface KeyNotes {
   /**
    * Set for a key that is accepted but has no effect. The text gives the reason, and completes the
-   * warning "has no effect here, because ...".
+   * warning "has no effect here, because ...". Unless the key is harmless, it also names the consequence.
    */
   readonly idle?: string;
+  /** Set beside `idle` or `refused` if the result is that of current Consul's free edition. */
+  readonly isHarmless?: boolean;
+  /**
+   * Set for a key that earlier releases ignored whatever its value was. An invalid value is still
+   * ignored, with a warning, so that their files load.
+   */
+  readonly ignoresInvalid?: boolean;
   /**
    * Set for a key that is refused when it is turned on, because ignoring it would do harm. The text
    * gives the reason.

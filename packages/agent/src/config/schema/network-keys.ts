@@ -24,7 +24,8 @@ import {
 } from '../network-settings.js';
 import { tlsVersion } from './name-values.js';
 import { plainKeys } from './plain-keys.js';
-import { type Fragment, idle, type KeyTable, section } from './section.js';
+import { REASONS } from './reasons.js';
+import { type Fragment, harmless, idle, type KeyTable, section } from './section.js';
 import {
   blocks,
   durationMs,
@@ -37,22 +38,17 @@ import {
   whole,
 } from './values.js';
 
-const NO_COMMAND_PORT = 'commands use the HTTP API';
-const NO_MESH = 'neither proxy has such a setting';
-
-/**
- * The reason that a warning gives when a folder with custom web pages is configured, which has no
- * effect.
- */
-export const OWN_PAGES = 'the pages are part of the agent';
-const NO_DASHBOARDS = 'the web interface shows no measurements';
-
 export const ports: ValueKind<Fragment<PortSettings>> = section<PortSettings>({
   ...plainKeys(portFields),
-  ...idle(NO_COMMAND_PORT, { rpc: 'Port for the command line of Consul before 0.8.' }),
-  ...idle(NO_MESH, {
-    expose_min_port: 'First port of exposed checks.',
-    expose_max_port: 'Last port of exposed checks.',
+  ...harmless(REASONS.removed, { rpc: 'Port for the command line of Consul before 0.8.' }),
+  ...idle(
+    'no proxy exposes checks, so they call their service directly; list their paths in `expose.paths`',
+    {
+      expose_min_port: 'First port of exposed checks.',
+      expose_max_port: 'Last port of exposed checks.',
+    },
+  ),
+  ...harmless('current Consul has no managed proxies either', {
     proxy_min_port: 'First port of managed proxies.',
     proxy_max_port: 'Last port of managed proxies.',
   }),
@@ -60,13 +56,13 @@ export const ports: ValueKind<Fragment<PortSettings>> = section<PortSettings>({
 
 export const addresses: ValueKind<Fragment<AddressSettings>> = section<AddressSettings>({
   ...plainKeys(addressFields),
-  ...idle(NO_COMMAND_PORT, { rpc: 'Address for the command line of Consul before 0.8.' }),
+  ...harmless(REASONS.removed, { rpc: 'Address for the command line of Consul before 0.8.' }),
 });
 
 export const xds: ValueKind<Fragment<XdsSettings>> = section<XdsSettings>({
   ...plainKeys(xdsFields),
-  ...idle('a proxy gets the next change when it has taken the last', {
-    update_max_per_second: 'Limit on the changes that are sent to proxies.',
+  ...idle('there is no such limit: a proxy gets the next change when it has taken the last', {
+    update_max_per_second: 'Limits the rate of changes to all proxies of this agent together.',
   }),
 });
 
@@ -101,7 +97,9 @@ const segment: ValueKind<Fragment<SegmentSettings>> = section<SegmentSettings>({
     'hasRpcListener',
     flag(),
     'Serves requests on its own address too.',
-    { idle: 'clients of a segment reach the server port at `bind_addr`' },
+    {
+      idle: 'the server port is only open at `bind_addr`, so clients of the segment must reach that',
+    },
   ],
 });
 
@@ -137,24 +135,19 @@ export const dns: ValueKind<Fragment<DnsSettings>> = section<DnsSettings>({
     'TTL of answers about services, by their names; `prefix*` and `*` are patterns.',
   ],
   soa: ['soa', soa, 'The SOA record.'],
-  ...idle('there are no namespaces', {
+  ...harmless(REASONS.paid, {
     prefer_namespace: 'Reads an ambiguous DNS label as a namespace, not as a datacenter.',
   }),
 });
 
-const NOT_CUT = 'slow clients are limited in other ways, and blocking queries are never cut off';
-
 export const http: ValueKind<Fragment<HttpSettings>> = section<HttpSettings>({
   ...plainKeys(httpFields),
-  ...idle('`?cached` is always answered from the cache', {
-    use_cache: 'Answer `?cached` from a cache.',
-  }),
-  ...idle(NOT_CUT, {
-    idle_timeout: 'Time limit between two requests.',
-    read_header_timeout: "Time limit for reading a request's headers.",
-    read_timeout: 'Time limit for reading a whole request.',
-    write_timeout: 'Time limit for writing an answer.',
-  }),
+  ...idle(
+    'it would cut blocking queries; an answer may take any time, unless its caller stops reading for five minutes',
+    {
+      write_timeout: 'Timeout from the headers of a request to the end of its answer.',
+    },
+  ),
 });
 
 export const ui: ValueKind<Fragment<UiSettings>> = section<UiSettings>({
@@ -164,7 +157,7 @@ export const ui: ValueKind<Fragment<UiSettings>> = section<UiSettings>({
     textLike(/^\/?(?!v1(\/|$))([A-Za-z0-9_-]+\/)*[A-Za-z0-9_-]*$/, 'a path outside /v1/'),
     'The URL path at which the web interface is served.',
   ],
-  ...idle(NO_DASHBOARDS, {
+  ...idle('the web interface shows no metrics of services, and no links to dashboards', {
     dashboard_url_templates: 'Links to dashboards.',
     metrics_provider: 'Source of the metrics in the web interface.',
     metrics_provider_files: 'Scripts that fetch metrics for the web interface.',
@@ -174,6 +167,7 @@ export const ui: ValueKind<Fragment<UiSettings>> = section<UiSettings>({
 });
 
 const isReloaded = true;
+const ignoresInvalid = true;
 
 const tlsKeys: KeyTable<TlsListenerSource> = {
   ca_file: [
@@ -215,16 +209,30 @@ const tlsKeys: KeyTable<TlsListenerSource> = {
     tlsVersion(),
     'Oldest TLS version that is accepted; lower values are treated as 1.2.',
   ],
-  ...idle('Node.js chooses them', { tls_cipher_suites: 'Cipher suites.' }),
+  tls_cipher_suites: [
+    'cipherSuites',
+    text(),
+    'The cipher suites that HTTPS and xDS accept with TLS 1.2, by their IANA names, separated by commas. The server port keeps those of Node.js.',
+    { ignoresInvalid, otherwise: 'those of Node.js' },
+  ],
+  tls_ecdh_curves: [
+    'curves',
+    text(),
+    'The key exchanges that HTTPS and xDS accept, separated by commas: `X25519`, `P-256`, `P-384`, `P-521`, and `X25519MLKEM768` if Node.js has it. The server port keeps those of Node.js.',
+    { otherwise: 'those of Node.js' },
+  ],
 };
 
 const tlsListener: ValueKind<Fragment<TlsListenerSource>> = section<TlsListenerSource>(tlsKeys);
 
 const grpcTls: ValueKind<Fragment<TlsListenerSource>> = section<TlsListenerSource>({
   ...tlsKeys,
-  ...idle('xDS has the certificate of HTTPS unless `tls.grpc` names one', {
-    use_auto_cert: 'Uses the certificate of `auto_encrypt`.',
-  }),
+  ...harmless(
+    'xDS has the certificate of HTTPS unless `tls.grpc` names one, and HTTPS has that of `auto_encrypt` unless it names one',
+    {
+      use_auto_cert: 'Uses the certificate of `auto_encrypt`.',
+    },
+  ),
 });
 
 export const tls: ValueKind<Fragment<TlsSettings>> = section<TlsSettings>({

@@ -25,6 +25,11 @@ const upstream: ValueKind<Fragment<ProxyDocument>> = section<ProxyDocument>({
     text(),
     'A peered cluster. Konsul has no peering, so no proxy opens a port for such an upstream.',
   ],
+  destination_port: {
+    meaning: 'The named port of the upstream service.',
+    refused:
+      'proxies call only the default port of a service; register the other port as a service',
+  },
   datacenter: ['Datacenter', text(), 'Datacenter of the upstream service.'],
   local_bind_address: [
     'LocalBindAddress',
@@ -65,7 +70,11 @@ const expose: ValueKind<Fragment<ProxyDocument>> = section<ProxyDocument>({
     'Expose the health checks of the service. No proxy acts on this: list their paths in `paths`.',
   ],
   paths: ['Paths', blocks(exposedPath), 'Paths of the service.'],
-  port: { meaning: 'A port for all paths.', idle: 'each path has its own `listener_port`' },
+  port: {
+    meaning: 'A port for all paths.',
+    idle: 'Consul ignores it, too; each path has its own `listener_port`',
+    isHarmless: true,
+  },
 });
 
 const transparentProxy: ValueKind<Fragment<ProxyDocument>> = section<ProxyDocument>({

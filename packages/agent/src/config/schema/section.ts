@@ -58,6 +58,19 @@ export function idle(
   );
 }
 
+/** Like {@link idle}, for keys whose loss changes no result. */
+export function harmless(
+  reason: string,
+  meanings: Readonly<Record<string, string>>,
+): Readonly<Record<string, ForeignKey>> {
+  return Object.fromEntries(
+    Object.entries(idle(reason, meanings)).map(([name, key]) => [
+      name,
+      { ...key, isHarmless: true },
+    ]),
+  );
+}
+
 function keyOf<T>(name: string, rule: TakenKey<T> | ForeignKey): Key {
   if ('meaning' in rule) return { name, ...rule };
   const [to, kind, meaning, notes] = rule;

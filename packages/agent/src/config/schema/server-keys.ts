@@ -19,18 +19,25 @@ import {
 } from '../server-settings.js';
 import { defaultsOf } from '../setting-fields.js';
 import { plainKeys } from './plain-keys.js';
-import { type Fragment, idle, mergeValues, section } from './section.js';
+import { REASONS } from './reasons.js';
+import { type Fragment, harmless, idle, mergeValues, section } from './section.js';
 import { blocks, evenEmpty, refined, textLike, type ValueKind } from './values.js';
 
 export const performance: ValueKind<Fragment<PerformanceSettings>> = section<PerformanceSettings>({
   ...plainKeys(performanceFields),
-  ...idle('the agent sends no pings; Envoy sends its own', {
-    grpc_keepalive_interval: 'Time between keepalive pings.',
-    grpc_keepalive_timeout: 'Time limit for the answer to a keepalive ping.',
-  }),
-  ...idle('each Envoy gets its configuration from its own agent', {
-    enable_xds_load_balancing: 'Spreads the streams of Envoys over the servers.',
-  }),
+  ...idle(
+    'the agent sends no pings on xDS connections; TCP keepalive finds a lost proxy instead, and takes longer',
+    {
+      grpc_keepalive_interval: 'Time between keepalive pings.',
+      grpc_keepalive_timeout: 'Time limit for the answer to a keepalive ping.',
+    },
+  ),
+  ...harmless(
+    'it applies to proxies without an agent, and here each Envoy is served by its own agent',
+    {
+      enable_xds_load_balancing: 'Spreads the streams of Envoys over the servers.',
+    },
+  ),
 });
 
 export const autopilot: ValueKind<Fragment<AutopilotSettings>> = section<AutopilotSettings>({
@@ -93,15 +100,25 @@ export const telemetry: ValueKind<Fragment<TelemetrySettings>> = section<Telemet
   }),
   retry_failed_connection: {
     meaning: 'Retries failed connections to metrics servers.',
-    idle: 'an unreachable server is always retried',
+    idle: 'the agent starts although a metrics server cannot be found, and keeps trying it',
     same: true,
   },
-  ...idle('names begin with `metrics_prefix`', {
-    statsite_prefix: 'Older spelling of `metrics_prefix`.',
+  ...harmless(`${REASONS.removed}; names begin with \`metrics_prefix\``, {
+    statsite_prefix: 'Prefix of metric names before Consul 1.0.',
   }),
-  ...idle('the set of metrics is fixed', {
-    'disable_compat_1.9': 'Leaves out the metric names of Consul 1.9.',
+  ...harmless(REASONS.removed, {
+    'disable_compat_1.9': 'Leaves out the metric names that Consul 1.9 deprecated.',
+  }),
+  ...harmless('there are no partitions or namespaces to count by', {
     disable_per_tenancy_usage_metrics: 'Leaves out usage metrics per partition and namespace.',
+  }),
+  ...idle("there are no `host.*` metrics of the machine's CPU, memory and disk", {
     enable_host_metrics: 'Measures the machine.',
   }),
+  ...idle(
+    'the agent reports expiring certificates by its own thresholds, in the check `konsul-certificates`',
+    {
+      certificate: 'Metrics and log thresholds for the expiry of certificates.',
+    },
+  ),
 });

@@ -1,6 +1,7 @@
 import { trustAnchors } from '@konsul/runtime';
 import type { AgentConfig } from '../../config/agent-config.js';
 import { demandUsable, readListenerPem } from '../../config/certificate-files.js';
+import { algorithmOptions } from '../../config/tls-algorithms.js';
 import { AgentError } from '../../errors.js';
 import { readExpiry } from '../../features/access/acl/agent/token-expiry.js';
 import { rightsTtlMs } from '../../features/access/acl/known-tokens.js';
@@ -54,6 +55,7 @@ export function createHttpListeners(options: HttpListenersOptions): HttpListener
   const configVersion = (): unknown => config.settings;
   let reason: (() => string) | undefined;
   const whyUnavailable = (): string | undefined => reason?.();
+  const { readHeaderTimeoutMs, readTimeoutMs, idleTimeoutMs } = config.http;
   const shared = {
     ...context,
     config,
@@ -62,6 +64,12 @@ export function createHttpListeners(options: HttpListenersOptions): HttpListener
     local,
     audit,
     whyUnavailable,
+    limits: {
+      // Node.js refuses a longer timeout for the headers than for the whole request.
+      headerTimeoutMs: Math.ceil(Math.min(readHeaderTimeoutMs, readTimeoutMs)),
+      requestTimeoutMs: Math.ceil(readTimeoutMs),
+      keepAliveTimeoutMs: Math.ceil(idleTimeoutMs),
+    },
     rightsTtlMs: (): number => (config.acl.isEnabled === true ? rightsTtlMs(config.acl) : Infinity),
     deniesWhenDown: (): boolean => config.acl.downPolicy === 'deny',
     keepsForDays: (): boolean => config.dns.useCache,
@@ -129,6 +137,7 @@ export function loadCertificate(
     // If there is no certificate yet, the port is open, but every TLS handshake fails.
     ...pem,
     ...(pem.ca === undefined ? {} : { ca: trustAnchors(pem.ca) }),
+    ...algorithmOptions(listener),
     requestCert: verifyIncoming,
     rejectUnauthorized: verifyIncoming,
     minVersion: minVersion === 'TLSv1_3' ? 'TLSv1.3' : 'TLSv1.2',

@@ -49,7 +49,15 @@ export interface HttpServerOptions {
   /** The certificate and key; absent: plain HTTP. */
   readonly tls?: Pick<
     TlsServerOptions,
-    'cert' | 'key' | 'ca' | 'requestCert' | 'rejectUnauthorized' | 'minVersion' | 'handshakeTimeout'
+    | 'cert'
+    | 'key'
+    | 'ca'
+    | 'requestCert'
+    | 'rejectUnauthorized'
+    | 'minVersion'
+    | 'ciphers'
+    | 'ecdhCurve'
+    | 'handshakeTimeout'
   >;
   /** Default: the machine's TCP. A Unix socket is always the machine's. */
   readonly network?: Network | undefined;

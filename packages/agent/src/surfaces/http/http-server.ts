@@ -108,7 +108,7 @@ class NodeHttpServer implements HttpServer {
       config,
       clock,
       rng,
-      agentCache: this.#agentCache,
+      ...(config.http.useCache ? { agentCache: this.#agentCache } : {}),
       turns,
       offload: options.offload ?? (<Value>(work: () => Promise<Value>) => work()),
       logger: this.#logger,

@@ -62,8 +62,7 @@ export class XdsListeners {
   readonly #ports: OpenPlace[] = [];
   readonly #secureServers: Http2SecureServer[] = [];
   readonly #streamLimits = new SourceLimits(() => this.#streamCountMax);
-  /** Allows more connections than streams, so that a surplus stream learns why it is refused. */
-  readonly #connections = new OpenConnections(() => 2 * this.#streamCountMax);
+  readonly #connections = new OpenConnections(() => this.#connectionCountMax);
   readonly #streams = new Set<XdsStream>();
   /** The reads that the streams of one token share. */
   readonly #followers = new Map<string, { readonly follower: PlanFollower; userCount: number }>();
@@ -113,6 +112,12 @@ export class XdsListeners {
   /** The limit for one address. */
   get #streamCountMax(): number {
     return this.#options.config.limits.httpMaxConnectionsPerClient || Infinity;
+  }
+
+  /** The default allows more connections than streams, so that a surplus stream learns why it is refused. */
+  get #connectionCountMax(): number {
+    const { grpcMaxConnectionsPerClient: given } = this.#options.config.limits;
+    return (given ?? 2 * this.#streamCountMax) || Infinity;
   }
 
   async #listen(place: Endpoint, isSecure: boolean): Promise<void> {

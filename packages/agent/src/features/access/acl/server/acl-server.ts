@@ -1,4 +1,5 @@
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
+import { RequestError } from '../../../../request/request-error.js';
 import { globalLogOf } from '../../../global/federation/server/federation-server.js';
 import { aclBootstrap } from '../endpoints.js';
 import { waitingChanges } from '../token-changes.js';
@@ -18,6 +19,10 @@ export function aclServer(server: ServerParts): ServerModule {
     answers: [
       bind(waitingChanges, () => ends.flatMap(({ waiting }) => waiting.list())),
       bind(aclBootstrap, (token) => {
+        if (config.acl.isBootstrapDisabled) {
+          const reason = 'ACL bootstrap is turned off by acl.msp_disable_bootstrap';
+          throw new RequestError('DENIED', `Permission denied: ${reason}`);
+        }
         const { datacenter, dataDirectory, settings } = config;
         const { primaryDatacenter } = settings;
         const { initialAgent } = config.acl.tokens;
