@@ -12,9 +12,13 @@ const REPORTS = new Set([`${SOURCE}control/debug-config.ts`]);
 
 /** These files lie in the configuration's folder, but read certificates and tokens for the agent. */
 const READERS = new Set(
-  ['tls-material.ts', 'certificate-files.ts', 'own-tokens.ts', 'auto-encrypt.ts', 'tls-algorithms.ts'].map(
-    (name) => CONFIG + name,
-  ),
+  [
+    'tls-material.ts',
+    'certificate-files.ts',
+    'own-tokens.ts',
+    'auto-encrypt.ts',
+    'tls-algorithms.ts',
+  ].map((name) => CONFIG + name),
 );
 
 /** Parts of a configuration that are not settings. */

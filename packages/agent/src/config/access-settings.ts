@@ -1,4 +1,3 @@
-import { REASONS } from './schema/reasons.js';
 import type { SettingsOf } from './setting-fields.js';
 
 /** Access control. */
@@ -21,7 +20,10 @@ export const aclFields = {
   enableTokenReplication: [
     'flag',
     'Copies tokens from the primary.',
-    { idle: REASONS.allTokens, same: true },
+    {
+      idle: 'every datacenter of a federation gets all tokens that are not local, with their secrets',
+      same: true,
+    },
   ],
   enableTokenPersistence: [
     'flag',

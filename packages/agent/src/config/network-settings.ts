@@ -1,4 +1,3 @@
-import { REASONS } from './schema/reasons.js';
 import type { SettingsOf } from './setting-fields.js';
 
 /** Ports. -1 disables a listener, 0 lets the system choose. */
@@ -219,8 +218,6 @@ export const soaFields = {
 
 export type SoaSettings = SettingsOf<typeof soaFields>;
 
-const httpTimeout = { min: '1s', max: 86_400_000, isLenient: true, ignoresInvalid: true } as const;
-
 /** `http_config`. */
 export const httpFields = {
   blockEndpoints: ['texts', 'Path prefixes whose requests are refused.'],
@@ -253,17 +250,17 @@ export const httpFields = {
   readHeaderTimeoutMs: [
     'duration',
     'Timeout for receiving the headers of a request; at most `read_timeout`.',
-    { default: '10s', ...httpTimeout },
+    { default: '10s', min: '1s', max: 86_400_000, isLenient: true, ignoresInvalid: true },
   ],
   readTimeoutMs: [
     'duration',
     'Timeout for receiving a whole request. The wait of a blocking query does not count.',
-    { default: '1m', ...httpTimeout },
+    { default: '1m', min: '1s', max: 86_400_000, isLenient: true, ignoresInvalid: true },
   ],
   idleTimeoutMs: [
     'duration',
     'How long a connection stays open between two requests.',
-    { default: '2m', ...httpTimeout },
+    { default: '2m', min: '1s', max: 86_400_000, isLenient: true, ignoresInvalid: true },
   ],
 } as const;
 
@@ -287,7 +284,10 @@ export const uiFields = {
   directory: [
     'text',
     'Files to serve instead of the built-in web interface.',
-    { key: 'dir', idle: REASONS.ownPages },
+    {
+      key: 'dir',
+      idle: 'the files of that directory are not served; `ui_config.enabled` serves the built-in web interface',
+    },
   ],
 } as const;
 

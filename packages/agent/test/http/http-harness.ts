@@ -9,6 +9,7 @@ import {
 } from '@konsul/runtime';
 import type { VirtualClock } from '@konsul/simulation';
 import { problemOfAnswer } from '../../../../test/support/openapi-check.mjs';
+import { defaultSettings } from '../../src/config/defaults.js';
 import type { HttpConfig } from '../../src/kit/http/route.js';
 import type { Authorizer } from '../../src/request/authorizer.js';
 import type { StateHolder } from '../../src/store/state-holder.js';
@@ -67,13 +68,7 @@ export const defaultConfig: HttpConfig = {
   defaultQueryTimeMs: 300_000,
   maxQueryTimeMs: 600_000,
   disableCoordinates: false,
-  http: {
-    blockEndpoints: [],
-    responseHeaders: {},
-    allowWriteHttpFrom: [],
-    allowedHosts: [],
-    headerBytesMax: 16_384,
-  },
+  http: { ...defaultSettings.http, headerBytesMax: 16_384 },
   ui: { isEnabled: false, contentPath: '/ui/' },
   limits: {
     httpMaxConnectionsPerClient: 200,

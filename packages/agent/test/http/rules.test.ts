@@ -119,11 +119,9 @@ describe('paths and methods', () => {
 
   test('blocked endpoints are blocked for every method', async () => {
     const http = {
+      ...defaultSettings.http,
       blockEndpoints: ['/v1/agent/self'],
       responseHeaders: { 'X-Own': 'yes' },
-      allowWriteHttpFrom: [],
-      allowedHosts: [],
-      headerBytesMax: 16_384,
     };
     await withApi({ config: { http } }, async (own) => {
       const answer = await own.get('/v1/agent/self');

@@ -2,6 +2,8 @@ import { seededRng, silentLogger, silentMetrics } from '@konsul/runtime';
 import { VirtualClock, VirtualDisk } from '@konsul/simulation';
 import { defaultSettings } from '../../src/config/defaults.js';
 import type { CheckRegistration } from '../../src/config/definitions.js';
+import { Findings } from '../../src/config/findings.js';
+import { resolveTls } from '../../src/config/resolve-tls.js';
 import type { ServiceRegistration } from '../../src/features/data/catalog/local-services.js';
 import { createLocalServices } from '../../src/machine/local-services.js';
 import type {
@@ -26,6 +28,7 @@ export const localConfig: LocalServicesConfig = {
   },
   nodeMeta: { rack: 'r1' },
   segment: '',
+  tls: resolveTls(defaultSettings, new Findings(new Map())),
 };
 
 /** A registration of a service. Missing fields get default values. */

@@ -1,3 +1,5 @@
+import { aclFields } from '../access-settings.js';
+import { uiFields } from '../network-settings.js';
 import type { AgentSettings } from '../settings.js';
 import { defaultPolicy, downPolicy } from './access-keys.js';
 import { tlsVersion } from './name-values.js';
@@ -65,7 +67,7 @@ export const olderKeys: KeyTable<AgentSettings> = {
   acl_token: ['acl.tokens.default', secret(), older('acl.tokens.default')],
   acl_replication_token: ['acl.tokens.replication', secret(), older('acl.tokens.replication')],
   ui: ['ui.isEnabled', flag(), older('ui_config.enabled')],
-  ui_dir: ['ui.directory', text(), older('ui_config.dir'), { idle: REASONS.ownPages }],
+  ui_dir: ['ui.directory', text(), older('ui_config.dir'), { idle: uiFields.directory[2].idle }],
   ui_content_path: ['ui.contentPath', text(), older('ui_config.content_path')],
   recursor: ['recursors', texts(), older('recursors')],
   http_api_response_headers: [
@@ -102,7 +104,7 @@ export const foreignKeys: Readonly<Record<string, ForeignKey>> = {
   },
   enable_acl_replication: {
     meaning: older('acl.enable_token_replication'),
-    idle: REASONS.allTokens,
+    idle: aclFields.enableTokenReplication[2].idle,
     same: true,
   },
   enable_central_service_config: {

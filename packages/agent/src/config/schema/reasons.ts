@@ -3,9 +3,5 @@ export const REASONS = {
   removed: 'current Consul has removed the key',
   fixed: 'Consul overrides it with a fixed value, too',
   paid: "it belongs to Consul's paid edition, and the free edition ignores it, too",
-  ownPages:
-    'the files of that directory are not served; `ui_config.enabled` serves the built-in web interface',
-  allTokens:
-    'every datacenter of a federation gets all tokens that are not local, with their secrets',
   oneNamespace: 'there are no namespaces or partitions, so everything is in the default one',
 } as const;
