@@ -75,6 +75,15 @@ export function describeAddresses(host: ConfigHost): string {
   return all.length === 0 ? 'this machine has no address' : `this machine has ${all.join(', ')}`;
 }
 
+/** The machine with its interfaces that have no carrier, for a template that names an interface. */
+export function withIdleInterfaces(host: ConfigHost): ConfigHost {
+  const addresses: ConfigHost['addresses'] = (options) =>
+    host
+      .addresses({ hasLoopback: false, ...options, includesIdle: true })
+      .filter(({ interfaceName }) => interfaceName !== '');
+  return { ...host, addresses, defaultInterface: () => host.defaultInterface?.() };
+}
+
 function allOf(host: ConfigHost): readonly HostAddress[] {
   return host.addresses({ hasLoopback: true });
 }
@@ -107,7 +116,7 @@ function ofInterface(
   host: ConfigHost,
   [name]: readonly TemplateArgument[],
 ): readonly HostAddress[] {
-  const all = allOf(host);
+  const all = allOf(withIdleInterfaces(host));
   const found = all.filter(({ interfaceName }) => interfaceName === name);
   if (found.length === 0) {
     const names = [...new Set(all.map(({ interfaceName }) => interfaceName))].join(', ');

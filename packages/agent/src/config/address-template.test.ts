@@ -96,3 +96,24 @@ test("the interface of the default route is read from Linux's routing table", ()
   expect(defaultInterfaceOf(routes)).toBe('eth0');
   expect(defaultInterfaceOf('Iface\tDestination\n')).toBeUndefined();
 });
+
+test.each([
+  ['{{ GetInterfaceIP "eth2" }}', '10.2.0.1'],
+  ['{{ GetPrivateInterfaces | include "name" "eth2" | attr "address" }}', '10.2.0.1'],
+  ['{{ GetPrivateInterfaces | include "name" "^eth" | join "name" "," }}', 'eth0,eth0'],
+  ['{{ GetPrivateIPs }}', '10.1.2.3 172.17.0.1'],
+  ['{{ GetAllInterfaces | include "network" "10.2.0.0/16" | attr "address" }}', undefined],
+  ['{{ GetInterfaceIP "" }}', undefined],
+])('an interface without a carrier counts only by its name: %s', (template, text) => {
+  const idle = [
+    { interfaceName: 'eth2', address: '10.2.0.1', isIpv6: false },
+    { interfaceName: '', address: '10.3.0.1', isIpv6: false },
+  ];
+  const addresses: ConfigHost['addresses'] = (options) => [
+    ...host.addresses(options),
+    ...(options?.includesIdle ? idle : []),
+  ];
+  expect(fillAddressTemplate(template, { ...host, addresses })).toEqual(
+    text === undefined ? { problem: expect.any(String) } : { text },
+  );
+});

@@ -5,6 +5,7 @@ import {
   type TemplateArgument,
   TemplateProblem,
   type TemplateValue,
+  withIdleInterfaces,
 } from './address-functions.js';
 import type { ConfigHost } from './config-host.js';
 
@@ -47,7 +48,16 @@ export function fillAddressTemplate(text: string, host: ConfigHost): FilledAddre
   }
 }
 
+/** A pattern of names may fit several interfaces, so those without a carrier are the last resort. */
 function evaluate(action: string, host: ConfigHost): string {
+  const text = runStages(action, host);
+  const isByName = parse(action).some(
+    ({ name, args }) => name === 'include' && String(args[0]).toLowerCase() === 'name',
+  );
+  return text === '' && isByName ? runStages(action, withIdleInterfaces(host)) : text;
+}
+
+function runStages(action: string, host: ConfigHost): string {
   const [first, ...others] = parse(action);
   const source = first === undefined ? undefined : SOURCES[first.name];
   if (first === undefined || source === undefined) throw unknown(first?.name ?? action, SOURCES);

@@ -1,7 +1,7 @@
 import { accessSync, constants, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { hostname, networkInterfaces } from 'node:os';
+import { hostname } from 'node:os';
 import { dirname, resolve } from 'node:path';
-import { decodeText } from '@konsul/runtime';
+import { decodeText, machineAddresses } from '@konsul/runtime';
 
 /** An address of this machine. */
 export interface HostAddress {
@@ -15,8 +15,11 @@ export interface HostAddress {
 /** The functions of the machine that are needed to read a configuration. Tests replace them. */
 export interface ConfigHost {
   hostname(): string;
-  /** Addresses of interfaces that are up. Loopback addresses are included only on request. */
-  addresses(options?: { readonly hasLoopback: boolean }): readonly HostAddress[];
+  /** Addresses of the interfaces. Loopback and those without a carrier are included only on request. */
+  addresses(options?: {
+    readonly hasLoopback: boolean;
+    readonly includesIdle?: boolean;
+  }): readonly HostAddress[];
   /** The interface with the default route; undefined when there is none or it is unknown. */
   defaultInterface?(): string | undefined;
   /** Addresses of a host name, each once. Rejects when the name is unknown. */
@@ -63,17 +66,8 @@ export function defaultInterfaceOf(routes: string): string | undefined {
 /** The functions of the real machine. */
 export const nodeConfigHost: ConfigHost = {
   hostname,
-  addresses: ({ hasLoopback } = { hasLoopback: false }) =>
-    Object.entries(networkInterfaces()).flatMap(([interfaceName, list]) =>
-      (list ?? [])
-        .filter((entry) => hasLoopback || !entry.internal)
-        .map(({ address, family, cidr }) => ({
-          interfaceName,
-          address,
-          isIpv6: family === 'IPv6',
-          ...(cidr === null ? {} : { prefixLength: Number(cidr.split('/')[1]) }),
-        })),
-    ),
+  addresses: (options) =>
+    machineAddresses(options).filter(({ isLoopback }) => options?.hasLoopback || !isLoopback),
   defaultInterface() {
     try {
       return defaultInterfaceOf(readFileSync('/proc/net/route', 'utf8'));

@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { networkInterfaces } from 'node:os';
-import { type Endpoint, formatEndpoint } from '@konsul/runtime';
+import { type Endpoint, formatEndpoint, machineAddresses } from '@konsul/runtime';
 import { isSerfError } from '@konsul/serf';
 import { AgentError } from '../errors.js';
 
@@ -41,8 +40,7 @@ export function listenHost(host: string): string {
 
 function hasDualStack(): boolean {
   try {
-    const addresses = Object.values(networkInterfaces()).flat();
-    if (!addresses.some((entry) => entry?.family === 'IPv6')) return false;
+    if (!machineAddresses().some(({ isIpv6 }) => isIpv6)) return false;
     if (process.platform === 'darwin' || process.platform === 'win32') return true;
     // Node leaves it to the system whether a UDP socket on `::` takes IPv4.
     return readFileSync('/proc/sys/net/ipv6/bindv6only', 'utf8').trim() === '0';

@@ -1,6 +1,5 @@
 import { connect, isIPv4 } from 'node:net';
-import { networkInterfaces } from 'node:os';
-import { type Endpoint, formatEndpoint } from '@konsul/runtime';
+import { type Endpoint, formatEndpoint, machineAddresses } from '@konsul/runtime';
 import type { CheckRegistration } from '../config/definitions.js';
 import type { ServiceDefinition } from '../features/data/catalog/model.js';
 import type { Conditions, Failure } from '../telemetry/conditions.js';
@@ -139,9 +138,7 @@ export function dialHere({ host, port }: Endpoint): Promise<Dialled> {
 export function isOwnAddress(host: string): boolean {
   if (isIPv4(host) && host.startsWith('127.')) return true;
   try {
-    return Object.values(networkInterfaces()).some((all) =>
-      all?.some(({ address }) => address === host),
-    );
+    return machineAddresses().some(({ address }) => address === host);
   } catch {
     // Some sandboxes do not let a process list the interfaces.
     return false;

@@ -1,6 +1,5 @@
 import { isIPv4 } from 'node:net';
-import { networkInterfaces } from 'node:os';
-import { type Clock, type Endpoint, parseEndpoint } from '@konsul/runtime';
+import { type Clock, type Endpoint, machineAddresses, parseEndpoint } from '@konsul/runtime';
 import { announcedAddress, announcedHost, formatAddress, parseAddress } from '@konsul/swim';
 import type { ClusterOptions } from '../cluster.js';
 import type { MachineView } from '../core/address-proof.js';
@@ -40,7 +39,7 @@ export async function chooseOwnAddress(
   options: ClusterOptions,
   resolver: PeerResolver,
   clock: Clock,
-  readMachine: () => readonly MachineAddress[] = options.network ? () => [] : machineAddresses,
+  readMachine: () => readonly MachineAddress[] = options.network ? () => [] : outwardAddresses,
 ): Promise<AddressChoice> {
   const advertise =
     options.advertise === undefined ? undefined : parseEndpoint(options.advertise, 0);
@@ -125,12 +124,10 @@ function defaultHost(
   return own.every(isIPv4) ? '0.0.0.0' : '::';
 }
 
-function machineAddresses(): readonly MachineAddress[] {
-  return Object.entries(networkInterfaces()).flatMap(([link, list = []]) =>
-    list
-      .filter(({ internal, address }) => !internal && !address.startsWith('fe80:'))
-      .map(({ address }) => ({ link, address })),
-  );
+function outwardAddresses(): readonly MachineAddress[] {
+  return machineAddresses()
+    .filter((one) => !one.isLoopback && !one.address.startsWith('fe80:'))
+    .map(({ interfaceName, address }) => ({ link: interfaceName, address }));
 }
 
 export function isLoopback(host: string): boolean {

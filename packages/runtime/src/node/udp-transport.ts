@@ -38,6 +38,14 @@ export interface UdpTransportOptions {
   readonly metrics?: Metrics;
 }
 
+export interface UdpTransport extends DatagramTransport, AsyncDisposable {
+  /**
+   * Like the option `bindOthers`, for a transport that listens. While `work` runs, any program can
+   * bind the port on a single address, and this socket neither sends nor receives, so keep it short.
+   */
+  bindOthers(work: () => Promise<void>): Promise<void>;
+}
+
 const DEFAULT_RECEIVE_BUFFER_BYTES = 2 * 1024 * 1024;
 const DEFAULT_SEND_QUEUE_BYTES_MAX = 1024 * 1024;
 /**
@@ -54,9 +62,7 @@ const CLOSED = 'transport is closed';
  *
  * @throws TypeError that names `host` or `port`, its value and its bound.
  */
-export function createUdpTransport(
-  options: UdpTransportOptions,
-): DatagramTransport & AsyncDisposable {
+export function createUdpTransport(options: UdpTransportOptions): UdpTransport {
   requirePlace(options);
   const { logger, metrics } = hostOutputs(options);
   const type = isIPv6(options.host) ? 'udp6' : 'udp4';
@@ -115,6 +121,7 @@ export function createUdpTransport(
         metrics.increment('udp.send_errors');
       }
     },
+    bindOthers: (work: () => Promise<void>) => whileOnLoopback(socket, options, work),
     watchWritable(listener) {
       reportWritable = listener;
     },

@@ -1,4 +1,4 @@
-import { networkInterfaces } from 'node:os';
+import { machineAddresses } from '@konsul/runtime';
 import { AddressFilter } from '../core/address-filter.js';
 
 /** Source: RFC 1918, RFC 6598 and RFC 4193. */
@@ -48,7 +48,7 @@ export function advertisableAddresses(
  */
 export function announcedHost(boundHost = '0.0.0.0', addresses?: readonly string[]): string {
   if (boundHost !== '0.0.0.0' && boundHost !== '::') return boundHost;
-  const all = addresses ?? machineAddresses();
+  const all = addresses ?? outwardAddresses();
   const ipv4 = all.filter((address) => !isIpv6(address));
   const [chosen] = advertisableAddresses(all, '0.0.0.0').addresses;
   return chosen ?? ipv4.find(isRouted) ?? ipv4[0] ?? (boundHost === '::' ? '::1' : '127.0.0.1');
@@ -65,10 +65,9 @@ export function listeningHost(bindHost: string, advertisedHost?: string): string
   return isIpv6(String(advertisedHost ?? announcedHost(bindHost))) ? '::' : bindHost;
 }
 
-function machineAddresses(): readonly string[] {
-  return Object.values(networkInterfaces())
-    .flatMap((list) => list ?? [])
-    .filter(({ internal }) => !internal)
+function outwardAddresses(): readonly string[] {
+  return machineAddresses()
+    .filter(({ isLoopback }) => !isLoopback)
     .map(({ address }) => address);
 }
 

@@ -169,11 +169,11 @@ function createLastKnown(
 
 function machineDatagrams(
   { host, port }: Endpoint,
-  { logger, metrics }: DnsListenersOptions['context'],
+  { clock, logger, metrics }: DnsListenersOptions['context'],
 ): DatagramTransport {
   const options = { host: listenHost(host), port, logger, metrics };
   const isWildcard = host === '0.0.0.0' || host === '::';
-  return isWildcard ? new WildcardDatagrams(options) : createUdpTransport(options);
+  return isWildcard ? new WildcardDatagrams({ clock, ...options }) : createUdpTransport(options);
 }
 
 export function backendSettings(

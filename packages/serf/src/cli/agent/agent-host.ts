@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { readdir, readFile, stat } from 'node:fs/promises';
-import { hostname, networkInterfaces } from 'node:os';
-import { decodeText } from '@konsul/runtime';
+import { hostname } from 'node:os';
+import { decodeText, machineAddresses } from '@konsul/runtime';
 import { replacePrivateFile } from './private-file.js';
 import type { ScriptProcess, ScriptRequest } from './script-process.js';
 import { startScript } from './script-process.js';
@@ -36,6 +36,10 @@ export const machineHost: AgentHost = {
       .sort();
   },
   hostname,
-  interfaceAddresses: (name) => networkInterfaces()[name]?.map(({ address }) => address),
+  interfaceAddresses(name) {
+    const all = machineAddresses({ includesIdle: true });
+    const found = all.filter(({ interfaceName }) => interfaceName === name && name !== '');
+    return found.length === 0 ? undefined : found.map(({ address }) => address);
+  },
   startScript: (request) => startScript(spawn, request),
 };
