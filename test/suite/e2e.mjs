@@ -62,6 +62,7 @@ const TESTS = [
   ['gateway', 2, 'two datacenters with one open port, while gateways and a leader are killed'],
   ['generated-clients', 2, 'a Go and a Python client that are generated from the OpenAPI document'],
   ['history', 1, 'the history of global data, while one datacenter runs an older release'],
+  ['hosts', 1, 'the agent, konsul-serf and a cluster on machines with unusual addresses'],
   ['ipv6', 1, 'two members with the default address, on machines that have only IPv6'],
   ['large-values', 3, 'how soon a leader is replaced when values are large'],
   ['long-life', 2, 'a service outlives ten tokens, restarts of its agent and a hanging peer'],

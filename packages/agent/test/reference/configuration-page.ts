@@ -23,6 +23,9 @@ given, except for a few keys such as \`datacenter\`, \`bind_addr\` and \`telemet
 agent binds and advertises may be templates such as
 \`{{ GetInterfaceIP "eth0" }}\`. Durations have units: \`"90s"\`, \`"1h30m"\`.
 
+A template sees an interface without a carrier, such as an idle \`docker0\`, only by its name: in \`GetInterfaceIP\` and
+\`GetInterfaceIPs\`, and in \`include "name"\` if nothing else fits.
+
 In an address template, \`sort\` takes a list of orders such as \`"default,-size"\`, where \`-\` reverses an order:
 \`address\`, \`name\`, \`type\`, \`private\` (private addresses first), \`size\` (the largest network first, and always IPv4
 before IPv6) and \`default\` (the interface of the default route first; Konsul finds that route only on Linux). The order

@@ -29,9 +29,10 @@ export interface UdpTransportOptions {
    */
   readonly sendQueueBytesMax?: number;
   /**
-   * Runs during `listen`, and may bind this port on single addresses other than `127.0.0.1` and `::1`.
+   * Runs during `listen`, and may bind this port on single addresses other than `127.0.0.1`.
    * Afterwards nobody can, unlike with `SO_REUSEADDR`. It is called only for a wildcard `host` and a
-   * `port` other than 0, on Linux 5.10 or later with a loopback interface.
+   * `port` other than 0, on Linux 5.10 or later with a loopback interface. A socket on `::` then receives
+   * only IPv4, since Linux keeps a filter on the IPv6 sender. So bind each IPv6 address, also `::1`.
    */
   readonly bindOthers?: () => Promise<void>;
   readonly logger?: Logger;

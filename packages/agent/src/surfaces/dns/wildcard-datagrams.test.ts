@@ -1,6 +1,8 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
+import { setImmediate } from 'node:timers/promises';
 import { silentLogger, silentMetrics, systemClock } from '@konsul/runtime';
+import { ManualClock } from '@konsul/runtime/testing';
 import { expect, onTestFinished, test } from 'vitest';
 import { needsMoreAddresses } from '../../../../../test/support/more-addresses.js';
 import { listenHost } from '../../kit/open-listener.js';
@@ -44,40 +46,28 @@ test.for(['0.0.0.0', listenHost('0.0.0.0')])(
   },
 );
 
-test('an address that comes late answers its first query, and the port stays exclusive', async (context) => {
+test('an address that comes late answers as itself, and the port stays exclusive', async (context) => {
   needsMoreAddresses(context);
   if (process.platform !== 'linux') context.skip();
-  let [nowMs, searchCount] = [0, 0];
   // The first cannot be bound, like an IPv6 address that the system still checks.
   const present = ['192.0.2.1'];
-  const addresses = () => {
-    searchCount += 1;
-    return present;
-  };
-  const clock = { nowMs: () => nowMs };
-  const server = new WildcardDatagrams({ ...outputs, host: '0.0.0.0', port: 0, addresses, clock });
-  const caller = createSocket('udp4').bind(0, '127.0.0.9');
+  const clock = new ManualClock();
+  const options = { host: '0.0.0.0', port: 0, addresses: () => present, clock };
+  const server = new WildcardDatagrams({ ...outputs, ...options });
+  const caller = createSocket('udp4').bind(0, '127.0.0.1');
   onTestFinished(() => server.close().then(() => void caller.close()));
   const { port } = await server.listen((from, bytes) => server.send(from, bytes));
-  const sources: string[] = [];
-  caller.on('message', (bytes, { address }) => sources.push(`${bytes} ${address}`));
-  const ask = async (address: string, expected: string) => {
-    caller.send(`${nowMs}`, port, address);
-    await expect.poll(() => sources).toContain(`${nowMs} ${expected}`);
+  const sourceOf = async (address: string): Promise<string> => {
+    clock.advanceBy(1000);
+    await setImmediate();
+    caller.send('?', port, address);
+    return (await once(caller, 'message'))[1].address;
   };
-
-  present.push('127.0.0.2');
-  await ask('127.0.0.2', '127.0.0.2');
-  present.push('127.0.0.3');
-  nowMs = 999;
-  await ask('127.0.0.3', '127.0.0.1');
-  expect(searchCount).toBe(2);
-  nowMs = 1000;
-  await ask('127.0.0.3', '127.0.0.3');
-  nowMs = 5000;
-  await ask('127.0.0.2', '127.0.0.2');
-  expect(searchCount).toBe(3);
-  await ask('127.0.0.1', '127.0.0.1');
+  for (const late of ['127.0.0.2', '127.0.0.3']) {
+    expect(await sourceOf(late)).toBe('127.0.0.1');
+    present.push(late);
+    await expect.poll(() => sourceOf(late)).toBe(late);
+  }
 
   const other = createSocket({ type: 'udp4', reuseAddr: true });
   onTestFinished(() => void other.close());

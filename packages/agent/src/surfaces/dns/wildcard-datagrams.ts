@@ -1,5 +1,5 @@
-import { isIPv6 } from 'node:net';
 import {
+  type Cancel,
   type Clock,
   createUdpTransport,
   type DatagramHandler,
@@ -16,13 +16,12 @@ import { listenHost } from '../../kit/open-listener.js';
 const ADDRESS_COUNT_MAX = 256;
 /** The least time between two searches for new addresses. */
 const SEARCH_PAUSE_MS = 1000;
-/** A large routing table makes a search slow, so the pause is at least this multiple of its time. */
-const SEARCH_PAUSE_FACTOR = 50;
-/** The most new addresses that answer one query. */
-const GUESS_COUNT_MAX = 4;
+/** A large routing table makes a search slow, so the pause grows to this multiple of its time. */
+const SEARCH_PAUSE_FACTOR = 200;
+const SEARCH_PAUSE_MS_MAX = 30_000;
 
 export interface WildcardOptions extends Endpoint {
-  readonly clock: Pick<Clock, 'nowMs'>;
+  readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: Metrics;
   /** Lists the machine's addresses. Default: those of its interfaces. */
@@ -30,8 +29,8 @@ export interface WildcardOptions extends Endpoint {
 }
 
 interface Sender extends Endpoint {
-  /** The sockets of the addresses to which the sender may have sent its datagram. */
-  readonly sockets?: readonly DatagramTransport[];
+  /** The socket at which the sender's datagram has arrived. */
+  readonly socket?: DatagramTransport;
 }
 
 /**
@@ -39,9 +38,9 @@ interface Sender extends Endpoint {
  * others. Node does not tell a datagram's destination, so each address has a socket of its own. The
  * wildcard socket takes the rest, and keeps other programs off the port.
  *
- * A datagram at the wildcard socket starts a search for new addresses, so an idle agent does no
- * work. Other programs can bind the port while a socket is added. So an address keeps its socket
- * when it goes, as a floating one does, and only an address that can be bound opens the port.
+ * That socket hears no IPv6 afterwards (see `bindOthers`), so new addresses are found by polling.
+ * Other programs can bind the port while a socket is added. So an address keeps its socket when it
+ * goes, as a floating one does, and only an address that can be bound opens the port.
  */
 export class WildcardDatagrams implements DatagramTransport {
   readonly #options: WildcardOptions;
@@ -51,9 +50,7 @@ export class WildcardDatagrams implements DatagramTransport {
   #receive: DatagramHandler = () => undefined;
   #isClosed = false;
   #hasWarnedOfLimit = false;
-  #nextSearchAtMs = Number.NEGATIVE_INFINITY;
-  /** The addresses that the latest search has found. */
-  #latest: Promise<readonly string[]> = Promise.resolve([]);
+  #cancelSearch: Cancel | undefined;
 
   constructor(options: WildcardOptions) {
     this.#options = options;
@@ -65,7 +62,11 @@ export class WildcardDatagrams implements DatagramTransport {
     this.#receive = receive;
     try {
       const found = await this.#newAddresses();
-      return await this.#open({ host, bindOthers: () => this.#openEach(found) });
+      const bindOthers = async (): Promise<void> => {
+        await this.#openEach(found);
+        this.#searchAfter(SEARCH_PAUSE_MS);
+      };
+      return await this.#open({ host, bindOthers });
     } catch (error) {
       await this.close();
       throw error;
@@ -74,11 +75,12 @@ export class WildcardDatagrams implements DatagramTransport {
 
   /** @param to - the object that the handler got as the sender. */
   send(to: Sender, bytes: Uint8Array): void {
-    for (const socket of to.sockets ?? [this.#wildcard]) socket?.send(to, bytes);
+    (to.socket ?? this.#wildcard)?.send(to, bytes);
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
+    this.#cancelSearch?.();
     await Promise.all(Array.from(this.#sockets.values(), (socket) => socket?.close()));
   }
 
@@ -91,11 +93,9 @@ export class WildcardDatagrams implements DatagramTransport {
     const { logger, metrics } = this.#options;
     const socket = createUdpTransport({ logger, metrics, port: this.#port, ...options });
     this.#sockets.set(options.host, socket);
-    const [sockets, isWildcard] = [[socket], socket === this.#wildcard];
     return await socket.listen(({ host, port }, bytes) => {
-      const from: Sender = { host, port, sockets };
-      if (isWildcard && needsSocket(host)) void this.#receiveAtUnknown(from, bytes);
-      else this.#receive(from, bytes);
+      const from: Sender = { host, port, socket };
+      this.#receive(from, bytes);
     });
   }
 
@@ -104,29 +104,24 @@ export class WildcardDatagrams implements DatagramTransport {
     let taken: unknown;
     for (const host of hosts) {
       await this.#open({ host }).catch((error: NodeJS.ErrnoException) => {
-        if (error.code === 'EADDRINUSE') taken ??= error;
-        else this.#warn({ error });
+        if (error.code !== 'EADDRINUSE') this.#warn({ error });
+        // Without IPv4 on loopback, the wildcard socket itself holds `::1`, and answers there.
+        else if (host !== '::1') taken ??= error;
       });
     }
     if (taken !== undefined) throw taken;
   }
 
-  /** The query was probably for a new address. Each of those answers, and the resolver takes one. */
-  async #receiveAtUnknown(from: Sender, bytes: Uint8Array): Promise<void> {
-    if (this.#options.clock.nowMs() >= this.#nextSearchAtMs) this.#latest = this.#search();
-    const guesses = (await this.#latest)
-      .filter((host) => isIPv6(host) === isIPv6(from.host))
-      .slice(-GUESS_COUNT_MAX)
-      .flatMap((host) => this.#sockets.get(host) ?? []);
-    const sender: Sender = { ...from, sockets: [...guesses, ...(from.sockets ?? [])] };
-    if (!this.#isClosed) this.#receive(sender, bytes);
+  #searchAfter(pauseMs: number): void {
+    const { clock } = this.#options;
+    if (!this.#isClosed)
+      this.#cancelSearch = clock.schedule(clock.nowMs() + pauseMs, () => void this.#search());
   }
 
   /** Gives each new address a socket. Never rejects. */
-  async #search(): Promise<readonly string[]> {
+  async #search(): Promise<void> {
     const { clock, logger } = this.#options;
     const startedAtMs = clock.nowMs();
-    this.#nextSearchAtMs = Number.POSITIVE_INFINITY;
     const found = await this.#newAddresses();
     try {
       if (found.length > 0) await this.#wildcard?.bindOthers(() => this.#openEach(found));
@@ -136,8 +131,9 @@ export class WildcardDatagrams implements DatagramTransport {
       if (!this.#isClosed) logger.error(message, { error });
     }
     const tookMs = clock.nowMs() - startedAtMs;
-    this.#nextSearchAtMs = startedAtMs + Math.max(SEARCH_PAUSE_MS, SEARCH_PAUSE_FACTOR * tookMs);
-    return found;
+    this.#searchAfter(
+      Math.min(SEARCH_PAUSE_MS_MAX, Math.max(SEARCH_PAUSE_MS, SEARCH_PAUSE_FACTOR * tookMs)),
+    );
   }
 
   /** Lists the addresses that lack a socket and can have one, and counts them as tried. */
@@ -145,7 +141,7 @@ export class WildcardDatagrams implements DatagramTransport {
     const present = new Set(this.#addresses());
     const found: string[] = [];
     for (const host of present) {
-      if (!needsSocket(host) || this.#sockets.has(host) || !this.#makeRoom(present)) continue;
+      if (host === '127.0.0.1' || this.#sockets.has(host) || !this.#makeRoom(present)) continue;
       // An IPv6 address cannot be bound before the system has checked that it is unique.
       if (!(await freePort(host).then(Boolean, () => false))) continue;
       this.#sockets.set(host, undefined);
@@ -191,17 +187,12 @@ async function freePort(host: string): Promise<number> {
   return (await trial.listen(() => undefined).finally(() => trial.close())).port;
 }
 
-/**
- * The system chooses the right source on loopback. It does so for link-local IPv6 addresses too, by
- * the caller's scope, and each container adds one of those.
- */
-function needsSocket(host: string): boolean {
-  return host !== '127.0.0.1' && host !== '::1' && !host.startsWith('fe80:');
-}
-
+/** Link-local IPv6 addresses are left out, since each container adds one. */
 function addressesBehind(wildcard: string): readonly string[] {
   const takesIpv4 = wildcard === '0.0.0.0' || listenHost('0.0.0.0') === '::';
   return machineAddresses({ includesIdle: true })
-    .filter(({ isIpv6 }) => (isIpv6 ? wildcard === '::' : takesIpv4))
+    .filter(({ isIpv6, address }) =>
+      isIpv6 ? wildcard === '::' && !address.startsWith('fe80:') : takesIpv4,
+    )
     .map(({ address }) => address);
 }
