@@ -1,3 +1,4 @@
+import { agreedSettings } from '../../src/config/agreed-settings.js';
 import { lookupCauses } from '../../src/features/operations/explain/agent/lookup-causes.js';
 import { causeTable } from '../../src/features/operations/explain/causes.js';
 import { noteKinds } from '../../src/features/operations/explain/notes.js';
@@ -80,9 +81,25 @@ earlier are recognised by their text. An error without a known code is \`unexpla
 
 const NOTES = `## Notes
 
-A note names a part of a registration that is often a mistake, but can be intended. It changes neither the verdict nor the
-exit code.
+A note names a part of a registration or a setting that is often a mistake, but can be intended. It changes neither the
+verdict nor the exit code.
 `;
+
+const SETTINGS = `## Settings that must agree
+
+The explanation of a datacenter compares these settings. A difference is the note \`settings-differ\`. It is a cause only if
+it keeps new servers from the bootstrap (\`bootstrap-differs\`), or turns automatic failover off (\`failover-disabled\`).
+
+Client agents announce their values in the gossip tag \`cfg\`, which only the servers of their own datacenter see. Up to
+nine servers and nine datacenters are asked for theirs. A witness is not compared with other datacenters, since it is never the
+primary. A value that an agent does not report is no difference.
+`;
+
+const AMONG = {
+  agents: 'the agents of a datacenter',
+  servers: 'the servers of a datacenter',
+  voters: 'the servers of a datacenter, and the voters of a federation',
+};
 
 const CONDITIONS = `## Conditions
 
@@ -120,6 +137,11 @@ export function causesPage(): string {
     ...table(['cause', 'meaning', 'cure'], rowsOf({ ...causeTable, ...lookupCauses })),
     NOTES,
     ...table(['note', 'meaning', 'cure'], rowsOf(noteKinds)),
+    SETTINGS,
+    ...table(
+      ['setting', 'must agree among'],
+      agreedSettings.map(({ key, among }) => [code(key), AMONG[among]]),
+    ),
     CONDITIONS,
     ...table(['condition', 'meaning', 'cure'], rowsOf(conditionKinds)),
   ].join('\n');

@@ -1,4 +1,7 @@
+import { createSerfCodec } from '@konsul/serf';
+import { META_BYTES_MAX } from '@konsul/swim';
 import type { AgentConfig } from '../../config/agent-config.js';
+import { encodeSettingsTag } from '../../config/agreed-settings.js';
 import { isEnrolling } from '../../config/own-tokens.js';
 import { LOG_FORMAT, VERSION } from '../../version.js';
 import {
@@ -31,6 +34,17 @@ export const OWN_FILE_TAG = 'own_file';
 /** Marks an agent whose machine has lost the address that it announces. */
 export const ADDRESS_LOST_TAG = 'addr_lost';
 
+/** The settings of a client agent that must agree in its datacenter. Servers are asked for theirs. */
+export const SETTINGS_TAG = 'cfg';
+
+/** The room for the tags that a running agent sets when it fails. */
+const RESERVED_BYTES = 128;
+
+/** The size of tags in gossip. */
+export function tagBytes(tags: Readonly<Record<string, string>>): number {
+  return createSerfCodec().encodeTags(tags).length;
+}
+
 /** The tags by which this agent describes itself in its LAN pool. */
 export function lanTags(
   { config, nodeId }: { readonly config: AgentConfig; readonly nodeId: string },
@@ -45,12 +59,14 @@ export function lanTags(
       hasAcls: config.acl.isEnabled === true,
       segment: config.segment,
     });
-    return {
+    const needed = {
       ...tags,
       ...(config.security && { [READS_FILES_TAG]: '1' }),
       [REPORTS_TAG]: '1',
       ...(isEnrolling(config) && { [ENROLS_TAG]: '1' }),
     };
+    const all = { ...needed, [SETTINGS_TAG]: encodeSettingsTag(config) };
+    return tagBytes(all) + RESERVED_BYTES <= META_BYTES_MAX ? all : needed;
   }
   return {
     ...encodeServerTags({ ...serverTags(config, nodeId), wanJoinPort: wanPort, clusterId }),

@@ -1,8 +1,7 @@
-import { createSerfCodec } from '@konsul/serf';
 import { META_BYTES_MAX } from '@konsul/swim';
 import type { AgentConfig } from '../../config/agent-config.js';
 import type { Findings } from '../../config/findings.js';
-import { lanTags, wideTags } from './agent-tags.js';
+import { lanTags, tagBytes, wideTags } from './agent-tags.js';
 import { clusterIdOf } from './cluster-identity.js';
 
 /** The longest name of a member of a gossip pool. */
@@ -32,7 +31,9 @@ export function checkAnnouncement(config: AgentConfig, findings: Findings): void
       clusterId,
     );
   const { length } = config.segments;
-  const fitCount = config.segments.findIndex((_, at) => sizeOf(tagsWith(at + 1)) > META_BYTES_MAX);
+  const fitCount = config.segments.findIndex(
+    (_, at) => tagBytes(tagsWith(at + 1)) > META_BYTES_MAX,
+  );
   const advice =
     fitCount < 0
       ? ''
@@ -48,12 +49,8 @@ function checkTags(
   tags: Readonly<Record<string, string>>,
   advice = '',
 ): void {
-  const bytes = sizeOf(tags);
+  const bytes = tagBytes(tags);
   if (bytes <= META_BYTES_MAX) return;
   const text = `must be shorter: gossip announces it in tags of at most ${META_BYTES_MAX} bytes, which would take ${bytes}${advice}`;
   findings.problem(blamed, key, text);
-}
-
-function sizeOf(tags: Readonly<Record<string, string>>): number {
-  return createSerfCodec().encodeTags(tags).length;
 }

@@ -59,8 +59,13 @@ export class DatacenterMembers {
 
   /** The names of the members with a key. `keyOf` must be a constant, since it names the index. */
   namesWith(keyOf: MemberKey, key: string): ReadonlySet<string> {
+    return this.groups(keyOf).get(key) ?? NO_NAMES;
+  }
+
+  /** The names of the members by their keys, as in {@link namesWith}. */
+  groups(keyOf: MemberKey): ReadonlyMap<string, ReadonlySet<string>> {
     this.index(keyOf);
-    return this.#indexes.get(keyOf)?.namesByKey.get(key) ?? NO_NAMES;
+    return this.#indexes.get(keyOf)?.namesByKey ?? new Map();
   }
 
   #changed(name: string): void {

@@ -14,6 +14,18 @@ const stateCauses = {
     text: 'has a network area with this datacenter, but none of its servers answers',
     cure: 'Find the reason, and repair that datacenter or the link to it: konsul explain DATACENTER. If it is gone for good, delete the area (konsul operator area delete).',
   },
+  'disk-stalled': {
+    text: 'has a disk on which a write hangs',
+    cure: 'Check the load and the health of the disk of its data directory. The server goes on by itself when the write ends.',
+  },
+  'server-name-shared': {
+    text: 'has new servers with one node name, which count as one',
+    cure: 'Give one of them a node_name of its own, and restart it.',
+  },
+  'bootstrap-differs': {
+    text: 'has new servers that expect different numbers of servers, so none of them bootstraps the cluster',
+    cure: 'Give all servers the same bootstrap_expect, and restart those that you have changed.',
+  },
   'no-leader': {
     text: 'has no leader, and accepts no writes',
     cure: 'Start servers until a majority of the voters runs. If they are lost for good: konsul cluster recover.',
@@ -61,6 +73,10 @@ const stateCauses = {
   'no-spare-datacenter': {
     text: 'may stop global writes if one more voting datacenter is lost',
     cure: 'Repair the voters or links that the evidence names. Remove a voter that is lost for good, and let another datacenter vote: konsul datacenter remove.',
+  },
+  'failover-disabled': {
+    text: 'has no automatic failover, although some of its datacenters are configured for it',
+    cure: 'Set global_data.automatic_failover on the servers of the primary and of at least two other datacenters, and reload them. If failover is meant to be off, remove the setting everywhere.',
   },
   'voters-unlinked': {
     text: 'has voters that do not reach each other, so they cannot elect each other',
@@ -219,6 +235,8 @@ export interface Cause {
   readonly subject: string;
   /** The observations that led to the cause. */
   readonly evidence: readonly string[];
+  /** Whether it only follows from a cause before it, so that its own fix would mislead. */
+  readonly isConsequence?: boolean;
 }
 
 /** One sentence that names the subject and the cause. */

@@ -1,9 +1,9 @@
 import { type BrokenLink, describeLinks, type ServerReport } from '../autopilot/endpoints.js';
-import type { Cause } from './causes.js';
+import { type Cause, causeTable, causeText } from './causes.js';
 import { countOf, type Verdict, type VerdictStep } from './verdict.js';
 
 type Server = Pick<ServerReport, 'name' | 'address' | 'status' | 'isVoter' | 'isHealthy'> &
-  Partial<Pick<ServerReport, 'isStandby'>>;
+  Partial<Pick<ServerReport, 'isStandby'>> & { readonly isDiskStalled?: boolean };
 
 /** The part of autopilot's report that a verdict depends on. */
 export interface RaftGroup {
@@ -44,6 +44,13 @@ export function datacenterVerdict(hasLeader: boolean | undefined, group?: RaftGr
   });
   if (group.warnings.length > 0) return warned('the leader changes often');
   return group.placementWarnings?.length ? warned('zones or versions need attention') : led;
+}
+
+/** The verdict on a datacenter without a leader, in which starting or recovering servers would not help. */
+export function blockedVerdict(obstacles: readonly Cause[]): Verdict {
+  const detail = `There is no leader, because ${obstacles.map(causeText).join(', and ')}.`;
+  const fixes = new Set(obstacles.map(({ cause }) => causeTable[cause].cure));
+  return verdict('critical', 'Nothing can be written', detail, [...fixes].map(step));
 }
 
 /** How many more voters may fail before writes stop; undefined if no voter is known. */
@@ -160,9 +167,12 @@ function withBrokenLinks(led: Verdict, group: RaftGroup): Verdict {
 
 function repairsOf(unhealthy: readonly Server[]): readonly VerdictStep[] {
   const lost = namesOf(unhealthy.filter(({ status }) => status !== 'alive'));
-  const trailing = namesOf(unhealthy.filter(({ status }) => status === 'alive'));
+  const alive = unhealthy.filter(({ status }) => status === 'alive');
+  const stalled = namesOf(alive.filter(({ isDiskStalled }) => isDiskStalled));
+  const trailing = namesOf(alive.filter(({ isDiskStalled }) => !isDiskStalled));
   return [
     ...(lost === '' ? [] : [step(`Start ${lost} again.`)]),
+    ...(stalled === '' ? [] : [step(`Check the disk of ${stalled}.`)]),
     ...(trailing === '' ? [] : [step(`Restore the contact between the leader and ${trailing}.`)]),
   ];
 }

@@ -1,7 +1,14 @@
+import { BOOTSTRAP_EXPECT } from '../../../config/agreed-settings.js';
 import { type Cause, type CauseName, sortCauses } from './causes.js';
-import { datacenterVerdict, groupCauses, type RaftGroup } from './datacenter-verdict.js';
+import { type Difference, differenceNotes, differencesIn } from './compare-settings.js';
+import {
+  blockedVerdict,
+  datacenterVerdict,
+  groupCauses,
+  type RaftGroup,
+} from './datacenter-verdict.js';
 import { blameGateways, isOfGateway } from './explain-gateways.js';
-import type { DatacenterFindings, ServerFinding } from './findings.js';
+import type { DatacenterFindings, ServerFinding, SettingsReport } from './findings.js';
 import type { SentCause } from './messages.js';
 import type { Verdict } from './verdict.js';
 
@@ -58,11 +65,16 @@ export function explainDatacenter(findings: DatacenterFindings, group?: RaftGrou
   // Report it only if no server has tokens: a new server lacks them until it has caught up.
   const problems = answering.map(({ condition }) => condition?.tokensProblem);
   const tokensProblem = hasLeader && !problems.includes(undefined) ? problems.at(-1) : undefined;
+  const differences = differencesIn([...answering.map(settingsOf), ...(findings.clients ?? [])]);
+  const obstacles = isLeaderless ? obstaclesOf(findings.datacenter, answering, differences) : [];
+  const isBlocking = ({ key }: Difference): boolean =>
+    key === BOOTSTRAP_EXPECT && obstacles.some(({ cause }) => cause === 'bootstrap-differs');
   const causes: readonly Cause[] = [
+    ...obstacles,
     ...gateways.causes,
     ...servers.flatMap(causesOfServer),
     ...joins.map(({ cause, detail, address }) => ({ cause, subject: address, evidence: [detail] })),
-    ...(isLeaderless ? [leaderless(gateways.findings, answering)] : []),
+    ...(isLeaderless ? [leaderless(gateways.findings, answering, obstacles.length > 0)] : []),
     ...(tokensProblem === undefined
       ? []
       : [{ cause: 'no-tokens', subject: findings.datacenter, evidence: [tokensProblem] } as const]),
@@ -73,8 +85,69 @@ export function explainDatacenter(findings: DatacenterFindings, group?: RaftGrou
   return {
     isWorking: hasLeader && tokensProblem === undefined,
     causes: sortCauses([...causes, ...ofGroup]),
-    verdict: datacenterVerdict(answering.length === 0 ? undefined : hasLeader, group),
+    verdict:
+      obstacles.length > 0
+        ? blockedVerdict(obstacles)
+        : datacenterVerdict(
+            answering.length === 0 ? undefined : hasLeader,
+            group && withDisks(group, answering),
+          ),
+    notes: differenceNotes(
+      findings.datacenter,
+      differences.filter((one) => !isBlocking(one)),
+    ),
   };
+}
+
+function settingsOf({ name, condition }: ServerFinding): SettingsReport {
+  return { names: [name], count: 1, settings: condition?.settings ?? [] };
+}
+
+function withDisks(group: RaftGroup, answering: readonly ServerFinding[]): RaftGroup {
+  const stalled = answering.filter(isStalled).map(({ condition }) => condition?.node);
+  const servers = group.servers.map((one) => ({
+    ...one,
+    isDiskStalled: stalled.includes(one.name),
+  }));
+  return { ...group, servers };
+}
+
+/** A write also waits for a full disk, which has a cause of its own. */
+function isStalled({ condition }: ServerFinding): boolean {
+  return condition?.isDiskStalled === true && !condition.isDiskFull;
+}
+
+function stalledDisk({ name }: ServerFinding): Cause {
+  return { cause: 'disk-stalled', subject: name, evidence: [`${name} reports it`] };
+}
+
+function voterCountOf(answering: readonly ServerFinding[]): number {
+  return Math.max(...answering.map(({ condition }) => condition?.voterCount ?? 0));
+}
+
+/** The causes that keep a datacenter without a leader, however many further servers are started. */
+function obstaclesOf(
+  subject: string,
+  answering: readonly ServerFinding[],
+  differences: readonly Difference[],
+): readonly Cause[] {
+  const voterCount = voterCountOf(answering);
+  if (voterCount > 0) {
+    const stalled = answering.filter(isStalled);
+    const isMajority = (count: number): boolean => count > voterCount / 2;
+    const isDecisive =
+      isMajority(answering.length) && !isMajority(answering.length - stalled.length);
+    return isDecisive ? stalled.map(stalledDisk) : [];
+  }
+  const conflicts = [
+    ...new Set(answering.flatMap(({ condition }) => condition?.nameConflict ?? [])),
+  ];
+  const expectations = differences.find(({ key }) => key === BOOTSTRAP_EXPECT)?.evidence ?? [];
+  const possible: readonly Cause[] = [
+    { cause: 'server-name-shared', subject, evidence: conflicts },
+    { cause: 'bootstrap-differs', subject, evidence: expectations },
+  ];
+  return possible.filter(({ evidence }) => evidence.length > 0);
 }
 
 /** A hub tells its tenants nothing about itself, so only the link can be judged. */
@@ -94,23 +167,26 @@ function hubDiagnosis(hub: string, causes: readonly Cause[]): Diagnosis {
 function leaderless(
   { datacenter, servers, isRelayed }: DatacenterFindings,
   answering: readonly ServerFinding[],
+  isConsequence: boolean,
 ): Cause {
   const all = servers.length;
-  const voterCount = Math.max(...answering.map(({ condition }) => condition?.voterCount ?? 0));
+  const voterCount = voterCountOf(answering);
   const needed = Math.floor(voterCount / 2) + 1;
+  const cause = {
+    cause: 'no-leader',
+    subject: datacenter,
+    ...(isConsequence && { isConsequence }),
+  } as const;
   if (isRelayed === true) {
     const more = `"konsul explain" at an agent of ${datacenter} tells more`;
-    return {
-      cause: 'no-leader',
-      subject: datacenter,
-      evidence: [`a server there knows no leader; ${more}`],
-    };
+    return { ...cause, evidence: [`a server there knows no leader; ${more}`] };
   }
+  const hint = isConsequence ? '' : '; compare bootstrap_expect with the number of servers';
   const evidence =
     voterCount === 0
-      ? `${answering.length} of ${all} servers answer, and none belongs to a Raft group yet; compare bootstrap_expect with the number of servers`
+      ? `${answering.length} of ${all} servers answer, and none belongs to a Raft group yet${hint}`
       : `${answering.length} of ${all} known servers answer; a leader needs ${needed} of ${voterCount} voters`;
-  return { cause: 'no-leader', subject: datacenter, evidence: [evidence] };
+  return { ...cause, evidence: [evidence] };
 }
 
 /** Everything that is wrong with a server. */
@@ -125,6 +201,7 @@ export function causesOfServer(server: ServerFinding): readonly Cause[] {
     note('overloaded', `${address} takes connections only`);
   if (condition === undefined) return causes;
   if (condition.isDiskFull) note('disk-full', `${name} reports it`);
+  if (isStalled(server)) causes.push(stalledDisk(server));
   if (Math.abs(aheadMs) >= APART_MS_MIN) {
     const seconds = Math.round(Math.abs(aheadMs) / 1000);
     note('clock', `it is ${seconds} s ${aheadMs > 0 ? 'ahead of' : 'behind'} the clock here`);

@@ -102,8 +102,11 @@ function merged(diagnoses: readonly Diagnosis[]): Diagnosis {
   };
 }
 
-export function inWords(cause: Cause): SentCause {
-  return { ...cause, text: causeText(cause), cure: causeTable[cause.cause].cure };
+export function inWords({ isConsequence, ...cause }: Cause): SentCause {
+  const cure = isConsequence
+    ? 'Fix the causes that are listed before this one.'
+    : causeTable[cause.cause].cure;
+  return { ...cause, text: causeText(cause), cure };
 }
 
 /** The explanation as the HTTP API shows it. */

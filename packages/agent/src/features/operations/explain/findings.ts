@@ -1,3 +1,4 @@
+import type { SettingValue } from '../../../config/agreed-settings.js';
 import type { CauseName } from './causes.js';
 
 /** Why a connection to another agent failed. */
@@ -22,6 +23,12 @@ export interface ServerCondition {
   readonly leader: string;
   readonly voterCount: number;
   readonly isDiskFull: boolean;
+  /** Whether a write to its Raft log hangs. Like the next two, older releases do not report it. */
+  readonly isDiskStalled?: boolean | undefined;
+  /** Describes two servers with one node name, as long as this one is in no Raft group. */
+  readonly nameConflict?: string | undefined;
+  /** Its settings that must agree with those of others. */
+  readonly settings?: readonly SettingValue[] | undefined;
   /** Why the server has no tokens although access control is on. Absent if it has them. */
   readonly tokensProblem?: string | undefined;
   /**
@@ -57,6 +64,14 @@ export interface JoinFinding extends LinkFailure {
   readonly address: string;
 }
 
+/** The settings of one agent or datacenter, or of several that have the same. */
+export interface SettingsReport {
+  /** Some of the names, as far as the caller may see them. */
+  readonly names: readonly string[];
+  readonly count: number;
+  readonly settings: readonly SettingValue[];
+}
+
 /** Everything that an agent found out about a datacenter. */
 export interface DatacenterFindings {
   readonly datacenter: string;
@@ -64,6 +79,8 @@ export interface DatacenterFindings {
   readonly joins: readonly JoinFinding[];
   /** Whether it was asked through a relay, so that `servers` holds just the one that answered. */
   readonly isRelayed?: boolean;
+  /** The settings of its client agents. Only its own servers know them. */
+  readonly clients?: readonly SettingsReport[];
   /** The gateways that its servers announce. */
   readonly gateways?: readonly GatewayFinding[];
 }

@@ -1,3 +1,4 @@
+import type { SettingValue } from '../../../config/agreed-settings.js';
 import type { Codec } from '../../../store/codec.js';
 import {
   count,
@@ -41,6 +42,9 @@ export const serverConditionCodec: Codec<ServerCondition> = messageCodec<ServerC
   backCause: text(8),
   backDetail: text(9),
   tokensProblem: maybe(text(10)),
+  isDiskStalled: maybe(flag(11)),
+  nameConflict: maybe(text(12)),
+  settings: maybe(many(13, messageCodec<SettingValue>({ key: text(1), value: text(2) }))),
 });
 
 /** Asks why something does not work. */

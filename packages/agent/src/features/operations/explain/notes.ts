@@ -26,6 +26,10 @@ export const noteKinds = {
     text: 'has a rule for a service that is not registered',
     cure: 'Unless that service runs only at times, or without a registration, correct its name in the entry.',
   },
+  'settings-differ': {
+    text: 'has settings that differ, although they should agree',
+    cure: 'Unless a change is being rolled out, give each setting one value. Settings of global_data need a reload, and the others a restart.',
+  },
   'areas-waiting': {
     text: 'has network areas whose peers have not joined',
     cure: 'Unless they are prepared for future sites, check their names, and give one side of each area an address with -retry-join.',

@@ -1,4 +1,5 @@
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
+import { settingValues, valuesForOutsiders } from '../../../../config/agreed-settings.js';
 import { dialsWithTls } from '../../../../config/tls-material.js';
 import { VERSION } from '../../../../version.js';
 import { isAwaitingTokens } from '../../../access/acl/authorizer.js';
@@ -10,8 +11,10 @@ import { statusMembership } from '../membership.js';
 import type { ConditionRequest } from '../messages.js';
 import { Explainer } from './explainer.js';
 import { answerMembership } from './life-cycle-inquiry.js';
+import { watchNameConflicts } from './name-conflicts.js';
 import { Prober } from './prober.js';
 import { isDiskFull, watchSelf } from './self-watch.js';
+import { settingsOfMember } from './settings-inquiry.js';
 
 const NO_DIAL_BACK: ConditionRequest = { backNode: '', backDatacenter: '' };
 
@@ -21,6 +24,8 @@ const NO_DIAL_BACK: ConditionRequest = { backNode: '', backDatacenter: '' };
 export function explainServer(server: ServerParts): ServerModule {
   const prober = new Prober({ ...server, usesTls: dialsWithTls(server.context.config) });
   const explainer = new Explainer(server, prober);
+  const nameConflict = watchNameConflicts(server);
+  server.members.index(settingsOfMember);
   let stopWatching = (): void => undefined;
   return {
     start() {
@@ -32,7 +37,13 @@ export function explainServer(server: ServerParts): ServerModule {
       bind(statusCondition, async (request, { neighbour }) => {
         const isVisible = server.use(reachServer).mayLearn(neighbour, request.backDatacenter);
         const condition = await conditionOf(server, prober, isVisible ? request : NO_DIAL_BACK);
-        return { ...condition, tokensProblem: tokensProblem(server, neighbour) };
+        const settings = settingValues(server.context.config);
+        return {
+          ...condition,
+          tokensProblem: tokensProblem(server, neighbour),
+          nameConflict: condition.voterCount === 0 ? nameConflict() : undefined,
+          settings: neighbour === undefined ? settings : valuesForOutsiders(settings),
+        };
       }),
       bind(explainName, (request, asker) => explainer.explain(request, asker)),
       bind(explainRelay, (request, asker) => explainer.explainRelay(request, asker)),
@@ -58,7 +69,7 @@ async function conditionOf(
 ): Promise<ServerCondition> {
   const { context, group } = server;
   const { config, clock } = context;
-  const { leader, configuration } = group.raft.status();
+  const { leader, configuration, isStorageStalled } = group.raft.status();
   const [isFull, back] = await Promise.all([
     isDiskFull(server.dataDirectory),
     rejoinAdvice(server, prober, request),
@@ -71,6 +82,7 @@ async function conditionOf(
     leader: leader?.address ?? '',
     voterCount: configuration.voters.length,
     isDiskFull: isFull,
+    isDiskStalled: isStorageStalled,
     ...back,
   };
 }

@@ -40,6 +40,7 @@ import { isLinkBusy, replicationCauses } from './replication-inquiry.js';
 import { DISK_IS_FULL, DISK_TAG } from './self-watch.js';
 import { lastAnswerText, serviceElsewhere } from './service-elsewhere.js';
 import { inquireService } from './service-inquiry.js';
+import { withSettings } from './settings-inquiry.js';
 import { areaReferences, serviceReferences } from './subject-references.js';
 import { waitingCauses } from './waiting-primary.js';
 
@@ -126,7 +127,10 @@ export class Explainer {
           isWorking: true,
           causes: [...ofLeader, ...ofJoin, ...ofLinks, ...ofLag, ...(failover?.causes ?? [])],
           checked: checkedCopies(this.#server, datacenter, asker),
-          notes: isOwn ? preparedAreaNotes(this.#server, asker.neighbour) : [],
+          notes: [
+            ...(isOwn ? preparedAreaNotes(this.#server, asker.neighbour) : []),
+            ...(failover?.notes ?? []),
+          ],
         },
       ],
     );
@@ -271,7 +275,8 @@ export class Explainer {
     if (route !== undefined && (await isLinkBusy(this.#server, datacenter, asker)))
       return await probeBusy(this.#server, datacenter, reading);
     const looked = await this.#prober.lookAt(datacenter, joinTargets);
-    const findings = { ...looked, servers: looked.servers.map((one) => this.#withWords(one)) };
+    const servers = looked.servers.map((one) => this.#withWords(one));
+    const findings = withSettings(this.#server, { ...looked, servers }, asker);
     const isAnswering = looked.servers.some(({ condition }) => condition !== undefined);
     const diagnosis = withGroup(findings, isAnswering ? await reading : {});
     const { context, holder } = this.#server;

@@ -8,21 +8,26 @@ import { electionOf } from '../../../global/federation/failover-text.js';
 import { roleOf } from '../../../global/federation/table.js';
 import { federationView } from '../../../global/federation/views.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
+import type { SettingsDiagnosis } from '../compare-settings.js';
 import { explainFailover, type FailoverDiagnosis } from '../explain-failover.js';
+import { askVoters } from './settings-inquiry.js';
 
 const STATUS_TIMEOUT_MS = 2000;
 
 /**
- * Asks this datacenter, its primary and the voters about the elections, with the caller's token. A caller from
- * which a member is hidden learns nothing, since the answer names the voters.
+ * Asks this datacenter, its primary and the voters about the elections, with the caller's token, and
+ * compares the voters' settings. A caller from which a member is hidden learns nothing, since the answer
+ * names the voters.
  */
 export async function askAboutFailover(
-  { holder, context, requester, use }: ServerParts,
+  server: ServerParts,
   { token, neighbour }: RequestCaller,
-): Promise<FailoverDiagnosis> {
+): Promise<FailoverDiagnosis & SettingsDiagnosis> {
+  const { holder, context, requester, use } = server;
   const { record } = roleOf(holder.state);
   const isShown = record?.members.every((name) => use(reachServer).mayLearn(neighbour, name));
-  if (record === undefined || !hasElections(record) || !isShown) return explainFailover([]);
+  if (record === undefined || (record.members.length < 2 && !hasElections(record)) || !isShown)
+    return { sentences: [], causes: [], notes: [] };
   const signal = timeoutSignal(context.clock, STATUS_TIMEOUT_MS);
   const ask = async (names: readonly string[]): Promise<readonly api.FederationStatus[]> => {
     const asking = names.map((datacenter) =>
@@ -34,13 +39,22 @@ export async function askAboutFailover(
   };
   const first = [...new Set([context.config.datacenter, record.primary])];
   const statuses = await ask(first);
-  // Only a voter's own status says which release it runs. Its view of the elections may be outdated.
-  const voters = (electionOf(statuses)?.Voters ?? [])
-    .filter(({ Datacenter, Reachable }) => Reachable === true && !first.includes(Datacenter))
+  const reachable = (electionOf(statuses)?.Voters ?? [])
+    .filter(({ Reachable }) => Reachable === true)
     .map(({ Datacenter }) => Datacenter);
-  const older = (await ask(voters)).filter(({ IgnoresHome }) => IgnoresHome);
-  return explainFailover([
+  const offering = statuses.flatMap(({ Offering = [] }) => Offering);
+  const facts = { primary: record.primary, hasElections: hasElections(record) };
+  // Without elections, any member may be the one whose vote is missing.
+  const candidates = offering.length === 0 ? [] : [record.primary, ...offering, ...record.members];
+  const [ofVoters, settings] = await Promise.all([
+    // Only a voter's own status says which release it runs. Its view of the elections may be outdated.
+    ask(reachable.filter((name) => !first.includes(name))),
+    askVoters(server, facts.hasElections ? reachable : candidates, facts),
+  ]);
+  const older = ofVoters.filter(({ IgnoresHome }) => IgnoresHome);
+  const { sentences, causes } = explainFailover([
     ...statuses,
     ...older.map(({ Datacenter }) => ({ Datacenter, IgnoresHome: true })),
   ]);
+  return { sentences, causes: [...causes, ...settings.causes], notes: settings.notes };
 }

@@ -29,6 +29,13 @@ export function lostAddress(address: string): LinkFailure {
   return { cause: 'address-lost', detail: `its agent has announced the loss of ${address}` };
 }
 
+/** The failure of a new connection to a server that answers over an open one. */
+export function despiteCalls(failure: LinkFailure): LinkFailure {
+  const seen =
+    'calls over an open connection pass, so limits.rpc_max_conns_per_client there may be too low';
+  return { ...failure, detail: `${failure.detail}; ${seen}` };
+}
+
 /** A pool that backs off repeats the error of its last dial, which says nothing about the present. */
 export function isOverloadedAtPresent(error: unknown): boolean {
   if (isRpcError(error) && error.code === 'DIAL_FAILED') return false;

@@ -27,7 +27,7 @@ import type {
   ServerFinding,
 } from '../findings.js';
 import { type AddressAnswer, withAnswer } from './area-answer.js';
-import { isOverloadedAtPresent, isUnanswered, linkFailure } from './link-cause.js';
+import { despiteCalls, isOverloadedAtPresent, isUnanswered, linkFailure } from './link-cause.js';
 import { withOwnCertificate } from './own-certificate-cause.js';
 
 const DIAL_TIMEOUT_MS = 2000;
@@ -266,7 +266,8 @@ export class Prober {
     const { config, clock } = context;
     const dialled = await this.#dial(server, DIAL_TIMEOUT_MS);
     const place = { name: server.name, address: formatEndpoint(server.endpoint), ...dialled };
-    if (place.failure !== undefined) return place;
+    const { failure } = place;
+    if (failure !== undefined && failure.cause !== 'interrupted') return place;
     const peer = this.#peerOf(server);
     const back = config.isServer
       ? { backNode: config.nodeName, backDatacenter: config.datacenter }
@@ -279,6 +280,12 @@ export class Prober {
       const aheadMs = condition.wallMs + tookMs / 2 - clock.wallMs();
       return { ...place, condition, aheadMs };
     };
+    // A server at its limit of connections closes new ones, while calls over open ones pass.
+    if (failure !== undefined)
+      return await answerWithin(ANSWER_TIMEOUT_MS, clock, ask).then(
+        (found) => ({ ...found, failure: despiteCalls(failure) }),
+        () => place,
+      );
     try {
       // If the call fails, renew the pooled connection and retry. The pool may still be backing off
       // after an earlier failure, although the probe has just connected successfully.
