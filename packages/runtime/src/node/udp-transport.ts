@@ -39,7 +39,7 @@ export interface UdpTransportOptions {
   readonly metrics?: Metrics;
 }
 
-export interface UdpTransport extends DatagramTransport, AsyncDisposable {
+export interface UdpTransport extends DatagramTransport {
   /**
    * Like the option `bindOthers`, for a transport that listens. While `work` runs, any program can
    * bind the port on a single address, and this socket neither sends nor receives, so keep it short.
@@ -63,7 +63,7 @@ const CLOSED = 'transport is closed';
  *
  * @throws TypeError that names `host` or `port`, its value and its bound.
  */
-export function createUdpTransport(options: UdpTransportOptions): UdpTransport {
+export function createUdpTransport(options: UdpTransportOptions): UdpTransport & AsyncDisposable {
   requirePlace(options);
   const { logger, metrics } = hostOutputs(options);
   const type = isIPv6(options.host) ? 'udp6' : 'udp4';
