@@ -9,7 +9,7 @@ const LEAVES = [
   '  +-- 0.0.0.0/0 3 0 5\n',
   leaf('10.0.0.5', '/32 host LOCAL'),
   leaf('10.9.0.1', '/32 link UNICAST', '/32 host LOCAL'),
-  leaf('127.0.0.0', '/8 host LOCAL'),
+  leaf('10.20.0.0', '/16 host LOCAL'),
   leaf('172.17.0.0', '/16 link UNICAST'),
   leaf('172.17.0.1', '/32 host LOCAL'),
   leaf('172.17.255.255', '/32 link BROADCAST'),
