@@ -1,6 +1,22 @@
-import { crc32 } from '@konsul/runtime';
-import type { AgentConfig } from './agent-config.js';
 import { shortDuration } from './schema/short-duration.js';
+
+/** The compared part of an agent's configuration. Pure code uses this file, and cannot import the whole. */
+export interface ComparedConfig {
+  readonly domain: string;
+  readonly acl: { readonly isEnabled?: boolean | undefined; readonly defaultPolicy: string };
+  readonly bootstrapExpect: number;
+  readonly isReadReplica: boolean;
+  readonly primaryDatacenter: string;
+  readonly globalData: {
+    readonly automaticFailover?: boolean | undefined;
+    readonly witness?: boolean | undefined;
+    readonly returnHomeAfterMs?: number | undefined;
+    readonly durableWrites?: boolean | undefined;
+    readonly maxBytes?: number | undefined;
+    readonly maxItems?: number | undefined;
+    readonly writesPerSecond?: number | undefined;
+  };
+}
 
 /** A setting that must have one value on several agents. */
 export interface AgreedSetting {
@@ -8,7 +24,7 @@ export interface AgreedSetting {
   /** `agents`: all of a datacenter. `servers`: its servers. `voters`: also the federation's voters. */
   readonly among: 'agents' | 'servers' | 'voters';
   /** Returns undefined if the setting has no effect on this agent, or may be left out. */
-  readonly read: (config: AgentConfig) => string | number | boolean | undefined;
+  readonly read: (config: ComparedConfig) => string | number | boolean | undefined;
   /** Whether the value may name a datacenter that is hidden from another one. */
   readonly namesDatacenter?: boolean;
 }
@@ -56,7 +72,7 @@ export const agreedSettings: readonly AgreedSetting[] = [
 
 /** Only the primary's value of these counts, so a failover would change the federation's behaviour. */
 function ofVoters(
-  readers: Record<string, (settings: AgentConfig['globalData']) => string | number | boolean>,
+  readers: Record<string, (settings: ComparedConfig['globalData']) => string | number | boolean>,
 ): readonly AgreedSetting[] {
   return Object.entries(readers).map(([key, read]) => ({
     key: `global_data.${key}`,
@@ -69,7 +85,7 @@ const OF_AGENTS = agreedSettings.filter(({ among }) => among === 'agents');
 const SEPARATOR = '/';
 
 /** The values of a server. */
-export function settingValues(config: AgentConfig): readonly SettingValue[] {
+export function settingValues(config: ComparedConfig): readonly SettingValue[] {
   return agreedSettings
     .map((setting) => ({ key: setting.key, value: shortValue(setting, config) }))
     .filter(({ value }) => value !== '');
@@ -83,7 +99,7 @@ export function valuesForOutsiders(values: readonly SettingValue[]): readonly Se
 }
 
 /** The values of a client agent as a gossip tag, such as `consul/true/deny`. */
-export function encodeSettingsTag(config: AgentConfig): string {
+export function encodeSettingsTag(config: ComparedConfig): string {
   return OF_AGENTS.map((setting) => shortValue(setting, config)).join(SEPARATOR);
 }
 
@@ -96,8 +112,9 @@ export function decodeSettingsTag(tag: string): readonly SettingValue[] {
 }
 
 /** A long or unusual value is cut, and gets a checksum. Empty if there is no value. */
-function shortValue({ read }: AgreedSetting, config: AgentConfig): string {
+function shortValue({ read }: AgreedSetting, config: ComparedConfig): string {
   const value = String(read(config) ?? '');
   if (/^[\w.-]{0,32}$/.test(value)) return value;
-  return `${value.replace(/[^\w.-]/g, '').slice(0, 23)}~${crc32(Buffer.from(value)).toString(16)}`;
+  const sum = [...value].reduce((all, letter) => (31 * all + letter.charCodeAt(0)) >>> 0, 0);
+  return `${value.replace(/[^\w.-]/g, '').slice(0, 23)}~${sum.toString(16)}`;
 }
