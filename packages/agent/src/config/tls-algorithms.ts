@@ -7,14 +7,16 @@ type Algorithms = Pick<TlsListenerSettings, 'cipherSuites' | 'curves'>;
 /** `tls_cipher_suites` does not restrict TLS 1.3, as in Consul. */
 const TLS_1_3_SUITES = 'TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256:TLS_AES_128_GCM_SHA256';
 
-/** Maps the IANA names that Consul accepts to those of OpenSSL. */
+/** Maps the IANA names that Consul accepts, or that its older releases did, to those of OpenSSL. */
 const CIPHER_SUITES: ReadonlyMap<string, string> = new Map(
   ['ECDSA', 'RSA'].flatMap((signature) =>
     Object.entries({
       AES_128_CBC_SHA: 'AES128-SHA',
+      AES_128_CBC_SHA256: 'AES128-SHA256',
       AES_256_CBC_SHA: 'AES256-SHA',
       AES_128_GCM_SHA256: 'AES128-GCM-SHA256',
       AES_256_GCM_SHA384: 'AES256-GCM-SHA384',
+      CHACHA20_POLY1305: 'CHACHA20-POLY1305',
       CHACHA20_POLY1305_SHA256: 'CHACHA20-POLY1305',
     }).map(([iana, openSsl]) => [
       `TLS_ECDHE_${signature}_WITH_${iana}`,
@@ -31,12 +33,23 @@ export function algorithmOptions({
   cipherSuites,
   curves,
 }: Algorithms): Pick<SecureContextOptions, 'ciphers' | 'ecdhCurve'> {
-  const suites = namesIn(cipherSuites).flatMap((name) => CIPHER_SUITES.get(name) ?? []);
+  const listed = namesIn(cipherSuites).flatMap((name) => CIPHER_SUITES.get(name) ?? []);
+  const suites = forBothKeyKinds(listed);
   const groups = namesIn(curves).filter(isCurve);
   return {
     ...(suites.length === 0 ? {} : { ciphers: [TLS_1_3_SUITES, ...suites].join(':') }),
     ...(groups.length === 0 ? {} : { ecdhCurve: groups.join(':') }),
   };
+}
+
+/**
+ * Extends a list for only RSA or only ECDSA keys to the same ciphers with the other kind. Otherwise a
+ * certificate of that kind, such as the ECDSA one of a security file, would shut out all of TLS 1.2.
+ */
+function forBothKeyKinds(suites: readonly string[]): readonly string[] {
+  const missing = ['-ECDSA-', '-RSA-'].find((kind) => !suites.some((one) => one.includes(kind)));
+  if (missing === undefined) return suites;
+  return [...suites, ...suites.map((one) => one.replace(/-(ECDSA|RSA)-/, missing))];
 }
 
 /** Warns about the algorithms that stay allowed although the settings do not list them. */

@@ -212,7 +212,7 @@ const tlsKeys: KeyTable<TlsListenerSource> = {
   tls_cipher_suites: [
     'cipherSuites',
     text(),
-    'The cipher suites that HTTPS and xDS accept with TLS 1.2, by their IANA names, separated by commas. The server port keeps those of Node.js.',
+    'The cipher suites that HTTPS and xDS accept with TLS 1.2, by their IANA names, separated by commas. A list for only RSA or only ECDSA keys applies to certificates of both kinds. The server port keeps those of Node.js.',
     { ignoresInvalid, otherwise: 'those of Node.js' },
   ],
   tls_ecdh_curves: [
