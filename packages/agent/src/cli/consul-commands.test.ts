@@ -9,6 +9,7 @@ test.each([
   ['connect redirect-traffic -proxy-id web', 'connect redirect-traffic', 'port of an upstream'],
   ['connect expose', 'connect expose', 'Publish the port'],
   ['services export -name=web', 'services export', '?dc='],
+  ['operator utilization', 'operator utilization', 'konsul operator usage'],
   ['resource list', 'resource', 'konsul config'],
   ['snapshot agent', 'snapshot agent', 'backup.interval'],
   ['snapshot decode a.snap', 'snapshot decode', 'konsul snapshot inspect'],

@@ -12,6 +12,8 @@ export const consulCommands: Readonly<Record<string, string>> = {
   exec: 'agents do not run what others send. Have them run a program of their own with a watch of type event in their configuration, and call it by `konsul event`',
   license: NO_ENTERPRISE,
   namespace: NO_ENTERPRISE,
+  'operator utilization':
+    'there is no licence to report for. `konsul operator usage instances` counts nodes and services',
   partition: NO_ENTERPRISE,
   peering:
     'there are no peers. Join datacenters by `konsul join -wan`, or two of them by `konsul operator area create`',
