@@ -1,12 +1,16 @@
-import { readFileSync } from 'node:fs';
+import { closeSync, openSync, readSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { idleAddresses, type MachineAddress, type NetworkTables } from './idle-addresses.js';
+
+/** About 8,000 routes. Reading blocks the process, and a router has a million. */
+const TABLE_BYTES_MAX = 1024 * 1024;
 
 export interface MachineAddressOptions {
   /**
    * On Linux, also lists the interfaces without a carrier, such as a bridge without a container.
    * Their addresses come last. No other machine reaches them, so leave this off to choose an
-   * address automatically. Default false.
+   * address automatically. Their IPv4 addresses are not found among more than about 8,000 routes.
+   * Default false.
    */
   readonly includesIdle?: boolean;
 }
@@ -30,14 +34,27 @@ export function machineAddresses({ includesIdle }: MachineAddressOptions = {}): 
   return includesIdle ? [...running, ...idleAddresses(networkTables(), running)] : running;
 }
 
-function networkTables(): NetworkTables {
-  const read = (name: string): string => {
-    try {
-      return readFileSync(`/proc/net/${name}`, 'utf8');
-    } catch {
-      // Only Linux has these files, and a sandbox may hide them.
-      return '';
+/** Reads Linux' tables. One that is missing or too large is empty. */
+export function networkTables(directory = '/proc/net'): NetworkTables {
+  const trie = readTable(`${directory}/fib_trie`);
+  const routes = trie === '' ? '' : readTable(`${directory}/route`);
+  return { trie, routes, ipv6: readTable(`${directory}/if_inet6`) };
+}
+
+function readTable(path: string): string {
+  let file: number | undefined;
+  try {
+    file = openSync(path, 'r');
+    const bytes = Buffer.allocUnsafe(TABLE_BYTES_MAX);
+    for (let length = 0; length < bytes.length; ) {
+      const count = readSync(file, bytes, length, bytes.length - length, null);
+      if (count === 0) return bytes.toString('utf8', 0, length);
+      length += count;
     }
-  };
-  return { trie: read('fib_trie'), routes: read('route'), ipv6: read('if_inet6') };
+  } catch {
+    // Only Linux has these files, and a sandbox may hide them.
+  } finally {
+    if (file !== undefined) closeSync(file);
+  }
+  return '';
 }
