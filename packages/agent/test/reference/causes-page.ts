@@ -90,7 +90,7 @@ const SETTINGS = `## Settings that must agree
 The explanation of a datacenter compares these settings. A difference is the note \`settings-differ\`. It is a cause only if
 it keeps new servers from the bootstrap (\`bootstrap-differs\`), or turns automatic failover off (\`failover-disabled\`).
 
-Client agents announce their values in the gossip tag \`cfg\`, which only the servers of their own datacenter see. Up to
+Client agents announce their values in the gossip tag \`cfg\`, so only their own datacenter compares them. Up to
 nine servers and nine datacenters are asked for theirs. A witness is not compared with other datacenters, since it is never the
 primary. A value that an agent does not report is no difference.
 `;
