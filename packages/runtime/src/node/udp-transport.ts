@@ -43,8 +43,10 @@ export interface UdpTransport extends DatagramTransport {
   /**
    * Like the option `bindOthers`, for a transport that listens. While `work` runs, any program can
    * bind the port on a single address, and this socket neither sends nor receives, so keep it short.
+   *
+   * @param heldAddress - an address of this machine that `work` cannot bind, in place of `127.0.0.1`.
    */
-  bindOthers(work: () => Promise<void>): Promise<void>;
+  bindOthers(work: () => Promise<void>, heldAddress?: string): Promise<void>;
 }
 
 const DEFAULT_RECEIVE_BUFFER_BYTES = 2 * 1024 * 1024;
@@ -122,7 +124,8 @@ export function createUdpTransport(options: UdpTransportOptions): UdpTransport &
         metrics.increment('udp.send_errors');
       }
     },
-    bindOthers: (work: () => Promise<void>) => whileOnLoopback(socket, options, work),
+    bindOthers: (work: () => Promise<void>, heldAddress?: string) =>
+      whileOnLoopback(socket, options, work, heldAddress),
     watchWritable(listener) {
       reportWritable = listener;
     },

@@ -1,9 +1,9 @@
-import { createSocket } from 'node:dgram';
+import { createSocket, Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
-import { silentLogger, silentMetrics, systemClock } from '@konsul/runtime';
+import { machineAddresses, silentLogger, silentMetrics, systemClock } from '@konsul/runtime';
 import { ManualClock } from '@konsul/runtime/testing';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { needsMoreAddresses } from '../../../../../test/support/more-addresses.js';
 import { listenHost } from '../../kit/open-listener.js';
 import { WildcardDatagrams } from './wildcard-datagrams.js';
@@ -73,4 +73,30 @@ test('an address that comes late answers as itself, and the port stays exclusive
   onTestFinished(() => void other.close());
   const bound = once(other.bind(port, '127.0.0.4'), 'listening');
   await expect(bound).rejects.toMatchObject({ code: 'EADDRINUSE' });
+});
+
+test('a query to 127.0.0.1 is answered while an address is added', async (context) => {
+  needsMoreAddresses(context);
+  if (process.platform !== 'linux') context.skip();
+  const other = machineAddresses().find(({ address }) => !/^(127\.|fe80:)/.test(address));
+  if (other === undefined) return context.skip();
+  const present = [other.address];
+  const clock = new ManualClock();
+  const options = { host: listenHost('0.0.0.0'), port: 0, addresses: () => present, clock };
+  const server = new WildcardDatagrams({ ...outputs, ...options });
+  const caller = createSocket('udp4');
+  onTestFinished(() => server.close().then(() => void caller.close()));
+  const { port } = await server.listen((from, bytes) => server.send(from, bytes));
+  caller.connect(port, '127.0.0.1');
+  await once(caller, 'connect');
+  // The wildcard socket receives nothing until it disconnects.
+  const { disconnect } = Socket.prototype;
+  const spy = vi.spyOn(Socket.prototype, 'disconnect').mockImplementation(function (this: Socket) {
+    caller.send('?');
+    disconnect.call(this);
+  });
+  onTestFinished(() => spy.mockRestore());
+  present.push('127.0.0.2');
+  clock.advanceBy(1000);
+  expect(String((await once(caller, 'message'))[0])).toBe('?');
 });

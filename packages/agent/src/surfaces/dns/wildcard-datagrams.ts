@@ -13,6 +13,7 @@ import {
 } from '@konsul/runtime';
 import { listenHost } from '../../kit/open-listener.js';
 
+const LOOPBACK = '127.0.0.1';
 const ADDRESS_COUNT_MAX = 256;
 /** The least time between two searches for new addresses. */
 const SEARCH_PAUSE_MS = 1000;
@@ -66,7 +67,9 @@ export class WildcardDatagrams implements DatagramTransport {
         await this.#openEach(found);
         this.#searchAfter(SEARCH_PAUSE_MS);
       };
-      return await this.#open({ host, bindOthers });
+      const bound = await this.#open({ host, bindOthers });
+      await this.#openLoopback(found);
+      return bound;
     } catch (error) {
       await this.close();
       throw error;
@@ -112,6 +115,19 @@ export class WildcardDatagrams implements DatagramTransport {
     if (taken !== undefined) throw taken;
   }
 
+  /**
+   * Gives `127.0.0.1` a socket too, since the wildcard socket refuses queries while an address is added.
+   * The wildcard socket must hold the port on another address meanwhile.
+   */
+  async #openLoopback(others: readonly string[]): Promise<void> {
+    const held = others.find((host) => !host.startsWith('127.'));
+    if (held === undefined || !takesIpv4(this.#options.host)) return;
+    const open = async (): Promise<void> => {
+      await this.#open({ host: LOOPBACK }).catch((error: unknown) => this.#warn({ error }));
+    };
+    await this.#wildcard?.bindOthers(open, held);
+  }
+
   #searchAfter(pauseMs: number): void {
     const { clock } = this.#options;
     if (!this.#isClosed)
@@ -141,7 +157,7 @@ export class WildcardDatagrams implements DatagramTransport {
     const present = new Set(this.#addresses());
     const found: string[] = [];
     for (const host of present) {
-      if (host === '127.0.0.1' || this.#sockets.has(host) || !this.#makeRoom(present)) continue;
+      if (host === LOOPBACK || this.#sockets.has(host) || !this.#makeRoom(present)) continue;
       // An IPv6 address cannot be bound before the system has checked that it is unique.
       if (!(await freePort(host).then(Boolean, () => false))) continue;
       this.#sockets.set(host, undefined);
@@ -152,7 +168,9 @@ export class WildcardDatagrams implements DatagramTransport {
 
   /** At the limit, closes the socket of an address that is gone. @returns whether there is room. */
   #makeRoom(present: ReadonlySet<string>): boolean {
-    const hosts = [...this.#sockets.keys()].filter((host) => host !== this.#options.host);
+    const hosts = [...this.#sockets.keys()].filter(
+      (host) => host !== this.#options.host && host !== LOOPBACK,
+    );
     if (hosts.length < ADDRESS_COUNT_MAX) return true;
     const gone = hosts.find((host) => !present.has(host));
     if (gone !== undefined) {
@@ -187,12 +205,16 @@ async function freePort(host: string): Promise<number> {
   return (await trial.listen(() => undefined).finally(() => trial.close())).port;
 }
 
+function takesIpv4(wildcard: string): boolean {
+  return wildcard === '0.0.0.0' || listenHost('0.0.0.0') === '::';
+}
+
 /** Link-local IPv6 addresses are left out, since each container adds one. */
 function addressesBehind(wildcard: string): readonly string[] {
-  const takesIpv4 = wildcard === '0.0.0.0' || listenHost('0.0.0.0') === '::';
+  const hasIpv4 = takesIpv4(wildcard);
   return machineAddresses({ includesIdle: true })
     .filter(({ isIpv6, address }) =>
-      isIpv6 ? wildcard === '::' && !address.startsWith('fe80:') : takesIpv4,
+      isIpv6 ? wildcard === '::' && !address.startsWith('fe80:') : hasIpv4,
     )
     .map(({ address }) => address);
 }
