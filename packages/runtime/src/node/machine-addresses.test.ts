@@ -1,7 +1,9 @@
-import { networkInterfaces } from 'node:os';
-import { expect, test } from 'vitest';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { networkInterfaces, tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
 import { idleAddresses } from './idle-addresses.js';
-import { machineAddresses } from './machine-addresses.js';
+import { machineAddresses, networkTables } from './machine-addresses.js';
 
 const leaf = (address: string, ...routes: string[]) =>
   `     |-- ${address}\n${routes.map((route) => `        ${route}\n`).join('')}`;
@@ -50,4 +52,18 @@ test("the list is Node's, in its order, and idle addresses follow only on reques
     ofNode.map(({ address, internal }) => [address, internal]),
   );
   expect(machineAddresses({ includesIdle: true }).slice(0, listed.length)).toEqual(listed);
+});
+
+test('a huge routing table is left out, and the other tables are read whole', () => {
+  const directory = mkdtempSync(join(tmpdir(), 'konsul-tables-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const ipv6 = 'a line\n'.repeat(20_000);
+  writeFileSync(join(directory, 'if_inet6'), ipv6);
+  writeFileSync(join(directory, 'fib_trie'), 'small');
+  expect(networkTables(directory)).toEqual({ trie: 'small', routes: '', ipv6 });
+
+  writeFileSync(join(directory, 'fib_trie'), Buffer.alloc(2 * 1024 * 1024, 'x'));
+  writeFileSync(join(directory, 'route'), 'of no use without the trie');
+  const { trie, routes } = networkTables(directory);
+  expect([trie.length, routes]).toEqual([0, '']);
 });

@@ -99,4 +99,12 @@ test('a query to 127.0.0.1 is answered while an address is added', async (contex
   present.push('127.0.0.2');
   clock.advanceBy(1000);
   expect(String((await once(caller, 'message'))[0])).toBe('?');
+
+  const stranger = createSocket('udp4').bind(0, '127.0.0.1');
+  const rival = createSocket({ type: 'udp4', reuseAddr: true });
+  onTestFinished(() => void [stranger.close(), rival.close()]);
+  stranger.send('the rest', port, '127.0.0.3');
+  expect(String((await once(stranger, 'message'))[0])).toBe('the rest');
+  const bound = once(rival.bind(port, '127.0.0.3'), 'listening');
+  await expect(bound).rejects.toMatchObject({ code: 'EADDRINUSE' });
 });
