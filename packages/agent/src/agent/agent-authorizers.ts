@@ -8,6 +8,7 @@ import { aclAuthorizer, isAwaitingTokens } from '../features/access/acl/authoriz
 import { rightsTtlMs } from '../features/access/acl/known-tokens.js';
 import { tokenArrivals } from '../features/access/acl/server/token-arrivals.js';
 import { changeFollower } from '../features/access/acl/server/token-changes/change-follower.js';
+import { withServerServices } from '../features/data/catalog/server-services.js';
 import { federationServer } from '../features/global/federation/server/federation-server.js';
 import { withMachineRights } from '../features/operations/machines/rights.js';
 import { isSameSecret } from '../kit/same-secret.js';
@@ -91,7 +92,8 @@ export function serverAuthorizer(
       const may = authorizer.permissionsOf(secretId);
       metrics.sample('acl.ResolveToken', clock.nowMs() - startedAtMs);
       const inFile = config.security?.services ?? [];
-      return withMachineRights(may, { state: server.role.state, inFile });
+      const { state } = server.role;
+      return withMachineRights(withServerServices(may, state), { state, inFile });
     },
   };
 }

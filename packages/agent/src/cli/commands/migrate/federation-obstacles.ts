@@ -57,17 +57,18 @@ export function agentTokenObstacles(
   const authorizer = aclAuthorizer({ ...options, state: () => state, wallMs: () => 0 });
   const mayRegister = (secret: string): boolean => {
     try {
-      return authorizer.permissionsOf(secret)({
-        resource: 'service',
-        name: GLOBAL_DATA_SERVICE,
-        access: 'write',
-      });
+      const may = authorizer.permissionsOf(secret);
+      // The permission on the server's node is enough, but the files need not have that node's name.
+      return (
+        may({ resource: 'node', name: '', access: 'write', isAny: true }) ||
+        may({ resource: 'service', name: GLOBAL_DATA_SERVICE, access: 'write' })
+      );
     } catch {
       // The token does not exist.
       return false;
     }
   };
   if (secrets.some(mayRegister)) return [];
-  const text = `This server's agent token cannot register the service ${GLOBAL_DATA_SERVICE}, whose check reports on global data; add service "${GLOBAL_DATA_SERVICE}" { policy = "write" } to its policy`;
+  const text = `This server's agent token cannot register the service ${GLOBAL_DATA_SERVICE}, whose check reports on global data; give it node:write on the server's node`;
   return [{ isProblem: false, text }];
 }
