@@ -100,6 +100,14 @@ test.each(['preview', 'join'])(
   },
 );
 
+test('datacenter federate names the fix if the primary does not know the token', async () => {
+  const refusal = { status: 403, text: 'rpc error making call: ACL not found' };
+  const joining = new FakeHost({ ...places, 'GET /v1/operator/federation?dc=dc1': refusal });
+  const { code, stderr } = await joining.run('datacenter', 'federate', '-primary=dc1', '-yes');
+  expect(code).toBe(1);
+  expect(stderr).toContain('without -primary, run "konsul secure federate" first');
+});
+
 test('datacenter federate lists a command for each datacenter if they have no access control', async () => {
   const rebuilt = { ...own, Datacenter: 'dc4' };
   const refusal = { status: 403, text: 'Ask an agent of "dc4": this is decided there alone' };

@@ -9,6 +9,15 @@ import { changeFlags, report, statusOf } from './federation-status.js';
 import { planUnion, type UnionStep } from './union-plan.js';
 import { carryOut, checkSteps, wordsOfSteps } from './union-steps.js';
 
+/** Advice by the code of a refusal. */
+const ADVICE: ReadonlyMap<string | undefined, string> = new Map([
+  ['DENIED', 'Federating takes acl:write and operator:write'],
+  [
+    'UNKNOWN_TOKEN',
+    'Both datacenters must accept the token. If their security files were written without -primary, run "konsul secure federate" first, and use the bootstrap token of the primary',
+  ],
+]);
+
 /** `datacenter federate`. */
 export const datacenterFederate: CliCommand = {
   usage: '[options] -primary=DATACENTER',
@@ -25,9 +34,9 @@ export const datacenterFederate: CliCommand = {
     try {
       return await federate(context);
     } catch (error) {
-      if (!(error instanceof AgentError) || apiErrorOf(error)?.code !== 'DENIED') throw error;
-      const detail = `${error.detail}. Federating takes acl:write and operator:write`;
-      throw new AgentError(error.code, detail, { cause: error });
+      const advice = ADVICE.get(apiErrorOf(error)?.code);
+      if (!(error instanceof AgentError) || advice === undefined) throw error;
+      throw new AgentError(error.code, `${error.detail}. ${advice}`, { cause: error });
     }
   },
 };

@@ -1,4 +1,4 @@
-import { demandAll } from '../../../kit/access-rules.js';
+import { demandAll, refusalFor } from '../../../kit/access-rules.js';
 import {
   ACL_DISABLED,
   type AccessRule,
@@ -7,7 +7,7 @@ import {
 } from '../../../request/access-rule.js';
 import { globalPermissions } from '../../global/federation/global-rights.js';
 import { HIDDEN } from './built-in.js';
-import type { AclToken } from './model.js';
+import type { AclToken, TokenDefinition } from './model.js';
 
 const aclRead: AclDemand = { resource: 'acl', name: '', access: 'read' };
 /** The right to change access control. */
@@ -35,6 +35,20 @@ export const anybody: AccessRule<unknown, never> = whileOn(demandAll(() => []));
 export const reader: AccessRule<unknown, never> = whileOn(demandAll(() => [aclRead]));
 /** Allows callers who may change access control. */
 export const writer: AccessRule<unknown, never> = whileOn(demandAll(() => [aclWrite]));
+/**
+ * Like {@link writer}, for new tokens. A secondary without the primary's tokens still creates a local
+ * token that has only identities, because those tokens may have to come through a gateway that needs one.
+ */
+export const tokenCreator: AccessRule<TokenDefinition, never> = {
+  ...writer,
+  authorise(token, state, may) {
+    const { isLocal, policies, roles, templatedPolicies } = token;
+    const isSelfContained = isLocal && [...policies, ...roles, ...templatedPolicies].length === 0;
+    return isSelfContained && may.requireTokens !== undefined
+      ? refusalFor([aclWrite], may)
+      : writer.authorise(token, state, may);
+  },
+};
 /**
  * Like {@link reader}, for answers with tokens. It also hides the secrets that the caller may not
  * see.

@@ -192,6 +192,7 @@ function titleOf(word: string): string {
 /**
  * The object that a read shows after a write, or else the written one, whose links lack their names.
  * A caller with rights in the home alone may write here but not read, and must learn of its success.
+ * So must one that sets up a secondary, whose reads wait for the primary's tokens.
  */
 export async function readBack<Value>(
   reading: Promise<{ readonly value: readonly Value[] }>,
@@ -200,7 +201,8 @@ export async function readBack<Value>(
   try {
     return (await reading).value[0] ?? written;
   } catch (error) {
-    if (error instanceof RequestError && error.code === 'DENIED') return written;
+    const code = error instanceof RequestError ? error.code : undefined;
+    if (code === 'DENIED' || code === 'NOT_READY') return written;
     throw error;
   }
 }

@@ -5,8 +5,9 @@ import type { Authorizer } from '../../../request/authorizer.js';
 import { StateTransaction } from '../../../store/state-transaction.js';
 import { federationRoleTable } from '../../global/federation/table.js';
 import { aclAuthorizer, nobody } from './authorizer.js';
-import { managementPolicy } from './built-in.js';
+import { emptyToken, managementPolicy } from './built-in.js';
 import { tokenTable } from './table.js';
+import { tokenCreate } from './write-endpoints.js';
 
 /** The authorizer of a secondary that has policies, and all writes of the primary up to `end`. */
 function secondaryUpTo(end: number): Authorizer {
@@ -36,6 +37,19 @@ test('no token counts as unknown while the first copy of the global data is inco
   expect(() => permissionsOf('other')).toThrow('[NOT_READY]');
   expect(() => permissionsOf('early')).toThrow('[NOT_READY]');
   expect(permissionsOf('root')({ resource: 'key', name: 'a', access: 'read' })).toBe(true);
+});
+
+test('the setup token creates only local tokens that have no policies or roles', () => {
+  const { state } = new ClosedDatacenter(() => ({ wallMs: () => 0 })).holder;
+  const may = secondaryUpTo(0).permissionsOf('first');
+  const serviceIdentities = [{ serviceName: 'mesh-gateway', datacenters: [] }];
+  const local = { ...emptyToken, isLocal: true, serviceIdentities };
+  expect(tokenCreate.rule.authorise(local, state, may)).toBeUndefined();
+  const links = [{ id: managementPolicy.id, name: '' }];
+  for (const change of [{ isLocal: false }, { policies: links }, { roles: links }]) {
+    const token = { ...local, ...change };
+    expect(() => tokenCreate.rule.authorise(token, state, may)).toThrow('[NOT_READY]');
+  }
 });
 
 test('the setup token has no rights of its own once the copy is complete', () => {

@@ -3,7 +3,7 @@ import { tableKey } from '../../../store/byte-string.js';
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
 import { globalEndpoint } from '../../global/federation/requests/global-endpoint.js';
 import type { GlobalWriteEndpoint } from '../../global-rule.js';
-import { writer } from './access-rules.js';
+import { tokenCreator, writer } from './access-rules.js';
 import {
   newTokenRule,
   policyDeletionRule,
@@ -93,7 +93,7 @@ export const roleDelete: GlobalWriteEndpoint<IdInput, boolean> = globalEndpoint(
 
 export const tokenCreate: GlobalWriteEndpoint<TokenDefinition, AclToken> = globalEndpoint(
   createToken,
-  { name: 'ACL.TokenCreate', ...ofToken, global: newTokenRule },
+  { name: 'ACL.TokenCreate', ...ofToken, rule: tokenCreator, global: newTokenRule },
 );
 const plainUpdate = globalEndpoint(updateToken, {
   name: 'ACL.TokenUpdate',
