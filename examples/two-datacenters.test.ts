@@ -78,5 +78,7 @@ test.for([
     // A registration reaches the catalogue a moment after its command has ended.
     else await eventually(async () => expect(await type(commands)).toContain(shown));
   }
+  for (const host of [1, 2])
+    await eventually(() => type(`konsul explain -http-addr=${prefix}${host}:8500`));
   await end();
 });

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { endProgram, eventually, startCommand } from '../support/processes/agent-process.mjs';
 import { ip, isInOwnNetwork } from '../support/processes/separate-network.mjs';
-import { blocksOf, commandsOf, shellIn, tokenIn } from './secure-files/guide.mjs';
+import { blocksOf, commandsOf, shellIn, tokenIn, typeUntilOk } from './secure-files/guide.mjs';
 
 const GUIDE = 'secure-a-federation';
 const COMMAND_COUNT_MAX = 14;
@@ -18,7 +18,11 @@ async function follow(directory) {
   let printed = '';
   const blocks = blocksOf(GUIDE);
   for (const [at, { before, kind, lines }] of blocks.entries()) {
-    if (before.includes('Ctrl-C')) await endProgram(terminals[0], 'SIGINT');
+    if (before.includes('Ctrl-C')) {
+      for (const server of [1, 2, 3])
+        await typeUntilOk({ type }, `konsul explain -http-addr=127.0.0.${server}:8500`);
+      await endProgram(terminals[0], 'SIGINT');
+    }
     if (kind === 'hcl') {
       await writeFile(join(directory, /`(\S+\.hcl)`/.exec(before)[1]), lines.join('\n'));
     }

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { AgentProcess, eventually } from '../support/processes/agent-process.mjs';
 import { ip, isInOwnNetwork } from '../support/processes/separate-network.mjs';
-import { commandsOf, shellIn } from './secure-files/guide.mjs';
+import { commandsOf, shellIn, typeUntilOk } from './secure-files/guide.mjs';
 
 async function run(directory) {
   const { env, type } = await shellIn(directory);
@@ -60,7 +60,8 @@ async function run(directory) {
   });
   await client.start();
 
-  const [changeFiles, federate, ...shareWanKey] = commandsOf('security', 'Federate later');
+  const commands = commandsOf('security', 'Federate later');
+  const [changeFiles, federate, review, forget, ...shareWanKey] = commands;
   await type(changeFiles);
   for (const server of [first, second]) {
     await server.stop();
@@ -72,6 +73,7 @@ async function run(directory) {
     assert.equal(await type('konsul kv get global/motd', client), 'hello\n');
   });
   assert.equal(await type('konsul kv get own', client), 'kept\n');
+  for (const line of [review, forget]) await type(line, second);
   await findsPrimary(second);
   await client.stop();
   await client.start();
@@ -86,6 +88,8 @@ async function run(directory) {
   await third.start();
   await link(first, third);
   await findsPrimary(third);
+  for (const server of [first, second, third])
+    await typeUntilOk({ type }, 'konsul explain', server);
   console.log('dc2 and dc3 are members');
 }
 

@@ -61,6 +61,7 @@ const TESTS = [
   ['fleet', 3, 'three servers under a deployment, a herd and a careless application'],
   ['gateway', 2, 'two datacenters with one open port, while gateways and a leader are killed'],
   ['generated-clients', 2, 'a Go and a Python client that are generated from the OpenAPI document'],
+  ['guides', 1, 'the guides to mesh gateways and to access control, with each of their choices'],
   ['history', 1, 'the history of global data, while one datacenter runs an older release'],
   ['hosts', 1, 'the agent, konsul-serf and a cluster on machines with unusual addresses'],
   ['ipv6', 1, 'two members with the default address, on machines that have only IPv6'],
