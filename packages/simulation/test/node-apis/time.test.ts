@@ -126,7 +126,7 @@ it('code outside of nodes is untouched, and the last close restores the globals'
 });
 
 // Node has them since version 24.
-const locks = globalThis.navigator?.locks;
+const locks = Reflect.get(globalThis, 'navigator')?.locks;
 if (locks !== undefined) {
   it('the locks of the whole process are refused', async () => {
     const world = openWorld();
