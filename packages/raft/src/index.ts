@@ -47,6 +47,8 @@ export type {
 export type { ClusterRecovery, RecoverClusterOptions } from './node/recover-cluster.js';
 export { recoverCluster } from './node/recover-cluster.js';
 export { isBackupId } from './node/restore-staging.js';
+export type { RetryOptions } from './node/retry-on-leader-change.js';
+export { retryOnLeaderChange } from './node/retry-on-leader-change.js';
 export type {
   CommandEntry,
   StateMachine,

@@ -137,8 +137,25 @@ export interface Replicator extends EventSource<ReplicatorEvents>, AsyncDisposab
   stop(): void;
 }
 
-/** The result of `createReplicator`: a {@link Replicator} that can also slow its host's writes down. */
+/**
+ * The result of `createReplicator`: a {@link Replicator} with short forms of common calls, which can
+ * also slow its host's writes down.
+ */
 export interface PacingReplicator extends Replicator {
+  /**
+   * Creates a new federation with this datacenter as its primary, as {@link Replicator.found} does.
+   * Call it only once. A program that restarts sets the option `initialPrimary` instead.
+   */
+  bootstrap(): Promise<void>;
+  /**
+   * Writes one key of the kind `itemKinds.kv`. A string is stored as UTF-8. The options, the result
+   * and the errors are those of {@link Replicator.write}.
+   */
+  set(
+    key: string,
+    value: string | Uint8Array,
+    options?: { readonly id?: string | undefined },
+  ): Promise<Version>;
   /**
    * Returns a wait of at most a second while a majority of the voters lacks 1,000 items or 1 MiB,
    * and otherwise undefined. A host that awaits it before each write that is not urgent keeps that
