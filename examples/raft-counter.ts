@@ -1,68 +1,61 @@
 import { text } from 'node:stream/consumers';
-import { setTimeout } from 'node:timers/promises';
 import {
   createMemoryLogStore,
   createMemoryRaftNetwork,
   createMemorySnapshotStore,
   createRaft,
-  isRaftError,
+  retryOnLeaderChange,
   type StateMachine,
 } from '@konsul/raft';
 
-/** A number that is replicated to every server of the group. A command adds its first byte. */
+/** The state that every server holds. Each command adds its first byte to the value. */
 class Counter implements StateMachine<number> {
   value = 0;
 
-  apply(entries: readonly { readonly data: Uint8Array }[]): number[] {
-    return entries.map(({ data }) => {
+  apply(commands: readonly { data: Uint8Array }[]) {
+    return commands.map(({ data }) => {
       this.value += data[0] ?? 0;
       return this.value;
     });
   }
 
-  snapshot(): { data: Uint8Array[] } {
-    return { data: [new TextEncoder().encode(String(this.value))] };
+  snapshot() {
+    return { data: [Buffer.from(String(this.value))] };
   }
 
-  async restore(_: unknown, data: AsyncIterable<Uint8Array>): Promise<void> {
+  async restore(_: unknown, data: AsyncIterable<Uint8Array>) {
     this.value = Number(await text(data));
   }
 }
 
 const network = createMemoryRaftNetwork();
-const voters = ['a', 'b', 'c'].map((id) => ({ id, address: `${id}.example:8300` }));
-const servers = voters.map(({ id, address }) => {
-  const counter = new Counter();
+const voters = ['a', 'b', 'c'].map((id) => ({ id, address: `${id}:8300` }));
+
+async function start(id: string, stateMachine: Counter) {
   const raft = createRaft({
     id,
-    address,
-    stateMachine: counter,
+    address: `${id}:8300`,
+    stateMachine,
     logStore: createMemoryLogStore(),
     snapshotStore: createMemorySnapshotStore(),
     transport: network.transport(id),
   });
-  return { raft, counter };
-});
-for (const { raft } of servers) await raft.bootstrap({ voters }).then(() => raft.start());
-
-/** Repeats a call refused because of a change of leader. A refused call had no effect. */
-const ask = <T>(call: () => Promise<T>): Promise<T> =>
-  call().catch(async (error) => {
-    if (!isRaftError(error) || !['NOT_LEADER', 'DROPPED'].includes(error.code)) throw error;
-    return await setTimeout(50).then(() => ask(call));
-  });
-
-// Commands go to the leader; every server applies them in the same order.
-const leader = () => servers.find(({ raft }) => raft.status().role === 'leader') ?? servers[0];
-for (const n of [1, 2, 3]) {
-  const value = await ask(async () => leader()?.raft.propose(Uint8Array.of(n)));
-  console.log(`the counter went to ${value}`);
+  await raft.bootstrap({ voters });
+  await raft.start();
+  return raft;
 }
 
-// Every server can answer a linearizable read.
-for (const { raft, counter } of servers) {
-  await ask(() => raft.readIndex());
-  if (counter.value !== 6) throw new Error(`${raft.id} must see every command`);
-}
-console.log('all three servers read 6');
-for (const { raft } of servers) await raft.stop();
+// The servers stop at the end of the program.
+const counterOfC = new Counter();
+await using a = await start('a', new Counter());
+await using b = await start('b', new Counter());
+await using c = await start('c', counterOfC);
+
+// Only the leader accepts commands, and the first election takes a moment.
+const leader = () => [a, b, c].find((server) => server.status().role === 'leader') ?? a;
+await retryOnLeaderChange(() => leader().propose(Uint8Array.of(5)));
+
+// A read on any server sees every command that was acknowledged before it.
+const value = await retryOnLeaderChange(() => c.read(() => counterOfC.value));
+if (value !== 5) throw new Error('c must see the command');
+console.log(`c reads ${value}`);

@@ -1,32 +1,28 @@
 import { createReplicator, MemoryPeers, MemoryStore } from '@konsul/replicator';
 
-// Two datacenters, each with its own map. In production the store is a replicated state, and the
-// peers are connections between datacenters.
+// In production, each store is persistent, and the peers are connections between datacenters.
 const peers = new MemoryPeers();
-const [home, copy] = ['dc1', 'dc2'].map((datacenter) => {
-  const store = new MemoryStore(datacenter);
-  const replicator = createReplicator({
-    datacenter,
-    store,
-    peers: peers.of(datacenter),
-    mayJoin: (name) => name === 'dc2',
-  });
+const osloStore = new MemoryStore('oslo');
+const berlinStore = new MemoryStore('berlin');
+
+function start(datacenter: string, store: MemoryStore) {
+  const mayJoin = (name: string) => name === 'berlin';
+  const replicator = createReplicator({ datacenter, store, peers: peers.of(datacenter), mayJoin });
   peers.attach(datacenter, replicator);
-  return { store, replicator };
-});
-if (home === undefined || copy === undefined) throw new Error('there are two');
+  return replicator;
+}
 
-// Found only once. A program that restarts sets the option `initialPrimary` in place of these lines.
-await home.replicator.found();
-await copy.replicator.join('dc1');
-const value = new TextEncoder().encode('hello');
-const version = await home.replicator.write([{ type: 'set', key: 'greeting', kind: 0, value }]);
+// Both replicators stop at the end of the program.
+await using oslo = start('oslo', osloStore);
+await using berlin = start('berlin', berlinStore);
 
-// Wait until the other datacenter has the write, too.
-if (!(await copy.replicator.whenHeld(version, 5_000))) throw new Error('dc2 must become level');
-const greeting = new TextDecoder().decode(copy.store.get('greeting')?.value);
-if (greeting !== 'hello') throw new Error(`dc2 must say hello, not ${greeting}`);
-console.log(`dc2 says ${greeting}`);
+// Oslo becomes the primary, which accepts the writes. Berlin replicates them.
+await oslo.bootstrap();
+await berlin.join('oslo');
 
-home.replicator.stop();
-copy.replicator.stop();
+const version = await oslo.set('greeting', 'hello');
+await berlin.whenHeld(version, 5000); // Waits up to 5 s until Berlin has this write.
+
+const greeting = new TextDecoder().decode(berlinStore.get('greeting')?.value);
+if (greeting !== 'hello') throw new Error('berlin must be in sync');
+console.log(`berlin reads ${greeting}`);

@@ -45,7 +45,10 @@ beforeAll(() => {
   run('npm', ['install', '--no-audit', '--no-fund', '--ignore-scripts', ...others]);
   writeFileSync(join(folder, 'store-member.mjs'), readText('test/published/store-member.mjs'));
   for (const name of EXAMPLES) {
-    const { code } = transformSync(readText(`examples/${name}.ts`), { loader: 'ts' });
+    const { code } = transformSync(readText(`examples/${name}.ts`), {
+      loader: 'ts',
+      target: 'node20',
+    });
     writeFileSync(join(folder, `${name}.mjs`), code);
   }
 });
