@@ -14,9 +14,9 @@ it('a node keeps its own clock under the fake timers of a test', async () => {
     await new Promise((resolve) => setTimeout(resolve, 5000));
     await new Promise<void>((resolve) => queueMicrotask(resolve));
     const value = await new Promise((resolve) => process.nextTick(resolve, 'tick'));
-    return [performance.now(), process.hrtime(), Date.now(), Number(new Date()), value];
+    return [performance.now(), process.hrtime(), Date.now(), new Date().toISOString(), value];
   });
-  expect(times).toEqual([5000, [5, 0], 1_577_836_805_000, 1_577_836_805_000, 'tick']);
+  expect(times).toEqual([5000, [5, 0], 1_577_836_805_000, '2020-01-01T00:00:05.000Z', 'tick']);
   expect([performance.now(), Date.now()]).toEqual([0, 7]);
   await world.close();
   vi.useRealTimers();

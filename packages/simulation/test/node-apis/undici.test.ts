@@ -1,10 +1,10 @@
 import http from 'node:http';
 import { createRequire } from 'node:module';
 import { text } from 'node:stream/consumers';
-import { World } from '../../src/index.js';
 import * as undici from 'undici';
 import { expect, onTestFinished, test } from 'vitest';
 import { expectWarning } from '../../../../test/support/warnings.js';
+import { World } from '../../src/index.js';
 
 function openWorld(answer: http.RequestListener): World {
   const world = new World({ seed: 1, interceptsNodeApis: true });
