@@ -73,6 +73,7 @@ const agentFields = {
   Check: optionalObject(serviceCheckBody),
   Checks: list(serviceCheckBody),
   Token: text,
+  AI: ignored,
 } as const;
 
 /** A service on an agent, as a registration describes it. */
