@@ -73,7 +73,7 @@ const agentFields = {
   Check: optionalObject(serviceCheckBody),
   Checks: list(serviceCheckBody),
   Token: text,
-  AI: ignored,
+  AI: unsupported,
 } as const;
 
 /** A service on an agent, as a registration describes it. */
