@@ -258,7 +258,11 @@ export class LocalState implements IndexedCatalog {
    * Records that have changed since then stay flagged as out of sync.
    */
   applyComparison(comparison: Comparison, compared: LocalCatalog = this): void {
-    this.#isNodeStale = comparison.isNodeStale || compared.node !== this.#node;
+    // A refused registration of the node is repeated until it succeeds, whatever the catalog has.
+    this.#isNodeStale =
+      (this.#isCompared && this.#isNodeStale) ||
+      comparison.isNodeStale ||
+      compared.node !== this.#node;
     if (!this.#isCompared) {
       // This is the first comparison, so all records are still flagged as out of sync. Clear the
       // flags, except on records that changed during the comparison. The differences that the

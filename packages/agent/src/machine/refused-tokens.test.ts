@@ -123,6 +123,29 @@ test('under older servers the health is out of date, until they are upgraded', a
   expect(stored()).toMatchObject([{ status: 'critical' }]);
 });
 
+test('a refusal of the node ends, also if the catalog has the node by then', async () => {
+  const replace = vi.fn();
+  await rig.start({ config, conditions: { ...silentConditions, replace } });
+  const refusals = () =>
+    replace.mock.calls.filter(([kind]) => kind === 'registration-refused').at(-1)?.[1];
+  const own = node();
+  const store = (meta: Record<string, string>) =>
+    rig.requester.apply(catalogRegister, {
+      type: 'register',
+      skipNodeUpdate: false,
+      node: { ...own, meta },
+      checks: [],
+    });
+  store({ other: '1' });
+  rig.requester.failure = (name) => (name === catalogRegister.name ? denied : undefined);
+  await rig.pass(130_000);
+  expect(refusals()).toHaveLength(1);
+  store(own.meta);
+  rig.requester.failure = () => undefined;
+  await rig.pass(130_000);
+  expect(refusals()).toEqual([]);
+});
+
 test('a repaired link is used within 4 s', async () => {
   const local = await rig.start({ config });
   rig.requester.failure = () => new RequestError('NO_SERVERS', 'none');

@@ -21,7 +21,11 @@ const namesOf = (found: readonly api.ExplanationCause[] = []) => found.map(({ Ca
 /** The explanations of three new servers and a client, of which the third server has `hcl`. */
 async function explainNewDatacenter(hcl: string) {
   const plan = planFederation({
-    ...{ seed: 1, datacenters: ['dc1'], serverCount: 3, clientCount: 1, acl: false },
+    seed: 1,
+    datacenters: ['dc1'],
+    serverCount: 3,
+    clientCount: 1,
+    acl: false,
     config: ({ name }) => (name === 'dc1-server3' ? hcl : ''),
   });
   const configured = await Promise.all(
