@@ -68,7 +68,11 @@ const FAST_CHECK = option.rule(
  * @throws AgentError `INVALID_CONFIG` for a wrong option, or a kind that needs a larger federation.
  */
 export function faultScripts(
-  fc: Pick<typeof FastCheck, 'Arbitrary' | 'Value' | 'toStringMethod'>,
+  // Only versions before 5 have `Stream`.
+  fc: Pick<
+    typeof FastCheck,
+    'Arbitrary' | ('Stream' & keyof typeof FastCheck) | 'Value' | 'toStringMethod'
+  >,
   options: FaultScriptOptions = {},
 ): FastCheck.Arbitrary<FaultScript> {
   requireArgument('the first argument of faultScripts', fc, FAST_CHECK);

@@ -24,7 +24,11 @@ import {
  * @throws SimulationError `OPTION_INVALID`.
  */
 export function deploymentPlans(
-  fc: Pick<typeof FastCheck, 'Arbitrary' | 'Value' | 'toStringMethod'>,
+  // Only versions before 5 have `Stream`.
+  fc: Pick<
+    typeof FastCheck,
+    'Arbitrary' | ('Stream' & keyof typeof FastCheck) | 'Value' | 'toStringMethod'
+  >,
   options: DeploymentPlanOptions,
 ): FastCheck.Arbitrary<DeploymentPlan> {
   const plans = planArbitrary<DeploymentPlan>(fc, {
