@@ -82,7 +82,7 @@ export function faultScripts(
   const generate = generatorOf(options);
   type Shrinks = ReturnType<FastCheck.Arbitrary<FaultScript>['shrink']>;
   // Version 5 has no `Stream`, and takes an iterator.
-  const { Stream } = fc as { Stream?: new (values: Iterator<unknown>) => unknown };
+  const { Stream } = fc as { Stream?: new (values: IterableIterator<unknown>) => unknown };
 
   /** The context holds the texts that were offered for one failure; a second run would tell nothing new. */
   const wrap = (script: FaultScript, offered: Set<string>): FastCheck.Value<FaultScript> => {
