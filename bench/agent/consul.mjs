@@ -8,6 +8,7 @@ import { ownAgentCommand } from '../../test/support/load/agent-cluster.mjs';
 import { readOptions } from '../../test/support/load/options.mjs';
 import { findPrograms } from '../../test/support/processes/programs.mjs';
 import { ip, isInOwnNetwork } from '../../test/support/processes/separate-network.mjs';
+import { findNode } from '../../tools/executable/find-node.mjs';
 import { chartOf } from './consul/chart.mjs';
 import { ROWS } from './consul/rows.mjs';
 import { runRows } from './speed/run-rows.mjs';
@@ -53,6 +54,9 @@ function versionOf(command) {
 const peer = options.peer ?? findPrograms('consul')?.['consul'];
 if (peer === undefined) process.exit(1);
 
+// This may download Node, so it comes before the bench leaves the network.
+const node24 = options.rows.includes('memory') ? findNode(undefined) : process.execPath;
+
 // Consul runs only in a network without a route, so that it cannot call out.
 if (isInOwnNetwork()) {
   ip('link set lo up');
@@ -61,6 +65,7 @@ if (isInOwnNetwork()) {
   const peerName = versionOf(peer);
   // The page shows only the comparison with Consul, and none that a profiler has slowed.
   const dry = options.dry || options.peer !== undefined || profile !== '';
-  const results = await runRows('consul', ROWS, { ...options, commands, peerName, profile, dry });
+  const settings = { ...options, commands, peerName, profile, dry, node24 };
+  const results = await runRows('consul', ROWS, settings);
   if (results !== undefined) writeFileSync(CHART, chartOf(results, peerName));
 } else process.exitCode ??= 1;
