@@ -39,7 +39,7 @@ export const referencePages: readonly ReferencePage[] = [
   })),
   { path: 'docs/reference/http-parameters.md', render: parametersPage },
   { path: 'docs/openapi.json', render: openApiDocument },
-  { path: 'docs/reference/http-rights.md', render: rightsPage },
+  { path: 'docs/reference/http-permissions.md', render: rightsPage },
   { path: 'docs/reference/metrics.md', render: metricsPage },
   { path: 'docs/reference/causes.md', render: causesPage },
 ];
