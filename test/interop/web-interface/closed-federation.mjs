@@ -7,7 +7,8 @@ import { ROOT } from './cluster.mjs';
  * Prepares all agents. Nothing runs before `start`.
  *
  * @param sizes - the number of servers by datacenter. The first datacenter is the primary.
- * @param settings - further settings of all servers.
+ * @param settings - further settings of all servers, or a function that returns them for a
+ *   server's address.
  */
 export function createClosedFederation(directory, sizes, settings = {}) {
   const tokens = { initial_management: ROOT, agent: ROOT, dns: ROOT, replication: ROOT };
@@ -23,9 +24,9 @@ export function createClosedFederation(directory, sizes, settings = {}) {
           config: {
             acl: { enabled: true, default_policy: 'deny', tokens },
             primary_datacenter: primary,
-            ...settings,
             ...{ retry_join: count > 1 ? hosts : [], retry_interval: '1s' },
             ...{ retry_join_wan: ['127.0.45.11'], retry_interval_wan: '1s' },
+            ...(typeof settings === 'function' ? settings(host) : settings),
           },
         }),
     );

@@ -130,9 +130,7 @@ export async function surveyFederation(visitor, { servers: [, oregon, singapore]
   await visitor.turnTo('map');
   const box = (name) => visitor.page.locator('.map .box', { hasText: name });
   await box('frankfurt').getByText('primary').waitFor();
-  await box('oregon')
-    .getByText(/^lag \d/)
-    .waitFor();
+  await box('oregon').getByText('in sync').waitFor();
   await box('oregon').getByText('can lose 0 of 1 server').waitFor();
   assert.equal(await visitor.page.locator('.map .badge').count(), 1);
   await checkPage(visitor, 'map');

@@ -1,12 +1,41 @@
 // A healthy federation whose datacenters each survive the loss of a server, as the README shows it.
 import assert from 'node:assert/strict';
+import { Link } from '../../support/load/link.mjs';
 import { eventually } from '../../support/processes/agent-process.mjs';
 import { createClosedFederation } from './closed-federation.mjs';
 
 const SIZES = { frankfurt: 3, oregon: 3, singapore: 3 };
 
+/** The delay of calls to each datacenter, in each direction: about half a real round trip. */
+const DELAYS_MS = { frankfurt: 75, oregon: 72, singapore: 80 };
+const SERVER_PORT = 8300;
+
+const wanHostOf = (host) => host.replace('.45.', '.46.');
+
+/** Other datacenters call each server through a proxy at its WAN address. */
 export function createShowcase(directory) {
-  return createClosedFederation(directory, SIZES);
+  const { servers, start, stop } = createClosedFederation(directory, SIZES, (host) => ({
+    serf_wan: wanHostOf(host),
+    advertise_addr_wan: wanHostOf(host),
+    retry_join_wan: [wanHostOf('127.0.45.11')],
+  }));
+  const links = servers.map(({ name, host }) => {
+    const delayMs = DELAYS_MS[name.split('-')[0]];
+    return { host, link: new Link({ to: { host, port: SERVER_PORT }, delayMs }) };
+  });
+  return {
+    servers,
+    async start() {
+      for (const { host, link } of links) {
+        await link.listen({ host: wanHostOf(host), port: SERVER_PORT });
+      }
+      await start();
+    },
+    async stop() {
+      await stop();
+      for (const { link } of links) link.close();
+    },
+  };
 }
 
 export async function showHealthyFederation(visitor) {
@@ -17,13 +46,9 @@ export async function showHealthyFederation(visitor) {
   await eventually('the page shows all datacenters as healthy', async () => {
     const boxes = page.locator('.map .is-passing', { hasText: 'can lose 1 of 3 servers' });
     assert.equal(await boxes.count(), count);
-    assert.equal(
-      await page
-        .locator('.map')
-        .getByText(/^lag \d/)
-        .count(),
-      count - 1,
-    );
+    const map = page.locator('.map');
+    assert.equal(await map.getByText('in sync').count(), count - 1);
+    assert.equal(await map.getByText(/^1\d\d ms$/).count(), count - 1);
     assert.equal(await page.locator('.mark.warning, .mark.bad, .waiting').count(), 0);
   });
   await visitor.takePicture('web-federation', { clip: { x: 0, y: 0, width: 1000, height: 508 } });

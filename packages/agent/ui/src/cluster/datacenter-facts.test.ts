@@ -17,7 +17,16 @@ test('a datacenter that is not reached has an unknown lag, whatever it said last
     { Datacenter: 'dc2', Route: [] },
     { Datacenter: 'dc3', Route: ['dc3'] },
   ];
-  expect(withoutOutdated(states, others).map(lagText)).toEqual(['lag unknown', 'lag 0 s']);
+  expect(withoutOutdated(states, others).map(lagText)).toEqual(['lag unknown', 'in sync']);
+});
+
+test.each([
+  ['level', 0.962, 'in sync'],
+  ['level', 8, 'lag 8.0 s'],
+  ['catching-up', 0.962, 'lag 962 ms'],
+])('a secondary in the state %s with a lag of %d s shows "%s"', (State, LagSeconds, shown) => {
+  const Value = { Primary: 'dc1', State, Reason: '', LagSeconds };
+  expect(lagText({ Datacenter: 'dc2', GlobalData: { Value } } as api.UiDatacenter)).toBe(shown);
 });
 
 test('the map marks the home while another datacenter is the primary', () => {

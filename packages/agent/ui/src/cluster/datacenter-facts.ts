@@ -33,6 +33,12 @@ export function toleranceText({
   return `can lose ${FailureTolerance} of ${countOf(VoterCount, 'server')}`;
 }
 
+/**
+ * The lag is the age of the primary's last confirmation, which comes once a second. So a secondary
+ * that lacks nothing has a lag of up to a second, plus the round trip.
+ */
+const IN_SYNC_SECONDS_MAX = 2;
+
 /** How far a datacenter's global data is behind the primary's, in a few words. */
 export function lagText({
   Datacenter,
@@ -44,6 +50,7 @@ export function lagText({
   if (data.Primary === Datacenter)
     return data.State === 'open' ? 'writes global data' : 'refuses global writes';
   if (data.LagSeconds === null) return 'lag unknown';
+  if (data.State === 'level' && data.LagSeconds <= IN_SYNC_SECONDS_MAX) return 'in sync';
   return `lag ${data.LagSeconds === 0 ? '0 s' : shortTimeOf(data.LagSeconds * 1000)}`;
 }
 

@@ -15,7 +15,7 @@ export function globalSentence(
       ? `${own} is the primary: it takes all changes of global data.`
       : `${own} is the primary, but global data cannot be changed now.`;
   }
-  if (State === 'level') return `Global data is up to date with the primary, ${Primary}.`;
+  if (State === 'level') return `Global data is in sync with the primary, ${Primary}.`;
   const behind = LagSeconds === null ? '' : ` ${Math.round(LagSeconds)} s`;
   return `Global data is${behind} behind the primary, ${Primary}.`;
 }
