@@ -160,7 +160,7 @@ async function run(directory, release) {
   const { roots, gossip_key } = read('konsul-dc1-client.json');
   await assertOldRootIsRefused(directory, token, { ...old, roots, gossip_key });
 
-  await follow(KEYS, "Renew a datacenter's authority");
+  await follow(KEYS, "Renew a datacenter's CA");
   await hand(servers);
   // The client would renew its certificate within 36 hours.
   await rm(join(clients[0].dataDirectory, 'certificates/agent.pem'));

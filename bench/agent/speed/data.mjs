@@ -36,7 +36,7 @@ export function keyChange(number) {
 /** The kinds of reads: all their paths, and the write that changes the answer to one of them. */
 export const READS = {
   key: { paths: range(KEY_COUNT).map((number) => `/v1/kv/bench/k${number}`), change: keyChange },
-  catalogue: {
+  catalog: {
     paths: range(SERVICE_COUNT).map((number) => `/v1/catalog/service/svc${number}`),
     change: serviceChange,
   },

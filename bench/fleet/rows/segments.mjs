@@ -54,7 +54,7 @@ export async function measure(shared) {
 async function registered(fleet, node) {
   const endAtMs = performance.now() + REGISTER_MS_MAX;
   while (!(await get(fleet, SERVER, `catalog/node/${node}`))) {
-    if (performance.now() > endAtMs) throw new Error(`the catalogue lacks the node ${node}`);
+    if (performance.now() > endAtMs) throw new Error(`the catalog lacks the node ${node}`);
     await sleep(200);
   }
 }
