@@ -185,18 +185,7 @@ export interface Raft<Result> extends EventSource<RaftEvents>, AsyncDisposable {
    * @throws RaftError the errors of `readIndex`; errors of `query` pass through unchanged.
    * @example
    * ```ts
-   * async function get(key: string, signal: AbortSignal): Promise<string | undefined> {
-   *   for (;;) {
-   *     try {
-   *       return await raft.read(() => machine.get(key), { signal });
-   *     } catch (error) {
-   *       // An election takes well under a second, and repeating a read is harmless.
-   *       const codes = ['NOT_LEADER', 'DROPPED', 'OVERLOADED'];
-   *       if (!isRaftError(error) || !codes.includes(error.code)) throw error;
-   *       await setTimeout(50, undefined, { signal });
-   *     }
-   *   }
-   * }
+   * const value = await retryOnLeaderChange(() => raft.read(() => machine.get(key)));
    * ```
    */
   read<Answer>(query: () => Answer | Promise<Answer>, options?: ReadOptions): Promise<Answer>;

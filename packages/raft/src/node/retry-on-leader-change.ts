@@ -3,6 +3,7 @@ import {
   checkOptions,
   type OptionRules,
   option,
+  realTimers,
   sleep,
   systemClock,
 } from '@konsul/runtime';
@@ -56,7 +57,17 @@ export async function retryOnLeaderChange<Result>(
       const isRefused = isRaftError(error, 'NOT_LEADER') || isRaftError(error, 'DROPPED');
       if (!isRefused || clock.nowMs() + RETRY_DELAY_MS > untilMs) throw error;
     }
-    await sleep(clock, RETRY_DELAY_MS, signal);
+    await pause(clock, signal);
   }
   throw aborted();
+}
+
+/**
+ * The clock's timers do not keep the process alive. If the last server stopped during the pause, the
+ * process would exit before the next attempt could fail with `STOPPED`.
+ */
+async function pause(clock: Clock, signal: AbortSignal | undefined): Promise<void> {
+  const hold = clock === systemClock ? realTimers.setInterval(() => undefined, DAY_MS) : undefined;
+  await sleep(clock, RETRY_DELAY_MS, signal);
+  if (hold !== undefined) realTimers.clearInterval(hold);
 }

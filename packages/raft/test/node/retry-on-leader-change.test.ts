@@ -53,6 +53,23 @@ describe('retryOnLeaderChange', () => {
     expect(call).toHaveBeenCalledOnce();
   });
 
+  it('keeps the process alive between attempts, so that its caller learns of a stop', async () => {
+    const timers = () => process.getActiveResourcesInfo().filter((one) => one === 'Timeout');
+    const stopped = new RaftError('STOPPED', 'no');
+    const abort = new AbortController();
+    const before = timers().length;
+    const call = vi.fn(() => Promise.reject(new RaftError('NOT_LEADER', 'no')));
+    const result = retryOnLeaderChange(call, { signal: abort.signal });
+    await Promise.resolve();
+    expect(timers()).toHaveLength(before + 1);
+    abort.abort();
+    await expect(result).rejects.toMatchObject({ code: 'ABORTED' });
+    expect(timers()).toHaveLength(before);
+
+    call.mockRejectedValueOnce(new RaftError('NOT_LEADER', 'no')).mockRejectedValueOnce(stopped);
+    await expect(retryOnLeaderChange(call)).rejects.toBe(stopped);
+  });
+
   it('names a wrong argument', async () => {
     await expect(retryOnLeaderChange(Promise.resolve() as never)).rejects.toThrow(/call must be/);
     await expect(retryOnLeaderChange(async () => 1, { timeoutMs: -1 })).rejects.toThrow(
