@@ -1,6 +1,6 @@
 import { types } from 'node:util';
 import { option } from '@konsul/runtime';
-import type { GlobalWrite, WriteOperation } from '../core/index.js';
+import { type GlobalWrite, itemKinds, type WriteOperation } from '../core/index.js';
 import { refuseOption } from '../errors.js';
 
 const TYPES: readonly WriteOperation['type'][] = ['set', 'delete', 'delete-prefix', 'check'];
@@ -20,6 +20,16 @@ export function checkedWrite(write: GlobalWrite): GlobalWrite {
     if (problem !== undefined) refuseOption(`operations[${at}].${problem}`);
   }
   return { ...write, operations };
+}
+
+/** The operation of a call of `set`. A refusal names that call's argument, and quotes no value. */
+export function setOperation(key: string, data: string | Uint8Array): WriteOperation {
+  if (typeof key !== 'string') refuseOption('key must be a string');
+  const value = typeof data === 'string' ? new TextEncoder().encode(data) : data;
+  if (!types.isUint8Array(value)) {
+    refuseOption(`value must be a string or a Uint8Array; it is of type ${typeof value}`);
+  }
+  return { type: 'set', key, kind: itemKinds.kv, value };
 }
 
 function withNumericKind(operation: WriteOperation): WriteOperation {

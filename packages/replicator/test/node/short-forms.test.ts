@@ -28,6 +28,25 @@ test('set stores a string as UTF-8 and bytes as they are, and refuses other valu
   await expect(replicator.set('k', 1 as never)).rejects.toMatchObject({ code: 'INVALID_CONFIG' });
 });
 
+test('set names its own argument when that is wrong, and quotes no value', async () => {
+  const { replicator } = start();
+  await using _ = replicator;
+  await replicator.bootstrap();
+  await expect(replicator.set('k', { secret: 1 } as never)).rejects.toThrow(
+    /\] value must be a string or a Uint8Array; it is of type object$/,
+  );
+  await expect(replicator.set(1 as never, 'v')).rejects.toThrow(/\] key must be a string$/);
+});
+
+test('set and bootstrap reject after a stop, and a second bootstrap is refused', async () => {
+  const { replicator } = start();
+  await replicator.bootstrap();
+  await expect(replicator.bootstrap()).rejects.toMatchObject({ refusal: 'already-federated' });
+  replicator.stop();
+  await expect(replicator.set('k', 'v')).rejects.toMatchObject({ code: 'STOPPED' });
+  await expect(replicator.bootstrap()).rejects.toMatchObject({ code: 'STOPPED' });
+});
+
 test('a set with the id of an earlier one changes nothing', async () => {
   const { store, replicator } = start();
   await using _ = replicator;
