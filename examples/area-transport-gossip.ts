@@ -2,33 +2,33 @@ import { createAreaTransport } from '@konsul/area-transport';
 import { createConnectionPool, createPortListener } from '@konsul/rpc';
 import { createSwim } from '@konsul/swim';
 
-/** A server of one datacenter, and its member in the area that it shares with another. */
-async function startServer(name: string, datacenter: string, peerDatacenter: string) {
+async function start(name: string, datacenter: string, peerDatacenter: string) {
+  // The server's one port, and its connections to others. Calls and Raft can share both.
   const identity = { datacenter, nodeName: name };
   const listener = createPortListener({ host: '127.0.0.1', port: 0, identity });
   const endpoint = await listener.listen();
   const pool = createConnectionPool({ identity });
-  const area = { datacenter, peerDatacenter };
-  const transport = createAreaTransport({ area, pool, listener });
+
+  // Gossip uses them in place of UDP. An area is the gossip between two datacenters.
+  const transport = createAreaTransport({ area: { datacenter, peerDatacenter }, pool, listener });
   const member = createSwim({ name: `${name}.${datacenter}`, transport, bind: endpoint });
   await member.start();
-  const stop = async (): Promise<void> => {
+
+  async function stop() {
     await member.stop();
     await pool.close();
     await listener.close();
-  };
-  return { member, endpoint, stop };
+  }
+  return { member, port: endpoint.port, stop };
 }
 
-const alpha = await startServer('alpha', 'dc1', 'dc2');
-const beta = await startServer('beta', 'dc2', 'dc1');
+const oslo = await start('a', 'oslo', 'berlin');
+const berlin = await start('b', 'berlin', 'oslo');
 
-// Gossip runs over the two server ports. It needs no UDP and no port of its own.
-const { host, port } = beta.endpoint;
-await alpha.member.join([`beta.dc2/${host}:${port}`]);
-const names = alpha.member.members().map(({ name }) => name);
-console.log(names.sort().join(' and '));
-if (names.length !== 2) throw new Error('both servers must be members of the area');
+// An address begins with the name of the member that is expected there.
+await oslo.member.join([`b.berlin/127.0.0.1:${berlin.port}`]);
+if (oslo.member.member('b.berlin')?.state !== 'alive') throw new Error('oslo must see berlin');
+console.log('oslo sees b.berlin');
 
-await alpha.stop();
-await beta.stop();
+await oslo.stop();
+await berlin.stop();
