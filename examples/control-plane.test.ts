@@ -105,7 +105,7 @@ test('the flags outlast a lost leader, a cut, a restored hub and an emptied one'
   await world.complete(Promise.all(links), 1_000);
   await until(() => read(NORTH, 'late'));
   await until(() => sites.get(GUEST)?.replicator()?.status().lastError?.includes('mayJoin'));
-  await expect(set(GUEST, 'late', 0)).rejects.toThrow('guest is no member');
+  await expect(set(GUEST, 'late', 0)).rejects.toThrow('guest is not a member');
 
   // After a switch to one spoke, the others write and copy through the hub.
   const epoch = at(leader()).store.state.record?.epoch ?? 0;

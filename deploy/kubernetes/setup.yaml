@@ -34,7 +34,7 @@ rules:
       - konsul-first-token
       - konsul-dns-token
       - konsul-gateway-token
-  # The job makes no new authority beside volumes that servers have used.
+  # The job makes no new CA beside volumes that servers have used.
   - { apiGroups: [""], resources: [persistentvolumeclaims], verbs: [list] }
   - { apiGroups: [""], resources: [pods], verbs: [get] }
   - { apiGroups: [apps], resources: [statefulsets], verbs: [get], resourceNames: [konsul-server] }

@@ -150,7 +150,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, dc: dc1 }
             exp_annotations:
-              summary: "Agents in dc1 cannot update the catalogue, so callers may get dead instances."
+              summary: "Agents in dc1 cannot update the catalog, so callers may get dead instances."
               description: "Run `konsul explain`, which names the nodes and the reason."
 
   - name: KonsulDuplicateDatacenter
@@ -260,7 +260,7 @@ tests:
           - exp_labels: { severity: warning, dc: dc1, node: a, file: tls.https.cert_file }
             exp_annotations: &expiring
               summary: "A certificate in dc1 expires within a week."
-              description: "Renew the file that the label `file` names. Without this label it is the authority of the services; read the checks of the leader."
+              description: "Renew the file that the label `file` names. Without this label it is the CA of the services; read the checks of the leader."
           - exp_labels: { severity: warning, dc: dc1, node: c, file: tls.internal_rpc.cert_file }
             exp_annotations: *expiring
 

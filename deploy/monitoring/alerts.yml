@@ -64,7 +64,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "Agents in {{ $labels.dc }} cannot update the catalogue, so callers may get dead instances."
+          summary: "Agents in {{ $labels.dc }} cannot update the catalog, so callers may get dead instances."
           description: "Run `konsul explain`, which names the nodes and the reason."
 
       - alert: KonsulDuplicateDatacenter
@@ -117,7 +117,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A certificate in {{ $labels.dc }} expires within a week."
-          description: "Renew the file that the label `file` names. Without this label it is the authority of the services; read the checks of the leader."
+          description: "Renew the file that the label `file` names. Without this label it is the CA of the services; read the checks of the leader."
 
   - name: konsul-federation
     rules:

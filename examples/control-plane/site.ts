@@ -86,7 +86,7 @@ export async function startSite(options: SiteOptions) {
         if (members().length === 0) {
           throw methodError('NOT_READY', primary.status().lastError ?? 'no federation yet');
         }
-        if (!members().includes(origin)) throw methodError('DENIED', `${origin} is no member`);
+        if (!members().includes(origin)) throw methodError('DENIED', `${origin} is not a member`);
         if (!mayWrite(origin, key)) throw methodError('DENIED', `${origin} may not write ${key}`);
         if (json === undefined) await primary.write([{ type: 'delete', key }], { id });
         else await primary.write([{ type: 'set', key, kind: 0, value: Buffer.from(json) }], { id });

@@ -146,7 +146,7 @@ async function revoke({ servers, client, serve, refuses, type }, thief, other) {
   await thief.stop('SIGKILL');
   console.log(await type(replacement));
   const renamed = await client('renamed', '127.0.70.23', { file: 'first-client.json' });
-  await refuses('renamed', 'is not the present one');
+  await refuses('renamed', 'is not the current one');
   console.log(await type('konsul machine list'));
   await renamed.stop('SIGKILL');
   await serve([other]);

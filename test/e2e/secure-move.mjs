@@ -68,7 +68,7 @@ async function assertOldRootIsRefused(directory, token, file) {
     async () => {
       const { status, text } = await stray.http('/v1/kv/global/probe');
       assert.notEqual(status, 200);
-      assert.match(text, /certificate|authority/);
+      assert.match(text, /certificate|authority|\bCA\b/);
       console.log(`with the old certificate: ${text.trim()}`);
     },
     30_000,

@@ -2,7 +2,8 @@
 
 /** Words that can follow "a right", but not "the right" as in "the right value". */
 const AFTER_A_RIGHT = String.raw`(?= ?[.,;:)]| (?:to|for|on|that|is|was)\b)`;
-const BEFORE_LEVEL = 'is|are|was|were|be|been|not|gets?|stays?|becomes?|until|once|when|again';
+const BEFORE_LEVEL =
+  'is|are|was|were|be|been|not|was last|gets?|stays?|becomes?|until|once|when|again';
 const AFTER_TEXT = 'box|editor|field|file|form|format|message|protocol|record';
 
 /** Each entry has the word to avoid, its pattern, and the word to write. */
@@ -11,10 +12,10 @@ const GLOSSARY = [
   ['rights', 'rights(?! reserved)', 'permissions'],
   [
     'rights',
-    `(?<!(?:to|on|at|from) )(?:a|no|the|this|that|every) right${AFTER_A_RIGHT}`,
+    `(?<!(?:to|on|at|from) )(?:a|no|the|this|that|each|every|missing) right${AFTER_A_RIGHT}`,
     'permission',
   ],
-  ['first token', 'first tokens?', 'bootstrap token'],
+  ['first token', 'first (?:management )?tokens?', 'bootstrap token'],
   ['cure', 'cur(?:es?|ed|ing)', 'fix'],
   ['authority', '(?<!certificate )authorit(?:y|ies)(?! section)', 'CA'],
   ['time limit', 'time limits?', 'timeout'],
@@ -24,7 +25,11 @@ const GLOSSARY = [
     'to bootstrap',
   ],
   ['level', `(?:${BEFORE_LEVEL}) level|level with`, 'in sync'],
-  ['a text', String.raw`an? (?:(?:non-)?empty )?text(?! (?:${AFTER_TEXT})\b)`, 'a string'],
+  [
+    'a text',
+    String.raw`(?:an?|is no) (?:(?:non-)?empty )?text(?! (?:${AFTER_TEXT})\b)`,
+    'a string',
+  ],
   ['a text', '(?<!(?:error|help|licence) )texts', 'strings'],
 ].map(([word, pattern, better]) => ({
   word,

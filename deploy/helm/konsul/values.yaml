@@ -120,16 +120,16 @@ ui:
     tlsSecret: ""
     annotations: {}
 
-# Registers the endpoints of Kubernetes Services in the catalogue.
+# Registers the endpoints of Kubernetes Services in the catalog.
 sync:
   enabled: false
   # Also register Services without the annotation consul.hashicorp.com/service-sync.
   all: false
   name: "{name}-{namespace}"
-  # Empty: all namespaces. Otherwise the sync gets rights only in these.
+  # Empty: all namespaces. Otherwise the sync gets permissions only in these.
   namespaces: []
   excludedNamespaces: [kube-system, kube-public]
-  # The node of the catalogue that holds the instances. Each cluster needs its own. Empty: k8s-sync.
+  # The node of the catalog that holds the instances. Each cluster needs its own. Empty: k8s-sync.
   node: ""
   # Replace the instances of Consul's sync, and follow their Services from then on.
   takeOver: false

@@ -74,7 +74,7 @@ test('a reload applies the log level, node metadata, limits and services, and na
       'configuration reloaded: changed="node_meta, limits.kv_max_value_size, services, log_level"',
     ),
     expect.stringMatching(
-      /count from the next start only: keys="?(ports\.http, domain|domain, ports\.http)/,
+      /take effect only after a restart: keys="?(ports\.http, domain|domain, ports\.http)/,
     ),
   ]);
   const self = (await (await ask('/agent/self')).json()) as Record<string, Record<string, unknown>>;

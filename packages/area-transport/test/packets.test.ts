@@ -257,7 +257,7 @@ describe('options', () => {
       '[INVALID_CONFIG] area must be an object',
     );
     expect(make({ area: { datacenter: 'dc1', peerDatacenter: '' }, pool, listener })).toThrow(
-      '[INVALID_CONFIG] area.peerDatacenter must be a text that is not empty; it is ""',
+      '[INVALID_CONFIG] area.peerDatacenter must be a non-empty string; it is ""',
     );
     expect(make({ area: dc1, listener })).toThrow('pool must be an object with the methods');
     expect(make({ area: dc1, pool, listener, dialTimeout: 5 })).toThrow(

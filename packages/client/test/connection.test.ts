@@ -187,7 +187,7 @@ test('a token function that hangs or gives no text ends only its call', async ()
   const closed = expect(client.call(LEADER)).rejects.toMatchObject({ code: 'CLOSED' });
   await Promise.all([client.close(), closed]);
   await expect(clientOf({ address, token: () => undefined as never }).call(LEADER)).rejects.toThrow(
-    '[INVALID_ARGUMENT] the token must be a text',
+    '[INVALID_ARGUMENT] the token must be a string',
   );
 });
 

@@ -114,7 +114,7 @@ test('changes are told, and a wrong option is named', async () => {
   expect(service.choose()).toMatchObject({ port: 1002, address: '127.0.0.1' });
   service.stop();
   await expect(discover('web', { agent: 'ftp://x' })).rejects.toThrow(/agent must be like/);
-  await expect(discover('')).rejects.toThrow(/service must be a text that is not empty/);
+  await expect(discover('')).rejects.toThrow(/service must be a non-empty string/);
   await expect(discover('web', { dc: 'x' } as object)).rejects.toThrow(/there is no option dc/);
 });
 

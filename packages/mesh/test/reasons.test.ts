@@ -84,6 +84,6 @@ test('a wrong option is refused by its name, before anything is registered', asy
   );
   await expect(connectService('db', wrong({}))).rejects.toThrow('as must name the calling service');
   await expect(serveAs('db', wrong({}))).rejects.toThrow('onConnection must be a function');
-  await expect(serveAs('', { onConnection })).rejects.toThrow('service must be a text');
+  await expect(serveAs('', { onConnection })).rejects.toThrow('service must be a non-empty string');
   await expect(serveAs('db', wrong({ onConnection, port: 'x' }))).rejects.toThrow('port must be');
 });

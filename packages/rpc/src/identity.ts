@@ -23,7 +23,7 @@ const IDENTITY_RULES: OptionRules<IdentityOptions> = {
   required: { nodeName: option.text },
   optional: {
     datacenter: option.text,
-    nodeId: option.rule('a text', (value) => typeof value === 'string'),
+    nodeId: option.rule('a string', (value) => typeof value === 'string'),
     capabilities: option.texts,
     frameBytesMax: option.anything,
   },

@@ -57,14 +57,14 @@ test.each(['the same name', 'another name'])(
     const tls = createTlsCredentials(theirs);
     const { pool, clock } = cluster.pool({ tls, logger: atCaller.logger });
     await failure(pool.call(peer, 'echo', ''));
-    expect(atCaller.lines).toMatchObject([{ cure: containing('another authority') }]);
+    expect(atCaller.lines).toMatchObject([{ cure: containing('another CA') }]);
     // The server's clock stands still, so no timeout can cause this line.
     await expect
       .poll(() => atServer.lines[0])
       .toMatchObject({
         reason: 'tls-failed',
         address: '127.0.0.1',
-        cure: containing('same authority'),
+        cure: containing('same CA'),
       });
 
     tls.reload(ours);

@@ -39,7 +39,7 @@ test('metadata up to the bound arrives; more, or anything but texts, is refused 
   expect(await pool.call(peer, show, 1, { metadata: largest })).toEqual(largest);
   for (const [metadata, problem] of [
     [{ abc: largest.ab }, 'at most 16384 bytes, with 32 added for each entry; it has 16385'],
-    [{ id: 7 }, 'metadata["id"] must be a text'],
+    [{ id: 7 }, 'metadata["id"] must be a string'],
     [new Map([['a', 'b']]), 'plain object'],
     ['a=b', 'plain object'],
     [null, 'plain object'],

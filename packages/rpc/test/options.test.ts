@@ -27,7 +27,7 @@ test.each<[string, Loose, object | undefined, string]>([
     'a listener',
     createPortListener as Loose,
     { ...listener, identity: { datacenter: 'dc1' } },
-    'identity.nodeName must be a text that is not empty; it is undefined',
+    'identity.nodeName must be a non-empty string; it is undefined',
   ],
   [
     'a listener',
@@ -60,7 +60,7 @@ test.each<[string, Loose, object | undefined, string]>([
     { protocol: 'raft', pool },
     'listener must be an object with the methods handle; it is undefined',
   ],
-  ['certificates', createTlsCredentials as Loose, {}, 'authorityPem must be a text'],
+  ['certificates', createTlsCredentials as Loose, {}, 'authorityPem must be a non-empty string'],
 ])('wrong options of %s are refused by name', (_, create, options, message) => {
   const make = () => create(options);
   expect(make).toThrow(RpcError);

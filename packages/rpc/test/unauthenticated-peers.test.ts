@@ -55,7 +55,7 @@ test.each(['rpc', 'raft', 'gossip-stream'])(
       expect(await failure(callers(tls).open(peer, protocol))).toMatchObject({
         code: 'HANDSHAKE_FAILED',
         refusalCode: 'CERTIFICATE_REQUIRED',
-        detail: expect.stringContaining('a certificate of our authority is required'),
+        detail: expect.stringContaining('a certificate from our CA is required'),
       });
       await metrics.reaches('rpc.port.rejected{no-certificate}', index + 1);
     }

@@ -47,8 +47,8 @@ describe('options', () => {
   test.each([
     [undefined, 'options must be an object; it is undefined'],
     [[], 'options must be an object; it is a list of 0'],
-    [{ streams }, 'name must be a text that is not empty; it is undefined'],
-    [{ name: '', streams }, 'name must be a text that is not empty; it is ""'],
+    [{ streams }, 'name must be a non-empty string; it is undefined'],
+    [{ name: '', streams }, 'name must be a non-empty string; it is ""'],
     [
       { name: 'a' },
       'streams must be an object with the methods listen, connect, close; it is undefined',
@@ -76,17 +76,14 @@ describe('options', () => {
     ],
     [{ name: 'a', streams, wire: 7 }, 'wire must be an object; it is 7'],
     [{ name: 'a', streams, wire: new Map() }, 'wire must be an object; it is a Map'],
-    [
-      { name: 'a', streams, wire: {} },
-      'wire.label must be a text that is not empty; it is undefined',
-    ],
+    [{ name: 'a', streams, wire: {} }, 'wire.label must be a non-empty string; it is undefined'],
     [
       { name: 'a', streams, wire: { label: 'x', lable: 'y' } },
       'there is no option wire.lable; did you mean wire.label?',
     ],
     [
       { name: 'a', streams, wire: { label: { secret: 'hidden' } } },
-      'wire.label must be a text that is not empty; it is an object with secret',
+      'wire.label must be a non-empty string; it is an object with secret',
     ],
   ])('with a wrong value are refused with key, bound and value (%#)', (options, problem) => {
     expect(problemOf(options)).toBe(problem);
@@ -107,7 +104,7 @@ test('may be objects of the runtime package itself', () => {
   expect(option.endpoint({ host: '::1', port: 70_000 }, 'bind')).toBe(
     'bind.port must be an integer of 0 to 65535; it is 70000',
   );
-  expect(option.texts(['a', 1], 'list')).toBe('list must be a list of texts; list[1] is 1');
+  expect(option.texts(['a', 1], 'list')).toBe('list must be a list of strings; list[1] is 1');
   expect(option.flag(0, 'isOn')).toBe('isOn must be true or false; it is 0');
   expect(option.bytes('a', 'meta')).toBe('meta must be a Uint8Array; it is "a"');
   expect(option.bytes(new DataView(new ArrayBuffer(1)), 'meta')).toContain('it is a DataView');

@@ -85,7 +85,7 @@ export function describeValue(value: unknown): string {
 /** Like {@link describeValue}, but hides a long text: in the place of an object it may be a key. */
 export function describeKind(value: unknown): string {
   const mayBeSecret = typeof value === 'string' && value.length >= SECRET_LENGTH_MIN;
-  return mayBeSecret ? `a text of ${value.length} characters` : describeValue(value);
+  return mayBeSecret ? `a string of ${value.length} characters` : describeValue(value);
 }
 
 const SECRET_LENGTH_MIN = 16;

@@ -26,6 +26,6 @@ test('an empty text is valid', () => {
 test('text in another encoding is refused with the position', () => {
   const bytes = Buffer.from('a = 1\ncity = "Zürich"', 'latin1');
   expect(() => decodeText(bytes)).toThrow(
-    'line 2, column 10 is no UTF-8 text ("ü" in Windows-1252); save the file as UTF-8',
+    'line 2, column 10 is not UTF-8 text ("ü" in Windows-1252); save the file as UTF-8',
   );
 });

@@ -27,7 +27,7 @@ function decode(encoding: 'utf-8' | 'utf-16le' | 'utf-16be', bytes: Uint8Array):
     const lines = before.split('\n');
     const place = `line ${lines.length}, column ${(lines.at(-1)?.length ?? 0) + 1}`;
     const name = encoding === 'utf-8' ? `UTF-8 text${otherwise(bytes, before)}` : 'UTF-16 text';
-    throw new Error(`${place} is no ${name}; save the file as UTF-8`, { cause });
+    throw new Error(`${place} is not ${name}; save the file as UTF-8`, { cause });
   }
 }
 

@@ -24,7 +24,7 @@ export const anything: OptionRule = () => undefined;
 
 /** A text that is not empty. */
 export const text: OptionRule = rule(
-  'a text that is not empty',
+  'a non-empty string',
   (value) => typeof value === 'string' && value !== '',
 );
 
@@ -79,7 +79,7 @@ export function oneOf(...words: readonly string[]): OptionRule {
 
 /** A rule for a list of strings. Its error message names the item that is not a string. */
 export const texts: OptionRule = (value, key) => {
-  const wanted = `${key} must be a list of texts`;
+  const wanted = `${key} must be a list of strings`;
   if (!Array.isArray(value)) return `${wanted}; it is ${describeValue(value)}`;
   const index = value.findIndex((item) => typeof item !== 'string');
   return index < 0 ? undefined : `${wanted}; ${key}[${index}] is ${describeValue(value[index])}`;

@@ -37,7 +37,7 @@ const RELAY_FACTOR_MAX = 255;
 /** A lookup keeps its owners sorted, so its time grows with the square of their number. */
 const OWNER_COUNT_MAX = 1_024;
 
-const anyText: OptionRule = option.rule('a text', (value) => typeof value === 'string');
+const anyText: OptionRule = option.rule('a string', (value) => typeof value === 'string');
 
 /** An object with texts as values. The message names the value that is not a text. */
 const tags: OptionRule = (value, key) => {
@@ -77,7 +77,10 @@ export const SERF_ARGUMENT_RULES: Readonly<
   payload: option.bytes,
   tags,
   peers: option.texts,
-  ringKey: option.rule('a text or a Uint8Array', (value) => option.bytes(value, '') === undefined),
+  ringKey: option.rule(
+    'a string or a Uint8Array',
+    (value) => option.bytes(value, '') === undefined,
+  ),
   ringKeys: option.rule(
     'a list of keys, or another iterable such as map.keys()',
     (value) => typeof value === 'object' && value !== null && Symbol.iterator in value,

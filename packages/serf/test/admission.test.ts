@@ -56,7 +56,7 @@ describe('a check function of the host that throws', () => {
   test.each<[string, () => unknown, RegExp]>([
     ['throws', broken, /^validateMember threw.*check is broken/],
     ['returns a promise', async () => broken(), /^what validateMember returns must .* a Promise/],
-    ['returns false', () => false, /^what validateMember returns must be a text .* it is false/],
+    ['returns false', () => false, /^what validateMember returns must be a string .* it is false/],
   ])('or %s is named in the log', async (_, check, wanted) => {
     const errors: string[] = [];
     const silent = (): void => undefined;

@@ -120,6 +120,6 @@ test('wrong options and keys are refused', () => {
   expect(() => createHashRing(serf, { tag: {} } as never)).toThrow('did you mean tags?');
   expect(() => createHashRing({ serf } as never)).toThrow('the first argument, a Serf, must have');
   expect(() => createHashRing(serf).owner(42 as never)).toThrow(
-    'key must be a text or a Uint8Array',
+    'key must be a string or a Uint8Array',
   );
 });

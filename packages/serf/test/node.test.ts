@@ -261,9 +261,9 @@ describe('a program that uses a member', () => {
 
   test.each<[object | undefined, string]>([
     [undefined, 'options must be an object; it is undefined'],
-    [{}, 'name must be a text of 1 to 255 bytes; it is undefined'],
+    [{}, 'name must be a string of 1 to 255 bytes; it is undefined'],
     [{ name: 'a', tag: {} }, 'there is no option tag; did you mean tags?'],
-    [{ name: 'a', tags: { role: 5 } }, 'tags.role must be a text; it is 5'],
+    [{ name: 'a', tags: { role: 5 } }, 'tags.role must be a string; it is 5'],
     [{ name: 'a', onNameLost: 'exit' }, 'onNameLost must be one of stop, report; it is "exit"'],
     [{ name: 'a', transport: {} }, 'transport.datagrams must be an object with the methods'],
     [

@@ -87,7 +87,7 @@ test('a directory or device is refused as a snapshot', async () => {
     `[SNAPSHOT_UNUSABLE] snapshot ${path} is a directory`,
   );
   await expect(keeper({ snapshotPath: '/dev/null' }).start()).rejects.toThrow(
-    '[SNAPSHOT_UNUSABLE] snapshot /dev/null is no regular file',
+    '[SNAPSHOT_UNUSABLE] snapshot /dev/null is not a regular file',
   );
 });
 

@@ -29,8 +29,8 @@ afterEach(async () => {
 
 describe('a wrong argument is refused by the call, and the member continues:', () => {
   test.each<[string, (serf: Serf) => unknown, string]>([
-    ['no event', (serf) => serf.userEvent(wrong()), 'ARGUMENT] name must be a text; it is undef'],
-    ['event 5', (serf) => serf.userEvent(wrong(5)), 'ARGUMENT] name must be a text; it is 5'],
+    ['no event', (serf) => serf.userEvent(wrong()), 'ARGUMENT] name must be a string; it is undef'],
+    ['event 5', (serf) => serf.userEvent(wrong(5)), 'ARGUMENT] name must be a string; it is 5'],
     [
       'a text',
       (serf) => serf.userEvent('n', wrong('t')),
@@ -52,7 +52,7 @@ describe('a wrong argument is refused by the call, and the member continues:', (
       (serf) => serf.setTags(wrong(new Map())),
       'tags must be an object; it is a Map',
     ],
-    ['no query', (serf) => serf.query(wrong()), 'ARGUMENT] name must be a text; it is undefined'],
+    ['no query', (serf) => serf.query(wrong()), 'ARGUMENT] name must be a string; it is undefined'],
     ['no options', (serf) => serf.query('q', wrong(null)), 'CONFIG] options must be an object'],
     [
       'a payload',
@@ -64,12 +64,12 @@ describe('a wrong argument is refused by the call, and the member continues:', (
       (serf) => serf.query('q', wrong(Buffer.from('hello'))),
       'CONFIG] the second argument of query is options, one of which is payload',
     ],
-    ['a peer 5', (serf) => serf.join(wrong(['b', 5])), 'list of texts; peers[1] is 5'],
+    ['a peer 5', (serf) => serf.join(wrong(['b', 5])), 'list of strings; peers[1] is 5'],
     ['bob', (serf) => serf.query('q', { filterNodes: wrong('bob') }), 'filterNodes must be a list'],
     [
       'a number as expression',
       (serf) => serf.query('q', { filterTags: wrong({ role: 5 }) }),
-      'CONFIG] filterTags.role must be a text; it is 5',
+      'CONFIG] filterTags.role must be a string; it is 5',
     ],
     [
       'a mistyped filter',
@@ -87,26 +87,30 @@ describe('a wrong argument is refused by the call, and the member continues:', (
       'ARGUMENT] name must be a name of at most 255 bytes; it is "é',
     ],
     ['no tags', (serf) => serf.setTags(wrong()), 'ARGUMENT] tags must be an object; it is undef'],
-    ['a tag', (serf) => serf.setTags(wrong({ a: 5 })), 'ARGUMENT] tags.a must be a text; it is 5'],
+    [
+      'a tag',
+      (serf) => serf.setTags(wrong({ a: 5 })),
+      'ARGUMENT] tags.a must be a string; it is 5',
+    ],
     [
       'no peers',
       (serf) => serf.join(wrong()),
-      'ADDRESS] peers must be a list of texts; it is undef',
+      'ADDRESS] peers must be a list of strings; it is undef',
     ],
     [
       'a peer',
       (serf) => serf.join(wrong('host')),
-      'ADDRESS] peers must be a list of texts; it is "h',
+      'ADDRESS] peers must be a list of strings; it is "h',
     ],
     [
       'no key',
       (serf) => serf.keys.install(wrong()),
-      'KEY] key must be a Uint8Array or a text in base64, not of type und',
+      'KEY] key must be a Uint8Array or a string in base64, not of type und',
     ],
     [
       'a key that is not base64',
       (serf) => serf.keys.use(wrong('sixteen byte key')),
-      'KEY] key must be in base64, and this text has other characters',
+      'KEY] key must be in base64, and this string has other characters',
     ],
     [
       'a factor',

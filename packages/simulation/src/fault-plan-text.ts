@@ -79,7 +79,7 @@ function parsePlan<Kind extends AnyFault>(
   text: string,
   parse: (type: string, rest: string, line: string) => Kind,
 ): PlannedFault<Kind>[] {
-  requireOption('a text', ['the plan', text], typeof text === 'string');
+  requireOption('a string', ['the plan', text], typeof text === 'string');
   const plan: PlannedFault<Kind>[] = [];
   for (const line of text.split('\n')) {
     const trimmed = line.trim();
@@ -304,7 +304,8 @@ export function parseLinkOptions(settings: readonly string[], line: string): Lin
 
 function parseTime(text: string, line: string): number {
   const ms = parseDuration(text);
-  if (Number.isNaN(ms)) throw syntaxError(line, `${text} is no time; say 250ms, 1.5s, 2m or 1h`);
+  if (Number.isNaN(ms))
+    throw syntaxError(line, `${text} is not a time; write 250ms, 1.5s, 2m or 1h`);
   return ms;
 }
 

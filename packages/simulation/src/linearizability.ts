@@ -60,7 +60,7 @@ export type LinearizabilityResult<Input, Output> =
 
 const DEFAULT_CONFIGURATION_COUNT_MAX = 1_000_000;
 
-const text = option.rule('a text', (value) => typeof value === 'string');
+const text = option.rule('a string', (value) => typeof value === 'string');
 const instant = option.rule('a finite number of ms', Number.isFinite);
 
 const operationRule = nestedOptions<Omit<Operation<unknown, unknown>, 'input'>>({

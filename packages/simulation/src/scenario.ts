@@ -138,7 +138,7 @@ export function parseDurationMs(text: string): number {
   if (ms >= 0) return ms;
   throw new SimulationError(
     'SCENARIO_COMMAND',
-    `${text} is no duration; say 250ms, 1.5s, 2m or 1h`,
+    `${text} is not a duration; write 250ms, 1.5s, 2m or 1h`,
   );
 }
 

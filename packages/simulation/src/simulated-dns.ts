@@ -37,7 +37,7 @@ export class SimulatedDns {
   /** Defines a name, or replaces its nodes. The nodes may be added to the world later. */
   set(name: string, nodes: readonly string[]): void {
     checkArgument('name', name, option.text);
-    requireOption('a text without blanks', ['name', name], /^\S+$/.test(name));
+    requireOption('a string without spaces', ['name', name], /^\S+$/.test(name));
     requireNames(nodes);
     const distortions = this.#names.get(name)?.distortions ?? new Set<Distortion>();
     this.#names.set(name, { nodes: [...nodes], distortions });

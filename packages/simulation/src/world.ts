@@ -102,7 +102,7 @@ export class World {
    * @throws SimulationError `NODE_EXISTS` when the name or the address is taken, `OPTION_INVALID`.
    */
   addNode(name: string, boot: Boot<ResolvingHost>, options: NodeOptions = {}): void {
-    requireOption('a text without blanks and | > / *', ['name', name], NODE_NAME.test(name));
+    requireOption('a string without spaces and | > / *', ['name', name], NODE_NAME.test(name));
     requireOption('a function', ['boot', boot], typeof boot === 'function');
     const address = this.#nodes.addressForNew(name, options.address);
     const node = new WorldNode({

@@ -63,7 +63,11 @@ describe('a world', () => {
     ['a group to part', (world) => world.partition(wrong(['a'])), 'lists of names'],
     ['one group to part', (world) => world.partition([['a']]), 'groups must be two or more lists'],
     ['a node in two groups', (world) => world.partition([['a'], ['b', 'a']]), 'a is in two'],
-    ['a name to block', (world) => world.block(wrong('a'), ['b']), 'names must be a list of texts'],
+    [
+      'a name to block',
+      (world) => world.block(wrong('a'), ['b']),
+      'names must be a list of strings',
+    ],
     ['an unknown crash', (world) => world.crash('a', wrong({ type: 'proces' })), 'power, process'],
     ['a misspelt crash', (world) => world.crash('a', wrong({ kind: 'process' })), 'no option kind'],
     ['a misspelt loss', (world) => world.degrade(wrong({ loss: 1 })), 'no option link.loss'],
@@ -108,7 +112,7 @@ describe('a world', () => {
   it.each(['', 'a b', 'a|b', 'a>b', 'a/b', '*'])(
     'refuses the name %j, which no plan can contain',
     (name) => {
-      expect(() => createWorld().addNode(name, () => undefined)).toThrow('name must be a text');
+      expect(() => createWorld().addNode(name, () => undefined)).toThrow('name must be a string');
     },
   );
 
@@ -140,7 +144,7 @@ describe('a fault plan', () => {
         ...options,
       });
     expect(draw({ kinds: ['pause'] })).toThrow('there is no option kinds');
-    expect(draw({ types: 'pause' })).toThrow('types must be a list of texts; it is "pause"');
+    expect(draw({ types: 'pause' })).toThrow('types must be a list of strings; it is "pause"');
     const misspelt = draw({ types: ['pause', 'crsh'] });
     expect(misspelt).toThrow(/types\[1] must be one of partition, .*disk-error; it is "crsh"/);
     const draws = (): unknown =>
@@ -173,13 +177,13 @@ describe('a fault plan', () => {
     ['partition a |', 'expected: partition <nodes> | <nodes>'],
     ['crash a off', 'expected: crash <node> power|process'],
     ['links a > b', 'expected: links <nodes> > <nodes> <key>=<value>'],
-    ['wall-jump a soon', 'soon is no time; say 250ms'],
+    ['wall-jump a soon', 'soon is not a time; write 250ms'],
   ])('that says %s is refused when it is read', (fault, says) => {
     expect(() => parseFaultPlan(`at 5ms for 5ms ${fault}`)).toThrow(says);
   });
 
   it('is refused if it is neither text nor a list of faults', () => {
-    expect(() => parseFaultPlan(wrong(5))).toThrow('the plan must be a text; it is 5');
+    expect(() => parseFaultPlan(wrong(5))).toThrow('the plan must be a string; it is 5');
     const promise = Promise.resolve([]);
     expect(() => formatFaultPlan(wrong(promise))).toThrow('a list of faults; it is a Promise');
     const apply = (): unknown => applyFaultPlan(createWorld(), wrong('at 5ms for 5ms pause a'));
@@ -189,7 +193,7 @@ describe('a fault plan', () => {
   it('may have times in any unit', () => {
     const plan = parseFaultPlan('at 1.5s for 2m pause a');
     expect(plan).toEqual(parseFaultPlan('at 1500ms for 120000ms pause a'));
-    expect(() => parseFaultPlan('at 5 for 5ms pause a')).toThrow('5 is no time; say 250ms');
+    expect(() => parseFaultPlan('at 5 for 5ms pause a')).toThrow('5 is not a time; write 250ms');
     const jump = parseFaultPlan('at 1ms for 1ms wall-jump a -5s');
     expect(jump).toEqual(parseFaultPlan('at 1ms for 1ms wall-jump a -5000'));
   });

@@ -26,9 +26,9 @@ describe('resolveConfig', () => {
   });
 
   test.each([
-    [{ name: '' }, '[INVALID_CONFIG] name must be a text of 1 to 255 bytes; it is ""'],
-    [{ name: 'ä'.repeat(128) }, 'name must be a text of 1 to 255 bytes'],
-    [{ name: 'half of 😀: \ud83d' }, 'name must be a text of 1 to 255 bytes'],
+    [{ name: '' }, '[INVALID_CONFIG] name must be a string of 1 to 255 bytes; it is ""'],
+    [{ name: 'ä'.repeat(128) }, 'name must be a string of 1 to 255 bytes'],
+    [{ name: 'half of 😀: \ud83d' }, 'name must be a string of 1 to 255 bytes'],
     [
       { name: 'a', indirectProbeCount: 1.5 },
       'indirectProbeCount must be an integer of 0 to 100; it is 1.5',
@@ -59,7 +59,7 @@ describe('resolveConfig', () => {
       { name: 'a', isReconnectEnabled: 'no' },
       'isReconnectEnabled must be true or false; it is "no"',
     ],
-    [{ name: 'a', allowedCidrs: '10.0.0.0/8' }, 'allowedCidrs must be a list of texts'],
+    [{ name: 'a', allowedCidrs: '10.0.0.0/8' }, 'allowedCidrs must be a list of strings'],
     [{ name: 'a', delegateVersions: 5 }, 'delegateVersions must be an object; it is 5'],
   ])('refuses %o and says what it may be', (input, message) => {
     expect(refusal(input as unknown as SwimConfigInput)).toContain(message);

@@ -114,7 +114,7 @@ function isWhole(text: string): boolean {
 
 function checkName(name: string): void {
   const isName = typeof name === 'string' && isMemberName(name) && isWhole(name);
-  refuse(option.rule(`a text of 1 to ${NAME_BYTES_MAX} bytes`, () => isName)(name, 'name'));
+  refuse(option.rule(`a string of 1 to ${NAME_BYTES_MAX} bytes`, () => isName)(name, 'name'));
 }
 
 function checkNumber(config: SwimConfig, field: NumberField): void {

@@ -16,11 +16,11 @@ const HEX = /^(?:[0-9a-f]{48}|[0-9a-f]{64})$/i;
 export function readGossipKey(key: GossipKey): Uint8Array {
   if (typeof key === 'string') return decodeKey(key.trim());
   if (option.bytes(key, 'key') !== undefined) {
-    refuse(`key must be a Uint8Array or a text in base64, not of type ${typeof key}`);
+    refuse(`key must be a Uint8Array or a string in base64, not of type ${typeof key}`);
   }
   if (KEY_BYTES.includes(key.length)) return key;
   const isText = key.length > 24 && BASE64.test(Buffer.from(key).toString('latin1').trim());
-  const hint = isText ? '; these bytes look like base64, so pass them as a text' : '';
+  const hint = isText ? '; these bytes look like base64, so pass them as a string' : '';
   return refuse(`key must be 16, 24 or 32 bytes long, not ${key.length}${hint}`);
 }
 
@@ -36,8 +36,8 @@ export function keysInText(text: string): readonly GossipKey[] {
 }
 
 function decodeKey(text: string): Uint8Array {
-  if (text === '') refuse('key is an empty text');
-  if (!BASE64.test(text)) refuse('key must be in base64, and this text has other characters');
+  if (text === '') refuse('key is an empty string');
+  if (!BASE64.test(text)) refuse('key must be in base64, and this string has other characters');
   if (HEX.test(text)) refuse("key must be in base64; convert this one by Buffer.from(key, 'hex')");
   const bytes = Uint8Array.from(Buffer.from(text, 'base64'));
   if (KEY_BYTES.includes(bytes.length)) return bytes;

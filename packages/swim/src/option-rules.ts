@@ -40,7 +40,7 @@ export const SWIM_ARGUMENT_RULES: Readonly<
 > = {
   payload: option.bytes,
   meta: option.bytes,
-  name: option.rule('a text', (value) => value === undefined || typeof value === 'string'),
+  name: option.rule('a string', (value) => value === undefined || typeof value === 'string'),
   timeoutMs: option.number(0, DAY_MS),
 };
 

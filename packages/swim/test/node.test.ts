@@ -140,7 +140,7 @@ describe('members over UDP and TCP', () => {
     await expect(locked.join([addressOf(a)])).rejects.toThrow('have both sides the same key?');
     await expect(apart.join([addressOf(a)])).rejects.toThrow('and its label the same?');
     const url = `http://${addressOf(a)}`;
-    await expect(apart.join([url])).rejects.toThrow(`"${url}" is no host with a port`);
+    await expect(apart.join([url])).rejects.toThrow(`"${url}" is not a host with a port`);
   });
 
   test('a member bound by a host name announces the resolved address', async () => {
@@ -172,7 +172,7 @@ describe('members over UDP and TCP', () => {
     const peers = '127.0.0.1:80' as unknown as readonly string[];
     await expect(a.join(peers)).rejects.toMatchObject({
       code: 'INVALID_ADDRESS',
-      message: '[INVALID_ADDRESS] peers must be a list of texts; it is "127.0.0.1:80"',
+      message: '[INVALID_ADDRESS] peers must be a list of strings; it is "127.0.0.1:80"',
     });
   });
 
@@ -223,7 +223,7 @@ describe('members over UDP and TCP', () => {
 
   test.each<[object | undefined, string]>([
     [undefined, 'options must be an object; it is undefined'],
-    [{}, 'name must be a text of 1 to 255 bytes; it is undefined'],
+    [{}, 'name must be a string of 1 to 255 bytes; it is undefined'],
     [{ name: 'a', profil: 'lan' }, 'there is no option profil; did you mean profile?'],
     [{ name: 'a', transport: { listen: () => undefined } }, 'there is no option transport.listen'],
     [

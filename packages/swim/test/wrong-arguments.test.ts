@@ -18,7 +18,7 @@ test.each<[string, (swim: Swim) => unknown, string]>([
   [
     'broadcast',
     (swim) => swim.broadcast(Uint8Array.of(1), wrong(7)),
-    'name must be a text; it is 7',
+    'name must be a string; it is 7',
   ],
   ['updateMeta', (swim) => swim.updateMeta(wrong('text')), 'meta must be a Uint8Array'],
   ['updateMeta', (swim) => swim.updateMeta(Uint8Array.of(1), Number.NaN), 'timeoutMs must be'],
@@ -40,7 +40,7 @@ test('a text that is not base64 is refused, and the error does not contain it', 
   const keyring = new Keyring([new Uint8Array(16)]);
   for (const call of ['add', 'use', 'remove'] as const) {
     expect(() => keyring[call](wrong(secret))).toThrow(
-      '[INVALID_KEY] key must be in base64, and this text has other characters',
+      '[INVALID_KEY] key must be in base64, and this string has other characters',
     );
   }
 });

@@ -205,7 +205,7 @@ export async function rollOutKey(visitor, { servers }) {
   await haveSizes(20, 40, 20);
   await checkPage(visitor, 'rollout');
   await visitor.confirm('Abort');
-  await visitor.sees('An operator took it back');
+  await visitor.sees('An operator rolled it back');
   await haveSizes(20, 20, 20);
 }
 

@@ -29,7 +29,7 @@ export async function steerRollouts(visitor, { far: [canary, primary] }) {
   await visitor.press('Continue');
   await visitor.sees('This rollout is open at wave 1 of 2.');
   await visitor.confirm('Abort');
-  await visitor.sees('An operator took it back');
+  await visitor.sees('An operator rolled it back');
 
   const { ID } = JSON.parse(await start(primary, 'No pool', 'pool = 0'));
   await visitor.turnTo(`rollouts/${ID}`);

@@ -31,7 +31,7 @@ rules:
       - {{ $name }}-{{ . }}-token
       {{- end }}
   {{- if not (.Values.externalServers).enabled }}
-  # The job makes no new authority beside volumes that servers have used.
+  # The job makes no new CA beside volumes that servers have used.
   - { apiGroups: [""], resources: [persistentvolumeclaims], verbs: [list] }
   - { apiGroups: [""], resources: [pods], verbs: [get] }
   - { apiGroups: [apps], resources: [statefulsets], verbs: [get], resourceNames: [{{ $name }}-server] }

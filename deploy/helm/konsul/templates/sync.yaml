@@ -36,7 +36,7 @@ rules:
 {{ include "konsul.binding" (list . "-sync-nodes" "-sync" "") }}
 {{- end }}
 ---
-# Registers the endpoints of Services in the catalogue.
+# Registers the endpoints of Services in the catalog.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -367,7 +367,7 @@ class RunningAgent implements AgentRun {
   }
 
   #onFault(error: unknown): void {
-    this.#context.logger.error('a part of the agent has stopped for good; exiting', { error });
+    this.#context.logger.error('a part of the agent has stopped permanently; exiting', { error });
     void this.#end(1);
   }
 

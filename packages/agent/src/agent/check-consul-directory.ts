@@ -20,7 +20,7 @@ export function problemsInDirectory(
   try {
     const folders = host.list(directory);
     if (!isConsulDirectory(directory, { host, hasNodeId: true })) {
-      problems.push(`${directory} is no data directory of Consul`);
+      problems.push(`${directory} is not a Consul data directory`);
     }
     for (const kind of ['service', 'check'] as const) {
       if (!folders.includes(`${kind}s`)) continue;

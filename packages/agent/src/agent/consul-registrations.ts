@@ -48,7 +48,7 @@ export function readConsulFile<Content>(
     isForeign,
   });
   const json = jsonOf(bytes);
-  if (json === undefined) return refused("Consul's file is no valid JSON");
+  if (json === undefined) return refused("Consul's file is not valid JSON");
   try {
     const file = packedOf(json);
     const owner = foreignOwner(fieldOf(file, 'Service') ?? fieldOf(file, 'Check'));

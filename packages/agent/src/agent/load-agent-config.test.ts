@@ -273,7 +273,7 @@ describe('TLS', () => {
     const pair = 'cert_file = "/tls/line.pem" key_file = "/tls/key.pem"';
     expect(await warningsOf(`${pair} ca_file = "/tls/ca.pem"`)).toEqual([]);
     expect(await warningsOf(`${pair} ca_file = "/tls/damaged-ca.pem"`)).toEqual([
-      'ca_file: 1 of its certificates cannot be read, and nobody is trusted by them',
+      'ca_file: 1 of its certificates cannot be read, and are ignored',
     ]);
   });
 
@@ -284,7 +284,7 @@ describe('TLS', () => {
       [],
     );
     expect(await warningsOf(`${pair} ca_file = "/tls/other-ca.pem"`)).toEqual([
-      'cert_file: no authority of ca_file has issued the certificate; agents that know no other refuse it',
+      'cert_file: no CA in ca_file has issued the certificate; agents that trust only these CAs refuse it',
     ]);
   });
 

@@ -48,7 +48,7 @@ export async function reloadAgent(parts: ReloadedParts, wanted: AgentConfig): Pr
   reloadHttps?.();
   reloadXds?.();
   if ((credentials === undefined) !== (material === undefined)) {
-    logger.warn('TLS between servers begins and ends with a restart only');
+    logger.warn('turning TLS between servers on or off needs a restart');
   } else if (material !== undefined) credentials?.reload(material);
   const former = config.view.acl.tokens;
   config.take(next);
@@ -59,5 +59,7 @@ export async function reloadAgent(parts: ReloadedParts, wanted: AgentConfig): Pr
   for (const warning of next.warnings) logger.warn(warning);
   logger.info('configuration reloaded', { changed: reloaded.join(', ') || 'no settings' });
   if (needRestart.length === 0) return;
-  logger.warn('some changed keys count from the next start only', { keys: needRestart.join(', ') });
+  logger.warn('some changed keys take effect only after a restart', {
+    keys: needRestart.join(', '),
+  });
 }

@@ -82,7 +82,7 @@ class LastingAgent implements Agent {
   async begin(config: AgentConfig): Promise<void> {
     const foreign = foreignSecurity(config, nodeConfigHost, this.#options.host.clock.wallMs());
     if (foreign !== undefined) {
-      const text = `${foreign}. Agents that have the former file will refuse this one`;
+      const text = `${foreign}. Agents that have the old file will refuse this one`;
       this.#options.logger.warn(text);
     }
     await this.#certificates.prepare(config);
@@ -229,7 +229,7 @@ class LastingAgent implements Agent {
     const { logger, host } = this.#options;
     const config = { ...this.#running.config };
     if (this.#isStopped) return;
-    logger.warn('this server is stopped, to go on as the only one of its datacenter');
+    logger.warn('this server is stopped, to continue as the only one of its datacenter');
     await this.#running.stop();
     this.#options.conditions.reset();
     try {

@@ -85,7 +85,7 @@ test('a service that was removed after the takeover stays away, and a later run 
   expect([(await start()).services.length, warnings]).toEqual([2, []]);
   await writeFile(join(path, 'serf/local.snapshot'), 'clock: 9\n', { flag: 'a' });
   await start();
-  expect(warnings).toEqual([expect.stringContaining('Consul has run here since')]);
+  expect(warnings).toEqual([expect.stringContaining('Consul has run here again since')]);
 });
 
 test('a damaged file is named, and a check that cannot run keeps its service critical', async () => {
@@ -105,8 +105,8 @@ test('a damaged file is named, and a check that cannot run keeps its service cri
   expect(services).toHaveLength(3);
   expect(checkOf('unit')?.registration).toMatchObject({ serviceId: 'db', ttlMs: 1000 });
   expect(warnings).toEqual([
-    expect.stringMatching(/not taken over .*aaaa.*no valid JSON/),
-    expect.stringMatching(/not taken over .*dddd.*no valid JSON/),
+    expect.stringMatching(/not taken over .*aaaa.*not valid JSON/),
+    expect.stringMatching(/not taken over .*dddd.*not valid JSON/),
   ]);
   const local = new LocalRig().create({
     dataDirectory: { path: join(path, 'konsul'), disk: nodeDisk },
@@ -116,7 +116,7 @@ test('a damaged file is named, and a check that cannot run keeps its service cri
   const reasons = {
     unit: 'OSService is not supported',
     odd: 'TCP must be host:port',
-    cut: "Consul's file is no valid JSON",
+    cut: "Consul's file is not valid JSON",
     disk: 'Scripts are disabled',
   };
   for (const [id, reason] of Object.entries(reasons)) {

@@ -58,7 +58,7 @@ export async function takeOverConsul(options: TakeoverOptions): Promise<DataDire
       if (options.isServer)
         logger.info(`Consul's Raft log is not read: "konsul snapshot import" brings its data`);
     } else if (decodeText(await disk.readFile(`${path}/${DONE_FILE}`)) !== stamp) {
-      const text = `Consul has run here since its data was taken over, and this agent knows nothing of that time. To take the data over again, stop the agent and remove "${path}"`;
+      const text = `Consul has run here again since its data was taken over, and this agent lacks the changes of that time. To take the data over again, stop the agent and remove "${path}"`;
       logger.warn(text);
     }
     return directory;

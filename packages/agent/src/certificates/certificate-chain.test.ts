@@ -35,5 +35,5 @@ test("an agent's certificate ends with its root, and an expired root signs none"
     });
   const { notAfterMs } = readCertificate(root.certificatePem);
   expect(readCertificate((await issueIn(0)).certificatePem)).toMatchObject({ notAfterMs });
-  await expect(issueIn(51)).rejects.toThrow('the authority "CN=root" has expired on');
+  await expect(issueIn(51)).rejects.toThrow('the CA "CN=root" has expired on');
 });

@@ -88,5 +88,5 @@ export function ttlBelow(
   const { notAfterMs } = lifeOf(first);
   if (notAfterMs > nowMs) return Math.min(ttlMs, notAfterMs - nowMs);
   const end = new Date(notAfterMs).toISOString();
-  throw new RangeError(`the authority ${subjectText(first)} has expired on ${end}`);
+  throw new RangeError(`the CA ${subjectText(first)} has expired on ${end}`);
 }

@@ -136,12 +136,12 @@ function issuerKeyId(ofIssuer: readonly x509.Extension[]): x509.Extension[] {
 function refuseForeignKey({ certificatePem, privateKeyPem }: Signer): void {
   if (certificatePem === undefined) return;
   if (new X509Certificate(certificatePem).checkPrivateKey(createPrivateKey(privateKeyPem))) return;
-  throw new RangeError('the key is not that of the certificate');
+  throw new RangeError('the key does not match the certificate');
 }
 
 function refuseForbiddenNames({ certificatePem }: Signer, names: AlternativeNames = {}): void {
   const problem = certificatePem && constraintProblem(certificatePem, names);
-  if (problem) throw new RangeError(`the authority has name constraints: ${problem}`);
+  if (problem) throw new RangeError(`the CA has name constraints: ${problem}`);
 }
 
 function extensionsOf({

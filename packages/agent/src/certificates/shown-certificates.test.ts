@@ -38,7 +38,7 @@ describe('the certificates that a caller shows', () => {
   test('prove a client agent by a certificate from the servers, until it expires', async () => {
     const own = await leafOf();
     expect(problem([own])).toBeUndefined();
-    expect(problem([own], nowMs + life.ttlMs)).toContain('counted until');
+    expect(problem([own], nowMs + life.ttlMs)).toContain('was valid until');
     expect(problem([own], nowMs - life.ttlMs)).toBeDefined();
   });
 
@@ -50,7 +50,7 @@ describe('the certificates that a caller shows', () => {
     );
     const own = await leafOf({}, { certificatePem, privateKeyPem });
     expect(problem([own, certificatePem])).toBeUndefined();
-    expect(problem([own])).toContain('neither of our authority');
+    expect(problem([own])).toContain('neither by our CA');
   });
 
   test('prove nothing if another agent or another authority has signed them', async () => {
@@ -58,7 +58,7 @@ describe('the certificates that a caller shows', () => {
     const others = { signer: root, life, publicKeyPem: publicKeyOf(privateKeyPem) };
     const certificatePem = await issueLeaf({ identity: client, commonName: 'n' }, others);
     const signedByAgent = await leafOf({}, { certificatePem, privateKeyPem });
-    expect(problem([signedByAgent, certificatePem])).toContain('neither of our authority');
+    expect(problem([signedByAgent, certificatePem])).toContain('neither by our CA');
     const foreign = await createRoot(trustDomain, life, await createKey());
     expect(problem([await leafOf({}, foreign), foreign.certificatePem])).toContain('neither');
     expect(problem([])).toContain('auto_encrypt.tls');

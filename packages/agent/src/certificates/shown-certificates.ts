@@ -28,10 +28,10 @@ export function clientCertificateProblem(
   if (own === undefined) {
     return 'a certificate is needed here: give the agent one by auto_encrypt.tls, or cert_file';
   }
-  if (!isCurrent(own, nowMs)) return `the certificate counted until ${own.validTo}`;
+  if (!isCurrent(own, nowMs)) return `the certificate was valid until ${own.validTo}`;
   const roots = rootPems.map((pem) => new X509Certificate(pem));
   if (!isVouchedFor(own, { others, roots, nowMs })) {
-    return 'the certificate is neither of our authority nor one that these servers gave';
+    return 'the certificate was issued neither by our CA nor by these servers';
   }
   const identity = parseIdentity(uriOf(own) ?? '');
   if (identity?.type === 'client' && identity.datacenter.toLowerCase() === datacenter) {

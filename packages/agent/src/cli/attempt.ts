@@ -48,5 +48,5 @@ export function refuseMore(positionals: readonly string[], countMax: number): vo
 export function refuseDashes(addresses: readonly string[]): void {
   const flag = addresses.find((address) => address.startsWith('-'));
   if (flag === undefined) return;
-  throw new AgentError('INVALID_USAGE', `${JSON.stringify(flag)} is no address`);
+  throw new AgentError('INVALID_USAGE', `${JSON.stringify(flag)} is not an address`);
 }

@@ -2,8 +2,8 @@ import { booleanFlags, type FlagSpec, valueFlags } from '@konsul/runtime/command
 
 /** The flags of every command that sends requests to an agent. */
 export const clientFlags: readonly FlagSpec[] = valueFlags({
-  'ca-file': 'File of certificate authorities to trust.',
-  'ca-path': 'Directory of certificate authorities to trust.',
+  'ca-file': 'File of CA certificates to trust.',
+  'ca-path': 'Directory of CA certificates to trust.',
   'client-cert': 'Client certificate to present to the agent.',
   'client-key': 'Private key of the client certificate.',
   'http-addr': 'Address of the agent, for example http://127.0.0.1:8500.',

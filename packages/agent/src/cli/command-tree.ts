@@ -229,7 +229,7 @@ export const commandTree: AgentCommands = {
     load: async () => (await import('./commands/agent.js')).agentCommand,
   },
   backup: { synopsis: 'Saves and restores the state of the servers', children: backup },
-  catalog: { synopsis: 'Reads the catalogue', children: catalog },
+  catalog: { synopsis: 'Reads the catalog', children: catalog },
   cluster: { synopsis: 'Works with the servers of datacenters', children: cluster },
   completion: {
     synopsis: 'Makes a shell complete commands; needs konsul on the PATH, not an alias',
@@ -261,7 +261,7 @@ export const commandTree: AgentCommands = {
     load: async () => (await import('./commands/event.js')).event,
   },
   explain: {
-    synopsis: 'Says why something does not work, and what helps',
+    synopsis: 'Says why something does not work, and how to fix it',
     load: async () => (await import('./commands/explain.js')).explain,
   },
   'force-leave': {
@@ -357,7 +357,10 @@ export const commandTree: AgentCommands = {
     synopsis: 'Makes an agent read its configuration again',
     load: async () => (await import('./commands/reload.js')).reload,
   },
-  rollout: { synopsis: 'Changes global data in waves, with a way back', children: rolloutCommands },
+  rollout: {
+    synopsis: 'Changes global data in waves, with automatic rollback',
+    children: rolloutCommands,
+  },
   rtt: {
     synopsis: 'Estimates the round-trip time between two nodes',
     load: async () => (await import('./commands/rtt.js')).rtt,

@@ -40,7 +40,7 @@ test('debug collects only the chosen data, and writes a folder with -archive=fal
 
 test.each([
   [['-duration=1s'], /^-duration must be a duration of at least 10s, got 1s/],
-  [['-capture=pprof'], /^There are no profiles of Go/],
+  [['-capture=pprof'], /^There are no Go profiles/],
   [['-capture=log'], /^-capture must be one of agent, host, members, metrics, logs, got log/],
 ])('debug %j is refused', async (flags, reason) => {
   expect((await new FakeHost(answers).run('debug', ...flags)).stderr).toMatch(reason);

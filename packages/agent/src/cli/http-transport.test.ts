@@ -79,7 +79,7 @@ test('a certificate that the agent refuses is named in the error', async () => {
   const certFile = await saved('cli.pem', certificatePem);
   const keyFile = await saved('cli-key.pem', privateKeyPem);
   await expect(ask('https', { certFile, keyFile })).rejects.toThrow(
-    `it accepts no certificate that has expired or is of an authority unknown to it, as ${certFile} may be`,
+    `it accepts no certificate that has expired or comes from a CA that it does not trust, as ${certFile} may be`,
   );
 });
 

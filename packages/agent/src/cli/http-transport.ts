@@ -239,7 +239,7 @@ function reasonOf({ url, tls }: HttpRequest, cause: Error, proxy?: string): stri
   }
   // This error may mean that the server has `verify_incoming` and refuses the certificate.
   if (url.protocol === 'https:' && tls.certFile !== undefined && code === 'ECONNRESET') {
-    return `${url.host} ended the connection; it accepts no certificate that has expired or is of an authority unknown to it, as ${tls.certFile} may be`;
+    return `${url.host} ended the connection; it accepts no certificate that has expired or comes from a CA that it does not trust, as ${tls.certFile} may be`;
   }
   if (/alert certificate required/.test(cause.message)) {
     return `${url.host} asks for a certificate; give one with -client-cert and -client-key`;

@@ -30,7 +30,7 @@ describe('kv import', () => {
     const { code, stderr, sent } = await host.run('kv', 'import', '@dump.json');
     expect([code, sent.length]).toEqual([1, 0]);
     expect(stderr).toMatch(
-      /The data cannot be read: line 1, column 18 is no UTF-8 text \("ö" in Windows-1252\); save/,
+      /The data cannot be read: line 1, column 18 is not UTF-8 text \("ö" in Windows-1252\); save/,
     );
   });
 
@@ -83,7 +83,7 @@ describe('flags after other arguments', () => {
     const refused = await new FakeHost().run('join', '10.0.0.1', '--', '-wan');
     expect(refused).toMatchObject({
       code: 1,
-      stderr: expect.stringMatching(/^"-wan" is no address/),
+      stderr: expect.stringMatching(/^"-wan" is not an address/),
     });
   });
 

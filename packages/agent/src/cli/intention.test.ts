@@ -37,7 +37,7 @@ describe('intention', () => {
     const { stdout, sent } = await host.run('intention', 'create', '-file', 'a.json');
     expect([stdout, sent[1]?.body]).toEqual(['Created: web => db (deny)\n', '{"Action":"deny"}']);
     const refused = await host.run('intention', 'create', '-deny', '-file', 'a.json');
-    expect(refused.stderr).toContain('-deny has no place beside -file');
+    expect(refused.stderr).toContain('-deny cannot be combined with -file');
   });
 
   it('get, list and match print intentions', async () => {

@@ -28,7 +28,7 @@ test.each([
   ['-service=web', '-service needs an -upstream'],
   ['-service=web -upstream=db', '-upstream must be like db:9191'],
   ['-service=web -upstream=db:0', '-upstream must be like db:9191'],
-  ['-service=web -listen=:21000', '-listen and -service-addr belong together'],
+  ['-service=web -listen=:21000', '-listen and -service-addr must be given together'],
   ['-service=web -upstream=db:9191 -register', '-register needs -listen'],
 ])('connect proxy %s is refused before the agent is asked', async (flags, text) => {
   const { code, stderr, requests } = await new FakeHost().run(

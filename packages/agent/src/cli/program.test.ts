@@ -82,7 +82,7 @@ describe('members', () => {
     const { code, stderr, sent } = await run(memberAnswers, 'members', '-status=[a');
     expect({ code, sent }).toEqual({ code: 1, sent: [] });
     expect(stderr).toMatch(
-      /^-status is no regular expression: "\[a"; .*alive, leaving, left, failed/,
+      /^-status is not a regular expression: "\[a"; .*alive, leaving, left, failed/,
     );
   });
 

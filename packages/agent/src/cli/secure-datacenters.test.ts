@@ -120,7 +120,7 @@ describe('secure init -datacenter', () => {
     ['init -datacenter=../x', '-datacenter takes names of'],
     ['init -datacenter=dc2,', '-datacenter takes names of'],
     ['init -datacenter=', '-datacenter takes names of'],
-    ['init -datacenter=dc2 -services=*', 'whole names of services'],
+    ['init -datacenter=dc2 -services=*', 'exact names of services'],
     ['init -datacenter=dc2 -services=web,consul', 'Only servers register'],
     ['init -datacenter=dc2 -primary=dc3', '-primary needs konsul-dc3-server.json'],
     ['init -datacenter=dc2 -domain=acme', 'was written for the domain "consul"'],
@@ -145,7 +145,7 @@ describe('secure init -datacenter', () => {
     await expect(load(host, CLIENT, 'datacenter = "dc2"')).rejects.toThrow('was written for "dc1"');
     await expect(load(host, CLIENT, 'domain = "acme"')).rejects.toThrow('was written for "consul"');
     expect((await load(host, CLIENT, 'datacenter = "DC1"')).warnings).toEqual([]);
-    expect((await load(host, SERVER, '')).warnings[0]).toContain("holds the authority's key");
+    expect((await load(host, SERVER, '')).warnings[0]).toContain("holds the CA's key");
     const { certificatePem } = await issue(host, OTHER, 'dc2');
     host.files['/data/certificates/agent.pem'] = certificatePem + fileOf(host, OTHER).certificate;
     host.files['k.hcl'] = `security_file = "${SERVER}" data_dir = "/data" server = true`;
@@ -172,7 +172,7 @@ describe('secure federate', () => {
     await host.run('secure', 'federate', '-primary=dc1', SERVER, OTHER);
     expect(fileOf(host, OTHER).dns_token).toBeUndefined();
     expect(host.out).toContain(`${OTHER} has lost its token for DNS`);
-    expect(host.out).toContain(`${OTHER} has lost its own first token`);
+    expect(host.out).toContain(`${OTHER} no longer holds its own bootstrap token`);
     expect(host.out).not.toContain(`${SERVER} has lost`);
   });
 });

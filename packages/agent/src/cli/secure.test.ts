@@ -63,7 +63,7 @@ describe('secure init', () => {
     expect((await load(CLIENT, false)).warnings).toEqual([]);
     expect((await load(SERVER, true)).warnings).toEqual([]);
     const [warning] = (await load(SERVER, false)).warnings;
-    expect(warning).toContain("holds the authority's key");
+    expect(warning).toContain("holds the CA's key");
   });
 
   it('a file that was created anew by mistake is recognised as one of another cluster', async () => {
@@ -101,7 +101,7 @@ describe('secure init', () => {
 
   it.each([
     ['none.json', 'cannot be read'],
-    ['text.json', 'is no JSON'],
+    ['text.json', 'is not JSON'],
     ['other.json', 'security_file "other.json": gossip_key must be base64 of 16, 24 or 32 bytes'],
   ])(
     'security_file with %s leads to an error with the reason, but without secrets',

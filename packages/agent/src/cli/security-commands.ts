@@ -6,10 +6,10 @@ type AgentCommands = CommandTree<CommandContext>;
 
 export const tls: AgentCommands = {
   ca: {
-    synopsis: 'Works with the authority that signs the certificates of agents',
+    synopsis: 'Works with the CA that signs the certificates of agents',
     children: {
       create: {
-        synopsis: 'Creates a certificate authority',
+        synopsis: 'Creates a certificate authority (CA)',
         load: async () => (await import('./commands/tls/ca-create.js')).tlsCaCreate,
       },
     },
@@ -27,7 +27,7 @@ export const tls: AgentCommands = {
 
 export const connect: AgentCommands = {
   ca: {
-    synopsis: 'Works with the certificate authority',
+    synopsis: 'Works with the certificate authority (CA) of the service mesh',
     children: {
       'get-config': {
         synopsis: 'Shows how certificates are issued',
@@ -117,7 +117,7 @@ export const secure: AgentCommands = {
     load: async () => (await import('./commands/secure/move.js')).secureMove,
   },
   renew: {
-    synopsis: 'Renews the certificate authorities in the security files of datacenters',
+    synopsis: 'Renews the CAs in the security files of datacenters',
     load: async () => (await import('./commands/secure/renew.js')).secureRenew,
   },
   update: {

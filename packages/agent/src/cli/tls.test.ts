@@ -121,7 +121,7 @@ describe('tls cert create', () => {
     const { code, stderr } = await host.run('tls', 'cert', 'create', '-server', key);
     expect(code).toBe(1);
     expect(stderr).toContain(
-      'consul-agent-ca.pem and other-agent-ca-key.pem cannot sign: the key is not that of the certificate',
+      'consul-agent-ca.pem and other-agent-ca-key.pem cannot sign: the key does not match the certificate',
     );
     expect(Object.keys(host.files)).toHaveLength(4);
   });

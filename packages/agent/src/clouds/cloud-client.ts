@@ -127,7 +127,7 @@ export function jsonOf<T>(text: string, name: string): T {
   try {
     return JSON.parse(text) as T;
   } catch {
-    throw new Error(`${name} is no JSON`);
+    throw new Error(`${name} is not JSON`);
   }
 }
 

@@ -74,6 +74,6 @@ export async function findAddresses(
  */
 function withPort(address: string, port: number): string {
   const endpoint = parseEndpoint(address, port);
-  if (endpoint === undefined) throw new Error(`${JSON.stringify(address)} is no address`);
+  if (endpoint === undefined) throw new Error(`${JSON.stringify(address)} is not an address`);
   return endpoint.port === 0 ? endpoint.host : formatEndpoint(endpoint);
 }

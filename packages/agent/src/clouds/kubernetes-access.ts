@@ -61,7 +61,7 @@ export async function kubernetesAccess(
     }
     if (files.length > 0) return await ofKubeconfigs(files, client);
   }
-  if (!host) throw new Error('this is no pod, and there is no kubeconfig');
+  if (!host) throw new Error('this is not a pod, and there is no kubeconfig');
   return {
     server: `https://${formatEndpoint({ host, port: Number(port || 443) })}`,
     namespace: (await client.fileIfAny(`${ACCOUNT}/namespace`))?.trim() || 'default',
@@ -129,6 +129,6 @@ async function parseKubeconfig(path: string, text: string): Promise<KubeconfigFi
     return { path, config };
   } catch {
     // Do not pass on the parser's message: it quotes lines of the file, which may contain a key.
-    throw new Error(`${path} is no YAML`);
+    throw new Error(`${path} is not YAML`);
   }
 }

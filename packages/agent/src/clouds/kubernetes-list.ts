@@ -41,7 +41,7 @@ export async function listAll<Item>(
     const page = await readPage();
     // Any other answer with status 200 would count as an empty list.
     if (page?.items === undefined || !page.metadata?.resourceVersion) {
-      throw new KubernetesError(`${path}: the answer is no list of Kubernetes`, 200);
+      throw new KubernetesError(`${path}: the answer is not a Kubernetes list`, 200);
     }
     items.push(...(page.items ?? []));
     if (!page.metadata.continue) return { items, version: page.metadata.resourceVersion };

@@ -54,7 +54,7 @@ export function ownMachine(env: ProxyEnvironment): StreamingMachine {
     async readFile(path) {
       const file = await stat(path);
       if (file.isFile() && file.size <= BYTES_MAX) return decodeText(await readFile(path));
-      throw new Error(`${path} is no regular file of at most 16 MiB`);
+      throw new Error(`${path} is not a regular file of at most 16 MiB`);
     },
     stream,
     send: (call, signal) =>

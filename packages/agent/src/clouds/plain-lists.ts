@@ -61,6 +61,6 @@ export async function findInFile(
     (word) => !/^[\w.:%[\]-]+$/.test(word) || !parseEndpoint(word, 0),
   );
   if (wrong >= 0)
-    throw new Error(`entry ${wrong + 1} of ${path} is no address such as 10.0.0.1:8301`);
+    throw new Error(`entry ${wrong + 1} of ${path} is not an address such as 10.0.0.1:8301`);
   return addresses;
 }

@@ -45,7 +45,7 @@ export function keepServers(options: KeepServersOptions): Cancel {
       const reason = wasAlone ? 'no other server was known' : `${setting} has changed`;
       logger.info(`joined again, as ${reason}`, { joinedCount });
     },
-    onError: (error) => logger.warn(`nobody that ${setting} names answers`, { error }),
+    onError: (error) => logger.warn(`no server that ${setting} names answers`, { error }),
   });
   return stop;
 }

@@ -104,7 +104,10 @@ export class LeaderContact {
     if (hasState) this.#stored = await this.#recall();
     this.#hadState = hasState;
     const onError = (error: unknown): void =>
-      logger.warn('when the leader was last heard cannot be remembered', { file: FILE, error });
+      logger.warn('the time of the last contact with the leader cannot be saved', {
+        file: FILE,
+        error,
+      });
     const task = (): Promise<void> => this.#look();
     this.#repeater = createRepeater({ intervalMs: LOOK_INTERVAL_MS, clock, rng, task, onError });
   }
@@ -177,7 +180,10 @@ export class LeaderContact {
       // A time in the future tells nothing: the clock has been set back.
       return [last, ...(earlier ? [earlier] : [])].filter((one) => one.atMs <= wallMs);
     } catch (error) {
-      logger.warn('when the leader was last heard is not remembered', { file: FILE, error });
+      logger.warn('the time of the last contact with the leader is not saved', {
+        file: FILE,
+        error,
+      });
       return [];
     }
   }

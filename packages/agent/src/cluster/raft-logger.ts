@@ -8,7 +8,7 @@ const DIVERGED =
 const CURES: ReadonlyMap<unknown, string> = new Map([
   ...['no-leader', 'quorum-lost'].map((reason): [string, string] => [
     reason,
-    'if the other servers have a leader, this one is cut off or was removed; otherwise a majority of the servers must run and reach each other; if it is lost for good, see "konsul cluster recover -help"',
+    'if the other servers have a leader, this one is cut off or was removed; otherwise a majority of the servers must run and reach each other; if it is permanently lost, see "konsul cluster recover -help"',
   ]),
   ['storage-stalled', 'check the load and the health of the disk'],
   ['stays-learner', 'check that the server runs, and that its disk and its link keep up'],

@@ -293,7 +293,7 @@ export class Server {
   }
 
   #clusterUnknown(error: unknown): void {
-    this.#options.context.logger.error('which cluster this server belongs to could not be kept', {
+    this.#options.context.logger.error('the cluster id of this server could not be saved', {
       error,
     });
   }
@@ -352,7 +352,7 @@ export class Server {
         if (this.#founder.isDone) founding.stop();
         else await this.#founder.consider(() => this.lan.servers());
       },
-      onError: (error) => logger.warn('failed to found the cluster', { error }),
+      onError: (error) => logger.warn('failed to bootstrap the cluster', { error }),
     });
     const flood = createRepeater({
       intervalMs: FLOOD_INTERVAL_MS,

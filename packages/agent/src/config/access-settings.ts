@@ -9,12 +9,12 @@ export const aclFields = {
   ],
   defaultPolicy: [
     'text',
-    'Applies to requests that no rule covers. `allow` never grants the rights to read or manage access control itself.',
+    'Applies to requests that no rule covers. `allow` never grants the permissions to read or manage access control itself.',
     { default: 'allow', words: ['allow', 'deny'] },
   ],
   downPolicy: [
     'text',
-    'How a client agent treats a token whose cached rights are outdated or missing while no server answers. `allow` and `deny` decide all such requests. `extend-cache` keeps using cached rights, and applies `default_policy` to other tokens. `async-cache` does the same, and never waits for the refresh of cached rights.',
+    'How a client agent treats a token whose cached permissions are outdated or missing while no server answers. `allow` and `deny` decide all such requests. `extend-cache` keeps using cached permissions, and applies `default_policy` to other tokens. `async-cache` does the same, and never waits for the refresh of cached permissions.',
     { default: 'extend-cache', words: ['allow', 'deny', 'extend-cache', 'async-cache'] },
   ],
   enableTokenReplication: [
@@ -29,15 +29,15 @@ export const aclFields = {
     'flag',
     'Stores the tokens that `konsul acl set-agent-token` gives to this agent in the data directory, so that they survive a restart.',
   ],
-  enableKeyListPolicy: ['flag', 'Requires the right `list` for lists of keys.'],
+  enableKeyListPolicy: ['flag', 'Requires the permission `list` for lists of keys.'],
   isBootstrapDisabled: [
     'flag',
-    'On servers: refuse `konsul acl bootstrap`. The first token then comes from `tokens.initial_management`.',
+    'On servers: refuse `konsul acl bootstrap`. The bootstrap token then comes from `tokens.initial_management`.',
     { key: 'msp_disable_bootstrap', ignoresInvalid: true },
   ],
   tokenTtlMs: [
     'duration',
-    'How long a client caches the rights of a token. The shortest of `token_ttl`, `policy_ttl` and `role_ttl` applies.',
+    'How long a client caches the permissions of a token. The shortest of `token_ttl`, `policy_ttl` and `role_ttl` applies.',
     { default: '30s' },
   ],
   policyTtlMs: [
@@ -115,7 +115,7 @@ export type AutoEncryptSettings = SettingsOf<typeof autoEncryptFields>;
 export const aclTokenFields = {
   initialManagement: [
     'text',
-    'Secret of a token that may do everything. The leader creates the token.',
+    'Secret of the bootstrap token, which has all permissions. The leader creates the token.',
     { rule: 'secret' },
   ],
   initialAgent: [

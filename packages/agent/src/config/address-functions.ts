@@ -156,7 +156,7 @@ function attribute(entry: HostAddress, name: string): string {
     case 'type':
       return entry.isIpv6 ? 'IPv6' : 'IPv4';
     default:
-      throw new TemplateProblem(`"${name}" is no known attribute; address, name and type are`);
+      throw new TemplateProblem(`"${name}" is not a known attribute; use address, name or type`);
   }
 }
 
@@ -201,7 +201,7 @@ function orderOf(word: string, host: ConfigHost): Order {
         sign * attribute(one, name).localeCompare(attribute(other, name), 'en', { numeric: true });
     default:
       throw new TemplateProblem(
-        `"${word}" is no known sort order; address, default, name, port, private, size and type are`,
+        `"${word}" is not a known sort order; use address, default, name, port, private, size or type`,
       );
   }
 }
@@ -216,7 +216,7 @@ const RFC_NETWORKS: Readonly<Record<string, readonly string[]>> = {
 };
 
 function isInNetwork(address: string, network: string): boolean {
-  if (!ipaddr.isValidCIDR(network)) throw new TemplateProblem(`"${network}" is no network`);
+  if (!ipaddr.isValidCIDR(network)) throw new TemplateProblem(`"${network}" is not a network`);
   const [base, bits] = ipaddr.parseCIDR(network);
   const parsed = ipaddr.parse(address);
   return parsed.kind() === base.kind() && parsed.match([base, bits]);
@@ -260,7 +260,9 @@ const FLAGS: Readonly<Record<string, (entry: HostAddress) => boolean>> = {
 };
 
 function unknownFlag(flag: string): never {
-  throw new TemplateProblem(`"${flag}" is no known flag; ${Object.keys(FLAGS).join(', ')} are`);
+  throw new TemplateProblem(
+    `"${flag}" is not a known flag; use one of ${Object.keys(FLAGS).join(', ')}`,
+  );
 }
 
 function unknownRfc(number: string): never {

@@ -60,7 +60,7 @@ test.each([
     '{{ GetPrivateIP | math "address" "+1" }}',
     'is a template that cannot be filled in: "math" is not known here; include, exclude, sort, unique, limit, offset, attr, join are',
   ],
-  ['{{ GetPrivateIP', 'is a template without end'],
+  ['{{ GetPrivateIP', 'is a template that is not closed'],
   [
     '{{ with $x := GetPrivateIP }}',
     'is a template that cannot be filled in: "$x := GetPrivateIP" is not understood',
@@ -85,7 +85,7 @@ test.each([
 test('an unknown sort order is refused even if there is only one address', () => {
   expect(fillAddressTemplate('{{ GetAllInterfaces | limit 1 | sort "speed" }}', host)).toEqual({
     problem: expect.stringContaining(
-      '"speed" is no known sort order; address, default, name, port, private, size and type are',
+      '"speed" is not a known sort order; use address, default, name, port, private, size or type',
     ),
   });
 });

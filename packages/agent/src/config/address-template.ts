@@ -33,7 +33,7 @@ export function fillAddressTemplate(text: string, host: ConfigHost): FilledAddre
   if (!text.includes('{{')) return { text };
   try {
     const filled = text.replace(ACTION, (_, action: string) => evaluate(action, host)).trim();
-    if (filled.includes('{{')) return { problem: 'is a template without end' };
+    if (filled.includes('{{')) return { problem: 'is a template that is not closed' };
     if (filled === '') {
       const cause = describeAddresses(host);
       return {
@@ -66,7 +66,7 @@ function runStages(action: string, host: ConfigHost): string {
     const step = STEPS[name];
     if (step === undefined) throw unknown(name, STEPS);
     if (typeof value === 'string')
-      throw new TemplateProblem(`${name} needs interfaces, not a text`);
+      throw new TemplateProblem(`${name} needs interfaces, not a string`);
     value = step(value, args, host);
   }
   return typeof value === 'string' ? value : value.map(({ address }) => address).join(' ');

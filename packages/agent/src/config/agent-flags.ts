@@ -120,7 +120,7 @@ export const agentFlags: readonly AgentFlag[] = [
     ['serf-lan-allowed-cidrs', 'serf_lan_allowed_cidrs', 'Network that members may be in.'],
     ['serf-wan-allowed-cidrs', 'serf_wan_allowed_cidrs', 'Network that WAN members may be in.'],
   ]),
-  ...flags('pairs', [['node-meta', 'node_meta', 'key:value shown in the catalogue.']]),
+  ...flags('pairs', [['node-meta', 'node_meta', 'key:value shown in the catalog.']]),
 ];
 
 /**

@@ -27,7 +27,7 @@ export const identityFields = {
   ],
   awaitImport: [
     'flag',
-    "A datacenter that this server founds answers calls about data with 503 and SERVFAIL, until Consul's snapshot is imported. It has no effect on a datacenter that exists.",
+    "A datacenter that this server bootstraps answers calls about data with 503 and SERVFAIL, until Consul's snapshot is imported. It has no effect on a datacenter that exists.",
     { default: null, otherwise: "true if `data_dir` is Consul's" },
   ],
   isBootstrap: [
@@ -52,7 +52,7 @@ export const identityFields = {
   ],
   dataDirectory: [
     'text',
-    'Directory that keeps the state across restarts; required, except with `-dev`. In the data directory of Consul, the agent takes over its files and uses the folder `konsul`.',
+    'Directory that keeps the state across restarts; required, except with `-dev`. In the data directory of Consul, the agent takes over its files and uses the subdirectory `konsul`.',
     { key: 'data_dir' },
   ],
 } as const;
@@ -76,12 +76,12 @@ export const networkFields = {
   ],
   advertiseAddressIpv4: [
     'text',
-    "The node's IPv4 address in the catalogue; if not set, the advertised address is used.",
+    "The node's IPv4 address in the catalog; if not set, the advertised address is used.",
     { key: 'advertise_addr_ipv4', otherwise: '`advertise_addr`, if it is of this IP version' },
   ],
   advertiseAddressIpv6: [
     'text',
-    "The node's IPv6 address in the catalogue; if not set, the advertised address is used.",
+    "The node's IPv6 address in the catalog; if not set, the advertised address is used.",
     { key: 'advertise_addr_ipv6', otherwise: '`advertise_addr`, if it is of this IP version' },
   ],
   advertiseAddressWan: [
@@ -91,7 +91,7 @@ export const networkFields = {
   ],
   advertiseAddressWanIpv4: [
     'text',
-    'The IPv4 address for other datacenters, as the catalogue shows it.',
+    'The IPv4 address for other datacenters, as the catalog shows it.',
     {
       key: 'advertise_addr_wan_ipv4',
       otherwise: '`advertise_addr_wan`, if it is of this IP version',
@@ -99,7 +99,7 @@ export const networkFields = {
   ],
   advertiseAddressWanIpv6: [
     'text',
-    'The IPv6 address for other datacenters, as the catalogue shows it.',
+    'The IPv6 address for other datacenters, as the catalog shows it.',
     {
       key: 'advertise_addr_wan_ipv6',
       otherwise: '`advertise_addr_wan`, if it is of this IP version',
@@ -292,7 +292,7 @@ export const machineFields = {
   ],
   checkUpdateIntervalMs: [
     'duration',
-    'Longest delay before the new output of a check reaches the catalogue while its status stays the same; 0 sends at once.',
+    'Longest delay before the new output of a check reaches the catalog while its status stays the same; 0 sends at once.',
     { default: '5m' },
   ],
   discardCheckOutput: ['flag', 'Keep no output of checks.'],
@@ -347,7 +347,7 @@ export const machineFields = {
   ],
   disableRemoteExec: [
     'flag',
-    'Refuse to run what `exec` sends.',
+    'Refuse remote execution by `exec`.',
     {
       default: true,
       idle: 'the agent runs nothing that `exec` sends; use a watch of type `event`',

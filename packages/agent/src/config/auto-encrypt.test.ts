@@ -44,7 +44,7 @@ describe('auto_encrypt', () => {
     const config = await load(`auto_encrypt { tls = true } ${AUTHORITY} ${checks}`);
     expect(config.tls.https).toMatchObject({ certFile: GIVEN, keyFile: GIVEN });
     expect(config.warnings).toEqual([
-      'flag -hcl: tls.https: cert_file and key_file count only together; the certificate that the servers give is used',
+      'flag -hcl: tls.https: cert_file and key_file must be given together; the certificate from the servers is used',
     ]);
   });
 

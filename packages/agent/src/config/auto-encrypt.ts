@@ -76,7 +76,7 @@ export function checkAutoEncrypt(
   const isHalf = Boolean(https.certFile) !== Boolean(https.keyFile);
   if (isHalf && fetchedCertificate(settings) !== undefined) {
     const text =
-      'cert_file and key_file count only together; the certificate that the servers give is used';
+      'cert_file and key_file must be given together; the certificate from the servers is used';
     findings.warning('tls', 'tls.https', text);
   }
   warn(settings, internalRpc, findings);
@@ -97,7 +97,7 @@ function warn(
     warning(key, 'has no effect here, because auto_encrypt.tls is not true');
   }
   if (isIssuing && !verifyIncoming) {
-    const text = 'who has no certificate is let in as well, until verify_incoming is true';
+    const text = 'callers without a certificate are accepted, too, until verify_incoming is true';
     warning('auto_encrypt.allow_tls', text);
   }
   if (isIssuing && !connect.isEnabled) {

@@ -168,7 +168,7 @@ export function checkCertificateFiles(tls: TlsConfig, host: FileHost, findings: 
   const { cert, ca } = checkListenerFiles(tls.internalRpc, host, findings);
   if (cert !== undefined && ca !== undefined && !isIssued(cert, ca)) {
     const problem =
-      'no authority of ca_file has issued the certificate; agents that know no other refuse it';
+      'no CA in ca_file has issued the certificate; agents that trust only these CAs refuse it';
     findings.warning('tls', 'cert_file', problem);
   }
   // For HTTPS, do not check that `ca_file` has issued the certificate. The authority that callers
@@ -184,7 +184,7 @@ function checkListenerFiles(
   const { pem, problems, damagedCount } = readFiles(listener, host);
   for (const problem of problems) findings.problem('tls', problem.key, wordsOf(problem));
   if (damagedCount > 0 && pem.ca !== undefined) {
-    const text = `${damagedCount} of its certificates cannot be read, and nobody is trusted by them`;
+    const text = `${damagedCount} of its certificates cannot be read, and are ignored`;
     findings.warning('tls', 'ca_file', text);
   }
   if (pem.cert !== undefined && pem.key !== undefined) checkPair(pem, findings);
@@ -213,7 +213,7 @@ function checkPair(pem: ListenerPem, findings: Findings): void {
     const { own, authority } = ownChainOf(pem) ?? {};
     for (const one of [own, authority]) {
       if (one === undefined || lifeOf(one).notAfterMs >= systemClock.wallMs()) continue;
-      const name = one === own ? 'the certificate' : `its authority ${subjectText(one)}`;
+      const name = one === own ? 'the certificate' : `its CA ${subjectText(one)}`;
       findings.warning('tls', 'cert_file', `${name} has expired on ${one.validTo}`);
     }
   } catch (error) {

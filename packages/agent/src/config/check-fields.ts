@@ -22,7 +22,7 @@ export const checkFields = {
   body: ['text', 'Body of the HTTP request.'],
   expectedText: [
     'text',
-    'A text that the body of the HTTP answer must contain, with the same capitals.',
+    'A string that the body of the HTTP response must contain; case-sensitive.',
     { otherwise: 'any body' },
   ],
   disableRedirects: ['flag', 'Do not follow redirects.'],
@@ -57,7 +57,7 @@ export const checkFields = {
     'duration',
     'Time from the end of one run of the check to the start of the next; less than 1s counts as 1s.',
   ],
-  timeoutMs: ['duration', 'Time limit of one run.', { otherwise: '10s, and 30s for programs' }],
+  timeoutMs: ['duration', 'Timeout of one run.', { otherwise: '10s, and 30s for programs' }],
   successBeforePassing: ['count', 'Good results in a row before it passes.', { otherwise: '1' }],
   failuresBeforeWarning: [
     'count',

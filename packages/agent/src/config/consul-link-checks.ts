@@ -17,7 +17,7 @@ export function checkConsulLinks(settings: AgentSettings, findings: Findings): v
     const name = names[at] ?? '';
     if (name === '') problem('datacenter', 'must be given');
     else if (name === settings.datacenter.toLowerCase())
-      problem('datacenter', 'must be another one than this');
+      problem('datacenter', 'must differ from this');
     else if (names.indexOf(name) < at)
       problem('datacenter', `must be given once, "${name}" is repeated`);
     if (link.addresses.length === 0) problem('addresses', 'must be given');
@@ -34,6 +34,6 @@ export function checkConsulLinks(settings: AgentSettings, findings: Findings): v
     }
     if (link.token && link.tokenFile) problem('token', 'cannot be used with token_file');
     if (Boolean(link.certFile) !== Boolean(link.keyFile))
-      problem('cert_file', 'and key_file need each other');
+      problem('cert_file', 'and key_file must be given together');
   }
 }

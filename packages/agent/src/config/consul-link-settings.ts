@@ -7,7 +7,11 @@ export const consulLinkFields = {
     'texts',
     'The HTTP API of its agents, such as `https://10.2.0.1:8501`. They are tried in turn. Without a scheme, an address is HTTPS.',
   ],
-  caFile: ['text', 'The authorities of their certificates.', { otherwise: "Node's authorities" }],
+  caFile: [
+    'text',
+    'File of the CAs that sign their certificates.',
+    { otherwise: 'the CAs of Node.js' },
+  ],
   certFile: ['text', 'A certificate for agents that demand one.'],
   keyFile: ['text', 'The key of that certificate.'],
   serverName: [
@@ -28,7 +32,7 @@ export const consulLinkFields = {
   tokenFile: ['text', 'A file with that token, which may change.'],
   mirror: [
     'texts',
-    "The services of this datacenter to register in Consul's catalogue, with their health.",
+    "The services of this datacenter to register in Consul's catalog, with their health.",
   ],
   mergesNames: [
     'flag',

@@ -163,13 +163,14 @@ function checkHosts({ http }: AgentSettings, findings: Findings): void {
 function checkTelemetry({ telemetry }: AgentSettings, findings: Findings): void {
   for (const filter of telemetry.prefixFilter) {
     if (!/^[+-]./.test(filter)) {
-      const text = `must hold names begun by + or -, got ${JSON.stringify(filter)}`;
+      const text = `must hold names that begin with + or -, got ${JSON.stringify(filter)}`;
       findings.problem('telemetry', 'telemetry.prefix_filter', text);
     }
   }
   const { otlpEndpoint } = telemetry;
   if (otlpEndpoint !== undefined && otlpTracesUrl(otlpEndpoint) === undefined) {
-    const text = 'has no effect, because it is no host, host:port, or URL with http or https';
+    const text =
+      'has no effect, because it is not a host, a host:port, or a URL with http or https';
     findings.warning('telemetry', 'telemetry.otlp_endpoint', text);
   }
   const receivers = [

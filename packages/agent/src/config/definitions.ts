@@ -132,7 +132,8 @@ export function checkDefinitionProblem(check: CheckRegistration): string | undef
   const kinds = (isProbe ? 1 : 0) + (check.ttlMs === undefined ? 0 : 1) + (isAlias ? 1 : 0);
   if (kinds === 0)
     return 'type must be specified: ttl, http, tcp, udp, grpc, h2ping, args or alias';
-  if (kinds > 1) return 'only one of a TTL, an alias and something to look at may be given';
+  if (kinds > 1)
+    return 'only one of a TTL, an alias and a probe (such as http, tcp or args) may be given';
   if (check.ttlMs !== undefined && check.ttlMs <= 0) return 'TTL must be > 0 for TTL checks';
   if (isProbe && (check.intervalMs ?? 0) <= 0) {
     return 'Interval must be > 0 for Script, HTTP, H2PING, TCP, UDP or GRPC checks';
@@ -146,15 +147,15 @@ const EXPECTED_TEXT_LENGTH_MAX = 1024;
 function expectationProblem(check: CheckRegistration): string | undefined {
   const { expectedStatuses: statuses = [], expectedText: text = '' } = check;
   if (check.http === undefined && (statuses.length > 0 || text !== '')) {
-    return 'expected statuses and an expected text are only for HTTP checks';
+    return 'expected statuses and an expected string are only for HTTP checks';
   }
   const odd = statuses.find((status) => status < 200 || status > 599);
   if (odd !== undefined) return `an expected status must be from 200 to 599, got ${odd}`;
   if (text.length > EXPECTED_TEXT_LENGTH_MAX) {
-    return `the expected text must have at most ${EXPECTED_TEXT_LENGTH_MAX} characters, got ${text.length}`;
+    return `the expected string must have at most ${EXPECTED_TEXT_LENGTH_MAX} characters, got ${text.length}`;
   }
   const isHead = check.method?.toUpperCase() === 'HEAD';
   return isHead && text !== ''
-    ? 'a text is expected, but the answer to HEAD has no body'
+    ? 'an expected string cannot be used with HEAD, whose response has no body'
     : undefined;
 }

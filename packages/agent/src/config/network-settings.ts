@@ -154,7 +154,7 @@ export const dnsFields = {
   ],
   aRecordLimit: [
     'count',
-    'Largest number of A or AAAA records in the answer about a service; 0 is no limit. SRV answers are not affected.',
+    'Largest number of A or AAAA records in the answer about a service; 0 means no limit. SRV answers are not affected.',
     { max: 4096, isLenient: true },
   ],
   disableCompression: ['flag', 'Do not compress repeated names in responses.'],

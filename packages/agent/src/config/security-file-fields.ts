@@ -71,7 +71,7 @@ const privateKey = checked(
   (text) => isReadable(() => createPrivateKey(text)) && isSigningKey(text),
 );
 
-const secret = checked('must be a text that is not empty', (text) => text.trim() !== '');
+const secret = checked('must be a non-empty string', (text) => text.trim() !== '');
 
 const certificates = z.array(certificate, 'must be a list of certificates in PEM');
 
@@ -97,7 +97,7 @@ const common = {
   format: z.literal([1, 2], 'must be 1 or 2, the formats that this version reads'),
   role: z.enum(['server', 'client'], 'must be "server" or "client"'),
   gossip_key: gossip,
-  roots: certificates.min(1, 'must have one certificate at least'),
+  roots: certificates.min(1, 'must have at least one certificate'),
   bridges: certificates.default([]),
 };
 const signing = { certificate, key: privateKey };
@@ -168,7 +168,7 @@ export function readFields(document: unknown): ReadFields {
     new X509Certificate(file.certificate).checkPrivateKey(createPrivateKey(file.key));
   return isPair
     ? { file, problems: [], warnings }
-    : { problems: ['key is not the one of certificate; both are replaced together'], warnings };
+    : { problems: ['key does not match certificate; replace both together'], warnings };
 }
 
 /** The path as text, for example `roots[0]`. */

@@ -56,14 +56,10 @@ describe('a damaged field is reported in one line, with the reason', () => {
       ({ roots }) => ({ roots: [...roots, cut(roots[0] ?? '')] }),
       `roots[1] ${certificateProblem}`,
     ],
-    ['roots', () => ({ roots: [] }), 'roots must have one certificate at least'],
+    ['roots', () => ({ roots: [] }), 'roots must have at least one certificate'],
     ['bridges', () => ({ bridges: 'x' }), 'bridges must be a list of certificates in PEM'],
-    ['join token', () => ({ join_token: '' }), 'join_token must be a text that is not empty'],
-    [
-      'first token',
-      () => ({ management_token: 5 }),
-      'management_token must be a text that is not empty',
-    ],
+    ['join token', () => ({ join_token: '' }), 'join_token must be a non-empty string'],
+    ['first token', () => ({ management_token: 5 }), 'management_token must be a non-empty string'],
     [
       'quota',
       () => ({ tenant_max_bytes: -1 }),
@@ -77,7 +73,7 @@ describe('a damaged field is reported in one line, with the reason', () => {
 
   test('a key that does not belong to the certificate is refused', async () => {
     const text = JSON.stringify({ ...whole, key: await createKey() });
-    const problem = 'key is not the one of certificate; both are replaced together';
+    const problem = 'key does not match certificate; replace both together';
     expect(await reported(text)).toEqual(['refused', `${NAME}: ${problem}`]);
   });
 });
@@ -97,7 +93,7 @@ test('an unknown field leads to a warning, and the agent still starts', async ()
 test('a missing comma is reported with its line, without any content of the file', async () => {
   const text = JSON.stringify(whole, undefined, 2).replace('"server",', '"server"');
   const [, problem = ''] = await reported(text);
-  expect(problem).toMatch(/^security_file ".*" is no JSON: .*\(line 4 column 3\)$/);
+  expect(problem).toMatch(/^security_file ".*" is not JSON: .*\(line 4 column 3\)$/);
   expect(problem).not.toContain('secret');
   expect(problem).not.toContain('secure init');
 });
@@ -105,7 +101,7 @@ test('a missing comma is reported with its line, without any content of the file
 test('a file that everybody can read leads to a warning with the command that corrects it', async () => {
   const text = JSON.stringify(whole);
   expect(await reported(text)).toEqual([]);
-  const held = "the authority's key and the first token";
+  const held = "the CA's key and the bootstrap token";
   expect(await reported(text, true)).toEqual([
     `${NAME}: every user of this machine can read it, and with it ${held}; run: chmod o= "${PATH}"`,
   ]);

@@ -36,7 +36,7 @@ export function inspectSecurityFile(
   }
   if (host.isOpenToAll?.(path) !== true) return { file, warnings: reported };
   const held =
-    file.role === 'server' ? "the authority's key and the first token" : 'the keys to join with';
+    file.role === 'server' ? "the CA's key and the bootstrap token" : 'the keys to join with';
   const text = `every user of this machine can read it, and with it ${held}`;
   return {
     file,
@@ -58,7 +58,7 @@ function documentIn(path: string, { readText }: Pick<ConfigHost, 'readText'>): u
   try {
     return parseJsonDocument(text);
   } catch (error) {
-    return fail('is no JSON', error);
+    return fail('is not JSON', error);
   }
 }
 
@@ -82,7 +82,7 @@ export function misplaced(
     const text = `${name} is for client agents; a server needs the one that was written for servers`;
     throw new AgentError('INVALID_CONFIG', text);
   }
-  const held = "holds the authority's key and the first token, which only servers should have";
+  const held = "holds the CA's key and the bootstrap token, which only servers should have";
   return [`${name} ${held}; give this client the one that was written for clients`];
 }
 

@@ -107,7 +107,7 @@ export function hasBackupCommand({ command = [] }: Partial<BackupSettings>): boo
 export const globalDataFields = {
   maxBytes: [
     'count',
-    'Quota in bytes for the keys and values of all global data. Deletions, and writes that may revoke rights, are exempt. With 0 there is no quota, but the warning comes at 80 % of 1 GiB.',
+    'Quota in bytes for the keys and values of all global data. Deletions, and writes that may revoke permissions, are exempt. With 0 there is no quota, but the warning comes at 80 % of 1 GiB.',
     { isReloaded: true },
   ],
   maxItems: [
@@ -117,7 +117,7 @@ export const globalDataFields = {
   ],
   writesPerSecond: [
     'count',
-    'Global writes that one token may make in a second, from all datacenters together; 0 is no limit.',
+    'Global writes that one token may make in a second, from all datacenters together; 0 means no limit.',
     { isReloaded: true },
   ],
   history: [
@@ -142,7 +142,7 @@ export const globalDataFields = {
   ],
   returnHomeAfterMs: [
     'duration',
-    "An elected primary hands its role back to the federation's home once that has been reachable and in sync for this long. With 0 it keeps the role. Only the primary's setting counts, so give it to all voters.",
+    "An elected primary hands its role back to the home datacenter once that has been reachable and in sync for this long. With 0 it keeps the role. Only the primary's setting counts, so give it to all voters.",
     { default: '0s', isReloaded: true },
   ],
   durableWrites: [
@@ -163,7 +163,7 @@ export type GlobalDataSettings = SettingsOf<typeof globalDataFields>;
 export const limitFields = {
   httpMaxConnectionsPerClient: [
     'count',
-    'Connections to the HTTP API from one address, and likewise xDS streams; 0 is no limit.',
+    'Connections to the HTTP API from one address, and likewise xDS streams; 0 means no limit.',
     {
       key: 'http_max_conns_per_client',
       default: 200,
@@ -175,7 +175,7 @@ export const limitFields = {
   ],
   grpcMaxConnectionsPerClient: [
     'count',
-    'Connections to the ports of xDS from one address; 0 is no limit.',
+    'Connections to the ports of xDS from one address; 0 means no limit.',
     {
       key: 'grpc_max_conns_per_client',
       default: null,
@@ -198,12 +198,12 @@ export const limitFields = {
   ],
   rpcClientTimeoutMs: [
     'duration',
-    'Time limit of a request to a server, except for blocking queries. At `1m`, it grows while a large request or answer moves at 1 kB/s or more; any other value is strict.',
+    'Timeout of a request to a server, except for blocking queries. At `1m`, it grows while a large request or answer moves at 1 kB/s or more; any other value is strict.',
     { default: '1m', min: '1ms', isReloaded: true, isLenient: true },
   ],
   rpcMaxConnectionsPerClient: [
     'count',
-    'Connections to the server port from one address; 0 is no limit.',
+    'Connections to the server port from one address; 0 means no limit.',
     {
       key: 'rpc_max_conns_per_client',
       default: 100,
@@ -250,12 +250,12 @@ export const limitFields = {
   ],
   tenantMaxBytes: [
     'count',
-    "Quota in bytes for the keys that each tenant may write, with their values; 0 is no quota. Default: that of the server's security file, if it has one.",
+    "Quota in bytes for the keys that each tenant may write, with their values; 0 means no quota. Default: that of the server's security file, if it has one.",
     { isReloaded: true },
   ],
   tenantMaxTimePercent: [
     'count',
-    "Percentage of a server's time that the requests of each tenant may take; 100 is no limit.",
+    "Percentage of a server's time that the requests of each tenant may take; 100 means no limit.",
     { default: 50, min: 1, max: 100, isReloaded: true },
   ],
 } as const;

@@ -10,7 +10,7 @@ export const serviceFields = {
   // When true, tags in the catalogue are kept even if they differ from the agent's.
   enableTagOverride: [
     'flag',
-    'Lets other programs change the tags in the catalogue.',
+    'Lets other programs change the tags in the catalog.',
     { number: 12 },
   ],
 } as const;

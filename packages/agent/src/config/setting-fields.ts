@@ -92,6 +92,6 @@ export function defaultsOf<Table extends SettingTable>(table: Table): SettingsOf
  */
 export function durationOf(text: string): number {
   const ms = parseGoDurationMs(text);
-  if (ms === undefined) throw new RangeError(`${text} is no duration`);
+  if (ms === undefined) throw new RangeError(`${text} is not a duration`);
   return ms;
 }

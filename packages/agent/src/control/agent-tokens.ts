@@ -62,7 +62,7 @@ export class PersistedTokens implements AgentTokens {
       this.#set = readTokens(await disk.readFile(`${path}/${FILE}`));
     } catch {
       // Do not log the parser's message: it may contain a part of a token.
-      logger.error('tokens that the API has set cannot be read; the configured ones count', {
+      logger.error('tokens that the API has set cannot be read; the configured ones are used', {
         file: `${path}/${FILE}`,
       });
     }
@@ -83,7 +83,7 @@ export class PersistedTokens implements AgentTokens {
       await this.#save();
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
-      const detail = `in force, but a restart will not know of it: ${reason}`;
+      const detail = `in force, but will be lost at a restart: ${reason}`;
       throw new RequestError('INTERNAL', detail, { cause: error });
     }
   }
@@ -104,7 +104,9 @@ export class PersistedTokens implements AgentTokens {
     });
     for (const name of kept) {
       if (!given[name] || given[name] === this.#set[name]) continue;
-      logger.warn('a token that the API has set goes before the configured one', { token: name });
+      logger.warn('a token that was set through the API overrides the configured one', {
+        token: name,
+      });
     }
     this.#set = Object.fromEntries(kept.map((name) => [name, this.#set[name]]));
     return this.#withTokens(next);

@@ -30,7 +30,7 @@ export function takeEvents(lan: Pick<Serf, 'on'>, options: EventIntakeOptions): 
       return;
     }
     if (event.name === REMOTE_EXECUTION) {
-      logger.info('remote execution was asked for, and is not carried out', { id: event.id });
+      logger.info('remote execution was requested, but is not supported', { id: event.id });
       return;
     }
     const known = [...ownServices, ...services.services().values()];

@@ -40,8 +40,8 @@ test('a broken assumption of our own code is reported to the program that ends t
   source.emit('uncaughtException', new InvariantError('indices go up'));
   await expect(broken).resolves.toBeUndefined();
   expect(lines.map(({ message }) => message)).toEqual([
-    'an error that nobody caught; the agent goes on',
-    'an assumption of our own code is broken; exiting',
+    'an uncaught error; the agent continues',
+    'an internal assertion failed, which is a bug in Konsul; exiting',
   ]);
 });
 

@@ -48,12 +48,12 @@ export function guardProcess({ source, logger, clock }: LastGuardOptions): LastG
   const onError = (error: unknown): void => {
     const fields = fieldsOf(error);
     if (isInvariantError(error)) {
-      logger.error('an assumption of our own code is broken; exiting', fields);
+      logger.error('an internal assertion failed, which is a bug in Konsul; exiting', fields);
       reportBroken();
       return;
     }
     // Limit the log lines: the same error may come with every packet.
-    log.warn(String(fields['stack']), 'an error that nobody caught; the agent goes on', fields);
+    log.warn(String(fields['stack']), 'an uncaught error; the agent continues', fields);
   };
   source.on('uncaughtException', onError);
   source.on('unhandledRejection', onError);

@@ -35,7 +35,7 @@ test('the phases are reported in order, and a failure is logged once', async () 
   await notify?.('stopping');
   await notify?.('stopping');
   expect(warnings).toEqual([
-    'systemd cannot be told how far the agent is; without that use Type=simple',
+    'systemd cannot be notified that the agent is ready; use Type=simple in the unit',
   ]);
 });
 

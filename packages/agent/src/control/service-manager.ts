@@ -47,7 +47,8 @@ export function createServiceManager(
       await run('systemd-notify', message);
     } catch (error) {
       if (!hasFailed) {
-        const message = 'systemd cannot be told how far the agent is; without that use Type=simple';
+        const message =
+          'systemd cannot be notified that the agent is ready; use Type=simple in the unit';
         logger.warn(message, { phase, error });
       }
       hasFailed = true;

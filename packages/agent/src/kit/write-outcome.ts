@@ -12,7 +12,10 @@ export function outcomeOf(result: CommandResult): boolean | CommandFailure {
     case 'value':
       return result.value !== false;
     case 'ignored':
-      return commandFailure('MALFORMED', 'the leader does not know this command');
+      return commandFailure(
+        'MALFORMED',
+        'the leader does not know this command; upgrade the servers',
+      );
     case 'failure':
       return result;
   }

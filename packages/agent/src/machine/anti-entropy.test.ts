@@ -377,7 +377,7 @@ describe('a refused call to the catalogue', () => {
     refuse('DENIED');
     await local.registerService(registrationOf({ service: 'bad' }));
     await rig.pass(600_000);
-    expect(reported).toEqual(['the catalogue refused a registration']);
+    expect(reported).toEqual(['the catalog refused a registration']);
     local.tokensChanged();
     await rig.pass(1);
     expect(reported).toHaveLength(2);

@@ -192,7 +192,7 @@ async function loadPersistedServices(
 ): Promise<void> {
   for (const { service, token } of persisted.services) {
     if (registry.state.services.has(service.id)) {
-      logger.debug('a configured service takes the place of a registered one', {
+      logger.debug('a configured service replaces a registered one', {
         service: service.id,
       });
       await store.removeService(service.id);
@@ -223,7 +223,7 @@ async function loadPersistedChecks(
     const record = maker.ofStoredCheck(found);
     const isReplaced = known && (typeof record === 'string' || !collides(record, known));
     if (isReplaced || found.origin === 'file' || isOrphan) {
-      logger.debug('removing a registered check that has no place any more', { check: id });
+      logger.debug('removing a registered check that no longer applies', { check: id });
       await store.removeCheck(id);
       continue;
     }

@@ -301,7 +301,7 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
       await Promise.all(writes);
     } catch (error) {
       this.#reportUnsaved();
-      const detail = `in force, but a restart will not know of it: ${reasonOf(error)}`;
+      const detail = `in force, but will be lost at a restart: ${reasonOf(error)}`;
       throw new RequestError('INTERNAL', detail, { cause: error });
     }
   }

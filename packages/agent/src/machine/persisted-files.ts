@@ -195,7 +195,7 @@ export function readPersistedCheck(bytes: Uint8Array): PersistedCheck {
 
 function read<Content>(schema: z.ZodType<Content>, bytes: Uint8Array): Content {
   const content = jsonOf(bytes);
-  if (content === undefined) throw new Error('its file is no valid JSON');
+  if (content === undefined) throw new Error('its file is not valid JSON');
   const parsed = schema.safeParse(content);
   if (parsed.success) return parsed.data;
   const issues = parsed.error.issues.map(({ path, message }) => `${path.join('.')}: ${message}`);

@@ -41,7 +41,7 @@ test('an unreadable file is skipped, listed and not changed', async () => {
   expect(await portsOf(disk)).toEqual(new Map([['web', 1]]));
   await store.load();
   expect(store.unread.files).toMatchObject([
-    { path: `${path}/services/broken.json`, reason: 'its file is no valid JSON' },
+    { path: `${path}/services/broken.json`, reason: 'its file is not valid JSON' },
     { path: `${path}/services/later.json`, reason: expect.stringContaining('formatVersion') },
   ]);
   const names = await disk.list(`${path}/services`);

@@ -27,6 +27,6 @@ test.each<[Partial<CheckRegistration>, string]>([
 test('a check cannot have both a TTL and a probe', () => {
   const check = { name: 'c', ttlMs: 1000, http: 'http://a/', intervalMs: 1000 };
   expect(maker.ofCheck(check, '', 'api')).toBe(
-    'Invalid check: only one of a TTL, an alias and something to look at may be given',
+    'Invalid check: only one of a TTL, an alias and a probe (such as http, tcp or args) may be given',
   );
 });

@@ -105,7 +105,7 @@ function checkProblem(
   if (tableKey(id) === tableKey(SERF_CHECK_ID))
     return `Invalid check: ID "${id}" belongs to gossip`;
   if (Object.keys(check.header ?? {}).includes('__proto__')) {
-    return 'Invalid check: "__proto__" is no header';
+    return 'Invalid check: "__proto__" is not a header';
   }
   if (check.args === undefined) {
     return check.dockerContainerId === undefined

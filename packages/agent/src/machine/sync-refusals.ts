@@ -19,8 +19,7 @@ interface Entry extends Item, Refusal {
 const CONSEQUENCES: Readonly<Record<Refusal['health'], string>> = {
   unaffected: '',
   current: 'Its health is written with another token of the agent. ',
-  limited:
-    "The catalogue lacks it or has another status, which the agent's token may not correct. ",
+  limited: "The catalog lacks it or has another status, which the agent's token may not correct. ",
   lost: 'Its health cannot be written. ',
 };
 
@@ -51,7 +50,7 @@ export class SyncRefusals {
       this.#entries.set(key, { operation, isLogged: true, ...item, ...refusal });
       if (last?.isLogged && last.error.detail === error.detail) continue;
       const fields = { error, operation: operation.type, [item.kind]: item.id };
-      this.#logger.warn('the catalogue refused a registration', fields);
+      this.#logger.warn('the catalog refused a registration', fields);
     }
   }
 

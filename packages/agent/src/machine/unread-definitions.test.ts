@@ -125,8 +125,8 @@ describe.each([
   ['has lost the node', true],
 ])('when the catalogue %s, an instance is critical and stays registered', (_, isLost) => {
   test.each([
-    ['is cut short', (text: string) => text.slice(0, 110), 'no valid JSON'],
-    ['is empty', () => '', isLost ? 'may be its own' : 'no valid JSON'],
+    ['is cut short', (text: string) => text.slice(0, 110), 'not valid JSON'],
+    ['is empty', () => '', isLost ? 'may be its own' : 'not valid JSON'],
     [
       'is of a later format',
       (text: string) => text.replace('Version": 1', 'Version": 9'),
@@ -207,7 +207,7 @@ describe('when the disk has no room for a check', () => {
     for (const service of ['new', 'web']) {
       const registration = registrationOf({ service }, [{ ttlMs: 1000 }]);
       const isDone = local.registerService({ ...registration, replaceExistingChecks: true });
-      await expect(isDone).rejects.toThrow('a restart will not know of it');
+      await expect(isDone).rejects.toThrow('will be lost at a restart');
     }
     await local.stop();
     await restart();

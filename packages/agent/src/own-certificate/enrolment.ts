@@ -126,7 +126,7 @@ export class Enrolment implements ClientIdentity {
     cluster.lan.on('query', (query) => {
       if (query.name !== ROOT_QUERY) return;
       this.#answerRoots(query).catch((error: unknown) =>
-        this.#world.logger.debug('a question about the roots stays unanswered', { error }),
+        this.#world.logger.debug('a request for the root certificates got no answer', { error }),
       );
     });
     return requester;

@@ -42,7 +42,7 @@ export async function refuseForeignSecurity(
   if (isDeepStrictEqual(running, security)) return;
   const name = `security_file ${JSON.stringify(securityFile)}`;
   const refuse = (reason: string): never => {
-    const text = `${reason}. The former one stays in force; to take this one all the same, restart the agent or, if the servers still accept it, run: konsul reload -force`;
+    const text = `${reason}. The old one stays in force; to use this one anyway, restart the agent or, if the servers still accept it, run: konsul reload -force`;
     throw new AgentError('INVALID_CONFIG', text);
   };
   if (security.datacenter !== undefined && security.datacenter !== agent.config.datacenter) {

@@ -34,13 +34,13 @@ export interface ConditionKind {
 }
 
 export const ONE_CLUSTER =
-  'A server with bootstrap_expect = 1 founds a cluster of its own. Choose the cluster whose data you keep. On each server of the other one, stop the agent, empty its data directory, remove bootstrap_expect and bootstrap, and start it again. If both are meant to exist, take the addresses of each out of retry_join and retry_join_wan of the other.';
+  'A server with bootstrap_expect = 1 bootstraps a cluster of its own. Choose the cluster whose data you keep. On each server of the other one, stop the agent, empty its data directory, remove bootstrap_expect and bootstrap, and start it again. If both are meant to exist, take the addresses of each out of retry_join and retry_join_wan of the other.';
 export const CHOOSE_CLUSTER =
   'Find the real cluster by its addresses in "konsul datacenter clusters", and stop the other. Restore a test copy with -isolated, and a second site under a datacenter name of its own. Only if the real cluster is not the admitted one, run "konsul datacenter admit DATACENTER CLUSTER", best in another datacenter. That shuts out all other clusters of that name, also the admitted one, and deletes nothing.';
 export const NEW_ADDRESS =
-  'Restart the agent there, after you have corrected bind_addr and advertise_addr if they name the former address. Or give the machine that address again.';
+  'Restart the agent there, after you have corrected bind_addr and advertise_addr if they name the old address. Or give the machine that address again.';
 const NEW_AUTHORITY =
-  'Renew or replace the authority, and issue the certificates below it again; a new certificate from the old authority does not help. With the security files of one datacenter, run "konsul secure renew FILE" beside konsul-root.json, with -new-root if the root ends. Otherwise update ca_file and cert_file, or the security files. Then reload the agents. Remove an authority that is not in use.';
+  'Renew or replace the CA, and issue the certificates below it again; a new certificate from the old CA does not help. With the security files of one datacenter, run "konsul secure renew FILE" beside konsul-root.json, with -new-root if the root expires. Otherwise update ca_file and cert_file, or the security files. Then reload the agents. Remove a CA that is not in use.';
 const NEW_CERTIFICATE = 'Issue a new certificate (konsul tls cert create) and reload the agent.';
 const MORE_HEAP =
   'Delete keys, services or tokens that are not needed, or restart the servers one by one with more memory or a higher --max-old-space-size in NODE_OPTIONS.';
@@ -53,7 +53,7 @@ const NEW_ROOT = 'Make a new root: run "konsul connect ca rotate" in the primary
 export const conditionKinds = {
   'node-conflict': {
     text: 'is in conflict: two machines claim one node, and the later one is refused',
-    cure: 'Stop the agent of the later machine, empty its data directory, and start it with a node_name and node_id of its own. A machine that was only renamed or moved gets in by itself.',
+    cure: 'Stop the agent of the later machine, empty its data directory, and start it with a node_name and node_id of its own. A machine that was only renamed or moved is admitted automatically.',
     afterMs: 10_000,
     lifetimeMs: 300_000,
   },
@@ -86,12 +86,12 @@ export const conditionKinds = {
   },
   'machine-refused': {
     text: 'is refused',
-    cure: 'A rebuilt machine gets in by itself once its name is free. For any other, follow the evidence; "konsul machine list" shows all of them.',
+    cure: 'A rebuilt machine is admitted automatically once its name is free. For any other, follow the evidence; "konsul machine list" shows all of them.',
     lifetimeMs: 30_000,
     isRoutine: true,
   },
   'authority-expired': {
-    text: 'depends on a certificate authority that has expired',
+    text: 'depends on a CA that has expired',
     cure: NEW_AUTHORITY as string,
   },
   'cert-file-expired': {
@@ -126,31 +126,31 @@ export const conditionKinds = {
     namesDatacenters: true,
   },
   'health-out-of-date': {
-    text: 'cannot update the catalogue, so the health of its services is out of date',
-    cure: 'Let the agent reach the server port (ports.server), and give it the present security_file of its datacenter or, without such files, an agent token with node:write. Until then callers get its instances as they last were.',
+    text: 'cannot update the catalog, so the health of its services is out of date',
+    cure: 'Let the agent reach the server port (ports.server), and give it the current security_file of its datacenter or, without such files, an agent token with node:write. Until then callers get its instances as they last were.',
     afterMs: 10_000,
     affectsServices: true,
     namesDatacenters: true,
   },
   'registration-refused': {
-    text: 'is refused by the catalogue',
-    cure: 'If machines may not register this service, list it: "konsul machine services add NAME". Otherwise register it again with a token that may write it, or give its token that right. The node and its own checks need an agent token with node:write.',
+    text: 'is refused by the catalog',
+    cure: 'If machines may not register this service, list it: "konsul machine services add NAME". Otherwise register it again with a token that may write it, or give its token that permission. The node and its own checks need an agent token with node:write.',
     afterMs: 5000,
   },
   'certificate-renewal-failing': {
     text: 'cannot renew its certificate',
-    cure: 'Fix the problem that the evidence names. A client agent needs a server and a valid token, and every agent a valid authority and a writable data directory.',
+    cure: 'Fix the problem that the evidence names. A client agent needs a server and a valid token, and every agent a valid CA and a writable data directory.',
     afterMs: 20_000,
     namesDatacenters: true,
   },
   'service-root-key-missing': {
     text: 'cannot reach the key of the supplied root for services, so no datacenter gets a new intermediate',
-    cure: 'Bring back the datacenter that holds the key. Or, in the primary datacenter, supply the same root and key again with "konsul connect ca set-config", supply another root, or run "konsul connect ca rotate -force-without-cross-signing", which breaks connections until all services have new certificates. Konsul does not replace a supplied root by itself.',
+    cure: 'Bring back the datacenter that holds the key. Or, in the primary datacenter, supply the same root and key again with "konsul connect ca set-config", supply another root, or run "konsul connect ca rotate -force-without-cross-signing", which breaks connections until all services have new certificates. Konsul does not replace a supplied root automatically.',
     namesDatacenters: true,
   },
   'service-authority-failing': {
-    text: 'cannot get or renew the authority for services',
-    cure: 'Let the leader reach the primary datacenter, with a valid acl.tokens.replication, and let the primary reach the datacenter that holds the key of the root. The leader then renews the authority by itself.',
+    text: 'cannot get or renew the CA for services',
+    cure: 'Let the leader reach the primary datacenter, with a valid acl.tokens.replication, and let the primary reach the datacenter that holds the key of the root. The leader then renews the CA automatically.',
     afterMs: 20_000,
     namesDatacenters: true,
   },
@@ -161,7 +161,7 @@ export const conditionKinds = {
     namesDatacenters: true,
   },
   'authority-expiring': {
-    text: 'depends on a certificate authority that expires soon',
+    text: 'depends on a CA that expires soon',
     cure: NEW_AUTHORITY as string,
   },
   'cert-file-expiring': {
@@ -174,12 +174,12 @@ export const conditionKinds = {
   },
   'awaiting-import': {
     text: "leads a datacenter that waits for Consul's data",
-    cure: 'Run konsul snapshot import with the snapshot of Consul, or konsul migrate start-empty to do without.',
+    cure: 'Run konsul snapshot import with the snapshot of Consul, or konsul migrate start-empty to start without that data.',
   },
   'consul-link-failing': {
     text: 'is a link to Consul that fails, so the mirror there keeps its last state',
     hiddenSubject: 'one of the links',
-    cure: "Fix the problem that the evidence names: the link's addresses, its authority, or the rights of its token.",
+    cure: "Fix the problem that the evidence names: the link's addresses, its CA, or the permissions of its token.",
     afterMs: 10_000,
     namesDatacenters: true,
   },
@@ -192,7 +192,7 @@ export const conditionKinds = {
   'mirror-unreachable': {
     text: "is a mirror's copy that grows old, because its source does not answer",
     hiddenSubject: 'a folder of keys',
-    cure: 'The copy keeps its keys, and catches up by itself. "konsul explain DATACENTER" says why the source does not answer. If it is gone for good, delete the copy with "konsul mirror delete".',
+    cure: 'The copy keeps its keys, and catches up automatically. "konsul explain DATACENTER" says why the source does not answer. If it is permanently gone, delete the copy with "konsul mirror delete".',
     afterMs: 10_000,
     namesDatacenters: true,
   },
@@ -215,7 +215,7 @@ export const conditionKinds = {
     cure: 'Synchronise the clocks by NTP. Until then certificates and tokens may be refused.',
   },
   'reload-failed': {
-    text: 'has refused its new configuration, and runs with the former one',
+    text: 'has refused its new configuration, and runs with the old one',
     cure: 'Correct the configuration (konsul validate), and reload. The agent may not start with the files as they are.',
   },
   'reload-needed': {
@@ -229,7 +229,7 @@ export const conditionKinds = {
   },
   'limit-reached': {
     text: 'has refused requests in the last minute',
-    cure: 'Raise the limit, or let the callers send less.',
+    cure: 'Raise the limit that the evidence names, or let the callers send fewer requests.',
     lifetimeMs: 60_000,
   },
   'recursors-failing': {
@@ -241,14 +241,14 @@ export const conditionKinds = {
   },
   'dns-stale-answers': {
     text: 'is resolved from last known DNS answers, because its lookups get no answer',
-    cure: 'Restore the servers of that datacenter, or the way to them. Until then, callers may get instances that have stopped. dns_config.cache_max_age limits the age of these answers.',
+    cure: 'Restore the servers of that datacenter, or the link to them. Until then, callers may get instances that have stopped. dns_config.cache_max_age limits the age of these answers.',
     hiddenSubject: 'a datacenter',
     lifetimeMs: 60_000,
     namesDatacenters: true,
   },
   'login-failing': {
     text: 'cannot check logins',
-    cure: "Let the leader reach the auth method's issuer, or correct its address and authority there.",
+    cure: "Let the leader reach the auth method's issuer, or correct its address and CA there.",
     lifetimeMs: 300_000,
   },
   'proxy-incomplete': {
@@ -259,7 +259,7 @@ export const conditionKinds = {
   },
   'envoy-outdated': {
     text: 'does not run as it is configured',
-    cure: 'Fix the registration or config entry that the evidence names, or free the port. Envoy keeps the former form of a part that it refuses, but admits nobody while it refuses access rules.',
+    cure: 'Fix the registration or config entry that the evidence names, or free the port. Envoy keeps the previous version of a part that it refuses, but admits nobody while it refuses access rules.',
     namesDatacenters: true,
   },
   'watch-failing': {
@@ -299,7 +299,7 @@ export const conditionKinds = {
   'task-failing': {
     text: 'keeps failing',
     hiddenSubject: 'a task',
-    cure: 'Fix the problem that the evidence names. The agent tries again by itself.',
+    cure: 'Fix the problem that the evidence names. The agent tries again automatically.',
     afterMs: 20_000,
     namesDatacenters: true,
   },
@@ -317,7 +317,7 @@ export const conditionKinds = {
   },
   'service-removed': {
     text: 'was deregistered in the last hour, because a check stayed critical',
-    cure: 'Register it again, or reload the agent if a file defines it; it does not return by itself. To keep it during outages, raise or remove deregister_critical_service_after.',
+    cure: 'Register it again, or reload the agent if a file defines it; it does not return automatically. To keep it during outages, raise or remove deregister_critical_service_after.',
     lifetimeMs: 3_600_000,
     isRoutine: true,
     explainsAbsence: true,

@@ -8,7 +8,7 @@ const requests: readonly MetricDescription[] = [
     ['dns.query_time', 'Time to answer a DNS query.', 'transport'],
     ['dns.domain_query', "Time to answer a DNS query in the agent's domains.", 'node'],
     ['dns.ptr_query', 'Time to answer a reverse DNS query.', 'node'],
-    ['acl.ResolveToken', 'Time to find the rights of a token. Cached responses need none.'],
+    ['acl.ResolveToken', 'Time to find the permissions of a token. Cached responses need none.'],
     ['rpc.queue.wait', 'Time that a request has waited for its turn, if it had to wait.', 'queue'],
     ['runtime.event_loop_lag', 'Delay of a timer that a server sets four times a second.'],
   ]),
@@ -18,8 +18,8 @@ const requests: readonly MetricDescription[] = [
   ]),
   ...metrics('counter', '', [
     ['xds.refusals', 'xDS responses that Envoy or a gRPC client has refused.', 'type'],
-    ['acl.token.cache_hit', 'Tokens whose rights a client agent took from its cache.'],
-    ['acl.token.cache_miss', 'Tokens whose rights a client agent had to wait for.'],
+    ['acl.token.cache_hit', 'Tokens whose permissions a client agent took from its cache.'],
+    ['acl.token.cache_miss', 'Tokens whose permissions a client agent had to wait for.'],
     ['client.rpc', 'Requests that a client agent has sent to the servers.'],
     [
       'client.rpc.exceeded',
@@ -72,8 +72,8 @@ const requests: readonly MetricDescription[] = [
 
 const machine: readonly MetricDescription[] = [
   ...metrics('sample', 'ms', [
-    ['catalog.deregister', 'Time to take something out of the catalogue, on the leader.'],
-    ['catalog.register', 'Time to put something into the catalogue, on the leader.'],
+    ['catalog.deregister', 'Time to take something out of the catalog, on the leader.'],
+    ['catalog.register', 'Time to put something into the catalog, on the leader.'],
     ['acl.login', 'Time to verify a login and create its token, on the leader.'],
     ['acl.apply', 'Time for any write of access control, on the leader.'],
     ...['authmethod', 'bindingrule', 'policy', 'role', 'token'].flatMap((object) => [
@@ -81,8 +81,8 @@ const machine: readonly MetricDescription[] = [
       [`acl.${object}.delete`, 'Time to delete such an object, on the leader.'] as const,
     ]),
     ['kvs.apply', 'Time to write a key or to delete keys, on the leader.'],
-    ['leader.reconcile', 'Time in which the leader compared members with the catalogue.'],
-    ['local.sync', 'Time to bring services and checks of this agent into the catalogue.'],
+    ['leader.reconcile', 'Time in which the leader compared members with the catalog.'],
+    ['local.sync', 'Time to bring services and checks of this agent into the catalog.'],
     ['session.apply', 'Time to create or end a session, on the leader.'],
     ['session.renew', 'Time to renew a session, on the leader.'],
     ['txn.apply', 'Time to carry out a transaction that writes, on the leader.'],
@@ -95,7 +95,7 @@ const machine: readonly MetricDescription[] = [
     ],
     [
       'local.sync.failed',
-      'Failed attempts to bring services and checks of this agent into the catalogue.',
+      'Failed attempts to bring services and checks of this agent into the catalog.',
     ],
   ]),
   ...metrics('gauge', '', [
@@ -110,7 +110,7 @@ const machine: readonly MetricDescription[] = [
   ...metrics('gauge', 's', [
     [
       'agent.tls.cert.expiry',
-      'Remaining life of the certificates that this agent presents or trusts, or of an authority above them that ends sooner.',
+      'Remaining life of the certificates that this agent presents or trusts, or of a CA above them that expires sooner.',
       'file',
     ],
     [
@@ -143,9 +143,9 @@ const machine: readonly MetricDescription[] = [
     ],
     ['members.clients', 'Client agents that are alive, as a server sees them.', 'datacenter'],
     ['members.servers', 'Servers that are alive, as a server sees them.', 'datacenter'],
-    ['state.nodes', 'Nodes in the catalogue.', 'datacenter'],
-    ['state.services', 'Names of services in the catalogue.', 'datacenter'],
-    ['state.service_instances', 'Instances of services in the catalogue.', 'datacenter'],
+    ['state.nodes', 'Nodes in the catalog.', 'datacenter'],
+    ['state.services', 'Names of services in the catalog.', 'datacenter'],
+    ['state.service_instances', 'Instances of services in the catalog.', 'datacenter'],
     [
       'state.billable_service_instances',
       'Instances other than servers, proxies and gateways.',

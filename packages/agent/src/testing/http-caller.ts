@@ -31,14 +31,14 @@ const DEFAULT_TIMEOUT_MS = 660_000;
 const CONNECT_TIMEOUT_MS = 5000;
 
 const PATH = option.rule(
-  'a text that begins with /',
+  'a string that begins with /',
   (path) => typeof path === 'string' && path.startsWith('/'),
 );
 const OPTIONS = nestedOptions<ApiRequestOptions>({
   required: {},
   optional: {
     body: option.anything,
-    token: option.rule('a text', (token) => typeof token === 'string'),
+    token: option.rule('a string', (token) => typeof token === 'string'),
     headers: option.dictionary,
     timeoutMs: option.number(0, Number.POSITIVE_INFINITY),
     signal: option.methods<AbortSignal>('throwIfAborted'),

@@ -39,7 +39,7 @@ const RULES: OptionRules<RunWithFaultsOptions> = {
   },
 };
 const SCRIPT = option.rule(
-  'a script of faultScripts, or its text',
+  'a script of faultScripts, or its string form',
   (script) =>
     typeof script === 'string' || Array.isArray((script as FaultScript | undefined)?.faults),
 );

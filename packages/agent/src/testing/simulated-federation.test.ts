@@ -135,7 +135,7 @@ describe('a mistake of a test', () => {
   const server = () => federation.agent('dc1');
 
   test.each<[RegExp, () => Promise<unknown>]>([
-    [/path must be a text that begins with/, () => server().request('GET', 'v1/kv/a')],
+    [/path must be a string that begins with/, () => server().request('GET', 'v1/kv/a')],
     [/Name/, () => server().request('PUT', '/v1/kv/a', { Name: 'web' } as never)],
     [/record type.*SVR/, () => server().resolve('consul.service.consul', 'SVR')],
     [/duration of sleep/, () => federation.sleep('500' as never)],

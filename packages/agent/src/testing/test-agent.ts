@@ -44,7 +44,7 @@ const RULES: OptionRules<TestAgentOptions> = {
   required: {},
   optional: {
     acl: option.flag,
-    config: option.rule('a text in HCL', (value) => typeof value === 'string'),
+    config: option.rule('a string in HCL', (value) => typeof value === 'string'),
     onLog: option.callback,
   },
 };

@@ -54,7 +54,7 @@ describe('keys', () => {
       expect(await kv.delete(key, { cas: entry?.modifyIndex })).toBe(true);
       await expect(kv.deleteTree('/')).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
       await expect(kv.put('a', {} as string)).rejects.toThrow(
-        'value must be a text or a Uint8Array',
+        'value must be a string or a Uint8Array',
       );
       await kv.deleteTree('a/');
       expect([await kv.list('a'), await kv.keys('a'), await kv.get('a/b')]).toEqual([
@@ -308,14 +308,16 @@ describe('a lock', () => {
     inDatacenter(
       async ({ konsul, other, federation }) => {
         await konsul.kv.put('data', 'precious');
-        await expect(konsul.lock('data')).rejects.toThrow('the key "data" exists and is no lock');
+        await expect(konsul.lock('data')).rejects.toThrow(
+          'the key "data" exists and is not a lock',
+        );
         const short = konsul.lock('l', { ttl: '2s' });
         await expect(Promise.race([short, federation.sleep(1000)])).rejects.toThrow(
           /ttl is below the servers' session_ttl_min: .*between \[10s/,
         );
         const far = federation.agent('dc2').createClient();
         await far.kv.put('global/data', 'precious');
-        await expect(far.lock('global/data')).rejects.toThrow('exists and is no lock');
+        await expect(far.lock('global/data')).rejects.toThrow('exists and is not a lock');
         expect((await other.kv.get('data'))?.text).toBe('precious');
         expect(await other.call('GET /v1/session/list')).toEqual([]);
       },

@@ -104,5 +104,8 @@ test('konsul join asks the provider itself, also if the shell has split the quer
     expect(requests).toEqual(['PUT /v1/agent/join/10.0.0.1%3A7301', 'PUT /v1/agent/join/10.0.0.2']);
   }
   const { code, stderr } = await new FakeHost().run('join', `provider=file path="${folder}"`);
-  expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringContaining('no regular file') });
+  expect({ code, stderr }).toEqual({
+    code: 1,
+    stderr: expect.stringContaining('not a regular file'),
+  });
 });

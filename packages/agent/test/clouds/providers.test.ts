@@ -192,7 +192,7 @@ describe('gce', () => {
     ]);
     expect(await findBy('label_key=a label_value=b')).toEqual(['10.1.0.2']);
     await expect(findBy('tag_value=other')).rejects.toThrow('provider=gce: nothing matches');
-    await expect(findBy('tag_value=konsul', key.slice(1))).rejects.toThrow(/\/key is no JSON$/);
+    await expect(findBy('tag_value=konsul', key.slice(1))).rejects.toThrow(/\/key is not JSON$/);
   });
 
   test('takes project and token from the metadata service', async () => {
@@ -334,7 +334,7 @@ users: [{ name: u, user: { client-certificate-data: ${btoa(cert)}, client-key-da
     await expect(findBy(config.replace('null', '{ command: aws }'))).rejects.toThrow(
       'logs in by a program',
     );
-    await expect(findBy(`${config} ]`)).rejects.toThrow(/config is no YAML$/);
+    await expect(findBy(`${config} ]`)).rejects.toThrow(/config is not YAML$/);
   });
 });
 
@@ -373,7 +373,7 @@ test('file reads lines, lists and JSON, and quotes nothing of a wrong file', asy
     expect(await findIn(text)).toEqual(['[::1]:1', 'b.test']);
   }
   await expect(findIn('a\npassword=x')).rejects.toThrow(
-    /entry 2 of \/list is no address such as \S+$/,
+    /entry 2 of \/list is not an address such as \S+$/,
   );
   await expect(findIn('# nobody yet')).rejects.toThrow('nothing matches');
 });

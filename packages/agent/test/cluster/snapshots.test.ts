@@ -97,7 +97,7 @@ describe('a snapshot', () => {
     for (const agent of [server, client]) {
       // The log tells this comparison from the regular one, which follows a minute later.
       await eventually(async () => {
-        expect((await agent.log()).slice(logLengths.get(agent))).toMatch(/catalogue was restored/);
+        expect((await agent.log()).slice(logLengths.get(agent))).toMatch(/catalog was restored/);
         const found = await client.get(`/v1/catalog/service/${agent.name}`);
         expect(found).toMatchObject([{ Node: agent.name }]);
       });
@@ -125,7 +125,7 @@ describe('a snapshot', () => {
     await rebuilt.put('/v1/kv/fence', 'next');
     expect((await watcher).text).toBe('next');
     expect(await indexAt(rebuilt)).toBeGreaterThan(saved);
-    await eventually(async () => expect(await rebuilt.log()).toMatch(/catalogue was restored/));
+    await eventually(async () => expect(await rebuilt.log()).toMatch(/catalog was restored/));
     await eventually(async () => {
       expect(await rebuilt.get('/v1/catalog/service/own')).toMatchObject([
         { Address: rebuilt.host },

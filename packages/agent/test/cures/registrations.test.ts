@@ -256,8 +256,8 @@ test('a check that has not probed what callers get is pointed out, and is no fau
     await federation.sleep(5000);
     for (const [name, gap] of [
       ['web', `the address 10.7.0.1 of web on ${at}: its check probes ${address}`],
-      ['slow', `the health of slow on ${at}: the catalogue has no output of its check`],
-      ['db', 'the health of db on external: the catalogue has no output of its check'],
+      ['slow', `the health of slow on ${at}: the catalog has no output of its check`],
+      ['db', 'the health of db on external: the catalog has no output of its check'],
     ]) {
       const { code, stdout } = await explain(scenario, name);
       expect(stdout).toContain(`Not checked: ${gap}`);

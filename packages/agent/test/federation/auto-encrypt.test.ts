@@ -124,7 +124,10 @@ test('a caller without a certificate may ask for one, and can reach nothing else
   for (const method of [REQUEST_METHOD, 'konsul.other']) {
     const pool = poolFor(CERTIFICATE_PROTOCOL);
     await expect(pool.call(peer, method, question)).rejects.toMatchObject({
-      remote: { code: 'DENIED', message: expect.stringContaining('nothing but a certificate') },
+      remote: {
+        code: 'DENIED',
+        message: expect.stringContaining('may only request a certificate'),
+      },
     });
     await eventually(() => expect(pool.connectionCount).toBe(0));
   }

@@ -32,7 +32,7 @@ test('metric, check and condition follow the issuer in cert_file, until a reload
   };
   await expect.poll(check).toMatchObject({
     Status: 'warning',
-    Output: expect.stringContaining('authority of tls.internal_rpc.cert_file expires soon'),
+    Output: expect.stringContaining('CA of tls.internal_rpc.cert_file expires soon'),
   });
   expect(await daysLeft()).toBe(2);
   expect(server.log()).toMatch(/authority-expiring.*CN=middle/);

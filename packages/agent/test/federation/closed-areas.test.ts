@@ -189,7 +189,7 @@ test('explain, the list of services and an export show only what a token may rea
   expect(partly).not.toContain('hidden-1');
   const unknown = await explained('no-such-name', operator.SecretID);
   expect(unknown).toMatch(/^NAME cannot be judged with this token\..*lacks service:read/s);
-  expect(unknown).toContain('Give a token with the rights');
+  expect(unknown).toContain('Give a token with the permissions');
   for (const name of ['hidden-db', 'hidden-1']) {
     expect(await explained(name, operator.SecretID)).toBe(unknown);
   }

@@ -38,7 +38,9 @@ function expectOnly({ server, token }: Side, name: string, cause: string): Promi
 test.each([false, true])('an area that joins a gossip port; TLS: %s', async (isSecured) => {
   const [dc1, dc2] = await startBoth(isSecured);
   await createArea(dc2, `-peer-datacenter=dc1 -retry-join=${dc1.server.at('serf_lan')}`);
-  expect(await expectOnly(dc2, 'dc1', 'handshake-unanswered')).toContain('Several causes fit');
+  expect(await expectOnly(dc2, 'dc1', 'handshake-unanswered')).toContain(
+    'Check that the port is the server port',
+  );
 });
 
 test.each([false, true])('an area with a misspelt peer; TLS: %s', async (isSecured) => {

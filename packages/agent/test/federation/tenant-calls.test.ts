@@ -299,7 +299,9 @@ describe('a hub with tenants', () => {
 
     const ghost = await liar(server, 'ghost', 'hub');
     await ghost.join([address]).catch(() => undefined);
-    await eventually(() => expect(hub.operator.agent.log()).toContain("'ghost.hub' is no server"));
+    await eventually(() =>
+      expect(hub.operator.agent.log()).toContain("'ghost.hub' is not a server"),
+    );
     await ghost.stop();
 
     const asker = await liar(server, 'asker', 'alpha');

@@ -181,7 +181,7 @@ test('a tenant whose certificate comes straight from the root is reported', asyn
   );
   await eventually(async () => {
     const { stdout } = await konsul(hub, ROOT, 'explain acme');
-    expect(stdout).toMatch(/tenant-unbound.*is not from an authority of acme alone/s);
+    expect(stdout).toMatch(/tenant-unbound.*is not from a CA of acme alone/s);
   });
 });
 

@@ -332,7 +332,7 @@ describe('login', () => {
     expect(await said(login, { CONSUL_HTTP_TOKEN: 'nonsense' })).toBe('');
     const astray = login.replace('sink ', 'new/sink ');
     const { stderr } = await konsul(astray);
-    expect(stderr).toBe('There was no folder new: it was made for the token.\n');
+    expect(stderr).toBe('Created the directory new for the token.\n');
     const own = { CONSUL_HTTP_TOKEN: '', CONSUL_HTTP_TOKEN_FILE: 'sink' };
     expect(await said('acl token read -self', own)).toMatch(
       /^Description: {6}token created via login: {"pod":"p1"}\nLocal: {12}true\nAuth Method: {6}ci\n/m,

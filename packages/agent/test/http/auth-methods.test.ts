@@ -144,7 +144,7 @@ describe('an auth method', () => {
     [{ Config: {} }, 500, /exactly one of 'JWTValidationPubKeys', 'JWKSURL', or 'OIDCDisc/],
     [{ Config: { ...config, JWKSURL: 'https://x' } }, 500, /exactly one of/],
     [{ Config: { ...config, BoundAudience: [] } }, 500, /unknown field "BoundAudience"$/],
-    [{ Config: { JWTValidationPubKeys: ['x'] } }, 500, /JWTValidationPubKeys\[0\]: it is no pu/],
+    [{ Config: { JWTValidationPubKeys: ['x'] } }, 500, /JWTValidationPubKeys\[0\]: it is not a pu/],
     [{ Config: { JWKSURL: 'file:///x' } }, 500, /JWKSURL must begin with https/],
     [{ Config: { JWKSURL: 'https://x', JWKSCACert: 'x' } }, 500, /could not parse CA PEM/],
     [{ Config: { ...config, JWTSupportedAlgs: ['HS256'] } }, 500, /supported algorithm: HS256$/],
@@ -488,7 +488,10 @@ describe('a service account of Kubernetes', () => {
   test.each<[object, RegExp]>([
     [{ authenticated: false }, /^Kubernetes does not know it$/],
     [{ error: 'expired' }, /^Kubernetes says: expired$/],
-    [{ authenticated: true, user: { username: 'root' } }, /^it is of "root", who is no service/],
+    [
+      { authenticated: true, user: { username: 'root' } },
+      /^it is of "root", which is not a service/,
+    ],
   ])('is refused when the review says %j', async (review, reason) => {
     status = review;
     expect(await login(proof)).toEqual([403, REFUSED]);

@@ -251,7 +251,7 @@ describe('the listeners of the HTTP API', () => {
     expect(await getOverSocket(path)).toBe(200);
     const file = join(directory, 'cert.pem');
     await expect(listenersOf({ httpSockets: [file] }).start()).rejects.toThrow(
-      'there is a file that is no socket',
+      'there is a file that is not a socket',
     );
     expect(statSync(file).size).toBeGreaterThan(0);
   });

@@ -204,7 +204,7 @@ describe('web pages of other sites', () => {
       }
     });
     expect(logged).toEqual([
-      { from: '127.0.0.1', reason: expect.stringContaining('"consul.example.com" is no name') },
+      { from: '127.0.0.1', reason: expect.stringContaining('"consul.example.com" is not a name') },
     ]);
     expect(await statusWith(api, 'any token, without access control')).toBe(403);
   });

@@ -148,7 +148,7 @@ test('a Service that the catalogue refuses holds up no other, and keeps no old i
   kubernetes.putService('db', ['10.0.0.2']);
   const { code, stdout, stderr } = await once();
   expect([code, stdout]).toEqual([1, 'Instances: 1 written, 1 removed, 2 refused\n']);
-  expect(stderr).toContain('Service default/web: the catalogue refuses it: Permission denied');
+  expect(stderr).toContain('Service default/web: the catalog refuses it: Permission denied');
   expect(await catalogue(world)).toEqual(['db 10.0.0.2']);
 
   const { host, skipPause } = start(`${SYNC} -token=${token.SecretID}`);

@@ -7,7 +7,7 @@ import type { AclPermissions } from '../../src/request/access-rule.js';
 import { RequestError } from '../../src/request/request-error.js';
 
 const FAILING = { checkId: 'c', name: 'c', serviceId: 'pay', status: 'critical', output: 'full' };
-const WAITING = expect.stringContaining('hidden until a server tells');
+const WAITING = expect.stringContaining('hidden until a server confirms');
 const SHOWN = 'Aliased check "c" failing: full';
 const all = () => true;
 

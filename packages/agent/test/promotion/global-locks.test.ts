@@ -246,7 +246,7 @@ describe('a global lock', () => {
         [`${KEY}?acquire=${B}&ttl=25h`]: 'ttl must be 1s to 24h',
         [`${KEY}?acquire=${B}&ttl=soon`]: 'ttl must be a duration',
         [`${KEY}?acquire=${B}&renew=${B}`]: 'exactly one',
-        [`global/data?acquire=${B}`]: 'exists and is no lock',
+        [`global/data?acquire=${B}`]: 'exists and is not a lock',
       };
       for (const [path, text] of Object.entries(refusals)) {
         expect((await dc2.ask(`PUT global/lock/${path}`)).text).toContain(text);

@@ -10,7 +10,7 @@ export const TOPICS: Readonly<Record<string, string>> = {
   'agent-services': "an agent's services and checks",
   service: 'services and proxies',
   check: 'checks',
-  catalog: 'the catalogue',
+  catalog: 'the catalog',
   health: 'health',
   query: 'prepared queries',
   event: 'events',

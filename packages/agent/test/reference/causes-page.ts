@@ -13,7 +13,7 @@ const INTRODUCTION = `# Causes of failures
 konsul explain dc2
 \`\`\`
 
-The command prints each cause that it finds, with a cure and the evidence. Causes that can lead to others, such as a full
+The command prints each cause that it finds, with a fix and the evidence. Causes that can lead to others, such as a full
 disk, come first. The exit code is 1 if any cause is found, even if the datacenter, service or node still works. Without
 a name, the command examines the datacenter of the agent. It ends within 10 s; if the agent does not run or does not
 answer, it reports that as the cause.
@@ -37,7 +37,7 @@ results can have, and the connections that were tried. Lines "Not checked" name 
 | its \`service-resolver\` leads to no working instance | \`web does not work by DNS.\` | false |
 | all its proxies fail, or its splitter sends every call to no working proxy | \`web does not work through the service mesh.\` | false |
 | its router or splitter does so with some calls | \`web works, …, but some calls through the service mesh fail.\` | true |
-| the asked agent's DNS lacks a token, or the name is no DNS label | \`web works by HTTP, …, but not by DNS.\` | true; false if you ask for the DNS name |
+| the asked agent's DNS lacks a token, or the name is not a DNS label | \`web works by HTTP, …, but not by DNS.\` | true; false if you ask for the DNS name |
 | its instances fail, and its resolver finds others | \`web works by DNS, …, but not by HTTP.\` | true |
 | only other datacenters have healthy instances | \`web has no instance in this datacenter, …\` | true; false for a DNS name without an answer |
 | there is only [a note](#notes) | \`web works, …, if it is registered as intended.\` | true |
@@ -48,14 +48,14 @@ as working while its resolver redirects to an empty one, or while \`only_passing
 \`service:read\` for it; \`-datacenter\` examines the service there.
 
 The asked agent then follows the path of a caller on its machine. It looks the service up with the code and the token of
-its DNS server, and compares its own instances with the catalogue. So run the command where the caller or the instance
+its DNS server, and compares its own instances with the catalog. So run the command where the caller or the instance
 runs, and give it the caller's name, such as \`v2.web.service.dc2.consul\` or \`near-web.query.consul\`.
 In its own datacenter, the agent also checks the intentions of the service's upstreams,
 and of its own proxies' upstreams to the service. A name that only a prepared query or its template has is explained like that query's DNS name.
 
 The agent opens a TCP connection to instances that the token may read, or to their proxies in the mesh, and sends nothing:
 
-| command | route | instances | time limit | a failure is |
+| command | route | instances | timeout | a failure is |
 | --- | --- | --- | --- | --- |
 | default | \`?try-dial\` | 3 | 1 s | a note |
 | \`-dial\` | \`?dial\` | 16 | 2 s | a fault |
@@ -68,7 +68,7 @@ An area without \`-retry-join\` may wait for a future site, so its unknown peer 
 \`GET /v1/internal/explain/NAME\` returns the same as JSON. \`Working\` says whether the datacenter, service or node works, and \`Headline\` is the first line.
 Each item of \`Causes\` has the name of a cause (\`Cause\`), \`Subject\`, \`Text\`, \`Cure\` and \`Evidence\`. The names of the
 causes are stable, so programs can compare against them. \`Notes\` has items of the same form, and \`Checked\` and \`Unchecked\` have those lines. When any other
-request cannot reach another datacenter, its error text also names the cause and the cure, if the agent can tell the cause.
+request cannot reach another datacenter, its error text also names the cause and the fix, if the agent can tell the cause.
 
 ## All causes
 
@@ -92,7 +92,7 @@ it keeps new servers from the bootstrap (\`bootstrap-differs\`), or turns automa
 
 Client agents announce their values in the gossip tag \`cfg\`, so only their own datacenter compares them. Up to
 nine servers and nine datacenters are asked for theirs. A witness is not compared with other datacenters, since it is never the
-primary. A value that an agent does not report is no difference.
+primary. A value that an agent does not report does not count as a difference.
 `;
 
 const AMONG = {
@@ -134,15 +134,15 @@ function rowsOf(words: Words): string[][] {
 export function causesPage(): string {
   return [
     INTRODUCTION,
-    ...table(['cause', 'meaning', 'cure'], rowsOf({ ...causeTable, ...lookupCauses })),
+    ...table(['cause', 'meaning', 'fix'], rowsOf({ ...causeTable, ...lookupCauses })),
     NOTES,
-    ...table(['note', 'meaning', 'cure'], rowsOf(noteKinds)),
+    ...table(['note', 'meaning', 'fix'], rowsOf(noteKinds)),
     SETTINGS,
     ...table(
       ['setting', 'must agree among'],
       agreedSettings.map(({ key, among }) => [code(key), AMONG[among]]),
     ),
     CONDITIONS,
-    ...table(['condition', 'meaning', 'cure'], rowsOf(conditionKinds)),
+    ...table(['condition', 'meaning', 'fix'], rowsOf(conditionKinds)),
   ].join('\n');
 }

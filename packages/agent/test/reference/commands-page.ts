@@ -40,7 +40,7 @@ export async function commandsPage(): Promise<string> {
     '## Connection flags',
     '',
     ...flagTable(clientFlags),
-    'Without `-ca-file` and `-ca-path` (or `CONSUL_CACERT` and `CONSUL_CAPATH`), commands trust the certificate authorities',
+    'Without `-ca-file` and `-ca-path` (or `CONSUL_CACERT` and `CONSUL_CAPATH`), commands trust the CAs',
     'that the machine trusts. Commands follow the proxy variables `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY`, but never',
     'use a proxy for `localhost` or a loopback address.',
     '',

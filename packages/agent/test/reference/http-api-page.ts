@@ -16,7 +16,7 @@ In a route, a name with a colon such as \`:id\` stands for one segment of the pa
 other method that the table does not list for the route gets status 405.
 
 Without \`acl.enabled\`, the API needs no token: everyone who can reach it may read and write. With \`acl.enabled\`,
-callers need [these rights](http-permissions.md). [Two settings](configuration-blocks.md#http_config) restrict all callers, whatever
+callers need [these permissions](http-permissions.md). [Two settings](configuration-blocks.md#http_config) restrict all callers, whatever
 their token: \`http_config.allow_write_http_from\` accepts writes only from the listed networks, and
 \`http_config.block_endpoints\` refuses all requests to the listed path prefixes.
 `;

@@ -46,7 +46,7 @@ export const ownParameters: Readonly<Record<string, string>> = {
   'try-dial': 'Like `dial`, but for up to 3 instances, and a failure is only a note.',
   enable: '`true` begins the maintenance, `false` ends it.',
   epoch: 'Make the change only if the federation is at this epoch.',
-  expanded: 'Also return the policies and roles that give the token its rights.',
+  expanded: 'Also return the policies and roles that give the token its permissions.',
   failover:
     'Datacenters, separated by commas. If the local datacenter has no healthy instance, the answer comes from the first listed one that has. If empty, the datacenters that the service itself names are used.',
   filter: 'Only items that match this expression.',
@@ -77,7 +77,7 @@ export const ownParameters: Readonly<Record<string, string>> = {
   pool: 'Only this pool of the local datacenter: `lan` with its segments, or `wan`.',
   prune: 'Remove the member from the list at once.',
   raw: 'Return only the value, unencoded.',
-  reason: 'A text that is shown with the maintenance.',
+  reason: 'The reason that is shown with the maintenance.',
   recurse: 'All keys below the prefix.',
   'relay-factor': 'The number of other members that also pass on each answer, 0 to 5.',
   release: 'Unlock the key. The answer is false if this session does not have the lock.',
@@ -85,10 +85,10 @@ export const ownParameters: Readonly<Record<string, string>> = {
   'replace-existing-checks': 'Remove checks of the service that are missing in the body.',
   role: 'Only tokens with the role of this id.',
   search:
-    'Only keys that contain this text, or instances that match this search of the web interface, in any letter case.',
+    'Only keys that contain this string, or instances that match this search of the web interface, in any letter case.',
   segment: 'Only this network segment.',
   separator:
-    'Cut each key after the first occurrence of this text that follows the prefix, and list equal results once.',
+    'Cut each key after the first occurrence of this string that follows the prefix, and list equal results once.',
   seperator: 'The same as `separator`.',
   service: 'Only nodes with a service whose id matches this regular expression.',
   source: 'The service that calls; `*` stands for all.',

@@ -315,5 +315,5 @@ test('an abort without a primary says that the rollout goes back by itself', () 
   play(async ({ dc1, dc2, open, cut }) => {
     await open(LONG);
     cut(dc1);
-    await expect(dc2.steer('abort')).rejects.toThrow('by itself after 10 s');
+    await expect(dc2.steer('abort')).rejects.toThrow('automatically after 10 s');
   }, TWO));

@@ -151,7 +151,7 @@ test("explain compares the agent's instances with the catalogue", () =>
       Check,
     });
     expect((await explain(CLIENT, 'web')).Causes).toMatchObject([
-      { Evidence: ['service:web is critical at the agent, and passing in the catalogue'] },
+      { Evidence: ['service:web is critical at the agent, and passing in the catalog'] },
     ]);
     await scenario.dc1.ok('PUT catalog/deregister', { Node: CLIENT, ServiceID: 'web' });
     expect(await causes(CLIENT, 'web')).toEqual([`not-registered web on ${CLIENT}`]);

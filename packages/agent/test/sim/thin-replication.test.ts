@@ -113,7 +113,7 @@ test('a long transfer is explained, causes no election, and is followed by a rev
     )) {
       const text = JSON.stringify(Causes);
       expect(text).toMatch(/from dc1 arrives at [23]\d kB\/s .*about \d{3} kB are left/);
-      expect(text).not.toMatch(/MTU|processor|primary-unreachable|one-way/);
+      expect(text).not.toMatch(/MTU|CPU time|primary-unreachable|one-way/);
     }
     await deleting;
     while (!(await has(2))) await sleep(500);

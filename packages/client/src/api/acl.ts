@@ -41,30 +41,30 @@ export interface AclLink {
   readonly Name: string;
 }
 
-/** Gives the rights to register one service and to discover all others. */
+/** Gives the permissions to register one service and to discover all others. */
 export interface AclServiceIdentity {
   readonly ServiceName: string;
-  /** The datacenters in which the rights apply; none: all. */
+  /** The datacenters in which the permissions apply; none: all. */
   readonly Datacenters?: readonly string[];
 }
 
-/** Gives the rights to register one node and to discover services, in one datacenter. */
+/** Gives the permissions to register one node and to discover services, in one datacenter. */
 export interface AclNodeIdentity {
   readonly NodeName: string;
   readonly Datacenter: string;
 }
 
-/** Gives the rights of a policy that is generated from a template. */
+/** Gives the permissions of a policy that is generated from a template. */
 export interface AclTemplatedPolicy {
   readonly TemplateID?: string;
   readonly TemplateName: string;
   /** Answers spell the variable `name`. A request may use either spelling. */
   readonly TemplateVariables?: { readonly name?: string; readonly Name?: string };
-  /** The datacenters in which the rights apply; none: all. */
+  /** The datacenters in which the permissions apply; none: all. */
   readonly Datacenters?: readonly string[];
 }
 
-/** The sources of the rights of a token or a role. Answers leave empty lists out. */
+/** The sources of the permissions of a token or a role. Answers leave empty lists out. */
 export interface AclGrants {
   readonly Policies?: readonly AclLink[];
   readonly ServiceIdentities?: readonly AclServiceIdentity[];
@@ -72,7 +72,7 @@ export interface AclGrants {
   readonly TemplatedPolicies?: readonly AclTemplatedPolicy[];
 }
 
-/** The sources of rights in a request, in which a link needs only its id or its name. */
+/** The sources of permissions in a request, in which a link needs only its id or its name. */
 export interface AclGrantsDefinition extends Omit<AclGrants, 'Policies'> {
   readonly Policies?: readonly Partial<AclLink>[];
 }
@@ -85,7 +85,7 @@ export interface AclRoleDefinition extends AclGrantsDefinition {
   readonly Description?: string;
 }
 
-/** A set of rights that several tokens share. */
+/** A set of permissions that several tokens share. */
 export interface AclRole extends AclGrants, RaftIndexes {
   readonly ID: string;
   readonly Name: string;
@@ -115,7 +115,7 @@ export interface AclTokenImport extends Omit<AclTokenDefinition, 'ExpirationTTL'
   readonly CreateTime?: Timestamp;
 }
 
-/** A secret that callers send, and the rights that it gives them. */
+/** A secret that callers send, and the permissions that it gives them. */
 export interface AclToken extends AclGrants, RaftIndexes {
   /** Identifies the token without revealing its secret. */
   readonly AccessorID: string;
@@ -139,15 +139,15 @@ export interface AclTokenListEntry extends Omit<AclToken, 'SecretID'> {
   readonly SecretID?: string;
 }
 
-/** The first token of a cluster. */
+/** The bootstrap token of a cluster. */
 export interface AclBootstrapToken extends AclToken {
   /** The same as `SecretID`. */
   readonly ID: string;
 }
 
 /**
- * A token with all policies and roles that give it rights. Older releases of Consul answer with the
- * token alone.
+ * A token with all policies and roles that give it permissions. Older releases of Consul answer
+ * with the token alone.
  */
 export interface AclTokenExpanded extends AclToken {
   /** Includes the policies that identities and templates generate. */
@@ -186,7 +186,7 @@ export interface AclReplicationStatus {
   readonly LastErrorMessage: string;
 }
 
-/** The question whether the caller has a right. */
+/** Asks whether the caller has a permission. */
 export interface AclAuthorizationRequest {
   /** Such as `key`, `service` or `operator`. */
   readonly Resource: string;

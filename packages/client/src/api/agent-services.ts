@@ -20,7 +20,7 @@ export interface ServiceDefinition
   readonly Failover?: readonly Partial<ServiceFailover>[];
   readonly Check?: AgentServiceCheck;
   readonly Checks?: readonly AgentServiceCheck[];
-  /** The token with which the agent writes the service into the catalogue. Default: the caller's. */
+  /** The token with which the agent writes the service into the catalog. Default: the caller's. */
   readonly Token?: string;
 }
 
@@ -50,7 +50,7 @@ export interface AgentServiceChecksInfo {
 export interface MaintenanceQuery {
   /** `true` begins the maintenance, `false` ends it. */
   readonly enable: 'true' | 'false';
-  /** A text that is shown with the maintenance. */
+  /** The reason that is shown with the maintenance. */
   readonly reason?: string;
 }
 

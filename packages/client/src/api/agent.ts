@@ -46,7 +46,7 @@ export interface AgentSelf {
   /** Null if coordinates are switched off. */
   readonly Coord: Coordinate | null;
   readonly Member: AgentMember;
-  /** Figures as texts, in groups such as `raft` and `serf_lan`. */
+  /** Figures as strings, in groups such as `raft` and `serf_lan`. */
   readonly Stats: Readonly<Record<string, TextMap>>;
   /** The metadata of the node. */
   readonly Meta: TextMap;

@@ -34,13 +34,13 @@ export interface AclBindingRuleDefinition {
   readonly Selector?: string;
   /** `service`, `node`, `role`, `policy` or `templated-policy`. */
   readonly BindType: string;
-  /** The object that gives the rights. It may contain `${...}` for values of the proof. */
+  /** The object that gives the permissions. It may contain `${...}` for values of the proof. */
   readonly BindName: string;
   /** The variables of a templated policy. */
   readonly BindVars?: { readonly Name?: string };
 }
 
-/** A rule that gives rights to the logins that match its selector. */
+/** A rule that gives permissions to the logins that match its selector. */
 export interface AclBindingRule extends AclBindingRuleDefinition, RaftIndexes {
   readonly ID: string;
   readonly Description: string;

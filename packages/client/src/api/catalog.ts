@@ -11,7 +11,7 @@ import type {
 } from './service.js';
 import type { FilterQuery, RaftIndexes, ReadQuery, TextMap } from './shared.js';
 
-/** A machine in the catalogue. */
+/** A machine in the catalog. */
 export interface Node extends RaftIndexes {
   /** A UUID that stays when the name changes. Empty for none. */
   readonly ID: string;
@@ -71,7 +71,7 @@ export interface GatewayService {
   readonly GatewayKind: string;
 }
 
-/** The body that writes a node, with a service and checks on it, into the catalogue. */
+/** The body that writes a node, with a service and checks on it, into the catalog. */
 export interface CatalogRegistration
   extends Partial<Pick<Node, 'ID' | 'Address' | 'Datacenter' | 'TaggedAddresses'>> {
   readonly Node: string;
@@ -83,7 +83,7 @@ export interface CatalogRegistration
   readonly SkipNodeUpdate?: boolean;
 }
 
-/** The body that removes a service or a check from the catalogue; without either, the node. */
+/** The body that removes a service or a check from the catalog; without either, the node. */
 export interface CatalogDeregistration {
   readonly Datacenter?: string;
   readonly Node: string;
@@ -91,7 +91,7 @@ export interface CatalogDeregistration {
   readonly CheckID?: string;
 }
 
-/** The query parameters of every read of the catalogue. */
+/** The query parameters of every read of the catalog. */
 export interface CatalogQuery extends ReadQuery, FilterQuery {
   /** A peered cluster to ask. Konsul has no cluster peering, so its answer is empty. */
   readonly peer?: string;
@@ -126,7 +126,7 @@ export interface FailoverQuery {
   readonly failover?: string;
 }
 
-/** The routes of the catalogue. */
+/** The routes of the catalog. */
 export interface CatalogRoutes {
   'PUT /v1/catalog/register': { body: CatalogRegistration; response: boolean };
   'PUT /v1/catalog/deregister': { body: CatalogDeregistration; response: boolean };

@@ -3,14 +3,14 @@ import type { Duration, RaftIndexes } from './shared.js';
 /** The result of a check. */
 export type CheckStatus = 'passing' | 'warning' | 'critical';
 
-/** A check of a node or of a service instance. Its indexes are 0 unless it is from the catalogue. */
+/** A check of a node or of a service instance. Its indexes are 0 unless it is from the catalog. */
 export interface HealthCheck extends RaftIndexes {
   readonly Node: string;
   /** Unique on the check's node. */
   readonly CheckID: string;
   readonly Name: string;
   readonly Status: CheckStatus;
-  /** A text for people. For a maintenance, its reason. */
+  /** Human-readable notes. For a maintenance, its reason. */
   readonly Notes: string;
   /** The output of the last run. */
   readonly Output: string;
@@ -28,7 +28,7 @@ export interface HealthCheck extends RaftIndexes {
   readonly Definition: HealthCheckDefinition;
 }
 
-/** The settings that the checks of agents and of the catalogue have in common. */
+/** The settings that the checks of agents and of the catalog have in common. */
 export interface CheckProbe {
   /** The URL to request. */
   readonly HTTP?: string;
@@ -60,7 +60,7 @@ export interface CheckProbe {
   readonly AliasService?: string;
   /** The time from the end of one run to the start of the next. */
   readonly Interval?: Duration;
-  /** The time limit of one run. */
+  /** The timeout of one run. */
   readonly Timeout?: Duration;
   /** The service is removed when the check has been critical for this time. */
   readonly DeregisterCriticalServiceAfter?: Duration;
@@ -68,7 +68,7 @@ export interface CheckProbe {
   readonly OutputMaxSize?: number;
 }
 
-/** How a check in the catalogue tests. The catalogue stores this for external monitors. */
+/** How a check in the catalog tests. The catalog stores this for external monitors. */
 export interface HealthCheckDefinition extends CheckProbe {
   /** The program to run, with its arguments. */
   readonly ScriptArgs?: readonly string[];
@@ -93,7 +93,7 @@ export interface AgentServiceCheck extends CheckProbe {
   readonly Args?: readonly string[];
   /** The statuses with which an HTTP check passes. Default: 200 to 299. Consul lacks this field. */
   readonly ExpectedStatuses?: readonly number[];
-  /** A text that the body of the HTTP answer must contain. Consul lacks this field. */
+  /** A string that the body of the HTTP response must contain. Consul lacks this field. */
   readonly ExpectedText?: string;
   /** The number of good results in a row before the check passes. */
   readonly SuccessBeforePassing?: number;
@@ -101,7 +101,7 @@ export interface AgentServiceCheck extends CheckProbe {
   readonly FailuresBeforeWarning?: number;
   /** The number of bad results in a row before the check is critical. */
   readonly FailuresBeforeCritical?: number;
-  /** The token with which the agent writes the check into the catalogue. Default: the caller's. */
+  /** The token with which the agent writes the check into the catalog. Default: the caller's. */
   readonly Token?: string;
 }
 

@@ -8,7 +8,7 @@ export interface ExplanationCause {
   readonly Subject: string;
   /** One sentence that names the subject and the cause. */
   readonly Text: string;
-  /** The steps that end the fault, often with a command. */
+  /** The steps that fix the fault, often with a command. */
   readonly Cure: string;
   /** The observations that led to the cause. */
   readonly Evidence: readonly string[];

@@ -77,8 +77,8 @@ export interface FederationStatus {
   /** Empty if the datacenter belongs to no federation. */
   readonly Primary: string;
   /**
-   * The datacenter that an operator last made the primary. Its rights count for global data, and
-   * elections do not move it. Absent outside a federation, and if an older release answers.
+   * The datacenter that an operator last made the primary. Its permissions apply to global data,
+   * and elections do not move it. Absent outside a federation, and if an older release answers.
    */
   readonly Home?: string;
   /** Present if the datacenter has servers of an older release, which take the primary for the home. */

@@ -75,7 +75,7 @@ export interface GlobalLockTerm {
   readonly FencingToken: number;
 }
 
-/** A global lock as the primary knows it. The texts are empty unless it is held. */
+/** A global lock as the primary knows it. The strings are empty unless it is held. */
 export interface GlobalLock {
   /** False if the lock is free, and also if a session has locked the key. */
   readonly Held: boolean;

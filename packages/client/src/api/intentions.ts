@@ -14,13 +14,13 @@ export interface IntentionHttpHeaderPermission {
   readonly Name: string;
   /** Matches if the request has the header, with any value. */
   readonly Present?: boolean;
-  /** Matches if the whole value is this text. */
+  /** Matches if the whole value is this string. */
   readonly Exact?: string;
-  /** Matches if the value begins with this text. */
+  /** Matches if the value begins with this string. */
   readonly Prefix?: string;
-  /** Matches if the value ends with this text. */
+  /** Matches if the value ends with this string. */
   readonly Suffix?: string;
-  /** Matches if this text is anywhere in the value. */
+  /** Matches if this string is anywhere in the value. */
   readonly Contains?: string;
   /** An RE2 expression that must match the whole value. */
   readonly Regex?: string;

@@ -103,7 +103,7 @@ export interface UiMaintenance {
   readonly ID: string;
   /** Whether the instance itself is in maintenance. That of its node does not count. */
   readonly Enabled: boolean;
-  /** The text that was given with the maintenance; empty outside of one. */
+  /** The reason that was given for the maintenance; empty outside of one. */
   readonly Reason: string;
 }
 
@@ -164,9 +164,9 @@ export interface UiInstanceSearch {
 
 /** A node in the list of all nodes. */
 export interface UiNode {
-  /** Its name in the catalogue. */
+  /** Its name in the catalog. */
   readonly Node: string;
-  /** The node's address in the catalogue, without a port. */
+  /** The node's address in the catalog, without a port. */
   readonly Address: string;
   /**
    * `passing`, `warning` or `critical`: the worst of the node's own checks. Those of its instances
@@ -195,9 +195,9 @@ export interface UiCheck {
 
 /** A node with its own checks and its instances. */
 export interface UiNodeDetail {
-  /** Its name in the catalogue. */
+  /** Its name in the catalog. */
   readonly Node: string;
-  /** The node's address in the catalogue, without a port. */
+  /** The node's address in the catalog, without a port. */
   readonly Address: string;
   /** Follows from the node's own checks. */
   readonly Verdict: Verdict;

@@ -68,7 +68,7 @@ export interface PreparedQuery extends RaftIndexes {
   readonly Name: string;
   /** The session that the query ends with. Empty for none. */
   readonly Session: string;
-  /** The token that gives the query its rights. Empty for the caller's. */
+  /** The token that gives the query its permissions. Empty for the caller's. */
   readonly Token: string;
   readonly Template: QueryTemplate;
   readonly Service: ServiceQuery;

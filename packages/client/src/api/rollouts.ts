@@ -11,7 +11,7 @@ export type RolloutState = 'open' | 'paused' | 'done' | 'halted' | 'aborted' | '
 
 /** A group of datacenters that get a rollout at the same time. */
 export interface RolloutWave {
-  /** Names, in which `*` stands for any text. */
+  /** Names, in which `*` stands for any string. */
   readonly Datacenters: readonly string[];
   /** Null while the wave has not opened. */
   readonly OpenedAt: Timestamp | null;
@@ -44,7 +44,7 @@ export interface RolloutChange {
 export interface Rollout extends Partial<RaftIndexes> {
   /** The name that its starter gave, or a generated one. */
   readonly ID: string;
-  /** The starter's text; may be empty. */
+  /** The description given at the start; may be empty. */
   readonly Description: string;
   /** Whether the rollout is active, or how it has ended. */
   readonly State: RolloutState;
@@ -119,7 +119,7 @@ export interface RolloutChangeDefinition {
 
 /** The waves of a rollout, and the time between them. */
 export interface RolloutSchedule {
-  /** For each wave, names of datacenters as a list, or as one text with commas. */
+  /** For each wave, names of datacenters as a list, or as one string with commas. */
   readonly Waves?: readonly (string | readonly string[])[];
   /**
    * How long the watched datacenters must be healthy before the next wave opens; at most 168 h.
@@ -137,7 +137,7 @@ export interface RolloutDefinition extends RolloutSchedule {
    * rollout may have it. Default: a generated one.
    */
   readonly ID?: string;
-  /** A text for other operators, of up to 512 characters. */
+  /** A description for other operators, of up to 512 characters. */
   readonly Description?: string;
   /** Up to 256, with up to 4 MiB of old and new values. */
   readonly Changes: readonly RolloutChangeDefinition[];
@@ -145,10 +145,10 @@ export interface RolloutDefinition extends RolloutSchedule {
 
 /** A prefix below which plain writes of keys become rollouts. */
 export interface RolloutPrefix extends RaftIndexes {
-  /** Plain text, without `*`. If several match a key, the longest applies. */
+  /** A literal prefix, without `*`. If several match a key, the longest applies. */
   readonly Prefix: string;
   /**
-   * For each wave, names of datacenters, in which `*` stands for any text. A rollout adds a last
+   * For each wave, names of datacenters, in which `*` stands for any string. A rollout adds a last
    * wave for all others.
    */
   readonly Waves: readonly (readonly string[])[];

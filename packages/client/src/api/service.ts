@@ -20,7 +20,7 @@ export interface AgentService {
   readonly Weights: ServiceWeights;
   /** The path of the instance's Unix socket. */
   readonly SocketPath?: string;
-  /** Whether other programs may change the tags in the catalogue. */
+  /** Whether other programs may change the tags in the catalog. */
   readonly EnableTagOverride: boolean;
   readonly Proxy?: ServiceProxy;
   readonly Connect?: ServiceConnect;
@@ -33,7 +33,7 @@ export interface AgentService {
   readonly ContentHash?: string;
 }
 
-/** An instance of a service in the catalogue. */
+/** An instance of a service in the catalog. */
 export interface NodeService extends Omit<AgentService, 'ContentHash'>, RaftIndexes {
   /** Empty, since Konsul has no cluster peering. */
   readonly PeerName?: string;

@@ -13,7 +13,7 @@ export type Timestamp = string;
 /** Bytes in Base64. */
 export type Base64 = string;
 
-/** Texts by name, such as metadata. */
+/** Strings by name, such as metadata. */
 export type TextMap = Readonly<Record<string, string>>;
 
 /** Settings that Konsul stores and returns, but does not act on. Consul's manual describes them. */

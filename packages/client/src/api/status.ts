@@ -1,8 +1,8 @@
 import type { ConsistencyQuery, ReadMetadata, ReadQuery } from './shared.js';
 
-/** The size of one datacenter's catalogue. */
+/** The size of one datacenter's catalog. */
 export interface ServiceUsage {
-  /** The number of nodes in the catalogue. */
+  /** The number of nodes in the catalog. */
   readonly Nodes: number;
   /** The number of different service names. */
   readonly Services: number;
@@ -14,7 +14,7 @@ export interface ServiceUsage {
   readonly BillableServiceInstances: number;
 }
 
-/** The sizes of catalogues. */
+/** The sizes of catalogs. */
 export interface OperatorUsage extends Partial<ReadMetadata> {
   /** By datacenter. Unreachable datacenters are missing. */
   readonly Usage: Readonly<Record<string, ServiceUsage>>;
@@ -130,7 +130,7 @@ export interface RestorePlan {
 
 /** The routes about a datacenter as a whole: its servers, its size and its snapshots. */
 export interface StatusRoutes {
-  /** Answers `host:port`, or an empty text while there is no leader. */
+  /** Answers `host:port`, or an empty string while there is no leader. */
   'GET /v1/status/leader': { response: string };
   'GET /v1/status/peers': { response: readonly string[] };
   /** Answers 503 with the reason if the server is not ready. */

@@ -20,7 +20,7 @@ export type KvVerb =
   | 'delete-tree'
   | 'delete-cas';
 
-/** The action of an operation in the catalogue. `cas` and `delete-cas` compare the `ModifyIndex`. */
+/** The action of an operation in the catalog. `cas` and `delete-cas` compare the `ModifyIndex`. */
 export type CatalogVerb = 'get' | 'set' | 'cas' | 'delete' | 'delete-cas';
 
 /** An operation on a key. */

@@ -8,7 +8,7 @@ import type { Float64, Timestamp } from './shared.js';
 export interface UiPart {
   /** Why the part is missing; empty if it is there. */
   readonly Error: string;
-  /** Whether the caller lacks the right to see the part. */
+  /** Whether the caller lacks the permission to see the part. */
   readonly Denied: boolean;
   /** Whether the datacenter was not asked, since it must not get the token. `Error` says why. */
   readonly LeftOut?: boolean;
@@ -98,7 +98,7 @@ export interface UiReachedDatacenter extends ReachedDatacenter {
 export interface UiGlobalData {
   /** Empty if the datacenter belongs to no federation. */
   readonly Primary: string;
-  /** The datacenter whose rights count for global data. Absent outside a federation. */
+  /** The datacenter whose permissions apply to global data. Absent outside a federation. */
   readonly Home?: string;
   /** One of the words of `State` in `FederationStatus`, such as `open` or `level`. */
   readonly State: string;

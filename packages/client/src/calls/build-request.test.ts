@@ -13,9 +13,9 @@ test('a segment cannot reach another route', () => {
   const target = (id: string): string =>
     buildRequest('DELETE /v1/query/:id', { params: { id } }).target;
   expect(target('a/execute?x')).toBe('/v1/query/a%2Fexecute%3Fx');
-  expect(() => target('')).toThrow('/v1/query/:id needs a text for "id", got ""');
+  expect(() => target('')).toThrow('/v1/query/:id needs a string for "id", got ""');
   expect(() => target('\ud800')).toThrow('not well-formed');
-  expect(() => buildRequest('DELETE /v1/kv/*key', {})).toThrow('needs a text for "key"');
+  expect(() => buildRequest('DELETE /v1/kv/*key', {})).toThrow('needs a string for "key"');
   expect(() => buildRequest('/v1/kv', {})).toThrow('a route is named like');
 });
 

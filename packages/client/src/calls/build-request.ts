@@ -63,7 +63,7 @@ function filledPath(path: string, params: UntypedOptions['params'] = {}): string
     // Without its segment, a path could name another route, such as the list in place of one item.
     if (typeof value !== 'string' || (kind === ':' && value === '')) {
       const got = JSON.stringify(value);
-      throw new ApiError('INVALID_ARGUMENT', `${path} needs a text for "${name}", got ${got}`);
+      throw new ApiError('INVALID_ARGUMENT', `${path} needs a string for "${name}", got ${got}`);
     }
     try {
       return (kind === '*' ? value.split('/') : [value]).map(encodeURIComponent).join('/');

@@ -21,14 +21,14 @@ export interface Connection extends HttpTransport, AsyncDisposable {
   readonly token: TokenState;
 }
 
-const anyText = option.rule('a text', (value) => typeof value === 'string');
+const anyText = option.rule('a string', (value) => typeof value === 'string');
 /** Unlike the common rules, these never quote the value, which may be a secret. */
 const secret =
   (wanted: string, isFit: (value: unknown) => boolean): OptionRule =>
   (value, key) =>
     isFit(value) ? undefined : `${key} must be ${wanted}; it is of type ${typeof value}`;
 const pem = secret(
-  'PEM, as a text or a Uint8Array',
+  'PEM, as a string or a Uint8Array',
   (value) => typeof value === 'string' || ArrayBuffer.isView(value),
 );
 const TLS_RULES: OptionRules<TlsOptions> = {
@@ -42,7 +42,7 @@ const TLS_RULES: OptionRules<TlsOptions> = {
 const RULES: OptionRules<ConnectionOptions>['optional'] = {
   agent: anyText,
   address: anyText,
-  token: secret('a text or a function', (value) => /^(string|function)$/.test(typeof value)),
+  token: secret('a string or a function', (value) => /^(string|function)$/.test(typeof value)),
   tokenFile: option.text,
   tls: nestedOptions(TLS_RULES),
   env: option.group,

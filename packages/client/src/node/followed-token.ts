@@ -113,7 +113,7 @@ export class FollowedToken implements TokenState {
 
 function textOf(token: unknown): string {
   if (typeof token === 'string') return token.trim();
-  throw new ApiError('INVALID_ARGUMENT', `the token must be a text; it is ${typeof token}`);
+  throw new ApiError('INVALID_ARGUMENT', `the token must be a string; it is ${typeof token}`);
 }
 
 function isUnknownToken(response: HttpResponse): boolean {

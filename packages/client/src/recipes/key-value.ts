@@ -137,8 +137,8 @@ export class KeyValue {
   }
 }
 
-const valueRule = option.rule('a text or a Uint8Array', (value) => value instanceof Uint8Array);
-const prefixRule = option.rule('a text', (value) => typeof value === 'string');
+const valueRule = option.rule('a string or a Uint8Array', (value) => value instanceof Uint8Array);
+const prefixRule = option.rule('a string', (value) => typeof value === 'string');
 
 /** @throws ApiError `INVALID_ARGUMENT` unless the key has a name. */
 export function keyOf(key: string, name: string = 'key'): string {

@@ -69,7 +69,7 @@ const RULES: OptionRules<LockOptions> = {
   optional: {
     ttl: durationRule,
     value: option.rule(
-      'a text or a Uint8Array',
+      'a string or a Uint8Array',
       (value) => typeof value === 'string' || value instanceof Uint8Array,
     ),
     signal: signalRule,
@@ -234,7 +234,7 @@ export class Contender {
       }
       const [pair] = attempt.answer.status === 404 ? [] : attempt.answer.json();
       if (pair !== undefined && pair.Flags !== LOCK_FLAGS) {
-        refuse(`the key "${this.#key}" exists and is no lock; delete it, or take another key`);
+        refuse(`the key "${this.#key}" exists and is not a lock; delete it, or take another key`);
       }
       if (!pair?.Session || own.includes(pair.Session)) return pair;
       this.#policy.onSuccess();

@@ -255,8 +255,8 @@ describe('a router', () => {
   });
   test.each<[object | undefined, string]>([
     [undefined, 'options must be an object; it is undefined'],
-    [{}, 'localDatacenter must be a text that is not empty; it is undefined'],
-    [{ localDatacenter: '', ping }, 'localDatacenter must be a text that is not empty; it is ""'],
+    [{}, 'localDatacenter must be a non-empty string; it is undefined'],
+    [{ localDatacenter: '', ping }, 'localDatacenter must be a non-empty string; it is ""'],
     [{ localDatacenter: 'dc1' }, 'ping must be a function if there is no pool; it is undefined'],
     [{ localDatacenter: 'dc1', ping, rebalanceIntervalMs: 5 }, 'no option rebalanceIntervalMs'],
     [

@@ -113,7 +113,7 @@ function matchProblem({ path, headers, queryParameters }: RequestMatch): string 
   const isEmpty = [path, ...headers, ...queryParameters].some(
     ({ type, text }) => type !== 'present' && text === '',
   );
-  return isEmpty ? 'a condition has a list in place of its text' : undefined;
+  return isEmpty ? 'a condition has a list in place of a string' : undefined;
 }
 
 function sizeProblem(size: number, sizeLeft: number): string | undefined {

@@ -81,6 +81,6 @@ function explained(error: Error, { datacenter }: Target): Error {
     return new Error(text, { cause: error });
   }
   if (!FOREIGN_AUTHORITY.test(code)) return error;
-  const text = `${datacenter} has another certificate authority than the own datacenter. Are both in one federation (konsul datacenter list)?`;
+  const text = `${datacenter} has a different CA than this datacenter. Are both in one federation (konsul datacenter list)?`;
   return new Error(text, { cause: error });
 }

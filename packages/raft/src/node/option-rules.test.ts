@@ -81,7 +81,7 @@ describe('options of a wrong type are refused by name', () => {
       'a snapshot store',
       createFileSnapshotStore as Loose,
       {},
-      'directory must be a text that is not empty; it is undefined',
+      'directory must be a non-empty string; it is undefined',
     ],
   ])('of %s', (_, create, options, message) => {
     const make = () => create(options);

@@ -13,7 +13,7 @@ export function bytesOf(body: unknown, subject: string): Uint8Array {
   if (body === undefined) return NOTHING;
   if (option.bytes(body, subject) === undefined) return body as Uint8Array;
   const kind = body === null ? 'null' : `of type ${typeof body}`;
-  const problem = `${subject} must be a Uint8Array or a text, not ${kind}`;
+  const problem = `${subject} must be a Uint8Array or a string, not ${kind}`;
   throw new RpcError('INVALID_BODY', `${problem}; a method of defineMethod takes other values`);
 }
 

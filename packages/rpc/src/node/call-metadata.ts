@@ -18,14 +18,14 @@ export function callMetadata(
 ): CallMetadata | undefined {
   if (metadata === undefined) return undefined;
   if (Object.prototype.toString.call(metadata) !== '[object Object]') {
-    fail('metadata must be a plain object of texts; Object.fromEntries makes one from a Map');
+    fail('metadata must be a plain object of strings; Object.fromEntries makes one from a Map');
   }
   const copy: Record<string, string> = { ...metadata };
   for (const name of Object.keys(copy)) {
     const value = copy[name];
     if (value === undefined) delete copy[name];
     else if (typeof value !== 'string')
-      fail(`metadata[${JSON.stringify(name)}] must be a text; it is of type ${typeof value}`);
+      fail(`metadata[${JSON.stringify(name)}] must be a string; it is of type ${typeof value}`);
   }
   const bytes = metadataBytes(copy);
   if (bytes > METADATA_BYTES_MAX) {

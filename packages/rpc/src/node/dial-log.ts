@@ -30,7 +30,7 @@ const CURES: ReadonlyMap<string, string> = new Map([
   ['TLS_REFUSED', 'use the same TLS settings at both ends'],
   ['WRONG_DATACENTER', 'check identity.datacenter at both ends'],
   ['WRONG_CERTIFICATE', 'use a certificate with the name that the peer wants'],
-  ['CERTIFICATE_REQUIRED', 'use a certificate of an authority that the peer trusts'],
+  ['CERTIFICATE_REQUIRED', 'use a certificate from a CA that the peer trusts'],
   [
     'ERR_TLS_CERT_ALTNAME_INVALID',
     'check the address, or give the peer a certificate for that name',
@@ -83,6 +83,6 @@ function codeOf({ refusalCode, cause, code }: RpcError): string {
 
 function generalCure({ code }: RpcError): string {
   return code === 'HANDSHAKE_FAILED'
-    ? "check that this is the peer's server port, and that both ends agree on TLS, authority and datacenter; the peer's log may say more"
+    ? "check that this is the peer's server port, and that both ends agree on TLS, CA and datacenter; the peer's log may say more"
     : 'check the address and the route to it';
 }

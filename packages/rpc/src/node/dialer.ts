@@ -284,7 +284,7 @@ class Dial {
     // If the peer opened this connection, our listener may have accepted the peer without a
     // certificate. A peer that we call must have one, so check it here.
     if (!isOwnHandshake && isUnauthenticated(this.#socket))
-      return refuse('UNTRUSTED_CERTIFICATE', 'a certificate of our authorities is required');
+      return refuse('UNTRUSTED_CERTIFICATE', 'a certificate from one of our CAs is required');
     const claimed = ack.datacenter || identity.datacenter;
     const foreign = foreignCertificateProblem(certifiedDatacenterOf(this.#socket), claimed);
     if (foreign !== undefined) return refuse('OTHER_CERTIFICATE', foreign);

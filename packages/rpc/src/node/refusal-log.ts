@@ -37,12 +37,12 @@ const UNREMARKABLE: ReadonlySet<AcceptRejectReason> = new Set([
 const CURES: Partial<Record<AcceptRejectReason, string>> = {
   // A caller closes without an alert, both when it refuses our certificate and when we were stalled.
   'tls-failed':
-    'a certificate was refused, or the caller gave up waiting; its log says which. Certificates need the same authority or secret, valid dates and fitting names',
+    'a certificate was refused, or the caller gave up waiting; its log says which. Certificates need the same CA or secret, valid dates and fitting names',
   'plaintext-refused': 'this port demands TLS: give the caller certificates',
   'tls-not-configured': 'the caller uses TLS: give this port certificates',
   'tls-refused': 'use the same TLS settings at both ends',
   'wrong-datacenter': "check the caller's datacenter, and the address that it dials",
-  'wrong-certificate': 'give the caller a certificate with the wanted name',
+  'wrong-certificate': 'give the caller a certificate with the expected name',
 };
 
 /** Logs the connections that a port refuses, without flooding the log. */

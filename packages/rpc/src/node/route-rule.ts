@@ -25,7 +25,7 @@ export interface Refusal {
 }
 
 const UNREADABLE = 'the certificate cannot be read';
-const NO_CERTIFICATE = 'a certificate of our authority is required here';
+const NO_CERTIFICATE = 'a certificate from our CA is required here';
 
 /** The peers that a route accepts. */
 interface RouteRule {

@@ -119,7 +119,7 @@ const RULES: OptionRules<TlsTrust & TlsChecks> = {
     domain: option.text,
     minVersion: option.oneOf('TLSv1.2', 'TLSv1.3'),
     isServerNameVerified: option.flag,
-    nameAdvice: option.rule('a text', (value) => typeof value === 'string'),
+    nameAdvice: option.rule('a string', (value) => typeof value === 'string'),
     isDiallerVerified: option.flag,
   },
 };
@@ -131,7 +131,7 @@ const RULES: OptionRules<TlsTrust & TlsChecks> = {
 const secureOptions = constants.SSL_OP_NO_RENEGOTIATION;
 
 const NAME_ADVICE =
-  'isServerNameVerified: false in createTlsCredentials accepts every certificate of the authority';
+  'isServerNameVerified: false in createTlsCredentials accepts every certificate from the CA';
 
 /** The rule for an option that is a set of certificates. */
 export const tlsRule: OptionRule = option.methods<TlsCredentials>(
@@ -187,7 +187,7 @@ export function createTlsCredentials(options: TlsTrust & TlsChecks): TlsCredenti
       const certificate = peer.getPeerCertificate();
       const name = serverNameOf(datacenter, domain);
       if (!peer.authorized || certificate.subject === undefined)
-        return `a certificate for ${name} is required, and the peer showed none of our authorities`;
+        return `a certificate for ${name} is required, and the peer showed none from our CAs`;
       return checkName(certificate, datacenter)?.message;
     },
     memberObjection(peer, datacenter) {

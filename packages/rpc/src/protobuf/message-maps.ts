@@ -60,7 +60,7 @@ const textEntry: MapEntry<string> = {
 };
 
 function setPlain<Value>(values: Record<string, Value>, name: string, value: Value): void {
-  if (name === '__proto__') throw new RangeError('__proto__ is no name of a map entry');
+  if (name === '__proto__') throw new RangeError('__proto__ cannot be the name of a map entry');
   values[name] = value;
 }
 

@@ -25,7 +25,7 @@ afterEach(async () => {
 
 it.each([
   [undefined, 'options must be an object; it is undefined'],
-  [{ port: 0 }, 'host must be a text that is not empty; it is undefined'],
+  [{ port: 0 }, 'host must be a non-empty string; it is undefined'],
   [{ host: HOST, port: -1 }, 'port must be an integer of 0 to 65535; it is -1'],
 ])('a transport cannot be made for %j', (options, says) => {
   const place = options as TcpTransportOptions;

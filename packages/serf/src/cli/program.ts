@@ -48,7 +48,7 @@ async function connect({ env }: CliHost, flags: FlagValues): Promise<IpcClient> 
   if (endpoint === undefined) {
     throw new SerfError(
       'INVALID_USAGE',
-      `-rpc-addr=${address} is no host with a port of up to 65535`,
+      `-rpc-addr=${address} is not a host with a port of up to 65535`,
     );
   }
   return await IpcClient.connect({ endpoint, authKey });

@@ -10,7 +10,7 @@ type HostChecks = Pick<
 >;
 
 const REFUSAL: OptionRule = option.rule(
-  'a text or undefined, or the texts code and reason',
+  'a string or undefined, or the strings code and reason',
   (answer) => {
     if (answer === undefined || typeof answer === 'string') return true;
     const { code, reason } = Object(answer);

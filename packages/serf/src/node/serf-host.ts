@@ -360,7 +360,7 @@ export class SerfHost {
   #stopByItself(reason: string): void {
     warnOfStop(this.#options, reason);
     this.stop().catch((error: unknown) => {
-      this.#logger.error('serf member did not stop in order', { error });
+      this.#logger.error('serf member did not stop cleanly', { error });
     });
   }
 

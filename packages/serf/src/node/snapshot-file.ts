@@ -94,7 +94,7 @@ export class SnapshotFile {
     this.#file = file;
     const sizeBytes = await file.size();
     if (sizeBytes > FILE_BYTES_MAX) {
-      throw this.#unusable(`is no snapshot: ${sizeBytes} bytes are more than one has`);
+      throw this.#unusable(`is not a snapshot: ${sizeBytes} bytes are too many for one`);
     }
     const text = new TextDecoder().decode(await file.read(0, sizeBytes));
     this.#sizeBytes = sizeBytes;

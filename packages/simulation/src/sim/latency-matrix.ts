@@ -36,7 +36,10 @@ export function parseLatencyMatrix(text: string, options: MatrixOptions): Latenc
   const places = isPlain ? head.map((_, index) => `${index}`) : head.slice(1);
   const rows = isPlain ? all : withoutNames(all.slice(1), places);
   if (places.length === 0 || rows.length !== places.length || rows.length > PLACE_COUNT_MAX) {
-    throw syntaxError(1, `${places.length} columns and ${rows.length} rows are no square table`);
+    throw syntaxError(
+      1,
+      `${places.length} columns and ${rows.length} rows do not form a square table`,
+    );
   }
   const factor = (options.unit === 's' ? 1000 : 1) * (options.kind === 'rtt' ? 0.5 : 1);
   const oneWayMs = rows.map(({ line, cells }, row) => {
@@ -47,7 +50,7 @@ export function parseLatencyMatrix(text: string, options: MatrixOptions): Latenc
       if (row === column && isEmpty(cell)) return 0;
       const value = Number(cell) * factor;
       if (cell !== '' && value >= 0 && value <= LATENCY_MS_MAX) return value;
-      throw syntaxError(line, `${cell || 'nothing'} is no latency`);
+      throw syntaxError(line, `${cell || 'nothing'} is not a latency`);
     });
   });
   return { places, oneWayMs: oneWayMs.map(fillGaps) };

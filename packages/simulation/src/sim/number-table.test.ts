@@ -21,5 +21,5 @@ test.each([
 });
 
 test('a row of numbers is never taken for a title', () => {
-  expect(() => read('7\n0,1,2\n1,0,2\n1,2,0')).toThrow('no square table');
+  expect(() => read('7\n0,1,2\n1,0,2\n1,2,0')).toThrow('do not form a square table');
 });

@@ -204,11 +204,11 @@ describe('a description of a simulated cluster', () => {
   });
 
   test.each([
-    ['node,a\na,-1', 'matrix line 2: -1 is no latency'],
-    ['0,-1\n-1,0', 'matrix line 1: -1 is no latency'],
+    ['node,a\na,-1', 'matrix line 2: -1 is not a latency'],
+    ['0,-1\n-1,0', 'matrix line 1: -1 is not a latency'],
     ['# x\n0,1\n1', 'matrix line 3: 1 numbers for 2 columns'],
     ['0,x\n1,0', 'matrix line 2: begins with 1, not with x as the columns do'],
-    ['0,1', 'matrix line 1: 2 columns and 1 rows are no square table'],
+    ['0,1', 'matrix line 1: 2 columns and 1 rows do not form a square table'],
   ])('refuses %j as a table of latencies', (text, message) => {
     expect(() => parseLatencyMatrix(text, { kind: 'rtt', unit: 'ms' })).toThrow(message);
   });

@@ -34,7 +34,7 @@ export function readAddress(text: string, defaultPort: number): Endpoint {
   const endpoint = parseEndpoint(text.slice(slash + 1), defaultPort);
   // A slash in the host means that the text is a URL, which is refused too.
   if (endpoint === undefined || endpoint.port === 0 || endpoint.host.includes('/')) {
-    throw new SwimError('INVALID_ADDRESS', `${JSON.stringify(text)} is no host with a port`);
+    throw new SwimError('INVALID_ADDRESS', `${JSON.stringify(text)} is not a host with a port`);
   }
   return slash > 0 ? { ...endpoint, name: text.slice(0, slash) } : endpoint;
 }

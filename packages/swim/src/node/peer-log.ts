@@ -32,7 +32,7 @@ const WORDINGS: Readonly<Record<PeerFaultKind, Wording>> = {
 };
 
 const CONFLICT_HINT =
-  'give each member its own name; after a restart at a new address, this ends by itself within seconds';
+  'give each member its own name; after a restart at a new address, this ends automatically within seconds';
 
 const SIZE_HINT =
   'divide the members among several pools; for agents of Konsul, these are segments';

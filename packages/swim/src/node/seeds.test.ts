@@ -30,7 +30,7 @@ test.each<Partial<SwimOptions>>([
 
 test('a seed that is no address is refused', () => {
   const options = { seeds: ['http://pool:1'], wire: { label: 'pool' } };
-  expect(seeded(options)).toThrow('seeds: "http://pool:1" is no host with a port');
+  expect(seeded(options)).toThrow('seeds: "http://pool:1" is not a host with a port');
 });
 
 test('a load balancer is joined in every tenth round, and a known member never', async () => {

@@ -128,7 +128,7 @@ export function startSimulatedSwim(
   const { name, clock, rng, datagrams, streams, endpoint, seeds, fail } = environment;
   const address = parseAddress(endpoint.host);
   if (address === undefined) {
-    throw new SwimError('INVALID_ADDRESS', `endpoint host ${endpoint.host} is no IP address`);
+    throw new SwimError('INVALID_ADDRESS', `endpoint host ${endpoint.host} is not an IP address`);
   }
   const core = new SwimCore({
     config: resolveConfig({ ...options.config, name }),

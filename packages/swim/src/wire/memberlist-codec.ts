@@ -130,7 +130,7 @@ export interface MemberlistCodecOptions {
 const RULES: OptionRules<MemberlistCodecOptions> = {
   required: {},
   optional: {
-    label: option.rule('a text', (value) => typeof value === 'string'),
+    label: option.rule('a string', (value) => typeof value === 'string'),
     skipInboundLabelCheck: option.flag,
     keyring: keyringRule,
     encryptionVersion: option.integer(0, 1),

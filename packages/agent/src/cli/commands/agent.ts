@@ -25,7 +25,7 @@ const sourceFlags: readonly FlagSpec[] = [
   ...listFlags({
     'config-dir': 'Directory of configuration files, read in the order of their names.',
     'config-file': 'Configuration file; may be a directory.',
-    hcl: 'Configuration given as text.',
+    hcl: 'Configuration as a string of HCL.',
   }),
   ...valueFlags({
     'config-format': 'Format of all files, whatever their names: json, hcl or yaml.',

@@ -26,7 +26,7 @@ export const debug: CliCommand = {
       interval: 'How often measurements are taken, at least 5s. Default: 30s.',
       output: 'Name of the archive, without .tar.gz. Default: konsul-debug- and the time.',
     }),
-    ...booleanFlags({ archive: 'Write one archive instead of a folder. Default true.' }),
+    ...booleanFlags({ archive: 'Write one archive instead of a directory. Default true.' }),
   ],
   async run(context) {
     const { flags, positionals, host, say } = context;

@@ -20,7 +20,7 @@ export const event: CliCommand = {
   async run({ client, flags, positionals, say }) {
     refuseMore(positionals, 1);
     const name = flags.text('name') ?? '';
-    if (name === '') throw new AgentError('INVALID_USAGE', 'Missing -name: what it is called');
+    if (name === '') throw new AgentError('INVALID_USAGE', 'Missing -name: the name of the event');
     const call = client.call('PUT /v1/event/fire/*name', {
       params: { name },
       query: {

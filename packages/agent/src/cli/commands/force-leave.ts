@@ -8,7 +8,7 @@ import { memberNames } from '../name-lists.js';
 /** `force-leave`. Source: Consul's command of that name. */
 export const forceLeave: CliCommand = {
   usage: '[options] NAME',
-  help: 'Marks a failed member as left. If the member is still running, it rejoins by itself.',
+  help: 'Marks a failed member as left. If the member is still running, it rejoins automatically.',
   flags: [
     ...clientFlags,
     ...booleanFlags({

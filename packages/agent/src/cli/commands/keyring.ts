@@ -29,7 +29,7 @@ export const keyring: CliCommand = {
       list: 'List all keys, and how many members hold each.',
       'list-primary': 'List the keys that members encrypt with.',
       'local-only': 'List the keys of this datacenter alone.',
-      force: 'With -use or -remove: go on even if that cuts members off.',
+      force: 'With -use or -remove: continue even if that cuts members off.',
     }),
     ...valueFlags({
       install: 'Install a key on all members, which can then decrypt with it.',

@@ -41,7 +41,7 @@ export const lock: CliCommand = {
         'How often a failed read of the lock is retried, a second apart, before the lock counts as lost. Default 3. A global lock is renewed instead, and counts as lost after 13 s without a renewal.',
       n: 'Number of holders that may have the lock at the same time. Default 1.',
       name: 'Name of the session.',
-      timeout: 'Longest wait for the lock, such as 30s. Default: for ever.',
+      timeout: 'Longest wait for the lock, such as 30s. Default: no timeout.',
       try: 'The same as -timeout.',
     }),
   ],

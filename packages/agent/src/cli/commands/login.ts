@@ -39,7 +39,7 @@ export const login: CliCommand = {
       throw new AgentError('UNEXPECTED_RESPONSE', detail, { cause });
     });
     // Warn as Consul does: the new folder may come from a typing error in the path.
-    if (folder !== undefined) complain(`There was no folder ${folder}: it was made for the token.`);
+    if (folder !== undefined) complain(`Created the directory ${folder} for the token.`);
     return 0;
   },
 };

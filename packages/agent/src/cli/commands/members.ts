@@ -82,7 +82,7 @@ function statusPattern(text: string): RegExp {
     return new RegExp(`^(?:${text})$`);
   } catch {
     const known = STATUS_WORDS.slice(1).join(', ');
-    const detail = `-status is no regular expression: ${JSON.stringify(text)}; it is compared with ${known}`;
+    const detail = `-status is not a regular expression: ${JSON.stringify(text)}; it is compared with ${known}`;
     throw new AgentError('INVALID_USAGE', detail);
   }
 }

@@ -33,8 +33,8 @@ test('with several peers, the reason names each of them', () => {
 });
 
 test('any other error is reported without its code', () => {
-  expect(joinReason(new SerfError('INVALID_ADDRESS', '"%%" is no address'))).toBe(
-    '"%%" is no address',
+  expect(joinReason(new SerfError('INVALID_ADDRESS', '"%%" is not an address'))).toBe(
+    '"%%" is not an address',
   );
   expect(joinReason(new Error('out of memory'))).toBe('out of memory');
 });

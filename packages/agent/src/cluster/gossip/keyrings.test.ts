@@ -78,9 +78,9 @@ describe('gossip keys', () => {
   });
 
   test.each([
-    ['', 'is no JSON'],
+    ['', 'is not JSON'],
     ['[]', 'holds no list of keys'],
-    ['["c2hvcnQ="]', 'holds a key that is none'],
+    ['["c2hvcnQ="]', 'holds an invalid key'],
   ])(
     'that cannot be read (%j) prevent the start, because unencrypted gossip is no alternative',
     async (text, reason) => {

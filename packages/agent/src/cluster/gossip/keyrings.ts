@@ -100,7 +100,7 @@ async function openKeyring(
       if (isConfirmed) return;
       isConfirmed = true;
       await keep(keyring).catch((error: unknown) =>
-        logger.error('the gossip keys cannot be kept', { pool: pool.toUpperCase(), error }),
+        logger.error('the gossip keys cannot be saved', { pool: pool.toUpperCase(), error }),
       );
     };
     return { keyring, keep, confirm };
@@ -110,7 +110,7 @@ async function openKeyring(
   const isKnown = configured === undefined || keyring.list().some((key) => configured.equals(key));
   if (!isKnown) {
     const message =
-      'the keyring does not hold the configured gossip key; the keyring counts. Where this agent joins nobody, delete the file and start again';
+      'the keyring does not hold the configured gossip key; the keyring takes precedence. If this agent cannot join, delete the file and start again';
     logger.warn(message, { pool: pool.toUpperCase(), path });
   }
   return { keyring, keep, confirm: () => Promise.resolve() };
@@ -135,13 +135,13 @@ function readKeyring(path: string, bytes: Uint8Array): Keyring {
   try {
     keys = JSON.parse(new TextDecoder().decode(bytes));
   } catch {
-    return fail('is no JSON');
+    return fail('is not JSON');
   }
   if (!Array.isArray(keys) || keys.length === 0) return fail('holds no list of keys');
   try {
     return new Keyring(keys.map((key) => Buffer.from(String(key), 'base64')));
   } catch (error) {
     if (!isSwimError(error)) throw error;
-    return fail('holds a key that is none');
+    return fail('holds an invalid key');
   }
 }

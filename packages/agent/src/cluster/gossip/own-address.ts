@@ -35,7 +35,8 @@ export function watchOwnAddress(context: AgentContext, lan: Serf): Cancel {
       if (isOwn === (announced === undefined)) return;
       await lan.setTags(isOwn ? tags : { ...tags, [ADDRESS_LOST_TAG]: '1' });
     },
-    onError: (error) => logger.warn('the state of the own address is not announced', { error }),
+    onError: (error) =>
+      logger.warn('the state of the advertised address is not announced', { error }),
   });
   repeater.trigger();
   return () => repeater.stop();

@@ -52,7 +52,7 @@ const identity: KeyTable<AgentSettings> = {
   node_meta: [
     'nodeMeta',
     meta,
-    'Names and values shown in the catalogue, at most 64.',
+    'Names and values shown in the catalog, at most 64.',
     { isReloaded },
   ],
 };

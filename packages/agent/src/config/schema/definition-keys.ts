@@ -117,7 +117,7 @@ const commonKeys: KeyTable<Omit<ConfiguredService, 'connect'>> = {
   meta: [
     'meta',
     metaAllowing(WAN_FEDERATION_KEY),
-    'Names and values shown in the catalogue, at most 64.',
+    'Names and values shown in the catalog, at most 64.',
   ],
   weights: [
     'weights',
@@ -136,14 +136,14 @@ const commonKeys: KeyTable<Omit<ConfiguredService, 'connect'>> = {
   locality: [
     'locality',
     locality,
-    'Place where it runs. The catalogue shows it; it has no other effect.',
+    'Place where it runs. The catalog shows it; it has no other effect.',
   ],
   failover: [
     'failover',
     blocks(failoverTarget),
     'Datacenters that take over while the service has no healthy instance here, the first choice first.',
   ],
-  kind: ['kind', text(), 'Kind of proxy or gateway. The catalogue shows it.'],
+  kind: ['kind', text(), 'Kind of proxy or gateway. The catalog shows it.'],
   proxy: [
     'proxy',
     proxyKeys,

@@ -173,7 +173,7 @@ const tlsKeys: KeyTable<TlsListenerSource> = {
   ca_file: [
     'caFile',
     text(),
-    'Authorities that are trusted to issue the certificates of other agents and callers. An intermediate certificate is enough, without its root.',
+    'CAs that are trusted to issue the certificates of other agents and callers. An intermediate certificate is enough, without its root.',
     { isReloaded },
   ],
   ca_path: [
@@ -192,7 +192,7 @@ const tlsKeys: KeyTable<TlsListenerSource> = {
   verify_incoming: [
     'verifyIncoming',
     flag(),
-    'Require a client certificate from callers, issued by a trusted authority.',
+    'Require a client certificate from callers, issued by a trusted CA.',
   ],
   verify_outgoing: [
     'verifyOutgoing',

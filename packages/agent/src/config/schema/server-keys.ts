@@ -29,7 +29,7 @@ export const performance: ValueKind<Fragment<PerformanceSettings>> = section<Per
     'the agent sends no pings on xDS connections; TCP keepalive finds a lost proxy instead, and takes longer',
     {
       grpc_keepalive_interval: 'Time between keepalive pings.',
-      grpc_keepalive_timeout: 'Time limit for the answer to a keepalive ping.',
+      grpc_keepalive_timeout: 'Timeout for the answer to a keepalive ping.',
     },
   ),
   ...harmless(

@@ -21,7 +21,7 @@ import {
 const httpHandler = section<WatchHttpHandler>({
   path: ['url', text(), 'The URL to call.'],
   method: ['method', text(), 'Method of the request.', { otherwise: 'POST' }],
-  timeout: ['timeoutMs', durationMs(1), 'Time limit of the request.', { otherwise: '10s' }],
+  timeout: ['timeoutMs', durationMs(1), 'Timeout of the request.', { otherwise: '10s' }],
   header: ['header', mapOf(exactTexts()), 'Headers to send.'],
   tls_skip_verify: ['tlsSkipVerify', flag(), 'Accept any certificate.'],
 });

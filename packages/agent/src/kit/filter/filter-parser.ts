@@ -131,7 +131,8 @@ class FilterParser {
   }
 
   #selectorOf({ selector, text }: Operand): readonly string[] {
-    if (selector === undefined) throw new FilterSyntaxError(`${JSON.stringify(text)} is no field`);
+    if (selector === undefined)
+      throw new FilterSyntaxError(`${JSON.stringify(text)} is not a field`);
     return selector;
   }
 

@@ -61,7 +61,7 @@ export function quotable(
   if (may?.({ resource, name, access: 'read' })) return check;
   const reason = areKnown(may)
     ? `to show the output, the token of this alias needs ${resource}:read`
-    : 'the output is hidden until a server tells the rights of the token of this alias';
+    : 'the output is hidden until a server confirms the permissions of the token of this alias';
   // This text stays, because it keeps the alias from deregistering its service.
   const output = check.output.includes(CANNOT_RUN_OUTPUT) ? CANNOT_RUN_OUTPUT : reason;
   return { ...check, name: 'hidden', output };

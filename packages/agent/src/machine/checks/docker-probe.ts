@@ -82,7 +82,7 @@ async function fieldOf(answer: IncomingMessage, name: string): Promise<unknown> 
   try {
     return (JSON.parse(text) as Record<string, unknown>)[name];
   } catch (cause) {
-    throw new Error('Docker: the answer is no JSON', { cause });
+    throw new Error('Docker: the answer is not JSON', { cause });
   }
 }
 

@@ -67,7 +67,7 @@ test.each([
   [{ HTTP: '', TCP: ':1', ExpectedStatuses: [200] }, 'only for HTTP checks'],
   [{ HTTP: '', TTL: '1s', ExpectedText: 'up' }, 'only for HTTP checks'],
   [{ ExpectedStatuses: [200, 20] }, 'from 200 to 599, got 20'],
-  [{ Method: 'head', ExpectedText: 'up' }, 'HEAD has no body'],
+  [{ Method: 'head', ExpectedText: 'up' }, 'HEAD, whose response has no body'],
   [{ ExpectedText: 'a'.repeat(1025) }, 'at most 1024 characters, got 1025'],
 ])('an expectation that cannot work is refused (%#)', async (fields, text) => {
   expect(await outcomeOf(fields, (response) => response.end())).toContain(text);

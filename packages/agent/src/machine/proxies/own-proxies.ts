@@ -151,7 +151,7 @@ export class OwnProxies {
     this.#problems.delete(id);
     this.#options.conditions?.clear('proxy-incomplete', id);
     if (proxy === undefined) return;
-    logger.info('proxy takes no new connections', { proxy: id });
+    logger.info('proxy accepts no new connections', { proxy: id });
     const draining = proxy.end(config.connect.proxyDrainTimeMs).finally(() => {
       this.#draining.delete(draining);
     });

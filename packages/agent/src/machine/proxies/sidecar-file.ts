@@ -39,7 +39,7 @@ export class SidecarFile {
       this.#text = new TextDecoder().decode(await disk.readFile(`${path}/${NAME}`));
       return (JSON.parse(this.#text) as readonly KeptSidecar[]).filter(isWhole);
     } catch (error) {
-      this.#logger.warn('the former states of the sidecars cannot be read', { error });
+      this.#logger.warn('the old states of the sidecars cannot be read', { error });
       return [];
     }
   }

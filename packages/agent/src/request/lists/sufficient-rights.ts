@@ -14,7 +14,8 @@ export class SufficientRights {
       rights.add(demand);
       return true;
     });
-    if (isTrimmed) throw new TypeError('the rule of a shared list may hide items only by rights');
+    if (isTrimmed)
+      throw new TypeError('the rule of a shared list may hide items only by permissions');
     return rights;
   }
 

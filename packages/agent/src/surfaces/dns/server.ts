@@ -189,7 +189,7 @@ export class DnsServer {
       return await this.#answerWellFormed(bytes, transport, from);
     } catch (error) {
       this.#metrics.increment('dns.dropped', 1, { reason: 'defect' });
-      this.#logger.error('a question was dropped because of a defect', { error });
+      this.#logger.error('a question was dropped because of a bug in Konsul', { error });
       return undefined;
     }
   }

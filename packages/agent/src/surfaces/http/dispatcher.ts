@@ -113,7 +113,7 @@ export class Dispatcher {
     } catch (error) {
       const failure = toHttpError(error);
       if (failure !== undefined) return text(failure.status, failure.text, failure.headers);
-      this.#context.logger.error('a request failed because of a defect', { error });
+      this.#context.logger.error('a request failed because of a bug in Konsul', { error });
       return text(500, 'internal error');
     }
   }

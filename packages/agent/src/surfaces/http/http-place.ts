@@ -89,7 +89,7 @@ function listenWithRights(
 async function removeDeadSocket(path: string): Promise<void> {
   const found = lstatSync(path, { throwIfNoEntry: false });
   if (found === undefined) return;
-  if (!found.isSocket()) throw new Error('there is a file that is no socket');
+  if (!found.isSocket()) throw new Error('there is a file that is not a socket');
   if (await isServed(path)) throw new Error('another program listens there');
   rmSync(path, { force: true });
 }

@@ -149,7 +149,7 @@ class NodeHttpServer implements HttpServer {
     );
     this.#open = open;
     this.#server.on('error', (error) => {
-      this.#logger.error('an HTTP connection could not be taken', { error });
+      this.#logger.error('an HTTP connection could not be accepted', { error });
     });
     return open.place;
   }

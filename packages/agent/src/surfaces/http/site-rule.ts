@@ -62,7 +62,7 @@ export class SiteRule {
   ): string | undefined {
     const { host = '', origin = 'another site' } = headers;
     if (!hasValidToken && !this.#isAcceptedHost(host)) {
-      return `${JSON.stringify(host)} is no name of this agent, and a web page could use it to read from here. If people reach the agent by it, add it to http_config.allowed_hosts.`;
+      return `${JSON.stringify(host)} is not a name of this agent, and a web page could use it to read from here. If people reach the agent by it, add it to http_config.allowed_hosts.`;
     }
     if (READS.has(method) || !this.#isForeignPage(headers)) return undefined;
     return `A web page of ${origin} may not change anything here. If it is a page of this agent behind a proxy, add its host to http_config.allowed_hosts.`;

@@ -64,7 +64,7 @@ test('the writer of an entry is told', () => {
       name: 'api',
       content: { Routes: [{ Destination: { RequestHeaders: changes } }] },
     });
-  expect(notice({ Set: { a: '%ENVIRONMENT(HOME)%' } })).toContain('are sent as text');
+  expect(notice({ Set: { a: '%ENVIRONMENT(HOME)%' } })).toContain('are sent literally');
   expect(notice({ Remove: ['Host'] })).toContain('are left out');
   expect(notice({ Add: { a: '100% %PROTOCOL%' } })).toBe(notice({}));
 });

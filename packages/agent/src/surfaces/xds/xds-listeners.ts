@@ -152,7 +152,9 @@ export class XdsListeners {
       listenAt(server, place, network),
     );
     this.#ports.push(port);
-    server.on('error', (error) => logger.error('an xDS connection could not be taken', { error }));
+    server.on('error', (error) =>
+      logger.error('an xDS connection could not be accepted', { error }),
+    );
     logger.info('listening', { protocol, address: placeText(port.place) });
   }
 

@@ -71,8 +71,8 @@ test('the former root is dropped only when no running agent needs it', {
   await hub.reload();
   // The connections from before the reload are still open.
   const refusal = String(await finish().catch((error: unknown) => error));
-  expect(refusal).toContain('member of dc2: the certificate is below a former root');
-  expect(refusal).toContain('tenant of acme: the certificate is below a former root');
+  expect(refusal).toContain('member of dc2: the certificate is below an old root');
+  expect(refusal).toContain('tenant of acme: the certificate is below an old root');
   expect(refusal).toContain('web of dc2: the new root is not loaded');
   expect(refusal).not.toContain('hub of dc1');
   expect(await fleet.read('konsul-dc1-server.json')).toEqual(written);
@@ -92,10 +92,10 @@ test('the former root is dropped only when no running agent needs it', {
     `secure renew -finish -token=${tenantToken} of-tenant.json`,
     21,
   );
-  expect(atTenant).toContain('Agents that were checked and need no former root');
+  expect(atTenant).toContain('Agents that were checked and need no old root');
   await rename(fleet.path('away'), fleet.path('konsul-root.json'));
   const printed = await finish();
-  expect(printed).toContain('need no former root: 4');
+  expect(printed).toContain('need no old root: 4');
   expect(printed).toContain('Not checked: acme: its client agents');
   await hub.reload();
   await restart(hub);

@@ -7,7 +7,7 @@ import { type LateAgent, startLateAgent } from './late-agent.js';
 const MINUTE_MS = 60_000;
 const CLIENT = 'konsul-dc1-client.json';
 const ENROLLED = 'this agent has enrolled';
-const REFUSED = 'is not the present one of the datacenter';
+const REFUSED = 'is not the current one of the datacenter';
 const fleet = await fleetOfThisFile(168);
 let aheadMs = 0;
 let machineCount = 0;

@@ -42,10 +42,10 @@ test('a replaced secret ends at once and for good, and running machines do not n
   await server.agent.stop();
   server = await fleet.server('server-1', 1, { ...oldServerFile, data: server.data });
   const late = await fleet.start('late', 4, oldFile);
-  await late.logs('is not the present one of the datacenter');
+  await late.logs('is not the current one of the datacenter');
   const explained = await fleet.call('GET /v1/internal/explain/late');
   expect(explained.Working).toBe(false);
-  expect(JSON.stringify(explained.Causes)).toContain('is not the present one');
+  expect(JSON.stringify(explained.Causes)).toContain('is not the current one');
   await late.agent.stop();
   await fleet.start('fresh', 5, { services });
   await fleet.hasNode('fresh', 5, ['web']);
@@ -68,14 +68,14 @@ test('a restore keeps the machines, the bars and the secret that came after the 
   const tokens = JSON.stringify(await fleet.call('GET /v1/acl/tokens'));
   expect(tokens).not.toContain('machine bad');
   const late = await fleet.start('later', 4, oldFile);
-  await late.logs('is not the present one of the datacenter');
+  await late.logs('is not the current one of the datacenter');
   await late.agent.stop();
 });
 
 test('a lifted bar lets a machine in with the present secret only', async () => {
   await fleet.konsul('machine allow bad');
   const stale = await fleet.start('bad', 3, oldFile);
-  await stale.logs('is not the present one of the datacenter');
+  await stale.logs('is not the current one of the datacenter');
   await stale.agent.stop();
   await fleet.start('bad', 3, { services });
   await fleet.hasNode('bad', 3, ['web']);

@@ -38,7 +38,7 @@ test('a server with a shared file keeps a root that a client agent needs', async
 
   await edit((_, { roots }) => ({ roots }));
   await expect(server.reload()).rejects.toThrow(
-    'would cut off web of dc1: the certificate is below a former root',
+    'would cut off web of dc1: the certificate is below an old root',
   );
   await client.stop();
   await rm(fleet.path(`${client.running.data}/certificates/agent.pem`));

@@ -16,7 +16,7 @@ export function GrantList({ holder }: { readonly holder: Holder }): JSX.Element 
   const grants = grantsOf(holder);
   return (
     <section>
-      <h2>Rights</h2>
+      <h2>Permissions</h2>
       {grants.length === 0 ? (
         <p>None: only the default policy applies.</p>
       ) : (
@@ -63,7 +63,7 @@ export function GrantFields({ draft, onChange, hasRoles }: GrantFieldsProps): JS
       <fieldset>
         <legend>Identities</legend>
         <p class="small">
-          An identity gives the rights to register one service or node, and to discover others.
+          An identity gives the permissions to register one service or node, and to discover others.
         </p>
         <Identities
           kind="Service"

@@ -82,7 +82,7 @@ export function NewIntention({ intentions, onClose }: NewIntentionProps): JSX.El
         ))}
         {present && (
           <p>
-            This replaces the present rule for these services: <Rule action={present.Action} />
+            This replaces the current rule for these services: <Rule action={present.Action} />
           </p>
         )}
       </div>

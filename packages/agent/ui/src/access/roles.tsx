@@ -16,7 +16,7 @@ import { Overtaken } from './overtaken';
 
 const columns: readonly Column<api.AclRole>[] = [
   { title: 'Role', cell: ({ ID, Name }) => <a href={linkTo('roles', ID)}>{Name}</a> },
-  { title: 'Rights', cell: grantsText },
+  { title: 'Permissions', cell: grantsText },
   { title: 'Description', cell: (one) => one.Description, isExtra: true },
 ];
 
@@ -61,7 +61,7 @@ export function Role({ name }: { readonly name: string }): JSX.Element {
               Edit
             </button>
             <Confirmed label="Delete" onConfirm={() => action.run(remove)}>
-              Delete the role {role.Name}? All tokens that have it lose its rights.
+              Delete the role {role.Name}? All tokens that have it lose its permissions.
             </Confirmed>
           </div>
           <Problem action={action} />

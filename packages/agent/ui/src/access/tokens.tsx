@@ -15,7 +15,7 @@ const columns: readonly Column<api.AclTokenListEntry>[] = [
       <a href={linkTo('tokens', AccessorID)}>{Description || AccessorID}</a>
     ),
   },
-  { title: 'Rights', cell: grantsText },
+  { title: 'Permissions', cell: grantsText },
   {
     title: 'Expires',
     cell: ({ ExpirationTime }) => (ExpirationTime ? momentOf(ExpirationTime) : 'never'),
@@ -28,7 +28,7 @@ export function Tokens(): JSX.Element {
     <AclList
       title="Tokens"
       noun="token"
-      purpose="A token is a secret that gives rights to its callers."
+      purpose="A token is a secret that gives permissions to its callers."
       live={useLive('GET /v1/acl/tokens', { query: { stale: true } })}
       columns={columns}
       keyOf={({ AccessorID }) => AccessorID}

@@ -109,9 +109,11 @@ function Removal({ name }: { readonly name: string }): JSX.Element {
     <div class="actions">
       <Confirmed label="Remove this node" onConfirm={() => action.run(remove)}>
         Remove {name} with its services, checks and sessions? Do this only if the machine is gone
-        for good. If its agent starts again, it joins as a new member.
+        permanently. If its agent starts again, it joins as a new member.
       </Confirmed>
-      <span class="small">For a machine that is gone for good: it disappears from all lists.</span>
+      <span class="small">
+        For a machine that is permanently gone: it disappears from all lists.
+      </span>
       <Problem action={action} />
     </div>
   );

@@ -35,7 +35,7 @@ export function Sidecar({ node, instance, services, checks, round }: SidecarProp
       {proxies.length === 0 && (
         <p class="small">
           {instance.Connect?.Native
-            ? 'This instance takes part in the mesh by itself.'
+            ? 'This instance takes part in the mesh without a proxy.'
             : 'No proxy is visible for this instance.'}
         </p>
       )}

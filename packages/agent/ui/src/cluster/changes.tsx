@@ -107,7 +107,7 @@ export function Suspect({
       {/* Other names would need quotes, which differ between shells. */}
       {change.Kind === 'key' && /^[\w./-]+$/.test(change.Subject) && (
         <div>
-          In a federation, this takes the change back:{' '}
+          In a federation, this undoes the change:{' '}
           <code class="inline">konsul global undo {change.Subject}</code>
         </div>
       )}

@@ -69,7 +69,7 @@ const DURATION_PART =
 export function durationIn(typed: string): string {
   const text = typed.trim().toLowerCase();
   if (text === '' || text.replace(DURATION_PART, '') !== '') {
-    throw new Error(`"${typed.trim()}" is no length of time. Write for example 90s, 5m or 1h30m.`);
+    throw new Error(`"${typed.trim()}" is not a duration. Write for example 90s, 5m or 1h30m.`);
   }
   return text.replace(DURATION_PART, (_, count: string, [unit]: string) =>
     unit === 'd' ? `${Number(count) * 24}h` : `${count}${unit}`,

@@ -75,7 +75,7 @@ function Value({ name, isNew, present }: ValueProps): JSX.Element {
   const action = useAction();
   const text = present === undefined ? '' : textOf(present);
   if (text === undefined) {
-    return <Empty>The value is no text, so it is neither shown nor edited here.</Empty>;
+    return <Empty>The value is binary, so it cannot be shown or edited here.</Empty>;
   }
   const write = async (
     before: api.KvPair | undefined,

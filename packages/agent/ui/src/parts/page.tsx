@@ -96,7 +96,8 @@ export function Freshness({ live }: { readonly live: Live<unknown> }): JSX.Eleme
 export function Denied({ reason }: { readonly reason: string }): JSX.Element {
   return (
     <p class="notice">
-      You may not see this. <a href={linkTo('log-in')}>Log in</a> with a token that has the right.
+      You may not see this. <a href={linkTo('log-in')}>Log in</a> with a token that has the
+      permission.
       <span class="small">{reason}</span>
     </p>
   );

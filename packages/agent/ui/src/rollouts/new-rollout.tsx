@@ -66,7 +66,7 @@ function RolloutForm({
   return (
     <Form title="Save as rollout" verb="Start rollout" onSubmit={start} onCancel={onClose}>
       <p class="small">
-        The value reaches one wave of datacenters after the other, and is taken back if a check
+        The value reaches one wave of datacenters after the other, and is rolled back if a check
         fails. A wave has names or patterns such as eu-*. All other datacenters come last.
       </p>
       <div class="fields">

@@ -39,8 +39,8 @@ export function stateOf({
 const MEANINGS: Partial<Record<api.RolloutState, string>> = {
   paused: 'No further wave opens. The open waves keep the new values while their checks pass.',
   done: 'All datacenters have the new values.',
-  halted: 'It was taken back automatically: all datacenters have the old values.',
-  aborted: 'An operator took it back: all datacenters have the old values.',
+  halted: 'It was rolled back automatically: all datacenters have the old values.',
+  aborted: 'An operator rolled it back: all datacenters have the old values.',
   reverted: 'An operator wrote the old values back after its end.',
 };
 

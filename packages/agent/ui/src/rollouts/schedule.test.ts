@@ -25,8 +25,8 @@ test('a typed schedule may have spaces, words and empty waves', () => {
     Hold: '1h30m',
   });
   expect(scheduleOf({ waves: [], hold: '1.5 Days' }).Hold).toBe('36h');
-  expect(() => scheduleOf({ waves: [], hold: '5' })).toThrow('"5" is no length of time');
-  expect(() => scheduleOf({ waves: [], hold: '1 month' })).toThrow('is no length of time');
+  expect(() => scheduleOf({ waves: [], hold: '5' })).toThrow('"5" is not a duration');
+  expect(() => scheduleOf({ waves: [], hold: '1 month' })).toThrow('is not a duration');
 });
 
 test('the order of the datacenters follows their waves', () => {

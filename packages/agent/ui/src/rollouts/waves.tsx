@@ -62,7 +62,7 @@ export function stateOfWave(
   if (State === 'done') return ['good', 'done'];
   if (number > openCount) return ['quiet', isActive({ State }) ? 'waits' : 'never opened'];
   if (isActive({ State })) return ['good', number < openCount ? 'passed' : 'has the new values'];
-  return [State === 'halted' && number === openCount ? 'bad' : 'quiet', 'taken back'];
+  return [State === 'halted' && number === openCount ? 'bad' : 'quiet', 'rolled back'];
 }
 
 function reportText({ Datacenter, Status, Reason, HealthyFor }: api.RolloutDatacenter): string {
@@ -70,7 +70,7 @@ function reportText({ Datacenter, Status, Reason, HealthyFor }: api.RolloutDatac
     case 'showing':
       return `${Datacenter} has been healthy for ${durationOf(HealthyFor ?? '0s')}. ${Reason}`;
     case 'taken-back':
-      return `${Datacenter} took the change back: ${Reason}`;
+      return `${Datacenter} rolled the change back: ${Reason}`;
     case 'unwatched':
       return `${Datacenter} is not watched: ${Reason}`;
     default:

@@ -114,7 +114,7 @@ describe('addresses', () => {
   test('that are invalid are refused by name', async () => {
     const refused = resolveAddresses({ ...settings, bind: 'a b' }, host);
     await expect(refused).rejects.toThrow(
-      'Invalid bind address: "a b" is no host with a port of up to 65535',
+      'Invalid bind address: "a b" is not a host with a port of up to 65535',
     );
   });
 });

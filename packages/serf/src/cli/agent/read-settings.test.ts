@@ -117,13 +117,13 @@ describe('settings of an agent', () => {
 
   test.each([
     [{ nod_name: 'x' }, 'c.json: unknown key "nod_name"; did you mean node_name?'],
-    [{ node_name: 5 }, 'c.json: node_name must be a text; it is 5'],
-    [{ tags: { a: 1 } }, 'c.json: tags must be an object of texts; it is {"a":1}'],
-    [{ start_join: 'a' }, 'c.json: start_join must be a list of texts; it is "a"'],
+    [{ node_name: 5 }, 'c.json: node_name must be a string; it is 5'],
+    [{ tags: { a: 1 } }, 'c.json: tags must be an object of strings; it is {"a":1}'],
+    [{ start_join: 'a' }, 'c.json: start_join must be a list of strings; it is "a"'],
     [{ statsd_addr: 'x' }, 'c.json: statsd_addr is not offered'],
     [{ protocol: '5' }, 'c.json: protocol must be a whole number of 2 to 5; it is "5"'],
     [{ rejoin_after_leave: 'yes' }, 'rejoin_after_leave must be true or false; it is "yes"'],
-    [[], "Error decoding 'c.json': an object is wanted"],
+    [[], "Error decoding 'c.json': an object is required"],
     ['{', "Error decoding 'c.json'"],
   ])('in a file are refused with the reason: %j', async (content, reason) => {
     expect(await refusal(['-config-file=c.json'], { 'c.json': content })).toContain(reason);

@@ -116,7 +116,7 @@ function parseDocument(text: string, path: string): object {
   }
   if (document !== null && typeof document === 'object' && !Array.isArray(document))
     return document;
-  throw new SerfError('INVALID_CONFIG', `Error decoding '${path}': an object is wanted`);
+  throw new SerfError('INVALID_CONFIG', `Error decoding '${path}': an object is required`);
 }
 
 function readFlags(flags: ReadonlyMap<string, readonly string[]>): SettingsFragment {

@@ -45,7 +45,7 @@ async function resolve(
   // `:7946` is Go's notation for all addresses of the machine.
   const endpoint = parseEndpoint(text.startsWith(':') ? `0.0.0.0${text}` : text, port);
   if (endpoint === undefined)
-    return fail(`${words}: ${JSON.stringify(text)} is no host with a port of up to 65535`);
+    return fail(`${words}: ${JSON.stringify(text)} is not a host with a port of up to 65535`);
   if (parseAddress(endpoint.host) !== undefined) return endpoint;
   const found = await systemLookup(endpoint.host).catch((error: unknown) => {
     return fail(`${words}: ${endpoint.host} does not resolve: ${reasonOf(error)}`);

@@ -16,7 +16,7 @@ export interface SettingKind<Value> {
 export const textKind: SettingKind<string> = {
   flagKind: 'value',
   fromTexts: (texts) => texts.at(-1) ?? '',
-  fromJson: (value, where) => (typeof value === 'string' ? value : fail(where, 'a text', value)),
+  fromJson: (value, where) => (typeof value === 'string' ? value : fail(where, 'a string', value)),
 };
 
 /** A text that no message may show. */
@@ -24,7 +24,7 @@ export const secretKind: SettingKind<string> = {
   ...textKind,
   fromJson: (value, where) => {
     if (typeof value === 'string') return value;
-    throw new SerfError('INVALID_CONFIG', `${where} must be a text`);
+    throw new SerfError('INVALID_CONFIG', `${where} must be a string`);
   },
 };
 
@@ -64,7 +64,7 @@ export const listKind: SettingKind<readonly string[]> = {
   fromJson: (value, where) =>
     Array.isArray(value) && value.every((item): item is string => typeof item === 'string')
       ? value
-      : fail(where, 'a list of texts', value),
+      : fail(where, 'a list of strings', value),
 };
 
 export const scriptsKind: SettingKind<readonly EventScript[]> = {
@@ -83,7 +83,7 @@ export const pairsKind: SettingKind<Readonly<Record<string, string>>> = {
         return [text.slice(0, split), text.slice(split + 1)];
       }),
     ),
-  fromJson: (value, where) => pairs(value) ?? fail(where, 'an object of texts', value),
+  fromJson: (value, where) => pairs(value) ?? fail(where, 'an object of strings', value),
 };
 
 /** An integer from `min` to `max`. */

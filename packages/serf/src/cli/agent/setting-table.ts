@@ -172,7 +172,7 @@ export const settingTable: SettingTable = {
   broadcastTimeoutMs: {
     kind: durationKind(1),
     key: 'broadcast_timeout',
-    ...flag('broadcast-timeout', 'Time limit for spreading a leave or new tags; default 5s.'),
+    ...flag('broadcast-timeout', 'Timeout for spreading a leave or new tags; default 5s.'),
   },
   isCompressionEnabled: {
     kind: invertedFlagKind,

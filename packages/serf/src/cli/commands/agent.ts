@@ -22,7 +22,11 @@ export const agent: CliCommand = {
   help: 'Runs a member of a Serf cluster until it is told to stop.',
   flags: agentFlags,
   async run(context) {
-    requireWords(context.positionals, { min: 0, max: 0, complaint: 'No arguments are wanted.' });
+    requireWords(context.positionals, {
+      min: 0,
+      max: 0,
+      complaint: 'This command takes no arguments.',
+    });
     const signals = new HeldSignals(context.host);
     // SIGINT and SIGTERM keep their default effect until the member starts: there is nothing to leave
     // yet, and they must be able to end a process that hangs while it reads its files.

@@ -15,7 +15,7 @@ export const event: CliCommand = {
     },
   ],
   async run({ flags, positionals, withAgent, say }) {
-    const complaint = 'A name is wanted, and one payload at most; flags go before both.';
+    const complaint = 'Give a name, and at most one payload; flags go before both.';
     requireWords(positionals, { min: 1, max: 2, complaint });
     const [name = '', payload = ''] = positionals;
     const canCoalesce = flags.text('coalesce') !== 'false';

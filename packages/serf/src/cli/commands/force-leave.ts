@@ -11,7 +11,7 @@ export const forceLeave: CliCommand = {
     { name: 'prune', kind: 'boolean', help: 'Forget the member everywhere at once.' },
   ],
   async run({ flags, positionals, withAgent }) {
-    requireWords(positionals, { min: 1, max: 1, complaint: "One member's name is wanted." });
+    requireWords(positionals, { min: 1, max: 1, complaint: "One member's name is required." });
     const [node = ''] = positionals;
     const request = { type: 'force-leave', node, isPrune: flags.isOn('prune') } as const;
     await withAgent((client) => attempt('Error force leaving', client.request(request)));

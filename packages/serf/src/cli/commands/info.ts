@@ -12,7 +12,7 @@ export const info: CliCommand = {
   help: 'Shows the state of an agent.',
   flags: [...clientFlags, { name: 'format', kind: 'value', help: 'text or json; default text.' }],
   async run({ flags, positionals, withAgent, say }) {
-    requireWords(positionals, { min: 0, max: 0, complaint: 'No arguments are wanted.' });
+    requireWords(positionals, { min: 0, max: 0, complaint: 'This command takes no arguments.' });
     const isJson = readFormat(flags.text('format')) === 'json';
     const words = 'Error querying agent';
     const { groups } = await withAgent((client) =>
@@ -26,7 +26,7 @@ export const info: CliCommand = {
 /** The output format; default `text`. @throws SerfError INVALID_USAGE for an unknown one. */
 export function readFormat(text = 'text'): 'text' | 'json' {
   if (text === 'text' || text === 'json') return text;
-  throw new SerfError('INVALID_USAGE', `Invalid output format "${text}": text or json is wanted`);
+  throw new SerfError('INVALID_USAGE', `Invalid output format "${text}": text or json is required`);
 }
 
 function sorted(groups: IpcStats): IpcStats {

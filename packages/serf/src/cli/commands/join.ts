@@ -13,10 +13,10 @@ export const join: CliCommand = {
   ],
   async run({ flags, positionals, withAgent, say }) {
     const max = Number.POSITIVE_INFINITY;
-    requireWords(positionals, { min: 1, max, complaint: 'An address to join is wanted.' });
+    requireWords(positionals, { min: 1, max, complaint: 'An address to join is required.' });
     const flag = positionals.find((word) => word.startsWith('-'));
     if (flag !== undefined) {
-      throw new SerfError('INVALID_USAGE', `${flag} is no address; flags stand before addresses`);
+      throw new SerfError('INVALID_USAGE', `${flag} is not an address; flags go before addresses`);
     }
     const isReplaying = flags.isOn('replay');
     const words = 'Error joining the cluster';

@@ -8,7 +8,7 @@ export const keygen: CliCommand = {
   help: 'Makes a new key for encrypted gossip.',
   flags: [],
   async run({ host, positionals, say }) {
-    requireWords(positionals, { min: 0, max: 0, complaint: 'No arguments are wanted.' });
+    requireWords(positionals, { min: 0, max: 0, complaint: 'This command takes no arguments.' });
     say(randomKey(host.rng));
     return 0;
   },

@@ -27,7 +27,11 @@ export const keys: CliCommand = {
     { name: 'list', kind: 'boolean', help: 'List the keys, with how many members hold each.' },
   ],
   async run(context) {
-    requireWords(context.positionals, { min: 0, max: 0, complaint: 'Only flags are wanted.' });
+    requireWords(context.positionals, {
+      min: 0,
+      max: 0,
+      complaint: 'This command takes only flags.',
+    });
     const task = taskOf(context.flags);
     return await context.withAgent((client) => runTask(context, client, task));
   },
@@ -72,7 +76,7 @@ function taskOf(flags: FlagValues): KeyTask {
   }
   const [task] = tasks;
   if (task !== undefined && tasks.length === 1) return task;
-  const wanted = 'one of -install, -use, -remove and -list is wanted';
+  const wanted = 'one of -install, -use, -remove and -list is required';
   throw new SerfError('INVALID_USAGE', `${wanted}, not ${tasks.length}`);
 }
 

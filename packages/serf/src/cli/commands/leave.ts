@@ -8,7 +8,7 @@ export const leave: CliCommand = {
   help: 'Makes an agent leave the cluster and stop.',
   flags: clientFlags,
   async run({ positionals, withAgent, say }) {
-    requireWords(positionals, { min: 0, max: 0, complaint: 'No arguments are wanted.' });
+    requireWords(positionals, { min: 0, max: 0, complaint: 'This command takes no arguments.' });
     await withAgent((client) => attempt('Error leaving', client.request({ type: 'leave' })));
     say('Graceful leave complete');
     return 0;

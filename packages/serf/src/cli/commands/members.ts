@@ -22,7 +22,7 @@ export const members: CliCommand = {
     { name: 'tag', kind: 'list', help: 'key=expression for a tag.' },
   ],
   async run({ flags, positionals, withAgent, say }) {
-    requireWords(positionals, { min: 0, max: 0, complaint: 'No arguments are wanted.' });
+    requireWords(positionals, { min: 0, max: 0, complaint: 'This command takes no arguments.' });
     const isJson = readFormat(flags.text('format')) === 'json';
     const role = flags.text('role');
     const pairs = role === undefined ? flags.list('tag') : [...flags.list('tag'), `role=${role}`];

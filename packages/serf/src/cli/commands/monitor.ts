@@ -13,7 +13,7 @@ export const monitor: CliCommand = {
     { name: 'log-level', kind: 'value', help: 'Lowest level that is shown; default INFO.' },
   ],
   async run({ host, flags, positionals, withAgent, say }) {
-    requireWords(positionals, { min: 0, max: 0, complaint: 'No arguments are wanted.' });
+    requireWords(positionals, { min: 0, max: 0, complaint: 'This command takes no arguments.' });
     const logLevel = flags.text('log-level') ?? 'INFO';
     return await withAgent(async (client) => {
       const show = (record: IpcRecord): void => {

@@ -31,7 +31,7 @@ export const query: CliCommand = {
     },
   ],
   async run({ flags, positionals, withAgent, say }) {
-    const complaint = 'A name is wanted, and one payload at most; flags go before both.';
+    const complaint = 'Give a name, and at most one payload; flags go before both.';
     requireWords(positionals, { min: 1, max: 2, complaint });
     const request = requestOf(flags, positionals);
     const isJson = readFormat(flags.text('format')) === 'json';
@@ -148,7 +148,7 @@ function requestOf(
   const timeout = flags.text('timeout') ?? '0';
   const timeoutMs = readDurationMs(timeout);
   if (timeoutMs === undefined) {
-    throw new SerfError('INVALID_USAGE', `-timeout=${timeout} is no duration such as 15s`);
+    throw new SerfError('INVALID_USAGE', `-timeout=${timeout} is not a duration such as 15s`);
   }
   return {
     type: 'query',

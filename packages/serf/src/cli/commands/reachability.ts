@@ -24,7 +24,7 @@ export const reachability: CliCommand = {
   flags: [...clientFlags, { name: 'verbose', kind: 'boolean', help: 'Show members that answer.' }],
   async run(context) {
     const { flags, positionals, withAgent, say } = context;
-    requireWords(positionals, { min: 0, max: 0, complaint: 'No arguments are wanted.' });
+    requireWords(positionals, { min: 0, max: 0, complaint: 'This command takes no arguments.' });
     const { clock } = context.host;
     const startedAtMs = clock.nowMs();
     let lastAtMs = startedAtMs;

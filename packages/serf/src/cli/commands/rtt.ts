@@ -12,7 +12,7 @@ export const rtt: CliCommand = {
   help: 'Estimates the round-trip time between two members, the second one the agent by default.',
   flags: clientFlags,
   async run({ positionals, withAgent, say }) {
-    const complaint = 'One or two names of members are wanted.';
+    const complaint = 'One or two names of members are required.';
     requireWords(positionals, { min: 1, max: 2, complaint });
     await withAgent(async (client) => {
       const [one = '', given] = positionals;

@@ -15,7 +15,7 @@ export const tags: CliCommand = {
     const [set, deleteTags] = [flags.list('set'), flags.list('delete')];
     const isAny = set.length + deleteTags.length > 0;
     const max = isAny ? 0 : -1;
-    requireWords(positionals, { min: 0, max, complaint: 'One of -set and -delete is wanted.' });
+    requireWords(positionals, { min: 0, max, complaint: 'One of -set and -delete is required.' });
     const request = { type: 'tags', tags: parsePairs(set), deleteTags } as const;
     await withAgent((client) => attempt('Error setting tags', client.request(request)));
     say('Successfully updated agent tags');

@@ -38,7 +38,7 @@ const content: readonly FlagSpec[] = valueFlags({
   selector:
     'Filter that selects the logins that the rule applies to, by the identity attributes that the auth method reports. Default: all.',
   'bind-type':
-    'Kind of right that it gives: service, node, role, policy or templated-policy. Default service.',
+    'Kind of grant that it gives: service, node, role, policy or templated-policy. Default service.',
   'bind-name':
     'Name of the service, node, role, policy or template to bind to. It may contain variables of the auth method.',
   'bind-vars':
@@ -63,7 +63,7 @@ function contentOf({ flags }: CommandContext): Partial<api.AclBindingRuleDefinit
 /** `acl binding-rule create`. Source: Consul's command of that name. */
 export const bindingRuleCreate: CliCommand = shownCommand({
   usage: '-method NAME -bind-name NAME [options]',
-  help: 'Creates a binding rule, which decides what rights a token gets when a caller logs in by an auth method.',
+  help: 'Creates a binding rule, which decides which permissions a token gets when a caller logs in by an auth method.',
   flags: [...valueFlags({ method: 'The auth method.' }), ...content],
   failure: 'Failed to create new binding rule',
   render: renderRule,
@@ -109,7 +109,7 @@ export const bindingRuleRead: CliCommand = readCommand(rules, 'Shows a binding r
 /** `acl binding-rule delete`. Source: Consul's command of that name. */
 export const bindingRuleDelete: CliCommand = deleteCommand(
   rules,
-  'Deletes a binding rule. Tokens from earlier logins keep the rights that they got from the rule.',
+  'Deletes a binding rule. Tokens from earlier logins keep the permissions that they got from the rule.',
 );
 
 /** `acl binding-rule list`. Source: Consul's command of that name. */

@@ -10,7 +10,7 @@ import { renderToken } from './render.js';
 /** `acl bootstrap`. Source: Consul's command of that name. */
 export const aclBootstrap: CliCommand = {
   usage: '[options] [FILE|-]',
-  help: 'Creates the first token, which may do everything. Its secret is generated, or read from a file or from standard input.',
+  help: 'Creates the bootstrap token, which has all permissions. Its secret is generated, or read from a file or from standard input.',
   flags: [...outputFlags, ...serverFlags],
   async run(context) {
     const { client, host, positionals } = context;
@@ -33,7 +33,7 @@ async function readSecret(from: string, host: CliHost): Promise<Uint8Array> {
   // Do not show the system's error: it contains the argument, which may be a secret.
   return await host.readFile(from).catch(() => {
     const detail =
-      'The secret must come from @FILE or, as -, from stdin, and the argument is no readable file';
+      'The secret must come from @FILE or, as -, from stdin, and the argument is not a readable file';
     throw new AgentError('INVALID_USAGE', detail);
   });
 }

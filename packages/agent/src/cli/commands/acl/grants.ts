@@ -17,8 +17,8 @@ const flagHelp = {
   'policy-id': 'Id of a policy, or a prefix of the id. Repeatable.',
   'policy-name': 'Name of a policy. Repeatable.',
   'service-identity':
-    'Grant the rights that this service needs: NAME, or NAME:DC1,DC2. Repeatable.',
-  'node-identity': 'Grant the rights that this node needs: NAME:DC. Repeatable.',
+    'Grant the permissions that this service needs: NAME, or NAME:DC1,DC2. Repeatable.',
+  'node-identity': 'Grant the permissions that this node needs: NAME:DC. Repeatable.',
   'templated-policy': 'Name of a template, such as builtin/service. Repeatable.',
 };
 const fileHelp = {

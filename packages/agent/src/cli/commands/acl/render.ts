@@ -116,9 +116,9 @@ export const renderExpandedToken: Render<api.AclTokenExpanded> = (view, hasMeta)
     '=== Start of Authorizer Layer 2: Agent Configuration Defaults (Inherited) ===\n',
     `Resolved By Agent: ${JSON.stringify(view.ResolvedByAgent ?? '')}\n\n`,
     `Default Policy: ${view.AgentACLDefaultPolicy ?? ''}\n`,
-    '\tDescription: Counts where no rule above speaks of what is asked\n\n',
+    '\tDescription: Applies where no rule above matches the request\n\n',
     `Down Policy: ${view.AgentACLDownPolicy ?? ''}\n`,
-    '\tDescription: Counts where the token cannot be looked up\n',
+    '\tDescription: Applies where the token cannot be looked up\n',
   ].join('');
 };
 

@@ -103,7 +103,7 @@ export const roleRead: CliCommand = readCommand(roles, 'Shows a role.');
 /** `acl role delete`. Source: Consul's command of that name. */
 export const roleDelete: CliCommand = deleteCommand(
   roles,
-  'Deletes a role. Tokens that refer to the role stay, but lose the rights that they had through it.',
+  'Deletes a role. Tokens that refer to the role stay, but lose the permissions that they had through it.',
 );
 
 /** `acl role list`. Source: Consul's command of that name. */

@@ -72,7 +72,7 @@ export const tokenRead: CliCommand = {
     ...booleanFlags({
       self: 'Show the token that the command itself uses.',
       expanded:
-        'Also show the rules of all policies, roles, identities and templates that give the token its rights.',
+        'Also show the rules of all policies, roles, identities and templates that give the token its permissions.',
     }),
     ...outputFlags,
     ...serverFlags,
@@ -96,7 +96,7 @@ export const tokenRead: CliCommand = {
 export const tokenClone: CliCommand = shownCommand({
   isWrite: true,
   usage: '[options]',
-  help: 'Creates a token with the rights of another.',
+  help: 'Creates a token with the permissions of another.',
   flags: [
     ...accessorFlags,
     ...valueFlags({ description: 'Description of the new token. Default: that of the original.' }),

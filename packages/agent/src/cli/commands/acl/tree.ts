@@ -97,7 +97,7 @@ const role: AclCommands = {
 
 const token: AclCommands = {
   clone: {
-    synopsis: 'Creates a token with the rights of another',
+    synopsis: 'Creates a token with the permissions of another',
     load: async () => (await import('./token.js')).tokenClone,
   },
   create: {
@@ -144,15 +144,15 @@ export const aclCommands: AclCommands = {
     children: authMethod,
   },
   'binding-rule': {
-    synopsis: 'Works with binding rules, which give rights to logins',
+    synopsis: 'Works with binding rules, which give permissions to logins',
     children: bindingRule,
   },
   bootstrap: {
-    synopsis: 'Creates the first token, which may do everything',
+    synopsis: 'Creates the bootstrap token, which has all permissions',
     load: async () => (await import('./bootstrap.js')).aclBootstrap,
   },
   policy: { synopsis: 'Works with policies: rules for tokens and roles', children: policy },
-  role: { synopsis: 'Works with roles: rights that several tokens share', children: role },
+  role: { synopsis: 'Works with roles: permissions that several tokens share', children: role },
   'set-agent-token': {
     synopsis: 'Gives the agent a token for its own use',
     load: async () => (await import('./set-agent-token.js')).setAgentToken,
@@ -161,5 +161,5 @@ export const aclCommands: AclCommands = {
     synopsis: 'Works with templated policies, which are made from a name',
     children: templatedPolicy,
   },
-  token: { synopsis: 'Works with tokens, by which callers prove their rights', children: token },
+  token: { synopsis: 'Works with tokens, which give callers their permissions', children: token },
 };

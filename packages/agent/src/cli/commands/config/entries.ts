@@ -148,7 +148,7 @@ async function entryToDelete({
   const path = flags.text('filename');
   if (path === undefined) return { kind: required(flags, 'kind'), name: required(flags, 'name') };
   if (flags.text('kind') !== undefined || flags.text('name') !== undefined) {
-    throw new AgentError('INVALID_USAGE', '-filename takes the place of -kind and -name');
+    throw new AgentError('INVALID_USAGE', '-filename cannot be combined with -kind or -name');
   }
   const entry = await readEntryFile(path, host);
   const kind = entry['Kind'] ?? entry['kind'];

@@ -11,13 +11,13 @@ import { jsonText } from '../../json-output.js';
 const FORCE = 'force-without-cross-signing';
 const forceFlag = booleanFlags({
   [FORCE]:
-    'Replace the root even if the former one cannot cross-sign the new one. Services that know only the former root then refuse the new certificates.',
+    'Replace the root even if the old one cannot cross-sign the new one. Services that know only the old root then refuse the new certificates.',
 });
 
 /** `connect ca get-config`. Source: Consul's command of that name. */
 export const caGetConfig: CliCommand = {
   usage: '[options]',
-  help: 'Prints the configuration of the certificate authority of the service mesh as JSON, such as the key type and the lifetimes of certificates.',
+  help: 'Prints the configuration of the CA of the service mesh as JSON, such as the key type and the lifetimes of certificates.',
   flags: serverFlags,
   async run({ client, positionals, say }) {
     refuseMore(positionals, 0);
@@ -31,7 +31,7 @@ export const caGetConfig: CliCommand = {
 /** `connect ca set-config`. Source: Consul's command of that name. */
 export const caSetConfig: CliCommand = {
   usage: '-config-file=FILE [options]',
-  help: 'Replaces the configuration of the certificate authority of the service mesh. Settings that the file leaves out are reset to their defaults. In the primary datacenter, another type or size of key also replaces a root certificate that Konsul has generated. RootCert and PrivateKey supply a root of your own, or give the key of the active root to the primary.',
+  help: 'Replaces the configuration of the CA of the service mesh. Settings that the file leaves out are reset to their defaults. In the primary datacenter, another type or size of key also replaces a root certificate that Konsul has generated. RootCert and PrivateKey supply a root of your own, or give the key of the active root to the primary.',
   flags: [
     ...serverFlags,
     ...valueFlags({
@@ -60,7 +60,7 @@ export const caSetConfig: CliCommand = {
  */
 export const caRotate: CliCommand = {
   usage: '[options]',
-  help: 'Makes a new root certificate for the service mesh. The former root cross-signs it, and stays trusted for twice the lifetime of service certificates (LeafCertTTL), so that the certificates issued under it can expire first. In a federation, only the primary datacenter makes roots, and it keeps the key when the primary moves.',
+  help: 'Makes a new root certificate for the service mesh. The old root cross-signs it, and stays trusted for twice the lifetime of service certificates (LeafCertTTL), so that the certificates issued under it can expire first. In a federation, only the primary datacenter makes roots, and it keeps the key when the primary moves.',
   flags: [...serverFlags, ...forceFlag],
   async run({ client, flags, positionals, say }) {
     refuseMore(positionals, 0);
@@ -71,7 +71,7 @@ export const caRotate: CliCommand = {
       words,
       client.request('PUT /v1/connect/ca/configuration', { query: { rotate: true }, body }),
     );
-    say('A new root certificate signs.');
+    say('A new root certificate is active.');
     return 0;
   },
 };

@@ -95,7 +95,7 @@ export async function runUntilSignal(
     throw error;
   });
   await first;
-  say('No new connections are taken; open ones may end.');
+  say('No new connections are accepted; waiting for open ones to close.');
   // Cancel the pause once `Promise.race` has settled, or its timer would keep the process running.
   const ended = new AbortController();
   const drained = Promise.all([tryToLeave(), part.drain()]);

@@ -95,7 +95,7 @@ function inboundOf(flags: FlagValues): Inbound | undefined {
   const listen = flags.text('listen');
   const local = flags.text('service-addr');
   if (!listen && !local) return undefined;
-  if (!listen || !local) return refuse('-listen and -service-addr belong together');
+  if (!listen || !local) return refuse('-listen and -service-addr must be given together');
   return {
     listen: placeOf('listen', listen, '::'),
     local: placeOf('service-addr', local, '127.0.0.1'),

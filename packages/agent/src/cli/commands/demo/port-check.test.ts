@@ -30,7 +30,7 @@ test('an address that does not belong to this machine is named', async () => {
   // An address that is reserved for documentation, so that no machine has it. Source: RFC 5737.
   const foreign: DemoPort = { address: '192.0.2.1', port: 0, protocol: 'udp' };
   await expect(requireFreePorts([foreign])).rejects.toMatchObject({
-    detail: expect.stringContaining('192.0.2.1 is no address of this machine'),
+    detail: expect.stringContaining('192.0.2.1 is not an address of this machine'),
   });
 });
 

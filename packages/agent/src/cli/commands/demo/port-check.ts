@@ -42,7 +42,7 @@ function describe({ address, port, protocol }: DemoPort, failure: NodeJS.ErrnoEx
     return `${where} is in use: another demo, or an agent that listens on all addresses${hint}`;
   }
   if (failure.code === 'EADDRNOTAVAIL') {
-    return `${address} is no address of this machine; konsul demo -address=127.0.0.1 uses ports instead`;
+    return `${address} is not an address of this machine; konsul demo -address=127.0.0.1 uses ports instead`;
   }
   return `${where} cannot be opened: ${failure.message}`;
 }

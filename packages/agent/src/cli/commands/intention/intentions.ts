@@ -110,7 +110,10 @@ async function readWanted({
   }
   const other = ['allow', 'deny', 'meta'].find((name) => flags.text(name) !== undefined);
   if (other !== undefined) {
-    throw new AgentError('INVALID_USAGE', `-${other} has no place beside -file: the files say it`);
+    throw new AgentError(
+      'INVALID_USAGE',
+      `-${other} cannot be combined with -file; set it in the files`,
+    );
   }
   if (positionals.length === 0) throw new AgentError('INVALID_USAGE', '-file needs a FILE');
   const wanted: WantedIntention[] = [];

@@ -59,6 +59,6 @@ async function countsAsAnonymous(client: CommandClient): Promise<boolean> {
 async function mayRead(client: CommandClient, prefix: string): Promise<boolean> {
   const body = [{ Resource: 'key', Segment: prefix, Access: 'read' }];
   const call = client.call('POST /v1/internal/acl/authorize', { body });
-  const [right] = await attempt('Error asking for the right to read the keys', call);
+  const [right] = await attempt('Error checking the permission to read the keys', call);
   return right?.Allow === true;
 }

@@ -117,11 +117,12 @@ function parseEntry(value: unknown, what: string): Entry {
   const data = fieldText(value, 'value');
   if (key === undefined || key === '') throw unusable(`${what} has no key`);
   if (/\p{Surrogate}/u.test(key)) {
-    throw unusable(`${what} has a key with half a surrogate pair, which is no character`);
+    throw unusable(`${what} has a key with half a surrogate pair, which is not a character`);
   }
   if (data === undefined) throw unusable(`${what} ("${key}") has no value`);
   const flags = flagsText(value);
-  if (!/^\d{1,20}$/.test(flags)) throw unusable(`${what} ("${key}") has flags that are no number`);
+  if (!/^\d{1,20}$/.test(flags))
+    throw unusable(`${what} ("${key}") has flags that are not a whole number`);
   return { key, flags: BigInt(flags), value: decodeBase64(data, `The value of "${key}"`) };
 }
 

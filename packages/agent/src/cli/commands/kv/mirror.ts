@@ -74,7 +74,7 @@ function prefixesOf({ flags, positionals }: CommandContext): readonly PrefixPair
   }
   const to = flags.text('to');
   if (to !== undefined && positionals.length > 1) {
-    throw new AgentError('INVALID_USAGE', '-to goes with one PREFIX');
+    throw new AgentError('INVALID_USAGE', '-to needs exactly one PREFIX');
   }
   return [...new Set(positionals)].map((positional) => {
     const fromPrefix = positional.replace(/^\//, '');

@@ -8,7 +8,7 @@ import { oneLine } from '../../printable.js';
 
 export const machineList: CliCommand = {
   usage: '[options]',
-  help: 'Lists the enrolled machines of a datacenter, the barred names, and the machines that the leader has refused in the last 30 s, with the reason.',
+  help: 'Lists the enrolled machines of a datacenter, the banned names, and the machines that the leader has refused in the last 30 s, with the reason.',
   flags: [...serverFlags, ...formatFlag],
   async run({ client, flags, positionals, say }) {
     refuseMore(positionals, 0);
@@ -32,7 +32,7 @@ export const machineList: CliCommand = {
 
 export const machineRevoke: CliCommand = {
   usage: '[options] NAME',
-  help: 'Ends the token and the certificate of a machine, closes its connections to the servers, removes its node with all services, and bars its name. The machine still has the enrolment secret and the gossip key, so replace both next.',
+  help: 'Revokes the token and the certificate of a machine, closes its connections to the servers, removes its node with all services, and bans its name. The machine still has the enrolment secret and the gossip key, so replace both next.',
   flags: serverFlags,
   async run({ client, positionals, say }) {
     const name = nameOf(positionals);
@@ -40,8 +40,8 @@ export const machineRevoke: CliCommand = {
     const { WasEnrolled } = await attempt('Error revoking the machine', call);
     say(
       WasEnrolled
-        ? `Revoked "${name}": its token and certificate have ended, its node is removed, and its name is barred.`
-        : `No machine was enrolled as "${name}", so no token or certificate has ended. The name is barred, and has no node.`,
+        ? `Revoked "${name}": its token and certificate are invalid, its node is removed, and its name is banned.`
+        : `No machine was enrolled as "${name}", so no token or certificate was revoked. The name is banned, and has no node.`,
     );
     say(
       'Its security file can still enrol a machine under another name. Replace the enrolment secret:',
@@ -54,13 +54,13 @@ export const machineRevoke: CliCommand = {
 
 export const machineAllow: CliCommand = {
   usage: '[options] NAME',
-  help: 'Lifts the bar of a name that was revoked, or was that of a server. A machine then needs the present enrolment secret to get it; the former token and certificate stay void.',
+  help: 'Lifts the ban on the name of a revoked machine, or of a server. A machine then needs the current enrolment secret to enrol under it; the old token and certificate stay invalid.',
   flags: serverFlags,
   async run({ client, positionals, say }) {
     const name = nameOf(positionals);
     const call = client.call('PUT /v1/operator/machines/allow/*name', { params: { name } });
-    const { WasBarred } = await attempt('Error lifting the bar', call);
-    say(WasBarred ? `The name "${name}" is not barred any more.` : `"${name}" was not barred.`);
+    const { WasBarred } = await attempt('Error lifting the ban', call);
+    say(WasBarred ? `The name "${name}" is not banned any more.` : `"${name}" was not banned.`);
     return 0;
   },
 };

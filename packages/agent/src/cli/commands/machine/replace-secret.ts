@@ -9,12 +9,12 @@ import { openDatacenterFiles } from '../secure/operator-files.js';
 
 export const machineReplaceSecret: CliCommand = {
   usage: '[options] FILE...',
-  help: "Makes a new enrolment secret, writes it into these security files, and gives it to the servers of the files' datacenter. Without -keep-former, all former secrets end at once, whichever file a server has. Enrolled machines keep running, and need no new file until they lose their data. Name the servers' file, too: its secret counts again if the datacenter loses its data.",
+  help: "Makes a new enrolment secret, writes it into these security files, and gives it to the servers of the files' datacenter. Without -keep-former, all old secrets become invalid at once, whichever file a server has. Enrolled machines keep running, and need no new file until they lose their data. Name the servers' file, too: its secret applies again if the datacenter loses its data.",
   flags: [
     ...clientFlags,
     ...valueFlags({
       'keep-former':
-        'Time for which machines can still enrol with the former secret, such as 24h: until your images have the new file. Never use it for a stolen secret.',
+        'Time for which machines can still enrol with the old secret, such as 24h: until your images have the new file. Never use it for a stolen secret.',
     }),
   ],
   async run({ client, host, flags, positionals, say }) {
@@ -36,11 +36,11 @@ export const machineReplaceSecret: CliCommand = {
     await attempt('Error replacing the enrolment secret', call);
     say(`==> Replaced the enrolment secret of ${dc}`);
     for (const { path, change } of files) {
-      const words = `Error writing ${path}, so it has the former secret; run this command again`;
+      const words = `Error writing ${path}, so it has the old secret; run this command again`;
       await attempt(words, change({ enrolment_secret: secret }));
       say(`==> Updated ${path}`);
     }
-    const when = kept === undefined ? '' : ` in ${kept}, when the former secret ends`;
+    const when = kept === undefined ? '' : ` in ${kept}, when the old secret expires`;
     say(`Enrolled machines keep running. New and rebuilt ones need the new client file${when}.`);
     return 0;
   },

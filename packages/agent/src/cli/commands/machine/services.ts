@@ -22,7 +22,7 @@ export const machineServicesList: CliCommand = {
 
 export const machineServicesAdd: CliCommand = {
   usage: '[options] SERVICE...',
-  help: 'Lets every machine of a datacenter register these services and their sidecars on its own node, from its configuration files. Any machine can then get calls for them. It gets no certificate of these services. Letter case counts.',
+  help: 'Lets every machine of a datacenter register these services and their sidecars on its own node, from its configuration files. Any machine can then get calls for them. It gets no certificate of these services. Names are case-sensitive.',
   flags: serverFlags,
   async run({ client, positionals, say }) {
     for (const name of namesOf(positionals)) {
@@ -59,5 +59,5 @@ export const machineServicesRemove: CliCommand = {
 function namesOf(positionals: readonly string[]): readonly string[] {
   const names = positionals.flatMap((text) => text.split(',')).filter((name) => name !== '');
   if (names.length > 0) return names;
-  throw new AgentError('INVALID_USAGE', 'Name one service at least');
+  throw new AgentError('INVALID_USAGE', 'Name at least one service');
 }

@@ -3,11 +3,11 @@ import type { CommandContext } from '../../command.js';
 
 export const machine: CommandTree<CommandContext> = {
   allow: {
-    synopsis: 'Lets a machine enrol under a barred name again',
+    synopsis: 'Lets a machine enrol under a banned name again',
     load: async () => (await import('./names.js')).machineAllow,
   },
   list: {
-    synopsis: 'Lists the machines, and says why one does not get in',
+    synopsis: 'Lists the machines, and says why one cannot enrol',
     load: async () => (await import('./names.js')).machineList,
   },
   'replace-secret': {
@@ -15,7 +15,7 @@ export const machine: CommandTree<CommandContext> = {
     load: async () => (await import('./replace-secret.js')).machineReplaceSecret,
   },
   revoke: {
-    synopsis: 'Shuts a machine out, and bars its name',
+    synopsis: 'Revokes a machine, and bans its name',
     load: async () => (await import('./names.js')).machineRevoke,
   },
   services: {

@@ -110,14 +110,14 @@ test('the check names the stored services and checks that Konsul cannot use', as
     return JSON.parse((await host.run('migrate', 'check', '-format=json', ...words)).stdout)
       .Problems;
   };
-  const web = expect.stringMatching(/service "web" would be critical.*no valid JSON$/);
+  const web = expect.stringMatching(/service "web" would be critical.*not valid JSON$/);
   const disk = expect.stringMatching(/check "disk" would be critical.*Scripts are disabled/);
   expect(await problemsOf('c.hcl')).toEqual([web, disk]);
   expect(await problemsOf('-data-dir=/consul', 'bare.hcl')).toEqual([web, disk]);
   expect(await problemsOf('bare.hcl')).toEqual([]);
   expect(await problemsOf('-data-dir=/consul')).toEqual([web]);
   expect(await problemsOf('-data-dir=/other')).toEqual([
-    expect.stringContaining('no data directory of Consul'),
+    expect.stringContaining('not a Consul data directory'),
   ]);
 });
 
@@ -297,7 +297,7 @@ test('a snapshot in place of the record is neither overwritten nor read', async 
   for (const command of ['record', 'verify']) {
     const { code, stderr } = await host.run('migrate', command, 'c.snap');
     expect([code, host.files['c.snap']]).toEqual([1, snapshot]);
-    expect(stderr).toContain(command === 'record' ? 'c.snap exists' : 'c.snap is no file of');
+    expect(stderr).toContain(command === 'record' ? 'c.snap exists' : 'c.snap was not written by');
   }
 });
 

@@ -35,7 +35,10 @@ export const migrateRecord: CliCommand = {
     // The guide saves the snapshot just before, and Consul may be gone when the slip is noticed.
     const existing = await host.readFile(path).catch(() => new Uint8Array());
     if (existing.length > 0 && recordIn(existing) === undefined) {
-      throw new AgentError('INVALID_USAGE', `${path} exists and is no record; name another file`);
+      throw new AgentError(
+        'INVALID_USAGE',
+        `${path} exists and was not written by "konsul migrate record"; name another file`,
+      );
     }
     const { inventory, isSecondary } = await sideOf(client, 'Consul');
     await host.writeSecret(
@@ -51,7 +54,7 @@ export const migrateRecord: CliCommand = {
 /** `migrate verify`. */
 export const migrateVerify: CliCommand = {
   usage: '[options] [FILE]',
-  help: 'Compares the data of Konsul with that of Consul: keys with their indexes and locks, the catalogue with its health, sessions, prepared queries, intentions, config entries, root certificates and access control. Consul\'s side is a file of "konsul migrate record", or the agent that -consul-addr names. Exits with 1 if an object of Consul is missing or differs, or if an agent cannot run one of its checks; objects that only Konsul has are counted. In a secondary, differences in the data of the primary are named, and are no failure. Needs a management token.',
+  help: 'Compares the data of Konsul with that of Consul: keys with their indexes and locks, the catalog with its health, sessions, prepared queries, intentions, config entries, root certificates and access control. Consul\'s side is a file of "konsul migrate record", or the agent that -consul-addr names. Exits with 1 if an object of Consul is missing or differs, or if an agent cannot run one of its checks; objects that only Konsul has are counted. In a secondary, differences in the data of the primary are named, and do not count as failures. Needs a management token.',
   flags: [
     ...serverFlags,
     ...formatFlag,
@@ -111,7 +114,7 @@ async function consulSide({ flags, host, positionals }: CommandContext): Promise
   }
   const record = recordIn(await readBytes(host, path));
   if (record !== undefined) return record;
-  throw new AgentError('INVALID_USAGE', `${path} is no file of "konsul migrate record"`);
+  throw new AgentError('INVALID_USAGE', `${path} was not written by "konsul migrate record"`);
 }
 
 /** The objects in a file of `migrate record`; undefined for any other file. */

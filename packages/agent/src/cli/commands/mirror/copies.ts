@@ -15,7 +15,7 @@ export const mirrorAccept: CliCommand = {
     const candidates = named ? [named] : mirror.Copies;
     const [copy, ...others] = candidates.filter(({ State }) => State === 'replaced');
     if (copy === undefined) {
-      const detail = `No source of ${(named ?? mirror).To} is in the state "replaced", so there is nothing to accept`;
+      const detail = `No source of ${(named ?? mirror).To} is in the state "replaced", so there is nothing to accept; see "konsul mirror list"`;
       throw new AgentError('INVALID_USAGE', oneLine(detail));
     }
     if (others.length > 0) {

@@ -40,7 +40,10 @@ export async function follow(
     }
     const rollout = outcome.answer.json().find((one) => one.ID === id);
     if (rollout === undefined) {
-      throw new AgentError('UNEXPECTED_RESPONSE', `There is no rollout ${id} in this datacenter`);
+      throw new AgentError(
+        'UNEXPECTED_RESPONSE',
+        `There is no rollout ${id} in this datacenter; see "konsul rollout list"`,
+      );
     }
     const state = rollout.State;
     const line = [`Rollout ${id} is ${state} at wave ${progressOf(rollout)}`, ...notesOf(rollout)];

@@ -12,6 +12,6 @@ export function refuseUnlessForced(
   steps: string,
 ): void {
   if (!flags.isOn('force'))
-    refuse(`${problem}. ${steps}. Nothing was changed; -force goes on all the same`);
-  say(`Going on because of -force. ${problem}.`);
+    refuse(`${problem}. ${steps}. Nothing was changed; -force continues anyway`);
+  say(`Continuing because of -force. ${problem}.`);
 }

@@ -86,7 +86,7 @@ export async function bridgedTrust(
   const { notAfterMs } = lifeOf(new X509Certificate(signer.certificate));
   if (notAfterMs <= nowMs) return { roots, bridges: [] };
   if (pathLengthOf(signer.certificate) < 2) {
-    refuse('The present authority cannot vouch for a new root, because its pathlen is below 2');
+    refuse('The current CA cannot cross-sign a new root, because its pathlen is below 2');
   }
   const { notBeforeMs } = lifeOf(new X509Certificate(root.certificate));
   const by = { certificatePem: signer.certificate, privateKeyPem: signer.key };

@@ -7,7 +7,7 @@ import { openDatacenterFiles, openPrimaryFile } from './operator-files.js';
 /** `secure federate`. Not a command of Consul, which has no such files. */
 export const secureFederate: CliCommand = {
   usage: '-primary=DATACENTER FILE...',
-  help: "Changes the server files of datacenters that were written without -primary into those of members of a federation. Each gets the name of the primary, and the tokens of its server file, which must be in the current folder. They replace its own. Members can read and change each other's data, so never name the file of a tenant. The command calls no agent.",
+  help: "Changes the server files of datacenters that were written without -primary into those of members of a federation. Each gets the name of the primary, and the tokens of its server file, which must be in the current directory. They replace its own. Members can read and change each other's data, so never name the file of a tenant. The command calls no agent.",
   flags: valueFlags({ primary: 'The primary datacenter of the federation.' }),
   async run({ host, flags, positionals, say }) {
     const primary = readPrimary(flags) ?? refuse('-primary is missing');
@@ -34,7 +34,7 @@ export const secureFederate: CliCommand = {
       say(`==> Saved ${path} for a member of the federation of ${primary}`);
       if (file.management_token !== secrets.management_token) {
         say(
-          `${path} has lost its own first token. Keep a copy of the file that its servers have until they have joined: if the join fails, only that token works there.`,
+          `${path} no longer holds its own bootstrap token. Keep a copy of the file that its servers have until they have joined: if the join fails, only that token works there.`,
         );
       }
       if (file.dns_token !== undefined && secrets.dns_token === undefined) {

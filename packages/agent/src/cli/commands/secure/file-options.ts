@@ -35,7 +35,7 @@ export function readServices(flags: FlagValues): readonly string[] {
     refuse(`Only servers register the service ${JSON.stringify(reserved)}`);
   const bad = names.find((name) => !SERVICE.test(name));
   if (bad === undefined) return names;
-  return refuse(`-services takes whole names of services, got ${JSON.stringify(bad)}`);
+  return refuse(`-services takes exact names of services, got ${JSON.stringify(bad)}`);
 }
 
 function namesOf(flags: FlagValues, flag: string): readonly string[] {

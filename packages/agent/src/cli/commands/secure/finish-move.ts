@@ -20,7 +20,7 @@ export async function finishMove(
   const files = openDatacenterFiles(host, paths);
   if (!files.some(({ file }) => isMadeFrom(former, file))) {
     refuse(
-      'The new files in this folder were not made from that file; name the one that the move began with. Nothing was changed',
+      'The new files in this directory were not made from that file; name the one that the move began with. Nothing was changed',
     );
   }
   const warnings: (string | undefined)[] = [];

@@ -45,7 +45,7 @@ export function keyInUse(pools: readonly api.KeyringResponse[]): string {
   const detail =
     keys.size === 0
       ? 'No member says which gossip key it uses; nothing was written'
-      : 'The members use different gossip keys; end the change with "konsul keyring -use" first';
+      : 'The members use different gossip keys; finish the key rotation with "konsul keyring -use" first';
   throw new AgentError('UNEXPECTED_RESPONSE', detail);
 }
 
@@ -60,7 +60,7 @@ export async function refuseFailedServers(context: CommandContext, pool: Pool): 
     refuseUnlessForced(
       context,
       `These servers of the ${pool.toUpperCase()} pool have failed, and would miss the new key: ${servers}`,
-      `First start them, or remove those that are gone for good with "konsul force-leave -prune ${pool === 'wan' ? '-wan ' : ''}NAME"`,
+      `First start them, or remove those that are permanently gone with "konsul force-leave -prune ${pool === 'wan' ? '-wan ' : ''}NAME"`,
     );
   }
   if (clients === '') return;

@@ -26,7 +26,9 @@ export async function initDatacenters(context: CommandContext): Promise<number> 
   const isLater = primary !== undefined && !datacenters.includes(primary);
   const former = isLater ? await openPrimaryFile(host, primary) : undefined;
   if (former !== undefined && !trusts(former.file, chosen.root)) {
-    refuse(`${former.path} was written with another ${ROOT_FILE}; put that one into this folder`);
+    refuse(
+      `${former.path} was written with another ${ROOT_FILE}; put that one into this directory`,
+    );
   }
   const shared = former ? secretsOf(former.file, { hasDns }) : createSecrets(host.rng, { hasDns });
   const tenantBytesMax = NEW_TENANT_BYTES_MAX;
@@ -41,7 +43,7 @@ export async function initDatacenters(context: CommandContext): Promise<number> 
   sayFiles(say, chosen, servers);
   if (former !== undefined && former.file.primary_datacenter === undefined) {
     const command = `konsul secure federate -primary=${primary} ${former.path}`;
-    say(`${former.path} names no federation yet. To found one in ${primary}, run: ${command}`);
+    say(`${former.path} names no federation yet. To create one in ${primary}, run: ${command}`);
   }
   sayTokens(say, servers);
   return 0;
@@ -52,7 +54,7 @@ function sayTokens(say: CommandContext['say'], servers: readonly SecurityFile[])
   for (const { datacenter, management_token: token } of isShared ? servers.slice(0, 1) : servers) {
     if (token === undefined) continue;
     const place = isShared ? 'the federation' : datacenter;
-    say(`The first token of ${place}, which may do everything there:`);
+    say(`The bootstrap token of ${place}, which has all permissions there:`);
     say(`    export CONSUL_HTTP_TOKEN=${token}`);
   }
 }

@@ -14,7 +14,7 @@ const CLIENT_FILE = 'konsul-client-security.json';
  */
 export const secureInit: CliCommand = {
   usage: '[options]',
-  help: "Writes security files into the current folder. An agent that names its file in security_file runs with gossip encryption, TLS between agents and access control from its first start. With -datacenter, each datacenter gets a file for its servers and one for its clients, with keys of its own and an authority that can sign only its names. The root's key is in konsul-root.json, which is made if it is missing, and which no agent needs. Without -datacenter, two files serve any number of datacenters, which then share all keys. No file is ever overwritten.",
+  help: "Writes security files into the current directory. An agent that names its file in security_file runs with gossip encryption, TLS between agents and access control from its first start. With -datacenter, each datacenter gets a file for its servers and one for its clients, with keys of its own and a CA that can sign only its names. The root's key is in konsul-root.json, which is made if it is missing, and which no agent needs. Without -datacenter, two files serve any number of datacenters, which then share all keys. No file is ever overwritten.",
   flags: [
     ...listFlags({
       datacenter: 'Datacenters to write files for, separated by commas. May be repeated.',
@@ -23,8 +23,8 @@ export const secureInit: CliCommand = {
     }),
     ...valueFlags({
       primary:
-        'Makes the datacenters members of the federation of this one, whose tokens they share. Name it in -datacenter, too, or keep its server file in the current folder. Without this flag, the datacenters share no secret.',
-      days: "Days for which the certificate authority of the agents is valid. Default 3650, and 1095 for a datacenter's.",
+        'Makes the datacenters members of the federation of this one, whose tokens they share. Name it in -datacenter, too, or keep its server file in the current directory. Without this flag, the datacenters share no secret.',
+      days: "Days for which the CA of the agents is valid. Default 3650, and 1095 for a datacenter's.",
       domain: 'DNS domain of the cluster. Default: that of konsul-root.json, or consul.',
     }),
     ...booleanFlags({ 'no-dns': 'Makes no token for DNS, which then finds no name.' }),
@@ -45,12 +45,12 @@ export const secureInit: CliCommand = {
       { path: SERVER_FILE, content: textOf(server), isSecret: true },
       { path: CLIENT_FILE, content: textOf(client), isSecret: true },
     ]);
-    say(`==> Saved ${SERVER_FILE}: for servers only; it holds the key of the cluster's authority`);
+    say(`==> Saved ${SERVER_FILE}: for servers only; it holds the key of the cluster's CA`);
     say(`==> Saved ${CLIENT_FILE}: for client agents`);
     say(
       `Name the file of each agent in its configuration, for example: security_file = "/etc/konsul/${SERVER_FILE}"`,
     );
-    say('The first token, which may do everything, and which the file of the servers holds:');
+    say('The bootstrap token, which has all permissions, and is stored in the server file:');
     say(`    export CONSUL_HTTP_TOKEN=${server.management_token}`);
     return 0;
   },

@@ -26,14 +26,14 @@ export const secureKubernetes: CliCommand = {
   flags: [
     ...clientFlags.filter(({ name }) => ['http-addr', 'tls-server-name', 'token'].includes(name)),
     ...valueFlags({
-      days: 'Days for which a new certificate authority of the agents is valid. Default 3650.',
+      days: 'Days for which a new CA of the agents is valid. Default 3650.',
       domain: 'DNS domain of the cluster. Default consul.',
       kubeconfig:
         'File with the address and credentials of Kubernetes. Default: KUBECONFIG, ~/.kube/config, or the service account of the pod.',
       'logins-at':
         'Address at which the servers reach Kubernetes. Creates the auth method "kubernetes", with the service account of the Secret NAME-logins.',
       name: 'Name of the installation, with which the names of its Secrets begin. Default konsul.',
-      'sync-node': 'Node of the catalogue that the token of the sync may write, besides k8s-sync.',
+      'sync-node': 'Node of the catalog that the token of the sync may write, besides k8s-sync.',
     }),
     ...booleanFlags({
       'external-servers':
@@ -139,7 +139,7 @@ async function refuseUsedVolumes(
     return [];
   });
   if (claims.length === 0) return;
-  const cause = `the volumes of ${claims.join(', ')} may hold data, which a new authority and new keys would not fit`;
+  const cause = `the volumes of ${claims.join(', ')} may hold data, which a new CA and new keys would not fit`;
   const advice = `Restore the Secret. For a new, empty cluster, delete the StatefulSet ${installation}-server and these claims, and install again`;
   throw new AgentError('INVALID_USAGE', `${secret} is missing, but ${cause}. ${advice}`);
 }

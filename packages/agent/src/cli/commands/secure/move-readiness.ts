@@ -46,7 +46,7 @@ export async function refuseOldFiles(
     refuseUnlessForced(
       context,
       `These servers of ${dc} are not known to have their new file: ${listNames(oldServers)}`,
-      `Give every server ${fileNameOf(dc, 'server')} and reload it; remove one that is gone for good with "konsul force-leave -prune NAME"`,
+      `Give every server ${fileNameOf(dc, 'server')} and reload it; remove one that is permanently gone with "konsul force-leave -prune NAME"`,
     );
   }
   const clients = checks.filter(isOld);

@@ -17,19 +17,19 @@ import { findOrCreateRoot, newFilesOf, openFile } from './operator-files.js';
 /** `secure move`. Not a command of Consul, which has no such files. */
 export const secureMove: CliCommand = {
   usage: '[options] FILE',
-  help: "Moves a running cluster from the security files that all datacenters share to files for each datacenter. FILE is the servers' present file, konsul-server-security.json. The command writes new files into the current folder, for the agent's datacenter and all members of its federation, and creates their tokens. The new files keep the gossip key and the first token, and trust both the old and the new root, so that agents can take them one by one. Use the first token.",
+  help: "Moves a running cluster from the security files that all datacenters share to files for each datacenter. FILE is the servers' present file, konsul-server-security.json. The command writes new files into the current directory, for the agent's datacenter and all members of its federation, and creates their tokens. The new files keep the gossip key and the bootstrap token, and trust both the old and the new root, so that agents can take them one by one. Run it with the bootstrap token.",
   flags: [
     ...clientFlags,
     ...listFlags({
       services:
         'Services that every machine may register on its own node, separated by commas. May be repeated. Default none.',
     }),
-    ...valueFlags({ days: "Days for which each datacenter's authority is valid. Default 1095." }),
+    ...valueFlags({ days: "Days for which each datacenter's CA is valid. Default 1095." }),
     ...booleanFlags({
       'no-dns': 'Makes no token for DNS.',
       finish:
         'Once all agents have their new files: deletes the join token of FILE, and takes its root out of the new files.',
-      force: 'With -finish: go on even if that cuts agents off.',
+      force: 'With -finish: continue even if that cuts agents off.',
     }),
   ],
   async run(context) {
@@ -86,7 +86,7 @@ async function beginMove(
   await writeNewFiles(host, files);
   sayFiles(say, chosen, servers);
   say(
-    'The files keep the first token. Datacenters that had the same old files, but are no members, have it too: replace it in each of them after the move.',
+    'The files keep the bootstrap token. Datacenters that had the same old files, but are not members, have it too: replace it in each of them after the move.',
   );
   say(
     'Give all servers their new files, and then all client agents. After that, run this command with -finish.',

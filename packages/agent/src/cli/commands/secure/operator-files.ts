@@ -31,7 +31,7 @@ export async function readRootFile(
 export async function neededRoot(host: CliHost): Promise<RootFile> {
   return (
     (await readRootFile(host)) ??
-    refuse(`${ROOT_FILE} cannot be read; run the command in the folder that has it`)
+    refuse(`${ROOT_FILE} cannot be read; run the command in the directory that has it`)
   );
 }
 
@@ -123,7 +123,9 @@ export function openDatacenterFiles(
 export async function openPrimaryFile(host: CliHost, primary: string): Promise<OpenedFile> {
   const path = fileNameOf(primary, 'server');
   if (!(await isFile(host, path))) {
-    refuse(`-primary needs ${path} in this folder, because it holds the tokens of the federation`);
+    refuse(
+      `-primary needs ${path} in this directory, because it holds the tokens of the federation`,
+    );
   }
   const opened = openFile(host, path);
   if (opened.file.datacenter === primary && opened.file.role === 'server') return opened;

@@ -30,15 +30,15 @@ const FORMER_ROOT_FILE = 'konsul-former-root.json';
 /** `secure renew`. Not a command of Consul, which has no such files. */
 export const secureRenew: CliCommand = {
   usage: '[options] FILE...',
-  help: `Writes a new certificate authority into the server files of datacenters, signed by ${ROOT_FILE} in the current folder. All other fields stay. A server takes the new authority at a reload. Only -finish calls an agent, and works without ${ROOT_FILE}.`,
+  help: `Writes a new CA into the server files of datacenters, signed by ${ROOT_FILE} in the current directory. All other fields stay. A server takes the new CA at a reload. Only -finish calls an agent, and works without ${ROOT_FILE}.`,
   flags: [
     ...clientFlags,
-    ...valueFlags({ days: 'Days for which the new authority is valid. Default 1095.' }),
+    ...valueFlags({ days: 'Days for which the new CA is valid. Default 1095.' }),
     ...booleanFlags({
       'new-root': `Replaces the root, too, and keeps the old one in ${FORMER_ROOT_FILE}. Name the server and client files of all datacenters; they then trust both roots.`,
       finish:
         'Takes the old root out of the files, and renews nothing. It refuses while a running agent needs that root, and names the agents that it could not check.',
-      force: 'With -finish: go on even if that cuts agents off.',
+      force: 'With -finish: continue even if that cuts agents off.',
     }),
   ],
   async run(context) {
@@ -46,10 +46,12 @@ export const secureRenew: CliCommand = {
     const files = openDatacenterFiles(host, positionals);
     if (flags.isOn('finish')) {
       if (flags.isOn('new-root'))
-        refuse('-finish comes once all agents have the files of -new-root, not with it');
+        refuse(
+          '-finish cannot be combined with -new-root; run it once all agents have the new files',
+        );
       await dropFormerRoots(context, files);
     } else if (!(await renew(context, files))) {
-      say('Nothing was changed. Name a server file to renew its authority.');
+      say('Nothing was changed. Name a server file to renew its CA.');
       return 0;
     }
     const order = flags.isOn('finish') ? 'client agents first' : 'servers first';
@@ -80,7 +82,7 @@ async function renew(context: CommandContext, files: readonly OpenedFile[]): Pro
   }
   for (const { opened, fields } of changes) {
     if (Object.keys(fields).length === 0) {
-      say(`==> ${opened.path} holds no authority, and stays as it is`);
+      say(`==> ${opened.path} holds no CA, and stays as it is`);
       continue;
     }
     await opened.change(fields);
@@ -116,7 +118,7 @@ async function renewedFields(
 function newsOf({ certificate }: Partial<SecurityFile>, root: RootFile): string {
   if (certificate === undefined) return 'both roots';
   const endOf = (pem: string): number => lifeOf(new X509Certificate(pem)).notAfterMs;
-  const text = `an authority that is valid until ${new Date(endOf(certificate)).toISOString()}`;
+  const text = `a CA that is valid until ${new Date(endOf(certificate)).toISOString()}`;
   const isCut = endOf(certificate) >= endOf(root.certificate);
-  return isCut ? `${text}. The root ends then; -new-root replaces it` : text;
+  return isCut ? `${text}. The root expires then; -new-root replaces it` : text;
 }

@@ -25,12 +25,12 @@ export async function refuseFormerRootsInUse(
   if (cutOff.length > 0) {
     refuseUnlessForced(
       context,
-      `Dropping the former root would cut off ${cutOff.join('; ')}`,
+      `Dropping the old root would cut off ${cutOff.join('; ')}`,
       'First give each its file with both roots and run "konsul reload" there, servers before client agents',
     );
   }
   const readyCount = findings.filter(({ status }) => status === 'ready').length;
-  if (readyCount > 0) say(`==> Agents that were checked and need no former root: ${readyCount}`);
+  if (readyCount > 0) say(`==> Agents that were checked and need no old root: ${readyCount}`);
   const missed = describeFindings(findings, 'unchecked');
   for (const line of missed) say(`Not checked: ${line}`);
   if (missed.length > 0)
@@ -49,7 +49,7 @@ async function askAll(
     near = await ask(context, root, {});
   } catch (error) {
     if (apiErrorOf(error)?.status === 403) {
-      const problem = `The agent refuses to check who needs the former root: ${reasonOf(error)}`;
+      const problem = `The agent refuses to check who needs the old root: ${reasonOf(error)}`;
       refuseUnlessForced(context, problem, 'Use a token with operator:read');
     }
     return all(reasonOf(error));

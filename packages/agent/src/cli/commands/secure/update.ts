@@ -15,7 +15,7 @@ import { type OpenedFile, openFiles } from './operator-files.js';
 /** `secure update`: updates a security file. Not a command of Consul, which has no such files. */
 export const secureUpdate: CliCommand = {
   usage: '[options] FILE...',
-  help: 'Asks the cluster which gossip key its members encrypt with, and writes that key into the given security files. Run it after you have changed the key with "konsul keyring", because new agents cannot join with the former key. The files of one datacenter need an agent of that datacenter; its server file also gets the key of the WAN pool.',
+  help: 'Asks the cluster which gossip key its members encrypt with, and writes that key into the given security files. Run it after you have changed the key with "konsul keyring", because new agents cannot join with the old key. The files of one datacenter need an agent of that datacenter; its server file also gets the key of the WAN pool.',
   flags: [
     ...clientFlags,
     ...listFlags({
@@ -23,7 +23,7 @@ export const secureUpdate: CliCommand = {
         'For the files of one datacenter: gives a pool a new key first, and removes all its other keys afterwards. "lan" is the LAN pool of this datacenter with its segments, "wan" the WAN pool of its servers. May be repeated.',
     }),
     ...booleanFlags({
-      force: 'With -new-key: go on although a server has failed, which is then cut off.',
+      force: 'With -new-key: continue although a server has failed, which is then cut off.',
     }),
   ],
   async run(context) {
@@ -55,7 +55,7 @@ export const secureUpdate: CliCommand = {
     for (const pool of renewed) await removeOtherKeys(context, pool);
     if (renewed.includes('wan')) {
       say(
-        'The server files of the other datacenters in this WAN pool still have the former key. Run "konsul secure update" with each, at an agent of its datacenter.',
+        'The server files of the other datacenters in this WAN pool still have the old key. Run "konsul secure update" with each, at an agent of its datacenter.',
       );
     }
     return 0;

@@ -22,7 +22,7 @@ const describingFlags: readonly FlagSpec[] = [
     ...Object.fromEntries(plainOptions.map(({ option, meaning }) => [option, meaning])),
   }),
   ...listFlags({
-    meta: 'key=value to show in the catalogue; may be repeated.',
+    meta: 'key=value to show in the catalog; may be repeated.',
     tag: 'Tag; may be repeated.',
     'tagged-address': 'NAME=ADDRESS:PORT, such as wan=203.0.113.7:80; may be repeated.',
   }),

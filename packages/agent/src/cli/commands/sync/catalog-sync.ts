@@ -103,7 +103,7 @@ export class CatalogSync {
     const onRefused = ({ owner, id, instance }: Change, reason: string): void => {
       round.refusedCount += 1;
       refusedOwners.add(owner);
-      problems.get(owner)?.add(`the catalogue refuses it: ${reason}`);
+      problems.get(owner)?.add(`the catalog refuses it: ${reason}`);
       // An instance that cannot be updated would keep its old health, so it is removed.
       if (instance !== undefined && registered.get(owner)?.has(id)) removals.push({ owner, id });
     };

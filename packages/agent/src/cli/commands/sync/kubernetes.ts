@@ -21,24 +21,24 @@ import type { AddressKind } from './targets.js';
 /** With `-once`, the number of times that a busy API server may refuse one page. */
 const REFUSAL_COUNT_MAX = 20;
 const LIST_FAILED = 'Error reading Kubernetes';
-const READ_FAILED = 'Error reading the catalogue';
-const WRITE_FAILED = 'Error writing to the catalogue';
+const READ_FAILED = 'Error reading the catalog';
+const WRITE_FAILED = 'Error writing to the catalog';
 
 /** `sync kubernetes`. */
 export const syncKubernetes: CliCommand = {
   usage: '[options]',
-  help: 'Registers the endpoints of Kubernetes Services in the catalogue, with their readiness as a check, and follows their changes until it is stopped. It takes the Services with the annotation consul.hashicorp.com/service-sync: "true", or with -all every Service that does not say "false". The instances stay while Kubernetes cannot be reached, and when the command ends. It leaves the instances that others have registered on its node, and names them. Its token needs service:write for their names, and node:write for its node.',
+  help: 'Registers the endpoints of Kubernetes Services in the catalog, with their readiness as a check, and follows their changes until it is stopped. It takes the Services with the annotation consul.hashicorp.com/service-sync: "true", or with -all every Service that does not say "false". The instances stay while Kubernetes cannot be reached, and when the command ends. It leaves the instances that others have registered on its node, and names them. Its token needs service:write for their names, and node:write for its node.',
   flags: [
     ...clientFlags,
     ...valueFlags({
       'compare-interval':
-        'Time between full comparisons, which repair changes that others made to the catalogue. Default: 1m.',
+        'Time between full comparisons, which repair changes that others made to the catalog. Default: 1m.',
       kubeconfig:
         'File with the address and credentials of Kubernetes. Default: KUBECONFIG, ~/.kube/config, or the service account of the pod.',
       'load-balancers':
         'Addresses for a Service of the type LoadBalancer: pods, or balancer for its IP addresses or host names. Default: pods, or those that were taken over.',
-      name: 'Name of a service in the catalogue, unless an annotation gives one. Default: {name}-{namespace}.',
-      node: 'Node of the catalogue that holds the instances. Each cluster needs its own. Default: k8s-sync.',
+      name: 'Name of a service in the catalog, unless an annotation gives one. Default: {name}-{namespace}.',
+      node: 'Node of the catalog that holds the instances. Each cluster needs its own. Default: k8s-sync.',
       'node-ports':
         'Addresses for a Service of the type NodePort: pods, internal for the InternalIP of the Nodes with its pods, or external to prefer their ExternalIP. Default: pods, or those that were taken over.',
     }),

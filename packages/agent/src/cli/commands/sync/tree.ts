@@ -4,7 +4,7 @@ import type { CommandContext } from '../../command.js';
 /** The commands below `sync`. */
 export const syncCommands: CommandTree<CommandContext> = {
   kubernetes: {
-    synopsis: 'Keeps the catalogue equal to the Services of a Kubernetes cluster',
+    synopsis: 'Keeps the catalog equal to the Services of a Kubernetes cluster',
     load: async () => (await import('./kubernetes.js')).syncKubernetes,
   },
 };

@@ -7,11 +7,11 @@ import { writeNewFiles } from './new-file.js';
 /** `tls ca create`. Source: Consul's command of that name. */
 export const tlsCaCreate: CliCommand = {
   usage: '[options]',
-  help: 'Makes a certificate authority for the TLS of agents, in two files of the current folder.',
+  help: 'Makes a certificate authority (CA) for the TLS of agents, in two files of the current directory.',
   flags: [
     ...valueFlags({
       'cluster-id': 'Id of the cluster, if it is known.',
-      'common-name': 'Common name of the authority. Default "Consul Agent CA" and a number.',
+      'common-name': 'Common name of the CA. Default "Consul Agent CA" and a number.',
       days: 'Days for which the certificate is valid. Default 1825.',
       domain: 'DNS domain of the cluster. Default consul.',
     }),

@@ -12,6 +12,7 @@ import { isFile, writeNewFiles } from './new-file.js';
 
 const ROLES: readonly AgentRole[] = ['server', 'client', 'cli'];
 const NUMBER_MAX = 10_000;
+// glossary-ignore: Consul prints the same warning.
 const WARNING = `==> WARNING: Server Certificates grants authority to become a
     server and access all state in the cluster including root keys
     and all ACL tokens. Do not distribute them to production hosts
@@ -20,7 +21,7 @@ const WARNING = `==> WARNING: Server Certificates grants authority to become a
 /** `tls cert create`. Source: Consul's command of that name. */
 export const tlsCertCreate: CliCommand = {
   usage: '-server|-client|-cli [options]',
-  help: 'Makes a certificate for an agent or for a caller of agents, signed by the authority of `tls ca create`.',
+  help: 'Makes a certificate for an agent or for a caller of agents, signed by the CA of `tls ca create`.',
   flags: [
     ...booleanFlags({
       server: 'For a server.',
@@ -28,8 +29,8 @@ export const tlsCertCreate: CliCommand = {
       cli: 'For the command line.',
     }),
     ...valueFlags({
-      ca: 'Certificate of the authority. Default consul-agent-ca.pem.',
-      key: 'Key of the authority. Default consul-agent-ca-key.pem.',
+      ca: 'Certificate of the CA. Default consul-agent-ca.pem.',
+      key: 'Key of the CA. Default consul-agent-ca-key.pem.',
       days: 'Days for which the certificate is valid. Default 365.',
       dc: 'Datacenter. Default dc1.',
       domain: 'DNS domain of the cluster. Default consul.',
@@ -62,7 +63,7 @@ export const tlsCertCreate: CliCommand = {
     say(`==> Using ${ca} and ${key}`);
     const { notAfterMs } = readCertificate(signer.certificatePem);
     if (readCertificate(made.certificatePem).notAfterMs === notAfterMs) {
-      say(`==> The certificate ends with its authority, on ${new Date(notAfterMs).toISOString()}`);
+      say(`==> The certificate expires with its CA, on ${new Date(notAfterMs).toISOString()}`);
     }
     const files = [
       { path: `${name}.pem`, content: made.certificatePem, isSecret: false },

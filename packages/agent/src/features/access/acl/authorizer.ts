@@ -101,10 +101,12 @@ export function aclAuthorizer(options: AclAuthorizerOptions): Authorizer {
         // The home does not know this datacenter's local tokens, so their callers are anonymous.
         const shown = token.isLocal ? findToken(options, '') : token;
         const isPrimary = home === roleOf(state).record?.primary;
-        const title = isPrimary ? 'the primary datacenter' : 'the home of the federation';
+        const title = isPrimary
+          ? 'the primary datacenter'
+          : 'the home datacenter of the federation';
         const reason = token.isLocal
           ? `This token is local to "${datacenter}"; global data needs a global one`
-          : `For global data only those rights count that the token has in "${home}", ${title}`;
+          : `Global data needs the permissions that the token has in "${home}", ${title}`;
         const reasonAgainst = (demand: AclDemand): string | undefined =>
           may(demand) ? reason : undefined;
         const atHome = permissionsFrom({

@@ -48,7 +48,7 @@ export const policyFields = {
   id: ['text', 'A UUID, like all ids of access control.', { number: 1 }],
   name: ['text', 'Unique among policies.', { number: 2 }],
   description: ['text', 'Human-readable notes.', { number: 3 }],
-  rules: ['text', 'The rights that it gives.', { number: 4 }],
+  rules: ['text', 'The permissions that it gives.', { number: 4 }],
   datacenters: [
     'texts',
     'The datacenters where it applies; empty: all.',

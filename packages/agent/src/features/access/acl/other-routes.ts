@@ -40,7 +40,7 @@ export function otherRoutes(context: RouteContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/internal/acl/authorize',
-      summary: 'Tells callers which of the listed rights they have.',
+      summary: 'Tells callers which of the listed permissions they have.',
       methods: { POST: (request) => authorize(context, request) },
     },
   ];

@@ -33,7 +33,7 @@ export function tokenRoutes(context: RouteContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/acl/bootstrap',
-      summary: 'Creates the first token, which may do everything.',
+      summary: 'Creates the bootstrap token, which has all permissions.',
       methods: { PUT: (request) => bootstrap(context, request) },
     },
     {
@@ -76,7 +76,7 @@ export function tokenRoutes(context: RouteContext): readonly TypedRoute[] {
     },
     {
       path: '/v1/acl/token/:accessor/clone',
-      summary: 'Creates a token with the rights of another.',
+      summary: 'Creates a token with the permissions of another.',
       methods: { PUT: (request) => cloneToken(context, request) },
     },
     {

@@ -32,7 +32,7 @@ export const bindingRuleFields = {
   // The type is `service`, `node`, `role`, `policy` or `templated-policy`.
   bindType: ['text', 'The kind of object that `bindName` names.', { number: 5 }],
   // The name may contain `${...}` for values that the auth method read from the login's proof.
-  bindName: ['text', 'The object that gives the rights.', { number: 6 }],
+  bindName: ['text', 'The object that gives the permissions.', { number: 6 }],
 } as const;
 
 /** A rule that gives rights to the logins that match its selector. */

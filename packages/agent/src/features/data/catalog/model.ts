@@ -119,7 +119,7 @@ export const probeFields = {
   tlsServerName: ['text', 'The name that the certificate must be for.', { number: 8 }],
   tlsSkipVerify: ['flag', 'Accept any certificate.', { number: 9 }],
   intervalMs: ['duration', 'Time between two runs.', { number: 10 }],
-  timeoutMs: ['duration', 'Time limit of one run.', { number: 11 }],
+  timeoutMs: ['duration', 'Timeout of one run.', { number: 11 }],
   deregisterCriticalServiceAfterMs: [
     'duration',
     'The service is removed when the check has been critical for this time; 0: never.',
@@ -149,8 +149,8 @@ export const catalogCheckFields = {
     { number: 7 },
   ],
   type: ['text', 'Such as `ttl` or `http`.', { number: 8 }],
-  interval: ['text', 'A duration from the agent. The catalogue only shows it.', { number: 9 }],
-  timeout: ['text', 'A duration from the agent. The catalogue only shows it.', { number: 10 }],
+  interval: ['text', 'A duration from the agent. The catalog only shows it.', { number: 9 }],
+  timeout: ['text', 'A duration from the agent. The catalog only shows it.', { number: 10 }],
   exposedPort: ['count', 'The port by which a proxy exposes the check; 0: none.', { number: 11 }],
 } as const;
 

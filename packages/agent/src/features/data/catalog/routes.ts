@@ -34,7 +34,7 @@ export function catalogRoutes(context: RouteContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/catalog/register',
-      summary: 'Writes a node, service or check into the catalogue directly, without an agent.',
+      summary: 'Writes a node, service or check into the catalog directly, without an agent.',
       methods: {
         PUT: async (request) => {
           const { command, hasLocality } = await registrationBody(request, config.datacenter);
@@ -49,7 +49,7 @@ export function catalogRoutes(context: RouteContext): readonly TypedRoute[] {
     },
     {
       path: '/v1/catalog/deregister',
-      summary: 'Removes a node, service or check from the catalogue directly, without an agent.',
+      summary: 'Removes a node, service or check from the catalog directly, without an agent.',
       methods: {
         PUT: async (request) => {
           const command = await deregistrationBody(request, config.datacenter);

@@ -245,7 +245,7 @@ class Selector {
       return Hidden.from(may, (rights) => isVisibleInstance(instance, rights));
     }
     if (this.#filter !== undefined && isTooCostly(this.#filter, instance)) {
-      const text = 'the filter is too costly for a server';
+      const text = 'the filter is too costly for a server; simplify it';
       throw new RequestError('INVALID', text, { reason: 'UNSUPPORTED' });
     }
     return this.#filter?.matches(serviceNodeView(instance, this.#addresses)) ?? true;

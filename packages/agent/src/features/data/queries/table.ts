@@ -75,7 +75,11 @@ export const queryFields = {
   id: ['text', 'A UUID.', { number: 1 }],
   name: ['text', 'Clients ask for this name.', { number: 2 }],
   session: ['text', 'The session that the query ends with; empty: none.', { number: 3 }],
-  token: ['text', "Gives the query its rights; empty: the caller's token does.", { number: 4 }],
+  token: [
+    'text',
+    "Gives the query its permissions; empty: the caller's token does.",
+    { number: 4 },
+  ],
 } as const;
 
 /** The definition of a query, as a client gives it. */

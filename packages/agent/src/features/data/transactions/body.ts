@@ -31,7 +31,7 @@ export const flags: JsonReader<bigint> = {
     const digits = String(value);
     const number = /^\d{1,20}$/.test(digits) ? BigInt(digits) : UINT64_MAX + 1n;
     if (number <= UINT64_MAX) return number;
-    throw decodeError(`${field} is no unsigned 64-bit number`);
+    throw decodeError(`${field} is not an unsigned 64-bit number`);
   },
 };
 

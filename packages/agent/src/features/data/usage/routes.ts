@@ -14,7 +14,7 @@ export function usageRoutes(context: RouteContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/operator/usage',
-      summary: 'How many nodes, services and instances the catalogue holds.',
+      summary: 'How many nodes, services and instances the catalog holds.',
       methods: { GET: (request) => showUsage(context, request) },
     },
   ];

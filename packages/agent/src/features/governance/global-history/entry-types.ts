@@ -85,7 +85,7 @@ const rootType: EntryType = {
   restore: () =>
     commandFailure(
       'INVALID',
-      'a root certificate cannot be restored, because its private key is no global data; rotate the authority instead',
+      'a root certificate cannot be restored, because its private key is not global data; make a new root with "konsul connect ca rotate" instead',
     ),
 };
 

@@ -115,5 +115,5 @@ function timeoutOf({ suspects, levelAtMs }: Watch, nowMs: number): string | unde
   // Revert the rollout if this datacenter has been out of sync with the primary for too long,
   // because it would not learn of an abort.
   if (nowMs - levelAtMs < SILENCE_MS) return undefined;
-  return `not level with the primary for ${SILENCE_MS / 1000} s`;
+  return `not in sync with the primary for ${SILENCE_MS / 1000} s`;
 }

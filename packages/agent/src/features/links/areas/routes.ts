@@ -173,7 +173,7 @@ async function refuseCutOff(
   if (cutOff.length === 0) return describeFindings(findings, 'unchecked');
   throw new RequestError(
     'INVALID',
-    `UseTLS would cut off ${cutOff.join('; ')}. First give the servers of both datacenters certificates that the others trust, and restart them. If "${peerDatacenter}" runs release 0.4 or older, then turn UseTLS on there, and here last. Nothing was changed; -force (?force) changes it all the same`,
+    `UseTLS would cut off ${cutOff.join('; ')}. First give the servers of both datacenters certificates that the others trust, and restart them. If "${peerDatacenter}" runs release 0.4 or older, then turn UseTLS on there, and here last. Nothing was changed; -force (?force) changes it anyway`,
     { reason: 'CONFLICT' },
   );
 }

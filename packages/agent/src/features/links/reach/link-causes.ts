@@ -19,7 +19,7 @@ export const linkCauses = {
   },
   denied: {
     text: 'may not be seen with this token',
-    cure: 'Give a token with the right that the evidence names, by -token or CONSUL_HTTP_TOKEN.',
+    cure: 'Give a token with the permission that the evidence names, by -token or CONSUL_HTTP_TOKEN.',
   },
   'disk-full': {
     text: 'has no space left on the disk of its data directory',
@@ -30,8 +30,8 @@ export const linkCauses = {
     cure: 'Synchronise the clocks by NTP. Until then certificates and tokens may be refused.',
   },
   'issuer-expired': {
-    text: 'cannot be reached, because a certificate authority has expired',
-    cure: 'Renew or replace the authority, and issue the certificates below it again; a new certificate from the old authority does not help. Update ca_file and cert_file, or the security files, and reload the agents.',
+    text: 'cannot be reached, because a CA has expired',
+    cure: 'Renew or replace the CA, and issue the certificates below it again; a new certificate from the old CA does not help. Update ca_file and cert_file, or the security files, and reload the agents.',
   },
   'own-certificate-purpose': {
     text: 'refuses the certificate of this side, which lacks an extended key usage',
@@ -54,8 +54,8 @@ export const linkCauses = {
     cure: 'Synchronise the clocks of both machines by NTP. If they are right, issue a new certificate.',
   },
   'certificate-foreign': {
-    text: 'shows a certificate of an authority that is not trusted here',
-    cure: 'With a security_file, give both sides files that were written with the same konsul-root.json. Without one, let both sides trust the same authorities: add the missing one to ca_file, or issue the certificate with the common one.',
+    text: 'shows a certificate from a CA that is not trusted here',
+    cure: 'With a security_file, give both sides files that were written with the same konsul-root.json. Without one, let both sides trust the same CAs: add the missing one to ca_file, or issue the certificate with the common one.',
   },
   'certificate-name': {
     text: 'shows the certificate of another server',
@@ -63,7 +63,7 @@ export const linkCauses = {
   },
   'certificate-refused': {
     text: 'refuses the certificate of this side',
-    cure: 'With a security_file, give this agent the present file of its datacenter, written with the same konsul-root.json as that of the other side, and restart it. Without one, issue the certificate of this agent with an authority that the other side trusts, and for its own datacenter.',
+    cure: 'With a security_file, give this agent the current file of its datacenter, written with the same konsul-root.json as that of the other side, and restart it. Without one, issue the certificate of this agent with a CA that the other side trusts, and for its own datacenter.',
   },
   'tls-one-sided': {
     text: 'uses TLS while this side does not, or the reverse',
@@ -71,7 +71,7 @@ export const linkCauses = {
   },
   'gossip-key': {
     text: 'uses another gossip key',
-    cure: 'With a security_file, give the agent the present file of its own datacenter, delete serf/local.keyring in its data directory, and restart it; only members of one federation share a key for the WAN pool. Without one, set the same encrypt key on both sides, and a common key in all datacenters of a WAN pool; see konsul keyring -list. Then delete the files serf/*.keyring* of the agent that you have changed, and restart it.',
+    cure: 'With a security_file, give the agent the current file of its own datacenter, delete serf/local.keyring in its data directory, and restart it; only members of one federation share a key for the WAN pool. Without one, set the same encrypt key on both sides, and a common key in all datacenters of a WAN pool; see konsul keyring -list. Then delete the files serf/*.keyring* of the agent that you have changed, and restart it.',
   },
   version: {
     text: 'runs a release that does not understand this one',
@@ -83,7 +83,7 @@ export const linkCauses = {
   },
   'wrong-datacenter': {
     text: 'belongs to another datacenter than this agent',
-    cure: 'Correct the addresses that this agent joins (retry_join). Or correct its setting datacenter and empty its data directory, which belongs to the former one. Then restart it.',
+    cure: 'Correct the addresses that this agent joins (retry_join). Or correct its setting datacenter and empty its data directory, which belongs to the old one. Then restart it.',
   },
   'wrong-segment': {
     text: 'is in another network segment than this agent',
@@ -103,7 +103,7 @@ export const linkCauses = {
   },
   'node-id-taken': {
     text: 'knows another running machine with the node ID of this agent',
-    cure: 'If this machine is a copy, stop its agent, empty its data directory, and start it with a node_name and node_id of its own. A machine that was only renamed or moved gets in by itself.',
+    cure: 'If this machine is a copy, stop its agent, empty its data directory, and start it with a node_name and node_id of its own. A machine that was only renamed or moved is admitted automatically.',
   },
   'address-lost': {
     text: 'announces an address that its machine does not have any more',
@@ -135,11 +135,11 @@ export const linkCauses = {
   },
   'servers-left': {
     text: 'has no servers that are known here: they have left the pool, as they do when they stop, or when their side of the area is deleted or changed',
-    cure: 'If its servers have stopped, start them again. If they run, check that their datacenter has an area with this one. With -retry-join, they then return by themselves; otherwise, or to be quicker, join them again (konsul operator area join). In the WAN pool, add them to retry_join_wan.',
+    cure: 'If its servers have stopped, start them again. If they run, check that their datacenter has an area with this one. With -retry-join, they then return automatically; otherwise, or to be quicker, join them again (konsul operator area join). In the WAN pool, add them to retry_join_wan.',
   },
   'nothing-found': {
     text: 'finds no address to join',
-    cure: "Compare the cloud query in retry_join with the tags or labels of the servers, and give this agent's credentials the right to list them.",
+    cure: "Compare the cloud query in retry_join with the tags or labels of the servers, and give this agent's credentials the permission to list them.",
   },
   'name-unresolved': {
     text: 'has a name that does not resolve',
@@ -171,11 +171,11 @@ export const linkCauses = {
   },
   overloaded: {
     text: 'accepts connections, but its answers do not arrive in time',
-    cure: 'Its machine may lack processor time, memory or disk speed. If it answers quickly on that machine, the link may drop large packets: compare the MTU along the way.',
+    cure: 'Its machine may lack CPU time, memory or disk speed: check its load. If it answers quickly on that machine, the link may drop large packets: compare the MTU along the way.',
   },
   'handshake-unanswered': {
     text: 'accepts connections, but does not answer the handshake of a server',
-    cure: 'Several causes fit. The port may be another one than the server port (ports.server), only one side may use TLS, or a proxy may end the connection.',
+    cure: 'Check that the port is the server port (ports.server), that both sides use TLS or neither does, and that no proxy ends the connection.',
   },
   'peer-differs': {
     text: 'is a server of another datacenter than the network area names',
@@ -191,7 +191,7 @@ export const linkCauses = {
   },
   unexplained: {
     text: 'fails for a reason that Konsul does not know',
-    cure: 'None is known. The evidence has the error, and the logs of both sides may tell more.',
+    cure: 'Read the error in the evidence, and the logs of both sides.',
   },
 } as const;
 

@@ -41,7 +41,7 @@ export function headerNotices(content: unknown): readonly string[] {
   const hasVariable = changes.some(([, value]) => /%%[A-Z_]{2,}[%(:]/.test(envoyFormatOf(value)));
   const isDropped = changes.some(([name, value]) => !isChangeable(name, value));
   return [
-    ...(hasVariable ? ['variables that are not about the request are sent as text'] : []),
+    ...(hasVariable ? ['variables that are not about the request are sent literally'] : []),
     ...(isDropped
       ? ['changes of Host, of pseudo-headers and of invalid headers are left out']
       : []),

@@ -250,7 +250,7 @@ describe('the mirror', () => {
 test.each([
   ['addresses = ["http://10.2.0.1:8500"]', 'must be HTTPS'],
   ['addresses = []', 'addresses: must be given'],
-  ['addresses = ["a"], cert_file = "c.pem"', 'need each other'],
+  ['addresses = ["a"], cert_file = "c.pem"', 'must be given together'],
 ])('a link with %s is refused', async (keys, reason) => {
   const hcl = [`consul_link { datacenter = "dc2", ${keys} }`];
   await expect(loadAgentConfig({ isDev: true, hcl })).rejects.toThrow(reason);

@@ -12,11 +12,11 @@ const stateCauses = {
   },
   'link-down': {
     text: 'has a network area with this datacenter, but none of its servers answers',
-    cure: 'Find the reason, and repair that datacenter or the link to it: konsul explain DATACENTER. If it is gone for good, delete the area (konsul operator area delete).',
+    cure: 'Find the reason, and repair that datacenter or the link to it: konsul explain DATACENTER. If it is permanently gone, delete the area (konsul operator area delete).',
   },
   'disk-stalled': {
     text: 'has a disk on which a write hangs',
-    cure: 'Check the load and the health of the disk of its data directory. The server goes on by itself when the write ends.',
+    cure: 'Check the load and the health of the disk of its data directory. The server continues automatically when the write ends.',
   },
   'server-name-shared': {
     text: 'has new servers with one node name, which count as one',
@@ -28,7 +28,7 @@ const stateCauses = {
   },
   'no-leader': {
     text: 'has no leader, and accepts no writes',
-    cure: 'Start servers until a majority of the voters runs. If they are lost for good: konsul cluster recover.',
+    cure: 'Start servers until a majority of the voters runs. If they are permanently lost: konsul cluster recover.',
   },
   'no-tokens': {
     text: 'has no tokens yet, and serves no request that needs one',
@@ -48,19 +48,19 @@ const stateCauses = {
   },
   'primary-unreachable': {
     text: 'is the primary of the federation and is not reached or has no leader, so global data cannot be written here',
-    cure: 'Repair the primary or the link to it; local data and reads of global data work meanwhile. If it is lost for good, and automatic failover is off, make another datacenter the primary: konsul datacenter promote.',
+    cure: 'Repair the primary or the link to it; local data and reads of global data work meanwhile. If it is permanently lost, and automatic failover is off, make another datacenter the primary: konsul datacenter promote.',
   },
   'primary-waiting': {
     text: 'accepts no global writes until all members have told it which global data they hold',
-    cure: 'Repair the datacenters that the evidence names, or the links to them. To go on without the writes that only they hold: konsul datacenter promote.',
+    cure: 'Repair the datacenters that the evidence names, or the links to them. To continue without the writes that only they hold: konsul datacenter promote.',
   },
   'no-elected-primary': {
     text: 'has no elected primary as seen from here, so global data cannot be written here',
-    cure: 'An election takes some seconds. If this lasts, repair datacenters or links until most voters reach each other: konsul datacenter list. Only if they are lost for good: konsul datacenter promote -without=majority.',
+    cure: 'An election takes some seconds. If this lasts, repair datacenters or links until most voters reach each other: konsul datacenter list. Only if they are permanently lost: konsul datacenter promote -without=majority.',
   },
   'replication-behind': {
     text: 'is still copying global data from the primary, so later changes have no effect there yet',
-    cure: 'Wait for the transfer, which continues by itself. If this happens often, write less global data, or give the link more bandwidth.',
+    cure: 'Wait for the transfer, which continues automatically. If this happens often, write less global data, or give the link more bandwidth.',
   },
   'permissions-behind': {
     text: 'does not enforce some changes of permissions yet, since they wait behind other global data',
@@ -72,7 +72,7 @@ const stateCauses = {
   },
   'no-spare-datacenter': {
     text: 'may stop global writes if one more voting datacenter is lost',
-    cure: 'Repair the voters or links that the evidence names. Remove a voter that is lost for good, and let another datacenter vote: konsul datacenter remove.',
+    cure: 'Repair the voters or links that the evidence names. Remove a voter that is permanently lost, and let another datacenter vote: konsul datacenter remove.',
   },
   'failover-disabled': {
     text: 'has no automatic failover, although some of its datacenters are configured for it',
@@ -96,11 +96,11 @@ const stateCauses = {
   },
   'frequent-elections': {
     text: 'changes its leader often',
-    cure: 'Give the servers more processor time or faster disks, or raise performance.raft_multiplier.',
+    cure: 'Give the servers more CPU time or faster disks, or raise performance.raft_multiplier.',
   },
   'node-not-enrolled': {
     text: 'is the name of an agent that has not enrolled',
-    cure: 'A rebuilt machine gets in by itself once its name is free. Otherwise follow the reason, which "konsul machine list" gives at another agent. To give the agent another security_file, restart it or send it SIGHUP: it cannot check the token of a reload.',
+    cure: 'A rebuilt machine is admitted automatically once its name is free. Otherwise follow the reason, which "konsul machine list" gives at another agent. To give the agent another security_file, restart it or send it SIGHUP: it cannot check the token of a reload.',
   },
   'node-awaited': {
     text: 'was imported from Consul, and its agent has not joined since',
@@ -116,7 +116,7 @@ const stateCauses = {
   },
   'node-failed': {
     text: 'no longer answers the other members',
-    cure: 'Check whether its machine and its agent run, and whether UDP and TCP reach its gossip port. If it is gone for good, remove it (konsul force-leave NODE).',
+    cure: 'Check whether its machine and its agent run, and whether UDP and TCP reach its gossip port. If it is permanently gone, remove it (konsul force-leave NODE).',
   },
   maintenance: {
     text: 'is in maintenance mode',
@@ -128,7 +128,7 @@ const stateCauses = {
   },
   'sidecar-closed': {
     text: "admits nobody, so its agent keeps it out of the mesh's lists",
-    cure: 'If its token is refused, start the proxy with a new one: konsul acl token create -service-identity=SERVICE. Register the service again with that token if the old one had registered it, or if the agent runs the proxy. For any other reason, read the log of its agent. The sidecar returns by itself.',
+    cure: 'If its token is refused, start the proxy with a new one: konsul acl token create -service-identity=SERVICE. Register the service again with that token if the old one had registered it, or if the agent runs the proxy. For any other reason, read the log of its agent. The sidecar returns automatically.',
   },
   'proxy-failing': {
     text: 'is a proxy with failing checks, so calls through the service mesh may not reach its service',
@@ -160,7 +160,7 @@ const stateCauses = {
   },
   'failed-over': {
     text: 'has no healthy instance here, so its failover block or its resolver sends callers to another datacenter',
-    cure: 'Repair the local instances; callers then return in steps.',
+    cure: 'Repair the local instances; callers then return gradually.',
   },
   'failover-unusable': {
     text: 'has a failover block with a datacenter that cannot take over',
@@ -171,7 +171,7 @@ const stateCauses = {
     cure: 'Correct the name. If it is right, find out why nothing has it: konsul explain NAME.',
   },
   'not-registered': {
-    text: 'runs on this agent, but is missing in the catalogue',
+    text: 'runs on this agent, but is missing in the catalog',
     cure: "Create a token for this service alone (konsul acl token create -service-identity=SERVICE), and register the service again with it: as token in its file, or with the request. The agent's log tells what was refused.",
   },
   'service-cut-off': {
@@ -188,7 +188,7 @@ const stateCauses = {
   },
   'name-hidden': {
     text: 'may be a service or a node that this token may not read',
-    cure: 'Give a token with the rights that the evidence names, by -token or CONSUL_HTTP_TOKEN.',
+    cure: 'Give a token with the permissions that the evidence names, by -token or CONSUL_HTTP_TOKEN.',
   },
   'hub-hidden': {
     text: 'lies in a datacenter that does not show it to its tenants, with any token',

@@ -16,7 +16,7 @@ export interface RaftGroup {
 }
 
 const RECOVER: VerdictStep = {
-  text: 'Only if they are lost for good, run this on one remaining server. Writes that it has not received are lost, and if the others still run behind a broken link, you get two clusters.',
+  text: 'Only if they are permanently lost, run this on one remaining server. Writes that it has not received are lost, and if the others still run behind a broken link, you get two clusters.',
   command: 'konsul cluster recover',
 };
 

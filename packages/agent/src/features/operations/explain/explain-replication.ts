@@ -26,7 +26,7 @@ export function explainReplication(report: Report): readonly Cause[] {
     const evidence = [
       `global data from ${primary} arrives at ${rateText(transfer.bytesPerSecond)}`,
       restText(transfer, primary),
-      ...(lagSeconds === undefined ? [] : [`it was last up to date ${timeText(lagSeconds)} ago`]),
+      ...(lagSeconds === undefined ? [] : [`it was last in sync ${timeText(lagSeconds)} ago`]),
     ];
     return [{ cause: 'replication-behind', subject: secondary.datacenter, evidence }];
   });

@@ -106,7 +106,7 @@ export function explainService(
     isAllCritical: !isAnyHidden && instances.every(({ checks }) => worstOf(checks) === 'critical'),
     isWorking: verdict.status !== 'critical',
     checked: [
-      `the catalogue, which lists ${countOf(instances.length, 'instance')}${isAnyHidden ? ' that this token may read' : ''}`,
+      `the catalog, which lists ${countOf(instances.length, 'instance')}${isAnyHidden ? ' that this token may read' : ''}`,
       ...checkAgeTexts([...instances, ...inMesh]),
     ],
     unchecked: [...uncheckedOf(service, instances, inMesh), ...routes.unchecked],

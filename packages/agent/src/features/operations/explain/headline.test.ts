@@ -19,7 +19,7 @@ test.each([
     0,
     'works by HTTP, as far as its checks tell, but not by DNS, and no connection from this agent succeeded',
   ],
-  ['works, as far as the catalogue knows', 'service', 0, 0, 'works, as far as the catalogue knows'],
+  ['works, as far as the catalog knows', 'service', 0, 0, 'works, as far as the catalog knows'],
   ['does not work', 'service', 1, 0, 'does not work'],
 ])(
   '"%s" of a %s, with %i dials and %i successes',

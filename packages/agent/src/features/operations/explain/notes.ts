@@ -40,11 +40,11 @@ export const noteKinds = {
   },
   'configured-primary-removed': {
     text: 'was removed from the federation, but primary_datacenter or the security file still names it as the primary',
-    cure: 'Name the present primary in the files of all servers, since rebuilt servers follow their files. The runbook "Retire a datacenter" has the steps.',
+    cure: 'Name the current primary in the files of all servers, since rebuilt servers follow their files. The runbook "Retire a datacenter" has the steps.',
   },
   'removed-still-linked': {
     text: 'is no longer in one federation with this datacenter, but is still linked with it',
-    cure: 'Unless they are meant to trust each other, delete their areas or part their WAN pool. Then replace the tokens and the root certificate of services that both have kept.',
+    cure: 'Unless they are meant to trust each other, delete their areas or split their WAN pool. Then replace the tokens and the root certificate of services that both have kept.',
   },
 } as const;
 

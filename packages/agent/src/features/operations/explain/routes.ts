@@ -52,7 +52,7 @@ export function explainRoutes(context: ExplainContext): readonly TypedRoute[] {
     {
       path: '/v1/internal/explain/*',
       summary:
-        'Why a datacenter, a service or a node does not work, with the cure; without a name, the datacenter of the agent.',
+        'Why a datacenter, a service or a node does not work, with the fix; without a name, the datacenter of the agent.',
       methods: { GET: async (request) => json(explanationView(await explain(context, request))) },
     },
   ];

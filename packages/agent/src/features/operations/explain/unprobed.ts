@@ -52,7 +52,7 @@ function otherAddress({ node, service, checks }: ServiceHealth): Gap {
 function noOutput({ checks }: ServiceHealth): Gap {
   const own = checks.filter(({ serviceId }) => serviceId !== '');
   if (own.length === 0 || !own.every(isSilentProbe)) return undefined;
-  return ['the health', 'the catalogue has no output of its check, which may not have run yet'];
+  return ['the health', 'the catalog has no output of its check, which may not have run yet'];
 }
 
 function isSilentProbe({ type, probe, output }: HealthCheck): boolean {

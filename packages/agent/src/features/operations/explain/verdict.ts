@@ -43,7 +43,7 @@ export function stateOf({ isWorking, causes, notes = [] }: Outcome): string {
   if (isWorking) {
     if (causes.some(({ cause }) => cause === 'service-elsewhere'))
       return 'has no instance in this datacenter, but another one reports healthy instances';
-    if (causes.some(isOutOfDate)) return 'works, as far as the catalogue knows';
+    if (causes.some(isOutOfDate)) return 'works, as far as the catalog knows';
     if (!causes.every(isHiding)) return 'works, but a fault was found';
     const isDoubtful = notes.some(
       ({ cause }) => !['instance-unreachable', 'areas-waiting', 'settings-differ'].includes(cause),

@@ -35,7 +35,7 @@ export function machineRoutes({ requester }: RouteContext): readonly TypedRoute[
   return [
     {
       path: '/v1/operator/machines',
-      summary: 'Lists the enrolled machines, the barred names, and the machines that are refused.',
+      summary: 'Lists the enrolled machines, the banned names, and the machines that are refused.',
       methods: {
         GET: async ({ options }) =>
           json((await requester.serve(machineList, {}, options)).map(machineView)),
@@ -44,7 +44,7 @@ export function machineRoutes({ requester }: RouteContext): readonly TypedRoute[
     {
       path: '/v1/operator/machines/revoke/*',
       summary:
-        'Ends the token and the certificate of a machine, removes its node, and bars its name.',
+        'Revokes the token and the certificate of a machine, removes its node, and bans its name.',
       methods: {
         async PUT(request) {
           const name = request.requiredTail('Missing machine name');
@@ -114,7 +114,7 @@ export function machineRoutes({ requester }: RouteContext): readonly TypedRoute[
 
 function nameUpgrade(error: unknown): never {
   if (!hasReason(error, 'UNSUPPORTED')) throw error;
-  const detail = 'the leader is too old to keep a former secret; upgrade the servers first';
+  const detail = 'the leader is too old to keep an old secret; upgrade the servers first';
   throw new RequestError('INVALID', detail, { reason: 'UPGRADE_REQUIRED' });
 }
 

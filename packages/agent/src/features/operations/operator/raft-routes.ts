@@ -112,7 +112,11 @@ function recoveryOf({ local, config }: OperatorContext, request: ApiRequest): Re
     throw new HttpError(403, reason, errorHeader('LOCAL_ONLY'));
   }
   const { recovery } = local.control;
-  if (recovery === undefined) throw new HttpError(400, 'This agent is no server: ask one that is');
+  if (recovery === undefined)
+    throw new HttpError(
+      400,
+      'This agent is not a server: send the request to a server (-http-addr)',
+    );
   return recovery;
 }
 

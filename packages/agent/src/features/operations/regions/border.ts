@@ -240,7 +240,7 @@ function subjectText({ resource, name, isPrefix }: AclDemand): string {
     return isPrefix ? `a part of the tree of ${keyText(name)}` : keyText(name);
   // The names of the keys and services behind a node or a session must not leave the region.
   if (resource !== 'service') return `the data of ${resource} ${JSON.stringify(name)}`;
-  return isPrefix ? 'a part of the catalogue' : `service ${JSON.stringify(name)}`;
+  return isPrefix ? 'a part of the catalog' : `service ${JSON.stringify(name)}`;
 }
 
 function refusalText(what: string, region: Region, call: string): string {

@@ -117,7 +117,7 @@ test.each([
   ['-envoy-ready-bind-port=x', {}, '-envoy-ready-bind-port must be a port'],
   ['-- --restart-epoch 1', {}, 'hot restart'],
   ['-- -c other.json', {}, 'would replace the bootstrap'],
-  ['web', {}, '"web" is no option of Envoy'],
+  ['web', {}, '"web" is not an option of Envoy'],
   ['', { envoy_prometheus_bind_addr: 'all' }, 'envoy_prometheus_bind_addr must be an IP address'],
   ['-prometheus-key-file=k', { envoy_prometheus_bind_addr: ':1' }, 'need both'],
   ['', { envoy_statsd_url: 'tcp://10.0.0.1:1' }, 'must be udp://IP:PORT'],

@@ -41,13 +41,13 @@ export const envoyFlags: readonly FlagSpec[] = [
     'grpc-addr':
       "Address of the agent's xDS port: HOST:PORT, https://HOST:PORT or unix://PATH. Default: the variable CONSUL_GRPC_ADDR, else the port that the agent names.",
     'grpc-ca-file':
-      'File of certificate authorities for the xDS port. Turns TLS on for unix://. Default: the variable CONSUL_GRPC_CACERT, else -ca-file.',
+      'File of CA certificates for the xDS port. Turns TLS on for unix://. Default: the variable CONSUL_GRPC_CACERT, else -ca-file.',
     'grpc-ca-path':
       'Like -grpc-ca-file, for a directory. Default: the variable CONSUL_GRPC_CAPATH, else -ca-path.',
     'prometheus-backend-port':
       "Port on 127.0.0.1 whose /stats/prometheus is served in place of Envoy's metrics.",
     'prometheus-ca-file':
-      'File of certificate authorities. A scraper needs no client certificate; one that it presents must come from them.',
+      'File of CA certificates. A scraper needs no client certificate; one that it presents must be signed by one of them.',
     'prometheus-ca-path': 'Like -prometheus-ca-file, for a directory.',
     'prometheus-cert-file': 'Certificate with which Envoy serves its metrics over TLS.',
     'prometheus-key-file': 'Private key of that certificate.',

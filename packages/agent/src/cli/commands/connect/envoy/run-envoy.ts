@@ -8,7 +8,7 @@ const SECRET_VARIABLE = /^[CK]ONSUL_(?:\w*TOKEN|HTTP_AUTH|HTTP_ADDR)$/;
 /** Refuses the options of Envoy that the command cannot honour. */
 export function checkEnvoyArguments(words: readonly string[]): void {
   const [first = '-'] = words;
-  if (!first.startsWith('-')) refuse(`"${first}" is no option of Envoy; see -sidecar-for`);
+  if (!first.startsWith('-')) refuse(`"${first}" is not an option of Envoy; see -sidecar-for`);
   for (const word of words) {
     const [name = ''] = word.split(/[= ]/);
     if (name === '--restart-epoch' || name === '--parent-shutdown-time-s') {
@@ -63,7 +63,7 @@ export async function runEnvoy(
     complain(
       isOfProgram
         ? 'Install Envoy, or name its program with -envoy-binary.'
-        : 'The bootstrap needs a temporary file: set TMPDIR to a writable folder.',
+        : 'The bootstrap needs a temporary file: set TMPDIR to a writable directory.',
     );
     return 1;
   }

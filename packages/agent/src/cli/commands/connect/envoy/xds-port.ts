@@ -49,7 +49,7 @@ export async function findXdsPort(
   if (!isTls) {
     const cure = 'path' in place ? '-grpc-ca-file' : 'https:// in -grpc-addr';
     const plain = `Envoy calls ${placeText(place)} without TLS; ${cure} turns it on`;
-    if (hasOwn) warn(`the certificate authorities for xDS have no effect: ${plain}`);
+    if (hasOwn) warn(`the CA certificates for xDS have no effect: ${plain}`);
     else if (agent.isTls) warn(plain);
     return { place, tls: undefined };
   }

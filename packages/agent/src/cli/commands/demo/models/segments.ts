@@ -52,7 +52,7 @@ export const segments: DemoModel = {
       },
     },
     {
-      title: 'All segments share one catalogue and one key-value store',
+      title: 'All segments share one catalog and one key-value store',
       expectation: 'payments-1 finds the service vault of the default segment',
       agents: nodes,
       async run(stage) {

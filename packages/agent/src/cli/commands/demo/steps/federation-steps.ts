@@ -42,7 +42,7 @@ export const promotionStep: DemoStep<DemoStage> = {
   title: 'Global data survives the loss of its primary',
   explanation: [
     'All servers of dc1 are killed. Nobody steps in: dc2 and the witness elect a new primary.',
-    'dc1 stays the home of the federation, and gets the role back once it is stable.',
+    'dc1 stays the home datacenter, and gets the role back once it is stable.',
   ],
   expectation: 'dc2 kept the key and became the primary; dc1 caught up, and got the role back',
   agents: demoNodes,

@@ -14,7 +14,8 @@ export const rolloutStep: DemoStep<DemoStage> = {
     'The service "shop" runs in both datacenters, and fails its health check on an unknown currency.',
     'A rollout changes global data in waves, here dc1 first. If a check fails, the old value returns.',
   ],
-  expectation: 'dc1 got EUR back by itself, dc2 never served EURO, and a good value reached both',
+  expectation:
+    'dc1 got EUR back automatically, dc2 never served EURO, and a good value reached both',
   agents: demoNodes,
   async run(stage) {
     for (const shop of [shopIn(stage, 'dc1'), shopIn(stage, 'dc2')]) await shop.start();

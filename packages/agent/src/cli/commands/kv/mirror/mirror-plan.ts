@@ -35,10 +35,11 @@ export interface MirrorMemory {
  */
 export function doubtOf(answer: SourceAnswer, memory: MirrorMemory): string | undefined {
   const { index, isLeaderKnown, hidden, tree } = answer;
-  if (index === 0) return 'the source gives no X-Consul-Index, so it is no Consul-compatible API';
+  if (index === 0)
+    return 'the source gives no X-Consul-Index, so it is not a Consul-compatible API';
   if (!isLeaderKnown) return 'the source knows no leader';
   if (hidden === 'some') {
-    return 'access control of the source hides some of the keys from the token: give it the right to read all below the prefix';
+    return 'access control of the source hides some of the keys from the token: give it permission to read all keys below the prefix';
   }
   if (hidden === 'region') {
     return 'a region of the source hides some of the keys from callers outside: mirror only prefixes without its keys';

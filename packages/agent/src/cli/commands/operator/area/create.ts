@@ -54,6 +54,6 @@ async function adviseUpdate({ client, host }: CommandContext, peer: string): Pro
   if (area === undefined || area.Tenant === true) return;
   const name = area.PeerDatacenter;
   host.stderr(
-    `"${name}" has an area, and is no tenant. To make it one: konsul operator area update -peer-datacenter=${name} -tenant\n`,
+    `"${name}" has an area, and is not a tenant. To make it one: konsul operator area update -peer-datacenter=${name} -tenant\n`,
   );
 }

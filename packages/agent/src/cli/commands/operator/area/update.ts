@@ -60,7 +60,7 @@ export const areaUpdate: CliCommand = {
 async function warnOfNewTenant(context: CommandContext, id: string): Promise<void> {
   const { client, host } = context;
   host.stderr(
-    'While the other datacenter was no tenant, it got the token of each request that named it, and each change of the gossip keys. Replace those tokens and keys.\n',
+    'While the other datacenter was not a tenant, it got the token of each request that named it, and each change of the gossip keys. Replace those tokens and keys.\n',
   );
   const [area] = await client.call('GET /v1/operator/area/:id', { params: { id } }).catch(() => []);
   if (area !== undefined) await warnOfUnboundTenant(context, area.PeerDatacenter);

@@ -7,7 +7,7 @@ import type { CliCommand } from '../../../command.js';
 /** `operator raft remove-peer`. Source: Consul's command of that name. */
 export const raftRemovePeer: CliCommand = {
   usage: '[options]',
-  help: 'Removes a server that is gone for good from the Raft configuration.',
+  help: 'Removes a server that is permanently gone from the Raft configuration.',
   flags: [...serverFlags, ...valueFlags({ address: 'Its address, IP:PORT.', id: 'Its id.' })],
   async run({ client, flags, positionals, say }) {
     refuseMore(positionals, 0);

@@ -47,7 +47,7 @@ export const policyTemplates: readonly PolicyTemplate[] = [
   {
     id: '00000000-0000-0000-0000-000000000006',
     name: 'builtin/nomad-server',
-    description: 'What a Nomad server needs.',
+    description: 'Gives the permissions that a Nomad server needs.',
     isNamed: false,
     rulesOf: () =>
       scalarRule('acl', 'write') +
@@ -58,14 +58,14 @@ export const policyTemplates: readonly PolicyTemplate[] = [
   {
     id: '00000000-0000-0000-0000-000000000008',
     name: 'builtin/api-gateway',
-    description: 'What an API gateway needs.',
+    description: 'Gives the permissions that an API gateway needs.',
     isNamed: true,
     rulesOf: (name) => scalarRule('mesh', 'read') + discovery + namedRule('service', name, 'write'),
   },
   {
     id: '00000000-0000-0000-0000-000000000009',
     name: 'builtin/nomad-client',
-    description: 'What a Nomad client needs.',
+    description: 'Gives the permissions that a Nomad client needs.',
     isNamed: false,
     rulesOf: () =>
       everyName('agent') +

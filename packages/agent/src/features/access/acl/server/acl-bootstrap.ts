@@ -47,7 +47,7 @@ export async function bootstrap(
   const { holder, datacenter, dataDirectory, disk, logger } = options;
   const primary = primaryOfTokens(holder.state, options.primaryDatacenter);
   if (primary !== undefined && primary !== datacenter) {
-    const where = `the first token is made in the primary datacenter "${primary}"`;
+    const where = `the bootstrap token is made in the primary datacenter "${primary}"`;
     throw new RequestError('DENIED', `ACL support disabled: ${where}`, { reason: 'DISABLED' });
   }
   if (isBootstrappedElsewhere(options)) await options.consensus.propose(entryOf(noteBootstrap, {}));

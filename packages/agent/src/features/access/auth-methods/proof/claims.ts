@@ -46,9 +46,9 @@ function timeProblem(
   nowMs: number,
 ): string | undefined {
   const given = [iat, nbf, exp].filter((time) => time !== undefined && time !== null && time !== 0);
-  if (given.length === 0) return 'it says neither when it was made nor when it begins or ends';
+  if (given.length === 0) return 'it has none of the claims iat, nbf and exp';
   if (!given.every((time) => typeof time === 'number' && Number.isFinite(time))) {
-    return 'its times are no numbers';
+    return 'its times are not numbers';
   }
   const [madeMs, givenStartMs, givenEndMs] = [iat, nbf, exp].map(
     (time) => Number(time ?? 0) * 1000,
@@ -76,7 +76,7 @@ export function identityOfClaims(claims: Claims, config: JwtConfig): Identity | 
     variables.set(`value.${name}`, '');
     if (found === undefined) continue;
     const value = textOf(found);
-    if (value === undefined) return `its claim ${shown(claim)} is no text, number or boolean`;
+    if (value === undefined) return `its claim ${shown(claim)} is not a string, number or boolean`;
     values.push([name, value]);
     variables.set(`value.${name}`, value);
   }
@@ -86,7 +86,7 @@ export function identityOfClaims(claims: Claims, config: JwtConfig): Identity | 
     if (found === undefined) continue;
     const items = (Array.isArray(found) ? found : [found]).map(textOf);
     const texts = items.filter((item) => item !== undefined);
-    if (texts.length < items.length) return `its claim ${shown(claim)} is no list of texts`;
+    if (texts.length < items.length) return `its claim ${shown(claim)} is not a list of strings`;
     lists.push([name, texts.filter((item) => item !== '')]);
   }
   return {

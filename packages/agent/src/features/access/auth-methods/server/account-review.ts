@@ -15,7 +15,7 @@ export async function reviewedAccount(
   { url, caCert, serviceAccountJwt }: KubernetesConfig,
   fetch: FetchDocument,
 ): Promise<ServiceAccount | string> {
-  if (!JWT_SHAPE.test(token)) return 'it is no JWT';
+  if (!JWT_SHAPE.test(token)) return 'it is not a JWT';
   const base = url.replace(/\/+$/, '');
   const access = { caCert, bearerToken: serviceAccountJwt };
   const review = await fetch({
@@ -35,7 +35,7 @@ export async function reviewedAccount(
   const username = String(at(user, 'username'));
   const [, namespace, name] = /^system:serviceaccount:([^:/]+):([^:/]+)$/.exec(username) ?? [];
   if (namespace === undefined || name === undefined) {
-    return `it is of ${JSON.stringify(username)}, who is no service account`;
+    return `it is of ${JSON.stringify(username)}, which is not a service account`;
   }
   const place = `${encodeURIComponent(namespace)}/serviceaccounts/${encodeURIComponent(name)}`;
   const account = await fetch({ ...access, url: `${base}/api/v1/namespaces/${place}` });

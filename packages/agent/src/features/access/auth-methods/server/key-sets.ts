@@ -118,7 +118,7 @@ export class KeySets {
     const found = `${base}/.well-known/openid-configuration`;
     const { issuer, jwks_uri: keysUrl } = fieldsOf(await this.#fetch({ url: found, caCert }));
     if (issuer !== url) {
-      throw new DocumentError(`${found}: speaks of the issuer ${JSON.stringify(issuer)}`);
+      throw new DocumentError(`${found}: names the issuer ${JSON.stringify(issuer)}`);
     }
     if (typeof keysUrl !== 'string' || !URL.canParse(keysUrl)) {
       throw new DocumentError(`${found}: does not say where the keys are`);

@@ -124,7 +124,10 @@ export class LoginHandler {
     if (!token.isLocal) return await writeEverywhere(this.#options, loginWrite, input);
     const result = await this.#options.consensus.propose(entryOf(loginToken, input));
     if (result.type === 'value') return result.value as AclToken;
-    const reason = result.type === 'failure' ? result.message : 'the leader does not know logins';
+    const reason =
+      result.type === 'failure'
+        ? result.message
+        : 'the leader does not know logins; upgrade the servers';
     throw new RequestError('INTERNAL', reason);
   }
 

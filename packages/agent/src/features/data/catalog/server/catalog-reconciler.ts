@@ -85,7 +85,7 @@ export class CatalogReconciler {
       condition: conditionOf(
         parts.context.conditions,
         'task-failing',
-        'writing members to the catalogue',
+        'writing members to the catalog',
       ),
       clock,
       rng,
@@ -238,7 +238,7 @@ export class CatalogReconciler {
       const current = catalogViewOf(holder.state, member.name);
       const action = catalogActionFor(member, current, nodeName);
       if (action === undefined) continue;
-      logger.info('member in the catalogue', { node: member.name, action: action.type });
+      logger.info('member in the catalog', { node: member.name, action: action.type });
       const isNew = isSuccessor(member, current);
       if (isNew) commands.push(deregistrationOf(member.name, datacenter));
       commands.push(commandFor(action, { datacenter, known: isNew ? undefined : current?.node }));
@@ -278,7 +278,7 @@ export class CatalogReconciler {
     );
     for (const [index, result] of results.entries()) {
       if (result.type !== 'failure') continue;
-      context.logger.warn('the catalogue refused a member', {
+      context.logger.warn('the catalog refused a member', {
         command: commands[index]?.type,
         reason: result.message,
       });

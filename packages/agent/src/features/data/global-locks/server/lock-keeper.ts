@@ -162,7 +162,7 @@ export class LockKeeper {
     const { clock } = this.#server.context;
     const name = JSON.stringify(fromByteString(key));
     if ((treeOf(state, kvTable).get(key)?.flags ?? flags) !== flags) {
-      const text = `the key ${name} exists and is no lock of this kind; delete it, or take another key`;
+      const text = `the key ${name} exists and is not a lock of this kind; delete it, or take another key`;
       throw new RequestError('INVALID', text);
     }
     if (state.hooks.only(rolloutHook)?.isRolloutOnly(state, key) === true) {

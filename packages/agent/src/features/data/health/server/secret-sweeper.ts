@@ -91,7 +91,7 @@ export class SecretSweeper {
     await write();
     if (count === 0) return;
     const message =
-      'the requests of checks were readable in the catalogue, and are removed; change the passwords in their URLs, headers and bodies';
+      'the requests of checks were readable in the catalog, and are removed; change the passwords in their URLs, headers and bodies';
     logger.warn(message, { checks: count });
   }
 

@@ -51,7 +51,7 @@ async function undo(
   }
   const isFromBackup = history.shown.at(-1)?.state === 'present';
   if (history.key.startsWith(tokenType.prefix) && isFromBackup && forgetsBackup(server)) {
-    const reason = 'this is an isolated copy, and the token is one of production';
+    const reason = 'this is an isolated copy, and the token was issued in production';
     throw new RequestError('INVALID', cannotUndo(reason).message);
   }
   // The last change is the one that this datacenter shows. Nobody here has seen a later one.

@@ -113,7 +113,7 @@ async function sendRevocations(
     if (hasChanged !== undefined) continue;
     if (newestLostWrite(roleOf(state).line, answer.line) === undefined) break;
     server.context.logger.warn(
-      'the primary, or a hub on the way to it, runs an older release, so revoked rights may be back; see "konsul datacenter set-aside"',
+      'the primary, or a hub on the way to it, runs an older release, so revoked permissions may be back; see "konsul datacenter set-aside"',
       { primary },
     );
     break;

@@ -84,7 +84,7 @@ export class Starter implements WriteGate {
     }
     if (request.prefix.endsWith('*')) {
       refuse(
-        `a rollout prefix is no pattern: write ${quoteKey(request.prefix.replace(/\*+$/, ''))} for all keys that begin so`,
+        `a rollout prefix is not a pattern: write ${quoteKey(request.prefix.replace(/\*+$/, ''))} for all keys that begin so`,
       );
     }
     refuse(settingProblem(request) ?? membersProblem(request, members));

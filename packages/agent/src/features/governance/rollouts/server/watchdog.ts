@@ -61,7 +61,7 @@ export class Watchdog {
     if ((this.#lagMs() ?? 0) < SILENCE_MS) {
       return { datacenter, readiness: 'ready', obstacle: '', statuses };
     }
-    return { datacenter, readiness: 'behind', obstacle: 'not level with the primary', statuses };
+    return { datacenter, readiness: 'behind', obstacle: 'not in sync with the primary', statuses };
   }
 
   #lagMs(): number | undefined {
@@ -95,9 +95,9 @@ export class Watchdog {
     try {
       const { datacenter } = context.config;
       await consensus.propose(entryOf(takeBackCommand, { ...effect, datacenter }));
-      context.logger.warn('a rollout was taken back in this datacenter', { id, reason });
+      context.logger.warn('a rollout was rolled back in this datacenter', { id, reason });
     } catch (error) {
-      this.#log.warn('take-back', 'failed to take a rollout back; trying again', { id, error });
+      this.#log.warn('take-back', 'failed to roll a rollout back; trying again', { id, error });
     }
   }
 }

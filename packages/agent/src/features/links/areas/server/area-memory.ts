@@ -112,7 +112,7 @@ export function createAreaMemory({ directory, logger }: AreaMemoryOptions): Area
     try {
       await writeFileAtomically(directory.disk, directory.path, FILE, Buffer.from(text));
     } catch (error) {
-      logger.warn('the members of a network area cannot be remembered', { file: FILE, error });
+      logger.warn('the members of a network area cannot be saved', { file: FILE, error });
     }
   };
   const put = (texts: Texts, areaId: string, value: readonly string[]): void => {
@@ -131,7 +131,7 @@ export function createAreaMemory({ directory, logger }: AreaMemoryOptions): Area
         for (const [id, value] of textsOf(content[DIAL_ONLY_KEY])) dialOnly.set(id, value);
         for (const [id, value] of textsOf(content[GATEWAYS_KEY])) gateways.set(id, value);
       } catch (error) {
-        logger.warn('the members of network areas are not remembered', { file: FILE, error });
+        logger.warn('the members of network areas are not saved', { file: FILE, error });
       }
     },
     recall: (areaId) => addresses.get(areaId) ?? [],
@@ -163,7 +163,7 @@ async function readMemory({
   if (!(await disk.list(path)).includes(FILE)) return {};
   const text = new TextDecoder().decode(await disk.readFile(`${path}/${FILE}`));
   const content: unknown = JSON.parse(text);
-  if (typeof content !== 'object' || content === null) throw new Error('it is no object');
+  if (typeof content !== 'object' || content === null) throw new Error('it is not an object');
   return { ...content };
 }
 

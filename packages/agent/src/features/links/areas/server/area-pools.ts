@@ -319,7 +319,7 @@ export class AreaPools {
   ): Promise<AreaJoinResult> {
     const endpoint = parseEndpoint(address, this.#options.context.config.ports.server);
     if (endpoint === undefined)
-      return { address, isJoined: false, error: `"${address}" is no address` };
+      return { address, isJoined: false, error: `"${address}" is not an address` };
     const own = this.#ownServerAt(endpoint);
     if (own !== undefined) {
       const { datacenter } = this.#options.context.config;

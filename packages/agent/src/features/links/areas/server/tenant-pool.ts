@@ -13,7 +13,7 @@ export function impostorRefusal(
   if (tags['dc'] !== datacenter) return undefined;
   const isSame = (server: SerfMember): boolean =>
     `${server.name}.${datacenter}` === name && server.tags['id'] === tags['id'];
-  return servers.some(isSame) ? undefined : `Member '${name}' is no server of "${datacenter}"`;
+  return servers.some(isSame) ? undefined : `Member '${name}' is not a server of "${datacenter}"`;
 }
 
 /** Packets name the address for their answer, and that of a member to probe. A tenant may lie in both. */

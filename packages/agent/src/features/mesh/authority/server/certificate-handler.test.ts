@@ -34,7 +34,7 @@ test('a caller without a certificate may ask this datacenter for one, and for no
     unauthenticatedRefusal(REQUEST_METHOD, asked(autoEncryptSign.name, 'dc2'), own),
     unauthenticatedRefusal(REQUEST_METHOD, Uint8Array.of(255), own),
   ];
-  for (const refusal of refused) expect(refusal).toContain('nothing but a certificate');
+  for (const refusal of refused) expect(refusal).toContain('may only request a certificate');
 });
 
 test('a connection that asks for a certificate does not change the metric of all connections', () => {

@@ -64,7 +64,7 @@ function serveOnce(
     clock.defer(close);
     const refusal = [config.datacenter, ''].includes(caller.peer.datacenter)
       ? unauthenticatedRefusal(caller.method, body, config, endpoint)
-      : 'an agent of another datacenter gets no certificate here';
+      : 'an agent of another datacenter gets no certificate here; ask a server of its own datacenter';
     if (refusal !== undefined) throw toMethodError(new RequestError('DENIED', refusal));
     try {
       return answerEnvelopeCodec.encode(await requests.answerEnvelope(body, caller));
@@ -120,5 +120,5 @@ export function unauthenticatedRefusal(
     envelope.endpoint === endpoint &&
     (envelope.route ?? []).length === 0 &&
     ['', datacenter].includes(envelope.datacenter);
-  return isAsking ? undefined : 'without a certificate nothing but a certificate can be asked for';
+  return isAsking ? undefined : 'a caller without a certificate may only request a certificate';
 }

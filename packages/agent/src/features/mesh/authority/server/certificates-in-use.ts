@@ -88,7 +88,7 @@ function presented(
   }
   return [
     { name, ...lifeOf(own), subject: subjectText(own), isUnfitForCalls },
-    { ...inFile(name, authority), name: `authority of ${name}`, kind: 'authority' },
+    { ...inFile(name, authority), name: `CA of ${name}`, kind: 'authority' },
   ];
 }
 

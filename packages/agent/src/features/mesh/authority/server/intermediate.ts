@@ -56,7 +56,7 @@ export async function signSuccessor(
   { root, signer, settings, nowMs }: SigningRoot,
 ): Promise<string> {
   if (pathLengthOf(root.certificatePem) === 0) {
-    throw new RequestError('INVALID', 'the root allows no authority below it (pathlen:0)');
+    throw new RequestError('INVALID', 'the root allows no CA below it (pathlen:0)');
   }
   const { ttlMs } = signingLife(root, signer, { nowMs, ttlMs: settings.intermediateTtlMs });
   return await crossSign(successorPem, signer, lifeFrom(nowMs, ttlMs));

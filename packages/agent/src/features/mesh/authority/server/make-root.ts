@@ -63,7 +63,7 @@ export async function makeRoot(
   if (former.roots.length > 0 && vouched.length === 0 && !isForced && !isOver) {
     throw new RequestError(
       'INVALID',
-      'the former root cannot sign the new one, and services would lose their connections; set ForceWithoutCrossSigning (-force-without-cross-signing) to go on',
+      'the old root cannot sign the new one, and services would lose their connections; set ForceWithoutCrossSigning (-force-without-cross-signing) to continue anyway',
     );
   }
   const ownKind = kindOfKey(createPrivateKey(privateKeyPem)) ?? kindOf(settings);
@@ -140,11 +140,11 @@ export async function rootOf(
     }
     if (rootPem === '') return await createRoot(trustDomain, life, privateKeyPem);
     const certificate = new X509Certificate(rootPem);
-    if (!certificate.ca) throw new RangeError('RootCert is not the certificate of an authority');
+    if (!certificate.ca) throw new RangeError('RootCert is not a CA certificate');
     if (!isSameKey(rootPem, privateKeyPem)) throw new RangeError('RootCert has another key');
     if (pathLengthOf(rootPem) === 0) {
       const text =
-        'RootCert allows no authority below it (pathlen:0), so it can vouch neither for the root that follows it nor for other datacenters';
+        'RootCert allows no CA below it (pathlen:0), so it can sign neither the next root nor the CAs of other datacenters';
       throw new RangeError(text);
     }
     if (Date.parse(certificate.validTo) <= life.nowMs) throw new RangeError('RootCert has expired');

@@ -30,7 +30,7 @@ describe('a client that asks for a certificate', () => {
       'the agent is of datacenter "dc2", and this one is "dc1"',
     );
     expect(clientSubjectOf(nothing, { ...request, name: 'a b' }, place)).toContain(
-      '"a b" is no name',
+      '"a b" is not a valid node name',
     );
     const uris = ['spiffe://x.consul/agent/server/dc/dc1'];
     expect(clientSubjectOf({ ...nothing, uris }, request, place)).toContain(

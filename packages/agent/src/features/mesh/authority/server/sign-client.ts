@@ -39,7 +39,7 @@ export function clientSubjectOf(
     return `the agent is of datacenter ${JSON.stringify(datacenter)}, and this one is ${JSON.stringify(place.datacenter)}`;
   }
   if (!/^[^\s/\p{Cc}]{1,255}$/u.test(name)) {
-    return `${JSON.stringify(name)} is no name of a node`;
+    return `${JSON.stringify(name)} is not a valid node name`;
   }
   if (uris.length + otherCount > 0) {
     return 'an agent may ask for DNS names and IP addresses only';

@@ -94,7 +94,7 @@ export class SigningHandler {
     const state = this.#options.state();
     const signing = signingOf(state);
     if (signing === undefined) {
-      throw new RequestError('NOT_READY', 'the certificate authority is not founded yet');
+      throw new RequestError('NOT_READY', 'the CA is not bootstrapped yet; try again');
     }
     if (!this.#takeOne()) {
       throw new RequestError('RATE_LIMITED', 'Rate limit reached, try again later');

@@ -59,14 +59,14 @@ export function placementWarnings(
   if (redundancyZoneTag !== '') {
     warnOf(
       ({ zone }) => zone === '',
-      `these servers have no node_meta "${redundancyZoneTag}" in the catalogue, so each counts as a zone of its own`,
+      `these servers have no node_meta "${redundancyZoneTag}" in the catalog, so each counts as a zone of its own`,
     );
     warnings.push(...zoneRisks(servers));
   }
   if (upgradeVersionTag !== '') {
     warnOf(
       ({ upgradeVersion }) => !isVersion(upgradeVersion),
-      `these servers have no version such as 1.2.0 as node_meta "${upgradeVersionTag}" in the catalogue, so they count as the oldest`,
+      `these servers have no version such as 1.2.0 as node_meta "${upgradeVersionTag}" in the catalog, so they count as the oldest`,
     );
   }
   for (const [key, inForce, inFile] of [

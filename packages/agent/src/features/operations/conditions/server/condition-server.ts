@@ -89,7 +89,7 @@ class ConditionServer implements ServerModule {
 
   #take(report: ConditionReport, { neighbour }: RequestCaller): ReportAnswer {
     if (this.#server.members.get(report.node) === undefined || neighbour !== undefined)
-      throw new RequestError('NOT_FOUND', 'the reporting agent is no member of this datacenter');
+      throw new RequestError('NOT_FOUND', 'the reporting agent is not a member of this datacenter');
     const nowMs = this.#server.context.clock.nowMs();
     const memberCount = this.#server.datacenterSize();
     this.#reports.put(report, nowMs + reportLifetimeMs(memberCount));

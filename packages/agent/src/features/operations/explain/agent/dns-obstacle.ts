@@ -7,7 +7,7 @@ import type { ExplainContext } from './inquiry.js';
 /** The pages must also answer while no server can tell the rights of a token. */
 const TIMEOUT_MS = 1000;
 
-export const NO_DNS_NAME = 'Its name is no valid DNS label.';
+export const NO_DNS_NAME = 'Its name is not a valid DNS label.';
 
 export function deniedDnsText(node: string): string {
   return `The token of DNS on ${node} may not read it.`;

@@ -3,8 +3,8 @@ import type { SentCause } from '../messages.js';
 /** The causes that the asked agent finds by looking a service up. */
 export const lookupCauses = {
   'catalogue-differs': {
-    text: 'is not in the catalogue as its agent has it',
-    cure: 'Look for a program that writes to /v1/catalog for this node, and for refusals in the log of the agent. The agent repairs the catalogue every few minutes.',
+    text: 'is not in the catalog as its agent has it',
+    cure: 'Look for a program that writes to /v1/catalog for this node, and for refusals in the log of the agent. The agent repairs the catalog every few minutes.',
   },
   'no-dns-name': {
     text: 'has no name in DNS',

@@ -86,9 +86,7 @@ export function unboundTenantCauses(
   const { security, nodeName } = context.config;
   const evidence = servers
     .filter(({ isCertified }) => isCertified === false)
-    .map(
-      ({ name }) => `the certificate of ${name} is not from an authority of ${datacenter} alone`,
-    );
+    .map(({ name }) => `the certificate of ${name} is not from a CA of ${datacenter} alone`);
   if (security?.format !== 2 && servers.every(({ isCertified }) => isCertified === undefined))
     evidence.push(`the server ${nodeName} has no security file that was made for one datacenter`);
   return evidence.length === 0 ? [] : [{ cause: 'tenant-unbound', subject: datacenter, evidence }];

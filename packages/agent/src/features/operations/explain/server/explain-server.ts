@@ -59,7 +59,7 @@ function tokensProblem(
   if (acl.isEnabled !== true || !isAwaitingTokens(holder.state, datacenter)) return undefined;
   // The reason can name datacenters that are hidden from the caller's datacenter.
   const reason = neighbour === undefined ? use(federationServer).federation.blocker : undefined;
-  return reason ?? 'its servers have yet to receive or create the first tokens';
+  return reason ?? 'its servers have yet to receive or create any tokens';
 }
 
 async function conditionOf(

@@ -355,7 +355,7 @@ export class Explainer {
   }
 
   #reachedText(asker: RequestCaller): string {
-    return `datacenters with a way from here: ${this.#reached(asker).join(', ')}`;
+    return `datacenters with a route from here: ${this.#reached(asker).join(', ')}`;
   }
 
   /** Lists the reachable datacenters that the caller may learn of. */

@@ -26,7 +26,7 @@ export async function inquireLifeCycle(
   const isAsked = (name: string): boolean =>
     (subject === own || subject === name) && mayLearn(neighbour, name);
   if (isIsolated(state)) {
-    const evidence = ["it has the tokens and the certificate authority's key of its backup"];
+    const evidence = ["it has the tokens and the CA's key of its backup"];
     return subject === own ? [{ ...NO_FAULT, notes: [noteOf('isolated', own, evidence)] }] : [];
   }
   const { record, removal } = roleOf(state);

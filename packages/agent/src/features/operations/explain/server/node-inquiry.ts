@@ -64,7 +64,7 @@ export class NodeInquiry {
     });
     const isTouched = member && member.status !== 'left' && !(ADDRESS_LOST_TAG in member.tags);
     const checked = [
-      member ? `its status in gossip, which is ${member.status}` : 'its entry in the catalogue',
+      member ? `its status in gossip, which is ${member.status}` : 'its entry in the catalog',
       ...(isTouched ? ['a TCP connection from a server to its agent'] : []),
       ...checkAgeTexts([{ checks }]),
     ];

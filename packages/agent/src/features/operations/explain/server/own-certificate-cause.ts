@@ -31,7 +31,7 @@ export function withOwnCertificate(
   const file = `${detail}; ${listener.certFile}`;
   if (authority !== undefined && isExpired(authority)) {
     const end = `${subjectText(authority)}, which was valid until ${authority.validTo}`;
-    return { cause: 'issuer-expired', detail: `${file} depends on the authority ${end}` };
+    return { cause: 'issuer-expired', detail: `${file} depends on the CA ${end}` };
   }
   if (lacksClientAuth(own))
     return { cause: 'own-certificate-purpose', detail: `${file} lacks clientAuth` };

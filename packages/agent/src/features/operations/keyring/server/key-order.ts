@@ -27,5 +27,5 @@ export function orderProblem(
     operation === 'use'
       ? 'they lack the key. First run "konsul keyring -install" with it'
       : 'they still encrypt with the key. First run "konsul keyring -use" with the new one';
-  return `this would cut off ${listNames([...behind].sort())}: ${problem}. No key of this pool was changed; -force (?force) changes it all the same`;
+  return `this would cut off ${listNames([...behind].sort())}: ${problem}. No key of this pool was changed; -force (?force) changes it anyway`;
 }

@@ -31,7 +31,7 @@ const ADDRESS = /^[0-9a-z.:%_-]{1,255}$/i;
 const SEED_LENGTH_MIN = 32;
 
 const WRONG_SECRET =
-  'the enrolment_secret in the security file of this agent is not the present one of the datacenter; give it the client file that "konsul machine replace-secret" has updated, and restart it or send it SIGHUP';
+  'the enrolment_secret in the security file of this agent is not the current one of the datacenter; give it the client file that "konsul machine replace-secret" has updated, and restart it or send it SIGHUP';
 
 export function hashOfSecret(secret: string): string {
   return createHash('sha256').update(secret).digest('hex');
@@ -78,7 +78,7 @@ export class Enroller {
     const { name, address } = request;
     const { accessorId } = machine;
     if (address !== machine.address && this.#names.isSeen(machine)) {
-      const text = `an agent with the token of "${name}" runs at ${machine.address}. If this data directory is a copy, empty it; a machine that has only moved gets in by itself`;
+      const text = `an agent with the token of "${name}" runs at ${machine.address}. If this data directory is a copy, empty it; a machine that has only moved is admitted automatically`;
       return refusal('name', text);
     }
     if (machine.askedAtMs !== 0 || address !== machine.address || name !== machine.name) {
@@ -173,7 +173,7 @@ function refusal(kind: RefusalKind, reason: string): EnrolmentAnswer {
 function problemOf({ name, nodeId, address, seed }: EnrolmentRequest): string | undefined {
   if (!NODE_NAME.test(name))
     return 'its node_name must have 1 to 255 characters, and none of " \\ $ % or a control character';
-  if (!NODE_ID.test(nodeId)) return 'its node id is no UUID';
+  if (!NODE_ID.test(nodeId)) return 'its node id is not a UUID';
   if (!ADDRESS.test(address)) return 'its address is malformed';
   return seed.length < SEED_LENGTH_MIN ? 'the seed of its token is too short' : undefined;
 }

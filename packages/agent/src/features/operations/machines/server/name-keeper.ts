@@ -127,7 +127,7 @@ export class NameKeeper {
   barOf(name: string): string | undefined {
     if (this.isServers(name)) return `"${name}" is the name of a server; choose another node_name`;
     if (machineNamed(this.#server.holder.state, name)?.kind !== 'revoked') return undefined;
-    return `"${name}" is revoked; an operator lifts the bar with "konsul machine allow"`;
+    return `"${name}" is revoked; an operator lifts the ban with "konsul machine allow"`;
   }
 
   /** The time until the name of a silent machine is free. */
@@ -167,7 +167,7 @@ export class NameKeeper {
       return `"${living.name}" is the name of the running agent at ${living.endpoint.host}, which has not enrolled; the name is free once that agent has been gone for ${this.#timeoutText}`;
     }
     if (node !== undefined && node.serfStatus === undefined) {
-      return `"${name}" is a node that a program has registered in the catalogue; deregister it, or choose another node_name`;
+      return `"${name}" is a node that a program has registered in the catalog; deregister it, or choose another node_name`;
     }
     const isOther = (member: PoolMember): boolean =>
       !isEnrolling(member) || (isLiving(member) && nodeIdOf(member) !== nodeId);

@@ -68,7 +68,8 @@ export function operatorAnswers(
     bind(machineListServices, async (change) => {
       requireFile(server);
       for (const name of change.names) {
-        if (!SERVICE_NAME.test(name)) invalid(`${JSON.stringify(name)} is no whole service name`);
+        if (!SERVICE_NAME.test(name))
+          invalid(`${JSON.stringify(name)} is not an exact service name`);
         if (isReserved(name)) invalid(`only servers register the service "${name}"`);
       }
       await writeEnrolment(server);
@@ -87,9 +88,9 @@ function hashOfNewSecret(secret: string): string {
 async function revoke(server: ServerParts, names: NameKeeper, name: string): Promise<boolean> {
   const { clock, logger } = server.context;
   requireFile(server);
-  if (!NODE_NAME.test(name)) invalid(`${JSON.stringify(name)} is no name of a machine`);
+  if (!NODE_NAME.test(name)) invalid(`${JSON.stringify(name)} is not a valid machine name`);
   if (names.isServers(name))
-    invalid(`"${name}" is a server, which has the key of the authority and cannot be revoked`);
+    invalid(`"${name}" is a server, which has the key of the CA and cannot be revoked`);
   const known = machineNamed(server.holder.state, name);
   await writeEnrolment(server);
   const bar = { name: known?.name ?? name, kind: 'revoked', nowMs: clock.wallMs() };
@@ -102,7 +103,7 @@ async function allow(server: ServerParts, name: string): Promise<boolean> {
   requireFile(server);
   if (server.lanServers().some((member) => tableKey(member.name) === tableKey(name))) {
     invalid(
-      `gossip lists "${name}" as a server; if it is gone for good, first run "konsul force-leave -prune" with its name`,
+      `gossip lists "${name}" as a server; if it is permanently gone, first run "konsul force-leave -prune" with its name`,
     );
   }
   const known = machineNamed(server.holder.state, name);

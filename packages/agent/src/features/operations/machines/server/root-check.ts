@@ -20,7 +20,7 @@ type Verdict = Pick<AgentFinding, 'status' | 'reason'>;
 const VERDICTS: Readonly<Record<RootAnswer, Verdict>> = {
   ready: { status: 'ready', reason: '' },
   'root-missing': { status: 'cut-off', reason: 'the new root is not loaded' },
-  'certificate-old': { status: 'cut-off', reason: 'the certificate is below a former root' },
+  'certificate-old': { status: 'cut-off', reason: 'the certificate is below an old root' },
 };
 const FAILED: Verdict = { status: 'unchecked', reason: 'not running' };
 const SILENT: Verdict = {

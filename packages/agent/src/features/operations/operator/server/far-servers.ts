@@ -69,7 +69,8 @@ export class FarServers {
       ...parts,
       intervalMs: LOOK_INTERVAL_MS,
       task: () => this.#look(),
-      onError: (error) => parts.logger.debug('no server says where others are', { error }),
+      onError: (error) =>
+        parts.logger.debug('no server has given the addresses of other datacenters', { error }),
     });
   }
 
@@ -92,7 +93,7 @@ export class FarServers {
     if (!this.#known.some((server) => server.datacenter === datacenter)) return false;
     if (this.#isOpen) return true;
     this.#isOpen = true;
-    this.#logger.warn('no server of the own datacenter is there; others are called directly');
+    this.#logger.warn('no server of this datacenter is reachable; others are called directly');
     this.#router.addArea(FAR_AREA_ID);
     for (const server of this.#known) this.#router.serverJoined(FAR_AREA_ID, routed(server));
     return true;

@@ -45,9 +45,9 @@ test.each([
   [
     { lagSeconds: 90.4, lastError: 'no way' },
     'critical',
-    'not level with dc1 for more than 60 s: no way',
+    'not in sync with dc1 for more than 60 s: no way',
   ],
-  [{ lagSeconds: undefined }, 'critical', 'not level with dc1 yet'],
+  [{ lagSeconds: undefined }, 'critical', 'not in sync with dc1 yet'],
   [{ state: 'closed', reason: 'restored' }, 'critical', 'global data cannot be written: restored'],
 ])('%j is %s', (changes, status, output) => {
   expect(federationHealth({ ...inSync, ...changes })).toEqual({ status, output });

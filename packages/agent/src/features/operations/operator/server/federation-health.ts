@@ -57,7 +57,7 @@ export function federationHealth(report: FederationReport): TtlReport {
   if (isBehind) {
     const since = lagSeconds === undefined ? 'yet' : `for more than ${LAG_SECONDS_MAX} s`;
     const cause = lastError === '' ? '' : `: ${lastError}`;
-    return { status: 'critical', output: `not level with ${primary} ${since}${cause}` };
+    return { status: 'critical', output: `not in sync with ${primary} ${since}${cause}` };
   }
   const role = isPrimary ? 'primary' : `secondary of ${primary}`;
   const isPrimarySilent = report.silent.includes(primary);
@@ -109,7 +109,7 @@ export function reportFederationHealth(options: FederationHealthOptions): () => 
     clock,
     rng,
     task: () => health.keep(),
-    onError: (error) => logger.warn('the state of global data is not in the catalogue', { error }),
+    onError: (error) => logger.warn('the state of global data is not in the catalog', { error }),
   });
   repeater.trigger();
   return () => repeater.stop();
@@ -167,7 +167,7 @@ class HealthReporter {
   #report({ status, output }: TtlReport, before: TtlReport | undefined): void {
     const { logger } = this.#options;
     if (status !== 'passing') this.#log.warn(output, 'global data is at risk', { status, output });
-    else if (before !== undefined) logger.info('global data is well again', { output });
+    else if (before !== undefined) logger.info('global data is healthy again', { output });
   }
 }
 

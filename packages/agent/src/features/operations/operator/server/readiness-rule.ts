@@ -26,7 +26,7 @@ export function whyNotReady(facts: ReadinessFacts): string | undefined {
     servers.some((server) => server.id === id);
   if (dataAgeMs === undefined) return 'this server has not caught up with a leader yet';
   if (dataAgeMs > DATA_AGE_MS_MAX) {
-    return `this server was last level with a leader ${Math.floor(dataAgeMs / 1000)} s ago`;
+    return `this server was last in sync with a leader ${Math.floor(dataAgeMs / 1000)} s ago`;
   }
   if (!isIn(voters) && !isIn(learners)) return 'this server is not in the Raft group';
   // During a change of the configuration, a decision needs a majority of the old voters, too.

@@ -59,10 +59,11 @@ function refusalOf(
   if (leader !== undefined) {
     return 'there is a leader: dead servers are removed with "operator raft remove-peer"';
   }
-  if (!voters.some(({ id }) => id === ownId)) return 'this server has no vote: ask one that had';
+  if (!voters.some(({ id }) => id === ownId))
+    return 'this server is not a voter: run the command on one that is';
   if (aliveCount * 2 > voters.length) {
     const listed = `gossip lists ${aliveCount} of ${voters.length} voters as alive, which is enough for an election`;
     return `${listed}. A server that has just died is still listed for some seconds: then try again`;
   }
-  return isOnDisk ? '' : 'this server keeps nothing on disk to go on from';
+  return isOnDisk ? '' : 'this server has no data on disk to recover from';
 }

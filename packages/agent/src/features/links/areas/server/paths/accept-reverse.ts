@@ -35,7 +35,7 @@ export function acceptReverseConnections(options: ReverseOptions): () => void {
     // A peer may connect before gossip has announced it to this server. It is refused and tries
     // again.
     if (member === undefined || member.status === 'left')
-      return refuse('no-member', `"${name}" is no member of the area here`);
+      return refuse('no-member', `"${name}" is not a member of the area here`);
     if (!isDialOnly(member.tags)) return refuse('can-be-dialled', `"${name}" can be dialled`);
     if (member.tags['id'] === sender.nodeId) return undefined;
     const text = 'a server opened a connection in the name of another one';

@@ -60,7 +60,7 @@ export function offerReverseConnections(options: ReverseOptions): () => void {
   const dial = async (name: string): Promise<void> => {
     const member = pool.member(name);
     try {
-      if (member === undefined) throw new Error('it is no member any more');
+      if (member === undefined) throw new Error('it is not a member any more');
       const { host, port } = member.endpoint;
       const peer = { host, port, name, datacenter: peerDatacenter, useTls: usesTls() };
       const options = { area: key, dialTimeoutMs: DIAL_TIMEOUT_MS };
