@@ -64,7 +64,7 @@ test('a circle of redirects or splits is refused and named', async () => {
   await write('resolver', 'a', { Redirect: { Service: 'b' } });
   await write('resolver', 'b', { Redirect: { Service: 'C' } });
   await expect(write('resolver', 'c', { Redirect: { Service: 'A' } })).rejects.toThrow(
-    'the redirects form a cycle: c -> a -> b -> c',
+    'the redirects lead in a circle: c -> a -> b -> c',
   );
   await write('resolver', 'c', { Redirect: { Service: 'c', Datacenter: 'dc2' } });
   const half = (Service: string) => ({ Splits: [{ Weight: 50 }, { Weight: 50, Service }] });

@@ -132,7 +132,7 @@ export class HclLexer {
       octal !== undefined
         ? Number.parseInt(octal, 8)
         : Number.parseInt(hex ?? short ?? long ?? '', 16);
-    if (code > 0x10ffff) throw new HclSyntaxError('escape is not a Unicode character', offset);
+    if (code > 0x10ffff) throw new HclSyntaxError('escape is no Unicode character', offset);
     return String.fromCodePoint(code);
   }
 

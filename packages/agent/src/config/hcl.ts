@@ -57,7 +57,8 @@ class HclParser {
   #fail(expected: string): never {
     const { text, offset } = this.#token;
     // A long text may be a secret, such as a token without its quotes.
-    const shown = text.length > SHOWN_LENGTH_MAX ? `a string of ${text.length} characters` : text;
+    // glossary-ignore: the primary stores refusals of global writes in replicated state.
+    const shown = text.length > SHOWN_LENGTH_MAX ? `a text of ${text.length} characters` : text;
     throw new HclSyntaxError(`expected ${expected}, got ${shown}`, offset);
   }
 

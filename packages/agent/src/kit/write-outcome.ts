@@ -12,10 +12,7 @@ export function outcomeOf(result: CommandResult): boolean | CommandFailure {
     case 'value':
       return result.value !== false;
     case 'ignored':
-      return commandFailure(
-        'MALFORMED',
-        'the leader does not know this command; upgrade the servers',
-      );
+      return commandFailure('MALFORMED', 'the leader does not know this command');
     case 'failure':
       return result;
   }

@@ -144,7 +144,7 @@ describe('an auth method', () => {
     [{ Config: {} }, 500, /exactly one of 'JWTValidationPubKeys', 'JWKSURL', or 'OIDCDisc/],
     [{ Config: { ...config, JWKSURL: 'https://x' } }, 500, /exactly one of/],
     [{ Config: { ...config, BoundAudience: [] } }, 500, /unknown field "BoundAudience"$/],
-    [{ Config: { JWTValidationPubKeys: ['x'] } }, 500, /JWTValidationPubKeys\[0\]: it is not a pu/],
+    [{ Config: { JWTValidationPubKeys: ['x'] } }, 500, /JWTValidationPubKeys\[0\]: it is no pu/],
     [{ Config: { JWKSURL: 'file:///x' } }, 500, /JWKSURL must begin with https/],
     [{ Config: { JWKSURL: 'https://x', JWKSCACert: 'x' } }, 500, /could not parse CA PEM/],
     [{ Config: { ...config, JWTSupportedAlgs: ['HS256'] } }, 500, /supported algorithm: HS256$/],

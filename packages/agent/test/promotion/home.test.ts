@@ -139,7 +139,7 @@ describe('an election', () => {
         const lock = [{ KV: { Verb: 'lock', Key: 'global/job', Session: ID } }];
         expect((await local.ask('PUT txn', lock)).text).toContain('Permission denied');
         expect((await local.ask('PUT acl/auth-method', globalMethod)).text).toContain(
-          'can only be used in the home datacenter of the federation, which is "dc1"',
+          'can only be used in the home of the federation, which is "dc1"',
         );
         await federation.sleep(15_000);
         expect((await dc2.as(secret).ask('GET acl/token/self')).status).toBe(403);

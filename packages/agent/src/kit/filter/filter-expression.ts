@@ -183,7 +183,7 @@ function compileEqual({ value, selector }: MatchNode, field: FilterField): Value
   if (!isValid) {
     const name = selector.join('.');
     throw new FilterSyntaxError(
-      `${JSON.stringify(value)} is not of type ${field.type}, which selector "${name}" needs`,
+      `${JSON.stringify(value)} is no ${field.type}, which selector "${name}" is`,
     );
   }
   const wanted = isNumber ? Number(value) : value === 'true';

@@ -131,8 +131,7 @@ class FilterParser {
   }
 
   #selectorOf({ selector, text }: Operand): readonly string[] {
-    if (selector === undefined)
-      throw new FilterSyntaxError(`${JSON.stringify(text)} is not a field`);
+    if (selector === undefined) throw new FilterSyntaxError(`${JSON.stringify(text)} is no field`);
     return selector;
   }
 

@@ -171,7 +171,7 @@ test('policies that cannot be read here are named, together with everything that
     expect([code, stdout.split('\n').length]).toEqual([1, 2]);
     expect(stderr).toMatch(/^Left out policy "web": .*acl/);
     expect(stderr).toContain(`Left out token "${uuid('c')}": No such ACL policy`);
-    expect(stderr).toContain(`Left out token "${uuid('d')}": SecretID is not a secret`);
+    expect(stderr).toContain(`Left out token "${uuid('d')}": SecretID is no secret`);
   }));
 
 test('the import asks before it drops the anonymous token, whose other policies may deny', () =>

@@ -109,7 +109,7 @@ export function importedIdsProblem(
 ): string | undefined {
   const problem = idProblem(accessorId);
   if (problem !== undefined) return `AccessorID - ${problem}`;
-  if (secretId === HIDDEN || !/^[\x21-\x7e]+$/.test(secretId)) return 'SecretID is not a secret';
+  if (secretId === HIDDEN || !/^[\x21-\x7e]+$/.test(secretId)) return 'SecretID is no secret';
   const isRevealed =
     tableKey(accessorId) === tableKey(secretId) ||
     tokensIn(transaction).byAccessor(secretId) !== undefined;

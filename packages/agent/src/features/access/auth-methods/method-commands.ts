@@ -81,7 +81,7 @@ export const deleteAuthMethod: Command<'acl-auth-method-delete', MethodInput, bo
       // In a federation, the datacenter's own log cannot delete global tokens. Refuse the command:
       // otherwise these tokens would stay valid without their auth method.
       if (made.some(({ value }) => !value.isLocal) && refuseMember(transaction) !== undefined) {
-        const text = `auth method ${JSON.stringify(name)} has tokens that are valid in every datacenter: delete them first`;
+        const text = `auth method ${JSON.stringify(name)} has tokens that count in every datacenter: delete them first`;
         return commandFailure('INVALID', text);
       }
       // Delete the tokens in later steps: each login made one, so there may be very many.

@@ -56,7 +56,7 @@ export function localityProblem(
   const home = otherHome(state, datacenter);
   if (tokenLocality !== 'global' || home === undefined) return undefined;
   const isPrimary = home === roleOf(state).record?.primary;
-  const title = isPrimary ? 'the primary datacenter' : 'the home datacenter of the federation';
+  const title = isPrimary ? 'the primary datacenter' : 'the home of the federation';
   return `TokenLocality 'global' can only be used in ${title}, which is "${home}"`;
 }
 

@@ -25,7 +25,8 @@ export const globalKeys: GlobalKind<KvPair> = {
   encode: ({ flags, value }) => globalValue(flags, value),
   problemOf(key, bytes) {
     if (bytes.length < FLAG_BYTES) return 'the flags of a key are eight bytes';
-    return isByteString(key) ? undefined : 'a key is a string of one character for each byte';
+    // glossary-ignore: it can become a rollout's reason in replicated state.
+    return isByteString(key) ? undefined : 'a key is a text of one character for each byte';
   },
   writeDemands: (name) => [{ resource: 'key', name, access: 'write' }],
   treeDemands: (name) => [{ resource: 'key', name, access: 'write', isPrefix: true }],

@@ -112,7 +112,7 @@ export function step(
   if (check !== undefined) {
     return records(stepCheck(transaction, verb, check), (found) => ({ ...noRecord, check: found }));
   }
-  if (sessionId === undefined) return 'the operation is of a kind that this server does not know';
+  if (sessionId === undefined) return 'the operation is about nothing that this server knows';
   if (verb !== 'delete') return `unknown Session verb ${JSON.stringify(verb)}`;
   endSession(transaction, sessionId);
   return [];

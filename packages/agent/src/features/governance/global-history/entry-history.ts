@@ -137,7 +137,7 @@ export class EntryHistory {
         : 'the history is off; see global_data.history';
     }
     if (this.#present !== undefined && !this.#isReadable(this.#present)) {
-      return 'a later release has written the current value';
+      return 'a later release has written the present value';
     }
     if (revision !== undefined && revision.state !== 'unknown') return undefined;
     const known = this.#revisions.slice(1).filter(({ state }) => state !== 'unknown');

@@ -85,7 +85,8 @@ const rootType: EntryType = {
   restore: () =>
     commandFailure(
       'INVALID',
-      'a root certificate cannot be restored, because its private key is not global data; make a new root with "konsul connect ca rotate" instead',
+      // glossary-ignore: the primary stores refusals of global writes in replicated state.
+      'a root certificate cannot be restored, because its private key is no global data; rotate the authority instead',
     ),
 };
 

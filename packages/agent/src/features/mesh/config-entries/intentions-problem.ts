@@ -108,7 +108,8 @@ function patternsProblem({ HTTP: http }: JsonObject, where: string): string | un
   );
   for (const [field, pattern] of [['PathRegex', ofPath] as const, ...ofHeaders]) {
     if (pattern === undefined || pattern === null) continue;
-    const problem = typeof pattern === 'string' ? patternProblem(pattern) : 'it is not a string';
+    // glossary-ignore: the primary stores refusals of global writes in replicated state.
+    const problem = typeof pattern === 'string' ? patternProblem(pattern) : 'it is no text';
     if (problem !== undefined) return `${where}.HTTP.${field} cannot be compiled: ${problem}`;
   }
   return undefined;

@@ -15,7 +15,7 @@ export function resolverProblem(name: string, content: JsonObject): string | und
   const subsets = new Map(Object.entries(Subsets ?? {}));
   for (const [subset, defined] of subsets) {
     if (!SUBSET_NAME.test(subset))
-      return `Subsets: the name "${subset}" must have 1 to 63 lowercase letters, digits, - and _`;
+      return `Subsets: the name "${subset}" must have 1 to 63 small letters, digits, - and _`;
     const filter = defined?.Filter && compileFilter(String(defined.Filter), serviceHealthSchema);
     if (filter && filter.type === 'failure') return `Subsets.${subset}.Filter: ${filter.message}`;
   }

@@ -115,7 +115,7 @@ function circleProblem(start: EntryDefinition, get: KnownEntries['get']): string
     names.push(at.name);
     if (at !== start) continue;
     const what = start.kind === RESOLVER ? 'redirects' : 'splits';
-    return `the ${what} form a cycle: ${names.reverse().join(' -> ')}`;
+    return `the ${what} lead in a circle: ${names.reverse().join(' -> ')}`;
   }
   return undefined;
 }

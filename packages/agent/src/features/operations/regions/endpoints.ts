@@ -45,7 +45,7 @@ import { regionCodec, watchRegions } from './table.js';
 /** Why a change of a region is invalid in any state; undefined: it is valid. */
 export function changeProblem({ entry, isDeleted }: RegionChange): CommandFailure | undefined {
   if (entry.kind !== REGION_KIND) {
-    return commandFailure('ENTRY_INVALID', `an entry of the kind "${entry.kind}" is not a region`);
+    return commandFailure('ENTRY_INVALID', `an entry of the kind "${entry.kind}" is no region`);
   }
   if (isDeleted) return undefined;
   const problem = shapeProblem(entry)?.message ?? regionProblem(entry);

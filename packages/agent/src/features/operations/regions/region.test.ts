@@ -16,7 +16,7 @@ test.each([
   [{ Datacenters: ['*'] }, 'no datacenter would be outside'],
   [{ Datacenters: ['eu-1,eu-2'] }, 'neither one name nor a pattern'],
   [{ Services: ['*pay*'] }, 'neither one name nor a pattern'],
-  [{ Services: [7] }, 'Services must be a list of strings'],
+  [{ Services: [7] }, 'Services must be a list of texts'],
   [{ Services: null, KeyPrefixes: [] }, 'needs KeyPrefixes or Services'],
 ])('%j is refused', (more, reason) => {
   expect(regionProblem(entry(more))).toContain(reason);

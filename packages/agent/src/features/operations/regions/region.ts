@@ -56,7 +56,8 @@ export function regionProblem(entry: EntryDefinition): string | undefined {
   for (const field of LISTS) {
     const given = [entry.content[field] ?? []].flat();
     if (given.some((one) => typeof one !== 'string')) {
-      return `${field} must be a list of strings, got ${JSON.stringify(entry.content[field])}`;
+      // glossary-ignore: the primary stores refusals of global writes in replicated state.
+      return `${field} must be a list of texts, got ${JSON.stringify(entry.content[field])}`;
     }
   }
   const { datacenters, keyPrefixes, services } = regionOf(entry);

@@ -130,7 +130,7 @@ function keySourceOf(given: JwtFields): KeySource | string {
     const wrong = pems.findIndex((pem) => !isPublicKey(pem));
     return wrong === -1
       ? { type: 'keys', pems }
-      : `error parsing public key JWTValidationPubKeys[${wrong}]: it is not a public key or certificate in PEM`;
+      : `error parsing public key JWTValidationPubKeys[${wrong}]: it is no public key or certificate in PEM`;
   }
   const source =
     jwksUrl === ''

@@ -67,7 +67,7 @@ export function readMethodConfig({
     const read = reader(JSON.parse(config === '' ? '{}' : config));
     return typeof read === 'string' ? { type: 'problem', reason: read } : read;
   } catch (error) {
-    const text = error instanceof HttpError ? error.text : 'it is not JSON';
+    const text = error instanceof HttpError ? error.text : 'it is no JSON';
     const reason = text.replace(/^Request decode failed: (json: )?/, '');
     return { type: 'problem', reason: `error decoding Config: ${reason}` };
   }
