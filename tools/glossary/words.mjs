@@ -1,7 +1,7 @@
 // The glossary of CONTRIBUTING.md, as patterns that leave the innocent uses of each word alone.
 
 /** Words that can follow "a right", but not "the right" as in "the right value". */
-const AFTER_A_RIGHT = String.raw`(?= ?[.,;:)]| (?:to|for|on|that|is|was)\b)`;
+const AFTER_A_RIGHT = String.raw`(?=[.,;:)]| (?:to|for|on|that|is|was)\b)`;
 const BEFORE_LEVEL =
   'is|are|was|were|be|been|not|was last|gets?|stays?|becomes?|until|once|when|again';
 const AFTER_TEXT = 'box|editor|field|file|form|format|message|protocol|record';

@@ -53,7 +53,7 @@ export function scheduleProblem({ waves, holdMs }: Schedule): string | undefined
   }
   const invalid = patterns.find((pattern) => !PATTERN.test(pattern));
   if (invalid !== undefined) {
-    return `${JSON.stringify(invalid.slice(0, 128))} is neither a datacenter name nor a pattern with *`;
+    return `${JSON.stringify(invalid.slice(0, 128))} is no name of a datacenter, and no pattern with *`;
   }
   return holdMs > HOLD_MS_MAX ? 'the hold time must be at most 168h' : undefined;
 }
