@@ -57,6 +57,7 @@ class HclParser {
   #fail(expected: string): never {
     const { text, offset } = this.#token;
     // A long text may be a secret, such as a token without its quotes.
+    // glossary-ignore: the primary stores refusals of global writes in replicated state.
     const shown = text.length > SHOWN_LENGTH_MAX ? `a text of ${text.length} characters` : text;
     throw new HclSyntaxError(`expected ${expected}, got ${shown}`, offset);
   }

@@ -488,7 +488,10 @@ describe('a service account of Kubernetes', () => {
   test.each<[object, RegExp]>([
     [{ authenticated: false }, /^Kubernetes does not know it$/],
     [{ error: 'expired' }, /^Kubernetes says: expired$/],
-    [{ authenticated: true, user: { username: 'root' } }, /^it is of "root", who is no service/],
+    [
+      { authenticated: true, user: { username: 'root' } },
+      /^it is of "root", which is not a service/,
+    ],
   ])('is refused when the review says %j', async (review, reason) => {
     status = review;
     expect(await login(proof)).toEqual([403, REFUSED]);

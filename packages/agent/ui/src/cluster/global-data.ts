@@ -9,7 +9,8 @@ export function globalSentence(
   own: string,
   { Primary, State, LagSeconds }: Omit<api.UiGlobalData, 'Reason'>,
 ): string {
-  if (State === 'leaderless') return 'Nobody leads here, so the state of global data is unknown.';
+  if (State === 'leaderless')
+    return 'There is no leader here, so the state of global data is unknown.';
   if (Primary === own) {
     return State === 'open'
       ? `${own} is the primary: it takes all changes of global data.`

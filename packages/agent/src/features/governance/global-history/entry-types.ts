@@ -85,6 +85,7 @@ const rootType: EntryType = {
   restore: () =>
     commandFailure(
       'INVALID',
+      // glossary-ignore: the primary stores refusals of global writes in replicated state.
       'a root certificate cannot be restored, because its private key is no global data; rotate the authority instead',
     ),
 };
