@@ -69,7 +69,7 @@ function secretWarning(title: string, secret: string): string | undefined {
   const isQuoted = QUOTED.test(secret);
   const weakness = weaknessOf(isQuoted ? secret.slice(1, -1) : secret);
   if (weakness !== undefined)
-    return `${title} ${weakness}. Anybody who guesses this text can join; ${MAKE_SECRET}, as [new, old] first`;
+    return `${title} ${weakness}. Anybody who guesses this string can join; ${MAKE_SECRET}, as [new, old] first`;
   if (isQuoted)
     return `${title} ${KEPT_QUOTES}; they count as part of it, so a member without them is refused`;
   if (TWO_SECRETS.test(secret))

@@ -32,7 +32,7 @@ export const schemaRule: OptionRule = option.rule(
 
 export function shortText(lengthMax: number): OptionRule {
   return option.rule(
-    `a text of 1 to ${lengthMax} characters`,
+    `a string of 1 to ${lengthMax} characters`,
     (value) => typeof value === 'string' && value.length > 0 && value.length <= lengthMax,
   );
 }
@@ -47,7 +47,7 @@ const CLUSTER_RULES: OptionRules<ClusterOptions> = {
     codec: option.rule("'typed' or 'json'", (value) => value === 'typed' || value === 'json'),
     zone: shortText(PLACE_LENGTH_MAX),
     region: shortText(PLACE_LENGTH_MAX),
-    home: option.rule('a text or a list of texts', (value) =>
+    home: option.rule('a string or a list of strings', (value) =>
       [value].flat().every((name) => name === undefined || typeof name === 'string'),
     ),
     host: option.rule('an IP address', (value) => typeof value === 'string' && isIP(value) !== 0),
@@ -96,8 +96,8 @@ export const PLACE_RULES: OptionRules<GroupPlace> = {
   required: { directory: option.text, expect: option.integer(1, 9) },
   optional: {
     logBytesMax: option.integer(2 ** 20, 2 ** 40),
-    recover: option.rule('a text', (value) => typeof value === 'string'),
-    restoreFrom: option.rule('a text', (value) => typeof value === 'string'),
+    recover: option.rule('a string', (value) => typeof value === 'string'),
+    restoreFrom: option.rule('a string', (value) => typeof value === 'string'),
   },
 };
 
@@ -233,11 +233,11 @@ export function secretsOf({ secret }: Pick<ClusterOptions, 'secret'>): readonly 
 export function textOf(value: TextOrBytes | undefined, name: string): string {
   if (typeof value === 'string') return value;
   if (!ArrayBuffer.isView(value))
-    refuseOption(`${name} must be a text or its bytes; it is of type ${typeof value}`);
+    refuseOption(`${name} must be a string or its bytes; it is of type ${typeof value}`);
   try {
     return decodeText(value);
   } catch {
-    return refuseOption(`${name} holds bytes that are no text; write a random secret as hex`);
+    return refuseOption(`${name} holds bytes that are not UTF-8; write a random secret as hex`);
   }
 }
 

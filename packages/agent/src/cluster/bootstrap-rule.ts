@@ -72,7 +72,7 @@ export function awaitedBeginning(
 ): { readonly isStuck: boolean; readonly text: string } {
   const { bootstrapExpect, startJoin, retryJoin } = config;
   if (bootstrapExpect > 0) {
-    const text = `the cluster is founded once bootstrap_expect servers know each other: ${bootstrapExpect}`;
+    const text = `the cluster is bootstrapped once bootstrap_expect servers know each other: ${bootstrapExpect}`;
     return { isStuck: false, text };
   }
   if (startJoin.length + retryJoin.length > 0) {
@@ -80,6 +80,6 @@ export function awaitedBeginning(
     return { isStuck: false, text };
   }
   const text =
-    'this server is in no cluster, and is told neither to found one (bootstrap_expect) nor whom to join (retry_join)';
+    'this server is in no cluster; set bootstrap_expect to bootstrap a new one, or retry_join to join one';
   return { isStuck: true, text };
 }

@@ -32,7 +32,7 @@ export interface FounderOptions {
 }
 
 const LOST_SERVERS =
-  'waiting for servers that do not answer, since their cluster may live on without this one: "konsul force-leave NAME" for each that is gone for good';
+  'waiting for servers that do not answer, since they may still have a cluster; start them, or run "konsul force-leave NAME" for each that is permanently lost';
 
 /**
  * Bootstraps ("founds") the Raft group once, as the configuration demands, or detects that the
@@ -108,7 +108,7 @@ export class Founder {
       case 'wait':
         return;
       case 'refuse':
-        logger.error('the cluster cannot be founded', { reason: decision.reason });
+        logger.error('the cluster cannot be bootstrapped', { reason: decision.reason });
         return;
       case 'found':
         if (decision.lostNames.length === 0) await this.#found(decision.servers);
@@ -131,7 +131,7 @@ export class Founder {
     }
     this.#isDone = true;
     if (isFounded(raft)) return;
-    logger.info('found expected number of servers, founding the cluster', {
+    logger.info('found expected number of servers, bootstrapping the cluster', {
       servers: servers.length,
     });
     await this.#bootstrap(servers);

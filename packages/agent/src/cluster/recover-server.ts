@@ -14,7 +14,7 @@ export async function recoverServer(
   { disk, rng }: Host,
 ): Promise<ClusterRecovery> {
   const { datacenter, nodeName, isServer, nodeId, dataDirectory: path } = config;
-  if (path === undefined) throw new Error('nothing is kept on disk');
+  if (path === undefined) throw new Error('this server has no data directory');
   const options = { path, datacenter, nodeName, isServer, nodeId, disk, rng };
   const dataDirectory = await openDataDirectory(options);
   try {

@@ -57,7 +57,7 @@ export class Client {
     const isUntrusted =
       refusal.code === 'WRONG_SECRET' && isRpcError(error) && error.dialPhase === 'tls';
     return isUntrusted
-      ? `the member at ${address} has another secret, or a certificate of another authority`
+      ? `the member at ${address} has another secret, or a certificate from another CA`
       : inCommandTerms(refusal.detail);
   }
 

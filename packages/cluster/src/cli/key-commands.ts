@@ -41,7 +41,7 @@ export const setCommand: Command<Context> = {
   flags: [
     ...CONNECTION_FLAGS,
     ...booleanFlags({
-      json: 'Read VALUE as JSON instead of as a text, and print JSON.',
+      json: 'Read VALUE as JSON instead of as a string, and print JSON.',
       'if-absent': 'Write only a new key.',
     }),
     ...valueFlags({ ttl: 'The time after which the key expires, such as 90s, 15m or 7d.' }),
@@ -59,7 +59,7 @@ export const setCommand: Command<Context> = {
       if (flags.isOn('json')) say(jsonText({ isWritten }));
       else if (!isWritten) say('Nothing was written, since the key exists.');
       else if (!looksLikeJson(text)) say('Written.');
-      else say('Written as a text. For a number or other JSON, give -json.');
+      else say('Written as a string. For a number or other JSON, give -json.');
       return Number(!isWritten);
     });
   },

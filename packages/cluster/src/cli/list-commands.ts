@@ -31,7 +31,7 @@ export const listCommand: Command<Context> = {
     ...CONNECTION_FLAGS,
     ...booleanFlags({ json: 'Print JSON, with whole values.' }),
     ...valueFlags({
-      prefix: 'List only the keys that begin with this text.',
+      prefix: 'List only the keys that begin with this string.',
       after: 'Begin after this key.',
       limit: `The most keys to list. Default: ${DEFAULT_PAGE_LENGTH}.`,
     }),

@@ -56,7 +56,7 @@ export interface Findings {
 
 const FAILED = 'it has failed. If it was replaced, give the number of members with -members';
 const OLD_RELEASE = 'it runs release 0.4, which does not report its status';
-const STORE_AWAITED = 'The store is founded once every member has opened it.';
+const STORE_AWAITED = 'The store is bootstrapped once every member has opened it.';
 const INCOMPLETE = 'this list may lack members; give a peer of a later release than 0.4';
 
 /** Puts the members' answers together, and judges them. An unknown status is a problem. */

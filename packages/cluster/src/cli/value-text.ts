@@ -32,7 +32,7 @@ export function valueOfJson(text: string): unknown {
   } catch {
     // The parser's message quotes the text.
   }
-  throw new CommandError('with -json, VALUE must be JSON; a text needs its double quotes');
+  throw new CommandError('with -json, VALUE must be JSON; a string needs double quotes');
 }
 
 export function looksLikeJson(text: string): boolean {

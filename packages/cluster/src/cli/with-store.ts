@@ -46,6 +46,7 @@ export function argumentsOf<const Names extends readonly string[]>(
 ): { readonly [Place in keyof Names]: string } {
   if (positionals.length === names.length) return positionals as never;
   const wanted = names.length === 0 ? 'no arguments' : names.join(' ');
-  const advice = positionals.length > names.length ? '. Put quotes around a text with blanks' : '';
+  const advice =
+    positionals.length > names.length ? '. Put quotes around a string with spaces' : '';
   throw new CommandError(`it takes ${wanted}, and has got ${positionals.length}${advice}`);
 }

@@ -13,7 +13,8 @@ const FIRST_VERSION = 2;
 export function chooseGroupOfCopy(members: readonly Member[]): GroupChoice {
   const group = workingGroupOf(members);
   if (group !== undefined) return { type: 'enter', group };
-  const reason = 'this copy waits for the members with directories, which found and hold the store';
+  const reason =
+    'this copy waits for the members with directories, which bootstrap and hold the store';
   return { type: 'wait', reason: olderVotersProblem(members) ?? reason };
 }
 

@@ -95,7 +95,7 @@ export function rivalProblem(
     return { state: 'two-groups', problem: twoGroups(members, [group, rival.group]) };
   const problem =
     `this server's directory is of another group than the one that runs at ${namesIn(members, rival.group)}. ` +
-    `To go on with its data, stop that group. To join that group, ${START_ANEW}`;
+    `To keep this server's data, stop that group. To join that group, ${START_ANEW}`;
   return { state: 'other-history', problem };
 }
 
@@ -168,7 +168,7 @@ function found({ own, members, silentPeers, stillForMs }: FoundingView): GroupCh
   const problem = restoring.length > 0 ? backupProblem(restoring) : undefined;
   if (problem !== undefined) return wait(problem);
   if (servers[0]?.server.id !== own.id || stillForMs < STILL_MS)
-    return wait('the group is being founded');
+    return wait('the group is being bootstrapped');
   const voters = [...firstOnMachine.values()].slice(0, expect);
   const mark = restoring.length > 0 ? RESTORED : '';
   return { type: 'found', group: voters.map((id) => mark + id).join('.') };

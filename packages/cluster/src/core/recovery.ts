@@ -76,28 +76,28 @@ export function lastResort(view: GroupView): string | undefined {
 function adviceFromLogs(view: GroupView): string | undefined {
   const { own, log } = view;
   if (reportOf(view, own.id)?.wantsRecovery === true)
-    return 'This server looks for newer logs before it goes on with its own';
+    return 'This server looks for newer logs before it recovers from its own';
   if (view.leaderlessMs < MEETING_MS) return undefined;
   const { newer, following, unheard, unknown } = surveyOf(view);
   if (following !== undefined)
     return `${nameOf(view, following)} has a leader, so check this member's links`;
   if (unheard.length > 0)
-    return `The log may be at ${someOf(unheard)}, which runs but does not tell of it. Mend that member, or stop it if its disk is lost`;
-  const lost = 'If those are lost for good';
+    return `A newer log may be at ${someOf(unheard)}, which runs but has not reported its log. Fix that member, or stop it if its disk is lost`;
+  const lost = 'If those are permanently lost';
   const isEmpty = log.last.index < FIRST_LED_INDEX;
   const better = newer ?? (isEmpty ? unknown[0] : undefined);
   if (better !== undefined) return `${lost}, the status of ${nameOf(view, better)} says what to do`;
   if (isEmpty) {
     return (
       `No running member holds the group's data. ${lost}, restart all members with the option ` +
-      `recover: '${abandonValue(own.group)}', which founds a new group with an empty state, or from the backup of restoreFrom`
+      `recover: '${abandonValue(own.group)}', which bootstraps a new group with an empty state, or from the backup of restoreFrom`
     );
   }
   const others = someOf(unknown.map((id) => nameOf(view, id)));
   const unless = unknown.length > 0 ? `, and ${others} prints no newer log` : '';
   return (
-    `${lost}${unless}, restart this server with the option recover: '${recoverValue(own, log.last)}', ` +
-    `which gives up the commands that it lacks (its log: term ${log.last.term}, index ${log.last.index})`
+    `${lost}${unless}, restart this server with the option recover: '${recoverValue(own, log.last)}'. ` +
+    `Writes that this server never received are then lost (its log: term ${log.last.term}, index ${log.last.index})`
   );
 }
 

@@ -94,7 +94,7 @@ function otherRecovery({ own, members, log }: GroupView): Condition | undefined 
       const problem =
         isCovered || log.last.term >= recovery.term
           ? `${head}, which waits to catch up with it`
-          : `${head}. If this lasts, this server holds commands that the recovery gave up. ${choices(recovery)}`;
+          : `${head}. If this lasts, this server holds commands that the recovered group lacks. ${choices(recovery)}`;
       return { state: 'other-history', problem };
     }
     if (own.recovery === undefined || !isRivalRecovery(own, server)) continue;
@@ -104,7 +104,7 @@ function otherRecovery({ own, members, log }: GroupView): Condition | undefined 
       const problem = `${head}, which has all commands of this server. To join it, ${START_ANEW}`;
       return { state: 'other-history', problem };
     }
-    const problem = `${head}. Each side may hold commands that the other lacks. Stop the servers of one side and keep their directories; the other side then goes on`;
+    const problem = `${head}. Each side may hold commands that the other lacks. Stop the servers of one side and keep their directories; the other side then continues`;
     return { state: 'two-groups', problem };
   }
   return undefined;
@@ -113,7 +113,7 @@ function otherRecovery({ own, members, log }: GroupView): Condition | undefined 
 function choices({ from, isComplete }: Recovery): string {
   if (from !== undefined && isComplete !== true)
     return 'The recovered group has taken no command yet, so stop its servers, move their directories aside, and restart them';
-  return `To go on with them, stop the recovered group. To join that group, ${START_ANEW}`;
+  return `To keep those commands, stop the recovered group. To join that group, ${START_ANEW}`;
 }
 
 /** Whether one recovered group holds every command of another. It is never true of both. */
@@ -134,9 +134,9 @@ function ownFault(view: GroupView): Condition | undefined {
   }
   const problem =
     noMajority(view) ??
-    "this server's log is of another history: it holds commands that the group's leader lacks, as when " +
-      'directories were restored from different times. To go on with its data, stop all other members, and read its status again. ' +
-      `To go on with the leader's data, ${START_ANEW}`;
+    "this server's log has diverged: it holds commands that the group's leader lacks, as when " +
+      'directories were restored from different times. To keep its data, stop all other members, and read its status again. ' +
+      `To keep the leader's data instead, ${START_ANEW}`;
   return { state: 'other-history', problem };
 }
 

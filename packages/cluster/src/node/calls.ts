@@ -41,7 +41,7 @@ const DRAIN_MS = 5_000;
 const DISAGREEMENT_MS = 1_000;
 
 const KEY_RULE = option.rule(
-  'a text of at most 4096 characters',
+  'a string of at most 4096 characters',
   (value) => typeof value === 'string' && value.length <= 4096,
 );
 const METHOD_RULE = option.rule(
@@ -126,7 +126,7 @@ export class Calls {
     const member = this.#parts.membership.member(name);
     if (this.#state === 'closed') throw closedError();
     if (member?.status !== 'alive')
-      throw new ClusterError('UNREACHABLE', `${name} is no living member`);
+      throw new ClusterError('UNREACHABLE', `${name} is not a live member`);
     return this.#attempt(member, method, body, attempt);
   }
 

@@ -47,8 +47,8 @@ export function chainFault({ links, isTrusted }: Chain, wallMs: number): string 
   }
   if (isTrusted || links.length === 0) return undefined;
   return (
-    "no authority in authorityPem has issued this member's certificate. " +
-    'Add its authority there, or its intermediates to certificatePem'
+    "no CA in authorityPem has issued this member's certificate. " +
+    'Add its CA there, or its intermediates to certificatePem'
   );
 }
 
@@ -78,5 +78,5 @@ function endOf({ validTo }: X509Certificate): number {
 }
 
 function titleOf({ subject }: X509Certificate, at: number): string {
-  return at === 0 ? "this member's certificate" : `the authority ${JSON.stringify(subject)}`;
+  return at === 0 ? "this member's certificate" : `the CA ${JSON.stringify(subject)}`;
 }

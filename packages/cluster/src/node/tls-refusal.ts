@@ -2,7 +2,7 @@ import { isRpcError, type RpcError } from '@konsul/rpc';
 import { ClusterError, type ClusterErrorCode, failureOf, reasonOf } from '../errors.js';
 
 export const SAME_SECRET: string =
-  'Give all members the same secret, or certificates of one authority. ' +
+  'Give all members the same secret, or certificates from one CA. ' +
   'To change a secret, deploy [new, old] first, to members and clients';
 /** OpenSSL's codes for a chain that ends at no trusted authority. */
 const UNTRUSTED = /^UNABLE_TO_(VERIFY_LEAF|GET_ISSUER)|SELF_SIGNED_CERT|^CERT_SIGNATURE_FAILURE/;
@@ -54,6 +54,6 @@ function refusalByPeer(error: RpcError, ownFault: string | undefined): Refusal {
     return { code: 'INVALID_CERTIFICATE', text: `refuses this member: ${ownFault}` };
   const text =
     `has a certificate that this member trusts, but does not accept ours (${reasonOf(error.cause)}). ` +
-    'Its log gives the reason; check its authorities and its clock';
+    'Its log gives the reason; check its CAs and its clock';
   return { code: 'WRONG_SECRET', text };
 }

@@ -87,6 +87,7 @@ function authorityOf(name: string, secret: string): Signer {
   const key = { kty: 'EC', crv: 'P-256', x, y };
   return {
     // TLS libraries look an authority up by its name, so each needs one of its own.
+    // glossary-ignore: members of all releases must derive the same subject from a secret.
     commonName: `authority ${point.toString('hex', 1, 9)}`,
     privateKey: createPrivateKey({ format: 'jwk', key: { ...key, d: d.toString('base64url') } }),
     publicKey: createPublicKey({ format: 'jwk', key }),

@@ -217,7 +217,7 @@ export class Topics {
     const { from, to, ...batch } = decodeBatch(body);
     if (to !== membership.name) {
       const receiver = membership.member(to);
-      if (receiver === undefined) throw notHere(`${to} is no member`);
+      if (receiver === undefined) throw notHere(`${to} is not a member`);
       return links.call(receiver, METHOD, body, { timeoutMs: SEND_TIMEOUT_MS }).catch(passOn);
     }
     this.#take(from, batch);

@@ -74,7 +74,7 @@ async function writeImage(path: string, data: AsyncIterable<Uint8Array>): Promis
     const header = Buffer.alloc(HEADER_BYTES);
     await file.read(header, 0, HEADER_BYTES, 0);
     if (header.toString('latin1', 0, MAGIC.length) !== MAGIC)
-      throw new Error('the snapshot is no SQLite database; all members need the same machine');
+      throw new Error('the snapshot is not a SQLite database; all members need the same machine');
     const pageBytes = header.readUInt16BE(16) === 1 ? 65_536 : header.readUInt16BE(16);
     const dueBytes = pageBytes * header.readUInt32BE(28);
     const { size } = await file.stat();

@@ -29,7 +29,8 @@ repair removes an incomplete last batch, which was never acknowledged. With --tr
 everything from that place on, including acknowledged entries. Without --apply it only reports what
 it would remove. It keeps copies of removed bytes beside the log, and refuses a log that is in use.
 
-exit codes: 0 sound or done, 1 damaged, 2 wrong usage or failed, 3 torn (opening will cut it)`;
+exit codes: 0 intact or done, 1 damaged, 2 wrong usage or failed,
+3 incomplete last batch (harmless: the node removes it at its next start)`;
 
 /** Runs the command. @returns the exit code. */
 export async function main(
@@ -107,9 +108,14 @@ async function repair(options: {
   if (cutAt === undefined && damage !== undefined) {
     write(`damaged: segment ${damage.sequence}, byte ${damage.offset}: ${damage.text}`);
     write(
-      'A crash cannot cause this damage, so it is not repaired. Give the server an empty directory',
+      'A crash cannot cause this damage, so nothing was changed. Remove the server from its group, and',
     );
-    write('and a new id, or let --truncate-at show which entries a cut would lose.');
+    write(
+      'add it again with an empty directory and a new id. If no other server has the data, repeat',
+    );
+    write(
+      `this command with --truncate-at ${damage.sequence}:${damage.offset} to see which entries a cut would lose.`,
+    );
     return 1;
   }
   if (at === undefined) {
@@ -119,7 +125,9 @@ async function repair(options: {
   const plan = await planCut(disk, directory, at);
   for (const line of describeCut(plan)) write(line);
   if (!isApplied) {
-    write('nothing was changed; --apply does it');
+    write(
+      'nothing was changed; to make this cut, repeat the command with --apply and without --dry-run',
+    );
     return 0;
   }
   for (const path of await applyCut(disk, directory, plan)) write(`kept: ${path}`);

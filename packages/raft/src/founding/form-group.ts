@@ -170,10 +170,10 @@ class Formation implements GroupFormation {
     if (mayFound(reports)) {
       await raft.bootstrap({ voters: reports.map(({ id, address }) => ({ id, address })) });
       this.#faults.clear(GROUP, CAN_BE_SET);
-      this.#logger.info('a new Raft group was founded', { addresses });
+      this.#logger.info('a new Raft group was bootstrapped', { addresses });
     } else if (reports.every(({ state }) => state !== 'member')) {
       throw new Error(
-        'servers have voted, but none has a log; empty all their directories to found a new group',
+        'servers have voted, but none has a log; empty all their directories to bootstrap a new group',
       );
     }
   }
@@ -233,7 +233,7 @@ class Formation implements GroupFormation {
       this.#faults.raise(address, 'no-report', 'the Raft group waits for a server', {
         address,
         error: reasonOf(error),
-        cure: 'start the server, or correct its address or whatever the error names; a group is founded only when all answer',
+        cure: 'start the server, or correct its address or whatever the error names; a group is bootstrapped only when all answer',
       });
       return undefined;
     } finally {

@@ -13,7 +13,7 @@ const PATIENCE_TIMEOUTS = 10;
 const GROUP = '';
 
 const MAJORITY_CURE =
-  'a majority of the voters must run and reach each other; if it is lost for good, use recoverCluster';
+  'a majority of the voters must run and reach each other; if it is permanently lost, use recoverCluster';
 
 /** Each fault of a group as a whole, with its message and its likely cure. */
 const GROUP_FAULTS = {

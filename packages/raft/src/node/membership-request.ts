@@ -7,7 +7,7 @@ import { RaftError, refuseOption } from '../errors.js';
 /** The membership that a group begins with. Lists that are left out are empty. */
 export type FoundingConfiguration = Pick<Configuration, 'voters'> & Partial<Configuration>;
 
-const plainText = option.rule('a text', (value) => typeof value === 'string');
+const plainText = option.rule('a string', (value) => typeof value === 'string');
 const list = option.rule('a list', Array.isArray);
 const server = texts('id', 'address');
 

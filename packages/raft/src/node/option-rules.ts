@@ -8,7 +8,7 @@ import type { StateMachine } from './state-machine.js';
 
 /** The rule for a server's identifier or address. */
 export const serverText: OptionRule = option.rule(
-  `a text of 1 to ${textLengthMax} characters`,
+  `a string of 1 to ${textLengthMax} characters`,
   (value) => typeof value === 'string' && isServerText(value),
 );
 

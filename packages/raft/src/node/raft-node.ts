@@ -74,7 +74,10 @@ export class RaftNode<Result> extends HubSource<RaftEvents> implements RaftServe
 
   async start(): Promise<void> {
     if (this.#stopping !== undefined) {
-      throw new RaftError('STOPPED', `${this.id} has stopped for good; make another node`);
+      throw new RaftError(
+        'STOPPED',
+        `${this.id} has stopped and cannot restart; create a new node`,
+      );
     }
     if (this.#isStarted) {
       throw new RaftError('ALREADY_STARTED', `${this.id} was started already; once is enough`);
@@ -114,7 +117,7 @@ export class RaftNode<Result> extends HubSource<RaftEvents> implements RaftServe
     if (status !== undefined && (status.lastIndex > 0 || status.term > 0)) throw this.#founded();
     const founding = bootstrapState(configuration);
     // An idle member has sent and written nothing, so a new one may replace it.
-    await this.#member?.stop(new RaftError('DROPPED', 'the group is being founded'));
+    await this.#member?.stop(new RaftError('DROPPED', 'the group is being bootstrapped'));
     await this.#environment.logStore.append({ ...founding, mustSync: true });
     const recovered: LogState = {
       ...log,

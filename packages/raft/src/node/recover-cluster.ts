@@ -110,7 +110,7 @@ export async function recoverCluster(options: RecoverClusterOptions): Promise<Cl
   const { id, logStore, snapshotStore } = options;
   const configuration = foundingConfiguration(options.configuration, { id });
   if (!isVoter(configuration, id)) {
-    throw new RaftError('INVALID_CONFIG', `${id} is no voter of the new configuration`);
+    throw new RaftError('INVALID_CONFIG', `${id} is not a voter of the new configuration`);
   }
   const log = await logStore.open();
   try {
@@ -144,7 +144,7 @@ function examine(
   const isAllowed = isLearner ? options.isLearnerAllowed : options.isNonMemberAllowed;
   if (!isVoter(previousConfiguration, id) && isAllowed !== true) {
     const known = previousConfiguration.voters.map((voter) => voter.id).join(', ');
-    throw new RaftError('REFUSED', `${id} was no voter of the group; those are ${known}`);
+    throw new RaftError('REFUSED', `${id} was not a voter of the group; recover one of ${known}`);
   }
   const commitIndex = Math.max(log.hardState.commitIndex, log.baseIndex, snapshot?.index ?? 0);
   return {
@@ -185,6 +185,6 @@ async function soundSnapshot(
   if (log.baseIndex === 0) return undefined;
   throw new RaftError(
     'STORAGE_CORRUPT',
-    `the log begins at ${log.baseIndex + 1}, and no sound snapshot reaches that far`,
+    `the log begins at ${log.baseIndex + 1}, and no intact snapshot reaches that far`,
   );
 }

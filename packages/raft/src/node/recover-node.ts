@@ -47,12 +47,12 @@ export async function recoverNode(options: RecoverNodeOptions): Promise<Recovere
   }
   if (log.baseIndex > 0) {
     throw unrecoverable(
-      `the log begins at ${log.baseIndex + 1}, and no sound snapshot reaches that far${describe(damage)}`,
+      `the log begins at ${log.baseIndex + 1}, and no intact snapshot reaches that far${describe(damage)}`,
     );
   }
   // Fail instead of replaying the log: the state machine has read part of a damaged snapshot and
   // cannot be emptied again.
-  if (damage.length > 0) throw unrecoverable(`no snapshot is sound${describe(damage)}`);
+  if (damage.length > 0) throw unrecoverable(`no snapshot is intact${describe(damage)}`);
   return appliedIndex === 0 ? recovered : { ...recovered, appliedIndex };
 }
 

@@ -135,8 +135,8 @@ export class Requests {
       this.#changes.delete(id);
       const message =
         `${peer} was added and has not caught up (rounds tried: ${roundCount}): it stays a learner. ` +
-        'Where it runs at that address, with this clusterId, it may have founded a group of its own: ' +
-        'then it needs empty stores. addVoter gives it another try, removeServer takes it out again';
+        'If it runs at that address with this clusterId, it may have bootstrapped its own group, ' +
+        'and needs empty stores. Call addVoter to try again, or removeServer to remove it';
       change.call.reject(new RaftError('REFUSED', message, { reason: 'stays-learner' }));
     }
   }
@@ -159,7 +159,7 @@ function transferError(reason: Exclude<TransferFailure, 'not-leader'>): RaftErro
 
 const transferTexts: Readonly<Record<Exclude<TransferFailure, 'not-leader'>, string>> = {
   'transfer-in-progress': 'it is being handed over already',
-  'target-not-voter': 'only a voter can lead, and the server named is none',
+  'target-not-voter': 'only a voter can lead, and that server is not one',
   'target-is-self': 'this server leads already',
   'target-unreachable': 'the server that was to take it does not answer',
   'no-target': 'there is no other voter that could take it',
@@ -186,7 +186,7 @@ const membershipTexts: Readonly<
   'configuration-changed': 'expectedConfigurationIndex is not that of the present configuration',
   'no-voters': 'no voter would be left',
   'too-many-servers': `a group has at most ${serversMax} voters and learners`,
-  'unknown-server': 'is no member of the group',
+  'unknown-server': 'is not a member of the group',
   'already-voter': 'is a voter already; its address is changed with set-address',
   'not-a-voter': 'is a learner, and has no vote to lose',
   'invalid-server': `needs an id and an address of 1 to ${textLengthMax} characters`,

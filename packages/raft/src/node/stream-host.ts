@@ -297,7 +297,7 @@ export class StreamRaftHost {
       const answer = this.#settings.addressOf(peer);
       if (answer === undefined) return this.#knownAddress(peer);
       if (answer === null || typeof answer === 'string') return answer ?? undefined;
-      throw new TypeError('addressOf must return a text, null or undefined, and no promise');
+      throw new TypeError('addressOf must return a string, null or undefined, and no promise');
     } catch (error) {
       this.#log.linkFailed(peer, { reason: 'no-address', address: undefined, error });
       return undefined;

@@ -39,7 +39,7 @@ const LINK_CURES: Readonly<Record<LinkFault['reason'] | DialReason, string>> = {
     'check the machine and the firewall; if the server has moved, give it a DNS name or set addressOf',
   'name-not-found': 'correct the name, or publish it in DNS before the server is ready',
   'dial-failed':
-    'read the error; with TLS, both servers need valid certificates of one authority, for the names that it states',
+    'read the error; with TLS, both servers need valid certificates from one CA, for the names that it states',
   'no-address':
     'the address must be host:port; if addressOf is set, it must know where the peer is',
   closed:

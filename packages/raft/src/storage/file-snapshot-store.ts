@@ -124,7 +124,7 @@ class FileSnapshotStore implements SnapshotStore {
     if (metadata === undefined) {
       await file.close();
       const path = this.#path(id, SNAPSHOT_SUFFIX);
-      throw new RaftError('SNAPSHOT_CORRUPT', `${path} has no sound footer`);
+      throw new RaftError('SNAPSHOT_CORRUPT', `${path} has no valid footer`);
     }
     const path = this.#path(id, SNAPSHOT_SUFFIX);
     return {

@@ -120,7 +120,7 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
   #explain(error: string | undefined): string | undefined {
     const primary = this.#parts.state.record?.primary ?? '';
     if (error !== NO_ANSWER || !this.#neighbours.isForeign(primary)) return error;
-    return `${primary} belongs to another federation; it may have founded one after losing its data`;
+    return `${primary} belongs to another federation; it may have bootstrapped one after losing its data`;
   }
 
   step(input: ReplicatorInput, nowMs: number): readonly ReplicatorEffect[] {

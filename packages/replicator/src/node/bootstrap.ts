@@ -62,6 +62,6 @@ export class Bootstrap {
     if (others.length === 0) throw new Error('peers lists no other datacenter');
     const member = others[(await Promise.all(others.map(isFederated))).indexOf(true)];
     if (member === undefined) return await found();
-    throw new Error(`${member} has one already, so ${datacenter} founds no second one`);
+    throw new Error(`${member} has one already, so ${datacenter} does not bootstrap a second one`);
   }
 }

@@ -32,7 +32,7 @@ export class MemoryPeers {
       call: async (to, bytes) => {
         const handler = this.#handlers.get(to);
         const isCut = this.#cut.has(datacenter) || this.#cut.has(to);
-        if (handler === undefined || isCut) throw new Error(`there is no way to ${to}`);
+        if (handler === undefined || isCut) throw new Error(`there is no route to ${to}`);
         this.callCount += 1;
         this.carriedBytes += bytes.length;
         const answer = await handler.handle(datacenter, bytes);

@@ -83,7 +83,7 @@ function countFields(bytes: Uint8Array): number {
 /** Returns a text, unless it is too long for a name, id or token. */
 export function checkText(read: string): string {
   if (read.length <= NAME_LENGTH_MAX) return read;
-  return reject(`a text of ${read.length} characters; ${NAME_LENGTH_MAX} are the most`);
+  return reject(`a string of ${read.length} characters; ${NAME_LENGTH_MAX} are the most`);
 }
 
 function checkName(read: string): string {

@@ -37,8 +37,10 @@ const STORE_HELP = {
   drainMs:
     'The milliseconds for which a voter that the majority needs waits for jobs and locks before it stops.',
   version: "The version of the store's commands.",
-  restoreFrom: 'The path of a backup from which a new store is founded.',
-  recover: 'The value that the log names after the majority is lost.',
+  restoreFrom:
+    'The path of a backup from which a new store is bootstrapped. It has no effect if the directory already holds a store.',
+  recover:
+    'Recovers a store that has permanently lost its majority. Give the value that the log prints. Writes that this member lacks are lost.',
 } satisfies Record<Exclude<keyof GivenStoreOptions, 'role' | 'stallMs'>, string>;
 
 const HELP = {

@@ -128,7 +128,7 @@ export class BackupDecoder {
     if (GZIP.equals(this.#rest.subarray(0, GZIP.length)))
       throw new UnreadableBackup('it is compressed with gzip; unpack it first');
     if (!MAGIC.startsWith(start.slice(0, MAGIC.length)))
-      throw new UnreadableBackup('it is no backup of @konsul/cluster');
+      throw new UnreadableBackup('it is not a backup of @konsul/cluster');
     if (start.length < LINE_BYTES) return false;
     const format = Number.parseInt(start.slice(MAGIC.length), 10);
     if (FIRST_LINE.equals(this.#rest.subarray(0, LINE_BYTES))) this.#consume(LINE_BYTES);
@@ -156,7 +156,7 @@ function parseSection(content: Buffer): SectionHead {
   try {
     return { ...JSON.parse(content.toString()) };
   } catch {
-    throw damaged('the head of a section is no JSON');
+    throw damaged('the head of a section is not JSON');
   }
 }
 

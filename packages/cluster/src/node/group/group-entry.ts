@@ -96,7 +96,10 @@ export class GroupEntry {
     const servers = [...serversOf(this.#members(), group).values()];
     if (isRestored(group) && servers.every(({ server }) => server.stage !== 'working'))
       logger.info('restoreFrom has no effect here, since another member restores the group');
-    else logger.warn('restoreFrom has no effect, since this member has found a group; remove it');
+    else
+      logger.warn(
+        'restoreFrom has no effect, since this member has discovered an existing group; remove it',
+      );
   }
 
   async found(group: string): Promise<void> {
@@ -106,7 +109,7 @@ export class GroupEntry {
     if (isRestored(group)) return this.#restore(group, this.#parts.backup as CheckedBackup);
     if (this.#stopping.aborted || !(await this.#local.enter(group))) return;
     const fields = { id: this.#local.own.id, groupId: groupIdOf(group) };
-    logger.info('this server has founded the group', fields);
+    logger.info('this server has bootstrapped the group', fields);
     // Nothing tells a first start from the loss of all disks. Groups on loopback are mostly trials.
     if (members.every(isOnLoopback)) return;
     const message =
@@ -126,7 +129,7 @@ export class GroupEntry {
     if (!(await this.#local.restore(group, backup, { signal: this.#stopping, isStillDue }))) return;
     const { cluster, index, takenAtMs } = info;
     const fields = { groupId: groupIdOf(group), file, cluster, index, takenAtMs };
-    logger.info('this server has founded the group from a backup', fields);
+    logger.info('this server has bootstrapped the group from a backup', fields);
     for (const other of info.sections.filter((kind) => !this.#parts.isRestoring(kind)))
       logger.warn(`the backup also holds data of ${OPENERS[other]}, which lacks restoreFrom`);
   }

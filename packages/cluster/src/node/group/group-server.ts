@@ -252,7 +252,7 @@ export class GroupServer {
   #chooseNewStart(view: GroupView): Condition | undefined {
     const reason = reasonToStartAnew(view);
     if (reason === undefined) return undefined;
-    this.#parts.host.logger.warn(`this copy drops its data and starts anew, since ${reason}`);
+    this.#parts.host.logger.warn(`this copy drops its data and starts again, since ${reason}`);
     return this.#take(() => this.#local.startAnew());
   }
 
@@ -314,7 +314,7 @@ export class GroupServer {
   fail(error: unknown): void {
     if (this.#stopping.aborted) return;
     const damage = damageOf(error);
-    const reason = damage ?? `${reasonOf(error)}. Mend the cause, and restart it`;
+    const reason = damage ?? `${reasonOf(error)}. Fix the cause, and restart it`;
     this.#halt(`this member's copy of the state has stopped: ${reason}`);
     this.stop().catch(() => undefined);
     const { own } = this.#local;

@@ -151,7 +151,8 @@ export class LocalServer {
     const { configuration, term } = raft.status();
     if (configuration.voters.some((voter) => voter.id !== id))
       return this.save({ recoveringFrom: undefined });
-    const message = "the group is recovered from this server's log; later commands are lost";
+    const message =
+      "the group is recovered from this server's log; commands that it never received are lost";
     this.#parts.host.logger.warn(message, { id, lastIndex: from.index });
     const recovery = { id, count: (former?.count ?? 0) + 1, term, from };
     return this.save({ recoveringFrom: undefined, recovery });

@@ -119,6 +119,8 @@ function recoverOf(given: string | undefined, own: OwnServer, host: Host): strin
   if (own.spentRecovers.includes(first) || own.skipped.includes(first))
     host.logger.warn('recover has no effect, since each value counts once; remove it');
   else if (!/^(empty-|skip-|([\da-f]{12}|s[\da-f]{8})(-|$))/.test(first))
-    host.logger.warn('recover has no effect, since it is no value that status().problem prints');
+    host.logger.warn(
+      'recover has no effect, since its value is not one that status().problem prints',
+    );
   return value;
 }

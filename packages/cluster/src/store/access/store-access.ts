@@ -220,7 +220,7 @@ export abstract class StoreAccess {
     if (refusal === 'no-number')
       return new ClusterError(
         'INVALID_VALUE',
-        "increment needs a key that holds a number, not a text such as '5', and a sum below 2 ** 53",
+        "increment needs a key that holds a number, not a string such as '5', and a sum below 2 ** 53",
       );
     invariant(refusal === 'full' || refusal === 'map-full', `no caller expects "${refusal}"`);
     this.host.metrics.increment('cluster.group.refusedWrites');

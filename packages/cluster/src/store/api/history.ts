@@ -21,4 +21,4 @@ export class History {
   }
 }
 
-export const HISTORY_CHANGED = 'the store was restored, recovered or founded anew';
+export const HISTORY_CHANGED = 'the store was restored, recovered or bootstrapped again';

@@ -34,7 +34,7 @@ export const DURATION_MS_MAX: number = 100 * 366 * 86_400_000;
 
 const NAME_RULE = shortText(128);
 const WAIT = WAIT_RULES.optional;
-const anyText = option.rule('a text', (value) => typeof value === 'string');
+const anyText = option.rule('a string', (value) => typeof value === 'string');
 const ttlMs: OptionRule = option.rule(
   'a number of milliseconds above 0',
   (value) => typeof value === 'number' && value > 0,
@@ -116,7 +116,7 @@ export function checkedKey(
   if (typeof key === 'number' && Number.isFinite(key)) return String(key);
   if (typeof key !== 'string') {
     const kind = key === null || typeof key === 'number' ? key : `of type ${typeof key}`;
-    return refuseOption(`the ${subject} must be a text or a finite number; it is ${kind}`);
+    return refuseOption(`the ${subject} must be a string or a finite number; it is ${kind}`);
   }
   if (key.length <= lengthMax) return key;
   const limit = `the limit is ${lengthMax}. Use a hash of it`;

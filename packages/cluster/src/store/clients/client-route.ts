@@ -104,7 +104,7 @@ export class ClientRoute implements CommandRoute {
       const body = ({ groupId, recoveryCount }: Hello): string => {
         if (head === undefined || !effect.isUnknown)
           head = { groupId, id, sinceIndex: connection.progress?.index ?? 0 };
-        if (head.groupId !== groupId) throw lost('the store was founded anew meanwhile');
+        if (head.groupId !== groupId) throw lost('the store was bootstrapped again meanwhile');
         effect.open = head;
         return `${JSON.stringify({ recoveryCount, ...head }).slice(0, -1)},"operations":[${operations}]}`;
       };

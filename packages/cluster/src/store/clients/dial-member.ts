@@ -199,10 +199,7 @@ async function causeOf(
   const text = refusal.detail
     .replace('the member at  ', 'the member ')
     .replaceAll('this member', 'this client')
-    .replace(
-      SAME_SECRET,
-      "Give this client the members' secret, or a certificate of their authority",
-    );
+    .replace(SAME_SECRET, "Give this client the members' secret, or a certificate from their CA");
   return { code: refusal.code, text };
 }
 

@@ -51,7 +51,7 @@ export const JOB_RULES: OptionRules<JobOptions> = {
       (value) => typeof value === 'number' && value <= DURATION_MS_MAX,
     ),
     at: option.rule(
-      'a Date, milliseconds since 1970, or a text with a zone such as 2030-01-31T08:00:00Z',
+      'a Date, milliseconds since 1970, or a string with a time zone such as 2030-01-31T08:00:00Z',
       (value) => dateMsOf(value) <= DATE_MS_MAX,
     ),
     ...RUN,

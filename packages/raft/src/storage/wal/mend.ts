@@ -35,7 +35,7 @@ export async function planCut(disk: Disk, directory: string, at: LogPlace): Prom
     const near = segment.boundaries.filter((offset) => offset <= at.offset).at(-1);
     throw new RaftError(
       'REFUSED',
-      `byte ${at.offset} of segment ${at.sequence} is no end of a batch; the nearest before it ` +
+      `byte ${at.offset} of segment ${at.sequence} is not the end of a batch; the nearest before it ` +
         `is ${near ?? segment.boundaries[0]}`,
     );
   }

@@ -109,7 +109,10 @@ async function scanSegment(
   }
   const beyond = findFrame(bytes, end, tag);
   if (beyond !== undefined) {
-    throw files.corrupt(sequence, `damaged at byte ${end}, with sound batches from byte ${beyond}`);
+    throw files.corrupt(
+      sequence,
+      `damaged at byte ${end}, with intact batches from byte ${beyond}`,
+    );
   }
   return { segment, bytes, start, end, frameCount, checksum: checksum ?? 0 };
 }

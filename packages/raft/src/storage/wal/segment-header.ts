@@ -40,7 +40,7 @@ function isIdentityText(text: string): boolean {
 
 /** Validates a `clusterId` or `nodeId` option: it must fit into a segment header. */
 export const identityText: OptionRule = option.rule(
-  `a text of 1 to ${IDENTITY_BYTES_MAX} bytes`,
+  `a string of 1 to ${IDENTITY_BYTES_MAX} bytes`,
   (value) => typeof value === 'string' && isIdentityText(value),
 );
 

@@ -129,7 +129,7 @@ function findTear(
   const beyond = findFrame(bytes, offset, tag);
   const end = endOfData(bytes, offset);
   if (beyond !== undefined) {
-    const text = `unsound bytes, with sound batches behind them from byte ${beyond}`;
+    const text = `invalid bytes, followed by intact batches from byte ${beyond}`;
     findings.push({ type: 'damaged', sequence, offset, end: beyond, text });
   } else if (end > offset) {
     const text = 'the last batch is torn; it was never acknowledged';
@@ -175,7 +175,7 @@ function settle({ findings, segments }: Walk): LogFinding[] {
   const lastSequence = segments.filter(({ frameCount }) => frameCount > 0).at(-1)?.sequence ?? 0;
   return findings.map((finding) => {
     if (finding.type === 'damaged' || finding.sequence >= lastSequence) return finding;
-    return { ...finding, type: 'damaged', text: 'unsound bytes, with later segments behind them' };
+    return { ...finding, type: 'damaged', text: 'invalid bytes, followed by later segments' };
   });
 }
 

@@ -43,7 +43,7 @@ export async function restoreKeys(
   const missing = changes.filter(({ expectedIndex }) => expectedIndex === 0).length;
   const newer = present.size - (saved.length - missing);
   const plan = [
-    `Keys below "${prefix}" become what they were in ${origin.datacenter} at ${origin.madeAt}.`,
+    `Keys below "${prefix}" are reset to their values in the backup of ${origin.datacenter} from ${origin.madeAt}. Later changes to them are lost.`,
     `Written anew: ${missing}. Changed back: ${changes.length - missing}. The same already: ${saved.length - changes.length}.`,
     ...(newer === 0 ? [] : [`Keys that the backup does not have stay: ${newer}.`]),
   ];

@@ -94,12 +94,12 @@ export function wordsOf(view: FederationView): readonly string[] {
       : `${primary} is the primary, in epoch ${leading.epoch}; every datacenter that answers compares all its global data with it.`,
     ...dissenting.map(
       (one) =>
-        `${one.name} follows ${one.primary}, epoch ${one.epoch}: it gives way. What ${primary} never had is set aside there, not lost.`,
+        `${one.name} follows ${one.primary}, epoch ${one.epoch}, and will follow ${primary} instead. Its writes that ${primary} never received move to its set-aside list.`,
     ),
     ...(closed === undefined
       ? []
       : [
-          `${closed.name} takes no global writes: it waits for ${waiting.map(({ name }) => name).join(', ') || 'answers'}. With -force it goes on without them; what they alone hold is merged when they return, or set aside there.`,
+          `${closed.name} takes no global writes: it waits for ${waiting.map(({ name }) => name).join(', ') || 'answers'}. Add -force to continue without them. Writes that only they have are then missing until they return, and are merged or set aside then.`,
         ]),
     ...foreignWordsOf(view),
     ...silent.map(

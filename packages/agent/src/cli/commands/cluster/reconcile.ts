@@ -55,7 +55,7 @@ async function lookAround(client: CommandClient, leftOut?: Set<string>): Promise
   const status = await statusOf(client);
   const own = memberOf(status);
   if (own.primary === '') {
-    const detail = `${own.name} belongs to no federation; see "datacenter federate"`;
+    const detail = `${own.name} belongs to no federation. To join one, run "konsul datacenter federate -primary=DATACENTER"`;
     throw new AgentError('INVALID_USAGE', detail);
   }
   const known = await attempt(
@@ -196,19 +196,23 @@ function report(
       '',
       ...(uncompared.length > 0 ? uncompared : [outcomeOf(after)]),
       ...foreignWordsOf(after),
-      ...(isAside ? ['"datacenter set-aside", asked there, lists what was set aside.'] : []),
+      ...(isAside
+        ? [
+            'Some writes were set aside. Run "konsul datacenter set-aside" in each datacenter that has any, to review them.',
+          ]
+        : []),
     ].join('\n'),
   );
 }
 
 function outcomeOf(after: FederationView): string {
   const { primary } = after.leading;
-  if (isReconciled(after)) return `All that answer hold the same as ${primary}.`;
+  if (isReconciled(after)) return `All datacenters that answer are in sync with ${primary}.`;
   if (isDeserted(after))
     return `This federation has no primary: ${primary} belongs to another one.`;
   return isInSync(after)
-    ? `The members of this federation hold the same as ${primary}, but there is another federation.`
-    : 'They do not agree yet; "datacenter list" shows the last error of each.';
+    ? `The members of this federation are in sync with ${primary}, but there is another federation.`
+    : 'The datacenters are not in sync yet. Run this command again; "konsul datacenter list" shows the last error of each.';
 }
 
 function objectOf(one: Member): Readonly<Record<string, unknown>> {

@@ -13,7 +13,7 @@ const LOOK_INTERVAL_MS = 250;
 /** `cluster recover`. */
 export const clusterRecover: CliCommand = {
   usage: '[options]',
-  help: 'Makes the server at -http-addr the only Raft member of its datacenter, so that it can lead again after the quorum was lost for good. Writes that this server never received are lost. The command is refused while there is a leader, or while a majority of the voters is alive. Afterwards, start new servers and let them join this one.',
+  help: 'Recovers a datacenter that has permanently lost its quorum. The server at -http-addr becomes the only Raft voter, and so the leader. Writes that this server never received are lost. If several voters survive, run it only on the one with the highest last_log_index in "konsul info". The command is refused while there is a leader, or while a majority of the voters is alive. Afterwards, start new servers and join them to this one.',
   flags: [
     ...clientFlags,
     ...booleanFlags({
@@ -25,11 +25,12 @@ export const clusterRecover: CliCommand = {
     const { client, flags, positionals, say } = context;
     refuseMore(positionals, 0);
     const plan = await attempt(
-      'Error asking the server how it stands',
+      'Error reading the Raft state of the server',
       client.call('GET /v1/operator/raft/recover'),
     );
     const refusal = plan.Refusal;
-    if (refusal !== '') throw new AgentError('INVALID_USAGE', `Nothing to recover: ${refusal}`);
+    if (refusal !== '')
+      throw new AgentError('INVALID_USAGE', `Cannot recover, so nothing was changed: ${refusal}`);
     if (!(await isConfirmed(context, wordsOf(plan)))) return 2;
     await attempt(
       'Error: the recovery was refused',
@@ -38,9 +39,14 @@ export const clusterRecover: CliCommand = {
     const leader = await leaderAfter(context);
     if (flags.text('format') === 'json') say(JSON.stringify({ Leader: leader }));
     else if (leader !== '')
-      say(`There is a leader again: ${leader}. Start new servers to join it.`);
+      say(
+        `There is a leader again: ${leader}. Next, start new servers and join them to it. Check them with "konsul operator raft list-peers".`,
+      );
     if (leader !== '') return 0;
-    throw new AgentError('UNREACHABLE', 'The server does not lead yet; see its log');
+    throw new AgentError(
+      'UNREACHABLE',
+      'The recovery was started, but the server reports no leader after a minute. Read its log, and check again with "konsul operator raft list-peers"',
+    );
   },
 };
 
@@ -51,24 +57,24 @@ function wordsOf(plan: api.RaftRecoveryPlan): readonly string[] {
   const withoutVote = namesOf(plan.AliveWithoutVote ?? []);
   const uncertain = plan.UncertainEntries;
   return [
-    `This server goes on alone, from entry ${plan.LastIndex} of its log. It restarts in place; connections to it end.`,
-    `Taken for lost: ${namesOf(plan.Lost)}.`,
-    'What they had accepted and this server never heard of is lost.',
+    `This server becomes the only voter, with its Raft log up to index ${plan.LastIndex}. The agent restarts itself, which closes its connections.`,
+    `These failed servers are removed from Raft: ${namesOf(plan.Lost)}.`,
+    'Writes that they committed but this server never received are lost.',
     ...(uncertain === 0
       ? []
       : [
-          `${uncertain} entries of which nobody knows whether they were accepted count as accepted.`,
+          `The last ${uncertain} log entries may be uncommitted. The recovery commits them, even if their clients saw an error.`,
         ]),
-    'Should the others still run behind a broken link, there would be two clusters: make sure that they do not.',
+    'First make sure that the failed servers are stopped. If they still run behind a network partition, two clusters will accept writes (split brain).',
     ...(alive === ''
       ? []
       : [
-          `Alive too: ${alive}. Recover one server only, the one with the highest last_log_index ("info"); the others join it.`,
+          `Other voters are alive: ${alive}. Run "konsul info" on each, and recover only the server with the highest last_log_index. The others then join it.`,
         ]),
     ...(withoutVote === ''
       ? []
       : [
-          `Alive without a vote: ${withoutVote}. One whose commit_index ("info") is above ${plan.LastIndex} has writes that this server lacks, and cannot follow it. Run "snapshot save -stale" there first. After the recovery, restore that file, and start each such server with an empty data directory.`,
+          `Non-voters are alive: ${withoutVote}. Run "konsul info" on each. If its commit_index is above ${plan.LastIndex}, it has writes that this server lacks: run "konsul snapshot save -stale FILE" there first. After the recovery, run "konsul snapshot restore FILE", and restart each such non-voter with an empty data directory.`,
         ]),
   ];
 }

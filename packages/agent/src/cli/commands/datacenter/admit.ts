@@ -9,7 +9,7 @@ import { changeFlags } from './federation-status.js';
 /** `datacenter admit`. */
 export const datacenterAdmit: CliCommand = {
   usage: '[options] DATACENTER CLUSTER',
-  help: 'Gives the name of a datacenter to one of the clusters that claim it, and shuts the others out. The choice spreads to all linked datacenters. "konsul datacenter clusters" lists the ids.',
+  help: 'Chooses the real cluster when several clusters use one datacenter name, for example after a restore on new servers. The others are shut out of the federation, but keep their local data. The choice is sent to the linked datacenters. Run "konsul datacenter clusters" first, and find the id of the real cluster by its addresses.',
   flags: changeFlags,
   async run(context) {
     const { client, flags, positionals, say } = context;
@@ -17,7 +17,8 @@ export const datacenterAdmit: CliCommand = {
     const isJson = wantsJson(flags);
     const [name, cluster] = positionals.map((word) => word.toLowerCase());
     if (!name || !cluster) {
-      const text = 'Name a datacenter and a cluster, as "konsul datacenter clusters" lists them';
+      const text =
+        'Give a datacenter and a cluster id. Run "konsul datacenter clusters" to list them';
       throw new AgentError('INVALID_USAGE', text);
     }
     const all = await attempt('Error listing clusters', client.call('GET /v1/operator/clusters'));
@@ -33,9 +34,9 @@ export const datacenterAdmit: CliCommand = {
       ...(holder === undefined
         ? []
         : [
-            `Do not admit a test copy: restore it with -isolated instead. The cluster ${describe(holder)} is ${name} at present, and loses its global writes and all calls of other datacenters.`,
+            `Do not admit a test copy: restore it with -isolated instead. The cluster ${describe(holder)} is the active ${name} now. It will stop accepting global writes and requests from other datacenters.`,
           ]),
-      `The name ${name} means the cluster ${describe(chosen)}.`,
+      `The cluster ${describe(chosen)} is admitted as ${name}.`,
       ...others.map(
         (one) => `The cluster ${describe(one)} is shut out. Its local data stays there.`,
       ),
@@ -48,7 +49,7 @@ export const datacenterAdmit: CliCommand = {
     say(`The choice is stored. Confirmed by: ${Confirmed.join(', ') || 'no other datacenter'}.`);
     if (Unconfirmed.length === 0) return 0;
     say(
-      `Not confirmed by: ${Unconfirmed.join(', ')}. A member of the federation takes it once it is reached and upgraded, unless it admits a cluster that is not listed here. There, and in any other datacenter, run this command, too.`,
+      `Not confirmed by: ${Unconfirmed.join(', ')}. Run this command in those datacenters, too. A member of the federation also gets the choice by itself once it is reachable and upgraded, unless it has admitted a cluster that is not listed here.`,
     );
     return 0;
   },

@@ -7,7 +7,7 @@ import { formatFlag, sayJson, wantsJson } from '../../json-output.js';
 /** `datacenter clusters`. */
 export const datacenterClusters: CliCommand = {
   usage: '[options]',
-  help: 'Lists the clusters that have claimed the name of each datacenter. A backup that is restored on new servers is a new cluster. Only the admitted cluster of a name is called.',
+  help: 'Lists the clusters that have claimed the name of each datacenter. A backup that is restored on new servers is a new cluster. Only the admitted cluster of a name gets requests from other datacenters. To choose another, run "konsul datacenter admit".',
   flags: [...serverFlags, ...formatFlag],
   async run({ client, flags, positionals, say }) {
     refuseMore(positionals, 0);

@@ -20,8 +20,8 @@ export async function warnOfCutOff(
   const names = others.filter((_, index) => answers[index]);
   if (names.length === 0) return [];
   return [
-    `No way leads from ${names.join(', ')} to ${primary}: global data stays there as it is, and cannot be written.`,
-    `Create a network area that joins them ("operator area create"), or choose a primary that all reach.`,
+    `There is no route from ${names.join(', ')} to ${primary}. Global data there will not be updated, and cannot be written.`,
+    `Link them with "konsul operator area create", or choose a primary that all datacenters can reach.`,
   ];
 }
 

@@ -11,7 +11,7 @@ import { carryOut, checkSteps, wordsOfSteps } from './union-steps.js';
 
 /** Advice by the code of a refusal. */
 const ADVICE: ReadonlyMap<string | undefined, string> = new Map([
-  ['DENIED', 'Federating takes acl:write and operator:write'],
+  ['DENIED', 'Federating needs acl:write and operator:write'],
   [
     'UNKNOWN_TOKEN',
     'Both datacenters must accept the token. If their security files were written without -primary, run "konsul secure federate" first, and use the bootstrap token of the primary',

@@ -45,7 +45,7 @@ function ask(
   query: api.OverviewQuery & api.ConsistencyQuery,
 ): Promise<api.FederationStatus> {
   const call = client.call('GET /v1/operator/federation', { query: { ...query, dc } });
-  return attempt(`Error asking ${dc ?? 'the datacenter'} how it stands`, call);
+  return attempt(`Error reading the state of ${dc ?? 'the datacenter'}`, call);
 }
 
 /** The state to show for a datacenter whose request failed. */
@@ -115,7 +115,10 @@ export async function askPrimary(
 ): Promise<PrimaryStatus> {
   const { Datacenter: datacenter, Primary: primary } = own;
   if (primary === '') {
-    throw new AgentError('INVALID_USAGE', `${datacenter} belongs to no federation`);
+    throw new AgentError(
+      'INVALID_USAGE',
+      `${datacenter} belongs to no federation. Run the command in a datacenter that does; "konsul datacenter list" shows them`,
+    );
   }
   if (primary === datacenter) return { dc: undefined, status: own };
   return { dc: primary, status: await statusOf(client, primary) };
@@ -155,8 +158,8 @@ export function isAway({ Primary, Home = Primary }: api.FederationStatus): boole
 export function planOfHome({ Home: from }: api.FederationStatus, to: string): readonly string[] {
   if (from === undefined || from === to) return [];
   return [
-    `${to} becomes the home in place of ${from}: its local tokens, and policies for it, count for global data.`,
-    `Those of ${from} count only there, and its auth methods give no more global tokens.`,
+    `${to} becomes the home in place of ${from}: its local tokens, and the policies scoped to it, apply to global data.`,
+    `Those of ${from} apply only in ${from}, and its auth methods stop issuing global tokens.`,
   ];
 }
 
@@ -179,7 +182,7 @@ export function requireMember(status: api.FederationStatus, name: string): void 
   const own = status.Datacenter;
   const others = status.Members.filter((member) => member !== own);
   if (others.includes(name)) return;
-  const detail = `${name} is no other member of the federation; these are: ${others.join(', ') || 'none'}`;
+  const detail = `${name} is not a secondary of this federation; the secondaries are: ${others.join(', ') || 'none'}`;
   const advice =
     name === own ? `. ${own} is the primary; "konsul datacenter switch" moves that role` : '';
   throw new AgentError('INVALID_USAGE', detail + advice);

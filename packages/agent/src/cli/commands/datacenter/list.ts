@@ -21,7 +21,7 @@ const COLUMNS = ['Datacenter', 'Role', 'State', 'Epoch', 'Lag', 'Proven', 'Last 
 /** `datacenter list`. */
 export const datacenterList: CliCommand = {
   usage: '[options]',
-  help: 'Lists the known datacenters with their role in the federation, how far each is behind, and when it was last proven to hold the same global data as the primary. With automatic failover, it also names the home, and says who votes and how many datacenters may be lost. A note on standard error names the datacenters that use the fallback write path. The exit code is 1 if the state of no datacenter can be read.',
+  help: 'Lists the known datacenters with their role in the federation, how far each is behind, and when it was last confirmed to be in sync with the primary. With automatic failover, it also names the home, and says who votes and how many datacenters may be lost. A note on standard error names the datacenters that use the fallback write path. The exit code is 1 if the state of no datacenter can be read.',
   flags: [...clientFlags, ...valueFlags({ format: 'pretty, or json for tools.' })],
   async run({ client, flags, positionals, say, complain }) {
     refuseMore(positionals, 0);

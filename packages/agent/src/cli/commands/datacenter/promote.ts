@@ -35,12 +35,12 @@ const NO_TEST_COPY =
 /** `datacenter promote`. */
 export const datacenterPromote: CliCommand = {
   usage: '[options] [DATACENTER]',
-  help: 'Makes a datacenter, by default that of the agent, the primary of its federation when the old primary is lost. Before it accepts global writes, the new primary fetches the global data that it lacks from the other datacenters. By default it continues without those that do not answer within 3 s, so writes that only they hold are missing. With automatic failover, it waits for the election and takes the role from the winner without loss. The datacenter also becomes the home, whose rights count for global data, even if it is the elected primary already.',
+  help: 'Makes a datacenter, by default that of the agent, the primary of its federation when the old primary is lost. Before it accepts global writes, the new primary fetches the global data that it lacks from the other datacenters. By default it continues without those that do not answer within 3 s, so writes that only they hold are missing. With automatic failover, it waits for the election and takes the role from the winner without loss. The datacenter also becomes the home, whose ACL permissions apply to global data, even if it is the elected primary already. If the old primary still runs, use "konsul datacenter switch" instead.',
   flags: [
     ...changeFlags,
     ...valueFlags({
       without:
-        'Datacenters not to wait for: silent (those that do not answer; default), unmerged (also those that cannot send their data), nobody, or majority (with automatic failover, if most voters are gone for good).',
+        'Datacenters not to wait for: silent (those that do not answer; default), unmerged (also those that cannot send their data), nobody, or majority (with automatic failover, if most voters are permanently lost).',
     }),
   ],
   async run(context) {
@@ -50,7 +50,11 @@ export const datacenterPromote: CliCommand = {
     const before = await statusOf(client, dc);
     const own = before.Datacenter;
     const primary = before.Primary;
-    if (primary === '') throw new AgentError('INVALID_USAGE', `${own} belongs to no federation`);
+    if (primary === '')
+      throw new AgentError(
+        'INVALID_USAGE',
+        `${own} belongs to no federation, so it cannot be promoted. To create one, run "konsul datacenter federate -primary=${own}"`,
+      );
     if (primary === own && isOpen(before)) {
       if (isAway(before)) return await makeHome(context, { dc, status: before });
       reportAlreadyPrimary(context, before);
@@ -66,7 +70,11 @@ export const datacenterPromote: CliCommand = {
     if (!(await isConfirmed(context, plan))) return 2;
     const status = await promote(context, before, { dc, without });
     reportWithHome(context, before, status);
-    return isOpen(status) ? 0 : 1;
+    if (isOpen(status)) return 0;
+    context.complain(
+      `${own} does not accept global writes yet. Run "konsul datacenter list" to see why.`,
+    );
+    return 1;
   },
 };
 
@@ -78,10 +86,7 @@ export async function makeHome(
   const query = { dc, epoch: status.Epoch, without: 'nobody' } as const;
   await checkChange(context.client, 'promote', query);
   const { Primary: primary } = status;
-  const plan = [
-    `${primary} is the primary already, by an election.`,
-    ...planOfHome(status, primary),
-  ];
+  const plan = [`${primary} is already the elected primary.`, ...planOfHome(status, primary)];
   if (!(await isConfirmed(context, plan))) return 2;
   reportWithHome(context, status, await change(context.client, 'promote', query));
   return 0;
@@ -135,8 +140,8 @@ export async function planOfPromotion(
   if (status.Election !== undefined) return planWithElections(own, without);
   if (primary === own) {
     return [
-      `${own} is the primary already, but takes no global writes: it goes on without datacenters that are silent.`,
-      'What they alone hold is merged when they return, or set aside there.',
+      `${own} is the primary already, but blocks global writes while it waits for other datacenters. It continues without those that do not answer.`,
+      'Writes that only they have are missing until they return, and are merged or set aside then.',
     ];
   }
   const proof = status.ProofAge ?? '';
@@ -152,12 +157,14 @@ export async function planOfPromotion(
     `${own} becomes the primary datacenter in place of ${primary}.`,
     ...(await warnOfCutOff(client, { primary: own, others })),
     proof === ''
-      ? `It was not proven equal to ${primary} since its leader was elected.`
-      : `It was last proven equal to ${primary} ${proof} ago; what ${primary} accepted since then may be missing.`,
-    `Whatever ${primary} alone holds is listed there when it returns ("datacenter set-aside").`,
-    `Rights that only ${primary} has revoked are valid until then.`,
+      ? `It is unknown when ${own} was last in sync with ${primary}, so global writes may be missing.`
+      : `${own} was last confirmed in sync with ${primary} ${proof} ago. Later global writes may be missing.`,
+    `Writes that only ${primary} has are lost unless it returns. If it does, run "konsul datacenter set-aside" there to review and restore them.`,
+    `Tokens and permissions that only ${primary} has revoked stay valid. Repeat recent revocations after the promotion.`,
     ...(isThere
-      ? [`${primary} answers: "datacenter switch ${own}" moves the primary without any loss.`]
+      ? [
+          `${primary} is still reachable. To move the primary without losing writes, run "konsul datacenter switch ${own}" instead.`,
+        ]
       : []),
   ];
 }
@@ -167,8 +174,8 @@ function planWithElections(own: string, without: Without): readonly string[] {
   if (without !== 'majority') return [plan];
   return [
     plan,
-    `If no majority answers within 15 s, ${own} goes on alone, and automatic failover is off until three datacenters can vote.`,
-    'Durable writes may then be missing. If the other voters are only cut off, there are two primaries, and the writes of the other one are set aside.',
+    `If no majority answers within 15 s, ${own} becomes the primary without one, and automatic failover is off until three datacenters can vote.`,
+    'Durable writes may then be missing. If the other voters are only cut off, there will be two primaries (split brain), and the writes of the other one will be set aside.',
   ];
 }
 

@@ -21,14 +21,14 @@ export const datacenterRemove: CliCommand = {
   flags: changeFlags,
   async run(context) {
     const { client, positionals } = context;
-    const name = namedDatacenter(positionals, 'who is to go');
+    const name = namedDatacenter(positionals, 'the one to remove');
     const { dc, status } = await askPrimary(client, await statusOf(client));
     requireMember(status, name);
     const query = { dc, name, epoch: status.Epoch };
     await checkChange(client, 'remove', query);
     const plan = [
-      `${name} leaves the federation for good; nobody waits for its answers any more.`,
-      `It keeps its global keys as ordinary ones once it hears of this.`,
+      `${name} is removed from the federation. The other datacenters stop waiting for it.`,
+      `Once it learns of the removal, it keeps its global keys as local keys.`,
       ...(status.Home === name ? planOfHome(status, status.Primary) : []),
       ...failoverLines(status, name),
       `Its links stay, and so do its copies of the global tokens, the trust domain of services and the key of the WAN pool. If it keeps running, unlink it and replace the secrets.`,

@@ -18,7 +18,7 @@ const KEYS_SHOWN_MAX = 10;
 /** `datacenter set-aside`. */
 export const datacenterSetAside: CliCommand = {
   usage: '[options]',
-  help: 'Lists the global items that a datacenter set aside: replication replaced or removed them because the primary had another value or none, and kept a copy in this list. For example, a former primary that returns sets aside the writes that it had not replicated. Restore the items that you still need with -write-back, then clear the list with -forget.',
+  help: 'Lists the set-aside global items of a datacenter. These are copies of items that replication replaced or removed, because the primary had another value or none. For example, an old primary that returns sets aside its unreplicated writes. Restore the items that you still need with -write-back, then clear the list with -forget.',
   flags: [
     ...changeFlags,
     ...booleanFlags({
@@ -34,7 +34,8 @@ export const datacenterSetAside: CliCommand = {
     refuseMore(positionals, 0);
     const prefix = flags.text('prefix')?.replace(/^\/+/, '') ?? '';
     if (flags.isOn('forget') && (prefix !== '' || flags.isOn('write-back'))) {
-      const detail = '-forget is about the whole list: it goes with no -prefix and no -write-back';
+      const detail =
+        '-forget deletes the whole list, so it cannot be combined with -prefix or -write-back';
       throw new AgentError('INVALID_USAGE', detail);
     }
     const listed = await attempt(
@@ -92,7 +93,7 @@ async function writeItemsBack(
       ? [
           flags.isOn('overwrite')
             ? `Left alone, because another item has the name or the secret: ${countAndKeys(planned.changed)}.`
-            : `Written, deleted or named alike by somebody else, and left alone without -overwrite: ${countAndKeys(planned.changed)}.`,
+            : `Changed or deleted by somebody else, or with a name that is taken, and left alone without -overwrite: ${countAndKeys(planned.changed)}.`,
         ]
       : []),
   ];
@@ -119,10 +120,10 @@ async function forget(
   const isForTools = flags.text('format') === 'json';
   if (!isForTools) show(context, items);
   const plan = [
-    `Items of the list that are forgotten for good: ${items.length}.`,
+    `Set-aside items to be deleted permanently: ${items.length}.`,
     lost.length === 0
       ? 'Each key holds the same value today.'
-      : `Keys that hold something else today, so that these values are lost: ${countAndKeys(lost)}. -write-back writes them again, -format=json saves them.`,
+      : `Keys that hold something else today, so that these values are lost: ${countAndKeys(lost)}. To keep them, first restore them with -write-back, or save the output of -format=json.`,
   ];
   if (!(await isConfirmed(context, plan))) return 2;
   // Print the items as JSON before deleting them: this output will be their only copy.

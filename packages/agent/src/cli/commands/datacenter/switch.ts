@@ -28,7 +28,7 @@ const LOOK_INTERVAL_MS = 250;
 /** `datacenter switch`. */
 export const datacenterSwitch: CliCommand = {
   usage: '[options] DATACENTER',
-  help: 'Hands the primary role to another datacenter without losing a write. Both that datacenter and the current primary must be reachable. Global writes wait until the new primary has proven that it holds all global data; if that takes more than 10 s, the primary stays the same. The datacenter also becomes the home, whose rights count for global data, even if it is the elected primary already.',
+  help: 'Hands the primary role to another datacenter without losing a write. Both that datacenter and the current primary must be reachable. Global writes wait until the new primary has confirmed that it has all global data; if that takes more than 10 s, the primary stays the same. The datacenter also becomes the home, whose ACL permissions apply to global data, even if it is the elected primary already.',
   flags: changeFlags,
   async run(context) {
     const { client, positionals } = context;
@@ -54,7 +54,11 @@ export const datacenterSwitch: CliCommand = {
     if (!(await isConfirmed(context, plan))) return 2;
     const after = await switchPrimary(context, { dc, status }, to);
     reportWithHome(context, status, after);
-    return after.Primary === to ? 0 : 1;
+    if (after.Primary === to) return 0;
+    context.complain(
+      `${to} has not become the primary. Check in "konsul datacenter list" that it is in sync, and try again.`,
+    );
+    return 1;
   },
 };
 
@@ -62,7 +66,7 @@ export const datacenterSwitch: CliCommand = {
 export function planOfSwitch(from: string, to: string): readonly string[] {
   return [
     `${to} becomes the primary datacenter in place of ${from}.`,
-    'Global writes wait until it is proven that it holds everything, at most 10 s; else nothing changes.',
+    `No write is lost. Global writes wait until ${to} is in sync. If that takes over 10 s, ${from} stays the primary.`,
   ];
 }
 

@@ -54,7 +54,7 @@ export function planUnion(request: UnionRequest): readonly UnionStep[] | string 
     const leader = steps.find(({ type }) => type === 'promote')?.at ?? secondary.primary;
     return [...steps, { type: 'switch', at: leader, name: primary.name }];
   }
-  return `${primary.name} and ${secondary.name} belong to federations of several datacenters: take the others out of one of them first, by "datacenter remove"`;
+  return `${primary.name} and ${secondary.name} belong to different federations, each with several members. First remove the other members of one of them with "konsul datacenter remove"`;
 }
 
 function planFounding({ name, primary }: Member): readonly UnionStep[] | string {

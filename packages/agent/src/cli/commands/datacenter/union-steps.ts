@@ -45,7 +45,8 @@ export async function checkSteps(
         throw error;
       }
       const all = steps.map(commandOf).join(', then ');
-      const lack = step.type === 'found' ? `${step.at} has not founded a federation yet. ` : '';
+      const lack =
+        step.type === 'found' ? `${step.at} has not bootstrapped a federation yet. ` : '';
       const rule = `Without access control, only an agent of ${step.at} can change ${step.at}`;
       const detail = `${lack}${rule}, so nothing was changed. Step by step: ${all}`;
       throw new AgentError(error.code, detail, { cause: error });
@@ -75,7 +76,7 @@ async function wordsOf(
   switch (step.type) {
     case 'found':
       return [
-        `${step.at} founds a federation; its global data (${ITEMS}) stays as it is. Items: ${count}.`,
+        `${step.at} bootstraps a federation; its global data (${ITEMS}) stays as it is. Items: ${count}.`,
       ];
     case 'promote':
       return await planOfPromotion(context, status);
@@ -89,7 +90,7 @@ async function wordsOf(
       // primary does not exist yet.
       return steps.some(({ type, at }) => ['found', 'promote'].includes(type) && at === step.name)
         ? [
-            `${step.at} joins it; of its own items (${count}) those that ${step.name} does not have alike are set aside.`,
+            `${step.at} joins it. Its own global items (${count}) are set aside, unless ${step.name} has them with the same value.`,
           ]
         : await wordsOfJoining(context, step, placeOf);
   }
@@ -113,7 +114,9 @@ async function wordsOfJoining(
     ...namesIn(replaced, `Items set aside for another value at ${name}`),
     ...(replaced.Count + removed.Count === 0
       ? [`Nothing of ${at} is changed.`]
-      : ['What is set aside is not lost: "datacenter set-aside" lists it with its values.']),
+      : [
+          'Set-aside items are not lost: "konsul datacenter set-aside" lists them with their values.',
+        ]),
   ];
 }
 
@@ -152,7 +155,7 @@ export async function carryOut(
 
 function requireDone(isDone: boolean, step: UnionStep): void {
   if (isDone) return;
-  const detail = `It is not finished: try again, or go on by ${commandOf(step)}`;
+  const detail = `A step did not finish. Run this command again, or continue with ${commandOf(step)}`;
   throw new AgentError('UNEXPECTED_RESPONSE', detail);
 }
 

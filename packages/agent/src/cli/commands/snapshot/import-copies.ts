@@ -130,7 +130,7 @@ export function localPartOf(source: Source, { state, datacenter }: Target): Loca
     else lines.push(`Skipped ${kind} ${JSON.stringify(name)}: ${datacenter} ${how}`);
     return [];
   });
-  const head = `The snapshot's global data is taken as a copy of an older state of ${datacenter}. So its policies, roles, global tokens, intentions, config entries and authority are skipped; -global-data=import imports them, which undoes later changes.`;
+  const head = `The snapshot's global data is taken as a copy of an older state of ${datacenter}. So its policies, roles, global tokens, intentions, config entries and CA are skipped; -global-data=import imports them, which undoes later changes.`;
   return {
     source: { ...source, id: source.id + LOCAL_SUFFIX, rows, findings },
     lines: [head, ...lines, `Skipped objects that are equal in ${datacenter}: ${equalCount}`],

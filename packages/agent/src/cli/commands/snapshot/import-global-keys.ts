@@ -146,7 +146,7 @@ function renamed(source: Source, prefix: string, primary: State): Source {
   if (count === 0) return source;
   const denies = hasRulesFor([GLOBAL_PREFIX, prefix], source, primary);
   const rules = denies
-    ? '; policies name one of the two prefixes, so other rights apply to them'
+    ? '; policies name one of the two prefixes, so other permissions apply to them'
     : '';
   const text = `they are below ${prefix} here${rules}`;
   const finding: Finding = {

@@ -100,7 +100,8 @@ export function sortRows(
       void findings.push({ ...row.subject, type: 'unsupported', text });
     if (!hasAccessControl && ACCESS_TABLES.includes(row.table)) leave('access control is off here');
     else if (primary === undefined) local.push(row);
-    else if (AUTHORITY_TABLES.includes(row.table)) leave(`the authority is that of ${primary}`);
+    else if (AUTHORITY_TABLES.includes(row.table))
+      leave(`the federation uses the CA of ${primary}`);
     else (globalKindOf(state, { name: row.tableName }, row.key) ? forPrimary : local).push(row);
   }
   return { local, forPrimary, findings };

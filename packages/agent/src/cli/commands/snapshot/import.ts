@@ -37,7 +37,7 @@ const SUMMARY: readonly (readonly string[])[] = [
 /** `snapshot import`. */
 export const snapshotImport: CliCommand = {
   usage: '[options] FILE',
-  help: "Imports a snapshot of Consul with its ids and indexes: keys, locks and sessions, the catalogue with its health, prepared queries, access control, intentions, config entries and the certificate authority. It first tries the import on a copy of the servers' state, names everything that is left out, and asks before it drops a denial. An imported object replaces an existing one with the same name or id; other objects stay. A repeated import continues where it was interrupted, and undoes no later change. Needs acl:write.",
+  help: "Imports a snapshot of Consul with its ids and indexes: keys, locks and sessions, the catalog with its health, prepared queries, access control, intentions, config entries and the certificate authority. It first tries the import on a copy of the servers' state, names everything that is left out, and asks before it drops a denial. An imported object replaces an existing one with the same name or id; other objects stay. A repeated import continues where it was interrupted, and undoes no later change. Needs acl:write.",
   flags: [
     ...serverFlags,
     ...booleanFlags({

@@ -14,27 +14,27 @@ export function planLines(
     ...(plan.KeptRegions > 0 ? [`the limits of regions (${plan.KeptRegions})`] : []),
   ];
   const force = isForced
-    ? 'Global writes stop in all datacenters, until the silent voters are back.'
+    ? 'Global writes stop in all datacenters, until the unreachable voting datacenters are back.'
     : `The restore is refused: ${needsForce}`;
   return [
     ...originLines(plan, clusterId),
-    `${data} of ${own} is replaced by that of ${datacenter} from ${madeAt}.`,
+    `${data} of ${own} is replaced by that of ${datacenter} from ${madeAt}. Later changes to it are lost.`,
     ...replaced.map((one) => differenceLine(one, ['brought back', 'changed back', 'removed'])),
     ...(replaced.length === 0 ? ['  The compared entries do not differ.'] : []),
-    'Services and checks of running agents return by themselves.',
+    'Running agents register their services and checks again.',
     ...(kept.length > 0 ? [`These stay: ${kept.join(', ')}.`] : []),
     ...globalLines(plan),
     ...(plan.Isolated === true
       ? isolationLines(own)
       : [...dialLines(plan, clusterId), ...primaryLines(plan)]),
-    ...(plan.LosesVote ? [`${own} loses its vote until it has caught up.`] : []),
+    ...(plan.LosesVote ? [`${own} cannot vote for a primary until it has caught up.`] : []),
     ...(needsForce === '' ? [] : [force]),
   ];
 }
 
 function isolationLines(own: string): readonly string[] {
   return [
-    `This ${own} is isolated for good: it dials no other datacenter, and takes no call from one.`,
+    `This ${own} is isolated permanently: it neither connects to other datacenters nor accepts their requests.`,
     'It is the primary of a new federation, with a new id and secret, and writes its own global data.',
     'The network areas of the backup are dropped. retry_join_wan, consul_link, primary_datacenter and backup.command have no effect.',
     "Warning: the tokens and the certificate authority's key remain those of production. Guard this copy as you guard production.",
@@ -47,7 +47,7 @@ function dialLines(plan: api.RestorePlan, savedClusterId: string): readonly stri
   if (dialled.length === 0) return [];
   const advice = `They act as the real ${own} there. To test a backup, use -isolated instead.`;
   return [
-    `The servers will dial: ${dialled.join(', ')}.`,
+    `The servers will connect to: ${dialled.join(', ')}.`,
     ...(plan.ClusterID === savedClusterId ? [] : [advice]),
   ];
 }
@@ -63,12 +63,13 @@ export function unknownPlanLines({ datacenter, madeAt }: ImageOrigin, reason: st
 
 /** The limits of a restore that has succeeded; undefined if it has replaced all data. */
 export function successNote(plan: api.RestorePlan | undefined): string | undefined {
-  if (plan === undefined) return 'The servers have taken the backup. Global data was not checked.';
+  if (plan === undefined)
+    return 'The servers have restored the backup. Global data was not checked.';
   if (plan.GlobalData === 'replaced') return undefined;
   if (entersFederation(plan)) {
-    return `The servers of ${plan.Datacenter} have taken the backup, and merge its global data into the federation. That was not checked: "konsul datacenter list" shows its state.`;
+    return `The servers of ${plan.Datacenter} have restored the backup, and merge its global data into the federation. The merge was not checked: run "konsul datacenter list" to see whether it is in sync.`;
   }
-  return `The servers of ${plan.Datacenter} have taken the backup's local data. Global data follows the federation, which was not checked: "konsul datacenter list" shows its state.`;
+  return `The servers of ${plan.Datacenter} have restored the backup's local data. Global data comes from the federation, and was not checked: run "konsul datacenter list" to see whether it is in sync.`;
 }
 
 /** Whether the datacenter stays in a federation that the backup is not of. */
@@ -147,7 +148,9 @@ function globalLines(plan: api.RestorePlan): readonly string[] {
     ...(plan.Primary === own
       ? ['Global writes that no other datacenter has copied yet are lost.']
       : []),
-    ...(silent === '' ? [] : [`No answer comes from ${silent}; the data there is unknown.`]),
+    ...(silent === ''
+      ? []
+      : [`The global data of ${silent} is unknown, since there was no answer.`]),
   ];
   if (isFromOutside(plan)) return [...outsideLines(plan), ...risks];
   const source =
@@ -188,7 +191,7 @@ function primaryLines(plan: api.RestorePlan): readonly string[] {
   if (primary !== own) return [`The primary is unknown; it was ${primary} when last heard.`];
   return [
     fate === 'merged'
-      ? `The primary is unknown: ${own} stays it, unless a silent datacenter was promoted. It takes no global writes until all members answer, or you type "konsul cluster reconcile -force".`
-      : `The next primary is unknown: ${own} loses that role, and hears no majority that could elect another. Without one, global writes need "konsul datacenter promote -without=majority".`,
+      ? `The primary is unknown: ${own} keeps that role, unless an unreachable datacenter was promoted. It takes no global writes until all members answer, or you run "konsul cluster reconcile -force".`
+      : `The next primary is unknown: ${own} loses that role, and cannot reach a majority that could elect another. If that majority is permanently lost, run "konsul datacenter promote -without=majority" to resume global writes.`,
   ];
 }

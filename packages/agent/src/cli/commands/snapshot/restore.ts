@@ -17,7 +17,8 @@ import { planLines, successNote, unknownPlanLines } from './restore-plan.js';
 export const restoreFlags: CliCommand['flags'] = [
   ...booleanFlags({
     'dry-run': 'Print the plan, and change nothing.',
-    force: "Restore even if the loss of this datacenter's vote stops global writes.",
+    force:
+      'Restore even if that stops global writes. With automatic failover, a restored datacenter cannot vote until it has caught up.',
     isolated:
       'Make a copy for a drill or for staging, which never links with another datacenter and runs no backup.command. Needs a cluster without links.',
     overwrite: 'With -global, also change entries back that were changed since the backup.',
@@ -31,7 +32,7 @@ export const restoreFlags: CliCommand['flags'] = [
 /** `snapshot restore`. Source: Consul's command of that name. */
 export const snapshotRestore: CliCommand = {
   usage: '[options] FILE',
-  help: 'Replaces the data of one datacenter by the data saved in a file, after printing a plan of the effects. Writes since the file was saved are lost. In a federation this brings back no global data, which needs -global. With automatic failover, a restore at the primary makes another datacenter the primary. The file - is standard input.',
+  help: 'Replaces the data of one datacenter by the data saved in a file, after printing a plan of the effects. Writes since the file was saved are lost. In a federation, global data is not restored; use -global for that. To test a backup, use -isolated. With automatic failover, a restore at the primary makes another datacenter the primary. The file - is standard input.',
   flags: [
     ...serverFlags,
     ...restoreFlags,
@@ -102,7 +103,9 @@ export async function askPlan(
     if (!isAgentError(error) || error.code === 'INVALID_USAGE') throw error;
     const { status, code } = apiErrorOf(error) ?? {};
     const isOlder = status === 404 || code === 'UNSUPPORTED';
-    const reason = isOlder ? 'the agent or a server runs a release without plans.' : error.detail;
+    const reason = isOlder
+      ? 'the agent or a server runs an older release, which cannot preview a restore.'
+      : error.detail;
     return { plan: undefined, lines: unknownPlanLines(origin, reason) };
   }
 }
@@ -139,7 +142,7 @@ export async function warnOfOtherDatacenter(
   const { datacenter } = image.origin;
   if (own.toLowerCase() !== datacenter && own !== '') {
     complain(
-      `Warning: ${sourceName(path)} is of datacenter "${datacenter}", and this one is "${own}".`,
+      `Warning: ${sourceName(path)} is a backup of datacenter "${datacenter}", but the target is "${own}".`,
     );
   }
 }

@@ -51,7 +51,7 @@ export function homeStatusOf<Status extends FailoverStatus>(
 /** Says that the primary is away from its home, and which voters would ignore the home. */
 function homeSentences(statuses: readonly FailoverStatus[]): readonly string[] {
   const { Home, Primary } = homeStatusOf(statuses) ?? {};
-  const away = `The primary is ${Primary}; rights on global data stay those of the home, ${Home}.`;
+  const away = `The primary is ${Primary}; permissions on global data still come from the home, ${Home}.`;
   const older = (electionOf(statuses)?.Voters ?? [])
     .filter(({ Witness }) => !Witness)
     .map(({ Datacenter }) => Datacenter)

@@ -112,7 +112,8 @@ function recoveryOf({ local, config }: OperatorContext, request: ApiRequest): Re
     throw new HttpError(403, reason, errorHeader('LOCAL_ONLY'));
   }
   const { recovery } = local.control;
-  if (recovery === undefined) throw new HttpError(400, 'This agent is no server: ask one that is');
+  if (recovery === undefined)
+    throw new HttpError(400, 'This agent is not a server: send the request to a server');
   return recovery;
 }
 
@@ -123,7 +124,8 @@ async function recover(
   await request.demand({ resource: 'operator', name: '', access: 'write' });
   const recovery = recoveryOf(context, request);
   const plan = recovery.plan();
-  if (plan.refusal !== '') throw new HttpError(409, `Nothing to recover: ${plan.refusal}`);
+  if (plan.refusal !== '')
+    throw new HttpError(409, `Cannot recover, so nothing was changed: ${plan.refusal}`);
   recovery.begin();
   return json(recoveryView(plan));
 }

@@ -116,7 +116,10 @@ export function imageOf({ meta, state }: OpenArchive): Image {
  */
 export async function openConsulImage(archive: Uint8Array): Promise<OpenArchive> {
   const opened = await openArchive(archive);
-  if (isOurs(opened)) throw new ArchiveError('this is a snapshot of Konsul: restore it');
+  if (isOurs(opened))
+    throw new ArchiveError(
+      'this is a snapshot of Konsul: restore it with "konsul snapshot restore"',
+    );
   const version = opened.meta['Version'];
   if (version === CONSUL_FORMAT_VERSION) return opened;
   throw new ArchiveError(`the snapshot is of version ${version}, which is not known here`);
@@ -137,13 +140,13 @@ export async function openArchive(archive: Uint8Array): Promise<OpenArchive> {
   for (const { name, bytes } of files) {
     if (name === 'SHA256SUMS') continue;
     if (!sums.includes(`${(await digestOf([bytes])).sum}  ${name}\n`)) {
-      throw new ArchiveError(`${name} is damaged: it has another hash than SHA256SUMS says`);
+      throw new ArchiveError(`${name} is damaged: its hash differs from the one in SHA256SUMS`);
     }
   }
   const state = fileOf(files, 'state.bin');
   const meta = metaOf(fileOf(files, 'meta.json'));
   if (meta['Size'] !== state.length) {
-    throw new ArchiveError('state.bin has another size than meta.json says');
+    throw new ArchiveError('the size of state.bin differs from the one in meta.json');
   }
   return { meta, state };
 }
@@ -189,16 +192,16 @@ function metaOf(bytes: Uint8Array): OpenArchive['meta'] {
   try {
     meta = JSON.parse(Buffer.from(bytes).toString('utf8'));
   } catch (cause) {
-    throw new ArchiveError('meta.json is no JSON', { cause });
+    throw new ArchiveError('meta.json is not JSON', { cause });
   }
   if (typeof meta === 'object' && meta !== null) return meta as OpenArchive['meta'];
-  throw new ArchiveError('meta.json is no object');
+  throw new ArchiveError('meta.json is not an object');
 }
 
 function originOf(meta: OpenArchive['meta']): ImageOrigin {
   if (meta['Program'] !== PROGRAM) {
     throw new ArchiveError(
-      'this is a snapshot of another program, Consul most likely: take over what it holds with "konsul snapshot import"',
+      'this is a snapshot of another program, Consul most likely: import it with "konsul snapshot import"',
     );
   }
   if (meta['Version'] !== FORMAT_VERSION) {

@@ -42,7 +42,7 @@ export function snapshotRoutes(context: RouteContext): readonly TypedRoute[] {
     {
       path: '/v1/snapshot/isolated',
       summary:
-        'Replaces the state by an archive, and cuts the cluster off from all other datacenters for good.',
+        'Replaces the state by an archive, and cuts the cluster off from all other datacenters permanently.',
       methods: { PUT: (request) => restoreIsolated(context, request) },
       rights: { PUT: ['acl:write'] },
     },
@@ -155,7 +155,7 @@ async function importBatch(
   await requireRight(context, request);
   const advice = 'A value of this size cannot be imported.';
   const batch = importBatchCodec.decode(await request.bytes({ bytesMax: BATCH_BYTES_MAX, advice }));
-  if (isMalformed(batch)) throw new HttpError(400, `this is no batch of rows: ${batch.reason}`);
+  if (isMalformed(batch)) throw new HttpError(400, `this is not a batch of rows: ${batch.reason}`);
   const { remarks } = await context.requester.write(snapshotImport, batch, request.options);
   return json(
     remarks.map(({ position, isLeftOut, text }) => ({

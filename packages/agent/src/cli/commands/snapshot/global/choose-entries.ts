@@ -72,7 +72,7 @@ export function choose(compared: Compared, names: readonly string[], overwrites:
     const obstacle =
       entry.obstacle ??
       (missing.length > 0
-        ? `it links the deleted ${missing.join(', ')}; choose that, too`
+        ? `it links the deleted ${missing.join(', ')}; add that to -global, too`
         : undefined);
     if (entry.status === 'same') return false;
     if (entry.status === 'changed' && !overwrites) kept.push(entry);

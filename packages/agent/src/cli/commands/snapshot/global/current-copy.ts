@@ -40,7 +40,9 @@ async function catchUp({ client, host }: CommandContext): Promise<void> {
   const asking = progressOf(client, { dc: primary });
   const wanted = await attempt(`the primary ${primary} cannot be asked`, asking);
   if (wanted.follows !== undefined)
-    throw refusal(`${primary} has given up the role of the primary`);
+    throw refusal(
+      `${primary} is not the primary any more; check "konsul datacenter list", and try again`,
+    );
   for (let pauses = 0; !own.isCopying || own.heldIndex < wanted.heldIndex; pauses += 1) {
     if (pauses === PAUSES_MAX) {
       throw refusal(`it lacks writes of the primary; try again, or ask an agent of ${primary}`);

@@ -20,7 +20,7 @@ const LISTED_MAX = 50;
 /** The kinds of entries that tokens link. */
 const LINKED: readonly EntryKind[] = [policies, roles];
 const RIGHTS_RETURN =
-  'Every token that links one of these policies or roles gets its saved rights, in all datacenters, even if they were taken away on purpose.';
+  'Every token that links one of these policies or roles gets the permissions from the backup, in all datacenters, even if they were revoked on purpose.';
 
 /** An entry that did not come back. */
 interface Miss {

@@ -15,7 +15,7 @@ function waitingText(role: RoleState, own: string, silent: readonly string[]): s
   if (!awaited.every((name) => silent.includes(name))) return text;
   const isRestored = role.closed?.reason === 'restored';
   const ofCopy = isRestored ? '; a test copy must be restored with -isolated instead' : '';
-  return `${text}${ofCopy}; restore the link, or go on without that data: konsul datacenter promote ${own}`;
+  return `${text}${ofCopy}; restore the link, or continue without that data: konsul datacenter promote ${own}`;
 }
 
 /** A primary's own error comes first, since it may be the reason for the wait. */

@@ -194,10 +194,10 @@ export class ConfiguredPrimary {
 
 /** A primary waits for some seconds before it founds its federation, and the join is repeated. */
 function unfoundedText(primary: string): string {
-  return `"${primary}" has founded no federation yet; it does so ${LISTEN_MS / 1000} s after electing a leader, and this datacenter then joins by itself; if it does not, give its servers primary_datacenter = "${primary}"`;
+  return `"${primary}" has not bootstrapped a federation yet; it does so ${LISTEN_MS / 1000} s after electing a leader, and this datacenter then joins by itself; if it does not, give its servers primary_datacenter = "${primary}"`;
 }
 
 const ITEMS_AT_STAKE =
-  'global items of this datacenter would be set aside: see "datacenter federate"';
+  'joining would set aside global items of this datacenter; to review them and join, run "konsul datacenter federate" with -primary';
 const OTHER_PRIMARY =
-  'primary_datacenter names another datacenter than the primary: name the primary in the files of all servers, since a datacenter that is built anew follows its file';
+  'primary_datacenter names another datacenter than the primary: name the primary in the files of all servers, since a rebuilt datacenter follows its files';

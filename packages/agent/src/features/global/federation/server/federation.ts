@@ -232,7 +232,7 @@ export class Federation {
     const { members = [] } = this.#store.state.record ?? {};
     if (!members.includes(from) && !this.#seenDatacenters().includes(from)) {
       const name = from.slice(0, NAME_LENGTH_SHOWN);
-      throw new RequestError('INVALID', `no way is known to the datacenter "${name}"`);
+      throw new RequestError('INVALID', `no route is known to the datacenter "${name}"`);
     }
     const replicator = this.#leading();
     if (members.length === 0 && isJoin(message)) this.#configured.noteJoin();

@@ -29,8 +29,8 @@ export function isolationOf({
   if (lastError?.startsWith(NAME_CONFLICT)) return lastError;
   const name = silent.length === 1 ? silent[0] : 'NAME';
   return [
-    `nothing is heard of ${silent.join(', ')}`,
-    'if another datacenter is promoted there, the global writes taken here since are set aside',
-    `restore the link, or take out what will not return: konsul datacenter remove -yes ${name}`,
+    `there is no contact with ${silent.join(', ')}`,
+    'if another datacenter is promoted there, the global writes accepted here meanwhile will be set aside',
+    `restore the link, or remove each datacenter that is permanently lost: konsul datacenter remove -yes ${name}`,
   ].join('; ');
 }

@@ -7,7 +7,7 @@ import { RequestError } from '../../../../request/request-error.js';
  */
 export function joinRefusal(error: unknown, datacenter: string): string {
   if (isUnfounded(error)) {
-    return `"${datacenter}" belongs to no federation yet: "datacenter federate -primary=${datacenter}" there founds one`;
+    return `"${datacenter}" belongs to no federation yet: run "konsul datacenter federate -primary=${datacenter}" there to bootstrap one`;
   }
   return denialIn(error) ?? (error instanceof Error ? error.message : String(error));
 }

@@ -4,25 +4,29 @@ import { OVERTAKEN } from '../requests/messages.js';
 const texts: Readonly<Record<RoleRefusal | typeof OVERTAKEN, string>> = {
   'not-federated': 'this datacenter belongs to no federation',
   'already-federated': 'this datacenter belongs to a federation already',
-  'not-primary': 'this datacenter is not the primary; see "datacenter list" for who is',
+  'not-primary': 'this datacenter is not the primary; "konsul datacenter list" shows which is',
   closed:
-    'the primary asks the other datacenters what they hold; see "datacenter list" for who has not answered',
-  frozen: 'the primary is being switched; that takes seconds',
-  'other-claim': 'the federation has changed since; look at "datacenter list" and try again',
-  repeated: 'this was done before',
-  conflict: 'what is there is not what was expected',
+    'the primary is waiting for the global data of other datacenters; "konsul datacenter list" shows which have not answered',
+  frozen: 'the primary is being switched; try again in a few seconds',
+  'other-claim':
+    'the federation has changed meanwhile; check "konsul datacenter list" and try again',
+  repeated: 'this write was already applied',
+  conflict: 'the item does not have the expected version',
   'list-full':
-    'the list of what was set aside is full, and nothing is given up that is not in it: save what "datacenter set-aside" shows, then have it forgotten',
+    'the set-aside list is full, so replication waits; save the output of "konsul datacenter set-aside -format=json", then run "konsul datacenter set-aside -forget"',
   unfit: 'the primary datacenter cannot keep such a key or value',
   outdated:
-    'this was decided on an older state; to go on without silent datacenters, promote first and wait for the others',
-  'never-level': 'this datacenter has never held all global data, so it cannot become primary',
-  'unknown-datacenter': 'the datacenter named is no other member of the federation',
-  elected: 'the primary is elected by the datacenters; see "datacenter list" for who votes',
+    'the request is based on an outdated state; try again. To promote without some datacenters, run "konsul datacenter promote", which first waits for all',
+  'never-level':
+    'this datacenter has never held all global data, so it cannot become primary; promote another one that "konsul datacenter list" shows as a secondary',
+  'unknown-datacenter':
+    'that datacenter is not a secondary of this federation; "konsul datacenter list" shows the members',
+  elected: 'the primary is elected by the datacenters; "konsul datacenter list" shows which vote',
   'no-majority':
-    'this needs a majority of the voting datacenters; see "datacenter list" for who does not answer',
+    'this needs a majority of the voting datacenters; "konsul datacenter list" shows which do not answer',
   'majority-behind':
     'a majority of the voting datacenters has lacked earlier writes for over 5 s; see "datacenter list"',
+  // A promoting datacenter matches this text in the answer of a primary, which may run another release.
   'not-voter':
     'with automatic failover, only a voting datacenter that is no witness can be the primary',
   [OVERTAKEN]: 'other writes keep changing the data before the quota is checked; try again',

@@ -57,12 +57,15 @@ function refusalOf(
 ): string {
   const aliveCount = voters.filter(({ isAlive }) => isAlive).length;
   if (leader !== undefined) {
-    return 'there is a leader: dead servers are removed with "operator raft remove-peer"';
+    return 'there is a leader, so no recovery is needed. To remove a dead server, run "konsul operator raft remove-peer -address=IP:PORT"';
   }
-  if (!voters.some(({ id }) => id === ownId)) return 'this server has no vote: ask one that had';
+  if (!voters.some(({ id }) => id === ownId))
+    return 'this server is not a voter. Run the command on a surviving voter';
   if (aliveCount * 2 > voters.length) {
     const listed = `gossip lists ${aliveCount} of ${voters.length} voters as alive, which is enough for an election`;
-    return `${listed}. A server that has just died is still listed for some seconds: then try again`;
+    return `${listed}. If servers have just failed, wait until "konsul members" shows that, and try again`;
   }
-  return isOnDisk ? '' : 'this server keeps nothing on disk to go on from';
+  return isOnDisk
+    ? ''
+    : 'this server keeps its Raft log only in memory. Start new servers, and run "konsul snapshot restore FILE"';
 }

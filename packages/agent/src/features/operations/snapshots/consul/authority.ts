@@ -68,7 +68,7 @@ function noKeyText(provider: string): string {
 }
 
 function convertSettings(into: Conversion, config: Packed): void {
-  const subject = { kind: 'settings of', name: 'the authority', isCopied: true };
+  const subject = { kind: 'settings of', name: 'the CA', isCopied: true };
   into.attempt(subject, config, () => {
     const Config = withoutZeros(picked(fieldOf(config, 'Config'), SETTINGS));
     const { settings } = changeOf(configurationBody.read({ Config: Config ?? {} }, 'body'), false);

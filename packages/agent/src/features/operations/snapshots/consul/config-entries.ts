@@ -29,7 +29,8 @@ const TIME = /^(?:LegacyCreate|LegacyUpdate|LastTransition)Time$/;
  * @throws RangeError if the bytes are invalid.
  */
 export function convertEntry(into: Conversion, record: Packed): void {
-  if (!(record instanceof Uint8Array)) throw new RangeError('a config entry is no string of bytes');
+  if (!(record instanceof Uint8Array))
+    throw new RangeError('a config entry is not a string of bytes');
   const reader = new MsgpackReader(record);
   const kind = String(jsonOf(reader.next()));
   const wrapped = fieldOf(reader.next(), 'Entry');

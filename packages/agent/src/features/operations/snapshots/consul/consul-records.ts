@@ -129,13 +129,13 @@ export function timeMsOf(value: Packed, name: string): number | undefined {
   const field = fieldOf(value, name);
   if (field === null) return undefined;
   const isTime = field instanceof Uint8Array && (field.length === 15 || field.length === 16);
-  if (!isTime) throw new RangeError(`${name} is no time`);
+  if (!isTime) throw new RangeError(`${name} is not a time`);
   const bytes = Buffer.from(field);
   const seconds = bytes.readBigInt64BE(1);
   if (seconds === 0n) return undefined;
   const ms = Number(seconds - GO_EPOCH_SECONDS) * 1000 + Math.floor(bytes.readUInt32BE(9) / 1e6);
   // JavaScript's `Date` cannot represent times beyond this limit.
-  if (Math.abs(ms) > 8.64e15) throw new RangeError(`${name} is no time`);
+  if (Math.abs(ms) > 8.64e15) throw new RangeError(`${name} is not a time`);
   return ms;
 }
 

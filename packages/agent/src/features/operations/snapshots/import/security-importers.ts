@@ -122,7 +122,7 @@ const roots = importerOf(rootTable, (writer, root) => {
   const active = rows.entries().find(({ value }) => value.isActive)?.value;
   if (active !== undefined && active.trustDomain !== root.trustDomain && !terms.replacesAuthority) {
     return leftOut(
-      `this cluster has an authority for ${active.trustDomain}; -replace-authority replaces it`,
+      `this cluster has a CA for ${active.trustDomain}; -replace-authority replaces it`,
     );
   }
   if (active !== undefined && root.isActive) {

@@ -189,7 +189,7 @@ export class Backups {
 
   #notifyLater(): void {
     this.#notify().catch((cause: unknown) => {
-      this.#options.logger.warn('how the backups are cannot be told', { error: cause });
+      this.#options.logger.warn('failed to report the status of the backups', { error: cause });
     });
   }
 

@@ -27,7 +27,7 @@ export function importWait({ context, holder, consensus }: ServerParts): ImportW
   /** Set while this leader's mark is not in the state, since the servers may be there before it. */
   let isMarking = false;
   const isWaiting = (): boolean => isAwaitingImport(holder.state) ?? (isMarking || isNew());
-  const text = `"${config.datacenter}" waits for Consul's data: "konsul snapshot import" brings it, and "konsul migrate start-empty" does without`;
+  const text = `"${config.datacenter}" waits for Consul's data: run "konsul snapshot import" to import it, or "konsul migrate start-empty" to start without it`;
   const work = new LeaderWork({
     ...context,
     intervalMs: CHECK_INTERVAL_MS,

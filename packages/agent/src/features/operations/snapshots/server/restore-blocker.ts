@@ -15,5 +15,5 @@ export function restoreBlocker(
   // With fewer, the majority is lost already, and the restore may be part of the recovery.
   const isDecisive = heardCount === Math.floor(voters.length / 2);
   if (others.length === voters.length || missing.length === 0 || !isDecisive) return undefined;
-  return `a restore takes the vote of ${datacenter}, and without ${missing.join(', ')} that stops global writes in all datacenters; wait until "konsul datacenter list" shows every voter, or restore with -force (?force)`;
+  return `${datacenter} cannot vote for a primary after a restore, and there is no answer from ${missing.join(', ')}, so global writes would stop in all datacenters; wait until "konsul datacenter list" shows every voter, or restore with -force (?force)`;
 }

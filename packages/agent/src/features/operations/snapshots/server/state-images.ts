@@ -122,12 +122,16 @@ export class StateImages {
   /** @returns all parts of the image, once the last one has arrived. */
   #receive({ id, offset, sizeBytes, bytes }: RestorePiece): Uint8Array[] | undefined {
     const { clock } = this.#options;
-    if (sizeBytes > IMAGE_BYTES_MAX) throw new RequestError('TOO_LARGE', 'the image is too large');
+    if (sizeBytes > IMAGE_BYTES_MAX)
+      throw new RequestError('TOO_LARGE', 'the snapshot is too large');
     if (offset === 0) this.#options.heaps?.checkRestore(sizeBytes);
     if (offset === 0) this.#incoming = { id, pieces: [], bytes: 0 };
     const incoming = this.#incoming;
     if (incoming?.id !== id || incoming.bytes !== offset) {
-      throw new RequestError('INVALID', 'another image came in between, or a piece is missing');
+      throw new RequestError(
+        'INVALID',
+        'another restore interrupted the upload, or a part of it is missing; try again',
+      );
     }
     incoming.pieces.push(bytes);
     incoming.bytes += bytes.length;
