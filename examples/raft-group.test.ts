@@ -159,8 +159,8 @@ async function survive(seed: number, plan: DeploymentPlan): Promise<Deployment> 
 test('a founder that has lost its disk founds no second group', async () => {
   const plan = 'at 5s for 1s lose-disk a\nat 5s for 8s partition a | b c';
   const { lines } = await survive(1, parseDeploymentPlan(plan));
-  expect(lines.filter((line) => /^[abc]: .*founded/.test(line))).toEqual([
-    'a: a new Raft group was founded',
+  expect(lines.filter((line) => /^[abc]: .*bootstrapped/.test(line))).toEqual([
+    'a: a new Raft group was bootstrapped',
   ]);
   expect(lines).toContain('a: the Raft group waits for a server');
 });

@@ -35,5 +35,5 @@ test('the name local keeps meaning a datacenter that is gone, also after a resta
       ...'backup restore -dry-run -datacenter=local -file=a.snap'.split(' '),
     );
     expect(plan.stderr).toContain('No path to datacenter');
-    expect(plan.stderr).not.toContain('this one is "dc1"');
+    expect(plan.stderr).not.toContain('the target is "dc1"');
   }));

@@ -19,8 +19,8 @@ test('unset variables give no place', () => {
 
 test.each([
   [{ region: 'eu,us' }, 'region must be one name'],
-  [{ zone: 1 }, 'zone must be a text'],
-  [{ home: [1] }, 'home must be a text or a list'],
+  [{ zone: 1 }, 'zone must be a string'],
+  [{ home: [1] }, 'home must be a string or a list'],
   [{ home: [...'abcdefghijklmnopq'] }, 'at most 16 regions'],
   [{ home: 'e'.repeat(129) }, 'at most 128 characters'],
 ])('%j is refused', (options, message) => {

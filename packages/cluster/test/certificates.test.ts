@@ -40,7 +40,7 @@ test.each([
 test.each([
   [{ isExpired: true }, authority, "this member's certificate expired"],
   [{ uses: ['serverAuth'] }, authority, 'lacks the extended key usage clientAuth'],
-  [{}, stranger, 'no authority in authorityPem'],
+  [{}, stranger, 'no CA in authorityPem'],
 ])('a member that is refused names the fault of its certificate: %j', async (flaw, by, text) => {
   const { cluster } = await start({ tls: await issue() });
   const tls = { ...(await issue(flaw, by)), authorityPem: authority.pem };
@@ -96,7 +96,7 @@ test('a running member warns daily before an expiry, at the expiry, and not afte
   expect(linesOfHours(2)).toEqual([containing('certificate expired on')]);
   tls.reload(await issue({ validDays: [0, 100] }));
   expect(linesOfHours(40)).toEqual(["this member's certificate is valid"]);
-  expect(linesOfHours(24)).toEqual([containing('the authority "CN=ours" expires on')]);
+  expect(linesOfHours(24)).toEqual([containing('the CA "CN=ours" expires on')]);
   watch.stop();
   expect(linesOfHours(48)).toEqual([]);
 });

@@ -150,7 +150,7 @@ test.each([
     { secret: undefined, tls: { certificatePem: 'a.pem', privateKeyPem: 'b', authorityPem: 'c' } },
     'not its path',
   ],
-  [{ name: '' }, 'name must be a text of 1 to 128'],
+  [{ name: '' }, 'name must be a string of 1 to 128'],
   [{ peer: 'a' }, 'did you mean peers?'],
   [{ peers: ['http://a:1'] }, 'each entry of peers must be'],
   [{ peers: 'a' }, 'host:port, since port is 0'],

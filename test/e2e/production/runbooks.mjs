@@ -96,7 +96,7 @@ function disasters(fleet, follow) {
     },
 
     async 'Move the primary on purpose'() {
-      assert.doesNotMatch(await follow(dc2.client), /No way leads/);
+      assert.doesNotMatch(await follow(dc2.client), /There is no route from/);
       assert.equal(await roleOf(dc1), 'primary');
       await reconcile(dc1);
       assertSame(await globalContents(dc3.server), unreplicated);

@@ -80,7 +80,7 @@ test("datacenter federate counts the founder's data as items, because not all of
   });
   const { stdout } = await host.run('datacenter', 'federate', '-primary=dc1');
   expect(stdout).toMatch(
-    /^dc1 founds .* \(keys, queries, tokens, .*\) stays as it is\. Items: 6\.$/m,
+    /^dc1 bootstraps .* \(keys, queries, tokens, .*\) stays as it is\. Items: 6\.$/m,
   );
 });
 
@@ -96,7 +96,7 @@ test.each(['preview', 'join'])(
     });
     const { code, stderr } = await joining.run('datacenter', 'federate', '-primary=dc1', '-yes');
     expect(code).toBe(1);
-    expect(stderr).toMatch(/'x:write'\)\. Federating takes acl:write and operator:write\n$/);
+    expect(stderr).toMatch(/'x:write'\)\. Federating needs acl:write and operator:write\n$/);
   },
 );
 
@@ -133,7 +133,7 @@ test('datacenter federate says plainly that the primary must found the federatio
   const { code, stderr } = await host.run('datacenter', 'federate', '-primary=hub', '-yes');
   expect(code).toBe(1);
   expect(stderr).toBe(
-    'hub has not founded a federation yet. Without access control, only an agent of hub can change hub, so nothing was changed. Step by step: "datacenter federate -primary=hub -yes" at hub, then "datacenter federate -primary=hub -yes" at dc2\n',
+    'hub has not bootstrapped a federation yet. Without access control, only an agent of hub can change hub, so nothing was changed. Step by step: "datacenter federate -primary=hub -yes" at hub, then "datacenter federate -primary=hub -yes" at dc2\n',
   );
 });
 

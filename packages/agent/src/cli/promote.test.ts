@@ -33,7 +33,7 @@ test('datacenter promote of a primary that waits for others names those without 
   });
   const { code, stdout } = await host.run('datacenter', 'promote');
   expect(code).toBe(2);
-  expect(stdout).toMatch(/^dc2 is the primary already, but takes no global writes/);
+  expect(stdout).toMatch(/^dc2 is the primary already, but blocks global writes/);
   expect(stdout).not.toMatch(/in place of/);
 });
 
@@ -57,9 +57,43 @@ test.each([['dc3'], ['-datacenter=dc3']])(
     const host = new FakeHost({ ...planned, [put]: promoted });
     const { code, stdout } = await host.run('datacenter', 'promote', name, '-yes');
     expect(stdout).toMatch(/^dc3 becomes the primary .* in place of dc1\./);
+    expect(stdout).toMatch(
+      /only dc1 has are lost unless it returns\..*"konsul datacenter set-aside"/,
+    );
+    expect(stdout).toContain('Repeat recent revocations');
     expect(code).toBe(0);
   },
 );
+
+test('a promotion that leaves global writes blocked says so, and names the next command', async () => {
+  const closed = { ...lost, Role: 'primary', Primary: 'dc3', State: 'closed' };
+  const host = new FakeHost({
+    ...planned,
+    [`GET ${PATH}/check?dc=dc3&epoch=3&without=nobody&action=promote`]: { Refusal: '' },
+    [`PUT ${PATH}/promote?dc=dc3&epoch=3&without=nobody`]: closed,
+  });
+  const { code, stderr } = await host.run(
+    'datacenter',
+    'promote',
+    '-yes',
+    '-without=nobody',
+    'dc3',
+  );
+  expect(code).toBe(1);
+  expect(stderr).toMatch(/^dc3 does not accept global writes yet\. Run "konsul datacenter list"/);
+});
+
+test('a switch that the primary takes back says so, and names the next command', async () => {
+  const own = { ...primary, Members: ['dc2', 'dc3'] };
+  const host = new FakeHost({
+    [`GET ${PATH}`]: own,
+    [`GET ${PATH}/check?name=dc3&epoch=3&action=switch`]: { Refusal: '' },
+    [`PUT ${PATH}/switch?name=dc3&epoch=3`]: own,
+  });
+  const { code, stderr } = await host.run('datacenter', 'switch', '-yes', 'dc3');
+  expect(code).toBe(1);
+  expect(stderr).toMatch(/^dc3 has not become the primary\. Check in "konsul datacenter list"/);
+});
 
 test('no plan is shown if the datacenter would refuse it', async () => {
   const refusals: [unknown, RegExp][] = [
@@ -120,7 +154,7 @@ describe('a plan names the members that would not reach the new primary', () => 
       'dc3',
     );
     expect(code).toBe(2);
-    expect(stdout).toContain('No way leads from dc2, dc4 to dc3');
+    expect(stdout).toContain('There is no route from dc2, dc4 to dc3');
     expect(requests.filter((request) => !request.startsWith('GET'))).toEqual([]);
   });
 

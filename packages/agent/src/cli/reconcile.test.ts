@@ -29,7 +29,7 @@ test('cluster reconcile shows its plan, and asks for no change without -yes', as
   const done = await new FakeHost(answers).run('cluster', 'reconcile', '-yes');
   expect(done.code).toBe(0);
   expect(done.stdout).toMatch(/^dc2 +dc1 +2 +level +1s ago +2 +-$/m);
-  expect(done.stdout).toMatch(/All that answer hold the same as dc1/);
+  expect(done.stdout).toMatch(/All datacenters that answer are in sync with dc1/);
 });
 
 test('cluster reconcile fails if a member does not answer', async () => {
@@ -54,7 +54,7 @@ test('cluster reconcile fails at a datacenter that lost its data, and names the 
   });
   const { code, stdout } = await host.run('cluster', 'reconcile', '-yes');
   expect(code).toBe(1);
-  expect(stdout).not.toMatch(/All that answer hold the same/);
+  expect(stdout).not.toMatch(/All datacenters that answer are in sync/);
   expect(stdout).toMatch(/dc2 belongs to another federation, of dc2/);
   expect(stdout).toMatch(/"datacenter federate -primary=dc2" at dc1\.$/m);
   expect(stdout).not.toMatch(/-primary=dc1/);
@@ -85,5 +85,5 @@ test('cluster reconcile without a federation says how to found one', async () =>
   const host = new FakeHost({ ...answers, [`GET ${PATH}`]: alone });
   const { code, stderr } = await host.run('cluster', 'reconcile');
   expect(code).toBe(1);
-  expect(stderr).toMatch(/dc1 belongs to no federation; see "datacenter federate"/);
+  expect(stderr).toMatch(/dc1 belongs to no federation\. .* "konsul datacenter federate -primary=/);
 });

@@ -64,6 +64,7 @@ test('backup restore -prefix first prints how many keys it would write', async (
   const { code, stdout } = await restore('-prefix=/app/');
   expect(code).toBe(2);
   expect(stdout).toMatch(/^Written anew: 1\. Changed back: 1\. The same already: 1\.$/m);
+  expect(stdout).toContain('Later changes to them are lost.');
   expect(stdout).toMatch(/^Keys that the backup does not have stay: 1\.$/m);
 });
 

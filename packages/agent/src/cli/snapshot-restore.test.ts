@@ -13,9 +13,9 @@ const PLAN = {
   Primary: '',
   NeedsForce: '',
 };
-const PLAN_TEXT = `All data of dc1 is replaced by that of dc1 from 2026-01-02T03:04:05.000Z.
+const PLAN_TEXT = `All data of dc1 is replaced by that of dc1 from 2026-01-02T03:04:05.000Z. Later changes to it are lost.
   keys: 2 brought back, 1 removed
-Services and checks of running agents return by themselves.
+Running agents register their services and checks again.
 dc1 is in no federation afterwards.
 `;
 
@@ -34,7 +34,7 @@ test.each([
   [
     'another datacenter',
     { Config: { Datacenter: 'dc2' } },
-    'Warning: a.tgz is of datacenter "dc1", and this one is "dc2".\n',
+    'Warning: a.tgz is a backup of datacenter "dc1", but the target is "dc2".\n',
   ],
   ['an agent that does not say', { status: 403, text: 'Permission denied' }, ''],
 ])('a snapshot is restored into %s', async (_, self, stderr) => {
@@ -62,7 +62,7 @@ test.each(['snapshot', 'backup'])('%s restore -dry-run warns of a foreign backup
   expect(await host.run(word, 'restore', '-dry-run', 'a.tgz')).toMatchObject({
     code: 0,
     stdout: expect.stringMatching(/^The backup is of another cluster\. Its tokens replace/),
-    stderr: 'Warning: a.tgz is of datacenter "dc1", and this one is "dc2".\n',
+    stderr: 'Warning: a.tgz is a backup of datacenter "dc1", but the target is "dc2".\n',
   });
 });
 
@@ -76,8 +76,11 @@ test.each([
 });
 
 test.each([
-  [{ status: 404, text: '' }, 'the agent or a server runs a release without plans'],
-  [{ status: 400, text: "rpc: can't find method Snapshot.Plan" }, 'a release without plans'],
+  [
+    { status: 404, text: '' },
+    'the agent or a server runs an older release, which cannot preview a restore',
+  ],
+  [{ status: 400, text: "rpc: can't find method Snapshot.Plan" }, 'cannot preview a restore'],
   [{ status: 403, text: 'Permission denied' }, 'Permission denied'],
 ])('a plan that fails with %j is unknown, and prevents no restore', async (answer, reason) => {
   const run = (...flags: string[]) => {

@@ -108,7 +108,7 @@ describe('a server that belongs to no cluster', () => {
   const nothing = { bootstrapExpect: 0, startJoin: [], retryJoin: [] };
 
   test.each([
-    [nothing, true, 'told neither to found one (bootstrap_expect) nor whom to join (retry_join)'],
+    [nothing, true, 'set bootstrap_expect to bootstrap a new one, or retry_join to join one'],
     [{ ...nothing, retryJoin: ['s1'] }, false, 'waiting to be added to a cluster'],
     [{ ...nothing, bootstrapExpect: 3 }, false, 'once bootstrap_expect servers know each other: 3'],
   ])('says what it waits for: %j', (config, isStuck, text) => {

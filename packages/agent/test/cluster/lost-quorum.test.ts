@@ -44,7 +44,7 @@ test('the survivor of three servers continues alone after a command, and accepts
   await eventually(() => survivor.put('/v1/kv/before', 'kept'));
   const early = await survivor.command('cluster', 'recover', '-yes');
   expect(early.exitCode).toBe(1);
-  expect(early.stderr).toMatch(/Nothing to recover/);
+  expect(early.stderr).toMatch(/Cannot recover, so nothing was changed/);
   await eventually(async () =>
     expect((await survivor.http('/v1/kv/before?raw&stale')).text).toBe('kept'),
   );
@@ -63,7 +63,10 @@ test('the survivor of three servers continues alone after a command, and accepts
     expect(result).toMatchObject({ exitCode: 2, stderr: '' });
     return result;
   });
-  expect(planned.stdout).toMatch(/^Taken for lost: .*dc1-server-2.*dc1-server-3/m);
+  expect(planned.stdout).toMatch(
+    /^These failed servers are removed from Raft: .*dc1-server-2.*dc1-server-3/m,
+  );
+  expect(planned.stdout).toContain('this server never received are lost');
   expect(planned.stdout).toMatch(/Nothing was changed/);
   expect(await survivor.get('/v1/status/leader')).toBe('');
 

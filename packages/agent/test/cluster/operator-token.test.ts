@@ -111,7 +111,7 @@ test('scenario 2: a datacenter is restored in a new one, which becomes the prima
   await eventually(async () => {
     const result = await type(restore);
     expect(result).toMatchObject({ exitCode: 0 });
-    expect(result.stderr).toMatch(/^Warning: .* is of datacenter "us-east"/);
+    expect(result.stderr).toMatch(/^Warning: .* is a backup of datacenter "us-east"/);
   });
   const federate = 'konsulctl datacenter federate --primary us-east-new --secondary us-west';
   await eventually(async () => expect(await type(federate)).toMatchObject({ exitCode: 2 }));
@@ -132,7 +132,7 @@ test('scenario 3: an operator looks at the state, and makes all datacenters agre
   });
   await eventually(async () => {
     const reconciled = await type('konsulctl cluster reconcile --force');
-    expect(reconciled.stdout).toMatch(/All that answer hold the same as us-east-new/);
+    expect(reconciled.stdout).toMatch(/All datacenters that answer are in sync with us-east-new/);
   });
   const removal = 'konsulctl datacenter remove us-east -yes';
   expect(await type(removal)).toMatchObject({ exitCode: 0, stderr: '' });

@@ -74,7 +74,7 @@ describe('a snapshot', () => {
     expect(await fresh.command('snapshot', 'restore', file)).toMatchObject({
       exitCode: 0,
       stderr: expect.stringContaining(
-        `Warning: ${file} is of datacenter "dc1", and this one is "dc9".\n`,
+        `Warning: ${file} is a backup of datacenter "dc1", but the target is "dc9".\n`,
       ),
     });
     expect((await fresh.http('/v1/kv/kept?raw')).text).toBe('yes');

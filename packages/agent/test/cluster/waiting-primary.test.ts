@@ -56,7 +56,7 @@ test('a restored primary that waits for a dead datacenter continues with -force,
   expect(await status(first)).toMatchObject({ State: 'closed' });
 
   const forced = await first.command('cluster', 'reconcile', '-force');
-  expect(forced.stdout).toMatch(/^All that answer hold the same as dc1\.$/m);
+  expect(forced.stdout).toMatch(/^All datacenters that answer are in sync with dc1\.$/m);
   // The exit code is 1 because one datacenter could not be asked.
   expect(forced).toMatchObject({ exitCode: 1, stderr: '' });
   expect(await status(first)).toMatchObject({ Primary: 'dc1', State: 'open' });

@@ -146,13 +146,13 @@ test('a change of the primary warns of exactly the datacenters that it cuts off'
   ];
   // The plan names dc1, too, until dc1 and dc2 have a route to each other.
   await eventually(async () => {
-    for (const plan of await plans()) expect(plan).toContain('No way leads from dc3 to dc2');
+    for (const plan of await plans()) expect(plan).toContain('There is no route from dc3 to dc2');
   });
   await link(dc2, dc3);
   await eventually(async () => {
     for (const plan of await plans()) {
       expect(plan).toContain('dc2 becomes the primary');
-      expect(plan).not.toContain('No way leads');
+      expect(plan).not.toContain('There is no route');
     }
   });
 });

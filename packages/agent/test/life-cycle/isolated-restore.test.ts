@@ -38,7 +38,7 @@ test.each(['dc1', 'dc2'] as const)(
       expect((await original.ask('PUT snapshot/isolated', bytes)).status).not.toBe(200);
       expect((await copy.ask('PUT snapshot?isolated', bytes)).status).toBe(400);
       expect((await restore('copy', '-dry-run')).stdout).toMatch(
-        /will dial: 10\.\d\.0\.1 \(area with dc/,
+        /will connect to: 10\.\d\.0\.1 \(area with dc/,
       );
       expect(await restore('copy', '-isolated')).toMatchObject({
         stdout: 'Restored snapshot\n',

@@ -71,7 +71,9 @@ test('a restore that would take the decisive vote is refused, unless it is force
     crash('dc3');
     await federation.sleep(6000);
     const refused = await dc2.ask('PUT snapshot', bytes);
-    expect(refused.text).toContain('takes the vote of dc2, and without dc3 that stops global');
+    expect(refused.text).toContain(
+      'dc2 cannot vote for a primary after a restore, and there is no answer from dc3, so global writes would stop',
+    );
     await federation.sleep(10_000);
     await dc1.ok('PUT kv/global/a?durable', 'x');
     await dc2.ok('PUT snapshot?force', bytes);

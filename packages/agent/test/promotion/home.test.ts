@@ -201,7 +201,7 @@ describe('the home', () => {
         const tokens = await managersOf(elected);
         await elect(elected, 'dc2');
         expect((await run(elected, 'dc3', 'datacenter list')).text).toContain(
-          'The primary is dc2; rights on global data stay those of the home, dc1.',
+          'The primary is dc2; permissions on global data still come from the home, dc1.',
         );
         const line = `datacenter ${command.replace(/( |$)/, ' -yes$1')}`;
         expect((await run(elected, 'dc2', line, tokens['local to dc2'])).exitCode).toBe(1);

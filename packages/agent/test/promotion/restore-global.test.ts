@@ -235,7 +235,7 @@ test('the preview names the rights that return', () =>
         '  acl-policy/web (tokens and roles that link it here: 2; tokens that get it through a role: 1)\n',
       );
       expect(stdout).toContain(`  acl-token/${ACCESSOR} "deploy" (gets acl-role/deploy)\n`);
-      expect(stdout).toContain('even if they were taken away on purpose');
+      expect(stdout).toContain('even if they were revoked on purpose');
     },
     { datacenters: ['dc1'] },
   ));

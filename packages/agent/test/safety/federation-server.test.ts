@@ -103,7 +103,7 @@ describe("the federation's module", () => {
     holder.addTenant('dc2');
     const call = { from: 'dc2', message: new Uint8Array() };
     const { module, federation } = start(holder);
-    await expect(federation.handle(call)).rejects.toThrow('no way is known');
+    await expect(federation.handle(call)).rejects.toThrow('no route is known');
     const join = serveBy(module, 'Federation.Act', { action: 'join', datacenter: 'dc2' });
     await expect(join).rejects.toMatchObject({ reason: 'TENANT' });
   });

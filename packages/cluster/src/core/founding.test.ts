@@ -46,8 +46,8 @@ describe('a server without a group', () => {
       [empty('abc')],
       { silentPeers: ['p'] },
     ],
-    ['the group is being founded', [empty('abc')], { stillForMs: 1_999 }],
-    ['the group is being founded', [empty('ab0')], {}],
+    ['the group is being bootstrapped', [empty('abc')], { stillForMs: 1_999 }],
+    ['the group is being bootstrapped', [empty('ab0')], {}],
   ])('waits: %s', (reason, members, facts) => {
     expect(choose(members, facts)).toEqual({ type: 'wait', reason });
   });
@@ -149,7 +149,7 @@ describe('with restoreFrom', () => {
   });
 
   test.each([
-    ['the group is being founded', [empty('ab'), empty('c', FILE)]],
+    ['the group is being bootstrapped', [empty('ab'), empty('c', FILE)]],
     ['is missing at c:1', [empty('ab'), empty('c', NO_FILE)]],
     ['is at d:1, which is gone', [empty('abc'), empty('d', { ...FILE, ...FAILED })]],
     ['different backups at a:1, c:1', [empty('a', FILE), empty('b'), empty('c', { backup: 'f2' })]],

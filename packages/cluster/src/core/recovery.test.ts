@@ -72,7 +72,7 @@ describe('chooseRecovery', () => {
 
 describe('lastResort', () => {
   const release04 = { last: undefined };
-  const OWN = `restart this server with the option recover: '${VALUE}', which gives up the commands that it lacks (its log: term 2, index 10)`;
+  const OWN = `restart this server with the option recover: '${VALUE}'. Writes that this server never received are then lost (its log: term 2, index 10)`;
 
   test.each([
     {},
@@ -82,7 +82,7 @@ describe('lastResort', () => {
     beside(null, { group: 'x' }),
     beside(release04, { stage: 'new' }),
   ])('names the value on a server with the newest log: %#', (facts) => {
-    expect(lastResort(survivorView(facts))).toBe(`If those are lost for good, ${OWN}`);
+    expect(lastResort(survivorView(facts))).toBe(`If those are permanently lost, ${OWN}`);
   });
 
   test('leaves the comparison with a member of release 0.4 to a person', () => {

@@ -82,7 +82,8 @@ test.each([
 });
 
 test('a survivor names the missing voters and then the last resort, also if it has diverged', () => {
-  const text = /no majority.* b \(last at b:1\) or c \(last at c:1\)\. If those are lost/;
+  const text =
+    /no majority.* b \(last at b:1\) or c \(last at c:1\)\. If those are permanently lost/;
   expect(conditionOf(survivorView()).problem).toMatch(text);
   expect(conditionOf(survivorView(DIVERGED)).problem).toMatch(text);
 });

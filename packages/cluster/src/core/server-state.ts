@@ -134,7 +134,7 @@ function ownFault(view: GroupView): Condition | undefined {
   }
   const problem =
     noMajority(view) ??
-    "this server's log has diverged: it holds commands that the group's leader lacks, as when " +
+    "this server's log has a different history: it holds commands that the group's leader lacks, as when " +
       'directories were restored from different times. To keep its data, stop all other members, and read its status again. ' +
       `To keep the leader's data instead, ${START_ANEW}`;
   return { state: 'other-history', problem };

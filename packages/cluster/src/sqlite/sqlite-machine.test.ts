@@ -333,7 +333,7 @@ describe.each(DRIVERS)('with $name', ({ open }) => {
     }
     await expect(to.machine.restore(broken())).rejects.toThrow('wrong checksum');
     await expect(to.machine.restore(streamOf([chunk.subarray(0, 5000)]))).rejects.toThrow('5000');
-    await expect(to.machine.restore(streamOf([Buffer.from('{}')]))).rejects.toThrow('no SQLite');
+    await expect(to.machine.restore(streamOf([Buffer.from('{}')]))).rejects.toThrow('not a SQLite');
     expect(to.names()).toEqual(['old']);
     expect(readdirSync(to.directory).join()).not.toContain('state-2');
   });

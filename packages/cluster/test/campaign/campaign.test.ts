@@ -25,7 +25,8 @@ test.each(SCENE_NAMES)('the promises hold, and the signals are true: %s', async 
 test('a founder that returns after another founding is not told to empty its directory', async () => {
   const sim = simulatedCluster({ count: 5 });
   const { world, names, log } = sim;
-  const foundings = () => log.filter(({ message }) => message.includes('has founded the group'));
+  const foundings = () =>
+    log.filter(({ message }) => message.includes('has bootstrapped the group'));
   await world.runUntilAsync(() => foundings().length > 0, 60_000);
   const [{ node: founder }] = foundings();
   const others = names.filter((name) => name !== founder);

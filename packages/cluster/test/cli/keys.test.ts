@@ -19,7 +19,7 @@ beforeAll(async () => {
 test('set writes a text or JSON, get prints it, and delete says whether it existed', async () => {
   expect(await run('maps')).toBe('0 The store holds no keys and no jobs.');
   expect(await run('set', 'flags', 'n', '-5')).toBe(
-    '0 Written as a text. For a number or other JSON, give -json.',
+    '0 Written as a string. For a number or other JSON, give -json.',
   );
   expect(await sim.run(() => store.map('flags').get('n'))).toBe('-5');
   expect(await json('set', 'flags', 'n', '-5', '-ttl', '1H 30m')).toEqual({ isWritten: true });
@@ -83,7 +83,7 @@ test('list gives pages, and maps gives every map and queue with its size', async
 test.each([
   [['get', 'users'], 'it takes MAP KEY, and has got 1'],
   [['set', 'm', 'k', 'two', 'words'], 'Put quotes'],
-  [['set', '-json', 'm', 'k', '{secret'], 'VALUE must be JSON; a text needs its double quotes'],
+  [['set', '-json', 'm', 'k', '{secret'], 'VALUE must be JSON; a string needs double quotes'],
   [['set', '-ttl', '5 minutes', 'm', 'k', 'v'], '-ttl must be a time'],
   [['list', '-limit', '0', 'm'], '-limit must be'],
   [['get', '', 'k'], 'name must be'],

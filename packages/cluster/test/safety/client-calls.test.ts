@@ -84,7 +84,7 @@ test.each(['read', 'write'])(
     const member = serving();
     const answer = member[name]();
     member.replica.workingGroupId = 'restored';
-    await expect(answer).rejects.toThrow('founded anew');
+    await expect(answer).rejects.toThrow('bootstrapped again');
   },
 );
 

@@ -158,7 +158,9 @@ test.each(['a restore', 'the loss of all disks'])(
     ]);
     await sim.untilReady('web');
     const warnings = (node) =>
-      sim.log.filter((line) => line.node === node && /anew|another store/.test(line.message));
+      sim.log.filter(
+        (line) => line.node === node && /starts again|another store/.test(line.message),
+      );
     expect([warnings('web').length, warnings('script').length]).toEqual([1, 1]);
   },
 );

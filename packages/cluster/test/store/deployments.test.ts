@@ -36,7 +36,7 @@ test('a rolling deployment adds the store, takes it away, and brings it back', a
   const { run } = await operatorOf(sim);
   expect(await sim.run(() => run(['status']))).toMatchObject({
     code: 0,
-    stdout: containing('is founded once'),
+    stdout: containing('is bootstrapped once'),
   });
 
   await roll(sim, (name) => withStore.add(name));

@@ -201,7 +201,7 @@ describe('konsul-raft-wal', () => {
 
   it('cuts only at the end of a batch', async () => {
     expect(await konsulRaftWal('repair', directory, '--truncate-at', '1:520')).toBe(2);
-    expect(output.join()).toContain('no end of a batch; the nearest before it is 512');
+    expect(output.join()).toContain('not the end of a batch; the nearest before it is 512');
     expect(await konsulRaftWal('repair', directory, '--truncate-at', '9:512')).toBe(2);
     expect(await konsulRaftWal('repair', directory, '--truncate-at', 'x')).toBe(2);
   });

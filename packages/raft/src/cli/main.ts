@@ -114,7 +114,7 @@ async function repair(options: {
       'add it again with an empty directory and a new id. If no other server has the data, repeat',
     );
     write(
-      `this command with --truncate-at ${damage.sequence}:${damage.offset} to see which entries a cut would lose.`,
+      'this command with --truncate-at <segment>:<byte> to see which entries a cut would lose.',
     );
     return 1;
   }

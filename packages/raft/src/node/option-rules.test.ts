@@ -26,8 +26,8 @@ const node = {
 describe('options of a wrong type are refused by name', () => {
   test.each<[string, Loose, object | undefined, string]>([
     ['a node', createRaft as Loose, undefined, 'options must be an object; it is undefined'],
-    ['a node', createRaft as Loose, {}, 'id must be a text of 1 to 255 characters'],
-    ['a node', createRaft as Loose, { ...node, id: '' }, 'id must be a text of 1 to 255'],
+    ['a node', createRaft as Loose, {}, 'id must be a string of 1 to 255 characters'],
+    ['a node', createRaft as Loose, { ...node, id: '' }, 'id must be a string of 1 to 255'],
     [
       'a node',
       createRaft as Loose,
@@ -56,7 +56,7 @@ describe('options of a wrong type are refused by name', () => {
       'a log',
       createWalLogStore as Loose,
       { directory: '/x' },
-      'clusterId must be a text of 1 to 200 bytes; it is undefined',
+      'clusterId must be a string of 1 to 200 bytes; it is undefined',
     ],
     [
       'a log',

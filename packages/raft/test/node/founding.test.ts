@@ -92,7 +92,7 @@ it.each([
     const adding = a.raft.addVoter({ id: 'b', address: 'b:1' });
     await expect(cluster.until(adding)).rejects.toMatchObject({
       reason: 'stays-learner',
-      message: expect.stringContaining('it may have founded a group of its own'),
+      message: expect.stringContaining('it may have bootstrapped its own group'),
     });
     // Each heartbeat causes a refused message. Check that there are not many more refusals than
     // heartbeats.

@@ -94,7 +94,7 @@ describe('the outcome of a call (R68)', () => {
       code: 'REFUSED',
       reason: 'stays-learner',
       message: expect.stringMatching(
-        /d was added .* it stays a learner.*removeServer takes it out/,
+        /d was added .* it stays a learner.*removeServer to remove it/,
       ),
     });
     expect(raft.configuration().learners).toMatchObject([{ id: 'd' }]);

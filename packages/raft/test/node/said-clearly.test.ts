@@ -92,7 +92,7 @@ describe('a node that cannot start gives the reason', () => {
     await node.stop();
     await expect(node.start()).rejects.toMatchObject({
       code: 'STOPPED',
-      message: '[STOPPED] a has stopped for good; make another node',
+      message: '[STOPPED] a has stopped and cannot restart; create a new node',
     });
   });
 });

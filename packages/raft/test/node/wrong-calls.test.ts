@@ -16,16 +16,16 @@ import { VirtualCluster } from './virtual-cluster.js';
  * Wrong calls that a caller without a type checker may make, and the message that each must get.
  */
 const wrongChanges: readonly (readonly [says: RegExp, call: (raft: Raft<number>) => unknown])[] = [
-  [/add-voter\.id must be a text; it is undefined/, (raft) => raft.addVoter('b:1' as never)],
-  [/add-voter\.id must be a text/, (raft) => raft.addVoter(undefined as never)],
-  [/add-voter\.address must be a text/, (raft) => raft.addVoter({ id: 'b' } as never)],
-  [/add-learner\.address must be a text/, (raft) => raft.addLearner({ id: 'b' } as never)],
-  [/promote\.id must be a text; it is 5/, (raft) => raft.promote(5 as never)],
+  [/add-voter\.id must be a string; it is undefined/, (raft) => raft.addVoter('b:1' as never)],
+  [/add-voter\.id must be a string/, (raft) => raft.addVoter(undefined as never)],
+  [/add-voter\.address must be a string/, (raft) => raft.addVoter({ id: 'b' } as never)],
+  [/add-learner\.address must be a string/, (raft) => raft.addLearner({ id: 'b' } as never)],
+  [/promote\.id must be a string; it is 5/, (raft) => raft.promote(5 as never)],
   [/changes must be a list/, (raft) => raft.changeMembership({ type: 'remove' } as never)],
   [/a change must be an object/, (raft) => raft.changeMembership([undefined] as never)],
   [/must be one of add-learner/, (raft) => raft.changeMembership([{ type: 'add' }] as never)],
   [
-    /set-voters\.voters\[\]\.address must be a text/,
+    /set-voters\.voters\[\]\.address must be a string/,
     (raft) => raft.changeMembership([{ type: 'set-voters', voters: [{ id: 'a' }] }] as never),
   ],
 ];
@@ -65,7 +65,7 @@ const wrongOptions: readonly (readonly [says: string, call: (raft: Raft<number>)
     (raft) => raft.removeServer('a', { expectedConfigurationIndex: '1' } as never),
   ],
   ['query must be a function; it is "x"', (raft) => raft.read('x' as never)],
-  ['only a voter can lead, and the server named is none', (raft) => raft.transferLeadership('zz')],
+  ['only a voter can lead, and that server is not one', (raft) => raft.transferLeadership('zz')],
 ];
 
 describe('invalid options of a call', () => {
@@ -116,7 +116,7 @@ describe('a group', () => {
   it.each([
     [undefined, 'configuration must be an object; it is undefined'],
     [{}, 'voters must be a list; it is undefined'],
-    [{ voters: [{ id: 'a' }] }, 'voters[].address must be a text; it is undefined'],
+    [{ voters: [{ id: 'a' }] }, 'voters[].address must be a string; it is undefined'],
     [{ voters: [{ id: 'b', address: 'b:1' }] }, 'must name this server, a; they are b'],
     [{ voters: [], learner: [] }, 'there is no option learner; did you mean learners?'],
   ])('cannot be founded with %j', async (configuration, says) => {

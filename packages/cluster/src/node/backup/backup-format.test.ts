@@ -40,7 +40,7 @@ test('every cut and every changed byte is noticed', () => {
 test.each([
   ['it is empty', Buffer.alloc(0)],
   ['compressed with gzip', gzipSync(whole)],
-  ['no backup', Buffer.from('SQLite format 3\0')],
+  ['not a backup', Buffer.from('SQLite format 3\0')],
   ['a newer release', Buffer.from('konsul-cluster backup 12\n')],
   ['more bytes follow its end', Buffer.concat([whole, whole])],
 ])('the refusal names the cause: %s', (cause, bytes) => {

@@ -31,7 +31,9 @@ describe('a federation', () => {
     const view = viewFederation(dc1, [dc1, promoted]);
     expect(view.leading.primary).toBe('dc2');
     expect(isReconciled(view)).toBe(false);
-    expect(wordsOf(view).join('\n')).toMatch(/^dc1 follows dc1, epoch 1: it gives way\. What dc2/m);
+    expect(wordsOf(view).join('\n')).toMatch(
+      /^dc1 follows dc1, epoch 1, and will follow dc2 instead\. Its writes that dc2 never received move to its set-aside list/m,
+    );
   });
 
   test('follows the side that removed a member before the side with the higher epoch, as the datacenters do', () => {
@@ -43,7 +45,7 @@ describe('a federation', () => {
     const next: Member = { ...dc2, state: 'closed', heard: [] };
     const lost: Member = { ...dc1, error: 'no path' };
     const words = wordsOf(viewFederation(next, [next, lost])).join('\n');
-    expect(words).toMatch(/^dc2 takes no global writes: it waits for dc1\. With -force/m);
+    expect(words).toMatch(/^dc2 takes no global writes: it waits for dc1\. Add -force/m);
   });
 
   test('names the datacenters for which a closed primary waits, and those with another primary', () => {
@@ -57,7 +59,7 @@ describe('a federation', () => {
       federation: 'g',
     };
     const words = wordsOf(viewFederation(closed, [closed, dc2, silent, foreign])).join('\n');
-    expect(words).toMatch(/it waits for dc3\. With -force/);
+    expect(words).toMatch(/it waits for dc3\. Add -force/);
     expect(words).toMatch(
       /^dc4 belongs to another federation, of dc4.*\n.*federate -primary=dc1" at dc4\.$/m,
     );

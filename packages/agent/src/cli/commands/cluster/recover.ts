@@ -63,7 +63,7 @@ function wordsOf(plan: api.RaftRecoveryPlan): readonly string[] {
     ...(uncertain === 0
       ? []
       : [
-          `The last ${uncertain} log entries may be uncommitted. The recovery commits them, even if their clients saw an error.`,
+          `Log entries that may be uncommitted: ${uncertain}. The recovery commits them, even if their clients saw an error.`,
         ]),
     'First make sure that the failed servers are stopped. If they still run behind a network partition, two clusters will accept writes (split brain).',
     ...(alive === ''

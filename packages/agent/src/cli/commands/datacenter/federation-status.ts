@@ -62,6 +62,11 @@ export function silentState(error: AgentError): 'consul' | 'refused' | 'unready'
  */
 export type ChangeQuery = NonNullable<CallOptions<'PUT /v1/operator/federation/join'>['query']>;
 
+/** The word for an action in messages. Operators request `found` with `datacenter federate`. */
+function commandFor(action: api.FederationAction | 'compare'): string {
+  return action === 'found' ? 'federate' : action;
+}
+
 /** Changes the federation. @returns the new state of the datacenter that executed the change. */
 export async function change(
   client: CommandClient,
@@ -71,7 +76,10 @@ export async function change(
   const call = client.call(`PUT /v1/operator/federation/${action}`, { query });
   const code = apiErrorOf(await call.catch((error: unknown) => error))?.code;
   const mayHaveRun = code === 'NOT_DURABLE' || code === 'UNKNOWN_OUTCOME';
-  return await attempt(`Error: ${action} ${mayHaveRun ? 'is not confirmed' : 'was refused'}`, call);
+  return await attempt(
+    `Error: ${commandFor(action)} ${mayHaveRun ? 'is not confirmed' : 'was refused'}`,
+    call,
+  );
 }
 
 /**
@@ -87,7 +95,7 @@ export async function checkChange(
   query: ChangeQuery = {},
   isAboutRights: boolean = false,
 ): Promise<void> {
-  const words = `Error: ${action} would be refused`;
+  const words = `Error: ${commandFor(action)} would be refused`;
   try {
     const call = client.call('GET /v1/operator/federation/check', { query: { ...query, action } });
     const { Refusal: refusal } = await attempt(words, call);

@@ -53,7 +53,7 @@ export const datacenterPromote: CliCommand = {
     if (primary === '')
       throw new AgentError(
         'INVALID_USAGE',
-        `${own} belongs to no federation, so it cannot be promoted. To create one, run "konsul datacenter federate -primary=${own}"`,
+        `${own} belongs to no federation, so it cannot be promoted. Promote a secondary instead; "konsul datacenter list" shows them`,
       );
     if (primary === own && isOpen(before)) {
       if (isAway(before)) return await makeHome(context, { dc, status: before });

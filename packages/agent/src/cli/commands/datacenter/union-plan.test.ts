@@ -78,6 +78,6 @@ describe('joining two datacenters in one federation', () => {
 
   test('is refused if both belong to federations with several members', () => {
     const other = member('north', 'north', ['north', 'south']);
-    expect(plan({ primary: other, secondary: west })).toMatch(/"datacenter remove"/);
+    expect(plan({ primary: other, secondary: west })).toMatch(/"konsul datacenter remove"/);
   });
 });

@@ -180,7 +180,7 @@ describe('importing a snapshot of Consul 1.7.3', () => {
       const { dc1, dc2, federation } = scenario;
       const result = await runImport(hostOf(scenario, 'dc2'), fixture('1.7.3'), []);
       expect([result.code, result.stderr]).toEqual([0, '']);
-      expect(result.stdout).toContain('the authority is that of dc1');
+      expect(result.stdout).toContain('the federation uses the CA of dc1');
       await federation.sleep(5000);
       expect(await dc1.key('app/leader')).toBeUndefined();
       expect(await dc2.key('app/leader')).toEqual({ value: 'app', index: 34 });
@@ -389,8 +389,12 @@ describe('importing a snapshot of Consul', () => {
 
   it.each([
     ['a later version', consulSnapshot([], { Version: 2 }), /is of version 2, which is not known/],
-    ['one of ours', consulSnapshot([], { Program: 'konsul' }), /a snapshot of Konsul: restore it/],
-    ['another size', consulSnapshot([], { Size: 1 }), /another size/],
+    [
+      'one of ours',
+      consulSnapshot([], { Program: 'konsul' }),
+      /a snapshot of Konsul: restore it with "konsul snapshot restore"/,
+    ],
+    ['another size', consulSnapshot([], { Size: 1 }), /size of state\.bin differs/],
     [
       'half a record',
       consulArchive(packConsul({ a: 'text' }).subarray(0, 7)),

@@ -18,6 +18,6 @@ export async function decidedDatacenter(
   if (datacenter === config.datacenter) return datacenter;
   const { isGuarded } = await requester.serve(aclReplication, {}, { ...options, token: '' });
   if (isGuarded) return datacenter;
-  const reason = 'without access control, a datacenter accepts this only from its own agents';
+  const reason = 'without access control this is decided there alone';
   throw new HttpError(403, `Ask an agent of "${datacenter}": ${reason}`, errorHeader('LOCAL_ONLY'));
 }

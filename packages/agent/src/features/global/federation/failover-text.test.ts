@@ -28,7 +28,7 @@ test('takes the home from the elected primary, not from a former one that is cut
     { Datacenter: 'dc1', Primary: 'dc1', Home: 'dc3', Election },
   ]);
   expect(sentences).toContain(
-    'The primary is dc1; rights on global data stay those of the home, dc3.',
+    'The primary is dc1; permissions on global data still come from the home, dc3.',
   );
 });
 

@@ -54,7 +54,7 @@ describe('an archive of a snapshot', () => {
   it.each([
     ['of another program', { Version: 1, Index: 1, Size: 1 }, /another program, Consul/],
     ['of a later format', { Version: 9, Program: 'konsul', Size: 1 }, /format 9, made by a later/],
-    ['of another size', { Version: 1, Program: 'konsul', Size: 2 }, /another size/],
+    ['of another size', { Version: 1, Program: 'konsul', Size: 2 }, /size of state\.bin differs/],
   ])('%s is refused by name', async (_case, meta, reason) => {
     const { createHash } = await import('node:crypto');
     const files = [

@@ -138,7 +138,7 @@ describe('a datacenter that calls', () => {
     site = new Site();
     await site.found();
     const call = { from: 'made-up', message: messageCodec.encode({ type: 'join' }) };
-    await expect(site.federation.handle(call)).rejects.toThrow(/no way is known to .* "made-up"/);
+    await expect(site.federation.handle(call)).rejects.toThrow(/no route is known to .* "made-up"/);
     expect(site.federation.store.state.record?.members).toEqual(['dc1']);
   });
 });
@@ -148,7 +148,7 @@ describe('an operator whose command is refused', () => {
     site = new Site();
     await site.found();
     const request = { action: 'remove', datacenter: 'dc2', epoch: 7, without: 'nobody' };
-    await expect(site.federation.act(request)).rejects.toThrow(/has changed since; look at/);
+    await expect(site.federation.act(request)).rejects.toThrow(/has changed meanwhile; check/);
   });
 });
 

@@ -9,7 +9,7 @@ test.each([
   [
     'a datacenter without a federation, with the command that founds one',
     new ReplicatorError('REFUSED', 'none', { refusal: 'not-federated' }),
-    '"dc1" belongs to no federation yet: "datacenter federate -primary=dc1" there founds one',
+    '"dc1" belongs to no federation yet: run "konsul datacenter federate -primary=dc1" there to bootstrap one',
   ],
   [
     'the right that the servers lack',

@@ -18,7 +18,7 @@ const texts: Readonly<Record<RoleRefusal | typeof OVERTAKEN, string>> = {
   outdated:
     'the request is based on an outdated state; try again. To promote without some datacenters, run "konsul datacenter promote", which first waits for all',
   'never-level':
-    'this datacenter has never held all global data, so it cannot become primary; promote another one that "konsul datacenter list" shows as a secondary',
+    'this datacenter has never held all global data, so it cannot become primary; choose another one, or wait until "konsul datacenter list" shows it in sync',
   'unknown-datacenter':
     'that datacenter is not a secondary of this federation; "konsul datacenter list" shows the members',
   elected: 'the primary is elected by the datacenters; "konsul datacenter list" shows which vote',

@@ -33,7 +33,9 @@ test.each([
   [
     { datacenter: 'dc1', state: 'open', silent: ['dc2'] },
     'warning',
-    expect.stringMatching(/^primary, open; nothing is heard of dc2; .*datacenter remove -yes dc2$/),
+    expect.stringMatching(
+      /^primary, open; there is no contact with dc2; .*datacenter remove -yes dc2$/,
+    ),
   ],
   [
     { silent: ['dc1'] },

@@ -43,8 +43,12 @@ test('a voter that came back under another name counts as alive, whatever the st
 test.each<[string, Partial<RecoverySituation>, RegExp]>([
   ['there is a leader', { leader: voters[0] }, /there is a leader/],
   ['enough voters live', { members: [memberOf('b', 'alive')] }, /2 of 3 voters as alive/],
-  ['it never voted', { id: 'd' }, /has no vote/],
-  ['nothing is on disk', { isOnDisk: false }, /nothing on disk/],
+  ['it never voted', { id: 'd' }, /not a voter\. Run the command on a surviving voter/],
+  [
+    'nothing is on disk',
+    { isOnDisk: false },
+    /only in memory\. .*"konsul snapshot save -stale FILE"/,
+  ],
 ])('a recovery is refused if %s', (_case, change, refusal) => {
   expect(planRecovery({ ...lostQuorum, ...change }).refusal).toMatch(refusal);
 });

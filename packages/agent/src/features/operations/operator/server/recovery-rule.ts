@@ -67,5 +67,5 @@ function refusalOf(
   }
   return isOnDisk
     ? ''
-    : 'this server keeps its Raft log only in memory. Start new servers, and run "konsul snapshot restore FILE"';
+    : 'this server keeps its Raft log only in memory. Run "konsul snapshot save -stale FILE" here, and restore that file on new servers';
 }

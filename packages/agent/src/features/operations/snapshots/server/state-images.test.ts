@@ -214,7 +214,7 @@ describe('restoring a backup', () => {
     await images.take(piece(1));
     clock.advanceBy(60_000);
     expect(clock.pendingCount).toBe(0);
-    await expect(images.take(piece(2))).rejects.toThrow(/a piece is missing/);
+    await expect(images.take(piece(2))).rejects.toThrow(/a part of it is missing; try again/);
   });
 
   it('from before the federation keeps the log format that the log already needs', async () => {

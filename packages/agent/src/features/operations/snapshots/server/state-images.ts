@@ -156,7 +156,7 @@ export class StateImages {
       const reason = error instanceof Error ? error.message : String(error);
       const wasOpen = isRaftError(error, 'STOPPED') && error.reason !== 'not-running';
       if (wasOpen || isRaftError(error, 'OUTCOME_UNKNOWN')) {
-        const text = `the snapshot may have been applied: ${reason}`;
+        const text = `the snapshot may have been applied: ${reason}; check the data, or run the restore again`;
         throw new RequestError('UNKNOWN_OUTCOME', text, { cause: error });
       }
       throw new RequestError('INTERNAL', `the snapshot was not restored: ${reason}`, {
