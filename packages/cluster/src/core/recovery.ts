@@ -76,7 +76,7 @@ export function lastResort(view: GroupView): string | undefined {
 function adviceFromLogs(view: GroupView): string | undefined {
   const { own, log } = view;
   if (reportOf(view, own.id)?.wantsRecovery === true)
-    return 'This server looks for newer logs before it recovers from its own';
+    return 'This server looks for newer logs before it continues with its own';
   if (view.leaderlessMs < MEETING_MS) return undefined;
   const { newer, following, unheard, unknown } = surveyOf(view);
   if (following !== undefined)

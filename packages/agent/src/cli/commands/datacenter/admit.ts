@@ -26,7 +26,10 @@ export const datacenterAdmit: CliCommand = {
     const chosen = named.find(({ ID }) => ID === cluster);
     if (chosen === undefined) {
       const known = named.map(describe).join('; ') || 'none';
-      throw new AgentError('INVALID_USAGE', `${name} has no cluster ${cluster}; known: ${known}`);
+      throw new AgentError(
+        'INVALID_USAGE',
+        `${name} has no cluster ${cluster}; known: ${known}. "konsul datacenter clusters" lists all`,
+      );
     }
     const others = named.filter((one) => one !== chosen);
     const holder = others.find(({ Status }) => Status === 'admitted');
