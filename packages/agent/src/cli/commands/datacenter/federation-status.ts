@@ -45,7 +45,7 @@ function ask(
   query: api.OverviewQuery & api.ConsistencyQuery,
 ): Promise<api.FederationStatus> {
   const call = client.call('GET /v1/operator/federation', { query: { ...query, dc } });
-  return attempt(`Error asking ${dc ?? 'the datacenter'} how it stands`, call);
+  return attempt(`Error reading the state of ${dc ?? 'the datacenter'}`, call);
 }
 
 /** The state to show for a datacenter whose request failed. */
@@ -62,6 +62,11 @@ export function silentState(error: AgentError): 'consul' | 'refused' | 'unready'
  */
 export type ChangeQuery = NonNullable<CallOptions<'PUT /v1/operator/federation/join'>['query']>;
 
+/** The word for an action in messages. Operators request `found` with `datacenter federate`. */
+function commandFor(action: api.FederationAction | 'compare'): string {
+  return action === 'found' ? 'federate' : action;
+}
+
 /** Changes the federation. @returns the new state of the datacenter that executed the change. */
 export async function change(
   client: CommandClient,
@@ -71,7 +76,10 @@ export async function change(
   const call = client.call(`PUT /v1/operator/federation/${action}`, { query });
   const code = apiErrorOf(await call.catch((error: unknown) => error))?.code;
   const mayHaveRun = code === 'NOT_DURABLE' || code === 'UNKNOWN_OUTCOME';
-  return await attempt(`Error: ${action} ${mayHaveRun ? 'is not confirmed' : 'was refused'}`, call);
+  return await attempt(
+    `Error: ${commandFor(action)} ${mayHaveRun ? 'is not confirmed' : 'was refused'}`,
+    call,
+  );
 }
 
 /**
@@ -87,7 +95,7 @@ export async function checkChange(
   query: ChangeQuery = {},
   isAboutRights: boolean = false,
 ): Promise<void> {
-  const words = `Error: ${action} would be refused`;
+  const words = `Error: ${commandFor(action)} would be refused`;
   try {
     const call = client.call('GET /v1/operator/federation/check', { query: { ...query, action } });
     const { Refusal: refusal } = await attempt(words, call);
@@ -115,7 +123,10 @@ export async function askPrimary(
 ): Promise<PrimaryStatus> {
   const { Datacenter: datacenter, Primary: primary } = own;
   if (primary === '') {
-    throw new AgentError('INVALID_USAGE', `${datacenter} belongs to no federation`);
+    throw new AgentError(
+      'INVALID_USAGE',
+      `${datacenter} belongs to no federation. Run the command in a datacenter that does; "konsul datacenter list" shows them`,
+    );
   }
   if (primary === datacenter) return { dc: undefined, status: own };
   return { dc: primary, status: await statusOf(client, primary) };
@@ -155,8 +166,8 @@ export function isAway({ Primary, Home = Primary }: api.FederationStatus): boole
 export function planOfHome({ Home: from }: api.FederationStatus, to: string): readonly string[] {
   if (from === undefined || from === to) return [];
   return [
-    `${to} becomes the home in place of ${from}: its local tokens, and policies for it, count for global data.`,
-    `Those of ${from} count only there, and its auth methods give no more global tokens.`,
+    `${to} becomes the home in place of ${from}: its local tokens, and the policies scoped to it, apply to global data.`,
+    `Those of ${from} apply only in ${from}, and its auth methods stop issuing global tokens.`,
   ];
 }
 
@@ -179,7 +190,7 @@ export function requireMember(status: api.FederationStatus, name: string): void 
   const own = status.Datacenter;
   const others = status.Members.filter((member) => member !== own);
   if (others.includes(name)) return;
-  const detail = `${name} is no other member of the federation; these are: ${others.join(', ') || 'none'}`;
+  const detail = `${name} is not a secondary of this federation; the secondaries are: ${others.join(', ') || 'none'}`;
   const advice =
     name === own ? `. ${own} is the primary; "konsul datacenter switch" moves that role` : '';
   throw new AgentError('INVALID_USAGE', detail + advice);

@@ -127,7 +127,8 @@ async function recover(
   await request.demand({ resource: 'operator', name: '', access: 'write' });
   const recovery = recoveryOf(context, request);
   const plan = recovery.plan();
-  if (plan.refusal !== '') throw new HttpError(409, `Nothing to recover: ${plan.refusal}`);
+  if (plan.refusal !== '')
+    throw new HttpError(409, `Cannot recover, so nothing was changed: ${plan.refusal}`);
   recovery.begin();
   return json(recoveryView(plan));
 }

@@ -122,12 +122,16 @@ export class StateImages {
   /** @returns all parts of the image, once the last one has arrived. */
   #receive({ id, offset, sizeBytes, bytes }: RestorePiece): Uint8Array[] | undefined {
     const { clock } = this.#options;
-    if (sizeBytes > IMAGE_BYTES_MAX) throw new RequestError('TOO_LARGE', 'the image is too large');
+    if (sizeBytes > IMAGE_BYTES_MAX)
+      throw new RequestError('TOO_LARGE', 'the snapshot is too large');
     if (offset === 0) this.#options.heaps?.checkRestore(sizeBytes);
     if (offset === 0) this.#incoming = { id, pieces: [], bytes: 0 };
     const incoming = this.#incoming;
     if (incoming?.id !== id || incoming.bytes !== offset) {
-      throw new RequestError('INVALID', 'another image came in between, or a piece is missing');
+      throw new RequestError(
+        'INVALID',
+        'another restore interrupted the upload, or a part of it is missing; try again',
+      );
     }
     incoming.pieces.push(bytes);
     incoming.bytes += bytes.length;
@@ -152,7 +156,7 @@ export class StateImages {
       const reason = error instanceof Error ? error.message : String(error);
       const wasOpen = isRaftError(error, 'STOPPED') && error.reason !== 'not-running';
       if (wasOpen || isRaftError(error, 'OUTCOME_UNKNOWN')) {
-        const text = `the snapshot may have been applied: ${reason}`;
+        const text = `the snapshot may have been applied: ${reason}; check the data, or run the restore again`;
         throw new RequestError('UNKNOWN_OUTCOME', text, { cause: error });
       }
       throw new RequestError('INTERNAL', `the snapshot was not restored: ${reason}`, {
