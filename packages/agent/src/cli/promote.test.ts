@@ -109,6 +109,13 @@ test('no plan is shown if the datacenter would refuse it', async () => {
   }
 });
 
+test('a misspelled -without is refused before the promotion begins', async () => {
+  const words = ['datacenter', 'promote', '-yes', '-without=silnet', 'dc3'];
+  const { code, stderr, requests } = await new FakeHost(planned).run(...words);
+  expect({ code, requests }).toEqual({ code: 1, requests: [] });
+  expect(stderr).toContain('-without must be one of silent, unmerged, nobody, majority');
+});
+
 test('at a terminal the command asks for confirmation, and only a yes changes anything', async () => {
   const answers = { ...planned, [`PUT ${PATH}/promote?dc=dc3&epoch=3&without=nobody`]: primary };
   for (const [typed, code] of [

@@ -1,7 +1,6 @@
 import type * as api from '@konsul/client/api';
 import { valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
-import { unchecked } from '../../attempt.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { isConfirmed } from '../../confirm.js';
 import { datacenterNames } from '../../name-lists.js';
@@ -29,6 +28,8 @@ const LOOK_INTERVAL_MS = 250;
 
 type Without = api.FederationActionQuery['without'];
 
+const WITHOUTS: readonly Without[] = ['silent', 'unmerged', 'nobody', 'majority'];
+
 const NO_TEST_COPY =
   'Do not promote a test copy: its writes can reach production. Restore it with -isolated instead.';
 
@@ -46,6 +47,7 @@ export const datacenterPromote: CliCommand = {
   async run(context) {
     const { client, flags, positionals } = context;
     const dc = otherThanAsked(positionals, flags.text('datacenter'));
+    const without = withoutOf(flags.text('without') ?? 'silent');
     context.suggestions.ifFailed(datacenterNames, dc);
     const before = await statusOf(client, dc);
     const own = before.Datacenter;
@@ -60,7 +62,6 @@ export const datacenterPromote: CliCommand = {
       reportAlreadyPrimary(context, before);
       return 0;
     }
-    const without = unchecked<Without>(flags.text('without') ?? 'silent');
     await checkChange(client, 'promote', { dc, epoch: before.Epoch, without });
     const plan = [
       ...(await planOfPromotion(context, before, without)),
@@ -77,6 +78,14 @@ export const datacenterPromote: CliCommand = {
     return 1;
   },
 };
+
+/** The server reads this value only at the second step, when the promotion has already begun. */
+function withoutOf(text: string): Without {
+  const without = WITHOUTS.find((one) => one === (text.trim().toLowerCase() || 'nobody'));
+  if (without !== undefined) return without;
+  const choices = WITHOUTS.join(', ');
+  throw new AgentError('INVALID_USAGE', `-without must be one of ${choices}, got "${text}"`);
+}
 
 /** Makes an elected primary the home. @returns the exit code. */
 export async function makeHome(
