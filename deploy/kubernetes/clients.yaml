@@ -71,7 +71,7 @@ spec:
       - operator: Exists
       containers:
         - name: client
-          image: konsul:0.7.0
+          image: konsul:0.8.0
           imagePullPolicy: IfNotPresent
           resources:
             requests:
