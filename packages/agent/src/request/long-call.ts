@@ -159,5 +159,5 @@ async function* joinMessages(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<
     parts = [];
     bytes = 0;
   }
-  if (parts.length > 0) throw new RequestError('INTERNAL', 'the answer breaks off');
+  if (parts.length > 0) throw new RequestError('INTERNAL', 'the answer breaks off; try again');
 }

@@ -199,7 +199,10 @@ class Machine<Database extends SqliteDatabase, Command, Answer>
 
   #opened(): { readonly files: StateFiles; state: StateDatabase<Database> } {
     if (this.#parts !== undefined) return this.#parts;
-    throw new ClusterError('CLOSED', 'the database is open only between replicate and close');
+    throw new ClusterError(
+      'CLOSED',
+      'the database is open only between replicate and close; await replicate before you use it',
+    );
   }
 
   #change<Result>(change: () => Result): Result {

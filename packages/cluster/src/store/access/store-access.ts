@@ -206,7 +206,10 @@ export abstract class StoreAccess {
   errorOf(refusal: Refusal['refusal'], queue = ''): ClusterError {
     const title = `the queue ${JSON.stringify(nameOf(queue))}`;
     if (refusal === 'exists')
-      return new ClusterError('EXISTS', `${title} has a job with this id that is not done`);
+      return new ClusterError(
+        'EXISTS',
+        `${title} has a job with this id that is not done. Wait for that job, or choose another id`,
+      );
     if (refusal === 'queue-full')
       return new ClusterError(
         'STORE_FULL',
@@ -227,7 +230,7 @@ export abstract class StoreAccess {
     if (refusal === 'map-full')
       return new ClusterError(
         'STORE_FULL',
-        'the write alone is larger than the bytesMax of its map',
+        'the write alone is larger than the bytesMax of its map. Write a smaller value, or raise the option',
       );
     const detail = this.fullRefusal;
     this.log.warn('full', `a write is refused: ${detail}`);

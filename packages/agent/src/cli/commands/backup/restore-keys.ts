@@ -30,7 +30,10 @@ export async function restoreKeys(
   const { origin } = image;
   const saved = savedKeys(image, prefix);
   if (saved.length === 0) {
-    throw new AgentError('INVALID_USAGE', `The backup holds no key below "${prefix}"`);
+    throw new AgentError(
+      'INVALID_USAGE',
+      `The backup holds no key below "${prefix}". Check -prefix, or restore another backup`,
+    );
   }
   const call = client.request('GET /v1/kv/*key', {
     params: { key: prefix },

@@ -99,7 +99,9 @@ export const configWrite: CliCommand = {
     const answer = await attempt('Error writing config entry', call);
     const name = `${kind}/${String(entry['Name'] ?? entry['name'] ?? '')}`.replace(/\/$/, '');
     if (answer.json() === false) {
-      complain(`Config entry not updated: ${name} was changed meanwhile`);
+      complain(
+        `Config entry not updated: ${name} was changed meanwhile. Read it again, and retry with its new index`,
+      );
       return 1;
     }
     say(`Config entry written: ${name}`);
@@ -132,7 +134,9 @@ export const configDelete: CliCommand = {
     const query = conditionOf(flags);
     const call = client.call('DELETE /v1/config/:kind/:name', { params, query });
     if ((await attempt(`Error deleting config entry ${name}`, call)) === false) {
-      complain(`Config entry not deleted: ${name} was changed meanwhile`);
+      complain(
+        `Config entry not deleted: ${name} was changed meanwhile. Read it again, and retry with its new index`,
+      );
       return 1;
     }
     say(`Config entry deleted: ${name}`);

@@ -63,7 +63,10 @@ function printValue(
   number: number,
 ): void {
   if (revision?.State !== 'present') {
-    throw new AgentError('UNEXPECTED_RESPONSE', `The history holds no value of revision ${number}`);
+    throw new AgentError(
+      'UNEXPECTED_RESPONSE',
+      `The history holds no value of revision ${number}. "konsul global history" lists the revisions`,
+    );
   }
   const entry = revision.Entry;
   if (context.flags.text('format') === 'json') context.say(jsonText(revision, 2));

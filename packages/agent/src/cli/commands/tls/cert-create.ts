@@ -137,5 +137,8 @@ async function freeName(host: CliHost, prefix: string): Promise<string> {
     const isTaken = (await isFile(host, `${name}.pem`)) || (await isFile(host, `${name}-key.pem`));
     if (!isTaken) return name;
   }
-  throw new AgentError('INVALID_USAGE', `all names up to ${prefix}-${NUMBER_MAX}.pem are taken`);
+  throw new AgentError(
+    'INVALID_USAGE',
+    `all names up to ${prefix}-${NUMBER_MAX}.pem are taken; move some files away, or run the command in another directory`,
+  );
 }

@@ -128,7 +128,7 @@ async function plan(
     );
     if (found !== undefined) return json(restorePlanView(found));
   }
-  throw new HttpError(500, 'the leader has sent no plan');
+  throw new HttpError(500, 'the leader has sent no plan; try again');
 }
 
 /** Reads the archive of a request, and cuts its state into the parts that go to the leader. */

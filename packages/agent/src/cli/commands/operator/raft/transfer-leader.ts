@@ -17,7 +17,9 @@ export const raftTransferLeader: CliCommand = {
       client.call('POST /v1/operator/raft/transfer-leader', { query }),
     );
     if (!answer.Success) {
-      complain(`${words}: the leader refused`);
+      complain(
+        `${words}: the leader refused. Check the servers with "konsul operator autopilot state"`,
+      );
       return 1;
     }
     say('Success');

@@ -166,7 +166,10 @@ export class LockKeeper {
       throw new RequestError('INVALID', text);
     }
     if (state.hooks.only(rolloutHook)?.isRolloutOnly(state, key) === true) {
-      throw new RequestError('INVALID', `the key ${name} changes in waves, so it cannot be locked`);
+      throw new RequestError(
+        'INVALID',
+        `the key ${name} changes in waves, so it cannot be locked; lock a key outside the prefixes of rollouts`,
+      );
     }
     if (maySessionHold(state, key, clock.nowMs() - timers.begunAtMs)) return NOT_HELD;
     if (this.#beforeRestores.some((one) => one.isRunning(key, clock.nowMs()))) return NOT_HELD;

@@ -48,7 +48,10 @@ export class CopyPlanner {
     const running =
       this.#queues.get(name)?.then(() => {
         if (this.#clock.nowMs() >= untilMs) {
-          throw new RequestError('RATE_LIMITED', 'earlier writes of this name have not ended');
+          throw new RequestError(
+            'RATE_LIMITED',
+            'earlier writes of this name have not ended; try again',
+          );
         }
         asked.caller.checkAgain?.();
         return this.#retry(asked, untilMs);

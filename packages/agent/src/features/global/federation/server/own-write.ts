@@ -15,5 +15,5 @@ export function ownWriteBlocker(server: {
   const { datacenter, primary, isLeading } = server;
   if (!isLeading) return new RequestError('NO_LEADER', 'No cluster leader');
   if (primary === datacenter) return undefined;
-  return new RequestError('NOT_READY', `"${primary}" has become the primary datacenter`);
+  return new RequestError('NOT_READY', `"${primary}" has become the primary datacenter; try again`);
 }

@@ -160,7 +160,10 @@ export class RequestSender implements GlobalRequests {
     const blockerOf = (): RequestError | undefined => {
       const home = otherHome(holder.state, datacenter);
       if (home === undefined) return undefined;
-      return new RequestError('NOT_READY', `"${home}" has become the home of the federation`);
+      return new RequestError(
+        'NOT_READY',
+        `"${home}" has become the home of the federation; try again`,
+      );
     };
     const options = { blockerOf, isOwn: true, durability: checks.durabilityOf({}) };
     return await this.#fallback.run({

@@ -84,11 +84,14 @@ export async function certifyClient(
   if (file === undefined) {
     throw new RequestError(
       'INVALID',
-      'this server has no security_file, and issues no certificates',
+      'this server has no security_file, and issues no certificates; give it the file for servers from "konsul secure init"',
     );
   }
   if (file.role !== 'server') {
-    throw new RequestError('INVALID', 'the security_file of this server is one for clients');
+    throw new RequestError(
+      'INVALID',
+      'the security_file of this server is one for clients; give it the file for servers',
+    );
   }
   const { publicKeyPem, ips } = await readRequest(requestPem).catch((error: unknown) => {
     const reason = error instanceof Error ? error.message : String(error);

@@ -56,7 +56,10 @@ export async function signSuccessor(
   { root, signer, settings, nowMs }: SigningRoot,
 ): Promise<string> {
   if (pathLengthOf(root.certificatePem) === 0) {
-    throw new RequestError('INVALID', 'the root allows no CA below it (pathlen:0)');
+    throw new RequestError(
+      'INVALID',
+      'the root allows no CA below it (pathlen:0); use a root without that limit',
+    );
   }
   const { ttlMs } = signingLife(root, signer, { nowMs, ttlMs: settings.intermediateTtlMs });
   return await crossSign(successorPem, signer, lifeFrom(nowMs, ttlMs));

@@ -83,7 +83,10 @@ export class RootChanges {
     await this.#write({ formerId: former?.id ?? '', atMs, ...made });
     if (former === undefined) return;
     if (activeRoot(this.#options.state())?.id !== made.root.id) {
-      throw new RequestError('INTERNAL', 'the root was replaced by another one meanwhile');
+      throw new RequestError(
+        'INTERNAL',
+        'the root was replaced by another one meanwhile; check "konsul connect ca get-config", and try again',
+      );
     }
     logger.info('root certificate replaced', { former: former.id, root: made.root.id, reason });
   }

@@ -135,7 +135,10 @@ export class RootSigning {
 }
 
 function lacksKey(): RequestError {
-  return new RequestError('NOT_READY', 'this datacenter does not have the key of the root');
+  return new RequestError(
+    'NOT_READY',
+    'this datacenter does not have the key of the root; "konsul explain" says whether the datacenter that has it can be reached',
+  );
 }
 
 function subjectOf({ rootId, name, requestPem, successorPem }: RootSigningRequest): string {
