@@ -28,13 +28,18 @@ async function end(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {
   await ended;
 }
 
+/** These take minutes, and in CI `test/published/testing-guides.test.ts` follows them already. */
+const TESTING_GUIDES: [string, string][] = [
+  ['test-a-protocol', '127.0.91.4'],
+  ['test-an-application', '127.0.91.5'],
+];
+
 /** Every guide has its own address if the machine has several, since all of them use the usual ports. */
 test.each([
   ['embed-gossip', '127.0.91.1'],
   ['build-a-control-plane', '127.0.91.2'],
   ['run-an-agent', '127.0.91.3'],
-  ['test-a-protocol', '127.0.91.4'],
-  ['test-an-application', '127.0.91.5'],
+  ...(process.env['GUIDES_PROJECT'] ? TESTING_GUIDES : []),
   ['write-a-service', '127.0.91.6'],
   ['mirrors', '127.0.91.7'],
 ])('%s does what it says', async (guide, usualHost) => {

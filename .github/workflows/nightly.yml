@@ -18,6 +18,9 @@ jobs:
           - KILL_COUNT=20 npm run e2e -- processes test/cluster/durability
           - CLOSING=1 npm run e2e -- processes test/cluster/closing
           - ROTATIONS=4 npm run e2e -- processes test/cluster/rotations
+          - ALL_ZONES=1 npm run e2e -- slow cron/all-zones
+          - SIM_SEEDS=12 npm run e2e -- simulations write-behind-faults quiet-faults hot-keys-load
+          - SEEDS=48 npm run e2e -- simulations cluster/test/restore.test
           - npm run sim
           - npm run sim:deep -w packages/raft
           - npm run sim:federation -- --seeds 300

@@ -13,7 +13,7 @@ import {
 const YARN = '@yarnpkg/cli-dist';
 const scratch = mkdtempSync(join(tmpdir(), 'konsul-whole-'));
 const tarball = join(scratch, `konsul-${readManifest('.').version}.tgz`);
-const quiet = ['--no-audit', '--no-fund'];
+const quiet = ['--prefer-offline', '--no-audit', '--no-fund'];
 
 /** Konsul can use none of these versions, and a program that has them need not ask it to. */
 const OLD_PEERS = [

@@ -1,3 +1,4 @@
+import { SLOW_TESTS } from './slow-tests.js';
 import { suite } from './suite.js';
 
 /** The simulator relies on undocumented parts of Node, so these tests run on each major version. */
@@ -6,4 +7,9 @@ const include = [
   'packages/simulation/test/programs/*.test.ts',
 ];
 
-export default suite([{ name: `Node ${process.versions.node}`, include }], { maxWorkers: 2 });
+/** The stage `slow` runs these on Node 24. */
+const exclude = process.version.startsWith('v24.') ? SLOW_TESTS : [];
+
+export default suite([{ name: `Node ${process.versions.node}`, include, exclude }], {
+  maxWorkers: 2,
+});

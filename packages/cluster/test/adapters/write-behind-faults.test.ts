@@ -6,7 +6,7 @@ import { limiterOn, REAL_DATES } from './simulated-limiter.js';
 
 const COPY = { role: 'copy', directory: undefined, expect: undefined };
 const LIMIT = 40;
-const SEEDS = Array.from({ length: 12 }, (_, at) => at + 1);
+const SEEDS = Array.from({ length: Number(process.env['SIM_SEEDS'] ?? 3) }, (_, at) => at + 1);
 
 async function fiveProcesses(seed) {
   const storeOf = ({ name }) => (name === 'web' ? COPY : {});

@@ -35,6 +35,11 @@ export function daysOfChange(zone, year) {
   return days.filter((dayMs) => clock(dayMs + DAY_MS) - clock(dayMs) !== DAY_MS);
 }
 
+/** The offsets of a zone's clock through a day. They are equal in zones that change together. */
+export function offsetsOn(zone, dayMs) {
+  return watch(zone, dayMs, dayMs + DAY_MS).map(({ offsetMs }) => offsetMs);
+}
+
 /** For each look: the time on the clock, and the times that it has not reached before. */
 function watch(zone, startMs, endMs) {
   const clock = clockOf(zone);

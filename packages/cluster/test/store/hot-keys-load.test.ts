@@ -3,7 +3,7 @@ import { leftOf, meanRuns, sale, sorted, times } from './hot-keys.js';
 import { addClient } from './simulated-clients.js';
 import { simulatedStore } from './simulated-store.js';
 
-const SEEDS = times(Number(process.env.SIM_SEEDS ?? 4), (at) => at + 1);
+const SEEDS = times(Number(process.env.SIM_SEEDS ?? 2), (at) => at + 1);
 
 async function shop(seed, count) {
   const sim = await simulatedStore({ seed });

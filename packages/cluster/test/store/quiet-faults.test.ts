@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { durationOf, quietStore } from './quiet-store.js';
 
 const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8, 9];
+const RUNS = Array.from({ length: Number(process.env['SIM_SEEDS'] ?? 3) }, (_, at) => at + 1);
 const LAG_MS = 5_000;
 
 async function pausesAfter(crash) {
@@ -25,7 +26,7 @@ test('after its power loss, a write waits for an election, and not for the next 
   expect(pauses[8]).toBeLessThan(2_000);
 });
 
-describe.each(SEEDS.slice(0, 5))('a quiet store, seed %i', (seed) => {
+describe.each(RUNS.slice(0, 5))('a quiet store, seed %i', (seed) => {
   test('shows a silent follower, and then a lost majority, within 5 s', async () => {
     const { sim, isQuiet, leader, others } = await quietStore(seed);
     sim.world.pause(others[0].name);
@@ -58,7 +59,7 @@ describe.each(SEEDS.slice(0, 5))('a quiet store, seed %i', (seed) => {
   });
 });
 
-test.each(SEEDS)(
+test.each(RUNS)(
   'after each of ten faults, the store counts on and turns quiet: seed %i',
   async (seed) => {
     const { sim, isQuiet } = await quietStore(seed);

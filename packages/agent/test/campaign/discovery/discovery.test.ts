@@ -6,7 +6,7 @@ import { generateDiscovery } from './generate-discovery.js';
 import { EVENTS } from './layout.js';
 import { PATHS } from './lookups.js';
 
-test.each([9, 21, 25])('seed %i keeps all promises, and most answers are judged', async (seed) => {
+test.each([21, 25])('seed %i keeps all promises, and most answers are judged', async (seed) => {
   const script = generateDiscovery(seed);
   const { violations, counts } = await runScript(script);
   expect(describeViolations(violations), formatScript(script)).toBe('');

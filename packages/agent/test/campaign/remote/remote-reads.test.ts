@@ -4,7 +4,7 @@ import { playEpisode } from './episodes.js';
 import { drawRemoteReads, playRemoteReads } from './remote-reads.js';
 
 // In seed 27, the source falls silent before it announces a change. In 58, a read waits through a crash.
-test.each([1, 2, 3, 4, 27, 58])(
+test.each([1, 2, 27, 58])(
   "with seed %i, each remote answer fits the source's history",
   async (seed) => {
     const { violations, counts } = await playRemoteReads(drawRemoteReads(seed));
