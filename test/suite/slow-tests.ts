@@ -20,6 +20,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/agent/src/features/operations/snapshots/archive.test.ts',
   'packages/agent/src/features/state-endpoints.property.test.ts',
   'packages/agent/src/kit/http/json-text.property.test.ts',
+  'packages/agent/src/machine/checks/check-trust.test.ts',
   'packages/agent/src/machine/held-outputs.test.ts',
   'packages/agent/src/machine/restart.property.test.ts',
   'packages/agent/src/machine/sync-plan.property.test.ts',
