@@ -171,7 +171,7 @@ describe('a plan names the members that would not reach the new primary', () => 
     for (const table of [few, older]) {
       const { stdout } = await new FakeHost(table).run('datacenter', 'promote', 'dc3');
       expect(stdout).toMatch(/dc3 becomes the primary/);
-      expect(stdout).not.toContain('No way');
+      expect(stdout).not.toContain('There is no route');
     }
   });
 });

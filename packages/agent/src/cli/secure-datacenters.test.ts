@@ -174,6 +174,7 @@ describe('secure federate', () => {
     expect(host.out).toContain(`${OTHER} has lost its token for DNS`);
     expect(host.out).toContain(`${OTHER} no longer holds its own bootstrap token`);
     expect(host.out).not.toContain(`${SERVER} has lost`);
+    expect(host.out).not.toContain(`${SERVER} no longer holds`);
   });
 });
 

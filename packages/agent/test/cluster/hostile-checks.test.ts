@@ -86,8 +86,8 @@ test('an error that nothing catches is logged, and the agent continues', async (
   await writeFile(trigger, '');
   await eventually(async () => {
     const log = await agent.log();
-    expect(log).toMatch(/nobody caught.*lost callback/);
-    expect(log).toMatch(/nobody caught.*lost promise/);
+    expect(log).toMatch(/uncaught error.*lost callback/);
+    expect(log).toMatch(/uncaught error.*lost promise/);
   });
   expect(await agent.put('/v1/kv/alive', 'yes')).toBe('true');
 });
@@ -102,6 +102,6 @@ test('no check can end the agent or prevent its next start', async () => {
   await agent.start();
   await expectAllToHaveLooked();
   expect(agent.isRunning).toBe(true);
-  const lost = (await agent.log()).split('\n').filter((line) => line.includes('nobody caught'));
+  const lost = (await agent.log()).split('\n').filter((line) => line.includes('uncaught error'));
   expect(lost.filter((line) => !/lost (callback|promise)/.test(line))).toEqual([]);
 });
