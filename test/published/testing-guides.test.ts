@@ -28,7 +28,14 @@ function type(commands: string, cwd: string, node: string) {
   });
 }
 
-describe.each(['test-a-protocol', 'test-an-application'])('%s', (guide) => {
+const THIS_NODE = ['this Node', () => process.execPath] as const;
+const NODE_24 = ['Node 24', () => findNode(undefined)] as const;
+
+// The longer guide installs the same libraries, and runs only on the Node that it recommends.
+describe.each([
+  ['test-a-protocol', [THIS_NODE, NODE_24]],
+  ['test-an-application', [NODE_24]],
+])('%s', (guide, nodes) => {
   const [first, ...steps] = stepsOf(readText(`docs/guides/${guide}.md`));
   const [, packages, installing = ''] =
     INSTALL.exec(first?.type === 'type' ? first.text : '') ?? [];
@@ -41,21 +48,21 @@ describe.each(['test-a-protocol', 'test-an-application'])('%s', (guide) => {
     expect(isOk, output).toBe(true);
   });
 
-  test.concurrent.each([
-    ['this Node', () => process.execPath],
-    ['Node 24', () => findNode(undefined)],
-  ])('works on %s with what its install lines bring', async (name, find) => {
-    const [node, project] = [find(), `${packed}-${name.replace(' ', '-')}`];
-    cpSync(packed, project, { recursive: true, verbatimSymlinks: true });
-    let last = await type(installing, project, node);
-    expect(last.isOk, last.output).toBe(true);
-    for (const step of steps) {
-      if (step.type === 'file') writeFileSync(join(project, step.name), step.text);
-      else if (step.type === 'type') last = await type(step.text, project, node);
-      else if (step.type === 'output') {
-        const wanted = step.text.trimEnd().split('\n');
-        expect(hasLines(last.output, wanted), `${step.text}is not in\n${last.output}`).toBe(true);
-      } else expect.unreachable(`this test cannot follow a step of the type ${step.type}`);
-    }
-  });
+  test.concurrent.each(nodes)(
+    'works on %s with what its install lines bring',
+    async (name, find) => {
+      const [node, project] = [find(), `${packed}-${name.replace(' ', '-')}`];
+      cpSync(packed, project, { recursive: true, verbatimSymlinks: true });
+      let last = await type(installing, project, node);
+      expect(last.isOk, last.output).toBe(true);
+      for (const step of steps) {
+        if (step.type === 'file') writeFileSync(join(project, step.name), step.text);
+        else if (step.type === 'type') last = await type(step.text, project, node);
+        else if (step.type === 'output') {
+          const wanted = step.text.trimEnd().split('\n');
+          expect(hasLines(last.output, wanted), `${step.text}is not in\n${last.output}`).toBe(true);
+        } else expect.unreachable(`this test cannot follow a step of the type ${step.type}`);
+      }
+    },
+  );
 });

@@ -46,6 +46,8 @@ const SIMULATED = {
   // They never wait, and each further worker compiles the same code again.
   maxWorkers: Math.min(WORKERS, availableParallelism()),
   setupFiles: [`${rootDirectory}test/suite/lowest-priority.ts`],
+  // A heap that starts small has several full collections before it fits the simulated agents.
+  execArgv: ['--initial-old-space-size=512'],
   // In CI a test may get next to no CPU time during a whole stage.
   testTimeout: 1_800_000,
   hookTimeout: 1_800_000,
