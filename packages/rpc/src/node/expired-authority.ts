@@ -17,7 +17,8 @@ export function nameExpiredAuthority(socket: TLSSocket, wallMs: () => number): v
   socket.prependOnceListener('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'CERT_HAS_EXPIRED' || expired === undefined) return;
     const name = JSON.stringify(expired.subject?.CN ?? expired.fingerprint);
-    error.message += `: the CA ${name} was valid until ${expired.valid_to}`;
+    // glossary-ignore: agents of earlier releases find the cause by these words.
+    error.message += `: the authority ${name} was valid until ${expired.valid_to}`;
     withFault(error, 'AUTHORITY_EXPIRED');
   });
 }
