@@ -113,7 +113,11 @@ describe('konsul-raft-wal', () => {
     expect(output.join('\n')).toContain(`it has ${used - 8} of the 4096 bytes`);
     await expect(open().open()).rejects.toMatchObject({ code: 'STORAGE_CORRUPT' });
     expect(await konsulRaftWal('repair', directory, '--apply')).toBe(1);
+    // The advice must be harmless for an operator who adds its flags to the refused command.
+    expect(output.join(' ')).toContain('run repair with --dry-run --truncate-at');
     const at = `--truncate-at=2:${await usedBytes(2)}`;
+    expect(await konsulRaftWal('repair', directory, '--apply', '--dry-run', at)).toBe(0);
+    expect(await konsulRaftWal('verify', directory)).toBe(1);
     expect(await konsulRaftWal('repair', directory, at, '--apply')).toBe(0);
     expect(await konsulRaftWal('verify', directory)).toBe(0);
     const store = open();

@@ -111,10 +111,10 @@ async function repair(options: {
       'A crash cannot cause this damage, so nothing was changed. Remove the server from its group, and',
     );
     write(
-      'add it again with an empty directory and a new id. If no other server has the data, repeat',
+      'add it again with an empty directory and a new id. If no other server has the data, run',
     );
     write(
-      'this command with --truncate-at <segment>:<byte> to see which entries a cut would lose.',
+      'repair with --dry-run --truncate-at <segment>:<byte> to see which entries a cut would lose.',
     );
     return 1;
   }
