@@ -60,7 +60,7 @@ test.each([['dc3'], ['-datacenter=dc3']])(
     expect(stdout).toMatch(
       /only dc1 has are lost unless it returns\..*"konsul datacenter set-aside"/,
     );
-    expect(stdout).toContain('Repeat recent revocations');
+    expect(stdout).toContain('stay valid until it returns. Repeat recent revocations');
     expect(code).toBe(0);
   },
 );
@@ -112,8 +112,25 @@ test('no plan is shown if the datacenter would refuse it', async () => {
 test('a misspelled -without is refused before the promotion begins', async () => {
   const words = ['datacenter', 'promote', '-yes', '-without=silnet', 'dc3'];
   const { code, stderr, requests } = await new FakeHost(planned).run(...words);
-  expect({ code, requests }).toEqual({ code: 1, requests: [] });
+  expect(code).toBe(1);
+  expect(requests.filter((request) => !request.startsWith('GET '))).toEqual([]);
   expect(stderr).toContain('-without must be one of silent, unmerged, nobody, majority');
+});
+
+test('with automatic failover, a wrong -without causes only a warning', async () => {
+  const host = new FakeHost({
+    ...planned,
+    [`GET ${PATH}?dc=dc3`]: { ...lost, Election: {} },
+    [`PUT ${PATH}/promote?dc=dc3&epoch=3&without=silent`]: primary,
+  });
+  const { code, stderr } = await host.run('datacenter', 'promote', '-yes', '-without=dc1', 'dc3');
+  expect(stderr).toMatch(/^Warning: -without must be one of .*"dc1"\. The default applies\.$/m);
+  expect(code).toBe(0);
+});
+
+test('a wrong -without does not fail the promotion of a datacenter that is the primary', async () => {
+  const host = new FakeHost({ [`GET ${PATH}`]: primary });
+  expect((await host.run('datacenter', 'promote', '-without=dc1')).code).toBe(0);
 });
 
 test('at a terminal the command asks for confirmation, and only a yes changes anything', async () => {

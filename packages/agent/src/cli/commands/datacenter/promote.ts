@@ -47,7 +47,6 @@ export const datacenterPromote: CliCommand = {
   async run(context) {
     const { client, flags, positionals } = context;
     const dc = otherThanAsked(positionals, flags.text('datacenter'));
-    const without = withoutOf(flags.text('without') ?? 'silent');
     context.suggestions.ifFailed(datacenterNames, dc);
     const before = await statusOf(client, dc);
     const own = before.Datacenter;
@@ -62,6 +61,7 @@ export const datacenterPromote: CliCommand = {
       reportAlreadyPrimary(context, before);
       return 0;
     }
+    const without = withoutOf(context, before);
     await checkChange(client, 'promote', { dc, epoch: before.Epoch, without });
     const plan = [
       ...(await planOfPromotion(context, before, without)),
@@ -79,12 +79,18 @@ export const datacenterPromote: CliCommand = {
   },
 };
 
-/** The server reads this value only at the second step, when the promotion has already begun. */
-function withoutOf(text: string): Without {
+/**
+ * Reads `-without`. The server would refuse a wrong value only at the second step, when the promotion
+ * has already begun. With automatic failover it ignores such a value, so scripts may contain one.
+ */
+function withoutOf({ flags, complain }: CommandContext, status: api.FederationStatus): Without {
+  const text = flags.text('without') ?? 'silent';
   const without = WITHOUTS.find((one) => one === (text.trim().toLowerCase() || 'nobody'));
   if (without !== undefined) return without;
-  const choices = WITHOUTS.join(', ');
-  throw new AgentError('INVALID_USAGE', `-without must be one of ${choices}, got "${text}"`);
+  const problem = `-without must be one of ${WITHOUTS.join(', ')}, got "${text}"`;
+  if (status.Election === undefined) throw new AgentError('INVALID_USAGE', problem);
+  complain(`Warning: ${problem}. The default applies.`);
+  return 'silent';
 }
 
 /** Makes an elected primary the home. @returns the exit code. */
@@ -169,7 +175,7 @@ export async function planOfPromotion(
       ? `It is unknown when ${own} was last in sync with ${primary}, so global writes may be missing.`
       : `${own} was last confirmed in sync with ${primary} ${proof} ago. Later global writes may be missing.`,
     `Writes that only ${primary} has are lost unless it returns. If it does, run "konsul datacenter set-aside" there to review and restore them.`,
-    `Tokens and permissions that only ${primary} has revoked stay valid. Repeat recent revocations after the promotion.`,
+    `Tokens and permissions that only ${primary} has revoked stay valid until it returns. Repeat recent revocations after the promotion.`,
     ...(isThere
       ? [
           `${primary} is still reachable. To move the primary without losing writes, run "konsul datacenter switch ${own}" instead.`,
