@@ -13,14 +13,22 @@ const MISTAKES = [
   ['rights', 'The error names the missing right.'],
   ['first token', 'Save the first\ntoken.'],
   ['first token', 'It prints the first management token.'],
+  ['first token', 'It creates the first tokens.'],
   ['cure', 'A restart cures it.'],
+  ['cure', 'A restart has cured it.'],
   ['authority', "The authority's key is missing."],
+  ['authority', 'Trust both authorities.'],
   ['time limit', 'The time limit is over.'],
+  ['time limit', 'Raise both time limits.'],
   ['to found', 'This server cannot found a datacenter.'],
   ['to found', 'The group was founded twice.'],
+  ['to found', 'The first server founds the group.'],
+  ['to found', 'Empty the directory to found a group.'],
+  ['level', 'A secondary keeps level with the primary.'],
   ['level', 'Wait until dc2 is level.'],
   ['level', 'It was last level a minute ago.'],
   ['a text', 'The name must be a text'],
+  ['a text', 'The key is an empty text.'],
   ['a text', 'Its claim is no text.'],
   ['a text', 'Give a list of texts.'],
 ];
@@ -46,6 +54,8 @@ test.each([
   'Use -authority=ca.pem, tls.authority, rights.json or /v1/catalogue.',
   'A secure and well-founded current value.',
   '  Cure: Start the agent.',
+  'All rights reserved.',
+  'Clients match error texts.',
 ])('passes "%s"', (sentence) => {
   expect(findWords(sentence)).toEqual([]);
 });
@@ -61,6 +71,21 @@ test('reads the messages of a program, and not its names, keys or comments', () 
   expect(writtenIn('packages/a/src/b.ts', source)).toEqual(['catalogue', 'time limit']);
 });
 
+test('an exception needs a reason', () => {
+  const source = "// glossary-ignore\nfail('no first token');";
+  expect(writtenIn('packages/a/src/b.ts', source)).toEqual(['first token']);
+});
+
+test.each([
+  ['docs/a.md', '```js\nlet one;\n```\n<!-- rights -->\n`a long name`\ncure'],
+  ['packages/a/src/b.ts', "let one;\nlet two;\n\n\n\nfail('a cure');"],
+])('gives the line of a word in %s', (path, content) => {
+  const lines = userTextOf(path, content).flatMap(({ text, start }) =>
+    findWords(text).map(({ index }) => content.slice(0, start + index).split('\n').length),
+  );
+  expect(lines).toEqual([6]);
+});
+
 test('reads the labels of the web interface', () => {
   const page = 'const page = <p title="Rights" className="cure">The {name} catalogue</p>;';
   expect(writtenIn('packages/agent/ui/src/a.tsx', page)).toEqual(['Rights', 'catalogue']);
@@ -72,7 +97,8 @@ test('reads the prose of a document and the output that it shows, and not its co
 });
 
 test('reads sources, documents and deployments, and no tests', () => {
-  const read = ['packages/a/src/b.ts', 'examples/a.mjs', 'README.md', 'deploy/helm/values.yaml'];
+  const deployed = ['deploy/helm/values.yaml', 'deploy/helm/NOTES.txt', 'deploy/a.mjs'];
+  const read = ['packages/a/src/b.ts', 'examples/a.mjs', 'README.md', ...deployed];
   const others = ['packages/a/src/b.test.ts', 'packages/a/test/b.ts', 'test/fixtures/a.md'];
   expect([...read, ...others].filter(hasUserText)).toEqual(read);
 });
