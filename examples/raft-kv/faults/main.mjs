@@ -96,7 +96,7 @@ const width = Math.max(...Object.keys(summary).map((name) => name.length));
 for (const [name, value] of Object.entries(summary)) {
   console.log(`${name.padEnd(width)}  ${value}`);
 }
-for (const reason of record.crashes) console.log(`ENDED Automatically: ${reason}`);
+for (const reason of record.crashes) console.log(`ENDED BY ITSELF: ${reason}`);
 for (const flaw of flaws.slice(0, FLAWS_SHOWN_MAX)) console.log(`DOES NOT HOLD: ${flaw}`);
 const isAsExpected = record.crashes.length === 0 && flaws.length > 0 === unsafeReads;
 console.log(

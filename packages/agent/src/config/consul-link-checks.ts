@@ -17,7 +17,7 @@ export function checkConsulLinks(settings: AgentSettings, findings: Findings): v
     const name = names[at] ?? '';
     if (name === '') problem('datacenter', 'must be given');
     else if (name === settings.datacenter.toLowerCase())
-      problem('datacenter', 'must differ from this');
+      problem('datacenter', "must differ from this agent's datacenter");
     else if (names.indexOf(name) < at)
       problem('datacenter', `must be given once, "${name}" is repeated`);
     if (link.addresses.length === 0) problem('addresses', 'must be given');

@@ -32,7 +32,7 @@ export const restoreFlags: CliCommand['flags'] = [
 /** `snapshot restore`. Source: Consul's command of that name. */
 export const snapshotRestore: CliCommand = {
   usage: '[options] FILE',
-  help: 'Replaces the data of one datacenter by the data saved in a file, after printing a plan of the effects. Writes since the file was saved are lost. In a federation, global data is not restored; use -global for that. To test a backup, use -isolated. With automatic failover, a restore at the primary makes another datacenter the primary. The file - is standard input.',
+  help: 'Replaces the data of one datacenter by the data saved in a file, after printing a plan of the effects. Writes since the file was saved are lost. In a federation, global data is not restored; use -global for that. To test a backup, restore it on separate, new servers with -isolated. With automatic failover, a restore at the primary makes another datacenter the primary. The file - is standard input.',
   flags: [
     ...serverFlags,
     ...restoreFlags,
