@@ -3,6 +3,7 @@
  * so none may wait with a limit in real time, or run a built program.
  */
 export const SIMULATION_TESTS: readonly string[] = [
+  'packages/agent/src/features/data/mirrors/mirrors.test.ts',
   'packages/agent/src/testing/simulated-federation.test.ts',
   'packages/agent/test/{follower-reads,promotion,regions,sim}/*.test.ts',
   'packages/agent/test/campaign/campaign.test.ts',
@@ -33,6 +34,7 @@ export const SIMULATION_TESTS: readonly string[] = [
   'packages/cluster/test/restore.test.ts',
   'packages/cluster/test/store/bounded-reads-faults.test.ts',
   'packages/cluster/test/store/client-limits.test.ts',
+  'packages/cluster/test/store/{contract,downtime,short-disks,start-up,suspects}.test.ts',
   'packages/cluster/test/store/deployments.test.ts',
   'packages/cluster/test/store/thin-links.test.ts',
   'packages/cluster/test/store/downtime-faults.test.ts',

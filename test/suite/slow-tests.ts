@@ -94,6 +94,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/cluster/test/disk-machine.test.ts',
   'packages/cluster/test/recipes.test.ts',
   'packages/cluster/test/released-data.test.ts',
+  'packages/cluster/test/store/released-store.test.ts',
   'packages/cluster/test/snapshot-forms.test.ts',
   'packages/cluster/test/sqlite-copies.test.ts',
   'packages/mesh/src/core/admission.property.test.ts',

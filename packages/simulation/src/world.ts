@@ -344,12 +344,15 @@ export class World {
   /** Runs all promise callbacks that are ready, and any further ones that they make ready. */
   async settle(): Promise<void> {
     const unwatch = watchUncaught(this.#where);
-    this.#guards.runPromises();
-    // Node empties its microtask queue before it runs an immediate.
-    await (this.#interception?.turns.finish() ?? nextTurn());
-    if (this.#realWork.isWaiting) await this.#realWork.finish();
-    this.#programs?.endIdle(this.clock);
-    unwatch();
+    try {
+      this.#guards.runPromises();
+      // Node empties its microtask queue before it runs an immediate.
+      await (this.#interception?.turns.finish() ?? nextTurn());
+      if (this.#realWork.isWaiting) await this.#realWork.finish();
+      this.#programs?.endIdle(this.clock);
+    } finally {
+      unwatch();
+    }
     this.#verdict.throwFailure();
   }
 

@@ -55,7 +55,7 @@ export async function recoverSnapshot(options: SnapshotRecovery): Promise<Recove
 async function requireRegular(path: string): Promise<void> {
   const found = await stat(path).catch(() => undefined);
   if (found === undefined || found.isFile()) return;
-  throw unusable(path, `is ${found.isDirectory() ? 'a directory' : 'no regular file'}`);
+  throw unusable(path, `is ${found.isDirectory() ? 'a directory' : 'not a regular file'}`);
 }
 
 function unusable(path: string, what: string): SerfError {

@@ -29,6 +29,17 @@ it('a run fails by name if fake timers come after the world', async () => {
   await expect(world.runAsync(10)).rejects.toThrow('call useFakeTimers before new World');
 });
 
+it('a world whose run has failed is not blamed for a later uncaught error', async () => {
+  const world = openWorld();
+  vi.useFakeTimers();
+  await expect(world.runAsync(10)).rejects.toThrow();
+  const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  (process as NodeJS.EventEmitter).emit('uncaughtExceptionMonitor', new Error('later'));
+  const written = [...write.mock.calls];
+  write.mockRestore();
+  expect(written).toEqual([]);
+});
+
 it('a run fails by name if fake timers go before the world', async () => {
   const real = [performance, clearImmediate, setTimeout, Date];
   vi.useFakeTimers();

@@ -10,11 +10,11 @@ function statesOf(State: api.RolloutState, Wave: number): readonly string[] {
 test('the waves show how far a rollout has come, and where it was halted', () => {
   expect(statesOf('open', 2)).toEqual(['good: passed', 'good: has the new values', 'quiet: waits']);
   expect(statesOf('halted', 2)).toEqual([
-    'quiet: taken back',
-    'bad: taken back',
+    'quiet: rolled back',
+    'bad: rolled back',
     'quiet: never opened',
   ]);
-  expect(statesOf('aborted', 1)[0]).toBe('quiet: taken back');
+  expect(statesOf('aborted', 1)[0]).toBe('quiet: rolled back');
 });
 
 test('durations are short', () => {
