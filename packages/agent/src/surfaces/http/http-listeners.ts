@@ -72,6 +72,7 @@ export function createHttpListeners(options: HttpListenersOptions): HttpListener
     },
     rightsTtlMs: (): number => (config.acl.isEnabled === true ? rightsTtlMs(config.acl) : Infinity),
     deniesWhenDown: (): boolean => config.acl.downPolicy === 'deny',
+    isRefused: (): boolean => local.enrolmentRefusal?.() !== undefined,
     keepsForDays: (): boolean => config.dns.useCache,
     readExpiry: async (caller: ReadOptions): Promise<number | undefined> =>
       config.acl.isEnabled === true && caller.token ? await readExpiry(requester, caller) : 0,

@@ -81,6 +81,8 @@ export interface HttpServerOptions {
   readonly rightsTtlMs?: () => number;
   /** Whether `?cached` stops answering after that time without a server. Default: no. */
   readonly deniesWhenDown?: () => boolean;
+  /** Whether the servers refuse this machine, which ends the answers of `?cached`. Default: no. */
+  readonly isRefused?: () => boolean;
   /** Whether `?cached` keeps its answers for three days instead of five minutes. Default: no. */
   readonly keepsForDays?: () => boolean;
   /** Asks when the token of such an answer expires. Default: never. */

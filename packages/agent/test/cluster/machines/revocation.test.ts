@@ -36,6 +36,18 @@ test('a revoked machine loses its token, its open connections, its node and its 
   await bad.agent.stop();
 });
 
+test('a revoked machine gives no old answer for ?cached', async () => {
+  const quick = { performance: { rpc_hold_timeout: '200ms' }, dns_config: { use_cache: true } };
+  const cached = await fleet.start('cached', 6, { ...oldFile, ...quick });
+  await fleet.hasNode('cached', 6, ['web']);
+  const read = () => fleet.call('GET /v1/health/service/web?cached', { at: 6 });
+  await eventually(read);
+  await fleet.konsul('machine revoke cached');
+  await cached.logs('"cached" is revoked');
+  await expect(read()).rejects.toThrow('"cached" is revoked');
+  await cached.agent.stop();
+});
+
 test('a replaced secret ends at once and for good, and running machines do not notice', async () => {
   const token = await good.token();
   await fleet.konsul('machine replace-secret konsul-dc1-client.json konsul-dc1-server.json');
