@@ -18,8 +18,12 @@ async function explain(agent: SimulatedAgent, name = '', token?: string) {
 
 const namesOf = (found: readonly api.ExplanationCause[] = []) => found.map(({ Cause }) => Cause);
 
-/** The explanations of three new servers and a client, of which the third server has `hcl`. */
-async function explainNewDatacenter(hcl: string) {
+/**
+ * The explanations of three new servers and a client, of which the third server has `hcl`.
+ *
+ * @param replacesSecond - whether the third server starts just after the second has crashed.
+ */
+async function explainNewDatacenter(hcl: string, replacesSecond = false) {
   const plan = planFederation({
     seed: 1,
     datacenters: ['dc1'],
@@ -40,8 +44,15 @@ async function explainNewDatacenter(hcl: string) {
     addAgent({ world, time, plan, caller }, place, config),
   );
   return await time.run(async () => {
+    if (replacesSecond) {
+      world.crash('dc1-server3');
+      await time.sleep(5000);
+      world.crash('dc1-server2');
+      world.restart('dc1-server3');
+    }
     await time.sleep(15_000);
-    return await Promise.all(agents.map((agent) => explain(agent)));
+    const running = agents.filter(({ name }) => world.isRunning(name));
+    return await Promise.all(running.map((agent) => explain(agent)));
   });
 }
 
@@ -67,6 +78,15 @@ test('two new servers with one name are not blamed on bootstrap_expect', async (
     });
     expect(namesOf(found.Causes)).toContain('no-leader');
     expect(JSON.stringify(found)).not.toMatch(/bootstrap_expect|cluster recover/);
+  }
+});
+
+test('a new server that returns at another address shares its name with nobody', async () => {
+  const all = await explainNewDatacenter('node_name = "dc1-server2"', true);
+  expect(all).toHaveLength(3);
+  for (const found of all) {
+    expect(namesOf(found.Causes)).toContain('no-leader');
+    expect(namesOf(found.Causes)).not.toContain('server-name-shared');
   }
 });
 

@@ -24,7 +24,7 @@ const NO_DIAL_BACK: ConditionRequest = { backNode: '', backDatacenter: '' };
 export function explainServer(server: ServerParts): ServerModule {
   const prober = new Prober({ ...server, usesTls: dialsWithTls(server.context.config) });
   const explainer = new Explainer(server, prober);
-  const nameConflict = watchNameConflicts(server);
+  const nameConflict = watchNameConflicts(server, prober);
   server.members.index(settingsOfMember);
   let stopWatching = (): void => undefined;
   return {
@@ -36,12 +36,16 @@ export function explainServer(server: ServerParts): ServerModule {
       bind(statusMembership, ({ name }, asker) => answerMembership(server, name, asker)),
       bind(statusCondition, async (request, { neighbour }) => {
         const isVisible = server.use(reachServer).mayLearn(neighbour, request.backDatacenter);
-        const condition = await conditionOf(server, prober, isVisible ? request : NO_DIAL_BACK);
+        const isNew = server.group.raft.status().configuration.voters.length === 0;
+        const [condition, conflict] = await Promise.all([
+          conditionOf(server, prober, isVisible ? request : NO_DIAL_BACK),
+          isNew ? nameConflict() : undefined,
+        ]);
         const settings = settingValues(server.context.config);
         return {
           ...condition,
           tokensProblem: tokensProblem(server, neighbour),
-          nameConflict: condition.voterCount === 0 ? nameConflict() : undefined,
+          nameConflict: conflict,
           settings: neighbour === undefined ? settings : valuesForOutsiders(settings),
         };
       }),
