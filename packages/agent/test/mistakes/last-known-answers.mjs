@@ -68,7 +68,7 @@ export const mistakes = [
   {
     name: 'a restart forgets the service names of other datacenters',
     file: 'features/data/summary/server/service-names.ts',
-    text: 'if (clock.nowMs() >= this.#savedAtMs + SAVE_INTERVAL_MS) this.#save();',
+    text: 'if (clock.nowMs() >= this.#nextSaveAtMs) this.#save();',
     replacement: '',
     test: 'src/features/data/summary/server/service-names.test.ts',
   },

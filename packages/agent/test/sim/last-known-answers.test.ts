@@ -144,6 +144,25 @@ test.each([1, 2, 3, 4])('a live failover target comes before an old answer, seed
   }),
 );
 
+test('a new service stays known to a cut-off server that crashes three seconds later', () =>
+  inOutageScene({ acl: false, clientCount: 1 }, async (scene) => {
+    const { dc1, dc2, federation } = scene;
+    await dc2.ok('POST query', {
+      Name: 'db',
+      Service: { Service: 'db', Failover: { NearestN: 1 } },
+    });
+    for (const service of ['first', 'db']) {
+      await register(dc1, service);
+      await federation.sleep(3000);
+    }
+    const names = { 'db.query': '10.9.1.1', 'db.service.global': '10.9.1.1' };
+    expect(await lookAll(scene, names)).toEqual(names);
+    scene.cut('dc2');
+    await scene.restart('dc2-server1');
+    await federation.sleep(10_000);
+    expect(await lookAll(scene, names)).toEqual(stale(names));
+  }));
+
 test('an instance that its own datacenter has given up is not served for a silent one', () =>
   inOutageScene({ clientCount: 1 }, async (scene) => {
     const { dc1, dc2, federation, look } = scene;

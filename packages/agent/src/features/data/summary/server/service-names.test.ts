@@ -42,6 +42,21 @@ test('the names and the hub outlast a loss of power, until the datacenter answer
   expect(['web', 'db'].map((one) => names.datacentersWith(one))).toEqual([['hub'], ['spoke']]);
 });
 
+test.each([
+  [1, 1000, ['hub']],
+  [100_000, 14_999, []],
+  [100_000, 15_000, ['hub']],
+])('beside %i names, a new one is known after %i ms at %j', async (count, pauseMs, expected) => {
+  const { names, clock, disk, start } = await restarted();
+  const many = new Set(Array.from({ length: count }, (_, at) => `service-${at}`));
+  names.follow([{ ...summary('hub', 'heard'), names: many, version: 1 }]);
+  clock.advanceBy(pauseMs);
+  names.follow([{ ...summary('hub', 'heard'), names: many.add('new'), version: 2 }]);
+  await new Promise(setImmediate);
+  disk.crash();
+  expect((await start()).datacentersWith('new')).toEqual(expected);
+});
+
 test('a denial and a removal end the names', async () => {
   const { names, removed, start } = await restarted();
   removed.push('spoke');

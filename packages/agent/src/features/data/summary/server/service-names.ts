@@ -6,8 +6,10 @@ import { OUTAGE_CACHE_MS } from '../../../../config/network-settings.js';
 import type { KnownNames } from '../known-summaries.js';
 
 const NAME = 'remote-services.json';
-/** The shortest time between two writes. */
-const SAVE_INTERVAL_MS = 15_000;
+/** A crash loses the names since the last write, so the pause after a write depends on its size. */
+const SAVED_BYTES_PER_MS = 64;
+/** The pause after a large or a failed write. */
+const PAUSE_MS_MAX = 15_000;
 /** The most characters of names in the file. */
 const NAMES_LENGTH_MAX = 4_194_304;
 
@@ -42,7 +44,7 @@ export class ServiceNames {
   readonly #remembered = new Map<string, Remembered>();
   readonly #neighbours = new Map<string, string>();
   #isChanged = false;
-  #savedAtMs = -Infinity;
+  #nextSaveAtMs = -Infinity;
 
   constructor(options: ServiceNamesOptions) {
     this.#options = options;
@@ -104,7 +106,7 @@ export class ServiceNames {
         this.#set(datacenter, { ...former, lostAtWallMs: clock.wallMs() });
       else if (this.#isGone(datacenter, former)) this.#forget(datacenter);
     }
-    if (clock.nowMs() >= this.#savedAtMs + SAVE_INTERVAL_MS) this.#save();
+    if (clock.nowMs() >= this.#nextSaveAtMs) this.#save();
   }
 
   async stop(): Promise<void> {
@@ -134,7 +136,6 @@ export class ServiceNames {
     const { dataDirectory, clock, logger } = this.#options;
     if (!this.#isChanged || dataDirectory === undefined) return;
     this.#isChanged = false;
-    this.#savedAtMs = clock.nowMs();
     // Each datacenter gets an equal share, so that a large one leaves room for the others.
     const share = NAMES_LENGTH_MAX / this.#remembered.size;
     const all = Array.from(this.#remembered, ([datacenter, { via, lostAtWallMs, names }]) => {
@@ -148,10 +149,12 @@ export class ServiceNames {
       return { datacenter, via, lostAtWallMs, services } satisfies Stored;
     });
     const bytes = Buffer.from(JSON.stringify(all));
+    this.#nextSaveAtMs = clock.nowMs() + Math.min(PAUSE_MS_MAX, bytes.length / SAVED_BYTES_PER_MS);
     this.#writer
       ?.replace({ path: `${dataDirectory.path}/${NAME}`, bytes, after: [] })
       .catch((error: unknown) => {
         this.#isChanged = true;
+        this.#nextSaveAtMs = clock.nowMs() + PAUSE_MS_MAX;
         logger.warn('a restart will not know the service names of other datacenters', { error });
       });
   }
