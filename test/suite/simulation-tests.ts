@@ -3,7 +3,6 @@
  * so none may wait with a limit in real time, or run a built program.
  */
 export const SIMULATION_TESTS: readonly string[] = [
-  'packages/agent/src/features/data/mirrors/mirrors.test.ts',
   'packages/agent/src/testing/simulated-federation.test.ts',
   'packages/agent/test/{follower-reads,promotion,regions,sim}/*.test.ts',
   'packages/agent/test/campaign/campaign.test.ts',
