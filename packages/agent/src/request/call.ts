@@ -353,7 +353,7 @@ export class Answer {
       if (isMalformed(value)) {
         throw new RequestError(
           'INTERNAL',
-          `malformed answer of ${this.#endpoint.name}: ${value.reason}`,
+          `malformed answer of ${this.#endpoint.name}: ${value.reason}; check the server's log and release`,
         );
       }
       this.#value = value;

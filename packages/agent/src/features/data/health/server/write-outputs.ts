@@ -26,7 +26,10 @@ export async function writeOutputs(
   caller: Pick<RequestCaller, 'neighbour' | 'permissionsOf'>,
 ): Promise<readonly string[]> {
   if (caller.neighbour !== undefined)
-    throw new RequestError('INVALID', 'only agents of this datacenter send outputs of checks');
+    throw new RequestError(
+      'INVALID',
+      'outputs of checks from another datacenter are refused; send them to a server in the same datacenter as the agent',
+    );
   if (request.outputs.length > OUTPUT_COUNT_MAX)
     throw new RequestError('TOO_LARGE', `a request has at most ${OUTPUT_COUNT_MAX} outputs`);
   const bytes = healthCheckOutputs.request.encode(request).length;
