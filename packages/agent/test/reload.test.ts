@@ -69,7 +69,7 @@ test('a reload applies the log level, node metadata, limits and services, and na
     await config(`node_meta { rack = "2" } limits { kv_max_value_size = 3 } log_level = "info"
       service { name = "web" } ports { http = 9500 } domain = "other"`),
   );
-  expect(lines.filter((line) => /reloaded|next start/.test(line))).toEqual([
+  expect(lines.filter((line) => /reloaded|after a restart/.test(line))).toEqual([
     expect.stringContaining(
       'configuration reloaded: changed="node_meta, limits.kv_max_value_size, services, log_level"',
     ),
