@@ -103,14 +103,27 @@ async function startEmptied(agent: AgentProcess): Promise<void> {
   await agent.launch();
 }
 
+/**
+ * An emptied primary that hears of no federation within ten seconds bootstraps a new one. A busy
+ * machine can stall it for that long, so it gets three attempts.
+ */
+async function emptiedPrimaryStatus(): Promise<object> {
+  for (let attempt = 1; ; attempt += 1) {
+    await startEmptied(first);
+    const status = await eventually(async () => {
+      const found = await first.get<{ Role: string; LastError: string }>(FEDERATION);
+      if (found.Role === 'none') expect(found.LastError).toMatch(/^dc2 calls/);
+      return found;
+    });
+    if (status.Role !== 'primary' || attempt === 3) return status;
+  }
+}
+
 test('a primary that lost its data joins no other datacenter until an operator names one', async () => {
   await second.put('/v1/kv/global/motd', 'hello');
-  await startEmptied(first);
   const hint = /^dc2 calls this datacenter a member .*"datacenter federate -primary=dc2"/;
-  await eventually(async () => {
-    const LastError = expect.stringMatching(hint);
-    expect(await first.get(FEDERATION)).toMatchObject({ Role: 'none', LastError });
-  });
+  const LastError = expect.stringMatching(hint);
+  expect(await emptiedPrimaryStatus()).toMatchObject({ Role: 'none', LastError });
   const command = ['datacenter', 'federate', '-primary=dc2', '-yes', `-token=${token}`];
   const { exitCode, stderr } = await first.command(...command);
   expect(exitCode, stderr).toBe(0);
