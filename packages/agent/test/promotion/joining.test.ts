@@ -36,7 +36,7 @@ test('locks, writes and certificates wait for the join, and explain says why', (
     expect((await dc2.ask('GET agent/connect/ca/leaf/web')).text).toContain('has yet to join');
     await dc2.ok('PUT kv/local', 'x');
     expect(await causesAt(dc2)).toMatchObject({
-      'not-federated': expect.stringMatching(/dc1.*no federation/),
+      'not-federated': expect.stringMatching(/dc1.*not bootstrapped a federation/),
     });
 
     await dc1.ok('PUT operator/federation/found');
