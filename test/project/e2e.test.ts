@@ -47,7 +47,7 @@ test('an unknown name fails, and leads to the list', () => {
 });
 
 test('CI or the nightly job runs every end-to-end test', () => {
-  const jobs = readText('.ci/run') + readText('.github/workflows/nightly.yml');
+  const jobs = readText('.ci/run') + readText('test/suite/long/list.mjs');
   const run = jobs.match(/(?<=e2e -- |node test\/e2e\/|--config test\/suite\/)[\w-]+/g);
   expect([...new Set(run)].sort()).toEqual(names);
 });

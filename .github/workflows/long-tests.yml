@@ -1,0 +1,37 @@
+# Runs the tests of test/suite/long/list.mjs on one version of Node.
+name: long tests
+on:
+  workflow_call:
+    inputs:
+      node: { description: The major version of Node., type: number, required: true }
+permissions: { contents: read }
+jobs:
+  list:
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    outputs:
+      tests: ${{ steps.list.outputs.tests }}
+    steps:
+      - uses: actions/checkout@v7
+      - id: list
+        run: |
+          tests=$(node test/suite/long/main.mjs --json)
+          echo "tests=$tests" >>"$GITHUB_OUTPUT"
+  # Each test is a job of its own, so that one failure hides no other.
+  test:
+    name: ${{ matrix.test.command }}
+    needs: list
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        test: ${{ fromJSON(needs.list.outputs.tests) }}
+    steps:
+      - uses: actions/checkout@v7
+        with: { fetch-depth: 0 }
+      - uses: ./.github/actions/linux
+        with: { node: "${{ inputs.node }}" }
+      - run: node tools/prepare-tests.mjs
+      # sudo looks for a program in its own path, which lacks this Node. So `env` looks for it.
+      - run: .ci/without-skips ${{ matrix.test.needsRoot && 'sudo' || '' }} env "PATH=$PATH" ${{ matrix.test.command }}
