@@ -166,6 +166,7 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   // A caller that knows a token's secret may read the rights of that token.
   'ACL.TokenSelf': anybody,
   'ACL.TokenRights': anybody,
+  'ACL.RemoteRights': anybody,
   'ACL.Authorize': anybody,
   'ACL.AuthMethodRead': aclRead,
   'ACL.AuthMethodList': aclRead,

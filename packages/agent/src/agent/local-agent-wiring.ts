@@ -9,6 +9,7 @@ import { createAgentControl } from '../control/agent-control.js';
 import type { PersistedTokens } from '../control/agent-tokens.js';
 import { takeEvents } from '../control/event-intake.js';
 import type { LiveConfig } from '../control/live-config.js';
+import { rightsSource } from '../features/access/acl/agent/rights-watch.js';
 import type { ServedLeaves } from '../features/mesh/authority/leaves/served-leaves.js';
 import type { AgentControl, LocalAgent } from '../features/operations/agent/local-agent.js';
 import { RecentEvents } from '../features/operations/events/recent-events.js';
@@ -71,6 +72,10 @@ export function createLocalAgent(
     sidecars: parts.sidecars,
     enrolmentRefusal: parts.enrolmentRefusal,
     conditions: context.conditions,
+    rights:
+      config.acl.isEnabled === true
+        ? rightsSource({ requester, clock: context.clock, datacenter: config.datacenter })
+        : undefined,
     dns: createDnsTrial(context, requester),
   };
 }

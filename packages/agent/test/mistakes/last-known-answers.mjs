@@ -45,6 +45,13 @@ export const mistakes = [
     test,
   },
   {
+    name: 'old answers outlast a lost permission',
+    file: 'features/access/acl/agent/rights-watch.ts',
+    text: 'former.length === 0',
+    replacement: 'true',
+    test: 'src/features/access/acl/agent/rights-watch.test.ts',
+  },
+  {
     name: 'a removed answer stays on the disk until the next save',
     file: `${folder}/result-store.ts`,
     text: 'if (removal(this.#saved)) this.#write();',

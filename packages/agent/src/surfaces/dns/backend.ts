@@ -16,6 +16,8 @@ export interface DnsInstance {
   /** An IP address or a host name; empty: use the node's address. */
   readonly address: string;
   readonly port: number;
+  /** The name under which it is registered. A resolver may lead to it from another one. */
+  readonly service?: string;
   /** If the instance is a proxy, its own service name. */
   readonly proxyName?: string | undefined;
   readonly weights: { readonly passing: number; readonly warning: number };
@@ -35,6 +37,8 @@ export interface DnsQueryResult {
   readonly instances: readonly DnsInstance[];
   /** The TTL of the query; undefined: it has none. */
   readonly ttlMs: number | undefined;
+  /** True if the query is known to have no token of its own. */
+  readonly usesCallerToken?: boolean | undefined;
 }
 
 /** The node or service with a given address. */

@@ -188,10 +188,11 @@ class CatalogBackend implements DnsBackend {
         },
         this.#asking(datacenter),
       );
-      const { service = '', dnsTtl = '' } = pieces[0]?.outcome ?? {};
+      const { service = '', dnsTtl = '', usesCallerToken } = pieces[0]?.outcome ?? {};
       requireAnswered(pieces[0]?.outcome, onSilence);
       return found({
         service,
+        usesCallerToken,
         instances: pieces
           .flatMap(({ instances }) => instances)
           .map((health) => this.#instanceOf(health, family)),
@@ -347,6 +348,7 @@ class CatalogBackend implements DnsBackend {
       node: this.#nodeOf(node, family, view),
       address,
       port,
+      service: service.service,
       proxyName: service.kind === CONNECT_PROXY ? service.service : undefined,
       weights: service.weights,
       status: worstOf(checks),

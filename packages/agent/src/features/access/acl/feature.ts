@@ -19,6 +19,7 @@ import { importPolicy, importRole, importToken } from './import-commands.js';
 import { tokensOf } from './lookup.js';
 import { bootstrapWrite, builtInsWrite, reapingWrite } from './own-writes.js';
 import { createPolicy, deletePolicy, updatePolicy } from './policy-commands.js';
+import { remoteRights } from './remote-rights.js';
 import { createRole, deleteRole, updateRole } from './role-commands.js';
 import { aclRoutes } from './routes.js';
 import { aclServer } from './server/acl-server.js';
@@ -77,6 +78,7 @@ export const acl: Feature = defineFeature({
     tokenSelf,
     tokenExpansion,
     tokenRights,
+    remoteRights,
     tokenChanges,
     waitingChanges,
     tokenList,

@@ -103,6 +103,8 @@ export interface QueryOutcome {
   readonly isIncomplete?: boolean;
   /** If no instance was found, the datacenters of the failover that gave no answer. */
   readonly unreachable?: readonly string[];
+  /** Whether the caller's token has read the instances, and not one of the query. Older servers do not say. */
+  readonly usesCallerToken?: boolean;
 }
 
 /** A part of the answer: the first part contains the outcome, each further one some instances. */
@@ -127,6 +129,7 @@ export const queryPiecesCodec: Codec<readonly QueryPiece[]> = listCodec(
         isTrimmed: flag(8),
         isIncomplete: maybe(flag(9)),
         unreachable: maybe(texts(10)),
+        usesCallerToken: maybe(flag(11)),
       }),
     ),
     instances: nested(2, serviceHealthCodec),

@@ -1,5 +1,6 @@
 import type { SerfMember } from '@konsul/serf';
 import type { AclTokenSettings } from '../../../config/access-settings.js';
+import type { RightsSource } from '../../../kit/http/cached-rights.js';
 import type { AgentAuthorizer } from '../../../request/authorizer.js';
 import type { LogBuffer } from '../../../telemetry/log-buffer.js';
 import type { CumulativeSummary, IntervalSummary } from '../../../telemetry/metrics-sink.js';
@@ -108,6 +109,8 @@ export interface AgentTokens {
 
 /** The data and functions of this agent that are available without the servers. */
 export interface LocalAgent extends ExplainingAgent {
+  /** Tells `?cached` of revocations. Absent without access control. */
+  readonly rights?: RightsSource | undefined;
   readonly services: LocalServices;
   readonly control: AgentControl;
   /** User events that this agent received. */

@@ -27,6 +27,8 @@ export interface Result {
   readonly service?: string | undefined;
   /** The TTL of a prepared query. */
   readonly ttlMs?: number | undefined;
+  /** True if a prepared query is known to have no token of its own. */
+  readonly usesCallerToken?: boolean | undefined;
 }
 
 export type Outcome = DnsOutcome<Result>;
@@ -81,7 +83,7 @@ export async function ask(
     case 'query':
       return mapped(
         await backend.preparedQuery({ query: name, clientAddress, onSilence, ...place }),
-        ({ instances, service, ttlMs }) => ({ items: instances, service, ttlMs }),
+        ({ instances, ...rest }) => ({ items: instances, ...rest }),
       );
     case 'pointer':
       return mapped(await backend.pointer({ address: name }), (one) => ({ items: [one] }));

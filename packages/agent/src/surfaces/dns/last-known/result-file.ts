@@ -5,6 +5,7 @@ import type { DataDirectory } from '../../../config/data-directory.js';
 import { FileWriter } from '../../../config/file-writer.js';
 import type { PartCondition } from '../../../telemetry/conditions.js';
 import type { Question, Result } from './question.js';
+import type { SavedRights } from './result-rights.js';
 import { type KnownResult, TABLE_WEIGHT_MAX } from './result-table.js';
 
 export const RESULT_FILE = 'dns-answers.json';
@@ -22,6 +23,7 @@ export interface FileContent {
   /** The least valuable result comes first. */
   readonly known: readonly KnownResult[];
   readonly expiry: TokenExpiry | undefined;
+  readonly rights?: SavedRights | undefined;
 }
 
 /** Times count back from `savedAtWallMs`, so only a step of the clock between two runs changes them. */
@@ -31,6 +33,7 @@ interface Stored {
   readonly format: number;
   readonly savedAtWallMs: number;
   readonly expiry?: TokenExpiry;
+  readonly rights?: SavedRights;
   readonly rows: readonly Row[];
 }
 
@@ -70,7 +73,7 @@ export class ResultFile {
       const text = Buffer.from(await directory.disk.readFile(this.#path)).toString();
       const body = text.slice(text.indexOf('\n') + 1, -1);
       if (text !== framed(body)) throw new Error('its checksum is wrong');
-      const { format, savedAtWallMs, expiry, rows } = JSON.parse(body) as Stored;
+      const { format, savedAtWallMs, expiry, rights, rows } = JSON.parse(body) as Stored;
       if (format !== FORMAT) throw new Error(`it has the format ${format}, not ${FORMAT}`);
       // A clock that was set back makes no answer younger than it was.
       const savedAtMs = clock.nowMs() - Math.max(0, clock.wallMs() - savedAtWallMs);
@@ -82,7 +85,7 @@ export class ResultFile {
         firstUsedAtMs: savedAtMs - firstUseMs,
         usedAtMs: savedAtMs - idleMs,
       }));
-      return { known, expiry };
+      return { known, expiry, rights };
     } catch (error) {
       logger.warn('the last known DNS answers cannot be read', { file: this.#path, error });
       return { known: [], expiry: undefined };
@@ -122,11 +125,12 @@ export class ResultFile {
     return this.#writer.replace({ path: this.#path, bytes, after: [] });
   }
 
-  #encode({ known, expiry }: FileContent): Uint8Array {
+  #encode({ known, expiry, rights }: FileContent): Uint8Array {
     const { clock } = this.#options;
     const nowMs = clock.nowMs();
     const rows: string[] = [];
-    let byteCount = FRAME_BYTES;
+    const head = JSON.stringify({ format: FORMAT, savedAtWallMs: clock.wallMs(), expiry, rights });
+    let byteCount = FRAME_BYTES + Buffer.byteLength(head);
     for (const one of [...known].reverse()) {
       const result = this.#texts.get(one.result) ?? JSON.stringify(one.result);
       this.#texts.set(one.result, result);
@@ -138,7 +142,6 @@ export class ResultFile {
       if (byteCount > TABLE_WEIGHT_MAX) break;
       rows.push(row);
     }
-    const head = JSON.stringify({ format: FORMAT, savedAtWallMs: clock.wallMs(), expiry });
     return Buffer.from(framed(`${head.slice(0, -1)},"rows":[\n${rows.reverse().join(',\n')}]}`));
   }
 }

@@ -15,6 +15,7 @@ import {
   type Result,
 } from './question.js';
 import type { ResultFile } from './result-file.js';
+import { ResultRights } from './result-rights.js';
 import { ResultStore } from './result-store.js';
 import type { Entry, ResultTable } from './result-table.js';
 import type { KeepingRules } from './rules.js';
@@ -49,6 +50,7 @@ export class ResultKeeper {
   readonly #options: ResultKeeperOptions;
   readonly #store: ResultStore;
   readonly #watch: WithdrawalWatch;
+  readonly #rights: ResultRights;
   readonly #flights = new Map<string, Flight>();
   #clearCount = 0;
   #cancelTick: Cancel | undefined;
@@ -58,6 +60,14 @@ export class ResultKeeper {
     this.#options = options;
     const { rules } = options;
     this.#store = new ResultStore({ ...options, ageMsMax: () => rules.ageMsMax });
+    this.#rights = new ResultRights({
+      ...options,
+      saved: () => this.#store.rights,
+      onChanged: (rights) => {
+        this.#store.rights = rights;
+        this.#removeAll((item, entry) => this.#rights.isRevoked(item, entry));
+      },
+    });
     this.#watch = new WithdrawalWatch({
       ...options,
       token: () => rules.token,
@@ -73,17 +83,23 @@ export class ResultKeeper {
     await this.#store.load();
     if (!this.#options.rules.isOn) this.clear();
     else if (this.#store.table.size > 0) this.#maintain([]);
+    for (const entry of this.#store.table.entries()) {
+      if (!this.#isStopped && entry.binding === this.#options.rules.binding)
+        this.#rights.cover(entry);
+    }
   }
 
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#cancelTick?.();
     this.#watch.stop();
+    this.#rights.stop();
     await this.#store.close();
   }
 
   clear(): void {
     this.#clearCount += 1;
+    this.#rights.stop();
     this.#removeAll(() => true);
   }
 
@@ -147,18 +163,24 @@ export class ResultKeeper {
     };
   }
 
-  #usablePart({ kind }: Question, result: Result): Result | undefined {
+  #usablePart(question: Question, result: Result): Result | undefined {
+    const { kind } = question;
     const { rules, rng } = this.#options;
     // A prepared query has chosen its instances itself.
     const items = result.items.filter(
       (item) =>
         (kind !== 'service' || rules.isUsable(item as DnsInstance)) &&
-        !this.#isForbidden(item, result),
+        !this.#isForbidden(item, result) &&
+        !this.#rights.isRevoked(item, { question, result }),
     );
     if (items.length === 0) return undefined;
     const isLong = kind === 'service' && items.length > UNSHUFFLED_COUNT_MAX;
-    const { service } = result;
-    return { service, items: isLong ? [...byRank(rng, items as DnsInstance[])] : items };
+    const { service, usesCallerToken } = result;
+    return {
+      service,
+      usesCallerToken,
+      items: isLong ? [...byRank(rng, items as DnsInstance[])] : items,
+    };
   }
 
   #keep(question: Question, result: Result, confirmedAtMs: number): void {
@@ -172,6 +194,7 @@ export class ResultKeeper {
       const kept = table.get(question);
       doubt(table.related(question).filter((entry) => entry !== kept));
     }
+    this.#rights.cover(known);
     this.#maintain(this.#placesOf(result));
   }
 

@@ -1,6 +1,7 @@
 import type { Clock } from '@konsul/runtime';
 import { type Item, identityOf } from './question.js';
 import type { ResultFile, TokenExpiry } from './result-file.js';
+import type { SavedRights } from './result-rights.js';
 import { type KnownResult, ResultTable } from './result-table.js';
 
 /** Additions wait this long for further ones. */
@@ -28,6 +29,7 @@ export class ResultStore {
   #table: ResultTable;
   #saved: ResultTable;
   #expiry: TokenExpiry | undefined;
+  #rights: SavedRights | undefined;
   #savedAtMs = -Infinity;
   #dueAtMs = Infinity;
 
@@ -51,6 +53,15 @@ export class ResultStore {
     if (expiry.wallMs > 0) this.#write();
   }
 
+  get rights(): SavedRights | undefined {
+    return this.#rights;
+  }
+
+  set rights(rights: SavedRights) {
+    this.#rights = rights;
+    this.#saveAfter(GATHER_MS);
+  }
+
   async load(): Promise<void> {
     const { file, datacenter } = this.#options;
     const content = await file?.read();
@@ -58,6 +69,7 @@ export class ResultStore {
     this.#table = new ResultTable(datacenter, content.known);
     this.#saved = new ResultTable(datacenter, content.known);
     this.#expiry = content.expiry;
+    this.#rights = content.rights;
     if (this.#table.size === 0) this.#write();
   }
 
@@ -112,6 +124,10 @@ export class ResultStore {
   }
 
   #write(): void {
-    this.#options.file?.write(() => ({ known: this.#saved.entries(), expiry: this.#expiry }));
+    this.#options.file?.write(() => ({
+      known: this.#saved.entries(),
+      expiry: this.#expiry,
+      rights: this.#rights,
+    }));
   }
 }

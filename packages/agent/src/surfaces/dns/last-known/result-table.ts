@@ -172,8 +172,8 @@ export class ResultTable {
   }
 }
 
-function withItems({ service, ttlMs }: Result, items: readonly Item[]): Result {
-  return { service, ttlMs, items };
+function withItems({ service, ttlMs, usesCallerToken }: Result, items: readonly Item[]): Result {
+  return { service, ttlMs, usesCallerToken, items };
 }
 
 function subjectOf({ question, result: { service } }: Entry): string {

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { AgentConfig } from '../../../config/agent-config.js';
 import { OUTAGE_CACHE_MS } from '../../../config/network-settings.js';
-import { dnsTokenOf } from '../../../config/own-tokens.js';
+import { dnsTokenOf, foreignDnsTokenOf } from '../../../config/own-tokens.js';
 import { rightsTtlMs } from '../../../features/access/acl/known-tokens.js';
 import type { DnsInstance } from '../backend.js';
 import { isUsable } from '../resolver.js';
@@ -34,6 +34,11 @@ export class KeepingRules {
 
   get token(): string {
     return dnsTokenOf(this.#config);
+  }
+
+  /** The token that replaces the DNS token in another datacenter, if one was given for it. */
+  tokenFor(datacenter: string): string | undefined {
+    return foreignDnsTokenOf(this.#config, datacenter);
   }
 
   /** The hash of the tokens and settings that a result depends on. */

@@ -86,6 +86,7 @@ export class QueryRunner {
       isLeaderKnown: own.isLeaderKnown,
       consistency: own.consistency,
       isTrimmed,
+      usesCallerToken: tenant !== undefined || query.token === '',
       isIncomplete: told?.isIncomplete === true,
       ...(told && { unreachable: told.unreachable }),
     };
