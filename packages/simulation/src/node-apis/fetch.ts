@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import { dispatch, isSupported } from './dispatch.js';
 import type { Dispatch, Handler } from './dispatch-handler.js';
 import { realGlobal } from './internals.js';
@@ -26,6 +27,7 @@ export function patchFetch(patches: Patches): void {
     timerOwner ??= node;
     noteUse(timerOwner, 'a timer');
   });
+  patches.observe('undici:client:connected', closeWithWorld);
   // Node creates the dispatcher at the first use of such a class.
   new Headers().has('date');
   const keys = [1, 2].map((version) => Symbol.for(`undici.globalDispatcher.${version}`));
@@ -35,6 +37,22 @@ export function patchFetch(patches: Patches): void {
       isSupported(wanted) ? dispatch(node, wanted, handler) : real(wanted, handler),
     );
   }
+}
+
+/**
+ * The sockets of a closed world call no listeners. A pool of undici can outlive the world, and would send
+ * the next world's requests to such a socket. So its own listeners, which are those of this moment, are called.
+ */
+function closeWithWorld(node: NodeProcess, { socket }: { readonly socket: Socket }): void {
+  if (node.hasOwnModules) return;
+  const ofPool = new Set(socket.listeners('close'));
+  const cleanup = (): void => {
+    // The pool removes its listeners from a socket that it hands over, as to a WebSocket.
+    for (const listener of socket.listeners('close'))
+      if (ofPool.has(listener)) listener.call(socket, false);
+  };
+  node.cleanups.add(cleanup);
+  socket.once('close', () => node.cleanups.delete(cleanup));
 }
 
 /** Whether a dispatcher is undici's `Agent`, without options and interceptors. */

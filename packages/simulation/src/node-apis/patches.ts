@@ -71,11 +71,11 @@ export class Patches {
   }
 
   /** Listens to a channel of `node:diagnostics_channel` inside nodes. */
-  observe(name: string, listener: (node: NodeProcess) => void): void {
+  observe(name: string, listener: (node: NodeProcess, message: never) => void): void {
     const observed = channel(name);
-    const onMessage = (): void => {
+    const onMessage = (message: unknown): void => {
       const node = currentProcess();
-      if (node !== undefined) listener(node);
+      if (node !== undefined) listener(node, message as never);
     };
     observed.subscribe(onMessage);
     this.#undos.push(() => observed.unsubscribe(onMessage));

@@ -53,3 +53,27 @@ test('a RetryAgent repeats a request, and warns when a later world shares undici
   expectWarning('node a used a timer of node a of an earlier world');
   expect(await run()).toEqual([200, 2]);
 });
+
+test.each([
+  ['an idle connection', {}, false],
+  ['its only connection idle', { connections: 1 }, false],
+  ['a request on its only connection', { connections: 1 }, true],
+])(
+  'a shared Agent works in the next world after one has closed with %s',
+  async (_, options, stalls) => {
+    const { reset } = createRequire(import.meta.url)('undici/lib/util/timers');
+    reset();
+    onTestFinished(reset);
+    expectWarning('node a used a timer of node a of an earlier world');
+    const dispatcher = new undici.Agent(options);
+    const get = async (url: string): Promise<string> =>
+      (await undici.fetch(url, { dispatcher })).text();
+    for (let count = 0; count < 4; count += 1) {
+      const world = openWorld(({ url }, response) => url === '/' && response.end('ok'));
+      expect(await call(world, 'a', () => get('http://server'))).toBe('ok');
+      if (stalls) world.runIn('a', () => void get('http://server/stall'));
+      await world.runAsync(100);
+      await world.close();
+    }
+  },
+);
