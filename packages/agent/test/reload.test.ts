@@ -214,7 +214,7 @@ describe('certificates', () => {
     const web = 'service { name = "web" }';
     const withInvalidService = async (): Promise<AgentConfig> => {
       const next = await config(files());
-      const services = [{ name: 'web', address: '0.0.0.0' }];
+      const services = [{ name: 'web', weights: { passing: 0 } }];
       return { ...next, settings: { ...next.settings, services } };
     };
     const withForeignKey = async (listener: 'https' | 'internalRpc'): Promise<AgentConfig> => {

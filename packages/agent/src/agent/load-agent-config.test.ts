@@ -341,22 +341,14 @@ describe('the networks in which members may be', () => {
 describe('services and checks are tested by the rules that the agent applies to the API', () => {
   test.each([
     [
-      'service { name = "a" address = "0.0.0.0" }',
-      `service "a": Invalid service address: nobody can call 0.0.0.0 or ::, and Consul's catalog refuses them, too; leave the address out to use that of the node`,
+      'service { name = "a" port = 1 connect { sidecar_service { address = "0.0.0.0" } } }',
+      `service "a-sidecar-proxy": Invalid service address: nobody can call 0.0.0.0 or ::, and Consul's catalog refuses them, too; leave the address out to use that of the node`,
     ],
     [
       'service { name = "a" datacenter = "dc9" }',
       'service "a": belongs to the datacenter of this agent, "dc1", not to "dc9"',
     ],
     ['service { name = "a" failover { targets = 3 } }', 'service "a": Failover needs a Datacenter'],
-    [
-      'check { name = "c" tcp = "localhost" interval = "1s" }',
-      'check "c": Invalid check: TCP must be host:port with a port of 1 to 65535, got "localhost"',
-    ],
-    [
-      'check { name = "c" http = "http://a" docker_container_id = "x" interval = "1s" }',
-      'check "c": Invalid check: DockerContainerID needs Args, the program to run in the container',
-    ],
     [
       'check { name = "x" args = ["a"] interval = "1s" }',
       "check \"x\": Scripts are disabled on this agent; to enable, configure 'enable_script_checks' or 'enable_local_script_checks' to true",

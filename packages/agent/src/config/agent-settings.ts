@@ -164,8 +164,13 @@ export const poolFields = {
   retryMax: [
     'count',
     'Number of failed attempts of `retry_join` after which the agent exits; with 0 it never gives up. The quick retries at the start, with pauses shorter than `retry_interval`, do not count.',
+    { isLenient: true, readsNegativeAsZero: true },
   ],
-  retryMaxWan: ['count', 'The same for `retry_join_wan`.'],
+  retryMaxWan: [
+    'count',
+    'The same for `retry_join_wan`.',
+    { isLenient: true, readsNegativeAsZero: true },
+  ],
   rejoinAfterLeave: [
     'flag',
     'After a restart, contact the members that the agent knew before, even if it had left the cluster.',
@@ -324,6 +329,7 @@ export const machineFields = {
   logRotateBytes: [
     'count',
     'Length at which the log file is renamed, with the time in its name, and a new one begun; 0: no limit.',
+    { isLenient: true, readsNegativeAsZero: true },
   ],
   logRotateDurationMs: [
     'duration',

@@ -32,7 +32,6 @@ export function crossCheck(settings: AgentSettings, findings: Findings): void {
   checkFailover(settings, findings);
   checkLimits(settings, findings);
   checkAutopilot(settings, findings);
-  checkDefinitions(settings, findings);
   checkXds(settings, findings);
 }
 
@@ -163,8 +162,8 @@ function checkHosts({ http }: AgentSettings, findings: Findings): void {
 function checkTelemetry({ telemetry }: AgentSettings, findings: Findings): void {
   for (const filter of telemetry.prefixFilter) {
     if (!/^[+-]./.test(filter)) {
-      const text = `must hold names that begin with + or -, got ${JSON.stringify(filter)}`;
-      findings.problem('telemetry', 'telemetry.prefix_filter', text);
+      const text = `${JSON.stringify(filter)} is ignored, because it is no name after + or -`;
+      findings.warning('telemetry', 'telemetry.prefix_filter', text);
     }
   }
   const { otlpEndpoint } = telemetry;
@@ -256,15 +255,4 @@ function checkLimits({ limits }: AgentSettings, findings: Findings): void {
   if (limits.kvMaxValueBytes <= LOG_ENTRY_BYTES_MAX) return;
   const text = `has no effect above ${LOG_ENTRY_BYTES_MAX}, the largest entry of the log`;
   findings.warning('limits', 'limits.kv_max_value_size', text);
-}
-
-function checkDefinitions(settings: AgentSettings, findings: Findings): void {
-  const ids = new Set<string>();
-  for (const [index, service] of settings.services.entries()) {
-    const id = service.id ?? service.name;
-    if (ids.has(id)) {
-      findings.problem('services', `services[${index}].id`, `"${id}" is given more than once`);
-    }
-    ids.add(id);
-  }
 }

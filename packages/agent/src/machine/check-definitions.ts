@@ -6,7 +6,8 @@ import type { Findings } from '../config/findings.js';
 import { CONNECT_PROXY } from '../features/data/catalog/mesh.js';
 import type { ServiceDefinition } from '../features/data/catalog/model.js';
 import { agentServiceView } from '../features/data/catalog/service-view.js';
-import { configuredChecks, configuredServices, isServersOwn } from './definitions.js';
+import { targetProblem } from './checks/probe-target.js';
+import { configuredChecks, configuredServices, reasonToLeaveOut } from './definitions.js';
 import { RecordMaker } from './record-maker.js';
 import type { CheckRecord } from './records.js';
 import { WILDCARD_ADDRESS } from './registration-rules.js';
@@ -29,10 +30,14 @@ export function checkDefinitions(config: AgentConfig, findings: Findings): void 
   );
   for (const registration of configuredServices(config)) {
     const { service } = registration;
-    serviceIds.add(service.id);
     noteIgnoredSettings(service, config, findings);
     const sidecar = portlessSidecars.has(service.id) ? service : undefined;
     const subject = `service ${JSON.stringify(service.service)}`;
+    if (serviceIds.has(service.id)) {
+      const text = `the id ${JSON.stringify(service.id)} is given more than once; the last definition counts, and keeps the earlier checks that it does not replace`;
+      findings.warning('services', subject, text);
+    }
+    serviceIds.add(service.id);
     const dnsWarning = serviceDnsWarning(service.service, service.tags);
     if (dnsWarning) findings.warning('services', subject, dnsWarning);
     const notice = sidecar && sidecarPortNotice(sidecar.port, config.ports);
@@ -42,9 +47,14 @@ export function checkDefinitions(config: AgentConfig, findings: Findings): void 
     if (typeof records === 'string') findings.problem('services', subject, withFix(records));
     else checks.push(...records.checks);
   }
-  for (const { name } of config.services.filter(isServersOwn)) {
-    const text = 'is left out, because servers register it themselves';
-    findings.warning('services', `service ${JSON.stringify(name)}`, text);
+  for (const service of config.services) {
+    const reason = reasonToLeaveOut(service);
+    if (reason === undefined) continue;
+    findings.warning(
+      'services',
+      `service ${JSON.stringify(service.name)}`,
+      `is left out, because ${reason}`,
+    );
   }
   for (const { name, datacenter = config.datacenter } of config.services) {
     if (datacenter.toLowerCase() === config.datacenter) continue;
@@ -64,6 +74,7 @@ export function checkDefinitions(config: AgentConfig, findings: Findings): void 
     const text = `waits until service ${JSON.stringify(serviceId)} is registered, which no file does`;
     findings.warning('checks', subject, text);
   }
+  noteFaultyChecks(config, checks, findings);
   for (const text of collisionNotices(checks)) findings.warning('checks', 'checks', text);
   noteUnusedValues(
     'services',
@@ -71,6 +82,30 @@ export function checkDefinitions(config: AgentConfig, findings: Findings): void 
     findings,
   );
   noteUnusedValues('checks', config.checks, findings);
+}
+
+/** The API refuses these checks. Consul starts with them in a file. */
+function noteFaultyChecks(
+  config: AgentConfig,
+  records: readonly CheckRecord[],
+  findings: Findings,
+): void {
+  for (const { id, name } of config.checks) {
+    if (name === undefined)
+      findings.warning('checks', `check ${JSON.stringify(id)}`, 'has no name, so its id is used');
+  }
+  for (const { registration: check } of records) {
+    const warn = (text: string): void =>
+      findings.warning(
+        check.serviceId ? 'services' : 'checks',
+        `check ${JSON.stringify(check.id)}`,
+        text,
+      );
+    const problem = targetProblem(check);
+    if (problem !== undefined) warn(`will always fail: ${problem}`);
+    if (check.dockerContainerId !== undefined && check.args === undefined)
+      warn('has a docker_container_id, which has no effect without args');
+  }
 }
 
 /** Only warns, because any other proxy may read the registration. */

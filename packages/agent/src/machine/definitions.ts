@@ -23,6 +23,7 @@ import { portsOf } from '../features/data/catalog/named-ports.js';
 import { proxyBody } from '../features/data/catalog/proxy-body.js';
 import { SERVER_SERVICE } from '../features/data/catalog/reserved-names.js';
 import { CONSUL_VERSION, VERSION } from '../version.js';
+import { addressProblem } from './registration-rules.js';
 import { type SidecarPorts, withSidecar } from './sidecar.js';
 
 /** The settings that define services and checks. */
@@ -37,14 +38,21 @@ export type ReloadedDefinitions = ConfiguredDefinitions & Pick<AgentConfig, 'nod
  * Whether a service is `consul`, the service that servers register for themselves. A definition of
  * `consul` in a configuration file means that same service.
  */
-export function isServersOwn({ id, name }: Pick<ConfiguredService, 'id' | 'name'>): boolean {
+function isServersOwn({ id, name }: Pick<ConfiguredService, 'id' | 'name'>): boolean {
   return [id, name].some((text) => text?.toLowerCase() === SERVER_SERVICE);
+}
+
+/** Returns why a service of the configuration is not registered, although the agent starts. */
+export function reasonToLeaveOut(service: ConfiguredService): string | undefined {
+  if (isServersOwn(service)) return 'servers register it themselves';
+  if (addressProblem(serviceOf(service)) === undefined) return undefined;
+  return 'each of its addresses must be a host name, or an IP address other than 0.0.0.0 and ::; without an address, it has that of the node';
 }
 
 /** The registrations made from the configuration's `service` blocks. */
 export function configuredServices(config: ConfiguredDefinitions): ServiceRegistration[] {
   const fallbackToken = config.acl.tokens.configFileServiceRegistration ?? '';
-  const services = config.services.filter((service) => !isServersOwn(service));
+  const services = config.services.filter((service) => reasonToLeaveOut(service) === undefined);
   const placed = new Map<string, ServiceDefinition>();
   return services.flatMap((service) => {
     const { connect } = service;
@@ -68,7 +76,7 @@ export function configuredChecks(
 ): { readonly check: CheckRegistration; readonly token: string }[] {
   const fallbackToken = config.acl.tokens.configFileServiceRegistration ?? '';
   return config.checks.map((check) => ({
-    check,
+    check: { name: check.id ?? '', ...check },
     // Give a node check no fallback token. With an empty token, the agent uses its own, which has
     // rights on the node.
     token: check.token ?? ((check.serviceId ?? '') === '' ? '' : fallbackToken),

@@ -143,7 +143,18 @@ function configuredRecords(config: ConfiguredDefinitions, maker: RecordMaker): C
     if (typeof record !== 'string') return record;
     throw invalid(`check "${check.name ?? check.id ?? ''}"`, record);
   });
-  return { services, checks };
+  return { services: lastDefinitions(services), checks };
+}
+
+/** As in Consul, the last definition of a service counts, and keeps the earlier checks with other ids. */
+function lastDefinitions(all: readonly ServiceRecords[]): readonly ServiceRecords[] {
+  const byId = new Map<string, ServiceRecords>();
+  for (const { service, checks } of all) {
+    const keys = new Set(checks.map(keyOf));
+    const kept = byId.get(service.service.id)?.checks.filter((one) => !keys.has(keyOf(one))) ?? [];
+    byId.set(service.service.id, { service, checks: [...kept, ...checks] });
+  }
+  return [...byId.values()];
 }
 
 function configuredChecksOf({ services, checks }: ConfiguredRecords): readonly CheckRecord[] {

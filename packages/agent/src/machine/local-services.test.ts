@@ -335,9 +335,9 @@ describe('services and checks in the configuration', () => {
   });
 
   test('that are impossible prevent the start, with their names', async () => {
-    const config = { ...localConfig, services: [{ ...web, address: '0.0.0.0' }] };
+    const config = { ...localConfig, services: [{ ...web, weights: { passing: 0 } }] };
     await expect(rig.create({ config }).start()).rejects.toThrow(
-      '[INVALID_CONFIG] service "web": Invalid service address',
+      '[INVALID_CONFIG] service "web": Invalid Weights',
     );
   });
 
@@ -382,8 +382,8 @@ describe('services and checks in the configuration', () => {
   test('that are impossible change nothing at a reload', async () => {
     const config = { ...localConfig, services: [web] };
     const local = await rig.start({ config });
-    const services = [{ ...web, name: 'other', address: '0.0.0.0' }];
-    await expect(local.reload({ ...config, services })).rejects.toThrow('Invalid service address');
+    const services = [{ ...web, name: 'other', weights: { passing: 0 } }];
+    await expect(local.reload({ ...config, services })).rejects.toThrow('Invalid Weights');
     expect([...local.services().keys()]).toEqual(['web']);
   });
 });

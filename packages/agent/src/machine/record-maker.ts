@@ -95,7 +95,10 @@ export class RecordMaker {
 
   #limits(origin: RegistrationOrigin): RegistrationLimits {
     const { enableScriptChecks, enableLocalScriptChecks } = this.#settings;
-    const isLocal = origin === 'file';
-    return { mayRunScripts: enableScriptChecks || (isLocal && enableLocalScriptChecks) };
+    const isFromFile = origin === 'file';
+    return {
+      isFromFile,
+      mayRunScripts: enableScriptChecks || (isFromFile && enableLocalScriptChecks),
+    };
   }
 }

@@ -25,6 +25,8 @@ export const WILDCARD_ADDRESS = 'Invalid service address';
 export interface RegistrationLimits {
   /** Whether checks may run programs on this machine. */
   readonly mayRunScripts: boolean;
+  /** A refusal would stop the agent, so a check from a file may have a bad address or an unused container. */
+  readonly isFromFile?: boolean;
 }
 
 /**
@@ -35,14 +37,8 @@ export interface RegistrationLimits {
  */
 export function serviceProblem(service: ServiceDefinition): string | undefined {
   if (service.service === '') return 'Missing service name';
-  if (isWildcard(service.address) || Object.values(service.taggedAddresses).some(isWildcardTag)) {
-    return WILDCARD_ADDRESS;
-  }
-  const addresses = [service, ...Object.values(service.taggedAddresses)];
-  const odd = addresses.find(({ address }) => !ADDRESS.test(address));
-  if (odd !== undefined) {
-    return `Invalid service address: ${JSON.stringify(odd.address)} is neither an IP address nor a host name`;
-  }
+  const ofAddress = addressProblem(service);
+  if (ofAddress !== undefined) return ofAddress;
   for (const [what, name] of [
     ['ID', service.id],
     ['name', service.service],
@@ -60,6 +56,19 @@ export function serviceProblem(service: ServiceDefinition): string | undefined {
     prefixed('Invalid Weights', weightsProblem(service.weights)) ??
     prefixed('Invalid Service Meta', metaProblem(service))
   );
+}
+
+/** Returns why nobody could call an address of a service, or undefined. */
+export function addressProblem(service: ServiceDefinition): string | undefined {
+  if (isWildcard(service.address) || Object.values(service.taggedAddresses).some(isWildcardTag)) {
+    return WILDCARD_ADDRESS;
+  }
+  const addresses = [service, ...Object.values(service.taggedAddresses)];
+  const odd = addresses.find(({ address }) => !ADDRESS.test(address));
+  if (odd !== undefined) {
+    return `Invalid service address: ${JSON.stringify(odd.address)} is neither an IP address nor a host name`;
+  }
+  return undefined;
 }
 
 /**
@@ -96,9 +105,9 @@ export function isStatus(status: string): status is CheckStatus {
 
 function checkProblem(
   check: CheckRegistration,
-  { mayRunScripts }: RegistrationLimits,
+  { mayRunScripts, isFromFile }: RegistrationLimits,
 ): string | undefined {
-  const problem = checkDefinitionProblem(check) ?? targetProblem(check);
+  const problem = checkDefinitionProblem(check) ?? (isFromFile ? undefined : targetProblem(check));
   if (problem !== undefined) return `Invalid check: ${problem}`;
   const id = check.id ?? '';
   if (hasNul(id)) return 'Invalid check: ID must not contain NUL';
@@ -108,7 +117,7 @@ function checkProblem(
     return 'Invalid check: "__proto__" is not a header';
   }
   if (check.args === undefined) {
-    return check.dockerContainerId === undefined
+    return check.dockerContainerId === undefined || isFromFile
       ? undefined
       : 'Invalid check: DockerContainerID needs Args, the program to run in the container';
   }

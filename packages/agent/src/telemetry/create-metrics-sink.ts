@@ -36,6 +36,7 @@ export function createMetricsFilter(
 ): (name: string) => boolean {
   if (rules.length === 0) return () => isKeptByDefault;
   const longestFirst = rules
+    .filter((rule) => /^[+-]./.test(rule))
     .map((rule) => ({ prefix: rule.slice(1), isKept: rule.startsWith('+') }))
     .sort((a, b) => b.prefix.length - a.prefix.length);
   // Cache the decision for each metric name: there are few names, and the filter runs for every

@@ -110,7 +110,7 @@ export function consulKeysPage(): string {
     ...['## Older spellings', '', 'Each of these keys has the same effect as the newer key.', ''],
     ...table(['key', 'newer key'], olderRows(agentKeys, '')),
     ...['## Values beyond the bounds', ''],
-    'Consul takes wider ranges for these keys. A value beyond the bounds acts as the nearest bound, and a 0 below them\nacts as the default. A negative limit of connections or of header bytes acts as 0.\nThe agent and `konsul validate` warn about such a value.',
+    'Consul takes wider ranges for these keys. A value beyond the bounds acts as the nearest bound, and a 0 below them\nacts as the default. A negative limit of connections, attempts or bytes acts as 0, and so does a service port beyond the bounds.\nAn unknown status of a check acts as critical.\nThe agent and `konsul validate` warn about such a value.',
     '',
     ...lenientKeys(agentKeys, '').map((path) => `- \`${path}\``),
     '',

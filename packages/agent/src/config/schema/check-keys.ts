@@ -23,7 +23,14 @@ import {
   whole,
 } from './values.js';
 
-const status = (): ValueKind<CheckStatus> => oneOf('passing', 'warning', 'critical');
+const status: ValueKind<CheckStatus> = oneOf('passing', 'warning', 'critical');
+
+/** Consul starts with any word, which the check's first result replaces. */
+function nearestStatus(input: unknown): CheckStatus | undefined {
+  return typeof input === 'string' && !status.schema.safeParse(input).success
+    ? 'critical'
+    : undefined;
+}
 
 const statuses: ValueKind<readonly number[]> = {
   schema: z.preprocess((input) => [input].flat(), z.array(whole(Number.NEGATIVE_INFINITY).schema)),
@@ -37,7 +44,12 @@ const anyCheck: ValueKind<Fragment<CheckRegistration>> = section<CheckRegistrati
     count: whole(Number.NEGATIVE_INFINITY),
     duration: durationMs(Number.NEGATIVE_INFINITY),
   }),
-  status: ['status', status(), 'Status at the beginning.', { otherwise: 'critical' }],
+  status: [
+    'status',
+    status,
+    'Status at the beginning.',
+    { otherwise: 'critical', nearest: nearestStatus },
+  ],
   token: ['token', secret(), 'Token that registers it.', { otherwise: 'that of the agent' }],
   header: ['header', mapOf(exactTexts()), 'Headers of the request, each with a list of values.'],
   expected_statuses: [
@@ -78,7 +90,7 @@ export const check: ValueKind<CheckRegistration> = refined(anyCheck, (schema) =>
 
 const nodeCheck: ValueKind<CheckRegistration> = refined(check, (schema) =>
   schema.superRefine((definition, context) => {
-    if ((definition.name ?? '') === '') {
+    if (!definition.name && !definition.id) {
       context.addIssue({ code: 'custom', message: 'must have a name' });
     }
   }),

@@ -28,10 +28,22 @@ import {
 
 export { checks } from './check-keys.js';
 
+/** Consul starts with any number as a port, and drops its fraction. 0 stands for no port. */
+function nearestPort(input: unknown): number | undefined {
+  if (typeof input !== 'number') return undefined;
+  const port = input < 0 || input > 65_535 ? 0 : Math.trunc(input);
+  return port === input ? undefined : port;
+}
+
+/** Templates write null for an unset tag, which counts as an empty one. */
+const tags: ValueKind<readonly string[]> = refined(texts(), (schema) =>
+  z.preprocess((input) => (Array.isArray(input) ? input.map((tag) => tag ?? '') : input), schema),
+);
+
 const taggedAddress: ValueKind<ConfiguredServiceAddress> = refined(
   section<ConfiguredServiceAddress>({
     address: ['address', text(), 'An address under this name.'],
-    port: ['port', whole(0, 65_535), 'The port at that address.'],
+    port: ['port', whole(0, 65_535), 'The port at that address.', { nearest: nearestPort }],
   }),
   (schema) => schema.transform((parts) => ({ address: '', ...parts })),
 );
@@ -110,9 +122,9 @@ const commonKeys: KeyTable<Omit<ConfiguredService, 'connect'>> = {
     text(),
     'The name that all instances of the service share. Required, except in a `sidecar_service`, which by default gets the name of its service with `-sidecar-proxy` appended.',
   ],
-  tags: ['tags', texts(), 'Labels to select instances by.'],
+  tags: ['tags', tags, 'Labels to select instances by.'],
   address: ['address', text(), 'Address of the service.', { otherwise: 'the address of the node' }],
-  port: ['port', whole(0, 65_535), 'Port of the service.'],
+  port: ['port', whole(0, 65_535), 'Port of the service.', { nearest: nearestPort }],
   tagged_addresses: ['taggedAddresses', mapOf(taggedAddress), 'Further addresses, such as `wan`.'],
   meta: [
     'meta',

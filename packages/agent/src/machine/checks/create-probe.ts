@@ -9,7 +9,12 @@ import { createHttpProbe } from './http-probe.js';
 import { withHttp2Session } from './http2-session.js';
 import type { Probe } from './probe.js';
 import { dialOver } from './probe-dial.js';
-import { parseGrpcAddress, parseProbeAddress, parseProbeUrl } from './probe-target.js';
+import {
+  parseGrpcAddress,
+  parseProbeAddress,
+  parseProbeUrl,
+  targetProblem,
+} from './probe-target.js';
 import { type ProbeTls, tlsOptionsOf } from './probe-tls.js';
 import { createScriptProbe } from './script-probe.js';
 import { createUdpProbe } from './udp-probe.js';
@@ -28,6 +33,8 @@ export interface ProbeContext {
  */
 export function createProbe(check: CheckRegistration, context: ProbeContext): Probe | undefined {
   const { outputBytesMax, trust } = context;
+  const problem = targetProblem(check);
+  if (problem !== undefined) return async () => ({ status: 'critical', output: problem });
   if (check.http !== undefined) return httpProbeOf(check, check.http, context);
   if (check.args !== undefined) return programProbeOf(check, check.args, outputBytesMax);
   const tls = usesTls(check) ? tlsOf(check, trust) : undefined;
