@@ -133,6 +133,9 @@ describe('a policy', () => {
     expect(parse(await call('GET', '/v1/acl/policy/name/KV'))).toEqual(created);
     const { Rules: _rules, ...stub } = created;
     expect(parse(await call('GET', '/v1/acl/policies'))).toContainEqual(stub);
+    expect(parse(await call('GET', '/v1/acl/policies'))).toContainEqual(
+      expect.objectContaining({ Name: 'global-management', Datacenters: [] }),
+    );
     // Clients change a policy this way: they read it, change a field and send everything back.
     const { Hash: hash, ...changed } = await made(path, { ...created, Description: 'x' });
     expect(hash).not.toBe(created['Hash']);

@@ -16,11 +16,15 @@ import { findTemplate, type PolicyTemplate } from './rules/templates.js';
 
 /** A policy. */
 export function policyView(policy: AclPolicy): api.AclPolicy {
-  return { ...policyInListView(policy), Rules: policy.rules };
+  return { ...withoutRules(policy), Rules: policy.rules };
 }
 
-/** A policy as lists show it, without its rules. */
+/** A policy as lists show it. As in Consul, they always have `Datacenters`, which tools compare with their own. */
 export function policyInListView(policy: AclPolicy): api.AclPolicyListEntry {
+  return { ...withoutRules(policy), Datacenters: policy.datacenters };
+}
+
+function withoutRules(policy: AclPolicy): api.AclPolicyListEntry {
   const { Rules, ...shown } = plainView(policyFields, policy) satisfies PlainIn<
     api.AclPolicy,
     typeof policyFields
