@@ -88,7 +88,7 @@ verdict nor the exit code.
 const SETTINGS = `## Settings that must agree
 
 The explanation of a datacenter compares these settings. A difference is the note \`settings-differ\`. It is a cause only if
-it keeps new servers from the bootstrap (\`bootstrap-differs\`), or turns automatic failover off (\`failover-disabled\`).
+it keeps new servers from the bootstrap (\`bootstrap-differs\`), or leaves a primary with automatic failover too few voters (\`failover-disabled\`).
 
 Client agents announce their values in the gossip tag \`cfg\`, so only their own datacenter compares them. Up to
 nine servers and nine datacenters are asked for theirs. A witness is not compared with other datacenters, since it is never the

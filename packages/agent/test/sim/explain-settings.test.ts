@@ -120,7 +120,7 @@ test('a client with another domain is a note, which names it only to those who m
   });
 });
 
-test('failover only at the secondaries is a cause everywhere, until the primary has it too', async () => {
+test('failover only at the secondaries is a note everywhere, until the primary has it too', async () => {
   const datacenters = ['dc1', 'dc2', 'dc3'];
   const fixed = `${VOTER}\nglobal_data { durable_writes = true }`;
   const plan = planFederation({ seed: 1, datacenters, config: () => fixed });
@@ -130,9 +130,11 @@ test('failover only at the secondaries is a cause everywhere, until the primary 
   await inFederation({ datacenters, config }, async ({ federation }) => {
     await federation.sleep(10_000);
     for (const agent of federation.agents) {
-      expect((await explain(agent)).Causes).toMatchObject([
+      const { Causes, Notes } = await explain(agent);
+      expect(Causes).toEqual([]);
+      expect(Notes).toMatchObject([
         {
-          Cause: 'failover-disabled',
+          Cause: 'failover-off-at-primary',
           Evidence: [
             'global_data.automatic_failover is false at dc1',
             'global_data.automatic_failover is true at dc2, dc3',

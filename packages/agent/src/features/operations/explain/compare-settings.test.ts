@@ -57,9 +57,9 @@ test('long values stay distinct in a short tag, which gives way to the needed on
 const ON = 'automatic_failover = true';
 
 test.each([
-  [['', ON, ON], false, ['failover-disabled']],
+  [['', ON, ON], false, ['failover-off-at-primary']],
   [[ON, ON, ''], false, ['failover-disabled']],
-  [['', ON, 'witness = true'], false, ['failover-disabled']],
+  [['', ON, 'witness = true'], false, ['failover-off-at-primary']],
   [['', ON], false, ['settings-differ']],
   [[ON, ON, ON, ''], false, ['settings-differ']],
   [[ON, ON, `${ON}, durable_writes = true`], true, ['settings-differ']],

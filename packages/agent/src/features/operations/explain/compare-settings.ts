@@ -76,23 +76,22 @@ export function compareVoters(
       ),
     })),
   );
+  const isOffAtPrimary = abstaining.some(({ names }) => names.includes(primary));
   const isOff =
     !hasElections &&
     askedCount >= VOTERS_MIN &&
-    (abstaining.some(({ names }) => names.includes(primary)) ||
-      askedCount - abstaining.length < VOTERS_MIN);
-  const blocking = differences.filter(({ key }) => isOff && key === AUTOMATIC_FAILOVER);
-  return {
-    causes: blocking.map(({ evidence }) => ({
-      cause: 'failover-disabled',
-      subject,
-      evidence: [...evidence, `the primary is ${primary}`],
-    })),
-    notes: differenceNotes(
-      subject,
-      differences.filter((one) => !blocking.includes(one)),
-    ),
-  };
+    (isOffAtPrimary || askedCount - abstaining.length < VOTERS_MIN);
+  const blocking = differences.find(({ key }) => isOff && key === AUTOMATIC_FAILOVER);
+  const notes = differenceNotes(
+    subject,
+    differences.filter((one) => one !== blocking),
+  );
+  if (blocking === undefined) return { causes: [], notes };
+  const evidence = [...blocking.evidence, `the primary is ${primary}`];
+  // Operators turn failover off by removing the setting at the primary, so that is no fault.
+  return isOffAtPrimary
+    ? { causes: [], notes: [noteOf('failover-off-at-primary', subject, evidence), ...notes] }
+    : { causes: [{ cause: 'failover-disabled', subject, evidence }], notes };
 }
 
 function isOfVoters(key: string): boolean {

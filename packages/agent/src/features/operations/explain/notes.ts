@@ -30,6 +30,10 @@ export const noteKinds = {
     text: 'has settings that differ, although they should agree',
     cure: 'Unless a change is being rolled out, give each setting one value. Settings of global_data need a reload, and the others a restart.',
   },
+  'failover-off-at-primary': {
+    text: 'has no automatic failover, because it is off at the primary',
+    cure: 'Unless failover is meant to be off, set global_data.automatic_failover on the servers of the primary, and reload them.',
+  },
   'areas-waiting': {
     text: 'has network areas whose peers have not joined',
     cure: 'Unless they are prepared for future sites, check their names, and give one side of each area an address with -retry-join.',

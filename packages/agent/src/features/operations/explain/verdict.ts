@@ -46,7 +46,13 @@ export function stateOf({ isWorking, causes, notes = [] }: Outcome): string {
     if (causes.some(isOutOfDate)) return 'works, as far as the catalog knows';
     if (!causes.every(isHiding)) return 'works, but a fault was found';
     const isDoubtful = notes.some(
-      ({ cause }) => !['instance-unreachable', 'areas-waiting', 'settings-differ'].includes(cause),
+      ({ cause }) =>
+        ![
+          'instance-unreachable',
+          'areas-waiting',
+          'settings-differ',
+          'failover-off-at-primary',
+        ].includes(cause),
     );
     return isDoubtful ? 'works, if it is registered as intended' : 'works';
   }
