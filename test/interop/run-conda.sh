@@ -3,8 +3,8 @@
 # program cannot be had prints SKIPPED. By default each runs its quick part; `--full` runs the whole.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
+source .ci/step.sh
 
 for test in consul-differential consul-checks consul-library consul-files consul-outages bullmq-differential vault tenants nomad nomad-sidecars envoy-command envoy-bounds opentofu kubernetes-helm kubernetes-drain; do
-  printf '\n-- %s\n' "$test"
-  node "test/interop/$test.mjs" "$@" || { echo "FAILED: $test" >&2; exit 1; }
+  run_script "test/interop/$test.mjs" "$@"
 done

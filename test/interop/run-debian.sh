@@ -5,6 +5,7 @@
 set -euo pipefail
 trap 'echo "FAILED: $BASH_COMMAND" >&2' ERR
 cd "$(dirname "$0")/../.."
+source .ci/step.sh
 
 missing=()
 if [ "${1:-}" = --tools ]; then
@@ -47,7 +48,7 @@ fi
 
 # The tests with Serf mostly wait and have addresses of their own, so they run beside the others.
 serf_log=$(mktemp)
-{ node test/interop/serf-agent.mjs && node test/interop/mixed-cluster.mjs && node test/interop/serf-command.mjs; } >"$serf_log" &
+{ run_script test/interop/serf-agent.mjs && run_script test/interop/mixed-cluster.mjs && run_script test/interop/serf-command.mjs; } >"$serf_log" &
 serf_tests=$!
 finish() {
   local status=$?
@@ -57,12 +58,12 @@ finish() {
   exit "$status"
 }
 trap finish EXIT
-node test/interop/dig.mjs
-node test/interop/consul-clients.mjs
-node test/interop/go-connect.mjs
-node test/interop/web-interface.mjs
-node test/interop/bull-board.mjs
-node test/interop/terminal.mjs
-bash test/interop/deploy.sh
-node test/interop/monitoring.mjs
-npx --no-install vitest run --project project test/project/command-blocks
+run_script test/interop/dig.mjs
+run_script test/interop/consul-clients.mjs
+run_script test/interop/go-connect.mjs
+run_script test/interop/web-interface.mjs
+run_script test/interop/bull-board.mjs
+run_script test/interop/terminal.mjs
+step test/interop/deploy.mjs bash test/interop/deploy.sh
+run_script test/interop/monitoring.mjs
+step command-blocks npx --no-install vitest run --project project test/project/command-blocks

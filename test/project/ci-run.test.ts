@@ -8,14 +8,15 @@ import { rootDirectory } from '../support/checkout.js';
 /** Stands in for every program of a stage. It reports one test, and fails if its words match. */
 const STAND_IN = `#!/bin/sh
 case "$1" in *print-totals*) exec "$REAL_NODE" "$@" ;; *prepare*) exit ;; esac
+case "$*" in *steps.ts*) echo "$PASSED" >"$CI_STEPS/passed"; exit ;; *hosts.mjs) echo 'SKIPPED: no ip' ;; esac
 echo '{"testResults":[],"numPassedTests":1,"numFailedTests":0,"numPendingTests":0,"numTodoTests":0}' >"$TEST_REPORT"
 case "$*" in *"$FAILING"*) echo "$FAILING broke" >&2; exit 3 ;; esac
 `;
 
-function runCi(stages: string[], failing = 'nothing') {
+function runCi(stages: string[], failing = 'nothing', passed = '') {
   const cwd = mkdtempSync(join(tmpdir(), 'konsul ci '));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
-  for (const path of ['.ci/run', 'test/suite/print-totals.mjs'])
+  for (const path of ['.ci/run', '.ci/step.sh', 'test/suite/print-totals.mjs'])
     cpSync(rootDirectory + path, join(cwd, path));
   mkdirSync(join(cwd, 'bin'));
   for (const name of ['node', 'npm', 'npx', 'bash', 'apt-get'])
@@ -24,6 +25,7 @@ function runCi(stages: string[], failing = 'nothing') {
     PATH: `${cwd}/bin:${process.env['PATH']}`,
     REAL_NODE: process.execPath,
     FAILING: failing,
+    ...(passed && { SKIP_PASSED: '1', PASSED: passed }),
   };
   const { status, stdout, stderr } = spawnSync('/bin/bash', ['.ci/run', ...stages], {
     cwd,
@@ -100,6 +102,27 @@ test('the totals name each failed test, and a file that has failed outside its t
 
 test('the totals repeat the error of a failed script', () => {
   expect(runCi(['networks'], 'run-conda').stdout).toContain('FAILED\n  | run-conda broke\n');
+});
+
+test('the totals give the time and the outcome of each script, and one that has passed does not run', () => {
+  const { stdout } = runCi(['docs', 'networks'], 'cures', 'test/e2e/guides.mjs');
+  const steps = [...stdout.matchAll(/^ {2}(\S+) +\d+ s +\d+ s of CPU {2}(\w+)$/gm)];
+  expect(steps.map(([, name, outcome]) => `${name} ${outcome}`)).toEqual([
+    'docs ok',
+    'test/e2e/production.mjs ok',
+    'test/e2e/cures.mjs FAILED',
+    'test/e2e/hosts.mjs incomplete',
+    'test/e2e/guides.mjs remembered',
+    'test/interop/cluster.mjs ok',
+  ]);
+  expect(stdout).toContain('Skipped 1 steps and 0 test files');
+});
+
+test('the tests run without coverage if its floors were met with the same inputs', () => {
+  expect(runCi(['test', 'coverage'], 'coverage', 'coverage').ran).toEqual([
+    'test ok',
+    'coverage ok',
+  ]);
 });
 
 test('an unknown stage runs nothing, and leads to the list', () => {

@@ -48,6 +48,6 @@ test('an unknown name fails, and leads to the list', () => {
 
 test('CI or the nightly job runs every end-to-end test', () => {
   const jobs = readText('.ci/run') + readText('test/suite/long/list.mjs');
-  const run = jobs.match(/(?<=e2e -- |node test\/e2e\/|--config test\/suite\/)[\w-]+/g);
+  const run = jobs.match(/(?<=e2e -- |run_script test\/e2e\/|--config test\/suite\/)[\w-]+/g);
   expect([...new Set(run)].sort()).toEqual(names);
 });

@@ -1,6 +1,4 @@
-import { SIMULATION_TESTS } from './simulation-tests.js';
-import { SLOW_TESTS } from './slow-tests.js';
-import { FEDERATION_TESTS, PROCESS_TESTS, suite, TEST_FOLDERS, testsIn } from './suite.js';
+import { suite, TEST_FOLDERS, TESTS_OF_OTHER_STAGES, testsIn } from './suite.js';
 
 /** These tests force many garbage collections or start many processes, which is slow in a large worker. */
 const apart = [
@@ -8,13 +6,12 @@ const apart = [
   'packages/*/test/wire-fuzz.test.ts',
   'test/support/fuzz-campaign.test.ts',
 ];
-const long = [...SLOW_TESTS, ...SIMULATION_TESTS, ...PROCESS_TESTS, ...FEDERATION_TESTS];
 
 const groups = [
   {
     name: 'all',
     include: testsIn(TEST_FOLDERS),
-    exclude: [...apart, ...long],
+    exclude: [...apart, ...TESTS_OF_OTHER_STAGES],
   },
   { name: 'small heaps', include: apart },
 ];

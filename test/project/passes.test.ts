@@ -1,0 +1,102 @@
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { readCheckout } from '../suite/passes/checkout-state.js';
+import { Inputs } from '../suite/passes/inputs.js';
+import { PassStore } from '../suite/passes/pass-store.js';
+
+const importOf = (path: string) => `import {\n  one,\n} from '${path}';`;
+const FILES: Record<string, string> = {
+  'docs/guide.md': '',
+  'packages/a/src/index.ts': importOf('./core.js'),
+  'packages/a/src/core.ts': importOf('node:fs'),
+  'packages/a/src/page.tsx': '',
+  'packages/a/src/child.ts': "new URL('../bin/a.mjs', import.meta.url)",
+  'packages/b/test/fixture.json': '',
+  'packages/b/test/helper.ts': importOf('node:child_process'),
+  'packages/b/test/alone.test.ts': '',
+  'packages/b/test/imports.test.ts': importOf('@konsul/a'),
+  'packages/b/test/late.test.ts': "await import(\n'../../a/src/page.js')",
+  'packages/b/test/built.test.ts': importOf('../dist/index.js'),
+  'packages/b/test/computed.test.ts': 'await import(path)',
+  'packages/b/test/forks.test.ts': importOf('../../a/src/child.js'),
+  'packages/b/test/starts.test.ts': importOf('./helper.js'),
+  'packages/b/test/lists.test.ts': 'readdirSync(join(root, folder), { recursive: true })',
+  'test/e2e/first.mjs': "// node first.mjs\nfork('member.mjs')",
+  'test/e2e/second.mjs': '',
+  'test/e2e/member.mjs': '',
+  'test/project/rules.test.ts': '',
+  'test/suite/setup.ts': importOf('../support/warnings.js'),
+  'test/support/warnings.ts': '',
+};
+
+function inputsWith(changed?: string): Inputs {
+  const versionOf = (path: string) => String(path === changed);
+  return new Inputs(
+    new Map(
+      Object.entries(FILES).map(([path, text]) => [path, { text, version: versionOf(path) }]),
+    ),
+  );
+}
+
+const WITH_FILES = ['built', 'computed', 'forks', 'starts', 'lists', 'rules'];
+const ALL = ['alone', 'imports', 'late', ...WITH_FILES];
+
+test.each([
+  ['packages/b/test/alone.test.ts', ['alone', 'lists', 'rules']],
+  ['test/e2e/first.mjs', ['lists', 'rules']],
+  ['packages/a/src/core.ts', ['imports', ...WITH_FILES]],
+  ['packages/a/src/page.tsx', ['late', ...WITH_FILES]],
+  ['docs/guide.md', WITH_FILES],
+  ['packages/b/test/fixture.json', ALL],
+  ['test/support/warnings.ts', ALL],
+])('a change of %s runs the test files %j', (changed, names) => {
+  const [before, after] = [inputsWith(), inputsWith(changed)];
+  const due = Object.keys(FILES).filter((path) => before.ofTest(path) !== after.ofTest(path));
+  expect(due.flatMap((path) => /(\w+)\.test\.ts$/.exec(path)?.[1] ?? [])).toEqual(names);
+});
+
+test.each([
+  ['test/e2e/first.mjs', true],
+  ['test/e2e/member.mjs', true],
+  ['docs/guide.md', true],
+  ['packages/a/src/core.ts', true],
+  ['test/e2e/second.mjs', false],
+  ['packages/b/test/alone.test.ts', false],
+])('a change of %s runs the first script: %s', (changed, isDue) => {
+  const script = ['test/e2e/first.mjs'];
+  expect(inputsWith().ofStep(script) !== inputsWith(changed).ofStep(script)).toBe(isDue);
+});
+
+test('a file that has changed since the build matches no earlier state', () => {
+  const earlier = readCheckout(0);
+  expect(readCheckout(0, earlier).get('LICENSE')).not.toEqual(earlier.get('LICENSE'));
+});
+
+function stores(): (env?: NodeJS.ProcessEnv) => PassStore {
+  const folder = mkdtempSync(join(tmpdir(), 'passes-'));
+  return (env) => new PassStore({ SKIP_PASSED: '1', ...env }, folder);
+}
+
+test('a pass counts on request, with the same inputs and variables, and until a failure', () => {
+  const storeWith = stores();
+  const plain = storeWith({ SKIP_PASSED: undefined });
+  plain.remember('a', 'old');
+  expect(plain.canSkip('a', 'old')).toBe(false);
+  expect(storeWith().canSkip('a', 'old')).toBe(true);
+  expect(storeWith().canSkip('a', 'new')).toBe(false);
+  expect(storeWith().canSkip('b', 'old')).toBe(false);
+  expect(storeWith({ SEED: '2' }).canSkip('a', 'old')).toBe(false);
+  storeWith({ SEED: '2' }).forget('a');
+  expect(storeWith().canSkip('a', 'old')).toBe(false);
+});
+
+test.each([{ PROPERTY_SEED: 'random' }, { PLANTED_SOURCES: 'planted.json' }])(
+  'a pass with %j does not count',
+  (env) => {
+    const store = stores()(env);
+    store.remember('a', 'same');
+    expect(store.canSkip('a', 'same')).toBe(false);
+  },
+);
