@@ -62,7 +62,7 @@ describe.each(packages)('$manifest.name', (one) => {
   test('has a README that installs it by name, and no relative links', () => {
     const readme = documentForRegistry(`${one.folder}/README.md`, repository);
     expect(readme).toContain(`\nnpm install ${one.manifest.name}\n`);
-    expect(readme).not.toContain('install-into');
+    expect(readme).not.toMatch(/install-into|\.\.\/my-service/);
     const changelog = documentForRegistry(`${one.folder}/CHANGELOG.md`, repository);
     expect((readme + changelog).match(/\]\((?!https?:|#).*/g)).toBeNull();
   });

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { fetchNode } from '../../tools/executable/find-node.mjs';
 
-const MAJORS = /** @type {const} */ ([20, 24, 26]);
+const MAJORS = /** @type {const} */ ([20, 22, 24, 26]);
 const VITEST = [
   'node_modules/vitest/vitest.mjs',
   'run',

@@ -1,2 +1,2 @@
 export function findNode(given: string | undefined): string;
-export function fetchNode(major: 20 | 24 | 26): string;
+export function fetchNode(major: 20 | 22 | 24 | 26): string;

@@ -60,7 +60,7 @@ export function documentForRegistry(path, { url, commit }) {
   const name = SCOPE + path.split('/')[1];
   const text = readFileSync(root + path, 'utf8').replace(
     /^npm run install-into .*\n([^`]*```\n\n)Run `install-into` in a checkout, after `npm install`\.\s+/m,
-    `npm install ${name}\n$1`,
+    (_, rest) => `npm install ${name}\n${rest.replace('--prefix ../my-service ', '')}`,
   );
   return rewriteLinks(path, text, ({ written, target, hash, isImage }) => {
     if (written === hash) return hash;

@@ -17,7 +17,8 @@ const MAIN = `import { inspect } from 'node:util'; import { pathToFileURL } from
   const programs = Object.assign({}, ...Object.values(await import(pathToFileURL(file))));
   process.stdout.write(inspect(await programs[name](), ${JSON.stringify(FORMAT)}));`;
 
-describe.each(
+// The simulated machine follows Linux.
+describe.runIf(process.platform === 'linux').each(
   Object.entries({
     dgram: dgramPrograms,
     fetch: fetchPrograms,
