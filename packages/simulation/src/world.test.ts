@@ -1,4 +1,5 @@
 import type { EventEmitter } from 'node:events';
+import { setImmediate } from 'node:timers/promises';
 import { type Endpoint, type ProtocolCore, systemClock } from '@konsul/runtime';
 import { describe, expect, it, vi } from 'vitest';
 import type { SimulatedCore } from './simulated-core.js';
@@ -427,4 +428,13 @@ describe('a process that was killed', () => {
     const said = world.trace.lines().filter((line) => line.includes('incarnation'));
     expect(said).toEqual(['0.000 a: incarnation 1']);
   });
+});
+
+it('gives the real event loop a turn after each event, so that its work has a fixed instant', async () => {
+  const world = new World({ seed: 1, warnsOfRealIo: false });
+  const seenAtMs: number[] = [];
+  const note = () => seenAtMs.push(world.clock.nowMs());
+  for (const atMs of [1, 2, 3]) world.clock.schedule(atMs, () => void setImmediate().then(note));
+  await world.runAsync(10);
+  expect(seenAtMs).toEqual([1, 2, 3]);
 });
