@@ -1,4 +1,4 @@
-# The steps of CI's stages. Sourced by .ci/run, which sets CI_STEPS, and by the scripts that it starts.
+# The steps of CI's stages. Sourced by .ci/run, which sets CI_STAGE and CI_STEPS, and by the scripts that it starts.
 # CI_STEPS is a folder: its file `passed` lists the steps to skip, and `results` gets a line for each step.
 
 # step NAME COMMAND...: times a command. test/suite/passes/steps.ts names the steps whose passes are remembered.
@@ -25,4 +25,4 @@ run_script() { step "$1" node "$@"; }
 has_passed() { grep -qsxF "$1" "$CI_STEPS/passed"; }
 
 # note_step NAME OUTCOME SECONDS USER_SECONDS SYSTEM_SECONDS
-note_step() { echo "$1 $2 $3 $(($4 + $5))" >>"$CI_STEPS/results"; }
+note_step() { echo "$1 $2 $3 $(($4 + $5)) $CI_STAGE" >>"$CI_STEPS/results"; }

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Tests our programs with real peers. The script installs the peers from Debian if possible; a part whose
 # program is missing prints SKIPPED. Run it after `npm run build`. `--tools` runs the long tests instead:
-# Patroni with PostgreSQL, and consul-template.
+# Patroni with PostgreSQL, and consul-template. `--install` only installs the peers.
 set -euo pipefail
 trap 'echo "FAILED: $BASH_COMMAND" >&2' ERR
 cd "$(dirname "$0")/../.."
@@ -41,6 +41,7 @@ if [ "${1:-}" != --tools ] && ! command -v promtool >/dev/null && command -v apt
   PATH=$PATH:$unpacked/usr/bin
 fi
 
+if [ "${1:-}" = --install ]; then exit 0; fi
 if [ "${1:-}" = --tools ]; then
   node test/interop/consul-template.mjs
   exec node test/interop/patroni.mjs

@@ -51,6 +51,9 @@ test.each([
   ['run-conda', 'networks'],
   ['production', 'networks'],
   ['node-versions', 'nodes'],
+  ['site/build', 'docs'],
+  ['test/published', 'published'],
+  ['run-debian', 'federations'],
   ['federations.config', 'federations'],
   ['simulations.config', 'simulations'],
 ])('a failure of %s fails the run, and all stages still run', (failing, stage) => {
@@ -108,12 +111,12 @@ test('the totals give the time and the outcome of each script, and one that has 
   const { stdout } = runCi(['docs', 'networks'], 'cures', 'test/e2e/guides.mjs');
   const steps = [...stdout.matchAll(/^ {2}(\S+) +\d+ s +\d+ s of CPU {2}(\w+)$/gm)];
   expect(steps.map(([, name, outcome]) => `${name} ${outcome}`)).toEqual([
-    'docs ok',
     'test/e2e/production.mjs ok',
     'test/e2e/cures.mjs FAILED',
     'test/e2e/hosts.mjs incomplete',
     'test/e2e/guides.mjs remembered',
     'test/interop/cluster.mjs ok',
+    'docs ok',
   ]);
   expect(stdout).toContain('Skipped 1 steps and 0 test files');
 });

@@ -25,19 +25,22 @@ test('all code in a README is a file that tests run', () => {
   expect(loose).toEqual([]);
 });
 
-test.each(publishedPackageNames())('the README of %s installs all that its example imports', (name) => {
-  const readme = readText(`packages/${name}/README.md`);
-  const installed = new Set([`@konsul/${name}`]);
-  for (const own of installed) {
-    if (!own.startsWith('@konsul/')) continue;
-    const { dependencies = {} } = readManifest(own.replace('@konsul', 'packages'));
-    for (const dependency of Object.keys(dependencies)) installed.add(dependency);
-  }
-  const named = /^## Install\n[^#]*/m.exec(readme)?.[0].split(/[\s`]/) ?? [];
-  const imported = readme.match(/(?<= from ')(?!node:)(@[\w-]+\/)?[\w.-]+/g) ?? [];
-  expect(imported).toContain(`@konsul/${name}`);
-  expect(imported.filter((one) => !installed.has(one) && !named.includes(one))).toEqual([]);
-});
+test.each(publishedPackageNames())(
+  'the README of %s installs all that its example imports',
+  (name) => {
+    const readme = readText(`packages/${name}/README.md`);
+    const installed = new Set([`@konsul/${name}`]);
+    for (const own of installed) {
+      if (!own.startsWith('@konsul/')) continue;
+      const { dependencies = {} } = readManifest(own.replace('@konsul', 'packages'));
+      for (const dependency of Object.keys(dependencies)) installed.add(dependency);
+    }
+    const named = /^## Install\n[^#]*/m.exec(readme)?.[0].split(/[\s`]/) ?? [];
+    const imported = readme.match(/(?<= from ')(?!node:)(@[\w-]+\/)?[\w.-]+/g) ?? [];
+    expect(imported).toContain(`@konsul/${name}`);
+    expect(imported.filter((one) => !installed.has(one) && !named.includes(one))).toEqual([]);
+  },
+);
 
 // examples/examples.test.ts runs every such file.
 test('each use in the README runs the example that it links to', () => {

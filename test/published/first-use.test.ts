@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { transformSync } from 'esbuild';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { findNode } from '../../tools/executable/find-node.mjs';
 import {
   publishedPackageNames,
   readManifest,
@@ -28,8 +29,6 @@ const EXAMPLES = [
   'simulation-gossip',
   'swim-three-members',
 ];
-/** The registry offers Node itself as a package, one for each platform. */
-const NEWER_NODE = `node-${process.platform}-${process.arch}`;
 
 const folder = mkdtempSync(join(tmpdir(), 'konsul-first-use-'));
 
@@ -41,8 +40,7 @@ beforeAll(() => {
   const installing = ['run', 'install-into', '--', folder, ...publishedPackageNames()];
   run('npm', installing, rootDirectory);
   const peer = `socket.io-adapter@${readManifest('examples').dependencies?.['socket.io-adapter']}`;
-  const others = [`${NEWER_NODE}@24.21.0`, peer];
-  run('npm', ['install', '--no-audit', '--no-fund', '--ignore-scripts', ...others]);
+  run('npm', ['install', '--no-audit', '--no-fund', '--ignore-scripts', peer]);
   writeFileSync(join(folder, 'store-member.mjs'), readText('test/published/store-member.mjs'));
   for (const name of EXAMPLES) {
     const { code } = transformSync(readText(`examples/${name}.ts`), {
@@ -57,7 +55,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const NODES = [
   ['this Node', process.execPath],
-  ['Node 24', join(folder, 'node_modules', NEWER_NODE, 'bin', 'node')],
+  ['Node 24', findNode(undefined)],
 ] as const;
 
 test.each(NODES)(

@@ -134,5 +134,6 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/swim/test/broken-transports.test.ts',
   'packages/swim/test/large-exchange.test.ts',
   'packages/swim/test/transport-contract.test.ts',
+  'test/project/related.test.ts',
   'test/project/run-example.test.ts',
 ];
