@@ -143,6 +143,7 @@ describe('no turn of the event loop handles more than a few large values', () =>
       turns: new TurnQueue(),
       clock: systemClock,
       drawId: () => '00000000000000ff',
+      possibleMembers: () => [],
     });
     const sizeBytes = image.length;
     await expectSmallTurns(() =>

@@ -141,6 +141,22 @@ test('a lost primary is replaced', () =>
     await cure(scenario, { cause: 'primary-unreachable', at: 'dc2', name: 'dc2', steps });
   }));
 
+test('an emptied primary without a backup returns as a secondary', () =>
+  inFederation({}, async (scenario) => {
+    await (await destroy(electedOf(scenario), 'dc1'))();
+    const more = ['-yes'];
+    const steps = [
+      { command: 'konsul datacenter promote', at: 'dc2', more },
+      {
+        command: 'konsul datacenter federate -primary=NAME',
+        at: 'dc1',
+        values: { NAME: 'dc2' },
+        more,
+      },
+    ];
+    await cure(scenario, { cause: 'global-data-lost', at: 'dc1', name: 'dc1', steps });
+  }));
+
 test('a restored primary goes on without a lost member', () =>
   inFederation({}, async (scenario) => {
     const { dc1, federation } = scenario;

@@ -93,7 +93,10 @@ export interface FederationStatus {
    * not known to be in sync for 10 s), `none` or `leaderless`.
    */
   readonly State: string;
-  /** Why a primary is closed: `emptied`, `restored`, `behind`, `promotion`, `election` or `no-majority`. */
+  /**
+   * Why a primary is closed: `emptied`, `restored`, `behind`, `promotion`, `election`, `no-majority`,
+   * or `data-lost` (it is alone in its federation, and another one lists it as a member).
+   */
   readonly Reason?: string;
   /** Comes with `Reason`: the members that have answered the closed primary. */
   readonly Heard?: readonly string[];

@@ -126,6 +126,11 @@ export interface RestorePlan {
   readonly Isolated?: boolean;
   /** The addresses of other datacenters that the servers dial afterwards. Absent from older releases. */
   readonly Dialled?: readonly string[];
+  /**
+   * The other members of the backup's federation, if the datacenter stays out of it because none of
+   * them has contacted the servers.
+   */
+  readonly UnheardMembers?: readonly string[];
 }
 
 /** The routes about a datacenter as a whole: its servers, its size and its snapshots. */

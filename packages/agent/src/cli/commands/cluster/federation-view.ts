@@ -78,7 +78,9 @@ export function isDeserted({ leading, foreign }: FederationView): boolean {
  * This is the primary, or a datacenter that is replacing the primary.
  */
 export function waitingMember({ leading, members }: FederationView): Member | undefined {
-  const closed = members.filter(({ state }) => state === 'closed');
+  const closed = members.filter(
+    ({ state, dataLoss }) => state === 'closed' && dataLoss === undefined,
+  );
   return closed.find(({ name }) => name === leading.primary) ?? closed[0];
 }
 
@@ -128,5 +130,9 @@ export function foreignWordsOf(view: FederationView): readonly string[] {
 
 /** The steps that unite all visible datacenters in one federation. */
 export function adviceOf({ members, foreign }: FederationView): readonly string[] {
-  return unionsOf([...members, ...foreign]).map(({ advice }) => advice);
+  const all = [...members, ...foreign];
+  return [
+    ...unionsOf(all).map(({ advice }) => advice),
+    ...all.flatMap(({ dataLoss }) => dataLoss ?? []),
+  ];
 }

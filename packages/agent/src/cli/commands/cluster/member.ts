@@ -31,6 +31,8 @@ export interface Member {
   readonly setAsideCount: number;
   /** The number of global items in the datacenter. */
   readonly itemCount: number;
+  /** Its own advice, if it has lost the data of a federation that still lists it. */
+  readonly dataLoss?: string | undefined;
 }
 
 /** Reads the state that a datacenter has reported. */
@@ -48,5 +50,6 @@ export function memberOf(status: api.FederationStatus): Member {
     proofAge: status.ProofAge ?? '',
     setAsideCount: status.SetAside,
     itemCount: status.GlobalItems,
+    dataLoss: status.Reason === 'data-lost' ? status.LastError : undefined,
   };
 }

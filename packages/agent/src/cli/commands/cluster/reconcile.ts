@@ -58,6 +58,10 @@ async function lookAround(client: CommandClient, leftOut?: Set<string>): Promise
     const detail = `${own.name} belongs to no federation. To join one, run "konsul datacenter federate -primary=DATACENTER"`;
     throw new AgentError('INVALID_USAGE', detail);
   }
+  // With no other member to ask, this warning is the only sign of lost data.
+  if (status.Members.length === 1 && status.State === 'open' && status.LastError !== '') {
+    leftOut?.add(`Warning: ${status.LastError}`);
+  }
   const known = await attempt(
     'Error listing datacenters',
     client.call('GET /v1/catalog/datacenters'),
@@ -153,7 +157,8 @@ async function untilReconciled(
     await Promise.all(missing(after).map(compare));
     after = await lookAround(client);
     const isDone = isInSync(after) && missing(after).length === 0;
-    if (isDone || isDeserted(after) || waitedMs >= COMPARE_WAIT_MS) {
+    const needsOperator = isDeserted(after) || after.leading.dataLoss !== undefined;
+    if (isDone || needsOperator || waitedMs >= COMPARE_WAIT_MS) {
       const failed = missing(after).filter((name) => errors.has(name));
       return {
         after,
@@ -208,6 +213,7 @@ function report(
 function outcomeOf(after: FederationView): string {
   const { primary } = after.leading;
   if (isReconciled(after)) return `All datacenters that answer are in sync with ${primary}.`;
+  if (after.leading.dataLoss !== undefined) return `${primary} is not in its former federation.`;
   if (isDeserted(after))
     return `This federation has no primary: ${primary} belongs to another one.`;
   return isInSync(after)

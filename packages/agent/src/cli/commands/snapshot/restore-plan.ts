@@ -42,6 +42,16 @@ function isolationLines(own: string): readonly string[] {
   ];
 }
 
+function unheardLines({
+  Datacenter: own,
+  UnheardMembers: members,
+}: api.RestorePlan): readonly string[] {
+  if (members === undefined) return [];
+  return [
+    `${own} does not return to the backup's federation, since none of its members (${members.join(', ')}) has contacted these servers. Tokens that were deleted since the backup work here. To return, link ${own} with a member, and restore again.`,
+  ];
+}
+
 function dialLines(plan: api.RestorePlan, savedClusterId: string): readonly string[] {
   const { Datacenter: own, Dialled: dialled = [] } = plan;
   if (dialled.length === 0) return [];
@@ -65,7 +75,7 @@ export function unknownPlanLines({ datacenter, madeAt }: ImageOrigin, reason: st
 export function successNote(plan: api.RestorePlan | undefined): string | undefined {
   if (plan === undefined)
     return 'The servers have restored the backup. Global data was not checked.';
-  if (plan.GlobalData === 'replaced') return undefined;
+  if (plan.GlobalData === 'replaced') return unheardLines(plan)[0];
   if (entersFederation(plan)) {
     return `The servers of ${plan.Datacenter} have restored the backup, and merge its global data into the federation. The merge was not checked: run "konsul datacenter list" to see whether it is in sync.`;
   }
@@ -136,7 +146,7 @@ function differenceLine(
 
 function globalLines(plan: api.RestorePlan): readonly string[] {
   const { Datacenter: own, GlobalData: fate, NotRestored: differences, Foreign: foreign } = plan;
-  if (fate === 'replaced') return [];
+  if (fate === 'replaced') return unheardLines(plan);
   const silent = plan.Silent.join(', ');
   if (fate === 'rejoined') {
     return [

@@ -104,6 +104,9 @@ export const federationRequestCodec: Codec<FederationRequest> = messageCodec({
  */
 export const LEADERLESS = 'leaderless';
 
+/** The `reason` of a primary without other members, which another federation lists as a member. */
+export const DATA_LOST = 'data-lost';
+
 /** The state of a datacenter in its federation, as its leader reports it. */
 export interface FederationReport {
   readonly datacenter: string;

@@ -42,6 +42,10 @@ const stateCauses = {
     text: 'does not join the federation that primary_datacenter names, because it has global data of its own',
     cure: 'Join with konsul datacenter federate, which first lists the items that it sets aside. If it is meant to stand alone, remove the setting.',
   },
+  'global-data-lost': {
+    text: 'is listed as a member of a federation whose data it has lost, so it refuses global writes',
+    cure: 'Restore its backup, even if you already have. Without a backup: if it was the primary, run konsul datacenter promote at another member. Then run konsul datacenter federate -primary=NAME here, which first lists the items that it sets aside.',
+  },
   'second-federation': {
     text: 'has the name of a removed member, and is in a federation of its own, so their global data differs',
     cure: 'Its files probably name a retired primary. Join it with konsul datacenter federate -primary=NAME at one of its agents, and name that primary in its files. If it is meant to stand alone, unlink it.',

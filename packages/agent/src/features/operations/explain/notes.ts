@@ -38,6 +38,10 @@ export const noteKinds = {
     text: 'has network areas whose peers have not joined',
     cure: 'Unless they are prepared for future sites, check their names, and give one side of each area an address with -retry-join.',
   },
+  'dialled-without-area': {
+    text: 'knows no other member of a federation, but other datacenters dial it for network areas that it lacks',
+    cure: 'If it has lost its data, restore its backup: until then, its global writes reach no other datacenter. Otherwise create the areas here, or delete them there.',
+  },
   isolated: {
     text: 'is an isolated copy: it links with no other datacenter, and runs no backup.command',
     cure: 'Isolation never ends. For a linked datacenter, restore a backup on empty servers without -isolated.',

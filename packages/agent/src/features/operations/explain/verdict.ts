@@ -50,6 +50,7 @@ export function stateOf({ isWorking, causes, notes = [] }: Outcome): string {
         ![
           'instance-unreachable',
           'areas-waiting',
+          'dialled-without-area',
           'settings-differ',
           'failover-off-at-primary',
         ].includes(cause),

@@ -30,6 +30,7 @@ export interface RestorePlan {
   readonly needsForce: string;
   readonly isIsolated: boolean;
   readonly dialled: readonly string[];
+  readonly unheardMembers: readonly string[];
 }
 
 const differenceCodec = messageCodec<Difference>({
@@ -59,6 +60,7 @@ export const restorePlanCodec: Codec<RestorePlan> = messageCodec({
   backupFederation: text(16),
   isIsolated: flag(17),
   dialled: texts(18),
+  unheardMembers: texts(19),
 });
 
 /** The JSON of a plan. */
@@ -82,6 +84,7 @@ export function restorePlanView(plan: RestorePlan): api.RestorePlan {
     NeedsForce: plan.needsForce,
     Isolated: plan.isIsolated,
     Dialled: plan.dialled,
+    ...(plan.unheardMembers.length === 0 ? {} : { UnheardMembers: plan.unheardMembers }),
   };
 }
 

@@ -81,6 +81,22 @@ export function loneRegionsBlocker(
   return doubt && `${ELECTING}, and ${doubt}`;
 }
 
+/** The datacenters that may miss this one as a member, among those that have contacted it. */
+export function possibleMembersOf(
+  {
+    listedBy,
+    isRemoved,
+    answered,
+    unanswered,
+  }: Pick<LoneFacts, 'listedBy' | 'isRemoved'> & Answers,
+  diallers: readonly string[],
+): readonly string[] {
+  if (isRemoved) return [];
+  // Only the first of the members that list it is known, and a backup may be older than that one.
+  if (listedBy !== undefined) return [listedBy, ...answered, ...unanswered, ...diallers];
+  return [...unanswered, ...diallers.filter((name) => !answered.includes(name))];
+}
+
 /** Names the datacenters that have yet to say whether they list this one. */
 function doubtOf({ unanswered, isSearching }: Answers): string | undefined {
   if (isSearching) return 'the servers in retry_join_wan have yet to answer';
@@ -90,6 +106,18 @@ function doubtOf({ unanswered, isSearching }: Answers): string | undefined {
 /** The cause of all refusals by a datacenter that another one lists. */
 export function listedText(listedBy: string): string {
   return `"${listedBy}" counts it as a member of a federation whose data it has lost; see "datacenter list"`;
+}
+
+/** The state of a listed datacenter that has bootstrapped a federation of its own, and the fix. */
+export function splitText(own: string, listedBy: string): string {
+  return `${listedBy} lists ${own} as a member of a federation whose data ${own} has lost: restore the backup of ${own}, even if you already have. Without a backup, promote another member if ${own} was the primary, and run "konsul datacenter federate -primary=PRIMARY" at ${own}`;
+}
+
+/** The warning about datacenters that dial for missing areas; empty if there are none. */
+export function dialledText(diallers: readonly string[]): string {
+  if (diallers.length === 0) return '';
+  const more = diallers.length > 1 ? ` and ${diallers.length - 1} more` : '';
+  return `this datacenter is dialled by ${diallers[0]}${more} without a network area: if it has lost its data, its global writes reach no other datacenter; see "konsul explain"`;
 }
 
 const ELECTING =

@@ -1,5 +1,5 @@
 import { syncedVersionOf } from '@konsul/replicator';
-import { createOccasionalLog } from '@konsul/runtime';
+import { createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
 import { createRepeater } from '../../../../cluster/repeater.js';
 import type { ServerModule, ServerParts } from '../../../../cluster/server-module.js';
 import type { CallRule } from '../../../../request/call-rule.js';
@@ -7,16 +7,24 @@ import { RequestError } from '../../../../request/request-error.js';
 import { growthOfEntry } from '../../../../store/command-set.js';
 import { treeOf } from '../../../../store/state.js';
 import { areaTable } from '../../../links/areas/table.js';
-import { isIsolated } from '../../../links/isolation/table.js';
 import { roleOf } from '../table.js';
 import type { DataLossGuard } from './data-loss-guard.js';
-import { listedText, loneRegionsBlocker, loneWriteBlocker } from './data-loss-rule.js';
+import {
+  type LoneFacts,
+  type LoneWrite,
+  listedText,
+  loneRegionsBlocker,
+  loneWriteBlocker,
+  possibleMembersOf,
+} from './data-loss-rule.js';
 import { DataLossTags } from './data-loss-tags.js';
+import { diallersServer } from './diallers.js';
 import { ownItemCount } from './federation-report.js';
 import { LISTEN_MS } from './federation-rule.js';
 import { federationServer } from './federation-server.js';
 import { globalDataRule } from './global-data-rule.js';
 import { joinStateOf } from './join-state.js';
+import { isLone } from './lone-state.js';
 import { type Answers, MembershipInquiry } from './membership-inquiry.js';
 import { nameHooks, requireAdmitted } from './name-hooks.js';
 
@@ -31,6 +39,13 @@ export interface DataLossModule extends ServerModule {
   readonly dataLossGuard: DataLossGuard;
   /** The federation's rule for calls, which needs the guard. */
   readonly callRule: CallRule;
+  /** A member of a federation that lists this datacenter, which knows nothing of that federation. */
+  listedBy(): string | undefined;
+  /**
+   * The datacenters that may miss this one as a member: they list it, or have contacted it and
+   * not denied that. Empty once it has had another member. Only the leader knows all of them.
+   */
+  possibleMembers(): readonly string[];
 }
 
 /** Keeps a member of a federation that has lost its data from acting as if it stood alone. */
@@ -38,6 +53,11 @@ export function dataLossServer(server: ServerParts): DataLossModule {
   const { context, holder, lan, consensus } = server;
   const { federation, onCalled } = server.use(federationServer);
   const inquiry = new MembershipInquiry(server);
+  const diallers = server.use(diallersServer);
+  server.listener.onUnserved = (datacenter) => {
+    inquiry.noteDialler(datacenter);
+    diallers.note(datacenter);
+  };
   const tags = new DataLossTags({
     members: server.lanServers,
     localMember: () => lan.localMember(),
@@ -57,7 +77,7 @@ export function dataLossServer(server: ServerParts): DataLossModule {
     });
   };
   const announce = (): void => {
-    const facts = isLone(server) && consensus.isReadyLeader ? commonFacts() : undefined;
+    const facts = isLone(holder.state) && consensus.isReadyLeader ? commonFacts() : undefined;
     const isAlone = facts?.wantsElections && loneRegionsBlocker(facts) === undefined;
     tags.announce({ listedBy: facts?.listedBy, isAlone });
   };
@@ -65,51 +85,47 @@ export function dataLossServer(server: ServerParts): DataLossModule {
     ...context,
     intervalMs: INQUIRY_INTERVAL_MS,
     task: async () => {
-      if (!isDoubtful(server) || !isLone(server) || !consensus.isReadyLeader) return announce();
+      diallers.share();
+      if (!isDoubtful(server) || !isLone(holder.state) || !consensus.isReadyLeader)
+        return announce();
       for (const name of commonFacts(true).unanswered) void inquiry.ask(name).then(announce);
       announce();
     },
     onError: (error) => context.logger.debug('failed to ask the other datacenters', { error }),
   });
-  const readTags = (): void => tags.read(isLone(server), consensus.raft.status().leader?.id);
+  const readTags = (): void => tags.read(isLone(holder.state), consensus.raft.status().leader?.id);
   const stopReading = consensus.onLeaderChanged(readTags);
   onCalled((from) => {
-    if (isLone(server)) inquiry.noteDialler(from);
+    if (isLone(holder.state)) inquiry.noteDialler(from);
     announce();
   });
 
+  const findLister = (): string | undefined =>
+    isLone(holder.state) ? commonFacts(false).listedBy : undefined;
   const dataLossGuard: DataLossGuard = {
     requireOwnData(entry, isDurable, isLock = false) {
       requireAdmitted(server.use(nameHooks));
-      if (!isLone(server)) return;
+      if (!isLone(holder.state)) return;
       const facts = { ...commonFacts(isDoubtful(server)), ...writeFacts(server, leadingSinceMs) };
-      const { commands } = server.group.replicated.schema;
-      const isDeletion =
-        entry !== undefined && growthOfEntry(commands, entry, holder.state) === 'none';
-      const blocker = loneWriteBlocker(facts, { isDurable, isDeletion, isLock });
-      const isUnlinked = blocker === undefined && facts.joinState === 'joining';
-      if (isUnlinked) log.warn('unlinked', UNLINKED, { primary: facts.configured });
-      if (blocker === undefined) return;
-      const what = isLock ? 'global locks' : isDurable ? 'durable writes' : 'global writes';
-      throw new RequestError(
-        'NOT_READY',
-        `"${context.config.datacenter}" accepts no ${what}: ${blocker}`,
-      );
+      requireLoneWrite(server, log, facts, { entry, isDurable, isLock });
     },
     requireTokens() {
-      const listedBy = isLone(server) ? commonFacts(false).listedBy : undefined;
+      const listedBy = findLister();
       if (listedBy === undefined) return;
       const { datacenter } = context.config;
       throw new RequestError('NOT_READY', `"${datacenter}" lacks tokens: ${listedText(listedBy)}`);
     },
     regionsBlocker() {
-      if (!isLone(server)) return copyBlocker(server);
+      if (!isLone(holder.state)) return copyBlocker(server);
       if (tags.heard.isAlone === true && !consensus.isReadyLeader) return undefined;
       return loneRegionsBlocker(commonFacts());
     },
   };
   return {
     dataLossGuard,
+    listedBy: findLister,
+    possibleMembers: () =>
+      isLone(holder.state) ? possibleMembersOf(commonFacts(true), diallers.all()) : [],
     callRule: globalDataRule({ holder, requests: federation.requests, dataLossGuard }),
     begin() {
       leadingSinceMs = context.clock.nowMs();
@@ -123,10 +139,28 @@ export function dataLossServer(server: ServerParts): DataLossModule {
   };
 }
 
-function isLone({ holder }: ServerParts): boolean {
-  if (isIsolated(holder.state)) return false;
-  const { record } = roleOf(holder.state);
-  return record === undefined || (record.members.length === 1 && record.cuts === 0);
+/** @throws RequestError if a datacenter without other members must not take a global write. */
+function requireLoneWrite(
+  { context, holder, group }: ServerParts,
+  log: OccasionalLog,
+  facts: LoneFacts,
+  {
+    entry,
+    isDurable,
+    isLock,
+  }: Omit<LoneWrite, 'isDeletion'> & { readonly entry: Uint8Array | undefined },
+): void {
+  const { commands } = group.replicated.schema;
+  const isDeletion = entry !== undefined && growthOfEntry(commands, entry, holder.state) === 'none';
+  const blocker = loneWriteBlocker(facts, { isDurable, isDeletion, isLock });
+  const isUnlinked = blocker === undefined && facts.joinState === 'joining';
+  if (isUnlinked) log.warn('unlinked', UNLINKED, { primary: facts.configured });
+  if (blocker === undefined) return;
+  const what = isLock ? 'global locks' : isDurable ? 'durable writes' : 'global writes';
+  throw new RequestError(
+    'NOT_READY',
+    `"${context.config.datacenter}" accepts no ${what}: ${blocker}`,
+  );
 }
 
 function wantsElections({ context }: ServerParts): boolean {

@@ -16,9 +16,15 @@ import { RequestError } from '../../../../request/request-error.js';
 import { type State, treeOf } from '../../../../store/state.js';
 import { electionReportOf, unheldReportOf } from '../election-report.js';
 import { globalKindsOf } from '../kinds.js';
-import { type FederationReport, type FederationRequest, LEADERLESS } from '../messages.js';
+import {
+  DATA_LOST,
+  type FederationReport,
+  type FederationRequest,
+  LEADERLESS,
+} from '../messages.js';
 import { roleOf, setAsideTable, unreadTable } from '../table.js';
 import { waitingError } from './awaited-members.js';
+import { dialledText, splitText } from './data-loss-rule.js';
 import { rejoinAdvice } from './federation-rule.js';
 import { isolationOf, nameConflictText } from './isolation.js';
 
@@ -33,11 +39,21 @@ export interface Reporter {
   readonly hasOlderServers?: boolean | undefined;
   /** Whether a datacenter is silent because several clusters have one name. */
   readonly hasConflictWith?: ((datacenter: string) => boolean) | undefined;
+  /** The datacenters that dial this one for network areas that it lacks. */
+  readonly unlinkedDiallers?: (() => readonly string[]) | undefined;
 }
 
 /** The state of a datacenter in its federation. */
 export function reportOf(
-  { datacenter, isJoinExplicit, configured, blocker, hasOlderServers, hasConflictWith }: Reporter,
+  {
+    datacenter,
+    isJoinExplicit,
+    configured,
+    blocker,
+    hasOlderServers,
+    hasConflictWith,
+    unlinkedDiallers,
+  }: Reporter,
   state: State,
   status: ReplicatorStatus,
 ): FederationReport {
@@ -48,7 +64,10 @@ export function reportOf(
   const { listedBy, silent } = status;
   const [primary, members] = [record?.primary ?? '', record?.members ?? []];
   const refusing = silent.filter((name) => hasConflictWith?.(name));
+  // It has bootstrapped a federation before it heard of its former one, and refuses global writes.
+  const isSplit = record !== undefined && listedBy !== undefined;
   const lastError =
+    (isSplit ? splitText(datacenter, listedBy) : undefined) ??
     nameConflictText(refusing) ??
     waitingError(role, datacenter, status) ??
     isolationOf({ datacenter, primary, members, silent }) ??
@@ -64,12 +83,14 @@ export function reportOf(
     epoch: record?.epoch ?? 0,
     members,
     silent,
-    state: conditionOf(role, datacenter, status),
-    reason: closed?.reason ?? (lacksLease(role, datacenter, status) ? 'no-majority' : ''),
+    state: isSplit ? 'closed' : conditionOf(role, datacenter, status),
+    reason: isSplit ? DATA_LOST : reasonOf(role, datacenter, status),
     heard: closed?.heard.map((heard) => heard.datacenter) ?? [],
     lagSeconds: secondsOf(status.lagMs),
     proofAgeSeconds: secondsOf(status.proofAgeMs),
-    lastError: (record === undefined ? (hint ?? blocker) : lastError) ?? '',
+    lastError:
+      (record === undefined ? (hint ?? blocker) : lastError) ??
+      dialledText(unlinkedDiallers?.() ?? []),
     connectedCount: status.connectedCount,
     setAsideCount: treeOf(state, setAsideTable).size,
     ownItemCount: ownCount,
@@ -150,6 +171,10 @@ const LEVEL_LAG_MS_MAX = 10_000;
 
 function lacksLease(role: RoleState, datacenter: string, { election }: ReplicatorStatus): boolean {
   return isOpen(role, datacenter) && election?.hasLease === false;
+}
+
+function reasonOf(role: RoleState, datacenter: string, status: ReplicatorStatus): string {
+  return role.closed?.reason ?? (lacksLease(role, datacenter, status) ? 'no-majority' : '');
 }
 
 function conditionOf(role: RoleState, datacenter: string, status: ReplicatorStatus): string {

@@ -16,6 +16,7 @@ import {
 import { HOME_FORMAT } from '../home.js';
 import { REQUEST_FORMAT } from '../replace-items.js';
 import { federationExecute } from '../requests/endpoint.js';
+import { diallersServer } from './diallers.js';
 import { fallbackReason, followExecutionSetting } from './execution-setting.js';
 import { Federation } from './federation.js';
 import { HomeKeeper } from './home-keeper.js';
@@ -47,6 +48,7 @@ export function federationServer(server: ServerParts): FederationModule {
     ...server,
     requireAdmitted: () => requireAdmitted(use(nameHooks)),
     hasConflictWith: (datacenter) => use(nameHooks).hasConflictWith(datacenter),
+    unlinkedDiallers: () => use(diallersServer).unlinked(),
     wideMembers: () => widePools().flatMap((pool) => pool.members()),
     reached: () => use(reachServer).reach.routes.map(({ datacenter }) => datacenter),
     isTenant: (datacenter) => isTenant(server.holder.state, datacenter),

@@ -62,6 +62,7 @@ export interface FederationOptions extends DatacenterSources, ServingSource {
   readonly elections?: ElectionHost;
   readonly hasOlderServers?: () => boolean;
   readonly hasConflictWith?: Reporter['hasConflictWith'];
+  readonly unlinkedDiallers?: Reporter['unlinkedDiallers'];
 }
 
 /**
@@ -251,8 +252,13 @@ export class Federation {
   }
 
   get #reporter(): Reporter {
-    const { hasOlderServers, hasConflictWith } = this.#options;
-    return { ...this.#configured.reporter, hasOlderServers: hasOlderServers?.(), hasConflictWith };
+    const { hasOlderServers, hasConflictWith, unlinkedDiallers } = this.#options;
+    return {
+      ...this.#configured.reporter,
+      hasOlderServers: hasOlderServers?.(),
+      hasConflictWith,
+      unlinkedDiallers,
+    };
   }
 
   /** Why this datacenter has not yet joined the configured federation, if something is wrong. */

@@ -5,9 +5,11 @@ import type {
   WriteResult,
 } from '../../../../request/call-rule.js';
 import { RequestError } from '../../../../request/request-error.js';
+import { isFailure } from '../../../../store/apply-entry.js';
 import type { State } from '../../../../store/state.js';
 import { hasGlobalRule } from '../../../global-rule.js';
 import { globalPermissions } from '../global-rights.js';
+import { isFederated } from '../table.js';
 import { type DataLossGuard, requireGlobalData } from './data-loss-guard.js';
 import type { Committed, GlobalRequests } from './global-requests.js';
 
@@ -43,10 +45,11 @@ export function globalDataRule(options: GlobalDataRuleOptions): CallRule {
 }
 
 function routeWrite(
-  { holder, requests, dataLossGuard }: GlobalDataRuleOptions,
+  parts: GlobalDataRuleOptions,
   write: PendingWrite,
   next: CommitWrite,
 ): Promise<WriteResult> {
+  const { holder, requests, dataLossGuard } = parts;
   const { endpoint, call, command, may, checkAgain } = write;
   const { request, options, signal } = call;
   const { token, isDurable } = options;
@@ -62,13 +65,30 @@ function routeWrite(
     const commit = async (): Promise<Committed> => ({ ...(await next(write)), isHeld: true });
     return requests.writeLocked(commit, options).then(resultOf);
   }
+  if (isGlobal) return writeOutsideFederation(parts, write, next);
   if (isDurable !== true) return next(write);
-  if (!isGlobal) {
-    const text = 'only writes of global data can be durable; this data stays in its datacenter';
-    throw new RequestError('INVALID', text);
+  const text = 'only writes of global data can be durable; this data stays in its datacenter';
+  throw new RequestError('INVALID', text);
+}
+
+/**
+ * The log refuses this write if the entry that bootstraps or joins a federation comes before it.
+ * A refused write has changed nothing, so the federation can execute it.
+ */
+async function writeOutsideFederation(
+  parts: GlobalDataRuleOptions,
+  write: PendingWrite,
+  next: CommitWrite,
+): Promise<WriteResult> {
+  const result = await next(write);
+  const { answer } = result;
+  const isRefused = isFailure(answer) || write.endpoint.global?.isMet?.(answer) === false;
+  if (isRefused && isFederated(parts.holder.state)) {
+    write.checkAgain();
+    return await routeWrite(parts, write, next);
   }
   // Outside a federation, this datacenter is the majority.
-  return next(write).then(({ answer }) => ({ answer, metadata: { isDurable } }));
+  return write.call.options.isDurable === true ? { answer, metadata: { isDurable: true } } : result;
 }
 
 function resultOf({ answer, isHeld, isDurable, rolloutId }: Committed): WriteResult {

@@ -9,9 +9,9 @@ import { aclReplication } from '../acl-replication.js';
 
 const ANSWER_MS_MAX = 5000;
 /** The other side of a network area dials at least every 30 s, until the area exists here. */
-const DIALLED_MS = 90_000;
+export const DIALLED_MS = 90_000;
 /** Peers state their own datacenters, and could invent any number of them. */
-const DIALLER_COUNT_MAX = 100;
+export const DIALLER_COUNT_MAX = 100;
 /**
  * How long after its start a server waits for the rest of `retry_join_wan`, once it has found some
  * datacenter. That one may be emptied too, but the other addresses may also be out of date.
@@ -45,7 +45,6 @@ export class MembershipInquiry {
   constructor(server: ServerParts) {
     this.#server = server;
     this.#startedAtMs = server.context.clock.nowMs();
-    server.listener.onUnserved = (datacenter) => this.noteDialler(datacenter);
   }
 
   /** Notes a datacenter that has tried to reach this one, perhaps over a link that is lost here. */

@@ -31,8 +31,13 @@ export async function writeEverywhere<Input, Value>(
   endpoint: OwnWrite<Input, Value>,
   input: Input,
 ): Promise<Value> {
-  if (isFederated(holder.state)) return accepted((await writeGlobally(endpoint, input)).answer);
-  const result = accepted(await consensus.propose(accepted(endpoint.command(input))));
+  const viaFederation = async (): Promise<Value> =>
+    accepted((await writeGlobally(endpoint, input)).answer);
+  if (isFederated(holder.state)) return await viaFederation();
+  const outcome = await consensus.propose(accepted(endpoint.command(input)));
+  // The entry that bootstraps the federation may have come first.
+  if (isFailure(outcome) && isFederated(holder.state)) return await viaFederation();
+  const result = accepted(outcome);
   if (result.type === 'ignored') {
     throw new RequestError('INTERNAL', 'the log does not know the command');
   }

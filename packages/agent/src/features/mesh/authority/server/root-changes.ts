@@ -122,8 +122,13 @@ export class RootChanges {
   }
 
   async #write(input: NewRoot): Promise<void> {
-    const { state, writeGlobally } = this.#options;
-    if (!isFederated(state())) return await commit(this.#options, entryOf(activateRoot, input));
+    const { state, propose, writeGlobally } = this.#options;
+    if (!isFederated(state())) {
+      const result = await propose(entryOf(activateRoot, input));
+      if (result.type !== 'failure') return;
+      // The entry that bootstraps the federation may have come first.
+      if (!isFederated(state())) throw new RequestError('INTERNAL', result.message);
+    }
     accepted((await writeGlobally(rootWrite, { ...input, signer: NO_SIGNER })).answer);
     await commit(this.#options, entryOf(replaceSigner, input.signer));
   }

@@ -25,6 +25,7 @@ import {
   preparedAreaNotes,
   unboundTenantCauses,
 } from './area-causes.js';
+import { inquireDataLoss } from './data-loss-inquiry.js';
 import { probeBusy, probeRelayed, readGroup, withGroup } from './datacenter-readings.js';
 import { askAboutFailover } from './failover-inquiry.js';
 import { joinCauses } from './join-inquiry.js';
@@ -122,6 +123,7 @@ export class Explainer {
       [
         ...diagnoses,
         ...ofPast,
+        ...(needsPrimary ? inquireDataLoss(this.#server, asker.neighbour) : []),
         primary,
         {
           isWorking: true,

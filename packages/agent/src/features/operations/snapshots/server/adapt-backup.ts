@@ -72,6 +72,24 @@ export function keepRegions(
 }
 
 /**
+ * Whether the running federation gives way to the backup's. Empty servers that name their own
+ * datacenter as the primary bootstrap a federation before an operator can restore them. Without a
+ * sign of the backup's other members they keep it, since a sealed lab would wait for those forever.
+ */
+export function isReturning(
+  { backup, running }: { readonly backup: State; readonly running: State },
+  datacenter: string,
+  possibleMembers: readonly string[],
+): boolean {
+  const { id, members = [] } = roleOf(backup).record ?? {};
+  return (
+    id !== roleOf(running).record?.id &&
+    members.includes(datacenter) &&
+    possibleMembers.some((name) => members.includes(name))
+  );
+}
+
+/**
  * Drops the history of runs from another federation's backup at a secondary, as a join does. The
  * primary would take these runs for writes that it has lost, and merge them. Without them, the
  * secondary copies the primary's data and sets the backup's items aside. A primary keeps the runs,

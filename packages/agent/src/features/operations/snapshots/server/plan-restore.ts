@@ -1,6 +1,7 @@
 import {
   covers,
   type ElectionStatus,
+  type FederationRecord,
   hasElections,
   isOpen,
   isPrimary,
@@ -10,8 +11,9 @@ import { type State, treeOf } from '../../../../store/state.js';
 import { globalItemsOf } from '../../../global/federation/global-items.js';
 import { globalKindsOf } from '../../../global/federation/kinds.js';
 import { isUsersItem } from '../../../global/federation/replace-items.js';
+import { isLone } from '../../../global/federation/server/lone-state.js';
 import { withoutStaged } from '../../../global/federation/staged-items.js';
-import { isFederated, roleOf } from '../../../global/federation/table.js';
+import { roleOf } from '../../../global/federation/table.js';
 import { areaTable } from '../../../links/areas/table.js';
 import { isIsolated } from '../../../links/isolation/table.js';
 import { pinTable } from '../../regions/table.js';
@@ -22,7 +24,7 @@ import { restoreBlocker } from './restore-blocker.js';
 export interface RestoreFacts {
   readonly datacenter: string;
   readonly clusterId: string;
-  readonly savedFederationId: string | undefined;
+  readonly savedFederation: FederationRecord | undefined;
   readonly running: State;
   /** The state that the restore would install: the backup, adapted to the running cluster. */
   readonly restored: State;
@@ -53,9 +55,10 @@ export async function planRestore(facts: RestoreFacts, pace: Pace): Promise<Rest
     await pace.spend();
     if (row === undefined) continue;
     if (!row.isGlobal || globalData === 'replaced') countIn(replaced, row);
-    // A datacenter without a federation does not know the data of the others.
-    else if (globalData === 'rejoined') continue;
-    else if (isForeign(row)) foreignCount += 1;
+    else if (globalData === 'rejoined') {
+      // The data of the others is unknown here, but entries that were written without them are lost.
+      if (row.how !== 'onlyInBackup') countIn(replaced, row);
+    } else if (isForeign(row)) foreignCount += 1;
     else countIn(notRestored, row);
   }
   // A merge keeps only the items of runs that the datacenter's history lists. Without a history it
@@ -85,19 +88,33 @@ export async function planRestore(facts: RestoreFacts, pace: Pace): Promise<Rest
     needsForce: restoreBlocker(datacenter, election) ?? '',
     isIsolated: isIsolated(restored),
     dialled: facts.dialled,
+    unheardMembers: unheardMembersOf(facts),
     ...primaryAfter(facts, globalData),
   };
 }
 
-function backupFederationOf({ savedFederationId, running }: RestoreFacts): string {
-  if (savedFederationId === undefined) return 'none';
-  return savedFederationId === roleOf(running).record?.id ? 'same' : 'other';
+function backupFederationOf({ savedFederation, running }: RestoreFacts): string {
+  if (savedFederation === undefined) return 'none';
+  return savedFederation.id === roleOf(running).record?.id ? 'same' : 'other';
+}
+
+/** The backup's other members, if a sign of one of them would make this restore return to them. */
+function unheardMembersOf({
+  datacenter,
+  savedFederation,
+  restored,
+}: RestoreFacts): readonly string[] {
+  const { id, members = [] } = savedFederation ?? {};
+  const isApart = isLone(restored) && roleOf(restored).record?.id !== id;
+  return isApart && members.includes(datacenter)
+    ? members.filter((name) => name !== datacenter)
+    : [];
 }
 
 function globalDataOf({ datacenter, running, restored }: RestoreFacts): string {
   const role = roleOf(restored);
   if (role.record === undefined || isOpen(role, datacenter)) return 'replaced';
-  if (!isFederated(running)) return 'rejoined';
+  if (roleOf(running).record?.id !== role.record.id) return 'rejoined';
   return isPrimary(role, datacenter) && !hasElections(role.record) ? 'merged' : 'copied';
 }
 

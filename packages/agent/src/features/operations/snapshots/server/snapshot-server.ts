@@ -2,6 +2,7 @@ import { drawId } from '@konsul/replicator/core';
 import { paceOf } from '@konsul/runtime';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
+import { dataLossServer } from '../../../global/federation/server/data-loss-server.js';
 import { federationServer } from '../../../global/federation/server/federation-server.js';
 import {
   type ImagePiece,
@@ -36,6 +37,7 @@ export function snapshotServer(server: ServerParts): ServerModule {
     clock: context.clock,
     logger: context.logger,
     drawId: () => drawId(context.rng),
+    possibleMembers: () => server.use(dataLossServer).possibleMembers(),
   };
   const images = new StateImages(options);
   // A plan has a receiver of its own, so that it cannot cancel a restore whose parts are arriving.
@@ -53,7 +55,7 @@ export function snapshotServer(server: ServerParts): ServerModule {
       running: holder.state,
       clusterId: clusterId() ?? '',
       restored: rehearsal.state,
-      savedFederationId: rehearsal.savedFederationId,
+      savedFederation: rehearsal.savedFederation,
       election: federation.election,
       silent: federation.status()?.silent ?? [],
       dialled: dialledAddresses(server, rehearsal.state),

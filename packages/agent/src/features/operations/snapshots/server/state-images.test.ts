@@ -71,6 +71,7 @@ function imagesOf(into: StateHolder, parts: Partial<StateImagesOptions> = {}): S
     clock: systemClock,
     logger: silentLogger,
     drawId: () => '00000000000000ff',
+    possibleMembers: () => [],
     ...parts,
   });
 }

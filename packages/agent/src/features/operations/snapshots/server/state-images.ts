@@ -1,4 +1,5 @@
 import { isRaftError, type Raft } from '@konsul/raft';
+import type { FederationRecord } from '@konsul/replicator/core';
 import {
   type Cancel,
   type Clock,
@@ -28,7 +29,14 @@ import { roleOf } from '../../../global/federation/table.js';
 import { isIsolated, setIsolated } from '../../../links/isolation/table.js';
 import { keepMachines } from '../../machines/keep-machines.js';
 import { IMAGE_BYTES_MAX, type ImagePiece, type RestorePiece } from '../endpoints.js';
-import { dropForeignRuns, keepAreas, keepRegions, moveNodes, standAlone } from './adapt-backup.js';
+import {
+  dropForeignRuns,
+  isReturning,
+  keepAreas,
+  keepRegions,
+  moveNodes,
+  standAlone,
+} from './adapt-backup.js';
 
 /** If no further part of an image arrives within this time, the restore is cancelled. */
 const PIECE_TIMEOUT_MS = 60_000;
@@ -52,6 +60,8 @@ export interface StateImagesOptions {
   readonly logger: Logger;
   /** Returns 64 random bits as 16 hexadecimal digits. */
   readonly drawId: () => string;
+  /** The datacenters that may miss this one as a member, if it has never had another. */
+  readonly possibleMembers: () => readonly string[];
 }
 
 interface AdaptedImage {
@@ -66,8 +76,8 @@ interface AdaptedImage {
 export interface Rehearsal {
   /** The state that would replace the present one. */
   readonly state: State;
-  /** The id of the backup's federation, which the adapted state has lost. */
-  readonly savedFederationId: string | undefined;
+  /** The backup's federation, which the adapted state may have lost. */
+  readonly savedFederation: FederationRecord | undefined;
 }
 
 interface Incoming {
@@ -202,7 +212,7 @@ export class StateImages {
       throw new RequestError('INVALID', blocker, { reason: 'UPGRADE_REQUIRED' });
     const lowered =
       highestIndex > indexMax ? { from: highestIndex, to: indexMax, reason } : undefined;
-    return { state, lowered, savedFederationId: roleOf(restored.state).record?.id };
+    return { state, lowered, savedFederation: roleOf(restored.state).record };
   }
 
   async #read(
@@ -245,11 +255,11 @@ export class StateImages {
   /**
    * Adapts a restored state to the running cluster. The state keeps the cluster's current log
    * format, because the log continues in that format. It also keeps the datacenter's current role
-   * in its federation: a backup must not decide which datacenter is the primary. Later changes
-   * get indexes above both `highestIndex` and those of the running cluster.
+   * in its federation: a backup must not decide which datacenter is the primary, unless
+   * {@link isReturning} holds. Later changes get indexes above both `highestIndex` and those of the running cluster.
    */
   #continued(restored: State, highestIndex: number, isolates: boolean): State {
-    const { datacenter, holder, drawId } = this.#options;
+    const { datacenter, holder, drawId, possibleMembers } = this.#options;
     const { record, revision } = roleOf(holder.state);
     const gap = Math.max(0, highestIndex - holder.appliedIndex);
     const transaction = new StateTransaction(restored, holder.appliedIndex + gap);
@@ -264,11 +274,12 @@ export class StateImages {
       standAlone(transaction, states, this.#options);
       return transaction.commit().state;
     }
-    dropForeignRuns(transaction, states, datacenter);
+    const returns = isReturning(states, datacenter, possibleMembers());
+    if (!returns) dropForeignRuns(transaction, states, datacenter);
     if (record === undefined && roleOf(restored).record === undefined) {
       return transaction.commit().state;
     }
-    const action = { type: 'restore', record, revision } as const;
+    const action = { type: 'restore', record: returns ? undefined : record, revision } as const;
     const command = { action, random: drawId(), pool: [] };
     reduceFederation(transaction, globalKindsOf(transaction), { datacenter, command });
     return transaction.commit().state;
