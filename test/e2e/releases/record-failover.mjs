@@ -1,5 +1,5 @@
 // Records a federation with the features of log format 4: an elected primary, a witness, regions,
-// global locks, an import from Consul and the zones of autopilot.
+// global locks, an import from Consul and the zones of autopilot. From format 9 on, it has mirrors.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import {
@@ -8,6 +8,7 @@ import {
   leaderOf,
   ownCheckout,
 } from '../../support/processes/agent-process.mjs';
+import { logFormatOf } from '../../support/processes/build-release.mjs';
 import { pathsOfAccess, writeAccess } from './access-filling.mjs';
 import { reachSnapshot, SNAPSHOT_AFTER } from './record-agents.mjs';
 import { getInSync, recordServers, runCommand, TOKEN } from './record-federation.mjs';
@@ -65,6 +66,19 @@ async function write(round, primary, secondary) {
   });
 }
 
+/** Makes `holder` copy a folder of dc1, in which one key is deleted later. */
+async function mirror(round, dc1, holder) {
+  const [Prefix, To] = [`out-${round}/`, `copy-${round}/`];
+  for (const key of ['kept', 'deleted']) await dc1.put(`/v1/kv/${Prefix}${key}`, key);
+  const body = JSON.stringify({ From: 'dc1', Prefix, To, Token: TOKEN });
+  assert.equal((await holder.http('/v1/mirror', { method: 'POST', body })).status, 200);
+  await eventually('the keys are copied', () => holder.get(`/v1/kv/${To}deleted`));
+  await dc1.http(`/v1/kv/${Prefix}deleted`, { method: 'DELETE' });
+  await eventually('the deletion is copied', async () => {
+    assert.equal((await holder.http(`/v1/kv/${To}deleted`)).status, 404);
+  });
+}
+
 export async function recordFailover({ checkout, name, directory }) {
   const [dc1, dc2, dc3] = Object.keys(HOSTS).map((each) => serverOf(each, directory));
   const servers = { dc1, dc2, dc3 };
@@ -77,6 +91,8 @@ export async function recordFailover({ checkout, name, directory }) {
   await federate(servers);
   await importAt(dc1, '1.16.1');
   await write('before', dc1, dc2);
+  const hasMirrors = logFormatOf(checkout) >= 9;
+  if (hasMirrors) await mirror('before', dc1, dc2);
   await Promise.all(Object.values(servers).map(reachSnapshot));
   // The following data is only in the logs, not in the snapshots.
   await dc1.stop('SIGKILL');
@@ -85,6 +101,7 @@ export async function recordFailover({ checkout, name, directory }) {
   await getInSync(dc2, dc1);
   await importAt(dc2, '1.7.3');
   await write('after', dc2, dc1);
+  if (hasMirrors) await mirror('after', dc1, dc2);
   for (const secondary of [dc1, dc3]) await getInSync(dc2, secondary);
   await recordServers(servers, {
     checkout,

@@ -12,6 +12,7 @@
 //   1e291d2a1 release-0.5, the first with the part `store`
 //   65c80cf13 release-0.6, the first with the store's version 2
 //   b2f7e1072 release-0.7, the first with log format 8
+//   5472c7df8 release-0.8, the first with log format 9
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
