@@ -100,6 +100,7 @@ const REAL_TIME = [
   'npm run e2e -- restore',
   'npm run e2e -- duplicate',
   'npm run e2e -- names',
+  'npm run e2e -- lost-hub',
   'npm run e2e -- mirrors',
   'npm run e2e -- restore-global',
   'npm run e2e -- zones',

@@ -13,7 +13,7 @@ const cluster = await clusterOfThisFile();
 const { stdout } = await runKonsul(['secure', 'init'], {}, cluster.directory);
 const token = /CONSUL_HTTP_TOKEN=(\S+)/.exec(stdout)?.[1] ?? '';
 const hosts = ['127.0.37.11', '127.0.37.12'] as const;
-const serverOf = (name: string, host: string): AgentProcess =>
+const serverOf = (name: string, host: string, primary = 'dc1'): AgentProcess =>
   cluster.agent({
     name,
     host,
@@ -21,13 +21,13 @@ const serverOf = (name: string, host: string): AgentProcess =>
     flags: ['-server', '-bootstrap-expect=1', `-datacenter=${name}`],
     config: {
       security_file: join(cluster.directory, 'konsul-server-security.json'),
-      primary_datacenter: 'dc1',
+      primary_datacenter: primary,
       retry_join_wan: hosts.filter((other) => other !== host),
       retry_interval_wan: '1s',
       gossip_wan: { probe_interval: '1s', probe_timeout: '500ms', suspicion_mult: 4 },
     },
   });
-const first = serverOf('dc1', hosts[0]);
+let first = serverOf('dc1', hosts[0]);
 const second = serverOf('dc2', hosts[1]);
 
 beforeAll(async () => {
@@ -96,40 +96,43 @@ test('a promoted datacenter keeps the root until it is rotated, and services tha
   await traffic.stop();
 });
 
-/** Restarts an agent with an empty data directory. */
-async function startEmptied(agent: AgentProcess): Promise<void> {
+/** Restarts an agent with an empty data directory, perhaps as one with other settings. */
+async function startEmptied(agent: AgentProcess, next = agent): Promise<AgentProcess> {
   await agent.kill();
   await rm(agent.dataDirectory, { recursive: true });
-  await agent.launch();
+  await next.launch();
+  return next;
 }
 
-/**
- * An emptied primary that hears of no federation within ten seconds bootstraps a new one. A busy
- * machine can stall it for that long, so it gets three attempts.
- */
-async function emptiedPrimaryStatus(): Promise<object> {
-  for (let attempt = 1; ; attempt += 1) {
-    await startEmptied(first);
-    const status = await eventually(async () => {
-      const found = await first.get<{ Role: string; LastError: string }>(FEDERATION);
-      if (found.Role === 'none') expect(found.LastError).toMatch(/^dc2 calls/);
-      return found;
+test.each([
+  [
+    'hears of its federation',
+    'none',
+    /^dc2 calls this datacenter a member .*"datacenter federate -primary=dc2"/,
+  ],
+  ['bootstraps a federation', 'primary', /^dc2 lists dc1 as a member .*datacenter federate/],
+])(
+  'a primary that lost its data and first %s joins no other datacenter until an operator names one',
+  async (_, Role, hint) => {
+    await eventually(() => second.put('/v1/kv/global/motd', 'hello'));
+    if (Role === 'primary') await second.kill();
+    // Without primary_datacenter it bootstraps only on request, so no timer decides the order.
+    first = await startEmptied(first, serverOf('dc1', hosts[0], ''));
+    if (Role === 'primary') {
+      await foundFederation(first);
+      await second.launch();
+    }
+    await eventually(async () => {
+      const LastError = expect.stringMatching(hint);
+      expect(await first.get(FEDERATION)).toMatchObject({ Role, LastError });
     });
-    if (status.Role !== 'primary' || attempt === 3) return status;
-  }
-}
-
-test('a primary that lost its data joins no other datacenter until an operator names one', async () => {
-  await second.put('/v1/kv/global/motd', 'hello');
-  const hint = /^dc2 calls this datacenter a member .*"datacenter federate -primary=dc2"/;
-  const LastError = expect.stringMatching(hint);
-  expect(await emptiedPrimaryStatus()).toMatchObject({ Role: 'none', LastError });
-  const command = ['datacenter', 'federate', '-primary=dc2', '-yes', `-token=${token}`];
-  const { exitCode, stderr } = await first.command(...command);
-  expect(exitCode, stderr).toBe(0);
-  await untilInSync(first);
-  expect((await first.http('/v1/kv/global/motd?raw')).text).toBe('hello');
-});
+    const command = ['datacenter', 'federate', '-primary=dc2', '-yes', `-token=${token}`];
+    const { exitCode, stderr } = await first.command(...command);
+    expect(exitCode, stderr).toBe(0);
+    await untilInSync(first);
+    expect((await first.http('/v1/kv/global/motd?raw')).text).toBe('hello');
+  },
+);
 
 test('the check of global data is registered with the token of the agents alone', async () => {
   await eventually(async () => {
