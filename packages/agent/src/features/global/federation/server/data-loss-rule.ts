@@ -108,18 +108,6 @@ export function listedText(listedBy: string): string {
   return `"${listedBy}" counts it as a member of a federation whose data it has lost; see "datacenter list"`;
 }
 
-/** The state of a listed datacenter that has bootstrapped a federation of its own, and the fix. */
-export function splitText(own: string, listedBy: string): string {
-  return `${listedBy} lists ${own} as a member of a federation whose data ${own} has lost: restore the backup of ${own}, even if you already have. Without a backup, promote another member if ${own} was the primary, and run "konsul datacenter federate -primary=PRIMARY" at ${own}`;
-}
-
-/** The warning about datacenters that dial for missing areas; empty if there are none. */
-export function dialledText(diallers: readonly string[]): string {
-  if (diallers.length === 0) return '';
-  const more = diallers.length > 1 ? ` and ${diallers.length - 1} more` : '';
-  return `this datacenter is dialled by ${diallers[0]}${more} without a network area: if it has lost its data, its global writes reach no other datacenter; see "konsul explain"`;
-}
-
 const ELECTING =
   'it is set to take part in automatic failover, knows no other member of a federation';
 const JUST_STARTED =

@@ -24,8 +24,7 @@ import {
 } from '../messages.js';
 import { roleOf, setAsideTable, unreadTable } from '../table.js';
 import { waitingError } from './awaited-members.js';
-import { dialledText, splitText } from './data-loss-rule.js';
-import { rejoinAdvice } from './federation-rule.js';
+import { dialledText, rejoinAdvice, splitText } from './federation-rule.js';
 import { isolationOf, nameConflictText } from './isolation.js';
 
 /** The reporting datacenter, and whether it joins a federation only at an operator's request. */
@@ -40,7 +39,7 @@ export interface Reporter {
   /** Whether a datacenter is silent because several clusters have one name. */
   readonly hasConflictWith?: ((datacenter: string) => boolean) | undefined;
   /** The datacenters that dial this one for network areas that it lacks. */
-  readonly unlinkedDiallers?: (() => readonly string[]) | undefined;
+  readonly unlinkedDiallers?: readonly string[] | undefined;
 }
 
 /** The state of a datacenter in its federation. */
@@ -89,8 +88,7 @@ export function reportOf(
     lagSeconds: secondsOf(status.lagMs),
     proofAgeSeconds: secondsOf(status.proofAgeMs),
     lastError:
-      (record === undefined ? (hint ?? blocker) : lastError) ??
-      dialledText(unlinkedDiallers?.() ?? []),
+      (record === undefined ? (hint ?? blocker) : lastError) ?? dialledText(unlinkedDiallers ?? []),
     connectedCount: status.connectedCount,
     setAsideCount: treeOf(state, setAsideTable).size,
     ownItemCount: ownCount,

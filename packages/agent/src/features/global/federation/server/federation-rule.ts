@@ -145,5 +145,17 @@ export function rejoinAdvice({
   return ownItemCount === 0 ? undefined : CONFLICTING_ITEMS;
 }
 
+/** The state of a listed datacenter that has bootstrapped a federation of its own, and the fix. */
+export function splitText(own: string, listedBy: string): string {
+  return `${listedBy} lists ${own} as a member of a federation whose data ${own} has lost: restore the backup of ${own}, even if you already have. Without a backup, promote another member if ${own} was the primary, and run "konsul datacenter federate -primary=PRIMARY" at ${own}`;
+}
+
+/** The warning about datacenters that dial for missing areas; empty if there are none. */
+export function dialledText(diallers: readonly string[]): string {
+  if (diallers.length === 0) return '';
+  const more = diallers.length > 1 ? ` and ${diallers.length - 1} more` : '';
+  return `this datacenter is dialled by ${diallers[0]}${more} without a network area: if it has lost its data, its global writes reach no other datacenter; see "konsul explain"`;
+}
+
 const CONFLICTING_ITEMS =
   'this member of a federation lost its data and has global items again: once they are deleted, it returns by itself';

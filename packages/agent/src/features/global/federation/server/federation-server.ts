@@ -19,6 +19,7 @@ import { federationExecute } from '../requests/endpoint.js';
 import { diallersServer } from './diallers.js';
 import { fallbackReason, followExecutionSetting } from './execution-setting.js';
 import { Federation } from './federation.js';
+import type { Reporter } from './federation-report.js';
 import { HomeKeeper } from './home-keeper.js';
 import { nameHooks, requireAdmitted, withNameHooks } from './name-hooks.js';
 import type { GlobalLog } from './write-everywhere.js';
@@ -47,15 +48,13 @@ export function federationServer(server: ServerParts): FederationModule {
   const federation = new Federation({
     ...server,
     requireAdmitted: () => requireAdmitted(use(nameHooks)),
-    hasConflictWith: (datacenter) => use(nameHooks).hasConflictWith(datacenter),
-    unlinkedDiallers: () => use(diallersServer).unlinked(),
+    reportFacts: () => reportFactsOf(server),
     wideMembers: () => widePools().flatMap((pool) => pool.members()),
     reached: () => use(reachServer).reach.routes.map(({ datacenter }) => datacenter),
     isTenant: (datacenter) => isTenant(server.holder.state, datacenter),
     startsExecuting: () =>
       context.config.globalData.primaryExecutes !== 'off' &&
       server.formatBlocker(REQUEST_FORMAT) === undefined,
-    hasOlderServers: () => server.hasServerBelow(HOME_FORMAT),
     elections: {
       part: () => electionPartOf(server),
       confirmLeadership: () => server.consensus.verifyLeadership(),
@@ -130,6 +129,14 @@ export function federationServer(server: ServerParts): FederationModule {
       homeKeeper.stop();
       federation.stop();
     },
+  };
+}
+
+function reportFactsOf({ use, hasServerBelow }: ServerParts): Partial<Reporter> {
+  return {
+    hasOlderServers: hasServerBelow(HOME_FORMAT),
+    hasConflictWith: (datacenter) => use(nameHooks).hasConflictWith(datacenter),
+    unlinkedDiallers: use(diallersServer).unlinked(),
   };
 }
 

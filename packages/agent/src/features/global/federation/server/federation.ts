@@ -60,9 +60,8 @@ export interface FederationOptions extends DatacenterSources, ServingSource {
   readonly startsExecuting?: FederationStoreOptions['startsExecuting'];
   /** Default: this datacenter ignores elections of the primary. */
   readonly elections?: ElectionHost;
-  readonly hasOlderServers?: () => boolean;
-  readonly hasConflictWith?: Reporter['hasConflictWith'];
-  readonly unlinkedDiallers?: Reporter['unlinkedDiallers'];
+  /** The facts for a report that other parts of the server know. */
+  readonly reportFacts?: () => Partial<Reporter>;
 }
 
 /**
@@ -252,13 +251,7 @@ export class Federation {
   }
 
   get #reporter(): Reporter {
-    const { hasOlderServers, hasConflictWith, unlinkedDiallers } = this.#options;
-    return {
-      ...this.#configured.reporter,
-      hasOlderServers: hasOlderServers?.(),
-      hasConflictWith,
-      unlinkedDiallers,
-    };
+    return { ...this.#configured.reporter, ...this.#options.reportFacts?.() };
   }
 
   /** Why this datacenter has not yet joined the configured federation, if something is wrong. */
