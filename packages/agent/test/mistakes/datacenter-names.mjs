@@ -30,9 +30,16 @@ export const mistakes = [
   {
     name: 'one member that refuses closes a cluster',
     file: 'features/governance/datacenter-names/own-name.ts',
-    text: '!isAdmitted && (this.#isCopy',
-    replacement: '(this.#isCopy',
+    text: 'if (isAdmitted) return',
+    replacement: 'if (false) return',
     test: 'src/features/governance/datacenter-names/names-core.test.ts',
+  },
+  {
+    name: 'a linked datacenter that is no member has a say',
+    file: 'features/governance/datacenter-names/own-name.ts',
+    text: 'if (!this.#hasSay(datacenter)) return this.#state;',
+    replacement: '',
+    test: 'src/features/governance/datacenter-names/own-name.test.ts',
   },
   {
     name: 'release 0.7 closes a cluster',

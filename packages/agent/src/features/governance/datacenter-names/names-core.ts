@@ -77,12 +77,15 @@ export class NamesCore {
       return effects;
     }
     if (input.type === 'reported') this.#reported(input.datacenter, input.report);
-    else if (input.type === 'doubted') own.doubt(input.datacenter, times.nowMs);
+    else if (input.type === 'doubted') own.step(input, times.nowMs);
     else if (input.type === 'probed') this.#probed(input);
     else if (input.type === 'learned') this.#learned(input.record);
     else if (input.type === 'heard') this.#heard(input);
     else this.#decide(input);
-    if (input.type !== 'heard' || input.record.datacenter === datacenter) this.#store(own.shown());
+    if (input.type !== 'heard' || input.record.datacenter === datacenter) {
+      own.step({ type: 'refresh' }, times.nowMs);
+      this.#store(own.judgement);
+    }
     if (own.isInDoubt(times.nowMs) && !this.#rounds.has(datacenter)) {
       effects.push(this.#rounds.restart(datacenter));
     }
@@ -151,7 +154,8 @@ export class NamesCore {
         this.#record(datacenter, [cluster]);
       }
     }
-    if (name.holder?.id === id) this.own.hear(datacenter, report, this.#times.nowMs);
+    if (name.holder?.id === id)
+      this.own.step({ type: 'reported', datacenter, report }, this.#times.nowMs);
   }
 
   #probed({ probe, outcomes, startedMs }: Input<'probed'>): void {
@@ -160,7 +164,7 @@ export class NamesCore {
     const { nowMs } = this.#times;
     if (round === undefined) return;
     if (datacenter === this.#facts.datacenter) {
-      this.own.settle(nowMs);
+      this.own.step({ type: 'probed' }, nowMs);
       if (this.own.isInDoubt(nowMs)) this.#effects.push(this.#rounds.repeat(datacenter, round));
       else this.#rounds.end(datacenter);
       return;
@@ -212,7 +216,8 @@ export class NamesCore {
 
   #learned(record: NameRecord): void {
     const { datacenter } = record;
-    if (datacenter === this.#facts.datacenter) this.own.restore(record, this.#times.nowMs);
+    if (datacenter === this.#facts.datacenter)
+      this.own.step({ type: 'learned', record }, this.#times.nowMs);
     else {
       // Another server's clock may still be wrong.
       const theirs = this.#hasClockJumped ? conclusionsOf(record) : record;
@@ -224,7 +229,7 @@ export class NamesCore {
     const { datacenter } = told;
     const { nowMs, wallMs } = this.#times;
     if (datacenter === this.#facts.datacenter) {
-      this.own.decide(told, isAdmitted, nowMs);
+      this.own.step({ type: 'decided', record: told, isAdmitted }, nowMs);
       return;
     }
     const { record: mine, holder } = this.names.get(datacenter);
@@ -253,7 +258,8 @@ export class NamesCore {
         ? { choice: { clusterId: input.clusterId, atMs, rejected } }
         : { freedMs: atMs };
     const decided = mergeRecords(record, { ...record, ...decision });
-    if (datacenter === this.#facts.datacenter) this.own.decide(decided, true, this.#times.nowMs);
+    if (datacenter === this.#facts.datacenter)
+      this.own.step({ type: 'decided', record: decided, isAdmitted: true }, this.#times.nowMs);
     else this.#put({ record: decided });
   }
 
@@ -291,7 +297,7 @@ export class NamesCore {
       if (!statuses.has(id) || id === former?.id) this.#watch(name, id, undefined);
     }
     if (holder?.id === former?.id) return true;
-    this.own.forget(record.datacenter);
+    this.own.step({ type: 'replaced', datacenter: record.datacenter }, this.#times.nowMs);
     name.rivals.prune(holder?.id, this.#times.nowMs);
     if (name.rivals.entries.length > 0) this.#effects.push(this.#rounds.restart(record.datacenter));
     return true;

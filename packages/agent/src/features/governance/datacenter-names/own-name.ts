@@ -1,18 +1,14 @@
 import type { Judgement } from './judge.js';
+import { afterDecisions, combinedRecord, type HeardView, type OwnCluster } from './own-record.js';
 import {
   type ClusterStatus,
   emptyRecord,
-  hasHistory,
-  holderOf,
   isShutOut,
-  mergeRecords,
   type NameRecord,
   statusesOf,
-  withClusters,
-  withDuplicates,
 } from './record.js';
 import type { NameView, OwnFacts, Report } from './report.js';
-import { conclusionsOf, covers, decisionsOf, withDecisions } from './told-records.js';
+import { withDecisions } from './told-records.js';
 
 /** A member's view counts for this long, so that one lost answer changes nothing. */
 const FRESH_MS = 30_000;
@@ -21,96 +17,83 @@ const JUST_HEARD_MS = 5000;
 /** A cluster that was admitted at first sight has this long to say that it is a copy. */
 export const FIRST_SIGHT_MS = 60_000;
 
-interface MemberView extends NameView {
-  readonly datacenter: string;
-  readonly clusterId: string;
-  readonly receivedMs: number;
-  readonly isOlder: boolean;
-  readonly status: ClusterStatus;
-}
+/**
+ * One member's admission leads from any state to `open`. Only a stored record, or a probe of all
+ * members, closes an open state. An operator's decision has a closed state judged again.
+ */
+const STATES = {
+  /** A member admits this cluster, or none has a present reason against it. */
+  open: { isClosed: false, isCopy: false },
+  /** The stored record shuts it out, and no member has answered yet. */
+  unconfirmed: { isClosed: true, isCopy: false },
+  /** No member admits it, and one reports a running rival. This ends when the rival stops. */
+  contested: { isClosed: true, isCopy: false },
+  /** It is a duplicate that no member has ever admitted. This outlasts the original. */
+  copy: { isClosed: true, isCopy: true },
+  /** A copy that a datacenter admitted before it became a member, until that one reports again. */
+  'admitted-copy': { isClosed: false, isCopy: true },
+} as const;
 
-/** Collects the other datacenters' views of this one's name, and decides whether it is shut out. */
+type State = keyof typeof STATES;
+
+type OwnNameInput =
+  /** A record from the disk, or from another server of this cluster. */
+  | { readonly type: 'learned'; readonly record: NameRecord }
+  /** A removal or a choice. `isAdmitted` says whether its sender holds its own name. */
+  | { readonly type: 'decided'; readonly record: NameRecord; readonly isAdmitted: boolean }
+  /** The report of the cluster that holds another name. */
+  | { readonly type: 'reported'; readonly datacenter: string; readonly report: Report }
+  /** Another name has changed its holder, so the view of the former one is void. */
+  | { readonly type: 'replaced'; readonly datacenter: string }
+  /** A datacenter may not admit this cluster. */
+  | { readonly type: 'doubted'; readonly datacenter: string }
+  /** All members were asked. */
+  | { readonly type: 'probed' }
+  /** Brings {@link OwnName.judgement} up to date with the views and the facts. */
+  | { readonly type: 'refresh' };
+
+/**
+ * Collects the other datacenters' views of this one's name, and decides whether it is shut out.
+ * Only {@link step} changes anything.
+ */
 export class OwnName {
   readonly #facts: OwnFacts;
-  readonly #views = new Map<string, MemberView>();
+  readonly #views = new Map<string, HeardView>();
   readonly #doubted = new Set<string>();
+  #state: State = 'open';
   /** The latest removal and choice. */
   #decisions: NameRecord;
-  /** The last result of {@link shown}. It stands in while no member has answered. */
-  #record: NameRecord;
+  #judgement: Judgement;
   #wasAdmitted = false;
-  #isClosed = false;
-  #isCopy = false;
-  /** The stored record keeps a restarted server closed until a member answers, or until this time. */
-  #storedUntilMs = 0;
+  #unconfirmedUntilMs = 0;
   #doubtUntilMs = 0;
 
   constructor(facts: OwnFacts) {
     this.#facts = facts;
     this.#decisions = emptyRecord(facts.datacenter);
-    this.#record = this.#decisions;
+    this.#judgement = { record: this.#decisions };
   }
 
-  /** Whether this cluster takes no global write, does not vote, and calls no other datacenter. */
+  step(input: OwnNameInput, nowMs: number): void {
+    this.#state = this.#take(input, nowMs);
+  }
+
+  /**
+   * Whether this cluster takes no global write, does not vote, and calls no other datacenter. An
+   * operator's rejection overrides every state.
+   */
   get isClosed(): boolean {
-    return this.#isClosed || this.#decisions.choice?.rejected.includes(this.#id) === true;
+    const isRejected = this.#decisions.choice?.rejected.includes(this.#id) === true;
+    return isRejected || STATES[this.#state].isClosed;
   }
 
   get isCopy(): boolean {
-    return this.#isCopy;
+    return STATES[this.#state].isCopy;
   }
 
-  /** Takes the record from the disk, or from another server of this cluster. */
-  restore(record: NameRecord, nowMs: number): void {
-    this.decide(record, true, nowMs);
-    const status = statusesOf(record).get(this.#id);
-    const isNew = status === 'checking' || status === 'duplicate' || status === 'rejected';
-    this.#wasAdmitted ||= record.wasAdmitted ?? !isNew;
-    if (this.#views.size > 0 || this.#record.clusters.length > 0) return;
-    this.#record = record;
-    this.#isClosed = isShutOut(status);
-    this.#isCopy = this.#isClosed && !this.#wasAdmitted;
-    this.#storedUntilMs = nowMs + FRESH_MS;
-  }
-
-  /** Takes a removal, and a choice that concerns this cluster. */
-  decide(record: NameRecord, isAdmitted: boolean, nowMs: number): void {
-    const before = this.#decisions;
-    this.#decisions = withDecisions(before, record, { holderId: this.#id, isAdmitted });
-    const { choice, freedMs } = this.#decisions;
-    if (choice?.atMs === before.choice?.atMs && freedMs === before.freedMs) return;
-    this.#storedUntilMs = 0;
-    if (this.#isClosed) this.settle(nowMs);
-  }
-
-  /** Takes the report of the cluster that holds another name. */
-  hear(datacenter: string, { clusterId, view, isOlder = false }: Report, nowMs: number): void {
-    const status = view && this.#statusIn(view);
-    this.#doubted.delete(datacenter);
-    if (view === undefined || status === undefined) {
-      this.forget(datacenter);
-      return;
-    }
-    if (this.#isCopy && view.record === undefined && view.admittedForMs < FIRST_SIGHT_MS) return;
-    const heard = { ...view, datacenter, clusterId, receivedMs: nowMs, isOlder, status };
-    this.#views.set(datacenter, heard);
-    if (status !== 'admitted') this.doubt(datacenter, nowMs);
-    if (!this.#hasSay(datacenter)) return;
-    if (view.record !== undefined) this.decide(view.record, true, nowMs);
-    if (status !== 'admitted') return;
-    this.#wasAdmitted = true;
-    this.#isClosed = false;
-    this.#isCopy = false;
-  }
-
-  forget(datacenter: string): void {
-    this.#views.delete(datacenter);
-  }
-
-  /** Has a datacenter asked, and for a while all members that may not admit this cluster. */
-  doubt(datacenter: string, nowMs: number): void {
-    this.#doubted.add(datacenter);
-    this.#doubtUntilMs = nowMs + FRESH_MS;
+  /** The record for operators and for the disk. */
+  get judgement(): Judgement {
+    return this.#judgement;
   }
 
   isInDoubt(nowMs: number): boolean {
@@ -125,30 +108,6 @@ export class OwnName {
     return !this.#facts.isReached(datacenter);
   }
 
-  /** Decides, after all members were asked. Only this closes a cluster that no operator has rejected. */
-  settle(nowMs: number): void {
-    const views = this.#members;
-    const isFresh = (view: MemberView): boolean => nowMs - view.receivedMs < FRESH_MS;
-    const statusOf = ({ record, rivalId }: Judgement): ClusterStatus | undefined =>
-      statusesOf(record, rivalId).get(this.#id);
-    const refusals = views.filter(
-      (view) => view.record && isShutOut(statusOf(this.#decided(view))),
-    );
-    // Release 0.7 refuses healthy clusters on hearsay.
-    const isContested = refusals.some(
-      (view) => isFresh(view) && !view.isOlder && (view.isHolderRunning || view.rivalId),
-    );
-    const isStored = views.length === 0 && nowMs < this.#storedUntilMs;
-    const statuses =
-      views.length === 0
-        ? [statusOf(this.#decided({ record: this.#record }))]
-        : refusals.map(({ status }) => status);
-    const isAdmitted = this.#admitting(nowMs, FRESH_MS).length > 0 || this.#isReachedByOlder;
-    const isDuplicate = statuses.some((status) => status === 'duplicate' || status === 'rejected');
-    this.#isCopy = isDuplicate && !this.#wasAdmitted;
-    this.#isClosed = !isAdmitted && (this.#isCopy || isContested || (isStored && this.#isClosed));
-  }
-
   /** The members that admit this cluster at present, those that have done so longest first. */
   admittedBy(nowMs: number): NonNullable<Report['admittedBy']> {
     return this.#admitting(nowMs, JUST_HEARD_MS)
@@ -160,7 +119,7 @@ export class OwnName {
   }
 
   /** The present view of a datacenter that does not admit this cluster. */
-  refusalOf(datacenter: string, nowMs: number): MemberView | undefined {
+  refusalOf(datacenter: string, nowMs: number): HeardView | undefined {
     const view = this.#views.get(datacenter);
     return view?.status !== 'admitted' && nowMs - (view?.receivedMs ?? 0) < FRESH_MS
       ? view
@@ -168,49 +127,112 @@ export class OwnName {
   }
 
   /** The statuses that members have given this cluster lately, and whether a rival of it runs. */
-  lately(nowMs: number): readonly Pick<MemberView, 'status' | 'isContested'>[] {
+  lately(nowMs: number): readonly Pick<HeardView, 'status' | 'isContested'>[] {
     return [...this.#views.values()].filter(({ receivedMs }) => nowMs - receivedMs < FRESH_MS);
   }
 
-  /** The record for operators and for the disk: one member's, with the holders of all others. */
-  shown(): Judgement {
-    const views = this.#members.sort((a, b) => a.datacenter.localeCompare(b.datacenter));
-    const refusals = views.filter(({ status }) => status !== 'admitted');
-    const isAdmitted = !this.isClosed && (views.length > refusals.length || this.#isReachedByOlder);
-    const base = isAdmitted
-      ? (views.find((view) => view.status === 'admitted' && view.record) ?? this.#alone(refusals))
-      : (refusals.find(({ status }) => status !== 'checking') ?? refusals[0]);
-    const { record, rivalId } = this.#decided(base ?? { record: this.#record });
-    const others = refusals
-      .flatMap((view) => (view.record && holderOf(view.record)) ?? [])
-      .filter(({ id }) => !record.clusters.some((known) => known.id === id));
-    const all = record.clusters.length > 0 ? withDuplicates(record, others) : record;
-    const kept = hasHistory(all) ? all : emptyRecord(all.datacenter);
-    this.#record = { ...kept, wasAdmitted: this.#wasAdmitted };
-    return { record: this.#record, rivalId };
+  /** Notes an input, and returns the next state. */
+  #take(input: OwnNameInput, nowMs: number): State {
+    switch (input.type) {
+      case 'learned':
+        return this.#learned(input.record, nowMs);
+      case 'decided':
+        return this.#decided(input.record, input.isAdmitted, nowMs);
+      case 'reported':
+        return this.#reported(input.datacenter, input.report, nowMs);
+      case 'probed':
+        return this.#stateByViews(nowMs);
+      case 'replaced':
+        this.#views.delete(input.datacenter);
+        return this.#state;
+      case 'doubted':
+        this.#doubt(input.datacenter, nowMs);
+        return this.#state;
+      case 'refresh':
+        this.#judgement = this.#judgementByViews();
+        return this.#state;
+    }
   }
 
-  /** A record that admits this cluster, for members that have sent none. */
-  #alone(refusals: readonly MemberView[]): Judgement {
-    if (holderOf(this.#record)?.id === this.#id) return { record: conclusionsOf(this.#record) };
-    const empty = emptyRecord(this.#facts.datacenter);
-    const own = refusals
-      .flatMap(({ record }) => record?.clusters ?? [])
-      .filter(({ id }) => id === this.#id);
-    return { record: conclusionsOf(withClusters(empty, own)) };
+  #learned(record: NameRecord, nowMs: number): State {
+    const state = this.#decided(record, true, nowMs);
+    const status = statusesOf(record).get(this.#id);
+    const isNew = status === 'checking' || isDuplicate(status);
+    this.#wasAdmitted ||= record.wasAdmitted ?? !isNew;
+    const knowsBetter = this.#views.size > 0 || this.#judgement.record.clusters.length > 0;
+    if (knowsBetter) return state;
+    this.#judgement = { record };
+    this.#unconfirmedUntilMs = nowMs + FRESH_MS;
+    if (!isShutOut(status)) return 'open';
+    return this.#wasAdmitted ? 'unconfirmed' : 'copy';
   }
 
-  /** A view as it will be once its datacenter has the latest decisions. */
-  #decided(view: Pick<NameView, 'record' | 'rivalId'>): Judgement {
-    const { record = emptyRecord(this.#facts.datacenter) } = view;
+  #decided(record: NameRecord, isAdmitted: boolean, nowMs: number): State {
+    const before = this.#decisions;
+    this.#decisions = withDecisions(before, record, { holderId: this.#id, isAdmitted });
     const { choice, freedMs } = this.#decisions;
-    const isTaken =
-      choice !== undefined &&
-      choice.atMs > (record.choice?.atMs ?? 0) &&
-      (covers(choice, holderOf(record)?.id) || choice.clusterId !== this.#id);
-    const news = isTaken ? decisionsOf(this.#decisions) : emptyRecord(record.datacenter);
-    const merged = mergeRecords(record, { ...news, freedMs });
-    return { record: merged, rivalId: isTaken ? undefined : view.rivalId };
+    if (choice?.atMs === before.choice?.atMs && freedMs === before.freedMs) return this.#state;
+    this.#unconfirmedUntilMs = 0;
+    return STATES[this.#state].isClosed ? this.#stateByViews(nowMs) : this.#state;
+  }
+
+  #reported(
+    datacenter: string,
+    { clusterId, view, isOlder = false }: Report,
+    nowMs: number,
+  ): State {
+    const status = view && this.#statusIn(view);
+    this.#doubted.delete(datacenter);
+    if (view === undefined || status === undefined) {
+      this.#views.delete(datacenter);
+      return this.#state;
+    }
+    const isFirstSight = view.record === undefined && view.admittedForMs < FIRST_SIGHT_MS;
+    if (this.isCopy && isFirstSight) return this.#state;
+    const heard = { ...view, datacenter, clusterId, receivedMs: nowMs, isOlder, status };
+    this.#views.set(datacenter, heard);
+    if (status !== 'admitted') this.#doubt(datacenter, nowMs);
+    if (!this.#hasSay(datacenter)) return this.#state;
+    const state = view.record ? this.#decided(view.record, true, nowMs) : this.#state;
+    if (status !== 'admitted') return state;
+    this.#wasAdmitted = true;
+    return 'open';
+  }
+
+  /** Has a datacenter asked, and for a while all members that may not admit this cluster. */
+  #doubt(datacenter: string, nowMs: number): void {
+    this.#doubted.add(datacenter);
+    this.#doubtUntilMs = nowMs + FRESH_MS;
+  }
+
+  #stateByViews(nowMs: number): State {
+    const views = this.#members;
+    const refusals = views.filter((view) => view.record && isShutOut(this.#decidedStatusIn(view)));
+    const statuses =
+      views.length === 0
+        ? [this.#decidedStatusIn({ record: this.#judgement.record })]
+        : refusals.map(({ status }) => status);
+    const isCopy = !this.#wasAdmitted && statuses.some(isDuplicate);
+    const isAdmitted = this.#admitting(nowMs, FRESH_MS).length > 0 || this.#isReachedByOlder;
+    if (isAdmitted) return isCopy ? 'admitted-copy' : 'open';
+    if (isCopy) return 'copy';
+    if (refusals.some((view) => showsRunningRival(view, nowMs))) return 'contested';
+    const awaitsAnswer = views.length === 0 && nowMs < this.#unconfirmedUntilMs;
+    return awaitsAnswer && STATES[this.#state].isClosed ? 'unconfirmed' : 'open';
+  }
+
+  #judgementByViews(): Judgement {
+    const views = this.#members;
+    const isAdmitted =
+      !this.isClosed &&
+      (views.some(({ status }) => status === 'admitted') || this.#isReachedByOlder);
+    const { record, rivalId } = combinedRecord(this.#cluster, views, isAdmitted);
+    return { record: { ...record, wasAdmitted: this.#wasAdmitted }, rivalId };
+  }
+
+  #decidedStatusIn(view: Pick<NameView, 'record' | 'rivalId'>): ClusterStatus | undefined {
+    const { record, rivalId } = afterDecisions(this.#cluster, view);
+    return statusesOf(record, rivalId).get(this.#id);
   }
 
   #statusIn({ holderId, record, rivalId }: NameView): ClusterStatus | undefined {
@@ -218,7 +240,7 @@ export class OwnName {
     return holderId === this.#id ? 'admitted' : undefined;
   }
 
-  #admitting(nowMs: number, freshMs: number): readonly MemberView[] {
+  #admitting(nowMs: number, freshMs: number): readonly HeardView[] {
     return this.#members.filter(
       ({ status, receivedMs, datacenter }) =>
         status === 'admitted' &&
@@ -237,11 +259,25 @@ export class OwnName {
     return this.#facts.federation()?.members.includes(datacenter) ?? true;
   }
 
-  get #members(): MemberView[] {
+  get #members(): HeardView[] {
     return [...this.#views.values()].filter(({ datacenter }) => this.#hasSay(datacenter));
+  }
+
+  get #cluster(): OwnCluster {
+    return { id: this.#id, decisions: this.#decisions, record: this.#judgement.record };
   }
 
   get #id(): string {
     return this.#facts.clusterId() ?? '';
   }
+}
+
+function isDuplicate(status: ClusterStatus | undefined): boolean {
+  return status === 'duplicate' || status === 'rejected';
+}
+
+function showsRunningRival(view: HeardView, nowMs: number): boolean {
+  const isFresh = nowMs - view.receivedMs < FRESH_MS;
+  // Release 0.7 refuses healthy clusters on hearsay.
+  return isFresh && !view.isOlder && Boolean(view.isHolderRunning || view.rivalId);
 }
