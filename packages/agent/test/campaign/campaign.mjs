@@ -20,6 +20,7 @@ const USAGE = `${COMMAND} [options]
   --shape links         bulk data on long, thin links whose bandwidth changes, and that lose answers
   --shape remote        reads in another datacenter are compared with its history
   --shape mirrors       chained mirrors under long cuts, restores, rebuilds and lost permissions
+  --shape runbooks      the recovery of lost servers, datacenters and primaries, with long pauses
   --workloads a,b       choose among these workloads only
   --script FILE         run a script instead of seeds; may be repeated
   --seconds N           begin no further seed after this time
@@ -77,7 +78,15 @@ const [seedCount, firstSeed, jobCount, seconds] = ['seeds', 'from', 'jobs', 'sec
 );
 const { shape } = values;
 const SHAPES_WITH_WORKLOADS = ['small', 'large', 'elections'];
-const SHAPES = [...SHAPES_WITH_WORKLOADS, 'discovery', 'copies', 'links', 'remote', 'mirrors'];
+const SHAPES = [
+  ...SHAPES_WITH_WORKLOADS,
+  'discovery',
+  'copies',
+  'links',
+  'remote',
+  'mirrors',
+  'runbooks',
+];
 if (!SHAPES.includes(shape)) refuse(`--shape must be one of ${SHAPES.join(', ')}, not ${shape}`);
 const hasOwnFolder = ['elections', 'discovery'].includes(shape);
 if (!SHAPES_WITH_WORKLOADS.includes(shape) && values.workloads)

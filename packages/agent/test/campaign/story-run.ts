@@ -40,7 +40,7 @@ export class StoryRun {
   }
 
   /** Runs `work` until its end or its first broken promise, which is reported with the choices. */
-  async play(choices: object, work: () => Promise<void>): Promise<RunResult> {
+  async play(choices: object, work: () => Promise<void>, withinMs?: number): Promise<RunResult> {
     const violations = await this.federation.run(async () => {
       try {
         await work();
@@ -50,7 +50,7 @@ export class StoryRun {
         const { violation } = error;
         return [{ ...violation, detail: `${violation.detail}\n${JSON.stringify(choices)}` }];
       }
-    });
+    }, withinMs);
     const traceHash = this.federation.world.traceHash();
     return { violations, counts: this.counts, traceHash, virtualMs: this.nowMs };
   }

@@ -10,6 +10,8 @@ import { drawMirrors, playMirrors } from './mirrors/mirrors.js';
 import { playRemote } from './remote/episodes.js';
 import { describeViolations } from './report.js';
 import { type RunOptions, type RunResult, runScript } from './run-script.js';
+import { drawDisaster } from './runbooks/disaster.js';
+import { playDisaster } from './runbooks/procedures.js';
 import { formatScript, parseScript, type Script } from './script.js';
 import { shrinkScript } from './shrink-script.js';
 import { electionWorkloads, workloadNamed, workloads } from './workloads/all.js';
@@ -21,6 +23,7 @@ const STORIES = {
   links: (seed: number, onLine: OnLine) => playThinLinks(drawThinLinks(seed), onLine),
   mirrors: (seed: number, onLine: OnLine) => playMirrors(drawMirrors(seed), onLine),
   remote: playRemote,
+  runbooks: (seed: number, onLine: OnLine) => playDisaster(drawDisaster(seed), onLine),
 };
 
 const isStory = (shape: string): shape is keyof typeof STORIES => shape in STORIES;
