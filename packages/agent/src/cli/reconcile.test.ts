@@ -87,3 +87,26 @@ test('cluster reconcile without a federation says how to found one', async () =>
   expect(code).toBe(1);
   expect(stderr).toMatch(/dc1 belongs to no federation\. .* "konsul datacenter federate -primary=/);
 });
+
+test('cluster reconcile fails at a lone primary until its links have answered', async () => {
+  const lone = { ...primary, Members: ['dc1'], LastError: '' };
+  const reconcile = (status: object) => {
+    const host = new FakeHost({ 'GET /v1/catalog/datacenters': ['dc1'], [`GET ${PATH}`]: status });
+    return host.run('cluster', 'reconcile', '-yes');
+  };
+  const { code, stdout } = await reconcile({ ...lone, Unanswered: ['dc2'] });
+  expect(code).toBe(1);
+  expect(stdout).toMatch(/has no answer from dc2\. .* restore the backup of dc1/);
+  expect((await reconcile(lone)).code).toBe(0);
+});
+
+test('cluster reconcile advises to unlink a lost datacenter only after its removal', async () => {
+  const silent = { status: 500, text: 'No path' };
+  const { stdout } = await new FakeHost({
+    'GET /v1/catalog/datacenters': ['dc1', 'dc2', 'dc3'],
+    [`GET ${PATH}`]: { ...primary, Removals: 1 },
+    [`GET ${PATH}?dc=dc2`]: silent,
+    [`GET ${PATH}?dc=dc3&overview=true`]: silent,
+  }).run('cluster', 'reconcile', '-yes');
+  expect(stdout.match(/force-leave [^"]+/g)).toEqual(['force-leave -wan -prune SERVER.dc3']);
+});

@@ -134,6 +134,11 @@ export interface FederationStatus {
   readonly Election?: FederationElection;
   /** The reachable members whose settings offer a vote; absent: none. Three turn failover on. */
   readonly Offering?: readonly string[];
+  /**
+   * At a primary that never had another member: the linked datacenters, and the addresses in
+   * `retry_join_wan`, that have yet to say whether they list it as a member; absent: none.
+   */
+  readonly Unanswered?: readonly string[];
   /** Only the primary reports them; absent if a majority holds every write. */
   readonly Unheld?: UnheldWrites;
 }

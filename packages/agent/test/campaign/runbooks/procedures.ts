@@ -100,6 +100,7 @@ const PROCEDURES: Readonly<Record<Disaster['procedure'], Procedure>> = {
     );
     if (hasElections) await removePrimary(recovery);
     await recovery.step('dc2', 'backup restore -datacenter=dc4 -yes dc1.tgz');
+    if (hasElections) await untilFailoverWorks(recovery, 'dc4');
     await recovery.step('dc2', 'datacenter federate -primary=dc4 -secondary=dc2 -yes');
     if (!hasElections) await removePrimary(recovery);
     await reconcile(recovery, 'dc4');
@@ -137,7 +138,7 @@ export async function playDisaster(
   const terminal = new Terminal(machine, onLine);
   const recovery = new Recovery(federation, { disaster, options, terminal });
   const work = async (): Promise<void> => {
-    if (hasElections) await untilFailoverWorks(recovery);
+    if (hasElections) await untilFailoverWorks(recovery, 'dc1');
     await recovery.prepare();
     await PROCEDURES[disaster.procedure](recovery, disaster);
     await reconcile(recovery, 'dc2');
@@ -146,11 +147,19 @@ export async function playDisaster(
   return await recovery.play(disaster, work, RUN_MS_MAX);
 }
 
-async function untilFailoverWorks(recovery: Recovery): Promise<void> {
-  await recovery.until(
-    'a healthy federation works',
-    async () => (await recovery.statusOf('dc1'))?.Election?.FailureTolerance === 1,
-  );
+async function untilFailoverWorks(recovery: Recovery, datacenter: string): Promise<void> {
+  const statusOf = async (name: string) => {
+    const answer = await recovery.ask(
+      recovery.serverOf('dc2'),
+      `GET operator/federation?dc=${name}`,
+    );
+    return answer?.json<api.FederationStatus>();
+  };
+  await recovery.until('all datacenters get a vote', async () => {
+    const { State, Primary = '' } = (await statusOf(datacenter)) ?? {};
+    if (State !== 'open' && State !== 'level') return false;
+    return (await statusOf(Primary))?.Election?.FailureTolerance === 1;
+  });
 }
 
 /** "The primary is lost". */
@@ -224,7 +233,11 @@ async function reconcile(recovery: Recovery, datacenter: string): Promise<void> 
 }
 
 /** @returns the first of `fixes` that a failure of the command names; undefined after its success. */
-async function untilReconciled(recovery: Recovery, datacenter: string, fixes: readonly string[] = []): Promise<string | undefined> {
+async function untilReconciled(
+  recovery: Recovery,
+  datacenter: string,
+  fixes: readonly string[] = [],
+): Promise<string | undefined> {
   await recovery.pause();
   const server = recovery.serverOf(datacenter);
   for (const endMs = recovery.nowMs + PATIENCE_MS; ; await recovery.federation.sleep(5000)) {

@@ -24,7 +24,10 @@ const LATE = { pausesMs: [0, 20_000, 0, 0, 0, 0, 0] };
 test.each<[string, Partial<Disaster>]>([
   ['a primary that is restored late', LATE],
   ['a primary that is restored late at a new address', { ...LATE, keepsAddresses: false }],
-  ['a primary that is restored before the WAN pool admits it', { topology: 'wan', keepsAddresses: false, pausesMs: [0, 10_000, 0, 0, 0, 0] }],
+  [
+    'a primary that is restored before the WAN pool admits it',
+    { topology: 'wan', keepsAddresses: false, pausesMs: [0, 10_000, 0, 0, 0, 0] },
+  ],
   ['a primary without a backup', { ...LATE, hasBackup: false }],
   ['all servers of the primary', { procedure: 'all-servers', topology: 'wan' }],
   ['two primaries', { procedure: 'two-primaries' }],

@@ -52,11 +52,13 @@ export function isReconciled(view: FederationView): boolean {
 
 /**
  * Whether all reachable members follow the same primary, that primary accepts writes, and the
- * members have proven that their global data is the same.
+ * members have proven that their global data is the same. A primary without other members must also
+ * know that it has not lost them with its data.
  */
 export function isInSync({ members, leading, dissenting }: FederationView): boolean {
   return (
     dissenting.length === 0 &&
+    leading.unanswered === undefined &&
     members.some(({ name, state }) => name === leading.primary && state === 'open') &&
     members.every(
       ({ name, state, proofAge }) =>

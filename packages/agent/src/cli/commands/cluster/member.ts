@@ -33,6 +33,8 @@ export interface Member {
   readonly itemCount: number;
   /** Its own advice, if it has lost the data of a federation that still lists it. */
   readonly dataLoss?: string | undefined;
+  /** Linked datacenters that may still list it in such a federation. */
+  readonly unanswered?: readonly string[] | undefined;
 }
 
 /** Reads the state that a datacenter has reported. */
@@ -51,5 +53,6 @@ export function memberOf(status: api.FederationStatus): Member {
     setAsideCount: status.SetAside,
     itemCount: status.GlobalItems,
     dataLoss: status.Reason === 'data-lost' ? status.LastError : undefined,
+    unanswered: status.Unanswered,
   };
 }

@@ -180,7 +180,7 @@ function report(
     const outcome = {
       IsReconciled: isDone,
       Datacenters: all.map(objectOf),
-      Advice: [...uncompared, ...adviceOf(after)],
+      Advice: [...uncompared, ...adviceOf(after), ...unlinkAdviceOf(after)],
     };
     say(JSON.stringify(outcome, undefined, 2));
     return;
@@ -201,6 +201,7 @@ function report(
       '',
       ...(uncompared.length > 0 ? uncompared : [outcomeOf(after)]),
       ...foreignWordsOf(after),
+      ...unlinkAdviceOf(after),
       ...(isAside
         ? [
             'Some writes were set aside. Run "konsul datacenter set-aside" in each datacenter that has any, to review them.',
@@ -210,10 +211,24 @@ function report(
   );
 }
 
+/** A removal keeps the links, and a linked datacenter that is silent fails this command. */
+function unlinkAdviceOf({ leading, silent }: FederationView): readonly string[] {
+  if (leading.removals === 0) return [];
+  return silent
+    .filter(({ name, state }) => state === 'unreachable' && !leading.listed.includes(name))
+    .map(
+      ({ name }) =>
+        `${name} is no member, but is still linked. If it will not return, run "konsul force-leave -wan -prune SERVER.${name}" for each of its servers, or delete its network areas.`,
+    );
+}
+
 function outcomeOf(after: FederationView): string {
-  const { primary } = after.leading;
+  const { primary, unanswered } = after.leading;
   if (isReconciled(after)) return `All datacenters that answer are in sync with ${primary}.`;
   if (after.leading.dataLoss !== undefined) return `${primary} is not in its former federation.`;
+  if (unanswered !== undefined) {
+    return `${primary} knows no other member, and has no answer from ${unanswered.join(', ')}. If it has lost its data, check these links, and restore the backup of ${primary}, even if you already have. Without a backup, run "konsul datacenter admit" at each member that refuses it. If it is meant to stand alone, remove these links.`;
+  }
   if (isDeserted(after))
     return `This federation has no primary: ${primary} belongs to another one.`;
   return isInSync(after)

@@ -165,6 +165,8 @@ export interface FederationReport {
   /** Whether a server of this datacenter is known to run a release without homes. */
   readonly hasOlderServers?: boolean | undefined;
   readonly transfers?: readonly TransferReport[] | undefined;
+  /** At a primary without other members: the links that may lead to its former federation. */
+  readonly unanswered?: readonly string[] | undefined;
 }
 
 /** A running transfer of global data from or to `datacenter`. */
@@ -213,6 +215,7 @@ export const federationReportCodec: Codec<FederationReport> = messageCodec({
   home: maybe(text(30)),
   hasOlderServers: maybe(flag(31)),
   transfers: maybe(many(32, transferCodec)),
+  unanswered: maybe(texts(33)),
 });
 
 /**

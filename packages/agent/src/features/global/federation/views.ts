@@ -9,7 +9,7 @@ import type { SetAsideItem } from './table.js';
 
 /** JSON of a datacenter's role and state in its federation. */
 export function federationView(report: FederationReport): api.FederationStatus {
-  const { primary, datacenter, election, offering = [], unheld } = report;
+  const { primary, datacenter, election, offering = [], unanswered = [], unheld } = report;
   return {
     Datacenter: datacenter,
     Role: primary === '' ? 'none' : primary === datacenter ? 'primary' : 'secondary',
@@ -40,6 +40,7 @@ export function federationView(report: FederationReport): api.FederationStatus {
     Federation: report.mark,
     ...(election && { Election: electionView(election) }),
     ...(offering.length === 0 ? {} : { Offering: offering }),
+    ...(unanswered.length === 0 ? {} : { Unanswered: unanswered }),
     ...(unheld && { Unheld: unheldView(unheld) }),
   };
 }

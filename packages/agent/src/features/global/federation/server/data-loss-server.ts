@@ -1,12 +1,14 @@
 import { syncedVersionOf } from '@konsul/replicator';
 import { createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
 import { createRepeater } from '../../../../cluster/repeater.js';
-import type { ServerModule, ServerParts } from '../../../../cluster/server-module.js';
+import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import type { CallRule } from '../../../../request/call-rule.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { growthOfEntry } from '../../../../store/command-set.js';
 import { treeOf } from '../../../../store/state.js';
 import { areaTable } from '../../../links/areas/table.js';
+import { federationStatus } from '../endpoints.js';
+import type { FederationReport } from '../messages.js';
 import { roleOf } from '../table.js';
 import type { DataLossGuard } from './data-loss-guard.js';
 import {
@@ -27,6 +29,7 @@ import { joinStateOf } from './join-state.js';
 import { isLone } from './lone-state.js';
 import { type Answers, MembershipInquiry } from './membership-inquiry.js';
 import { nameHooks, requireAdmitted } from './name-hooks.js';
+import { type LinkFacts, unansweredLinks } from './unanswered-links.js';
 
 const INQUIRY_INTERVAL_MS = 1000;
 /** Members that have not given a datacenter up call it within this time. Requests wait longer. */
@@ -123,6 +126,7 @@ export function dataLossServer(server: ServerParts): DataLossModule {
   };
   return {
     dataLossGuard,
+    answers: [bind(federationStatus, () => statusOf(server, () => commonFacts(true)))],
     listedBy: findLister,
     possibleMembers: () =>
       isLone(holder.state) ? possibleMembersOf(commonFacts(true), diallers.all()) : [],
@@ -161,6 +165,15 @@ function requireLoneWrite(
     'NOT_READY',
     `"${context.config.datacenter}" accepts no ${what}: ${blocker}`,
   );
+}
+
+/** The federation's status, with the doubts of a primary that may have lost its members. */
+function statusOf(server: ServerParts, facts: () => LinkFacts): FederationReport {
+  const { holder, consensus, group, use } = server;
+  const report = use(federationServer).federation.lastKnown(group.contact.agoMs);
+  const isAsking = isDoubtful(server) && isLone(holder.state) && consensus.isReadyLeader;
+  if (!isAsking || report.primary === '') return report;
+  return { unanswered: unansweredLinks(server, facts()), ...report };
 }
 
 function wantsElections({ context }: ServerParts): boolean {

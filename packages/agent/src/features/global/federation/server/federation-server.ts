@@ -8,7 +8,6 @@ import {
   federationAct,
   federationCall,
   federationPreview,
-  federationStatus,
   federationTrial,
   federationWrite,
   federationWriteBack,
@@ -43,7 +42,7 @@ export interface FederationModule extends ServerModule {
  * Creates the server part that manages global data and this datacenter's role in its federation.
  */
 export function federationServer(server: ServerParts): FederationModule {
-  const { context, group, widePools, use } = server;
+  const { context, widePools, use } = server;
   const { acl } = context.config;
   const federation = new Federation({
     ...server,
@@ -91,7 +90,6 @@ export function federationServer(server: ServerParts): FederationModule {
       bind(federationCall, (call) => federation.handle(call).finally(() => afterCall(call.from))),
       bind(federationWrite, (call, { token }) => federation.take(call, token)),
       bind(federationExecute, (call, { token }) => federation.requests.take(call, token)),
-      bind(federationStatus, () => federation.lastKnown(group.contact.agoMs)),
       bind(federationPreview, (datacenter, { neighbour }) => {
         if (neighbour === undefined) refuseTenant(datacenter);
         // The preview reveals keys of the other datacenter. With access control, the endpoint
