@@ -117,7 +117,11 @@ describe('a datacenter that may have lost its data', () => {
       write: vi.fn(async (..._: unknown[]) => ({ answer: true, isHeld: false })),
       writeLocked: vi.fn(async () => ({ answer: true, isHeld: true })),
     };
-    const parts = partsOf(holder, settings, { federation: { listings, requests }, onCalled() {} });
+    const parts = partsOf(holder, settings, {
+      federation: { listings, requests },
+      onCalled() {},
+      share() {},
+    });
     const { dataLossGuard: guard, callRule: rule, stop } = dataLossServer(parts as never);
     onTestFinished(() => stop?.());
     const write = async (request: object, options = {}) => {
