@@ -42,7 +42,7 @@ export interface Scene {
 }
 
 /** Runs a test in a {@link Scene}, on virtual time. */
-export type Play = (test: (scene: Scene) => Promise<void>) => Promise<void>;
+export type Play = (test: (scene: Scene) => Promise<void>, timeoutMs?: number) => Promise<void>;
 
 /** Runs a test in a federation of its own. Its rollout has the id `r`. */
 export function play(
@@ -60,7 +60,7 @@ export function play(
 export function sharedFederation(options: Partial<FederationOptions> = {}): Play {
   let started: Promise<SimulatedFederation> | undefined;
   let testCount = 0;
-  return async (test) => {
+  return async (test, timeoutMs = SCENE_MS_MAX) => {
     started ??= simulateFederation({ seed: 1, world: { tracesNetwork: false }, ...options });
     const federation = await started;
     const isUsed = testCount > 0;
@@ -80,7 +80,7 @@ export function sharedFederation(options: Partial<FederationOptions> = {}): Play
       await scene.inSync();
       await test(scene);
     };
-    await federation.run(work, SCENE_MS_MAX).finally(() => ending.abort());
+    await federation.run(work, timeoutMs).finally(() => ending.abort());
   };
 }
 

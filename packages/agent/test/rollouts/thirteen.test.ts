@@ -1,21 +1,20 @@
 import { expect, test } from 'vitest';
 import { FAILURES, failing, healthy } from './application.js';
 import { keys } from './rollout-json.js';
-import { play, type Scene } from './scene.js';
+import { type Scene, sharedFederation } from './scene.js';
 
 /** `ALL_TRIES=1` makes 20 tries of each kind, which cover all `FAILURES`. */
 const TRY_COUNT = process.env['ALL_TRIES'] === undefined ? 2 : 20;
+/** Some failures show only after ten seconds. */
+const TRY_MS_MAX = 15_000;
 const regions = ['ap', 'eu', 'us'].flatMap((region) => [1, 2, 3, 4].map((at) => `${region}-${at}`));
 const names = ['home', ...regions];
 
 test('of thirteen datacenters, a bad value reaches only the first wave, and abort takes a second', () =>
-  play(
-    async (scene) => {
-      await rollOutBadValues(scene);
-      await abortRollouts(scene);
-    },
-    { datacenters: names },
-  ));
+  sharedFederation({ datacenters: names })(async (scene) => {
+    await rollOutBadValues(scene);
+    await abortRollouts(scene);
+  }, TRY_COUNT * TRY_MS_MAX));
 
 async function rollOutBadValues({ all, dc1: home, inSync, values, sleep }: Scene): Promise<void> {
   const seen = await Promise.all(all.map((datacenter) => datacenter.recordValues()));
