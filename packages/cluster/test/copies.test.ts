@@ -1,6 +1,7 @@
 import { text } from 'node:stream/consumers';
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
+import { defineMethod } from '../src/index.js';
 import { simulatedCluster } from './simulated-cluster.js';
 
 const SEEDS = Array.from({ length: Number(process.env['SIM_SEEDS'] ?? 2) }, (_, at) => at + 1);
@@ -79,6 +80,29 @@ describe('a changed apply', () => {
     expect(await readAll(await sim.settle())).toEqual([told, told, told, told]);
     expect(sim.running().map(({ machine }) => machine.appliedCount)).toEqual([0, 0, 0, 0]);
     expect(replaced(sim)).toEqual([]);
+  });
+
+  test('replays no command that the handlers of closing followers submit', async () => {
+    const late = defineMethod({ name: 'late', response: z.number() });
+    const methods = (name) => [
+      late.handle(async () => {
+        const { group, node } = sim.at(name);
+        await new Promise((wake) => node.clock.schedule(node.clock.nowMs() + 900, wake));
+        return group.submit({ add: 1 });
+      }),
+    ];
+    const sim = await sums({ methods });
+    await add(sim, 'n1', 1);
+    const calls = Promise.allSettled(
+      sim.followers().map(({ cluster }) => cluster.call(cluster.name, late)),
+    );
+    await sim.sleep(10);
+    await sim.closeTogether(sim.names);
+    expect(await calls).toMatchObject([{ status: 'fulfilled' }, { status: 'fulfilled' }]);
+    sim.program.step = (amount) => 100 * amount;
+    restart(sim, sim.names);
+    expect(await readAll(await sim.settle())).toEqual([3, 3, 3]);
+    expect(sim.running().map(({ machine }) => machine.appliedCount)).toEqual([0, 0, 0]);
   });
 
   test.each(SEEDS)(

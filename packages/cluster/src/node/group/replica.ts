@@ -23,6 +23,7 @@ import { LeaderMoves } from '../placement/leader-moves.js';
 import { Auditor } from '../state/auditor.js';
 import { Comparison } from '../state/comparison.js';
 import { takeFreshSnapshot } from '../state/fresh-snapshot.js';
+import { handleReplicaCall } from '../state/replica-calls.js';
 import { Succession } from '../state/succession.js';
 import { abortedError, within } from '../waiting.js';
 import { CommandService } from './command-service.js';
@@ -96,6 +97,11 @@ export class Replica {
     this.#commands = commands;
     this.#parts = parts;
     this.#submitter = new Submitter({ server, service, membership, host });
+    handleReplicaCall(links, 'drained', async (timeoutMs) => {
+      const isDrained = (): boolean => this.#isClosed && this.#submitter.openCount === 0;
+      await server.changes.until(isDrained, timeoutMs);
+      return null;
+    });
     this.#tasks = new LeaderTasks(server, parts);
     this.#isFounded = watchFounding(server, parts);
     this.#readiness = new Readiness(server, this.#comparison, parts);
@@ -195,6 +201,8 @@ export class Replica {
     this.#submitter.failAll('CLOSED', closedError().detail);
     await handOverVote(server, host);
     await handOverLeadership(server, this.#succession);
+    // The store's commands have the same outcome in every program.
+    if (this.#parts.kind !== 'store') await this.#succession.drainFollowers();
     await this.#succession.finish();
     await this.#snapshotAtClose();
     const stopped = this.#stop().then(() => true);

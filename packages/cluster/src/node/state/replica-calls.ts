@@ -29,6 +29,8 @@ interface ReplicaCalls {
   invalidate: [index: number, answer: null];
   /** From the leader: catch up, repair the replica at once if need be, and say whether it agrees. */
   agree: [timeoutMs: number, answer: boolean];
+  /** From a closing leader: answer once this closing member has ended its commands. Release 0.8 lacks it. */
+  drained: [timeoutMs: number, answer: null];
 }
 
 export function handleReplicaCall<Name extends keyof ReplicaCalls>(

@@ -1,4 +1,5 @@
-import { allVoters } from '../../core/group-view.js';
+import { allVoters, isClosing } from '../../core/group-view.js';
+import { PRESENT_MS } from '../../core/health.js';
 import { successorOf } from '../../core/voters.js';
 import type { GroupServer, GroupServerParts } from '../group/group-server.js';
 import { within } from '../waiting.js';
@@ -6,6 +7,8 @@ import type { Auditor } from './auditor.js';
 import { replicaCall } from './replica-calls.js';
 
 const AUDIT_MS = 3_000;
+/** Well below `AUDIT_MS`, after which the followers that are done stop without the final audit. */
+const DRAIN_MS = 1_000;
 /** Commands wait this long at most for the repair of a successor. */
 const AGREE_MS = 30_000;
 const BRIEF_AGREE_MS = 1_000;
@@ -86,6 +89,19 @@ export class Succession {
     };
     if (this.#parts.state.hasCommands()) await server.changes.until(isDone, AUDIT_MS);
     if (server.status.isLeading) await this.#audit(true);
+  }
+
+  /** A follower with an open command would elect another leader, and commit it after the final audit. */
+  async drainFollowers(): Promise<void> {
+    const view = this.#server.status.isLeading ? this.#server.look() : undefined;
+    if (view === undefined || !this.#parts.state.hasCommands()) return;
+    const answers = [...view.log.progress]
+      .filter(([id, { lastContactMs }]) => lastContactMs < PRESENT_MS && isClosing(view, id))
+      .flatMap(([id]) => view.servers.get(id) ?? [])
+      .map((member) =>
+        replicaCall(this.#parts.links, member, ['drained', DRAIN_MS], { timeoutMs: DRAIN_MS }),
+      );
+    await Promise.allSettled(answers);
   }
 
   /** @returns the servers that agree; undefined if this leader has nothing to compare, or cannot. */
