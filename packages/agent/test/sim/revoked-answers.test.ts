@@ -100,3 +100,20 @@ test('a loss counts also if the agent was down, and ends when the permission is 
     await federation.sleep(10_000);
     expect(await served()).toEqual(ALL);
   }));
+
+test("a local token's old answers end when the anonymous token may not read their node", () =>
+  inOutageScene({ config }, async ({ federation, dc1, dc2, look, cut }) => {
+    const { ID } = await dc1.ok<Created>('PUT acl/policy', { Name: 'reader', Rules: READ_ALL });
+    await dc1.ok('PUT acl/token/00000000-0000-0000-0000-000000000002', { Policies: [{ ID }] });
+    const local = await dc2.ok<Created>('PUT acl/token', { Local: true });
+    await dc2.ok('PUT agent/token/dns', { Token: local.SecretID });
+    for (const number of [1, 2]) await register(dc1, 'db', { number });
+    await federation.sleep(3000);
+    expect(await look('db.service.dc1')).toBe('10.9.1.1,10.9.1.2');
+    await federation.sleep(3000);
+    const Rules = `${READ_ALL}\nnode "host1" { policy = "deny" }`;
+    await dc2.ok(`PUT acl/policy/${ID}`, { Name: 'reader', Rules });
+    cut('dc1');
+    await federation.sleep(3000);
+    expect(await look('db.service.dc1')).toBe('10.9.1.2 stale');
+  }));

@@ -256,7 +256,8 @@ export class StateImages {
    * Adapts a restored state to the running cluster. The state keeps the cluster's current log
    * format, because the log continues in that format. It also keeps the datacenter's current role
    * in its federation: a backup must not decide which datacenter is the primary, unless
-   * {@link isReturning} holds. Later changes get indexes above both `highestIndex` and those of the running cluster.
+   * {@link isReturning} holds. Later changes get indexes above both `highestIndex` and those of
+   * the running cluster.
    */
   #continued(restored: State, highestIndex: number, isolates: boolean): State {
     const { datacenter, holder, drawId, possibleMembers } = this.#options;
