@@ -19,7 +19,8 @@ test.each([
   const unanswered = async () =>
     (await dc1.request('GET', '/v1/operator/federation')).json<api.FederationStatus>().Unanswered;
   await federation.run(async () => {
-    await createArea(dc1, { PeerDatacenter: 'dc2' });
+    await createArea(dc1, { PeerDatacenter: 'dc2', RetryJoin: [dc2.address] });
+    await createArea(dc1, { PeerDatacenter: 'future' });
     await federation.sleep(12_000);
     expect(await unanswered()).toEqual(['dc2']);
     await createArea(dc2, { PeerDatacenter: 'dc1', RetryJoin: [dc1.address] });
