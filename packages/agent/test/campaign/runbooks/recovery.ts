@@ -135,7 +135,7 @@ export class Recovery extends StoryRun {
   /** Starts an empty server for each lost one, with the old configuration and `hcl`. */
   async replace(
     lost: readonly SimulatedAgent[],
-    { hcl = '', datacenter = this.disaster.datacenter } = {},
+    { hcl = '', datacenter = this.disaster.datacenter }: { hcl?: string; datacenter?: string } = {},
   ): Promise<void> {
     const { world, sleep } = this.federation;
     const { keepsAddresses, keepsNodeNames } = this.disaster;
