@@ -7,7 +7,7 @@ const CLOSED: Record<string, string> = {
   ACL: `AuthMethodDelete AuthMethodList AuthMethodRead AuthMethodSet Authorize BindingRuleCreate
     BindingRuleDelete BindingRuleImport BindingRuleList BindingRuleRead BindingRuleUpdate
     BootstrapTokens Login Logout PolicyCreate PolicyDelete PolicyImport PolicyList
-    PolicyRead PolicyUpdate ReplicationStatus RoleCreate RoleDelete RoleImport RoleList
+    PolicyRead PolicyUpdate RemoteRights ReplicationStatus RoleCreate RoleDelete RoleImport RoleList
     RoleRead RoleUpdate TokenChanges TokenCreate TokenDelete TokenExpansion TokenImport TokenList
     TokenRead TokenRights TokenSelf TokenUpdate WaitingChanges`,
   Agent: 'Certify',
