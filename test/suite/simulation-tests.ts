@@ -14,6 +14,7 @@ export const SIMULATION_TESTS: readonly string[] = [
   'packages/agent/test/campaign/mirrors/mirrors.test.ts',
   'packages/agent/test/campaign/minority/minority.test.ts',
   'packages/agent/test/campaign/runbooks/runbooks.test.ts',
+  'packages/agent/test/campaign/tokens/tokens.test.ts',
   'packages/agent/test/client/applications.property.test.ts',
   'packages/agent/test/cures/{federations,joins,mirrors,names,registrations,restarts,roots,services,sidecars}.test.ts',
   'packages/agent/test/federation/*write*.test.ts',

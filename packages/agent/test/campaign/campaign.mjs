@@ -21,6 +21,7 @@ const USAGE = `${COMMAND} [options]
   --shape remote        reads in another datacenter are compared with its history
   --shape mirrors       chained mirrors under long cuts, restores, rebuilds and lost permissions
   --shape runbooks      the recovery of lost servers, datacenters and primaries, with long pauses
+  --shape tokens        cached answers and waits of many tokens are compared with uncached ones
   --workloads a,b       choose among these workloads only
   --script FILE         run a script instead of seeds; may be repeated
   --seconds N           begin no further seed after this time
@@ -86,6 +87,7 @@ const SHAPES = [
   'remote',
   'mirrors',
   'runbooks',
+  'tokens',
 ];
 if (!SHAPES.includes(shape)) refuse(`--shape must be one of ${SHAPES.join(', ')}, not ${shape}`);
 const hasOwnFolder = ['elections', 'discovery'].includes(shape);

@@ -2,6 +2,7 @@ import { electionMistakes } from './elections/mistakes.mjs';
 import { mirrorMistakes } from './mirrors/mistakes.mjs';
 import { remoteMistakes } from './remote/mistakes.mjs';
 import { rolloutMistakes } from './rollouts/mistakes.mjs';
+import { tokenMistakes } from './tokens/mistakes.mjs';
 
 /**
  * Bugs that are planted in the real code, to prove that the campaign would find them. Each replaces
@@ -119,5 +120,6 @@ export const mistakes = [
   ...mirrorMistakes,
   ...remoteMistakes,
   ...rolloutMistakes,
+  ...tokenMistakes,
   ...electionMistakes,
 ];

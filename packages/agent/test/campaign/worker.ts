@@ -14,6 +14,8 @@ import { drawDisaster } from './runbooks/disaster.js';
 import { playDisaster } from './runbooks/procedures.js';
 import { formatScript, parseScript, type Script } from './script.js';
 import { shrinkScript } from './shrink-script.js';
+import { playTokens } from './tokens/rounds.js';
+import { drawTokens } from './tokens/tokens-run.js';
 import { electionWorkloads, workloadNamed, workloads } from './workloads/all.js';
 
 type OnLine = RunOptions['onLine'];
@@ -24,6 +26,7 @@ const STORIES = {
   mirrors: (seed: number, onLine: OnLine) => playMirrors(drawMirrors(seed), onLine),
   remote: playRemote,
   runbooks: (seed: number, onLine: OnLine) => playDisaster(drawDisaster(seed), onLine),
+  tokens: (seed: number, onLine: OnLine) => playTokens(drawTokens(seed), onLine),
 };
 
 const isStory = (shape: string): shape is keyof typeof STORIES => shape in STORIES;

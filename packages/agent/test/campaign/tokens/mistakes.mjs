@@ -1,0 +1,39 @@
+const HTTP = 'surfaces/http';
+
+export const tokenMistakes = [
+  {
+    name: "a cached answer does not watch its caller's permissions",
+    file: 'request/cache/watched-read.ts',
+    text: 'watchRights(options.token, content)',
+    replacement: 'watchRights(options.token, role.createWatchSet())',
+    breaks: 'a cached answer equals',
+  },
+  {
+    name: "a cached answer outlives its caller's token",
+    file: 'request/cache/local-validator.ts',
+    text: 'expiresAtWallMs <= clock.wallMs()',
+    replacement: 'false',
+    breaks: 'a cached answer equals',
+  },
+  {
+    name: 'the cache key lacks the token',
+    file: `${HTTP}/question-key.ts`,
+    text: "'x-consul-token': token",
+    replacement: "'x-no-token': token",
+    breaks: 'a cached answer equals',
+  },
+  {
+    name: 'a shared wait ends only at a higher index',
+    file: `${HTTP}/shared-waits.ts`,
+    text: ' || !isSame)',
+    replacement: ')',
+    breaks: 'a change of permissions ends a wait',
+  },
+  {
+    name: 'a cached answer is not audited',
+    file: `${HTTP}/responder.ts`,
+    text: 'this.#note(exchange, response.status);',
+    replacement: '',
+    breaks: 'the audit log names',
+  },
+].map((mistake) => ({ ...mistake, name: `tokens: ${mistake.name}`, shape: 'tokens' }));

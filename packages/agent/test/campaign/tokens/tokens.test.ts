@@ -1,0 +1,9 @@
+import { expect, test } from 'vitest';
+import { describeViolations } from '../report.js';
+import { playTokens } from './rounds.js';
+import { drawTokens } from './tokens-run.js';
+
+test.each([1, 2, 5])('with seed %i, the cache changes no answer to any token', async (seed) => {
+  const { violations } = await playTokens(drawTokens(seed));
+  expect(describeViolations(violations)).toBe('');
+});
