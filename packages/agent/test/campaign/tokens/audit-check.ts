@@ -2,6 +2,8 @@ import type { Token } from './operator.js';
 import type { TokensRun } from './tokens-run.js';
 
 const PROMISE = "the audit log names each request's own token";
+/** An entry awaits the lookup of its token, for which a secondary may ask the primary. */
+const LOOKUP_MS = 10_000;
 const ENTRY = /accessor_id\W+([\da-f-]{36})?.*user_agent\W+request-(\d+).*status\W+(\d+)/;
 
 interface Request {
@@ -35,7 +37,9 @@ export class AuditCheck {
     this.#requests[Number(number)]?.entries.push({ accessor, status: Number(status) });
   }
 
-  check(run: TokensRun): void {
+  async check(run: TokensRun): Promise<void> {
+    if (this.#requests.some(({ status, entries }) => status !== undefined && entries.length === 0))
+      await run.federation.sleep(LOOKUP_MS);
     for (const [number, { token, status, entries }] of this.#requests.entries()) {
       if (status === undefined) continue;
       const [entry] = entries;

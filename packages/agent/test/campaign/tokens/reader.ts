@@ -5,7 +5,7 @@ import { withParameter } from './fleet.js';
 import type { Token } from './operator.js';
 import type { TokensRun } from './tokens-run.js';
 
-export const SAME_ANSWER = 'a cached answer equals the one without a cache';
+const SAME_ANSWER = 'a cached answer equals the one without a cache';
 
 /** How a request shows its token. The last two add a management token, which must lose. */
 export const WAYS = [
@@ -27,6 +27,7 @@ export interface Reading {
   readonly status: number;
   readonly index: number;
   readonly body: string;
+  readonly isNearElection: boolean;
   /** The status, the headers that must not differ, and the body. */
   readonly text: string;
 }
@@ -46,6 +47,8 @@ const FRAMING_HEADERS = ['content-length', 'transfer-encoding'];
 const FORWARDED = /^(?:rpc error making call: )+/;
 /** This header repeats the consistency mode that the request has asked for. */
 const MODE_HEADER = /^x-consul-effective-consistency: .*\n/m;
+/** An election can change this header and change it back between two references. */
+const LEADER_HEADER = /^x-consul-knownleader: .*\n/m;
 /** The guide's bound for a stale answer that is cached away from its server, plus a round trip. */
 const STALE_MS = 1200;
 
@@ -81,9 +84,9 @@ export class Reader {
     const before = this.latest;
     const answer = await this.send('');
     run.count(`answers compared: ${kindOf(answer)}`);
-    if (answer.text === before.text) return;
+    if (isSame(answer, before)) return;
     const after = await this.readReference();
-    if (answer.text === after.text) return;
+    if (isSame(answer, after)) return;
     if (this.#wasRecent(answer)) return run.count('excused: a stale answer, under a second old');
     this.fail(SAME_ANSWER, { cached: answer, before, after });
   }
@@ -93,10 +96,10 @@ export class Reader {
     const url = this.place.url.replace(/([?&])stale(&|$)/, '$1');
     const strict = new Reader({ ...this.place, agent: server, url }, this.caller);
     const consistent = await strict.send(`consistent&${UNCACHED}`);
-    const isSame = ({ text }: Reading): boolean =>
+    const isEqual = ({ text }: Reading): boolean =>
       text.replace(MODE_HEADER, '') === consistent.text.replace(MODE_HEADER, '');
     this.place.run.count('answers compared with a consistent read');
-    if (isSame(this.latest) || isSame(await this.readReference())) return;
+    if (isEqual(this.latest) || isEqual(await this.readReference())) return;
     this.fail('an answer equals that of a consistent read', { uncached: this.latest, consistent });
   }
 
@@ -125,7 +128,9 @@ export class Reader {
     const body = answer.text.replace(FORWARDED, '');
     onAnswer(status);
     const index = Number(answer.headers['x-consul-index'] ?? 0);
-    return { sentAtMs, atMs: run.nowMs, status, index, body, text: headOf(answer) + body };
+    const text = headOf(answer) + body;
+    const isNearElection = sentAtMs < run.electionUntilMs;
+    return { sentAtMs, atMs: run.nowMs, status, index, body, text, isNearElection };
   }
 
   fail(promise: string, readings: Readonly<Record<string, Reading>>): never {
@@ -142,12 +147,19 @@ export class Reader {
   }
 
   /** Whether a stale answer from another agent's state was still the reference a moment ago. */
-  #wasRecent({ text, sentAtMs }: Reading): boolean {
+  #wasRecent(answer: Reading): boolean {
     const { agent, url } = this.place;
     if (!url.includes('stale') || (agent.isServer && !url.includes('dc='))) return false;
-    const next = this.references[this.references.map((one) => one.text).lastIndexOf(text) + 1];
-    return next !== undefined && next !== this.references[0] && sentAtMs < next.atMs + STALE_MS;
+    return this.references.some((one, at) => {
+      const next = this.references[at + 1];
+      return next !== undefined && isSame(one, answer) && answer.sentAtMs < next.atMs + STALE_MS;
+    });
   }
+}
+
+export function isSame(one: Reading, other: Reading): boolean {
+  if (!one.isNearElection && !other.isNearElection) return one.text === other.text;
+  return one.text.replace(LEADER_HEADER, '') === other.text.replace(LEADER_HEADER, '');
 }
 
 function headOf({ status, headers }: ApiAnswer): string {

@@ -125,7 +125,7 @@ class Rounds {
         run.shuffled(callers).slice(0, CALLER_COUNT),
       );
     await this.#probeCache(oneOf(...servers));
-    if (run.choices.isAudited) this.#audit.check(run);
+    if (run.choices.isAudited) await this.#audit.check(run);
     const isCounted = (start: string): boolean =>
       Object.entries(run.counts).some(([name, count]) => name.startsWith(start) && count > 0);
     if (!['answers compared', 'waits', 'answers from the cache'].every(isCounted))
@@ -221,7 +221,9 @@ class Rounds {
     const { world, sleep } = run.federation;
     const { agent, readers, question } = round;
     if (trouble === 'an election') {
+      run.electionUntilMs = Infinity;
       await Promise.all([this.#operator.changeLeader(agent), this.#compareAll(readers)]);
+      run.electionUntilMs = run.nowMs + SETTLE_MS;
       await this.#apply(round);
     } else if (trouble === 'reads during the change') {
       await Promise.all([this.#apply(round), this.#compareAll(readers)]);

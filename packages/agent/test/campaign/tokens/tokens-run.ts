@@ -29,6 +29,8 @@ export function drawTokens(seed: number): Choices {
 export class TokensRun extends StoryRun {
   readonly choices: Choices;
   readonly oneOf: ReturnType<typeof chooser>;
+  /** Until then, an answer may say that no leader is known. */
+  electionUntilMs = 0;
   readonly #rng: Rng;
   readonly #leaders = new Map<string, SimulatedAgent>();
   readonly #steps: string[] = [];

@@ -1,5 +1,5 @@
 // One caller's blocking query, beside the same query without a cache.
-import { type Reader, type Reading, UNCACHED } from './reader.js';
+import { isSame, type Reader, type Reading, UNCACHED } from './reader.js';
 
 /** The time that two answers to the same change may lie apart, such as for an election's retries. */
 const SLACK_MS = 1000;
@@ -52,7 +52,7 @@ export class Watcher {
     const after = references.find(({ sentAtMs }) => sentAtMs >= cached.atMs) ?? reader.latest;
     const around = references.slice(references.indexOf(before), references.indexOf(after) + 1);
     if (Math.abs(cached.atMs - uncached.atMs) < SLACK_MS) around.push(uncached);
-    if (!around.some(({ text }) => text === cached.text))
+    if (!around.some((one) => isSame(one, cached)))
       reader.fail('a wait ends with the answer of that moment', {
         cached,
         uncached,
