@@ -87,7 +87,9 @@ export function federationServer(server: ServerParts): FederationModule {
     fallbackReason: () => fallbackReason(server, federation),
     answers: [
       bind(aclReplication, () => federation.aclReplication()),
-      bind(federationCall, (call) => federation.handle(call).finally(() => afterCall(call.from))),
+      bind(federationCall, (call, { route }) =>
+        federation.handle(call, route?.[0]).finally(() => afterCall(call.from)),
+      ),
       bind(federationWrite, (call, { token }) => federation.take(call, token)),
       bind(federationExecute, (call, { token }) => federation.requests.take(call, token)),
       bind(federationPreview, (datacenter, { neighbour }) => {

@@ -40,7 +40,7 @@ import { reasoned } from './join-refusal.js';
 import { carryOut, type OperatedDatacenter, tryOut } from './operator-actions.js';
 import { PrimaryChecks } from './primary-checks.js';
 import { RequestSender } from './request-sender.js';
-import { type DatacenterSources, seenDatacenters } from './seen-datacenters.js';
+import { type DatacenterSources, requireKnown, seenDatacenters } from './seen-datacenters.js';
 import { type ServingSource, WriteExchange } from './write-exchange.js';
 import type { Author, WriteGate } from './write-gate.js';
 
@@ -48,7 +48,6 @@ import type { Author, WriteGate } from './write-gate.js';
 const ANSWER_BYTES_MAX = 2_752_512;
 /** The least time between two pulls. A durable write may wait this long for the next one. */
 const PULL_INTERVAL_MS = 20;
-const NAME_LENGTH_SHOWN = 64;
 
 type WriteOptions = Pick<GlobalWriteOptions, 'isWriteBack'> &
   Pick<GlobalCaller, 'isDurable'> & { readonly mayRevoke?: boolean };
@@ -225,17 +224,14 @@ export class Federation {
     this.#stopListening();
   }
 
-  /** Answers a message from the leader of another datacenter. */
-  async handle({ from, message }: FederationCall): Promise<Uint8Array> {
-    // Refuse unknown datacenters. The caller supplies its own name, and a made-up name would stay
-    // in the list of members for ever.
-    const { members = [] } = this.#store.state.record ?? {};
-    if (!members.includes(from) && !this.#seenDatacenters().includes(from)) {
-      const name = from.slice(0, NAME_LENGTH_SHOWN);
-      throw new RequestError('INVALID', `no route is known to the datacenter "${name}"`);
-    }
+  /** Answers a message from the leader of another datacenter. Its route began in `origin`. */
+  async handle({ from, message }: FederationCall, origin?: string): Promise<Uint8Array> {
+    const members = (): readonly string[] => this.#store.state.record?.members ?? [];
+    const isKnown = (): boolean =>
+      members().includes(from) || this.#seenDatacenters().includes(from);
+    if (!isKnown()) await requireKnown({ from, origin, isKnown }, this.#options.context.clock);
     const replicator = this.#leading();
-    if (members.length === 0 && isJoin(message)) this.#configured.noteJoin();
+    if (members().length === 0 && isJoin(message)) this.#configured.noteJoin();
     return await replicator.handle(from, message);
   }
 
