@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { assert, expect, test } from 'vitest';
 import { simulateFederation } from '../../src/testing/index.js';
 import { addSecondCluster } from '../support/second-cluster.js';
 
@@ -12,8 +12,11 @@ test.each([1, 2, 3, 4, 5, 6])(
     const servers = federation.namesIn('dc1').map((name) => federation.agent(name));
     await federation.run(async () => {
       await federation.sleep(5000);
-      const leader = (await servers[0].request('GET', '/v1/status/leader')).json<string>();
+      const leader = (
+        await federation.agent('dc1').request('GET', '/v1/status/leader')
+      ).json<string>();
       const follower = servers.find(({ address }) => !leader.startsWith(`${address}:`));
+      assert(follower);
       await follower.request('POST', '/v1/operator/area', { body: { PeerDatacenter: 'dc2' } });
       const area = await dc2.request('POST', '/v1/operator/area', {
         body: { PeerDatacenter: 'dc1' },
