@@ -1,4 +1,5 @@
-import type { Answer, Call } from './call.js';
+import type { Answer } from './answer.js';
+import type { Call } from './call.js';
 import type { LeaderSource } from './forwarder.js';
 import { isForOtherServer } from './not-serving.js';
 import type { ServerRole } from './server-role.js';

@@ -1,5 +1,6 @@
 import type { WatchSet } from '../store/watch-set.js';
-import type { Answer, Call } from './call.js';
+import type { Answer } from './answer.js';
+import type { Call } from './call.js';
 import type { Endpoint } from './endpoint.js';
 import type { RequestEnvelope } from './envelope.js';
 import type { Forwarder } from './forwarder.js';

@@ -1,7 +1,8 @@
 import type { Clock, Metrics } from '@konsul/runtime';
+import type { Answer } from './answer.js';
 import { hasUnappliedEntries, leaderOf } from './answering-server.js';
 import { answerChanges, type ChangesRequest } from './cache/changes-endpoint.js';
-import type { Answer, Call } from './call.js';
+import type { Call } from './call.js';
 import type { Forwarder, LeaderOrAnswer } from './forwarder.js';
 import { waitForFire } from './local-read.js';
 import { ReadIndex } from './read-index.js';

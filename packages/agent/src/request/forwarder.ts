@@ -16,7 +16,8 @@ import {
   type Rng,
 } from '@konsul/runtime';
 import type { Admission } from './admission.js';
-import { type Answer, type Call, isRepeatable } from './call.js';
+import type { Answer } from './answer.js';
+import { type Call, isRepeatable } from './call.js';
 import { hasNotRun, isCertificateRefused, outcomeOf } from './call-outcome.js';
 import { NOT_SERVING } from './not-serving.js';
 import { PeerCalls, type PeerCallsOptions } from './peer-calls.js';

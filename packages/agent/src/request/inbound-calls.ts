@@ -1,7 +1,8 @@
 import type { CancelSignal } from '@konsul/runtime';
 import { isMalformed } from '../store/codec.js';
+import type { Answer } from './answer.js';
 import { answerChanges } from './cache/changes-endpoint.js';
-import { type Answer, Call, type LongAnswerUse } from './call.js';
+import { Call, type LongAnswerUse } from './call.js';
 import type { InboundFilter, Send } from './datacenter-rules.js';
 import type { Endpoint } from './endpoint.js';
 import type { AnswerEnvelope, RequestEnvelope } from './envelope.js';

@@ -4,9 +4,10 @@ import {
   type Clock,
   type Endpoint as NetworkEndpoint,
 } from '@konsul/runtime';
+import type { Answer } from './answer.js';
 import { leaderOf, mayAnswerHere, standsInForLeader } from './answering-server.js';
 import type { Authorizer } from './authorizer.js';
-import { type Answer, type Call, isRepeatable } from './call.js';
+import { type Call, isRepeatable } from './call.js';
 import { type DefaultReads, isDefaultRead } from './default-reads.js';
 import type { Forwarder } from './forwarder.js';
 import type { LocalService } from './local-service.js';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { stillClock } from '../../test/support/still-clock.js';
-import { Answer } from './call.js';
+import { Answer } from './answer.js';
 import { type Committed, ReadIndex } from './read-index.js';
 import { unknownEndpoint } from './request-error.js';
 import type { ServerRole } from './server-role.js';

@@ -1,7 +1,8 @@
 import { Cancellation, type Clock, type Endpoint as NetworkEndpoint } from '@konsul/runtime';
 import { count, messageCodec } from '../store/message.js';
 import { openRule } from './access-rule.js';
-import { type Answer, Call } from './call.js';
+import type { Answer } from './answer.js';
+import { Call } from './call.js';
 import type { Endpoint, ServerEndpoint } from './endpoint.js';
 import type { ServerLog, ServerRole } from './server-role.js';
 

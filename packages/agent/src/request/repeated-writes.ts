@@ -1,5 +1,6 @@
 import { isRpcError } from '@konsul/rpc';
-import type { Answer, Call } from './call.js';
+import type { Answer } from './answer.js';
+import type { Call } from './call.js';
 import type { ServerEndpoint } from './endpoint.js';
 import { fromRpcError } from './remote-failure.js';
 import { RequestError } from './request-error.js';

@@ -1,4 +1,5 @@
 import { TurnQueue } from '@konsul/runtime';
+import type { Answer } from './answer.js';
 import { type Asked, freshnessOf, isTrackedElsewhere, mayAnswerHere } from './answering-server.js';
 import { type Authorizer, openAuthorizer } from './authorizer.js';
 import type { Freshness } from './cache/cache-validator.js';
@@ -6,7 +7,7 @@ import { answerChanges, type Changes, type ChangesRequest } from './cache/change
 import { LocalValidator } from './cache/local-validator.js';
 import { RemoteReads } from './cache/remote-reads.js';
 import type { ReadWatch } from './cache/watched-read.js';
-import { type Answer, Call, isKeepable, isRepeatable } from './call.js';
+import { Call, isKeepable, isRepeatable } from './call.js';
 import { type DatacenterRules, NO_OTHER_DATACENTERS, type Send } from './datacenter-rules.js';
 import { DefaultReads } from './default-reads.js';
 import type { Endpoint, ReadEndpoint, ServerEndpoint, WriteEndpoint } from './endpoint.js';
@@ -185,6 +186,7 @@ export class RequestPath implements Requester {
     const { index, lastContactMs, isLeaderKnown, consistency, isTrimmed, isByRegion } =
       answer.metadata;
     report(answer, options);
+    if (answer.audience !== undefined) options.onAudience?.(answer.audience);
     const { inParts = false } = options;
     const { value, rest, sharedWeight } =
       inParts && answer.long !== undefined

@@ -1,6 +1,6 @@
 import type { CallProgress } from '@konsul/rpc';
 import type { CancelSignal } from '@konsul/runtime';
-import type { CacheValidator, Freshness } from './cache/cache-validator.js';
+import type { Audience, CacheValidator, Freshness } from './cache/cache-validator.js';
 import type { ReadEndpoint, ServerEndpoint, WriteEndpoint } from './endpoint.js';
 
 export type { Freshness };
@@ -75,6 +75,11 @@ export interface CacheOptions {
    * endpoints that watch all the state which their access rule reads.
    */
   readonly onValidator?: (validator: CacheValidator) => void;
+  /**
+   * Set it if the cache can share an answer between tokens. It is called if this server has read the
+   * answer from its own state, and has hidden nothing. The validator then watches no permissions.
+   */
+  readonly onAudience?: ((audience: Audience) => void) | undefined;
   /** The request was already counted against this agent's rate limit. */
   readonly isAdmitted?: boolean;
   /**

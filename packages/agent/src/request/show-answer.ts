@@ -1,6 +1,7 @@
 import type { CancelSignal, TurnSource } from '@konsul/runtime';
 import type { AccessRule, AclPermissions, Visible } from './access-rule.js';
-import { Answer, type Call } from './call.js';
+import { Answer } from './answer.js';
+import type { Call } from './call.js';
 import type { AnswerMetadata } from './envelope.js';
 import { Hidden, type ItemFilter } from './lists/sharing.js';
 import { isList, ListParts, nextTurn, ownLongList } from './long-answer.js';

@@ -1,9 +1,12 @@
 import { ignoredWatches } from '../store/watch-set.js';
 import type { AclPermissions } from './access-rule.js';
+import type { Answer } from './answer.js';
+import type { Authorizer } from './authorizer.js';
 import type { AnswerTracker } from './cache/answer-tracker.js';
+import { Audiences, seesAll } from './cache/audiences.js';
 import type { CacheValidator } from './cache/cache-validator.js';
-import { type ReadWatch, readWatched } from './cache/watched-read.js';
-import { type Answer, type Call, isKeepable } from './call.js';
+import { type ReadWatch, readWatched, type WatchedRead } from './cache/watched-read.js';
+import { type Call, isKeepable } from './call.js';
 import { isShared, type ReadEndpoint } from './endpoint.js';
 import type { AnswerMetadata } from './envelope.js';
 import {
@@ -14,13 +17,7 @@ import {
   type Waiting,
 } from './lists/shared-reads.js';
 import { timed } from './load/job.js';
-import {
-  readLocally,
-  readPresent,
-  type StateRead,
-  type WaitingWorld,
-  waitForFire,
-} from './local-read.js';
+import { readLocally, readPresent, type WaitingWorld, waitForFire } from './local-read.js';
 import type { ServerRole } from './server-role.js';
 import { showAnswer } from './show-answer.js';
 import { jitteredWaitMs } from './wait-time.js';
@@ -29,6 +26,10 @@ import { jitteredWaitMs } from './wait-time.js';
 const TENANT_LISTS_SHARE = 1 / 4;
 
 const NEVER_FIRES = { onFire: () => () => undefined };
+
+const ignoreRights = (): number => Infinity;
+
+type ReadToCache = WatchedRead & { readonly tracking?: Partial<AnswerMetadata> };
 
 /** The time for which a blocking query has waited before its last read. */
 interface Hold {
@@ -52,6 +53,7 @@ export class StateReads {
   readonly #lists: SharedReads;
   /** Apart from the others, so that a tenant's filters push none of those out of the cache. */
   readonly #tenantLists: SharedReads;
+  readonly #audiences: Audiences;
 
   constructor(role: ServerRole, world: WaitingWorld, options: StateReadsOptions) {
     this.#role = role;
@@ -60,6 +62,11 @@ export class StateReads {
     this.#lists = new SharedReads(role, world, options);
     const bytesMax = options.bytesMax * TENANT_LISTS_SHARE;
     this.#tenantLists = new SharedReads(role, world, { ...options, bytesMax });
+    this.#audiences = new Audiences({
+      judge: options.judge,
+      watchRights: options.authorizer.watchRights ?? ignoreRights,
+      createWatchSet: () => role.createWatchSet('cache'),
+    });
   }
 
   /** A read that does not block is one synchronous step, so that the scheduler sees its time. */
@@ -69,12 +76,45 @@ export class StateReads {
     judged: AclPermissions | undefined,
   ): Promise<Answer> {
     if (call.options.minIndex > 0) return await this.#readBlocking(endpoint, call);
-    const cached = this.#readToCache(endpoint, call);
+    const isForAll = call.mayShare && judged !== undefined && seesAll(call, judged);
+    const { watchRights } = this.#options.authorizer;
+    const cached =
+      watchRights && this.#readToCache(endpoint, call, isForAll ? ignoreRights : watchRights);
     const read = cached ?? readPresent(endpoint, call.request, this.#role.state);
     const metadata = Object.assign(this.#options.metadataOf(call, read.index), cached?.tracking);
     const { index, value, state } = read;
     const first = { index, value, state, metadata, may: judged };
+    if (isForAll && cached !== undefined)
+      return await this.#showToAll(endpoint, call, first, cached.watch);
     return (await this.#show(endpoint, call, first)) as Answer;
+  }
+
+  /**
+   * A long list is put together in later turns, with the permissions that its caller has by then. If
+   * those have changed, it may lack items, so it gets no audience and counts as changed.
+   */
+  async #showToAll(
+    endpoint: ReadEndpoint<unknown, unknown>,
+    call: Call,
+    first: FirstRead,
+    watch: ReadWatch,
+  ): Promise<Answer> {
+    const audience = this.#audiences.of(call);
+    let isWhole = true;
+    const stopWatching = audience.watch(call.options.token, () => {
+      isWhole = false;
+    });
+    try {
+      const answer = (await this.#show(endpoint, call, first)) as Answer;
+      if (isWhole) answer.audience = audience;
+      else watch.release();
+      return answer;
+    } catch (error) {
+      watch.release();
+      throw error;
+    } finally {
+      stopWatching();
+    }
   }
 
   #listsOf({ options }: Call): SharedReads {
@@ -157,11 +197,11 @@ export class StateReads {
   #readToCache(
     endpoint: ReadEndpoint<unknown, unknown>,
     call: Call,
-  ): (StateRead<unknown> & { readonly tracking?: Partial<AnswerMetadata> }) | undefined {
+    watchRights: NonNullable<Authorizer['watchRights']>,
+  ): ReadToCache | undefined {
     const { onValidator, options } = call;
-    const { watchRights } = this.#options.authorizer;
     const isWanted = onValidator !== undefined || Boolean(options.subscriber || options.follower);
-    if (!isWanted || !isKeepable(call) || watchRights === undefined) return undefined;
+    if (!isWanted || !isKeepable(call)) return undefined;
     const read = readWatched(endpoint, call, { role: this.#role, watchRights });
     if (onValidator === undefined)
       return { tracking: this.#options.tracker.track(call, read.watch), ...read };

@@ -57,6 +57,25 @@ export function setToken(name: 'direct' | 'anonymous', hasPolicy: boolean): Comm
   return { type: 'acl-token-update', token: { ...token, policies }, nowMs: 0 };
 }
 
+/** Creates a token with a policy of its own. Its secret is `secretOf(number)`. */
+export function addCaller(number: number, rules: string): readonly Command[] {
+  const token = tokenOf(secretOf(number), { policies: linkTo(secretOf(number)) });
+  return [setRulesOf(number, rules, 'create'), { type: 'acl-token-create', ...token }];
+}
+
+export function setRulesOf(
+  number: number,
+  rules: string,
+  type: 'create' | 'update' = 'update',
+): Command {
+  const policy = { id: secretOf(number), name: `p${number}`, description: '', datacenters: [] };
+  return { type: `acl-policy-${type}`, ...policy, rules };
+}
+
+export function secretOf(number: number): string {
+  return `00000000-1111-4111-8111-${String(number).padStart(12, '0')}`;
+}
+
 export function deleteToken(secretId: string): Command {
   return { type: 'acl-token-delete', accessorId: tokenOf(secretId, {}).accessorId };
 }

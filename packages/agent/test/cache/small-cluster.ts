@@ -27,12 +27,15 @@ export interface ClusterChanges {
   readonly watchSet?: (right: WaitableWatchSet) => WaitableWatchSet;
   readonly request?: (right: RequestEnvelope, to: AgentName) => RequestEnvelope;
   readonly answer?: (right: AnswerEnvelope, request: RequestEnvelope) => AnswerEnvelope;
+  /** Whether the follower answers default reads. It then catches up for each of them. */
+  readonly hasFollowerReads?: boolean;
   readonly path?: Partial<Record<AgentName, Partial<RequestPathOptions>>>;
 }
 
 /** A server with its own copy of the state. */
 class Server implements ServerRole {
   readonly callRules: ServerRole['callRules'];
+  readonly log?: NonNullable<ServerRole['log']>;
   readonly holder = new StateHolder(stateSchema);
   readonly isLeaderKnown = true;
   readonly listeners = new Set<() => void>();
@@ -43,6 +46,18 @@ class Server implements ServerRole {
     this.#cluster = cluster;
     this.#name = name;
     this.callRules = cluster.changes.callRules?.(this) ?? [];
+    if (cluster.changes.hasFollowerReads !== true) return;
+    this.log = {
+      position: () => {
+        const { appliedIndex } = this.holder;
+        return { commitIndex: appliedIndex, appliedIndex, appliedTerm: 1 };
+      },
+      catchUp(onProgress) {
+        cluster.catchUp();
+        onProgress();
+        return () => undefined;
+      },
+    };
   }
 
   get isReadyLeader(): boolean {

@@ -22,6 +22,7 @@ import { catalogBackends } from '../../src/surfaces/dns/catalog-backend.js';
 import { DnsCache } from '../../src/surfaces/dns/dns-cache.js';
 import { DnsResolver } from '../../src/surfaces/dns/resolver.js';
 import { DnsServer } from '../../src/surfaces/dns/server.js';
+import type { Auditor } from '../../src/surfaces/http/auditor.js';
 import { Dispatcher } from '../../src/surfaces/http/dispatcher.js';
 import { Exchange } from '../../src/surfaces/http/exchange.js';
 import type { RenderedResponse } from '../../src/surfaces/http/rendered-response.js';
@@ -48,6 +49,7 @@ export interface SurfaceOptions {
   /** Memory limit for cached answers; 0 turns the cache off. */
   readonly responseCacheBytesMax: number;
   readonly metrics?: Metrics;
+  readonly audit?: Auditor;
 }
 
 /** The HTTP and DNS surfaces of one agent, without sockets. */
@@ -61,14 +63,19 @@ export class Surfaces {
   #lastId = 0;
 
   constructor(cluster: SmallCluster, agent: AgentName, options: SurfaceOptions) {
-    const { settings, responseCacheBytesMax, metrics = silentMetrics } = options;
+    const { settings, responseCacheBytesMax, metrics = silentMetrics, audit } = options;
     const { clock, paths } = cluster;
     const shared = { clock, rng: seededRng(1), requester: paths[agent], metrics };
     const configVersion = (): number => settings.version;
     const config: HttpConfig = {
       ...defaultConfig,
+      isServer: agent !== 'client',
       get acl() {
-        return { ...defaultConfig.acl, tokens: { default: settings.defaultToken } };
+        return {
+          ...defaultConfig.acl,
+          isEnabled: true,
+          tokens: { default: settings.defaultToken },
+        };
       },
     };
     const context = {
@@ -80,8 +87,8 @@ export class Surfaces {
       config,
     };
     const routes = [kvRoutes, catalogRoutes, healthRoutes].flatMap((of) => of(context));
-    const dispatcher = new Dispatcher(context, { routes, metrics });
-    const caching = { configVersion, responseCacheBytesMax, audit: undefined };
+    const dispatcher = new Dispatcher(context, { routes, metrics, audit });
+    const caching = { configVersion, responseCacheBytesMax, audit };
     this.#cluster = cluster;
     this.#responder = new Responder({ ...context, ...caching, dispatcher });
 

@@ -3,7 +3,7 @@ import { Resolver } from 'node:dns/promises';
 import { expect, test, vi } from 'vitest';
 import { eventually } from '../../../../test/support/eventually.js';
 import { createAgentCertificate } from '../../src/certificates/agent-certificates.js';
-import { Answer } from '../../src/request/call.js';
+import { Answer } from '../../src/request/answer.js';
 import { start, stopAgentsAfterEach, tlsFiles } from './agents.js';
 import { Caller, ROOT } from './global-pair.js';
 import { createRoot, konsul, link, type Site, spyOnTls, startSite } from './tenant-hub.js';

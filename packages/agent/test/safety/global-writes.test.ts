@@ -31,7 +31,7 @@ import { ReadConfirmer } from '../../src/features/global/federation/server/read-
 import { RequestSender } from '../../src/features/global/federation/server/request-sender.js';
 import { WriteExchange } from '../../src/features/global/federation/server/write-exchange.js';
 import { globalEndpoints } from '../../src/features/registry.js';
-import { Answer } from '../../src/request/call.js';
+import { Answer } from '../../src/request/answer.js';
 import { RepeatedWrites } from '../../src/request/repeated-writes.js';
 import { RequestError } from '../../src/request/request-error.js';
 import { treeOf } from '../../src/store/state.js';

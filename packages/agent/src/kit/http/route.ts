@@ -30,6 +30,8 @@ export interface HttpConfig
     | 'maxQueryTimeMs'
     | 'disableCoordinates'
   > {
+  /** Default false. */
+  readonly isServer?: boolean;
   readonly http: HttpSettings;
   readonly ui: Pick<UiSettings, 'isEnabled' | 'contentPath'>;
   readonly limits: Pick<

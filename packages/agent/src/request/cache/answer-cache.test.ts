@@ -28,3 +28,27 @@ test('a held answer keeps its watches and its room until it is let go', () => {
   expect(held.release).toHaveBeenCalledOnce();
   expect(cache.keep('other', answerOf(10))).toBe(true);
 });
+
+test('pinned answers do not hide the one that can make room', () => {
+  const cache = new AnswerCache(1001);
+  for (let number = 0; number < 1000; number += 1) {
+    const pinned = answerOf(1);
+    cache.keep(`pinned ${number}`, pinned);
+    cache.pin(pinned);
+  }
+  cache.keep('unused', answerOf(1));
+  expect(cache.keep('too large', answerOf(2))).toBe(false);
+  expect(cache.size).toBe(1001);
+  expect(cache.keep('newest', answerOf(1))).toBe(true);
+  expect(cache.find('unused')).toBeUndefined();
+});
+
+test('an answer can make room again once it is unpinned', () => {
+  const cache = new AnswerCache(10);
+  const first = answerOf(10);
+  cache.keep('first', first);
+  cache.pin(first);
+  cache.unpin(first);
+  expect(cache.keep('second', answerOf(10))).toBe(true);
+  expect(first.release).toHaveBeenCalledOnce();
+});

@@ -7,9 +7,16 @@ export interface Cacheable {
 }
 
 interface Entry<Answer> {
+  readonly key: string;
   readonly answer: Answer;
   /** Whether the entry has had a cache hit since the eviction scan last visited it. */
   isUsed: boolean;
+}
+
+interface Held<Answer> {
+  pinCount: number;
+  /** Undefined once the answer has left the cache. */
+  entry: Entry<Answer> | undefined;
 }
 
 /** The maximum number of entries that the eviction scan visits to make space for one new answer. */
@@ -24,13 +31,15 @@ const ASKED_COUNT_MAX = 65_536;
  */
 export class AnswerCache<Answer extends Cacheable> {
   readonly #bytesMax: number;
-  /** The oldest entry comes first. */
   readonly #entries = new Map<string, Entry<Answer>>();
-  /** The reference count of each answer. Its cache entry counts as one reference. */
-  readonly #referenceCounts = new Map<Answer, number>();
+  /** The entries whose answers are not pinned, the oldest first. */
+  readonly #evictable = new Set<Entry<Answer>>();
+  /** The answers that are in the cache or pinned. */
+  readonly #held = new Map<Answer, Held<Answer>>();
   /** Hashes of the recently requested keys. */
   readonly #asked = new Set<number>();
   #bytes = 0;
+  #pinnedBytes = 0;
 
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
@@ -67,8 +76,11 @@ export class AnswerCache<Answer extends Cacheable> {
       answer.release();
       return false;
     }
-    this.#entries.set(key, { answer, isUsed: false });
-    this.pin(answer);
+    const entry = { key, answer, isUsed: false };
+    const held = this.#hold(answer);
+    held.entry = entry;
+    this.#entries.set(key, entry);
+    if (held.pinCount === 0) this.#evictable.add(entry);
     return true;
   }
 
@@ -82,43 +94,62 @@ export class AnswerCache<Answer extends Cacheable> {
    * Its bytes still count towards the limit.
    */
   pin(answer: Answer): void {
-    const count = this.#referenceCounts.get(answer) ?? 0;
-    if (count === 0) this.#bytes += answer.bytes;
-    this.#referenceCounts.set(answer, count + 1);
+    const held = this.#hold(answer);
+    held.pinCount += 1;
+    if (held.pinCount > 1) return;
+    this.#pinnedBytes += answer.bytes;
+    if (held.entry !== undefined) this.#evictable.delete(held.entry);
   }
 
   unpin(answer: Answer): void {
-    const count = (this.#referenceCounts.get(answer) ?? 1) - 1;
-    if (count > 0) {
-      this.#referenceCounts.set(answer, count);
-      return;
-    }
-    this.#referenceCounts.delete(answer);
-    this.#bytes -= answer.bytes;
-    answer.release();
+    const held = this.#hold(answer);
+    held.pinCount -= 1;
+    if (held.pinCount > 0) return;
+    this.#pinnedBytes -= answer.bytes;
+    if (held.entry === undefined) this.#release(answer);
+    else this.#evictable.add(held.entry);
   }
 
   clear(): void {
     for (const key of this.#entries.keys()) this.#remove(key);
   }
 
+  #hold(answer: Answer): Held<Answer> {
+    const known = this.#held.get(answer);
+    if (known !== undefined) return known;
+    const held = { pinCount: 0, entry: undefined };
+    this.#held.set(answer, held);
+    this.#bytes += answer.bytes;
+    return held;
+  }
+
+  #release(answer: Answer): void {
+    this.#held.delete(answer);
+    this.#bytes -= answer.bytes;
+    answer.release();
+  }
+
   #remove(key: string): void {
     const entry = this.#entries.get(key);
     if (entry === undefined) return;
     this.#entries.delete(key);
-    this.unpin(entry.answer);
+    this.#evictable.delete(entry);
+    const held = this.#hold(entry.answer);
+    held.entry = undefined;
+    if (held.pinCount === 0) this.#release(entry.answer);
   }
 
   #makeRoom(bytes: number): boolean {
     const hasRoom = (): boolean => this.#bytes + bytes <= this.#bytesMax;
     if (hasRoom()) return true;
+    if (this.#pinnedBytes + bytes > this.#bytesMax) return false;
     let searchedCount = 0;
-    for (const [key, entry] of this.#entries) {
-      if (entry.isUsed || this.#referenceCounts.get(entry.answer) !== 1) {
+    for (const entry of this.#evictable) {
+      if (entry.isUsed) {
         entry.isUsed = false;
-        this.#entries.delete(key);
-        this.#entries.set(key, entry);
-      } else this.#remove(key);
+        this.#evictable.delete(entry);
+        this.#evictable.add(entry);
+      } else this.#remove(entry.key);
       searchedCount += 1;
       if (hasRoom() || searchedCount === SEARCH_COUNT_MAX) break;
     }

@@ -1,4 +1,4 @@
-import type { CancelSignal } from '@konsul/runtime';
+import type { Cancel, CancelSignal } from '@konsul/runtime';
 
 /**
  * How a cached answer compares with the answer that a new read would give.
@@ -43,7 +43,7 @@ export type Lease = Required<Freshness>;
 
 /**
  * Tells whether the cached answer to a read may be reused for a caller with the same token and the
- * same consistency mode.
+ * same consistency mode. If the answer has an `Audience`, that judges the token instead.
  */
 export interface CacheValidator {
   readonly validity: Validity;
@@ -69,4 +69,15 @@ export interface CacheValidator {
   follow(): () => void;
   /** Stops watching the data that the answer depends on. The answer then counts as changed. */
   release(): void;
+}
+
+/**
+ * The callers that get one and the same answer to a read, because nothing in it can be hidden from
+ * them. The validator of such an answer watches no token, so ask this for each use (ADR 82).
+ */
+export interface Audience {
+  /** Whether the token may make the read and see all of its answer, by the server's present state. */
+  includes(token: string): boolean;
+  /** Calls back once, when the token's permissions may have changed. Expiry is no change. */
+  watch(token: string, listener: () => void): Cancel;
 }

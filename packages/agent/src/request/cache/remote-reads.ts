@@ -1,6 +1,7 @@
 import type { Clock, Rng } from '@konsul/runtime';
+import type { Answer } from '../answer.js';
 import { freshnessOf } from '../answering-server.js';
-import { type Answer, type Call, isRepeatable } from '../call.js';
+import { type Call, isRepeatable } from '../call.js';
 import { AGE_MS_MAX } from '../far/freshness-rules.js';
 import type { ServerRole } from '../server-role.js';
 import { LeasedValidator } from './leased-validator.js';

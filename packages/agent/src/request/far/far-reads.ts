@@ -1,6 +1,7 @@
+import type { Answer } from '../answer.js';
 import type { AnswerTracker } from '../cache/answer-tracker.js';
 import type { Freshness } from '../cache/cache-validator.js';
-import type { Answer, Call } from '../call.js';
+import type { Call } from '../call.js';
 import { isWrite } from '../endpoint.js';
 import { FarValidator, type FarValidatorOptions } from './far-validator.js';
 import { FollowedAnswers, type FollowedAnswersOptions } from './followed-answers.js';

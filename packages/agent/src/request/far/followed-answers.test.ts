@@ -1,7 +1,8 @@
 import { seededRng, TurnQueue } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { expect, test } from 'vitest';
-import { Answer, Call } from '../call.js';
+import { Answer } from '../answer.js';
+import { Call } from '../call.js';
 import type { Endpoint } from '../endpoint.js';
 import { FollowedAnswers } from './followed-answers.js';
 

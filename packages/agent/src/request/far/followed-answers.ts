@@ -1,8 +1,9 @@
 import type { Clock, Rng, TurnSource } from '@konsul/runtime';
+import { Answer } from '../answer.js';
 import { AnswerCache, type Cacheable } from '../cache/answer-cache.js';
 import { answerChanges, FOLLOWED_REQUEST_BYTES_MAX } from '../cache/changes-endpoint.js';
 import { STALE_LEASE_MS } from '../cache/remote-validator.js';
-import { Answer, Call } from '../call.js';
+import { Call } from '../call.js';
 import type { ReuseRules, Send } from '../datacenter-rules.js';
 import type { Endpoint } from '../endpoint.js';
 import type { ServerRole } from '../server-role.js';

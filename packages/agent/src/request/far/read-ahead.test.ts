@@ -1,6 +1,6 @@
 import { TurnQueue } from '@konsul/runtime';
 import { expect, test } from 'vitest';
-import { Answer, DECODED_SIZE_FACTOR } from '../call.js';
+import { Answer, DECODED_SIZE_FACTOR } from '../answer.js';
 import type { Endpoint } from '../endpoint.js';
 import { foreignLongAnswer } from '../long-answer.js';
 import { readAhead } from './read-ahead.js';

@@ -1,6 +1,6 @@
 import type { TurnSource } from '@konsul/runtime';
 import { concatenate } from '../../store/snapshot.js';
-import { Answer, DECODED_SIZE_FACTOR } from '../call.js';
+import { Answer, DECODED_SIZE_FACTOR } from '../answer.js';
 import type { Endpoint } from '../endpoint.js';
 import { foreignLongAnswer } from '../long-answer.js';
 

@@ -1,5 +1,6 @@
 import { Cancellation, type Clock, type Rng, type TurnSource } from '@konsul/runtime';
-import type { Answer, Call } from '../call.js';
+import type { Answer } from '../answer.js';
+import type { Call } from '../call.js';
 import type { ReuseRules, Send } from '../datacenter-rules.js';
 import type { Job } from '../load/job.js';
 import { cancelled, RequestError, type RequestErrorCode } from '../request-error.js';

@@ -1,4 +1,5 @@
 import { type Cancel, Cancellation, type Clock, type Rng } from '@konsul/runtime';
+import type { Answer } from '../answer.js';
 import type { Validity } from '../cache/cache-validator.js';
 import {
   type Changes,
@@ -6,7 +7,7 @@ import {
   randomName,
   WANTED_COUNT_MAX,
 } from '../cache/changes-endpoint.js';
-import type { Answer, Call } from '../call.js';
+import type { Call } from '../call.js';
 import type { AnswerEnvelope, AnswerMetadata } from '../envelope.js';
 import type { ReadOptions } from '../requester.js';
 import { UNUSED_MS_MAX } from './follow-policy.js';

@@ -1,4 +1,5 @@
 import type { AclPermissions } from '../access-rule.js';
+import { seesAll } from '../cache/audiences.js';
 import type { Call } from '../call.js';
 import type { ChunkedList } from './chunked-list.js';
 import { rightsKeyOf } from './rights-key.js';
@@ -17,7 +18,8 @@ interface GivenAnswer {
 
 /**
  * Remembers which items this server has recently given with which index. It tells callers apart,
- * since one whose rights have changed had other items at that index.
+ * since one whose rights have changed had other items at that index. Callers that see all count as
+ * one, since most of them get their answers from the HTTP cache.
  */
 export class GivenAnswers {
   #newer = new Map<string, string>();
@@ -30,19 +32,28 @@ export class GivenAnswers {
       this.#older = this.#newer;
       this.#newer = new Map();
     }
-    const key = keyOf(call, may, answer.index);
-    const content = contentOf(answer, may);
+    const { key, content } = recordOf(call, may, answer);
     this.#newer.set(key, (this.#find(key) ?? content) === content ? content : AMBIGUOUS);
   }
 
   has(call: Call, may: AclPermissions, answer: GivenAnswer): boolean {
-    const content = contentOf(answer, may);
-    return content !== AMBIGUOUS && this.#find(keyOf(call, may, answer.index)) === content;
+    const { key, content } = recordOf(call, may, answer);
+    return content !== AMBIGUOUS && this.#find(key) === content;
   }
 
   #find(key: string): string | undefined {
     return this.#newer.get(key) ?? this.#older.get(key);
   }
+}
+
+function recordOf(
+  call: Call,
+  may: AclPermissions,
+  answer: GivenAnswer,
+): { readonly key: string; readonly content: string } {
+  return seesAll(call, may)
+    ? { key: keyOf(call, '*', answer.index), content: hashOf(String(answer.list.contentId)) }
+    : { key: keyOf(call, may.bearer?.accessorId, answer.index), content: contentOf(answer, may) };
 }
 
 /** Includes the rights, since with other ones the caller may have got an answer that was not remembered. */
@@ -52,8 +63,10 @@ function contentOf({ list }: GivenAnswer, may: AclPermissions): string {
   return hashOf(`${rights} ${list.contentId}`);
 }
 
-function keyOf({ endpoint, options, body }: Call, may: AclPermissions, index: number): string {
-  return hashOf(
-    [endpoint.name, index, may.bearer?.accessorId, options.route, latin1(body)].join(' '),
-  );
+function keyOf(
+  { endpoint, options, body }: Call,
+  caller: string | undefined,
+  index: number,
+): string {
+  return hashOf([endpoint.name, index, caller, options.route, latin1(body)].join(' '));
 }

@@ -1,7 +1,8 @@
 import { TurnQueue } from '@konsul/runtime';
 import { expect, test } from 'vitest';
 import { kvList } from '../../features/data/kv/endpoints.js';
-import { type Answer, Call } from '../call.js';
+import type { Answer } from '../answer.js';
+import { Call } from '../call.js';
 import { HELD_PARTS_BYTES_MAX } from '../call-limits.js';
 import type { Endpoint } from '../endpoint.js';
 import { ListCalls } from './list-calls.js';

@@ -1,6 +1,7 @@
 import { isRpcError, type Peer } from '@konsul/rpc';
 import type { CancelSignal, Metrics } from '@konsul/runtime';
-import { Answer, type Call, type LongAnswerUse } from '../call.js';
+import { Answer } from '../answer.js';
+import type { Call, LongAnswerUse } from '../call.js';
 import { HELD_PARTS_BYTES_MAX } from '../call-limits.js';
 import { RequestError } from '../request-error.js';
 import { type PartOptions, partOptionsOf } from '../show-answer.js';

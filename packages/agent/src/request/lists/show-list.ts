@@ -1,7 +1,8 @@
 import type { Pace } from '@konsul/runtime';
 import { concatenate } from '../../store/snapshot.js';
 import type { AclPermissions } from '../access-rule.js';
-import { Answer, type Call } from '../call.js';
+import { Answer } from '../answer.js';
+import type { Call } from '../call.js';
 import type { AnswerMetadata } from '../envelope.js';
 import { markByRights, markFor, type PartOptions, partOptionsOf } from '../show-answer.js';
 import type { ChunkedList } from './chunked-list.js';

@@ -1,5 +1,6 @@
 import { Cancellation, type Clock } from '@konsul/runtime';
-import { Answer, type Call } from '../call.js';
+import { Answer } from '../answer.js';
+import type { Call } from '../call.js';
 import type { AnswerMetadata } from '../envelope.js';
 
 /** Less than the time by which the limit of a blocking query exceeds its wait. */

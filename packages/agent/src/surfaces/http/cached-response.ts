@@ -1,6 +1,7 @@
 import type { MetricLabels } from '@konsul/runtime';
 import type { Cacheable } from '../../request/cache/answer-cache.js';
-import type { CacheValidator, Freshness } from '../../request/cache/cache-validator.js';
+import type { Audience, CacheValidator, Freshness } from '../../request/cache/cache-validator.js';
+import type { Question } from './question-key.js';
 import type { WholeResponse } from './rendered-response.js';
 
 /**
@@ -13,6 +14,8 @@ const OVERHEAD_BYTES = 3000;
 export interface AnswerOrigin {
   readonly key: string;
   readonly validator: CacheValidator;
+  /** Set if `key` is a shared key. */
+  readonly audience?: Audience | undefined;
   /** The version of the configuration at the time when the request began. */
   readonly configVersion: unknown;
   /** The labels of its route in the metric `api.http`. */
@@ -25,6 +28,8 @@ export interface AnswerOrigin {
  * A cached response to a read. While it is valid, it is sent to requests with the same cache key.
  */
 export class CachedHttpResponse implements Cacheable {
+  readonly key: string;
+  readonly audience: Audience | undefined;
   readonly response: WholeResponse;
   readonly validator: CacheValidator;
   readonly configVersion: unknown;
@@ -40,6 +45,8 @@ export class CachedHttpResponse implements Cacheable {
     const { head, body } = response;
     const placeOf = (name: string): number =>
       head.findIndex((text, at) => at % 2 === 0 && text === name) + 1;
+    this.key = key;
+    this.audience = origin.audience;
     this.response = response;
     this.validator = validator;
     this.configVersion = configVersion;
@@ -49,6 +56,12 @@ export class CachedHttpResponse implements Cacheable {
     this.bytes = OVERHEAD_BYTES + key.length + body.length;
     this.#lastContactAt = placeOf('X-Consul-Lastcontact');
     this.#knownLeaderAt = placeOf('X-Consul-Knownleader');
+  }
+
+  /** Whether this caller may get it now, if it is valid. Ask in the step that sends it. */
+  isFor({ ownKey, sharedKey, token }: Question): boolean {
+    if (this.audience === undefined) return this.key === ownKey;
+    return this.key === sharedKey && this.audience.includes(token);
   }
 
   /** Writes the present age of the data into the headers. */

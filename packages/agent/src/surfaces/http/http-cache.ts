@@ -1,9 +1,10 @@
 import type { ApiResponse } from '../../kit/http/api-response.js';
 import { AnswerCache } from '../../request/cache/answer-cache.js';
-import type { CacheValidator } from '../../request/cache/cache-validator.js';
+import type { Audience, CacheValidator } from '../../request/cache/cache-validator.js';
 import { CachedHttpResponse } from './cached-response.js';
 import type { Dispatcher } from './dispatcher.js';
 import type { Incoming } from './incoming.js';
+import type { Question } from './question-key.js';
 import { type RenderedResponse, type RenderOptions, render } from './rendered-response.js';
 
 /** Longer answers are not cached. They are streamed in pieces while they are read. */
@@ -21,7 +22,7 @@ export interface HttpCacheOptions {
    * Called when the data of an answer has changed, if the answer is cached or blocking queries wait
    * on it.
    */
-  readonly onChanged: (key: string, answer: CachedHttpResponse) => void;
+  readonly onChanged: (answer: CachedHttpResponse) => void;
 }
 
 /** The result of a request that was answered by its route, not from the cache. */
@@ -54,21 +55,31 @@ export class HttpCache {
   }
 
   /**
-   * The answer that was cached for a key under the current configuration. It may be outdated, so
-   * check its `validator` before use.
+   * The cached answer for a caller: the shared one if it is in its audience, or else its own. It may
+   * be outdated, so check its `validator` before use.
    */
-  find(key: string): CachedHttpResponse | undefined {
+  find(question: Question): CachedHttpResponse | undefined {
+    const shared = question.sharedKey === undefined ? undefined : this.#find(question.sharedKey);
+    return shared?.isFor(question) === true ? shared : this.#find(question.ownKey);
+  }
+
+  #find(key: string): CachedHttpResponse | undefined {
     const answer = this.cache.find(key);
     return answer?.configVersion === this.#options.configVersion() ? answer : undefined;
   }
 
   /** Answers a request by its route, and caches the response if the read allows it. */
-  async make(key: string, incoming: Incoming, form: RenderOptions): Promise<MadeAnswer> {
+  async make(question: Question, incoming: Incoming, form: RenderOptions): Promise<MadeAnswer> {
     const { dispatcher } = this.#options;
     const configVersion = this.#options.configVersion();
     const validators: CacheValidator[] = [];
+    let audience: Audience | undefined;
+    const onAudience = (given: Audience): void => {
+      audience = given;
+    };
     const caching = {
       onValidator: (validator: CacheValidator) => validators.push(validator),
+      onAudience: question.sharedKey === undefined ? undefined : onAudience,
       ...incoming.caching,
     };
     try {
@@ -85,9 +96,11 @@ export class HttpCache {
       const validator = validators.pop() as CacheValidator;
       const labels = dispatcher.labelsOfRead(incoming.target.path);
       const isSelective = answer.type === 'json' && answer.isSelective === true;
-      const origin = { key, validator, configVersion, labels, isSelective };
+      const key = (audience && question.sharedKey) ?? question.ownKey;
+      const origin = { key, validator, audience, configVersion, labels, isSelective };
       const cached = new CachedHttpResponse(response, origin);
-      return this.#keep(key, cached) ? { response, cached, isShared } : { response };
+      if (audience === undefined) this.#dropShared(question);
+      return this.#keep(cached) ? { response, cached, isShared } : { response };
     } finally {
       for (const validator of validators) validator.release();
     }
@@ -140,11 +153,19 @@ export class HttpCache {
     }
   }
 
+  /** A server that passes its reads on cannot renew a shared answer, which would hide the callers' own. */
+  #dropShared(question: Question): void {
+    const found = this.find(question);
+    if (found?.audience !== undefined) this.cache.drop(found.key, found);
+  }
+
   /**
-   * Adds an answer to the cache, unless its data has changed already.
+   * Adds an answer to the cache, unless its data has changed already. A shared answer stays after a
+   * change, since its audience tells which callers can wait for one read of the next.
    * @returns false only if the answer does not fit; an outdated answer still gives true.
    */
-  #keep(key: string, answer: CachedHttpResponse): boolean {
+  #keep(answer: CachedHttpResponse): boolean {
+    const { key } = answer;
     const { validity } = answer.validator;
     if (validity.status === 'changed') {
       answer.release();
@@ -152,8 +173,8 @@ export class HttpCache {
     }
     validity.listener = () => {
       if (validity.status !== 'changed') return;
-      this.#options.onChanged(key, answer);
-      this.cache.drop(key, answer);
+      this.#options.onChanged(answer);
+      if (answer.audience === undefined) this.cache.drop(key, answer);
     };
     return this.cache.keep(key, answer);
   }

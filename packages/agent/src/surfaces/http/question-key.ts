@@ -26,21 +26,39 @@ export function takesGzip({ headers }: IncomingMessage): boolean {
   return lastOffer.takesGzip;
 }
 
+/** The keys under which the answer to a request may be cached. */
+export interface Question {
+  /** The key of an answer that is only for this caller's token. */
+  readonly ownKey: string;
+  /** The key of an answer that has an audience. Undefined if this caller shares no answers. */
+  readonly sharedKey: string | undefined;
+  /** The token by which an audience judges this caller. */
+  readonly token: string;
+}
+
 /**
- * Builds the cache key from all parts of a request that the answer to a read depends on. The key
- * includes the host, because the agent refuses foreign host names.
+ * Builds the cache keys from all parts of a request that the answer to a read depends on. They
+ * include the host, because the agent refuses foreign host names. It accepts those from callers that
+ * show a token, so no other caller may share their answers.
  *
+ * @param token - the token that the request shows; empty if it shares no answers.
  * @returns undefined if the answer is not cached.
  */
-export function keyOf(message: IncomingMessage, url: string): string | undefined {
+export function questionOf(
+  message: IncomingMessage,
+  url: string,
+  token: string = '',
+): Question | undefined {
   if (message.method !== 'GET' || !CACHED_PATHS.test(url)) return undefined;
   const { headers } = message;
-  const { host = '', authorization = '', 'x-consul-token': token = '' } = headers;
+  const { host = '', authorization = '', 'x-consul-token': header = '' } = headers;
   const { 'x-consul-namespace': namespace = '', 'x-consul-partition': partition = '' } = headers;
   const coding = takesGzip(message) ? 'z' : '';
   // A line end is a safe separator, because neither a URL nor a header can contain one.
-  const key = `${url}\n${host}\n${token}\n${authorization}\n${namespace}\n${partition}\n${coding}`;
-  return key.length > KEY_LENGTH_MAX ? undefined : key;
+  const common = `${url}\n${host}\n${namespace}\n${partition}\n${coding}`;
+  const ownKey = `${common}\n${header}\n${authorization}`;
+  if (ownKey.length > KEY_LENGTH_MAX) return undefined;
+  return { ownKey, sharedKey: token === '' ? undefined : common, token };
 }
 
 /** Whether the answer to a request with this query string may be cached. */

@@ -7,6 +7,7 @@ import {
   type TurnQueue,
 } from '@konsul/runtime';
 import { failedRead } from '../../kit/http/answer-read.js';
+import { shownToken } from '../../kit/http/api-request.js';
 import { type ApiResponse, text } from '../../kit/http/api-response.js';
 import { errorHeader, type HttpHeaders } from '../../kit/http/http-error.js';
 import type { ReuseText } from '../../kit/http/json-text.js';
@@ -26,7 +27,8 @@ import { PartTexts } from './part-texts.js';
 import {
   askedDatacenter,
   isCacheableQuery,
-  keyOf,
+  type Question,
+  questionOf,
   takesGzip,
   withoutWaiting,
 } from './question-key.js';
@@ -38,6 +40,9 @@ import {
 } from './rendered-response.js';
 import type { ResponseTarget } from './response-writer.js';
 import { type SharedRead, SharedWaits, type WaitingRequest } from './shared-waits.js';
+
+/** These statuses say nothing about an equal request with another token. */
+const OWN_FAILURES: readonly unknown[] = [403, 429];
 
 export interface ResponderOptions {
   readonly dispatcher: Dispatcher;
@@ -78,30 +83,33 @@ export class Responder {
   readonly #partTexts: PartTexts;
   /** Cancels the reads that are made for groups of blocking queries. */
   readonly #sharedReads = new Set<Cancellation>();
+  /** Only a server knows the present permissions of tokens. */
+  readonly #sharesBetweenTokens: boolean;
   #isStopping = false;
 
   constructor(options: ResponderOptions) {
     const { config, clock } = options;
     this.#options = options;
     this.#headers = commonHeaders(config);
+    this.#sharesBetweenTokens = config.isServer === true && config.acl.isEnabled === true;
     this.#partTexts = new PartTexts(options.responseCacheBytesMax);
     this.#httpCache = new HttpCache({
       ...options,
       bytesMax: options.responseCacheBytesMax,
-      onChanged: (key, answer) => this.#waits.onChanged(key, answer),
+      onChanged: (answer) => this.#waits.onChanged(answer),
     });
-    const find = (key: string): CachedHttpResponse | undefined => this.#httpCache.find(key);
+    const find = this.#httpCache.find.bind(this.#httpCache);
     this.#waits = new SharedWaits({ find, cache: this.#httpCache.cache, clock });
   }
 
   plan(exchange: Exchange): Plan {
-    const key = this.#keyOf(exchange, exchange.message.url ?? '');
-    const cached = key === undefined ? undefined : this.#httpCache.find(key);
+    const question = this.#questionOf(exchange, exchange.message.url ?? '');
+    const cached = question && this.#httpCache.find(question);
     const checked = cached?.validator.check();
-    if (cached === undefined || checked === undefined) {
+    if (question === undefined || cached === undefined || checked === undefined) {
       const isWaiting = mayWait(exchange.target);
       const run = (): Promise<RenderedResponse> =>
-        isWaiting ? this.#wait(exchange) : this.#byRoute(exchange, key);
+        isWaiting ? this.#wait(exchange) : this.#byRoute(exchange, question);
       return { type: 'work', isWaiting, run };
     }
     try {
@@ -110,7 +118,11 @@ export class Responder {
       return { type: 'work', isWaiting: false, run: () => this.#refuse(exchange, error) };
     }
     if (checked === 'unconfirmed') {
-      return { type: 'work', isWaiting: false, run: () => this.#confirm(exchange, cached, key) };
+      return {
+        type: 'work',
+        isWaiting: false,
+        run: () => this.#confirm(exchange, cached, question),
+      };
     }
     cached.stamp(checked);
     return this.#use(exchange, cached);
@@ -136,21 +148,24 @@ export class Responder {
     for (const read of this.#sharedReads) read.abort();
   }
 
-  #keyOf({ message }: Exchange, url: string): string | undefined {
-    return this.#isStopping || this.#options.responseCacheBytesMax === 0
-      ? undefined
-      : keyOf(message, url);
+  #questionOf(exchange: Exchange, url: string): Question | undefined {
+    if (this.#isStopping || this.#options.responseCacheBytesMax === 0) return undefined;
+    const { message } = exchange;
+    const token = this.#sharesBetweenTokens
+      ? shownToken(exchange.target.query, message.headers)
+      : '';
+    return questionOf(message, url, token);
   }
 
   async #confirm(
     exchange: Exchange,
     cached: CachedHttpResponse,
-    key?: string,
+    question: Question,
   ): Promise<RenderedResponse> {
     const confirmedSinceMs = this.#options.clock.nowMs();
     const freshness = await cached.validator.confirm(exchange.signal);
-    if (freshness === undefined)
-      return await this.#byRoute(exchange, key, { isAdmitted: true, confirmedSinceMs });
+    if (freshness === undefined || !cached.isFor(question))
+      return await this.#byRoute(exchange, question, { isAdmitted: true, confirmedSinceMs });
     cached.stamp(freshness);
     return this.#use(exchange, cached);
   }
@@ -180,7 +195,7 @@ export class Responder {
 
   async #byRoute(
     exchange: Exchange,
-    key: string | undefined,
+    question: Question | undefined,
     {
       isAdmitted = false,
       confirmedSinceMs,
@@ -196,11 +211,11 @@ export class Responder {
       signal,
       caching: { isAdmitted, confirmedSinceMs },
     };
-    const isCacheable = key !== undefined && isCacheableQuery(target.query, config.datacenter);
+    const isCacheable = question !== undefined && isCacheableQuery(target.query, config.datacenter);
     const form = this.#formOf(exchange);
     const response =
-      isCacheable && this.#httpCache.cache.isRepeated(key)
-        ? await this.#combine(exchange, key, { incoming, form })
+      isCacheable && this.#httpCache.cache.isRepeated(question.sharedKey ?? question.ownKey)
+        ? await this.#combine(exchange, question, { incoming, form })
         : await render(await dispatcher.answer(incoming), form);
     const isCut = this.#isStopping && exchange.isCancelled && response.status === 500;
     if (!isCut) return response;
@@ -210,26 +225,31 @@ export class Responder {
   /** Answers by the route and caches the response, unless an equal request is doing so already. */
   #combine(
     exchange: Exchange,
-    key: string,
+    question: Question,
     { incoming, form }: { readonly incoming: Incoming; readonly form: RenderOptions },
   ): Promise<RenderedResponse> {
-    const fromOther = (other: CachedHttpResponse | WholeResponse): RenderedResponse => {
+    const { dispatcher } = this.#options;
+    const fromOther = async (
+      other: CachedHttpResponse | WholeResponse,
+    ): Promise<RenderedResponse> => {
       if (!('validator' in other)) {
         this.#note(exchange, other.status);
         return other;
       }
+      if (!other.isFor(question)) return await render(await dispatcher.answer(incoming), form);
       if (incoming.caching?.isAdmitted !== true) other.validator.admit();
       return this.#use(exchange, other);
     };
+    const key = this.#httpCache.find(question)?.key ?? question.ownKey;
     const running = this.#combined.run(key, {
       signal: incoming.signal,
       fromOther,
       fromCache: async () => {
-        const cached = this.#httpCache.find(key);
+        const cached = this.#httpCache.find(question);
         return cached !== undefined && (await cached.isValid()) ? fromOther(cached) : undefined;
       },
       read: async () => {
-        const { response, cached, isShared } = await this.#httpCache.make(key, incoming, form);
+        const { response, cached, isShared } = await this.#httpCache.make(question, incoming, form);
         if (response.status === 200 || response.status === 404) {
           return { result: response, shared: isShared === true ? cached : undefined };
         }
@@ -250,7 +270,7 @@ export class Responder {
     });
     try {
       const cached = await this.#waits.wait(request);
-      if (cached !== undefined) return this.#use(exchange, cached);
+      if (cached?.isFor(request.question) === true) return this.#use(exchange, cached);
     } catch (error) {
       return await this.#refuse(exchange, error);
     }
@@ -273,27 +293,27 @@ export class Responder {
     // A report and then a read would cross the link twice. The server joins these queries instead.
     if (askedDatacenter(query, config.datacenter) !== config.datacenter) return undefined;
     const url = withoutWaiting(exchange.message.url ?? '');
-    const key = this.#keyOf(exchange, url);
+    const question = this.#questionOf(exchange, url);
     // `withoutWaiting` does not remove a parameter whose name is percent-encoded, so check that the
     // URL can no longer cause a wait.
     if (
-      key === undefined ||
+      question === undefined ||
       query.has('hash') ||
       (url.includes('%') && mayWait(splitTarget(url)))
     ) {
       return undefined;
     }
     return {
-      key,
+      question,
       minIndex: Number(index),
       untilMs: exchange.startedAtMs + jitteredWaitMs(parseWait(wait, config), rng),
-      read: this.#sharedRead(exchange, { key, url }),
+      read: this.#sharedRead(exchange, question, url),
       isAdmitted: false,
       isCancelled: false,
     };
   }
 
-  #sharedRead(exchange: Exchange, { key, url }: { key: string; url: string }): SharedRead {
+  #sharedRead(exchange: Exchange, question: Question, url: string): SharedRead {
     return async (isAdmitted) => {
       if (this.#isStopping) return undefined;
       const abort = new Cancellation();
@@ -309,13 +329,13 @@ export class Responder {
       // Ignore a failure of the shared read: each request then repeats the read and reports the
       // error itself.
       const made = await this.#httpCache
-        .make(key, incoming, this.#formOf(exchange))
+        .make(question, incoming, this.#formOf(exchange))
         .catch(() => undefined);
       this.#sharedReads.delete(abort);
       // Abort the read unless its response is complete. A streamed response cannot be shared, so
       // the rest of it is not needed.
       if (made?.response.type !== 'whole') abort.abort();
-      return made?.cached;
+      return OWN_FAILURES.includes(made?.response.status) ? 'refused' : made?.cached;
     };
   }
 
@@ -334,7 +354,7 @@ export class Responder {
     const layout = target.query.has('pretty') ? 'pretty' : plain;
     const reuseTexts = (): ReuseText | undefined => {
       const url = withoutWaiting(message.url ?? '');
-      if (keyOf(message, url) === undefined) return undefined;
+      if (questionOf(message, url) === undefined) return undefined;
       const form = `${layout} ${config.translateWanAddresses} ${url}`;
       return (part, write) => this.#partTexts.textOf(part, form, write);
     };

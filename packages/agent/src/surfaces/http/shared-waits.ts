@@ -1,6 +1,7 @@
 import { type Clock, turnsOf } from '@konsul/runtime';
 import type { AnswerCache } from '../../request/cache/answer-cache.js';
 import type { CachedHttpResponse } from './cached-response.js';
+import type { Question } from './question-key.js';
 
 /**
  * After this many shared reads in a row that woke no request, the group is dissolved and its
@@ -12,16 +13,18 @@ const UNKEPT_MS = 30_000;
 const UNKEPT_COUNT_MAX = 4096;
 
 /**
- * Reads the answer to a question, and caches it. Resolves with undefined if the read failed or the
- * answer cannot be cached. `isAdmitted` says that the read was already counted against the rate
- * limit.
+ * Reads the answer to a question with one request's token, and caches it. Resolves with `refused` if
+ * that token was refused or limited, and with undefined if the read failed otherwise or the answer
+ * cannot be cached. `isAdmitted` says that the read was already counted against the rate limit.
  */
-export type SharedRead = (isAdmitted: boolean) => Promise<CachedHttpResponse | undefined>;
+export type SharedRead = (
+  isAdmitted: boolean,
+) => Promise<CachedHttpResponse | 'refused' | undefined>;
 
 /** A blocking query. */
 export interface WaitingRequest {
-  /** The cache key of the request, without the parameters that make it wait. */
-  readonly key: string;
+  /** The cache keys of the request, without the parameters that make it wait. */
+  readonly question: Question;
   readonly minIndex: number;
   readonly untilMs: number;
   readonly read: SharedRead;
@@ -34,15 +37,14 @@ export interface WaitingRequest {
 }
 
 /**
- * How a shared wait ends: with a newer answer, with `timeout`, or with undefined if the request
- * must continue individually.
+ * How a shared wait ends: with a newer answer, with `timeout`, with `regroup` if the request may
+ * belong to another group, or with undefined if it must continue individually.
  */
-type Outcome = CachedHttpResponse | 'timeout' | undefined;
+type Outcome = CachedHttpResponse | 'timeout' | 'regroup' | undefined;
 
-/** The requests that wait for the same question. */
+/** The requests that wait on the answer under one key. */
 interface Group {
   readonly requests: Set<WaitingRequest>;
-  readonly read: SharedRead;
   /** The answer that the waiting requests already have. When it changes, the group is woken. */
   answer: CachedHttpResponse;
   /** Releases the answer, which the group keeps pinned in the cache and watched for changes. */
@@ -51,14 +53,14 @@ interface Group {
 }
 
 export interface SharedWaitsOptions {
-  readonly find: (key: string) => CachedHttpResponse | undefined;
+  readonly find: (question: Question) => CachedHttpResponse | undefined;
   readonly cache: AnswerCache<CachedHttpResponse>;
   readonly clock: Clock;
 }
 
 /**
- * Lets blocking queries for the same question and token wait together. A change then costs one read
- * and one conversion to JSON, however many requests wait.
+ * Lets blocking queries wait together that get the same answer: those of one token, or of one
+ * audience. A change then costs one read and one conversion to JSON, however many requests wait.
  */
 export class SharedWaits {
   readonly #options: SharedWaitsOptions;
@@ -77,35 +79,41 @@ export class SharedWaits {
 
   /**
    * Waits for an answer with an index above `request.minIndex`. If the time runs out first, returns
-   * the current answer.
+   * the current answer. The caller must ask the answer's `isFor` before it sends it.
    *
    * @returns undefined if the request must be answered by its route instead. This also happens
    * after a failure, so that the route reports the error.
    * @throws RequestError RATE_LIMITED
    */
   async wait(request: WaitingRequest): Promise<CachedHttpResponse | undefined> {
-    const known = await this.#present(request, request.minIndex);
-    if (known === undefined) return undefined;
-    // Only a server can tell whether a selective answer has changed since the caller's index.
-    if (known.index > request.minIndex) {
-      return known.isSelective && request.minIndex > 1 ? undefined : known;
+    let held: CachedHttpResponse | undefined;
+    for (;;) {
+      const known = await this.#present(request, held === undefined ? request.minIndex : 0);
+      if (known === undefined) return undefined;
+      // Other permissions change the answer, but not its index.
+      if (known.index >= request.minIndex && held?.hasContentOf(known) === false) return known;
+      // Only a server can tell whether a selective answer has changed since the caller's index.
+      if (known.index > request.minIndex) {
+        return known.isSelective && request.minIndex > 1 ? undefined : known;
+      }
+      // Leave the request to its route if it waits for an index above the current one: the route can
+      // tell whether that index dates from before a restore.
+      if (known.index < request.minIndex || request.isCancelled) return undefined;
+      const outcome = await this.#join(request, known);
+      if (outcome === 'timeout') return await this.#present(request, 0);
+      await turnsOf(this.#options.clock).admit(this);
+      if (outcome !== 'regroup') return outcome;
+      held = known;
     }
-    // Leave the request to its route if it waits for an index above the current one: the route can
-    // tell whether that index dates from before a restore.
-    if (known.index < request.minIndex || request.isCancelled) return undefined;
-    const outcome = await this.#join(request, known);
-    if (outcome === 'timeout') return await this.#present(request, 0);
-    await turnsOf(this.#options.clock).admit(this);
-    return outcome;
   }
 
   /**
    * Reports that the data of an answer has changed. If a group waits on that answer, its read is
    * repeated.
    */
-  onChanged(key: string, answer: CachedHttpResponse): void {
-    const group = this.#groups.get(key);
-    if (group?.answer === answer && !group.isReading) void this.#refresh(key, group);
+  onChanged(answer: CachedHttpResponse): void {
+    const group = this.#groups.get(answer.key);
+    if (group?.answer === answer && !group.isReading) void this.#refresh(answer.key, group);
   }
 
   /**
@@ -118,12 +126,16 @@ export class SharedWaits {
     request: WaitingRequest,
     waitedIndex: number,
   ): Promise<CachedHttpResponse | undefined> {
-    const { key } = request;
+    const { question } = request;
     for (let attempt = 0; attempt < 2; attempt += 1) {
+      let answer = this.#options.find(question);
+      const key = answer?.key ?? question.ownKey;
       // Wait for a running read, but then validate its answer like any cached one. That read began
       // before this request arrived, so it may lack a write that the client knows of.
-      if (this.#reads.has(key)) await this.#reads.get(key);
-      const answer = this.#options.find(key);
+      if (this.#reads.has(key)) {
+        await this.#reads.get(key);
+        answer = this.#options.find(question);
+      }
       if (answer !== undefined && (await isPresent(answer, waitedIndex))) {
         if (!request.isAdmitted) answer.validator.admit();
         request.isAdmitted = true;
@@ -131,7 +143,7 @@ export class SharedWaits {
       }
       if (request.isCancelled || this.#isUnkept(key)) return undefined;
       if (this.#reads.has(key)) continue;
-      const read = await this.#read(key, request.read, request.isAdmitted);
+      const read = await this.#read(key, request, request.isAdmitted);
       request.isAdmitted ||= read !== undefined;
       return read;
     }
@@ -144,16 +156,18 @@ export class SharedWaits {
 
   #read(
     key: string,
-    read: SharedRead,
+    { read, question }: WaitingRequest,
     isAdmitted: boolean,
   ): Promise<CachedHttpResponse | undefined> {
     const reading =
       this.#reads.get(key) ??
       read(isAdmitted).then((answer) => {
         this.#reads.delete(key);
-        if (answer !== undefined) return answer;
+        if (typeof answer === 'object') return answer;
         if (this.#unkept.size >= UNKEPT_COUNT_MAX) this.#unkept.clear();
-        this.#unkept.set(key, this.#options.clock.nowMs() + UNKEPT_MS);
+        // One token's refusal must not end the sharing for the others.
+        const unkeptKey = answer === 'refused' ? question.ownKey : key;
+        this.#unkept.set(unkeptKey, this.#options.clock.nowMs() + UNKEPT_MS);
         return undefined;
       });
     this.#reads.set(key, reading);
@@ -161,11 +175,13 @@ export class SharedWaits {
   }
 
   #join(request: WaitingRequest, answer: CachedHttpResponse): Promise<Outcome> {
-    const { key, read } = request;
+    const { key, audience } = answer;
+    const { question } = request;
+    // The watch below reports only later changes of the token.
+    if (!answer.isFor(question)) return Promise.resolve('regroup');
     const known = this.#groups.get(key);
     const group = known ?? {
       requests: new Set(),
-      read,
       answer,
       unpin: this.#pin(answer),
       isReading: false,
@@ -173,15 +189,17 @@ export class SharedWaits {
     this.#groups.set(key, group);
     return new Promise((resolve) => {
       const cancel = this.#options.clock.schedule(request.untilMs, () => request.wake?.('timeout'));
+      const stopWatching = audience?.watch(question.token, () => request.wake?.('regroup'));
       request.wake = (outcome) => {
         request.wake = undefined;
         cancel();
+        stopWatching?.();
         group.requests.delete(request);
         if (group.requests.size === 0) this.#dissolve(key, group);
         resolve(outcome);
       };
       group.requests.add(request);
-      if (hasChanged(group.answer)) this.onChanged(key, group.answer);
+      if (hasChanged(group.answer)) this.onChanged(group.answer);
     });
   }
 
@@ -210,8 +228,15 @@ export class SharedWaits {
       // Yield before reading, so that the read does not run inside the code that reported the
       // change. That code may be in the middle of applying the log.
       await turnsOf(this.#options.clock).admit(this);
-      const answer = await this.#read(key, group.read, true);
+      const [reader] = group.requests;
+      if (reader === undefined) break;
+      const answer = await this.#read(key, reader, true);
       const requests = [...group.requests];
+      // The reader's permissions have changed, or its failure may be its own.
+      if (answer === undefined ? key !== reader.question.ownKey : answer.key !== key) {
+        for (const request of requests) request.wake?.('regroup');
+        break;
+      }
       // Compare the bodies only if the index does not decide, since they may have megabytes.
       const isSame =
         requests.some(({ minIndex }) => minIndex === answer?.index) &&

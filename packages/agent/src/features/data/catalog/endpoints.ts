@@ -34,6 +34,7 @@ import {
   mayHideInstancesOf,
   mayHideInstancesOn,
   mayHideNodes,
+  readsWholeCatalog,
 } from './may-hide.js';
 import { meshProblem } from './mesh.js';
 import {
@@ -85,6 +86,7 @@ export const catalogListNodes: ReadEndpoint<
   sharing: nodesSharing,
   confine: (request, rights) => confineOrder(catalogListNodes, request, rights),
   mayHide: (_, may) => mayHideNodes(may),
+  showsAll: readsWholeCatalog,
   read(state, { nodeMeta, near }, watch) {
     const { index, value } = listNodes(state, watch, nodeMetaFilter(nodeMeta));
     return { index, value: sortByDistance(state, value, { near, nodeOf: ({ node }) => node }) };
@@ -112,6 +114,7 @@ export const catalogListServices: ReadEndpoint<
   response: servicesCodec,
   sharing: servicesSharing,
   mayHide: (_, may) => mayHideInstances(may),
+  showsAll: readsWholeCatalog,
   read: listSelectedServices,
 };
 
@@ -135,6 +138,7 @@ export const catalogServiceNodes: ReadEndpoint<
   sharing: instanceSharing('service'),
   confine: (request, rights) => confineOrder(catalogServiceNodes, request, rights),
   mayHide: ({ service }, may) => mayHideInstancesOf(service, may),
+  showsAll: readsWholeCatalog,
   read(state, request, watch) {
     const { index, value } = instancesOfService(state, serviceQueryOf(request), watch);
     const order = { near: request.near, nodeOf: ({ node }: ServiceInstance) => node.node };
@@ -158,6 +162,7 @@ export const catalogNodeServices: ReadEndpoint<
   request: nameRequestCodec,
   response: nodePartsCodec,
   mayHide: ({ name }, may) => mayHideInstancesOn(name, may),
+  showsAll: readsWholeCatalog,
   read(state, { name }, watch) {
     const node = getNode(state, name, watch).value;
     const { index, value: services } = servicesOfNode(state, node?.node ?? name, watch);

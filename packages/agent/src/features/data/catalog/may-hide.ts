@@ -4,6 +4,11 @@ import type { AclPermissions } from '../../../request/access-rule.js';
 
 const NODE_ID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i;
 
+/** `ReadEndpoint.showsAll` for any list of nodes, instances or checks. */
+export function readsWholeCatalog(_request: unknown, may: AclPermissions): boolean {
+  return readsAll('node', may) && readsAll('service', may);
+}
+
 export function mayHideNodes(may: AclPermissions): boolean {
   return !readsAll('node', may);
 }

@@ -3,6 +3,7 @@ import type { ReadEndpoint } from '../../../request/endpoint.js';
 import type { Filtered } from '../../../store/filtered.js';
 import { isVisibleInstance, serviceQueryOf } from './instance-query.js';
 import { healthSharing, instanceSharing } from './instance-sharing.js';
+import { readsWholeCatalog } from './may-hide.js';
 import { meshInstancesOf } from './mesh-instances.js';
 import {
   type ServiceRequest,
@@ -26,6 +27,7 @@ export const catalogConnectNodes: ReadEndpoint<
   request: serviceRequestCodec,
   response: serviceInstancesCodec,
   sharing: instanceSharing('connect'),
+  showsAll: readsWholeCatalog,
   read(state, request, watch) {
     const { index, value } = meshInstancesOf(state, serviceQueryOf(request), watch);
     const order = { near: request.near, nodeOf: ({ node }: ServiceInstance) => node.node };
@@ -50,6 +52,7 @@ export const healthConnectNodes: ReadEndpoint<
   request: serviceRequestCodec,
   response: serviceHealthCodec,
   sharing: healthSharing('connect'),
+  showsAll: readsWholeCatalog,
   read(state, request, watch) {
     const { index, value } = meshInstancesOf(state, serviceQueryOf(request), watch);
     return { index, value: nearestWithChecks(state, value, request) };

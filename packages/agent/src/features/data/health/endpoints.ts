@@ -8,7 +8,12 @@ import type { WatchSet } from '../../../store/watch-set.js';
 import { checksInStatus, checksOfNode, checksOfService } from '../catalog/checks.js';
 import { isVisibleInstance, serviceQueryOf } from '../catalog/instance-query.js';
 import { healthSharing } from '../catalog/instance-sharing.js';
-import { mayHideInstances, mayHideInstancesOf, mayHideInstancesOn } from '../catalog/may-hide.js';
+import {
+  mayHideInstances,
+  mayHideInstancesOf,
+  mayHideInstancesOn,
+  readsWholeCatalog,
+} from '../catalog/may-hide.js';
 import {
   type ChecksRequest,
   checksCodec,
@@ -54,6 +59,7 @@ export const healthServiceNodes: ReadEndpoint<
   sharing: healthSharing('service'),
   confine: (request, rights) => confineOrder(healthServiceNodes, request, rights),
   mayHide: ({ service }, may) => mayHideInstancesOf(service, may),
+  showsAll: readsWholeCatalog,
   read(state, request, watch) {
     const { index, value } = instancesOfService(state, serviceQueryOf(request), watch);
     return { index, value: nearestWithChecks(state, value, request) };
@@ -73,6 +79,7 @@ export const healthNodeChecks: ReadEndpoint<
   response: checksCodec,
   sharing: nodeChecksSharing,
   mayHide: ({ name }, may) => mayHideInstancesOn(name, may),
+  showsAll: readsWholeCatalog,
   read: (state, { name }, watch) => checksOfNode(state, name, watch),
 };
 
@@ -90,6 +97,7 @@ export const healthServiceChecks: ReadEndpoint<
   sharing: serviceChecksSharing,
   confine: (request, rights) => confineOrder(healthServiceChecks, request, rights),
   mayHide: ({ name }, may) => mayHideInstancesOf(name, may),
+  showsAll: readsWholeCatalog,
   read: (state, request, watch) =>
     arrange(state, { request, watch, found: checksOfService(state, request.name, watch) }),
 };
@@ -111,6 +119,7 @@ export const healthChecksInState: ReadEndpoint<
   sharing: checksInStateSharing,
   confine: (request, rights) => confineOrder(healthChecksInState, request, rights),
   mayHide: (_, may) => mayHideInstances(may),
+  showsAll: readsWholeCatalog,
   read(state, request, watch) {
     if (!isStatus(request.name)) return { index: tablesIndex(state, checkTable), value: [] };
     const found = checksInStatus(state, request.name, watch);

@@ -81,6 +81,7 @@ export const kvGet: ReadEndpoint<KeyRequest, KvPair | undefined> = {
   rule: demandAll(({ key }) => [keyRead(key)]),
   request: keyRequestCodec,
   response: foundKvPairCodec,
+  showsAll: ({ key }, may) => may(keyRead(key)),
   read: (state, { key }, watch) => withGlobalHolder(state, getKv(state, key, watch), watch),
 };
 
@@ -149,6 +150,7 @@ export const kvList: ReadEndpoint<KeysRequest, readonly KvPair[], Filtered<KvPai
   confine: ({ prefix }, rights) =>
     readsAll(prefix, rights()) ? undefined : withIndexOfAllKeys(kvList),
   mayHide: mayHideKeys,
+  showsAll: ({ prefix }, may) => readsAll(prefix, may),
   sharing: pairsSharing,
   read: (state, { prefix }, watch) =>
     withGlobalHolders(state, { prefix, ...listKv(state, prefix, watch) }, watch),
@@ -170,6 +172,7 @@ export const kvKeys: ReadEndpoint<KeysRequest, readonly ByteString[], Filtered<B
     return withIndexOfAllKeys(separator === '' ? kvKeys : withVisibleFolders(rights));
   },
   mayHide: mayHideKeys,
+  showsAll: ({ prefix }, may) => readsAll(prefix, may),
   sharing: keysSharing,
   read: (state, request, watch) => listKvKeys(state, request, watch),
 };

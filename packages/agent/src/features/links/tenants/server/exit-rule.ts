@@ -1,8 +1,9 @@
 import { Buffer } from 'node:buffer';
 import type { FederationRouter } from '@konsul/federation-router';
 import { type Clock, timeoutSignal } from '@konsul/runtime';
+import type { Answer } from '../../../../request/answer.js';
 import type { Authorizer } from '../../../../request/authorizer.js';
-import { type Answer, Call } from '../../../../request/call.js';
+import { Call } from '../../../../request/call.js';
 import type { Endpoint } from '../../../../request/endpoint.js';
 import { hasReason, RequestError } from '../../../../request/request-error.js';
 import type { State } from '../../../../store/state.js';

@@ -1,5 +1,6 @@
 import { REGION_REFUSAL } from '../../../../request/access-rule.js';
-import type { Answer, Call } from '../../../../request/call.js';
+import type { Answer } from '../../../../request/answer.js';
+import type { Call } from '../../../../request/call.js';
 import type { InboundFilter, Send } from '../../../../request/datacenter-rules.js';
 import type { RequestEnvelope } from '../../../../request/envelope.js';
 import { NOT_SERVING } from '../../../../request/not-serving.js';

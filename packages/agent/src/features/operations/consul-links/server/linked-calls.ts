@@ -1,6 +1,7 @@
 import { type AclPermissions, denial } from '../../../../request/access-rule.js';
+import type { Answer } from '../../../../request/answer.js';
 import type { Authorizer } from '../../../../request/authorizer.js';
-import type { Answer, Call } from '../../../../request/call.js';
+import type { Call } from '../../../../request/call.js';
 import type { Endpoint } from '../../../../request/endpoint.js';
 import type { AnswerMetadata } from '../../../../request/envelope.js';
 import { RequestError } from '../../../../request/request-error.js';
