@@ -18,8 +18,8 @@ export const tokenMistakes = [
   {
     name: 'the cache key lacks the token',
     file: `${HTTP}/question-key.ts`,
-    text: "'x-consul-token': token",
-    replacement: "'x-no-token': token",
+    text: "'x-consul-token': header",
+    replacement: "'x-no-token': header",
     breaks: 'a cached answer equals',
   },
   {
@@ -28,6 +28,27 @@ export const tokenMistakes = [
     text: ' || !isSame)',
     replacement: ')',
     breaks: 'a change of permissions ends a wait',
+  },
+  {
+    name: 'a shared answer goes to every token',
+    file: `${HTTP}/cached-response.ts`,
+    text: ' && this.audience.includes(token)',
+    replacement: '',
+    breaks: 'a cached answer equals',
+  },
+  {
+    name: "a shared wait does not watch its callers' tokens",
+    file: `${HTTP}/shared-waits.ts`,
+    text: "() => request.wake?.('regroup'));",
+    replacement: '() => undefined);',
+    breaks: 'a change of permissions ends a wait',
+  },
+  {
+    name: 'a token from which a node is hidden shares the catalog',
+    file: 'features/data/catalog/may-hide.ts',
+    text: "return readsAll('node', may) && readsAll('service', may);",
+    replacement: "return readsAll('service', may);",
+    breaks: 'a cached answer equals',
   },
   {
     name: 'a cached answer is not audited',

@@ -39,6 +39,16 @@ const CHANGES = [
   'backup restored',
 ] as const;
 
+/** Without a later change, the remaining queries time out. */
+const LATER_CHANGES = [
+  'data changed',
+  'data changed',
+  'data changed',
+  'token deleted',
+  'token rewritten',
+  undefined,
+] as const;
+
 /** The circumstances of a round's change, and the time that they may add to it. */
 const TROUBLE_MS = {
   'no trouble': 0,
@@ -183,11 +193,8 @@ class Rounds {
     // An expiry is no write. A query that an election has moved, or that goes to another
     // datacenter, waits by itself.
     const isPrompt = change !== 'token expired' && trouble !== 'an election' && !isRemote;
-    const promptUntilMs = isPrompt ? run.nowMs : 0;
-
-    if (oneOf(true, true, true, false)) await this.#operator.changeData(this.#datacenter, question);
-    await this.#compareAll(readers);
-    await Promise.all(watchers.map((watcher) => watcher.judge(promptUntilMs)));
+    const promptUntilMs = await this.#changeAgain(round, oneOf(...tokens));
+    await Promise.all(watchers.map((watcher) => watcher.judge(isPrompt ? promptUntilMs : 0)));
     const leader = run.agent(agent.datacenter);
     if (!agent.isServer) await Promise.all(readers.map((one) => one.compareWithLeader(leader)));
     const name = `answers from the cache of a ${role}`;
@@ -247,6 +254,20 @@ class Rounds {
     await this.#compareAll(readers);
   }
 
+  /**
+   * The queries that still wait must notice a later change, too.
+   *
+   * @returns the time until which the references have shown the round's changes of permissions.
+   */
+  async #changeAgain(round: Round, token: Token): Promise<number> {
+    const run = this.#run;
+    const startMs = run.nowMs;
+    const change = run.oneOf(...LATER_CHANGES);
+    if (change !== undefined) await this.#apply({ ...round, change, token });
+    await this.#compareAll(round.readers);
+    return change === 'data changed' ? startMs : run.nowMs;
+  }
+
   async #apply({ change, token, question }: Round): Promise<void> {
     const operator = this.#operator;
     if (change === 'token deleted' || change === 'token expired') this.#audit.allowMissing(token);
@@ -296,11 +317,12 @@ class Rounds {
     return widen;
   }
 
-  /** Proves that references never come from the cache, and counts whether tokens share an answer. */
+  /** Proves that references never come from the cache, and that tokens share answers. */
   async #probeCache(agent: SimulatedAgent): Promise<void> {
     const run = this.#run;
     const place: Place = { run, audit: this.#audit, agent, url: 'catalog/nodes?probe' };
     const tokens = TOKENS.slice(0, 2);
+    await this.#operator.resetPolicy();
     for (const token of tokens) await this.#operator.widen(token);
     await run.federation.sleep(300);
     const [first, second] = tokens.map((token) => new Reader(place, { token, way: 'header' }));
@@ -311,7 +333,8 @@ class Rounds {
     };
     if ((await hitsOf(first, UNCACHED, 3)) > 0) run.fail('a reference never comes from the cache');
     await hitsOf(first, '', 3);
-    if ((await hitsOf(second, '', 1)) > 0) run.count('runs in which tokens share an answer');
+    if ((await hitsOf(second, '', 1)) === 0) run.fail('tokens that see everything share an answer');
+    run.count('first requests that got the cached answer of another token');
   }
 
   async #roleOf(agent: SimulatedAgent): Promise<string> {
