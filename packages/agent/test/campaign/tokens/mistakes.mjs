@@ -27,7 +27,7 @@ export const tokenMistakes = [
     file: `${HTTP}/shared-waits.ts`,
     text: ' || !isSame)',
     replacement: ')',
-    breaks: 'a change of permissions ends a wait',
+    breaks: 'a change ends a wait',
   },
   {
     name: 'a shared answer goes to every token',
@@ -41,7 +41,7 @@ export const tokenMistakes = [
     file: `${HTTP}/shared-waits.ts`,
     text: "() => request.wake?.('regroup'));",
     replacement: '() => undefined);',
-    breaks: 'a change of permissions ends a wait',
+    breaks: 'a change ends a wait',
   },
   {
     name: 'a token from which a node is hidden shares the catalog',

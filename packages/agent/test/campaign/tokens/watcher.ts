@@ -35,8 +35,8 @@ export class Watcher {
   /**
    * Waits for both answers, and compares them with the references around them.
    *
-   * @param promptUntilMs - a change of permissions that a reference has shown until then must have
-   * ended the wait. This needs no comparison: a query without a cache notices such a change only at
+   * @param promptUntilMs - a change that a reference has shown until then must have ended the wait.
+   * The uncached query sets no such bound: it notices a change of its permissions only at
    * the next change of its data.
    */
   async judge(promptUntilMs: number): Promise<void> {
@@ -67,8 +67,8 @@ export class Watcher {
     const changed = references.find((one) => one.atMs <= promptUntilMs && isNews(one));
     if (changed !== undefined && known.status !== 403) {
       if (cached.atMs > changed.atMs + SLACK_MS)
-        reader.fail('a change of permissions ends a wait at once', { cached, known, changed });
-      return run.count(`waits: ended by permissions, with ${cached.status}`);
+        reader.fail('a change ends a wait at once', { cached, known, changed });
+      return run.count(`waits: had to end at once, with ${cached.status}`);
     }
     if (known.status === 403) run.count('waits: refused from the start');
     else if (isTimeout(cached)) run.count('waits: timed out');
