@@ -26,7 +26,7 @@ const tokenAt = (at: number): Token => ({
 
 /** A token keeps its secret when it is created again. */
 export const TOKENS: readonly Token[] = [0, 1, 2, 3, 4, 5, 6].map(tokenAt);
-export const DEFAULT_TOKEN: Token = tokenAt(6);
+export const DEFAULT_TOKEN = TOKENS.at(-1) as Token;
 export const UNKNOWN_TOKEN: Token = tokenAt(7);
 export const ANONYMOUS_TOKEN: Token = {
   name: 'anonymous',
@@ -56,6 +56,7 @@ export class Operator {
   #backup: Uint8Array = new Uint8Array();
   #version = 0;
   #expiresAtMs = 0;
+  #skippedMs = 0;
 
   constructor(run: TokensRun) {
     this.#run = run;
@@ -74,7 +75,7 @@ export class Operator {
   }
 
   /** Creates a token, or gives it other grants. */
-  async writeToken({ name, accessor, secret }: Token, fields: object = this.#drawGrants()) {
+  async writeToken({ name, accessor, secret }: Token, fields: object = this.#drawGrants()): Promise<void> {
     const run = this.#run;
     const body = { ...fields, ...(await this.#existing(fields)) };
     if (await this.#find(`token/${accessor}`))
@@ -110,6 +111,7 @@ export class Operator {
     await this.widen(token, { ExpirationTTL: `${LIFETIME_MS}ms` });
     for (const { name } of run.federation.agents)
       run.federation.world.jumpWall(name, LIFETIME_MS - leftMs);
+    this.#skippedMs += LIFETIME_MS - leftMs;
     this.#expiresAtMs = run.nowMs + leftMs;
   }
 
@@ -170,6 +172,8 @@ export class Operator {
     run.note(`${leader.name} crashes`);
     await sleep(1200);
     world.restart(leader.name);
+    // A restarted node has the world's wall clock again.
+    world.jumpWall(leader.name, this.#skippedMs);
     await run.must(leader.name, 'GET catalog/nodes');
   }
 

@@ -164,7 +164,7 @@ class Rounds {
     const { sleep } = run.federation;
     const role = await this.#roleOf(agent);
     const change = oneOf(...CHANGES);
-    const trouble = this.#drawTrouble(role, change);
+    const trouble = this.#drawTrouble(role, change, question);
     const isRemote = agent.datacenter !== this.#datacenter;
     const url = withParameter(question.url, isRemote ? `dc=${this.#datacenter}` : '');
     const place = { run, audit: this.#audit, agent, url };
@@ -201,11 +201,13 @@ class Rounds {
     run.counts[name] = (run.counts[name] ?? 0) + (await this.#readyCount(agent)) - readyCount;
   }
 
-  #drawTrouble(role: string, change: Change): Trouble {
+  #drawTrouble(role: string, change: Change, { url }: Question): Trouble {
     const { oneOf, choices } = this.#run;
     const calm = oneOf('no trouble', 'no trouble', 'reads during the change');
+    // The data that fills the link would be a further change of a list of all keys.
+    const mayLag = change !== 'backup restored' && !url.startsWith('kv/?');
     if (choices.layout === 'secondary')
-      return change === 'backup restored' ? calm : oneOf(calm, calm, calm, 'a lagging copy');
+      return oneOf(calm, calm, calm, mayLag ? 'a lagging copy' : calm);
     const mayPause = role !== 'leader' && change !== 'backup restored';
     return oneOf(calm, calm, 'an election', mayPause ? 'two changes at once' : calm);
   }

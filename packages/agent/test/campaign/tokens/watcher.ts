@@ -19,7 +19,10 @@ export class Watcher {
     const { signal } = this.#hangUp;
     const waiting = `index=${Math.max(1, this.#known.index)}&wait=${waitMs}ms`;
     this.#answers = Promise.all([
-      reader.send(waiting, signal),
+      reader.send(waiting, signal).then(async (answer) => {
+        await reader.readReference();
+        return answer;
+      }),
       reader.send(`${waiting}&${UNCACHED}`, signal),
     ]).catch((error: unknown) => {
       if (signal.aborted) return undefined;
@@ -46,7 +49,6 @@ export class Watcher {
     const reader = this.#reader;
     const { run } = reader.place;
     const known = this.#known;
-    if (reader.latest.sentAtMs < cached.atMs) await reader.readReference();
     const references = reader.references.slice(reader.references.indexOf(known));
     const before = references.filter(({ atMs }) => atMs <= cached.atMs - SLACK_MS).at(-1) ?? known;
     const after = references.find(({ sentAtMs }) => sentAtMs >= cached.atMs) ?? reader.latest;
