@@ -75,7 +75,10 @@ export class Operator {
   }
 
   /** Creates a token, or gives it other grants. */
-  async writeToken({ name, accessor, secret }: Token, fields: object = this.#drawGrants()): Promise<void> {
+  async writeToken(
+    { name, accessor, secret }: Token,
+    fields: object = this.#drawGrants(),
+  ): Promise<void> {
     const run = this.#run;
     const body = { ...fields, ...(await this.#existing(fields)) };
     if (await this.#find(`token/${accessor}`))
@@ -91,8 +94,8 @@ export class Operator {
     if (known?.Rules !== READS_EVERYTHING) await this.#writePolicy(EVERYTHING, READS_EVERYTHING);
   }
 
-  async widen(token: Token, fields: object = {}): Promise<void> {
-    await this.writeToken(token, { Policies: [{ Name: EVERYTHING }], ...fields });
+  async widen(token: Token): Promise<void> {
+    await this.writeToken(token, { Policies: [{ Name: EVERYTHING }] });
   }
 
   async deleteToken({ name, accessor }: Token): Promise<void> {
@@ -108,7 +111,10 @@ export class Operator {
   async limitLifetime(token: Token, leftMs: number): Promise<void> {
     const run = this.#run;
     await this.deleteToken(token);
-    await this.widen(token, { ExpirationTTL: `${LIFETIME_MS}ms` });
+    const grants = run.oneOf(this.#drawGrants(), {
+      Policies: [{ Name: run.oneOf(EVERYTHING, ...PARTS) }],
+    });
+    await this.writeToken(token, { ...grants, ExpirationTTL: `${LIFETIME_MS}ms` });
     for (const { name } of run.federation.agents)
       run.federation.world.jumpWall(name, LIFETIME_MS - leftMs);
     this.#skippedMs += LIFETIME_MS - leftMs;
