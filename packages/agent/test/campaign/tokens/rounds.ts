@@ -203,12 +203,18 @@ class Rounds {
 
   #drawTrouble(role: string, change: Change, { url }: Question): Trouble {
     const { oneOf, choices } = this.#run;
-    const calm = oneOf('no trouble', 'no trouble', 'reads during the change');
+    // The leader writes again right after a restore, so a read during it can see a third state.
+    const isRestore = change === 'backup restored';
+    const calm = oneOf(
+      'no trouble',
+      'no trouble',
+      isRestore ? 'no trouble' : 'reads during the change',
+    );
     // The data that fills the link would be a further change of a list of all keys.
-    const mayLag = change !== 'backup restored' && !url.startsWith('kv/?');
+    const mayLag = !isRestore && !url.startsWith('kv/?');
     if (choices.layout === 'secondary')
       return oneOf(calm, calm, calm, mayLag ? 'a lagging copy' : calm);
-    const mayPause = role !== 'leader' && change !== 'backup restored';
+    const mayPause = role !== 'leader' && !isRestore;
     return oneOf(calm, calm, 'an election', mayPause ? 'two changes at once' : calm);
   }
 
@@ -326,7 +332,9 @@ class Rounds {
     const tokens = TOKENS.slice(0, 2);
     await this.#operator.resetPolicy();
     for (const token of tokens) await this.#operator.widen(token);
-    await run.federation.sleep(300);
+    // A secondary that has this key has the tokens' changes, too.
+    await run.must('dc1', 'PUT kv/global/probe');
+    await run.must(agent.name, 'GET kv/global/probe');
     const [first, second] = tokens.map((token) => new Reader(place, { token, way: 'header' }));
     const hitsOf = async (reader: Reader | undefined, parameters: string, count: number) => {
       const readyCount = await this.#readyCount(agent);
