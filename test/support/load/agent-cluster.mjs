@@ -8,6 +8,7 @@ const HOST = '127.0.0.1';
 const START_TIMEOUT_MS = 60_000;
 const POLL_INTERVAL_MS = 100;
 const PORTS_PER_AGENT = 10;
+const HTTPS_PORT_OFFSET = 5;
 
 /** The command that starts our own agent, without arguments. `withProfiles` needs `isProfiled`. */
 export function ownAgentCommand({ isProfiled = false } = {}) {
@@ -24,14 +25,20 @@ export class AgentCluster {
   #size;
   #clientCount;
   #settings;
+  #token;
+  #hasHttps;
   #agents;
   #lastFailure = '';
 
   /**
    * Agents are numbered: first the servers, then the client agents. `settings` are added to the
-   * configuration file of each agent; they may be a function of the agent's number.
+   * configuration file of each agent; they may be a function of the agent's number. Requests to
+   * `http(number)` send `token`. With `hasHttps`, the settings must name a certificate.
    */
-  constructor({ command, directory, basePort, size, clientCount = 0, settings = {} }) {
+  constructor(options) {
+    const { command, directory, basePort, size, clientCount = 0, settings = {} } = options;
+    this.#token = options.token;
+    this.#hasHttps = options.hasHttps ?? false;
     this.#clientCount = clientCount;
     this.#settings = settings;
     this.#basePort = basePort;
@@ -53,7 +60,11 @@ export class AgentCluster {
   }
 
   http(number) {
-    return { host: HOST, port: this.#ports(number).http };
+    return { host: HOST, port: this.#ports(number).http, token: this.#token };
+  }
+
+  https(number) {
+    return { host: HOST, port: this.#ports(number).https };
   }
 
   dns(number) {
@@ -134,6 +145,7 @@ export class AgentCluster {
     const first = this.#basePort + number * PORTS_PER_AGENT;
     return {
       http: first,
+      https: this.#hasHttps ? first + HTTPS_PORT_OFFSET : -1,
       dns: first + 1,
       server: first + 2,
       serf_lan: first + 3,
@@ -151,7 +163,7 @@ export class AgentCluster {
       retry_join: this.numbers.map((peer) => `${HOST}:${this.#ports(peer).serf_lan}`),
       performance: { raft_multiplier: 1 },
       limits: { http_max_conns_per_client: 2_000 },
-      ports: { ...this.#ports(number), https: -1, grpc: -1 },
+      ports: { ...this.#ports(number), grpc: -1 },
       ...(typeof this.#settings === 'function' ? this.#settings(number) : this.#settings),
     };
   }

@@ -1,4 +1,5 @@
 import { connect } from 'node:net';
+import { connect as connectTls } from 'node:tls';
 
 const CRLF = '\r\n';
 const HEAD_END = Buffer.from(CRLF + CRLF);
@@ -14,22 +15,28 @@ const EMPTY = Buffer.alloc(0);
 export class HttpConnection {
   #host;
   #port;
+  #token;
+  #secureContext;
   #socket;
   #received = EMPTY;
   #waiter;
 
-  constructor({ host, port }) {
-    this.#host = host;
-    this.#port = port;
+  /** `endpoint` has `host` and `port`, and may have a default `token` and a `secureContext` for TLS. */
+  constructor(endpoint) {
+    this.#host = endpoint.host;
+    this.#port = endpoint.port;
+    this.#token = endpoint.token;
+    this.#secureContext = endpoint.secureContext;
   }
 
   /** @returns status, head and body. Rejects when the connection breaks. */
-  request(method, path, body = EMPTY) {
+  request(method, path, body = EMPTY, token = this.#token) {
     return new Promise((resolve, reject) => {
       this.#waiter = { resolve, reject };
       this.#socket ??= this.#dial();
       const head =
         `${method} ${path} HTTP/1.1${CRLF}Host: ${this.#host}:${this.#port}${CRLF}` +
+        (token === undefined ? '' : `X-Consul-Token: ${token}${CRLF}`) +
         `Content-Length: ${body.length}${CRLF}${CRLF}`;
       this.#socket.write(body.length === 0 ? head : Buffer.concat([Buffer.from(head), body]));
     });
@@ -40,7 +47,10 @@ export class HttpConnection {
   }
 
   #dial() {
-    const socket = connect({ host: this.#host, port: this.#port, noDelay: true });
+    const to = { host: this.#host, port: this.#port };
+    const secureContext = this.#secureContext;
+    const socket = secureContext ? connectTls({ ...to, secureContext }) : connect(to);
+    socket.setNoDelay(true);
     this.#received = EMPTY;
     socket.on('data', (bytes) => this.#onData(bytes));
     socket.on('error', () => undefined);
@@ -75,7 +85,9 @@ function bodyOf(head, bytes) {
   return bytes.subarray(-CHUNKS_END.length).equals(CHUNKS_END) ? bytes : undefined;
 }
 
-function withoutChunkHeaders(body) {
+/** The body of an answer, without chunk headers. */
+export function contentOf({ head, body }) {
+  if (!CHUNKED.test(head)) return body;
   const chunks = [];
   for (let at = 0; at < body.length; ) {
     const from = body.indexOf(CRLF, at) + CRLF.length;
@@ -99,7 +111,7 @@ export async function requestOk(endpoint, method, path, body) {
     if (answer.status !== 200) {
       throw new Error(`${method} ${path}: ${answer.status} ${answer.body}`);
     }
-    return String(CHUNKED.test(answer.head) ? withoutChunkHeaders(answer.body) : answer.body);
+    return String(contentOf(answer));
   } finally {
     connection.close();
   }
