@@ -11,32 +11,54 @@ import { ip, isInOwnNetwork } from '../../test/support/processes/separate-networ
 import { findNode } from '../../tools/executable/find-node.mjs';
 import { chartOf } from './consul/chart.mjs';
 import { ROWS } from './consul/rows.mjs';
+import { TOKEN_COUNT, TOKEN_REQUESTS } from './consul/tokens.mjs';
 import { runRows } from './speed/run-rows.mjs';
 
 const CHART = new URL('../reports/consul.svg', import.meta.url);
 const BUILT_EXECUTABLE = fileURLToPath(new URL('../../dist/konsul', import.meta.url));
 
-const options = readOptions({
-  rows: Object.keys(ROWS),
-  rounds: 3,
-  secs: 2,
-  /** The longest warm-up of each side, in seconds. */
-  warm: 5,
-  /** The size of the catalogue in the row `services`. */
-  instances: 100_000,
-  /** The seconds between the load and the last reading of the row `memory`. */
-  pause: 30,
-  kills: 9,
-  /** The single executable, which the rows `memory` and `command` measure too. */
-  executable: existsSync(BUILT_EXECUTABLE) ? BUILT_EXECUTABLE : '',
-  /** A folder for CPU profiles of Konsul's agents during the measured rounds. */
-  profile: '',
-  port: 27_700,
-  /** Only print the figures, and leave the page as it is. */
-  dry: false,
-  /** Set by `isInOwnNetwork`. */
-  'in-own-network': false,
-});
+const options = readOptions(
+  {
+    rows: Object.keys(ROWS),
+    rounds: 3,
+    secs: 2,
+    warm: 5,
+    requests: Object.keys(TOKEN_REQUESTS),
+    tokens: TOKEN_COUNT,
+    instances: 100_000,
+    pause: 30,
+    idle: false,
+    kills: 9,
+    executable: existsSync(BUILT_EXECUTABLE) ? BUILT_EXECUTABLE : '',
+    profile: '',
+    port: 27_700,
+    dry: false,
+    'in-own-network': false,
+  },
+  {
+    rows: 'The rows to measure. The others keep their figures on the page.',
+    rounds: 'A rate is the median of this many rounds.',
+    secs: 'The seconds of a round. The row tokens takes half as many, rounded up.',
+    warm: [
+      'The longest warm-up of each side in seconds; the row tokens takes a third for each request.',
+      'Raise it on a busy machine, where Node needs longer to compile its code.',
+    ],
+    requests: 'Row tokens: the requests to measure. A part of them implies --dry.',
+    tokens: 'Row tokens: the number of tokens. Another number implies --dry.',
+    instances: 'Row services: the size of the catalog.',
+    pause: 'Row memory: the seconds from the load to the last reading. "Idle" is after a third.',
+    idle: 'Row memory: only the idle agents, on the Node that runs the bench. Implies --dry.',
+    kills: 'Row failover: the leaders to kill.',
+    executable: 'The single executable, which the rows command and memory measure too.',
+    profile: [
+      "A folder for CPU profiles of Konsul's agents, servers first. The most expensive functions",
+      'are printed. Not for the rows failover, command and memory. Implies --dry.',
+    ],
+    port: 'The first port of the agents.',
+    dry: 'Only print the figures, and leave the page as it is.',
+    peer: 'The command of another agent in place of Consul, such as an earlier release. Implies --dry.',
+  },
+);
 
 // The variables of Consul would redirect commands. With extra certificates, Node 20 parses all of
 // its certificates at each start, which triples the time of an empty program.
@@ -55,7 +77,8 @@ const peer = options.peer ?? findPrograms('consul')?.['consul'];
 if (peer === undefined) process.exit(1);
 
 // This may download Node, so it comes before the bench leaves the network.
-const node24 = options.rows.includes('memory') ? findNode(undefined) : process.execPath;
+const needsNode24 = options.rows.includes('memory') && !options.idle;
+const node24 = needsNode24 ? findNode(undefined) : process.execPath;
 
 // Consul runs only in a network without a route, so that it cannot call out.
 if (isInOwnNetwork()) {
@@ -63,8 +86,12 @@ if (isInOwnNetwork()) {
   const profile = options.profile && resolve(options.profile);
   const commands = { ours: ownAgentCommand({ isProfiled: profile !== '' }), peer };
   const peerName = versionOf(peer);
-  // The page shows only the comparison with Consul, and none that a profiler has slowed.
-  const dry = options.dry || options.peer !== undefined || profile !== '';
+  const isWhole =
+    !options.idle &&
+    options.tokens === TOKEN_COUNT &&
+    Object.keys(TOKEN_REQUESTS).every((name) => options.requests.includes(name));
+  // The page shows only whole rows beside Consul, and none that a profiler has slowed.
+  const dry = options.dry || !isWhole || options.peer !== undefined || profile !== '';
   const settings = { ...options, commands, peerName, profile, dry, node24 };
   const results = await runRows('consul', ROWS, settings);
   if (results !== undefined) writeFileSync(CHART, chartOf(results, peerName));

@@ -1,9 +1,9 @@
 // Access control as a fleet uses it, set up in the same way at Konsul and at Consul 1.7: a policy
 // that all tokens share, and the settings and TTL checks to which it gives access.
 import { forEach } from '../../../test/support/load/fleet.mjs';
-import { requestJson } from '../../../test/support/load/http-connection.mjs';
+import { HttpConnection, requestJson } from '../../../test/support/load/http-connection.mjs';
 import { until } from '../datacenter.mjs';
-import { range, VALUE_BYTES } from '../speed/data.mjs';
+import { range, VALUE_BYTES, writeOperations } from '../speed/data.mjs';
 
 export const FOLDER_COUNT = 100;
 export const KEYS_PER_FOLDER = 5;
@@ -14,6 +14,7 @@ export const SECRET_PREFIX = '00000000-0000-4000-8000-';
 
 const MANAGEMENT_TOKEN = `${SECRET_PREFIX}aaaaaaaaaaaa`;
 const RULE_COUNT = 100;
+const TOKEN_WRITER_COUNT = 64;
 const USED_RULES = [
   'key_prefix "app/" { policy = "read" }',
   'service_prefix "local-" { policy = "write" }',
@@ -59,10 +60,26 @@ export async function writePolicyAndFolders(cluster) {
   const Rules = [...USED_RULES, ...unused].join('\n');
   await put(server, '/v1/acl/policy', { Name: SHARED_POLICY, Rules });
   const Value = Buffer.alloc(VALUE_BYTES, 'x').toString('base64');
-  await forEach(FOLDER_COUNT, (folder) => {
-    const set = (key) => ({ KV: { Verb: 'set', Key: `app/${folder}/k${key}`, Value } });
-    return put(server, '/v1/txn', range(KEYS_PER_FOLDER).map(set));
-  });
+  const keysOf = (folder) => range(KEYS_PER_FOLDER).map((key) => `app/${folder}/k${key}`);
+  const set = (Key) => ({ KV: { Verb: 'set', Key, Value } });
+  await writeOperations(server, range(FOLDER_COUNT).flatMap(keysOf).map(set));
+}
+
+/** Creates tokens from their bodies. No transaction takes them, so many are written at once. */
+export async function writeTokens(endpoint, bodies) {
+  const left = bodies.map((body) => Buffer.from(JSON.stringify(body))).reverse();
+  const write = async () => {
+    const connection = new HttpConnection(endpoint);
+    try {
+      while (left.length > 0) {
+        const { status, body } = await connection.request('PUT', '/v1/acl/token', left.pop());
+        if (status !== 200) throw new Error(`a token was not created: ${status} ${body}`);
+      }
+    } finally {
+      connection.close();
+    }
+  };
+  await Promise.all(range(TOKEN_WRITER_COUNT).map(write));
 }
 
 /** Registers the services `local-N` at an agent, each with a TTL check. */

@@ -40,7 +40,7 @@ export function measureMemory(options) {
     await sleep(options.pause * IDLE_SHARE * 1000);
     const moments = {
       idle: await bySide(clusters, read),
-      'after a load': await readAfterLoad(clusters, options),
+      ...(!options.idle && { 'after a load': await readAfterLoad(clusters, options) }),
     };
     const linesOf = (title, side, role) =>
       Object.entries(moments).flatMap(([moment, readings]) =>

@@ -11,6 +11,7 @@ import {
   measureTwice,
   measureUnfiltered,
 } from './requests.mjs';
+import { measureTokens } from './tokens.mjs';
 
 /** The rows of the bench `consul`, by the names that `--rows` accepts; see `runRows`. */
 export const ROWS = {
@@ -24,6 +25,7 @@ export const ROWS = {
   put: { measure: measurePut },
   register: { measure: measureRegistration },
   dns: { measure: measureDns },
+  tokens: { measure: measureTokens },
   services: { measure: measureServices },
   failover: { measure: measureFailover },
   command: { measure: measureCommand },

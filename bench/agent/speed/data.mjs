@@ -69,8 +69,11 @@ function* operations() {
   }
 }
 
-export async function writeData(endpoint) {
-  const left = [...operations()];
+export const writeData = (endpoint) => writeOperations(endpoint, operations());
+
+/** Writes the operations in order, in as few transactions as possible. */
+export async function writeOperations(endpoint, all) {
+  const left = [...all];
   while (left.length > 0) {
     const body = JSON.stringify(left.splice(0, OPERATIONS_PER_TRANSACTION));
     await requestJson(endpoint, 'PUT', '/v1/txn', body);

@@ -13,11 +13,13 @@ import {
   TTL_CHECK_COUNT,
   WITH_ACCESS_CONTROL,
   writePolicyAndFolders,
+  writeTokens,
 } from '../../agent/consul/access-control.mjs';
+import { range, writeOperations } from '../../agent/speed/data.mjs';
 import { withProfiles } from '../../agent/speed/profiles.mjs';
 import { createCertificates } from '../../harness/certificates.mjs';
 import { report } from '../../harness/pairs.mjs';
-import { FleetModel, registrationOf, TRIMMING_POLICY } from './model.mjs';
+import { FleetModel, operationsOf, TRIMMING_POLICY } from './model.mjs';
 import { LOADS, sizeOf } from './rows.mjs';
 import { Traffic } from './traffic.mjs';
 
@@ -56,7 +58,8 @@ export function measureLoad(name, command, options) {
       const traffic = new Traffic({ model, server: cluster.http(0), agents, ttlCheckCount });
       try {
         report(`${name}: starting ${instanceCount} instances`);
-        await forEach(instanceCount, (instance) => traffic.startInstance(instance));
+        await forEach(instanceCount, (instance) => traffic.startWatches(instance));
+        for (const instance of range(instanceCount)) traffic.startCalls(instance);
         return await measureTraffic(name, { cluster, traffic }, options);
       } finally {
         traffic.close();
@@ -90,10 +93,9 @@ async function fill(cluster, model) {
   const server = cluster.http(0);
   await writePolicyAndFolders(cluster);
   await put(server, '/v1/acl/policy', TRIMMING_POLICY);
-  await forEach(model.tokenCount, (number) => put(server, '/v1/acl/token', model.tokenOf(number)));
-  await forEach(model.instanceCount, (instance) =>
-    put(server, '/v1/catalog/register', registrationOf(instance, 'passing')),
-  );
+  const tokens = range(model.tokenCount).map((number) => model.tokenOf(number));
+  await writeTokens(server, tokens);
+  await writeOperations(server, operationsOf(model.instanceCount));
 }
 
 async function measureTraffic(name, { cluster, traffic }, { warm, secs, profile }) {

@@ -43,6 +43,18 @@ export function registrationOf(instance, Status) {
   };
 }
 
+/** The operations of transactions that register the instances, all of them passing. */
+export function* operationsOf(instanceCount) {
+  const nodes = new Set();
+  for (const instance of range(instanceCount)) {
+    const { Node, Address, Service, Check } = registrationOf(instance, 'passing');
+    if (!nodes.has(Node)) yield { Node: { Verb: 'set', Node: { Node, Address } } };
+    nodes.add(Node);
+    yield { Service: { Verb: 'set', Node, Service } };
+    yield { Check: { Verb: 'set', Check: { Node, ...Check } } };
+  }
+}
+
 export class FleetModel {
   #tokens;
 

@@ -55,10 +55,8 @@ export class Traffic {
   }
 
   /** Resolves when each watch of the instance has its first answer, and rejects if one is wrong. */
-  async startInstance(instance) {
-    const agent = this.#agents[instance % this.#agents.length];
-    const token = this.#model.secretOf(instance);
-    const folder = `/v1/kv/app/${serviceOf(instance)}/`;
+  async startWatches(instance) {
+    const { agent, token, folder } = this.#callerOf(instance);
     for (const service of upstreamsOf(instance)) {
       const path = `/v1/health/service/s${service}?passing`;
       await this.#watch(agent, { path, token }, this.#healthReader(instance, service));
@@ -66,6 +64,11 @@ export class Traffic {
     await this.#watch(agent, { path: `${folder}?recurse`, token }, (content) =>
       demandCount(KEY_MARK, content, this.#model.visibleKeyCount(instance)),
     );
+  }
+
+  /** Starts the polls and heartbeats of an instance. */
+  startCalls(instance) {
+    const { agent, token, folder } = this.#callerOf(instance);
     const poll = { path: `${folder}k0`, token };
     this.#every(POLL_MS, async () =>
       demandCount(KEY_MARK, await this.#timed('poll', agent, poll), 1),
@@ -114,6 +117,14 @@ export class Traffic {
     this.#isClosed = true;
     for (const timer of this.#timers) clearTimeout(timer);
     for (const connection of this.#connections) connection.close();
+  }
+
+  #callerOf(instance) {
+    return {
+      agent: this.#agents[instance % this.#agents.length],
+      token: this.#model.secretOf(instance),
+      folder: `/v1/kv/app/${serviceOf(instance)}/`,
+    };
   }
 
   /** A change has reached a watcher when the content shows it; a new index alone proves nothing. */
