@@ -46,7 +46,7 @@ export const TOKEN_REQUESTS = {
   'agent-services': {
     path: '/v1/agent/services',
     choices: 1,
-    mark: '"ID":',
+    mark: '"ID":"local-',
     markCount: TTL_CHECK_COUNT,
   },
   heartbeat: { method: 'PUT', path: heartbeatPath('{choice}'), choices: TTL_CHECK_COUNT },
@@ -85,7 +85,8 @@ async function assertWholeAnswers(endpoint, request) {
       const answer = await connection.request(method, path, undefined, secretOf(number));
       const content = contentOf(answer);
       const isWhole = answer.status === 200 && (!mark || countOf(mark, content) === markCount);
-      if (!isWhole) throw new Error(`${path} has the answer ${answer.status} ${content}`);
+      if (isWhole) continue;
+      throw new Error(`${path} has the answer ${answer.status} ${content.subarray(0, 300)}`);
     }
   } finally {
     connection.close();
