@@ -49,9 +49,12 @@ const options = readOptions(
     warm: 'Rows of load: the seconds of full load before the measurement.',
     behind: 'Rows load-client and load-client-one-token: the instances, in place of --instances.',
     'client-agents': 'Rows load-clients and load-clients-one-token: the number of client agents.',
-    tls: 'Rows of load: HTTPS for the instances, and TLS between the agents.',
+    tls: 'Rows of load: HTTPS for the instances, and TLS between the agents. The start takes longer.',
     sides: 'Rows of load: the programs to run. `--sides konsul` needs no Consul.',
-    profile: "Rows of load: a folder for CPU profiles of Konsul's agents, the server first.",
+    profile: [
+      "Rows of load: a folder for CPU profiles of Konsul's agents, the server first. The start of",
+      'a profile blocks its agent for a moment, which raises the p99 delays.',
+    ],
     peer: 'The command of another agent, such as an earlier release. It replaces Consul.',
   },
 );

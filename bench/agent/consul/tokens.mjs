@@ -23,8 +23,10 @@ import { wrkLoad } from './wrk-load.mjs';
 
 export const TOKEN_COUNT = 500;
 const SESSION_COUNT = 100;
-/** The row has many requests, so each gets only these shares of `secs` and of `warm`. */
-const [ROUND_SHARE, WARM_UP_SHARE] = [1 / 2, 1 / 3];
+/** The row has many requests, so a round gets only this share of `secs`. */
+const ROUND_SHARE = 1 / 2;
+/** The first request warms up the code that all share, so the later ones need less time. */
+const LATER_WARM_UP_S = 1;
 
 /** By the names that `--requests` accepts. The fields are those of `wrkLoad`. */
 export const TOKEN_REQUESTS = {
@@ -99,11 +101,7 @@ export function measureTokens(options) {
   for (const name of requests) {
     if (!known.includes(name)) throw new Error(`there is no request "${name}"; there are ${known}`);
   }
-  const short = {
-    ...options,
-    secs: options.secs * ROUND_SHARE,
-    warm: options.warm * WARM_UP_SHARE,
-  };
+  const secs = options.secs * ROUND_SHARE;
   return withClusters(options, WITH_ACCESS_CONTROL, async (clusters) => {
     const sessions = new Map();
     await bySide(clusters, async (one) => sessions.set(one, await fill(one, tokenCount)));
@@ -116,7 +114,8 @@ export function measureTokens(options) {
       await bySide(clusters, (cluster) => assertWholeAnswers(cluster.http(0), requestAt(cluster)));
       const loadOf = (cluster) => wrkLoad(cluster.http(0), { ...requestAt(cluster), mark: '' });
       const measure = `${tokenCount} tokens, ${name.replace('-', ' ')}`;
-      lines.push(...(await rateAndCpu(measure, { clusters, loadOf }, short)));
+      const warm = name === requests[0] ? options.warm : Math.min(options.warm, LATER_WARM_UP_S);
+      lines.push(...(await rateAndCpu(measure, { clusters, loadOf }, { ...options, secs, warm })));
     }
     return lines;
   });

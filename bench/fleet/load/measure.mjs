@@ -106,6 +106,7 @@ async function measureTraffic(name, { cluster, traffic }, { warm, secs, profile 
     traffic.isMeasured = true;
     const uses = await useDuring(cluster, secs);
     traffic.isMeasured = false;
+    report(`${name}: waiting for the last answers`);
     await traffic.drain();
     return uses;
   });

@@ -70,12 +70,12 @@ export class Traffic {
   startCalls(instance) {
     const { agent, token, folder } = this.#callerOf(instance);
     const poll = { path: `${folder}k0`, token };
-    this.#every(POLL_MS, async () =>
-      demandCount(KEY_MARK, await this.#timed('poll', agent, poll), 1),
-    );
+    const sendPoll = async () => demandCount(KEY_MARK, await this.#timed('poll', agent, poll), 1);
+    this.#every(POLL_MS, oneAtATime('poll', sendPoll));
     const check = Math.floor(instance / this.#agents.length) % this.#ttlCheckCount;
     const heartbeat = { method: 'PUT', path: heartbeatPath(check), token };
-    this.#every(HEARTBEAT_MS, () => this.#timed('heartbeat', agent, heartbeat));
+    const sendHeartbeat = () => this.#timed('heartbeat', agent, heartbeat);
+    this.#every(HEARTBEAT_MS, oneAtATime('heartbeat', sendHeartbeat));
   }
 
   /** Starts to change health, and to create tokens and policies that no instance uses. */
@@ -208,6 +208,18 @@ export class Traffic {
     this.failureCount += count;
     this.firstFailure ||= reason;
   }
+}
+
+/** Fails a call while the one before is open, so that a slow agent gets no more connections. */
+function oneAtATime(kind, call) {
+  let isOpen = false;
+  return async () => {
+    if (isOpen) throw new Error(`a ${kind} had no answer when the next one was due`);
+    isOpen = true;
+    await call().finally(() => {
+      isOpen = false;
+    });
+  };
 }
 
 async function send(connection, request) {
