@@ -4,6 +4,7 @@ import { randomBelow, seededRng } from '@konsul/runtime';
 import { contentOf, HttpConnection } from '../../../test/support/load/http-connection.mjs';
 import { countOf, heartbeatPath } from '../../agent/consul/access-control.mjs';
 import { range } from '../../agent/speed/data.mjs';
+import { ConnectionPool } from './connection-pool.mjs';
 import { registrationOf, SERVICE_COUNT, serviceOf, upstreamsOf } from './model.mjs';
 
 const POLL_MS = 5_000;
@@ -38,8 +39,6 @@ export class Traffic {
   #rng = seededRng(1);
   #timers = [];
   #connections = [];
-  /** The idle connections, by endpoint. */
-  #idle = new Map();
   #openCallCount = 0;
   #isClosed = false;
   /** Only the first instance of a service changes. Its number is that of the service. */
@@ -49,8 +48,12 @@ export class Traffic {
   /** The instances are spread over the endpoints `agents`, and changes go to `server`. */
   constructor({ model, server, agents, ttlCheckCount }) {
     this.#model = model;
-    this.#server = server;
-    this.#agents = agents;
+    const poolAt = (endpoint) => this.#keep(new ConnectionPool(endpoint));
+    this.#server = poolAt(server);
+    this.#agents = agents.map((endpoint) => ({
+      endpoint,
+      pools: { poll: poolAt(endpoint), heartbeat: poolAt(endpoint) },
+    }));
     this.#ttlCheckCount = ttlCheckCount;
   }
 
@@ -146,7 +149,7 @@ export class Traffic {
 
   /** Resolves after the first answer, and goes on with blocking queries until `close`. */
   async #watch(agent, { path, token }, read) {
-    const connection = this.#connect(agent);
+    const connection = this.#keep(new HttpConnection(agent.endpoint));
     let index = 0;
     const next = async () => {
       const answer = await send(connection, { path: `${path}&index=${index}`, token });
@@ -175,30 +178,26 @@ export class Traffic {
     this.#timers.push(setTimeout(begin, firstMs));
   }
 
-  async #timed(kind, endpoint, request) {
+  async #timed(kind, agent, request) {
     const [{ isMeasured }, atMs] = [this, performance.now()];
-    const content = await this.#call(endpoint, request);
+    const content = await this.#call(agent.pools[kind], request);
     if (isMeasured) this.delays[kind].push(performance.now() - atMs);
     return content;
   }
 
-  async #call(endpoint, request) {
-    if (!this.#idle.has(endpoint)) this.#idle.set(endpoint, []);
-    const idle = this.#idle.get(endpoint);
-    const connection = idle.pop() ?? this.#connect(endpoint);
+  async #call(pool, request) {
     this.#openCallCount += 1;
     try {
-      return contentOf(await send(connection, request));
+      return contentOf(await send(pool, request));
     } finally {
       this.#openCallCount -= 1;
-      idle.push(connection);
     }
   }
 
-  #connect(endpoint) {
+  /** Remembers a connection or a pool for `close`. */
+  #keep(connection) {
     // After a failed start, other instances are still starting.
     if (this.#isClosed) throw new Error('the load has ended');
-    const connection = new HttpConnection(endpoint);
     this.#connections.push(connection);
     return connection;
   }
@@ -210,7 +209,7 @@ export class Traffic {
   }
 }
 
-/** Fails a call while the one before is open, so that a slow agent gets no more connections. */
+/** Fails a call while the one before is open, so that the queue at a slow agent is bounded. */
 function oneAtATime(kind, call) {
   let isOpen = false;
   return async () => {
