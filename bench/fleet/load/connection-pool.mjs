@@ -17,9 +17,14 @@ export class ConnectionPool {
     this.#idle = [...this.#all];
   }
 
+  async open() {
+    await Promise.all(this.#all.map((one) => one.request('GET', '/v1/status/leader')));
+  }
+
   /** Takes the arguments of `HttpConnection.request`. */
   async request(method, path, body, token) {
-    const connection = this.#idle.shift() ?? (await new Promise((take) => this.#waiting.push(take)));
+    const connection =
+      this.#idle.shift() ?? (await new Promise((take) => this.#waiting.push(take)));
     try {
       return await connection.request(method, path, body, token);
     } finally {

@@ -59,6 +59,7 @@ export function measureLoad(name, command, options) {
       try {
         report(`${name}: starting ${instanceCount} instances`);
         await forEach(instanceCount, (instance) => traffic.startWatches(instance));
+        await traffic.openPools();
         for (const instance of range(instanceCount)) traffic.startCalls(instance);
         return await measureTraffic(name, { cluster, traffic }, options);
       } finally {

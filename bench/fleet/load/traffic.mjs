@@ -69,6 +69,13 @@ export class Traffic {
     );
   }
 
+  /** Opens the connections for polls and heartbeats, so that no handshake delays one of them. */
+  async openPools() {
+    for (const { pools } of this.#agents) {
+      await Promise.all([pools.poll.open(), pools.heartbeat.open()]);
+    }
+  }
+
   /** Starts the polls and heartbeats of an instance. */
   startCalls(instance) {
     const { agent, token, folder } = this.#callerOf(instance);
