@@ -107,7 +107,8 @@ async function measureTraffic(name, { cluster, traffic }, { warm, secs, profile 
     traffic.isMeasured = true;
     const uses = await useDuring(cluster, secs);
     traffic.isMeasured = false;
-    report(`${name}: waiting for the last answers`);
+    const [{ rssMb, cpuPercent }] = uses;
+    report(`${name}: the server had ${rssMb.toFixed()} MB and ${cpuPercent.toFixed(1)} % CPU`);
     await traffic.drain();
     return uses;
   });
