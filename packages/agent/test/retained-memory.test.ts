@@ -83,7 +83,7 @@ test('a token that was used once keeps no deleted policy in memory', async () =>
     datacenters: [],
   });
   const policy = new WeakRef(treeOf(log.state, policyTable).get(policyKey(id))!);
-  const token = { ...emptyToken, accessorId: 'a', secretId: 's', createIndex: 1, modifyIndex: 1 };
+  const token = { ...emptyToken, policies: [{ id, name: '' }], createIndex: 1, modifyIndex: 1 };
   const rules = rulesOfToken(log.state, token, 'dc1');
   expect(rulesOfToken(log.state, token, 'dc1')).toBe(rules);
   log.apply({ type: 'acl-policy-delete', id });

@@ -3,6 +3,7 @@ import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { errorOfOlderAgent } from '../../test/support/older-errors.js';
 import type { LookupSettings } from '../features/access/acl/known-tokens.js';
+import type { RuleSet } from '../features/access/acl/rules/rule-set.js';
 import type { TokenRights, TokenRightsRequest } from '../features/access/acl/token-rights.js';
 import { refusalFor } from '../kit/access-rules.js';
 import type { AclDemand } from '../request/access-rule.js';
@@ -63,6 +64,22 @@ describe('an agent without a copy of the state', () => {
     clock.advanceBy(30_000);
     await authorizer.permissionsOf('s');
     expect(asked).toHaveLength(2);
+  });
+
+  test('compiles a policy once for all tokens, and keeps their identities apart', async () => {
+    const policy = 'key_prefix "app/" { policy = "read" }';
+    answer = ({ token }) => [
+      {
+        accessorId: `a-${token}`,
+        expirationTimeMs: 0,
+        rules: [policy, `service "${token}" { policy = "write" }`],
+      },
+    ];
+    const web = await authorizer.permissionsOf('web');
+    const db = await authorizer.permissionsOf('db');
+    expect(new Set([web, db].flatMap(({ rules }) => (rules as RuleSet).parts)).size).toBe(3);
+    expect([web(onWeb), db(onWeb)]).toEqual([true, false]);
+    expect(db({ resource: 'key', name: 'app/x', access: 'read' })).toBe(true);
   });
 
   test('asks once for all callers that come at the same time, and refuses none of them', async () => {

@@ -1,27 +1,20 @@
 import { foldCase } from '../../../store/byte-string.js';
 import { type State, tablesIndex } from '../../../store/state.js';
 import type { WatchSet } from '../../../store/watch-set.js';
+import { KnownRules } from './known-rules.js';
 import { type NamedLookup, policiesOf, rolesOf } from './lookup.js';
 import type { AclGrants, AclLink, AclPolicy, AclToken } from './model.js';
-import { type PolicyRules, type RulesProblem, readRules } from './rules/read-rules.js';
+import { type CompiledRules, compileText } from './rules/compiled-rules.js';
 import { RuleSet } from './rules/rule-set.js';
 import { findTemplate, nodeIdentityRules, serviceIdentityRules } from './rules/templates.js';
 import { policyTable, roleTable } from './table.js';
 
-/**
- * A cache entry: the rules of a token, and the stamps of the trees of policies and roles from which
- * they were computed. The entry is valid until one of these trees changes.
- */
-interface Known {
-  readonly policies: unknown;
-  readonly roles: unknown;
-  readonly rules: RuleSet | undefined;
-}
+/** Enough for 8,000 tokens in use that have an identity each, or 50,000 that share theirs. */
+const KNOWN_BYTES_MAX = 48 * 1024 * 1024;
 
-/** The parsed rules of each policy. A changed policy is a new object, so entries never go stale. */
-const readPolicies = new WeakMap<AclPolicy, PolicyRules | RulesProblem>();
-/** The rules of each token by datacenter: this datacenter and the federation's home. */
-const knownTokens = new WeakMap<AclToken, Map<string, Known>>();
+/** The compiled rules of each policy. A changed policy is a new object, so entries never go stale. */
+const compiledPolicies = new WeakMap<AclPolicy, CompiledRules | undefined>();
+const knownRules = new KnownRules(KNOWN_BYTES_MAX);
 const stamps = new WeakMap<object, object>();
 
 /** Identifies a version of a tree without keeping it in memory, as each idle token otherwise would. */
@@ -38,7 +31,8 @@ function stampOf(tree: object | undefined): object | undefined {
 /**
  * The rules that a token has in a datacenter: those of its policies, roles, identities and
  * templates. Returns undefined if any of them cannot be read, for example by an older release,
- * because skipping an unreadable rule could allow something that it denies.
+ * because skipping an unreadable rule could allow something that it denies. A token that is in use
+ * keeps its set until its own rules change.
  */
 export function rulesOfToken(
   state: State,
@@ -47,14 +41,18 @@ export function rulesOfToken(
 ): RuleSet | undefined {
   const policies = stampOf(state.trees[policyTable.name]);
   const roles = stampOf(state.trees[roleTable.name]);
-  const byDatacenter = knownTokens.get(token) ?? new Map<string, Known>();
-  const known = byDatacenter.get(datacenter);
+  const known = knownRules.get(token, datacenter);
   if (known !== undefined && known.policies === policies && known.roles === roles) {
     return known.rules;
   }
-  const rules = collectRules(state, token, datacenter);
-  byDatacenter.set(datacenter, { policies, roles, rules });
-  knownTokens.set(token, byDatacenter);
+  const parts = partsOf(state, token, datacenter);
+  if (known?.rules !== undefined && consistsOf(known.rules, parts)) {
+    known.policies = policies;
+    known.roles = roles;
+    return known.rules;
+  }
+  const rules = joinParts(parts);
+  knownRules.set(token, datacenter, { policies, roles, rules });
   return rules;
 }
 
@@ -96,25 +94,30 @@ export function ruleTextsOf(state: State, token: AclToken, datacenter: string): 
 
 /** Joins rule texts into one set; undefined if any of them cannot be read. */
 export function rulesOfTexts(texts: readonly string[]): RuleSet | undefined {
-  return joinRules(texts.map(readRules));
+  return joinParts(texts.map(compileText));
 }
 
-function collectRules(state: State, token: AclToken, datacenter: string): RuleSet | undefined {
+/** Compiled rules; undefined stands for a text that cannot be read. */
+type Parts = readonly (CompiledRules | undefined)[];
+
+function partsOf(state: State, token: AclToken, datacenter: string): Parts {
   const holders = holdersOf(state, token);
-  return joinRules([
-    ...linkedPolicies(state, holders, datacenter).map(readPolicy),
-    ...holders.flatMap((grants) => madeRules(grants, datacenter)).map(readRules),
-  ]);
+  return [
+    ...linkedPolicies(state, holders, datacenter).map(compilePolicy),
+    ...holders.flatMap((grants) => madeRules(grants, datacenter)).map(compileText),
+  ];
+}
+
+function consistsOf(rules: RuleSet, parts: Parts): boolean {
+  return rules.parts.length === parts.length && rules.parts.every((one, at) => one === parts[at]);
 }
 
 function holdersOf(state: State, token: AclToken): readonly AclGrants[] {
   return [token, ...linked(token.roles, rolesOf(state))];
 }
 
-function joinRules(read: readonly (PolicyRules | RulesProblem)[]): RuleSet | undefined {
-  const usable = read.filter((one) => one.type === 'rules');
-  if (usable.length < read.length) return undefined;
-  return new RuleSet(usable.flatMap(({ rules }) => rules));
+function joinParts(parts: Parts): RuleSet | undefined {
+  return parts.every((part) => part !== undefined) ? RuleSet.of(parts) : undefined;
 }
 
 function linkedPolicies(
@@ -135,12 +138,9 @@ function linked<Value>(links: readonly AclLink[], things: NamedLookup<Value>): r
   return links.map(({ id }) => things.byId(id)).filter((value) => value !== undefined);
 }
 
-function readPolicy(policy: AclPolicy): PolicyRules | RulesProblem {
-  const known = readPolicies.get(policy);
-  if (known !== undefined) return known;
-  const read = readRules(policy.rules);
-  readPolicies.set(policy, read);
-  return read;
+function compilePolicy(policy: AclPolicy): CompiledRules | undefined {
+  if (!compiledPolicies.has(policy)) compiledPolicies.set(policy, compileText(policy.rules));
+  return compiledPolicies.get(policy);
 }
 
 /** The rule texts that a token gets from its identities and templated policies. */

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { rulesOfTexts } from './caller-rules.js';
 import { judge, type KnownToken, type LookupSettings, planLookup } from './known-tokens.js';
 
-const rights = { accessorId: 'a-1', expirationTimeMs: 0, rules: [] };
+const rights = { accessorId: 'a-1', expirationTimeMs: 0, rules: rulesOfTexts([]) };
 const now = { nowMs: 100_000, wallMs: 5_000_000 };
 const fresh: KnownToken = { rights, freshUntilMs: 100_001 };
 const old: KnownToken = { rights, freshUntilMs: 100_000 };
@@ -79,7 +80,7 @@ test('an answer always replaces the known rights, also the answer "not found"', 
     const result = judge(refused, old, { settings: { ...settings, downPolicy }, now });
     expect(result).toEqual({ judgement: refused, known: undefined });
   }
-  const news = { ...rights, rules: ['acl = "read"'] };
+  const news = { ...rights, rules: rulesOfTexts(['acl = "read"']) };
   expect(judge({ type: 'found', rights: news }, old, { settings, now })).toEqual({
     judgement: { type: 'rights', rights: news },
     known: { rights: news, freshUntilMs: 130_000 },

@@ -1,9 +1,16 @@
 import type { AclSettings } from '../../../config/access-settings.js';
+import type { RuleSet } from './rules/rule-set.js';
 import type { TokenRights } from './token-rights.js';
+
+/** The rights of a token without the texts of its rules, of which each answer brings its own copy. */
+export interface CompiledRights extends Omit<TokenRights, 'rules'> {
+  /** Undefined if they cannot be read. */
+  readonly rules: RuleSet | undefined;
+}
 
 /** The last answer of the servers about a token, kept by a client agent. */
 export interface KnownToken {
-  readonly rights: TokenRights;
+  readonly rights: CompiledRights;
   /** Until this time the agent uses the answer without a new request to the servers. */
   readonly freshUntilMs: number;
 }
@@ -24,7 +31,7 @@ export interface Now {
 
 /** The result of asking the servers for a token. */
 export type LookupResult =
-  | { readonly type: 'found'; readonly rights: TokenRights }
+  | { readonly type: 'found'; readonly rights: CompiledRights }
   /** The token does not exist, or has been deleted. */
   | { readonly type: 'refused'; readonly reason: string }
   /** The servers say that access control is off. */
@@ -35,7 +42,7 @@ export type LookupResult =
 /** The decision about a caller's token, after a lookup at the servers or in the cache. */
 export type Judgement =
   | { readonly type: 'everything' }
-  | { readonly type: 'rights'; readonly rights: TokenRights }
+  | { readonly type: 'rights'; readonly rights: CompiledRights }
   | { readonly type: 'refused'; readonly reason: string }
   /** The caller should try again later. */
   | { readonly type: 'busy'; readonly reason: string }
@@ -94,7 +101,7 @@ export function keepsKnown({ downPolicy }: Pick<LookupSettings, 'downPolicy'>): 
   return downPolicy === 'extend-cache' || downPolicy === 'async-cache';
 }
 
-function isOver({ expirationTimeMs }: TokenRights, { wallMs }: Now): boolean {
+function isOver({ expirationTimeMs }: CompiledRights, { wallMs }: Now): boolean {
   return expirationTimeMs !== 0 && expirationTimeMs <= wallMs;
 }
 

@@ -1,9 +1,9 @@
 import type { AclDemand } from '../../../request/access-rule.js';
 import { toByteString } from '../../../store/byte-string.js';
 import { permissionsFrom } from '../../access/acl/bearer-permissions.js';
-import { readRules } from '../../access/acl/rules/read-rules.js';
+import { rulesOfTexts } from '../../access/acl/caller-rules.js';
 import { type AclRule, namedWords, scalarWords } from '../../access/acl/rules/rule.js';
-import { RuleSet } from '../../access/acl/rules/rule-set.js';
+import type { RuleSet } from '../../access/acl/rules/rule-set.js';
 
 /** `wider`: at least one right is gained. `narrower`: none is gained, and at least one is lost. */
 export type RightsChange = 'wider' | 'same' | 'narrower';
@@ -20,13 +20,14 @@ export function compareRules(
   texts: { readonly before: readonly string[]; readonly after: readonly string[] },
   defaultPolicy: 'allow' | 'deny',
 ): RightsChange {
-  const [before, after] = [rulesIn(texts.before), rulesIn(texts.after)];
-  if (before === undefined || after === undefined) return 'wider';
+  const [former, present] = [rulesOfTexts(texts.before), rulesOfTexts(texts.after)];
+  if (former === undefined || present === undefined) return 'wider';
+  const [before, after] = [rulesIn(former), rulesIn(present)];
   const [denied, stillDenied] = [denialsIn(before), denialsIn(after)];
   if ([...denied].some((denial) => !stillDenied.has(denial))) return 'wider';
   const bearer = { accessorId: '', isAnonymous: false };
-  const was = permissionsFrom({ rules: new RuleSet(before), defaultPolicy, bearer });
-  const is = permissionsFrom({ rules: new RuleSet(after), defaultPolicy, bearer });
+  const was = permissionsFrom({ rules: former, defaultPolicy, bearer });
+  const is = permissionsFrom({ rules: present, defaultPolicy, bearer });
   let isNarrower = stillDenied.size > denied.size;
   for (const demand of demandsFor([...before, ...after])) {
     if (was(demand) === is(demand)) continue;
@@ -36,10 +37,8 @@ export function compareRules(
   return isNarrower ? 'narrower' : 'same';
 }
 
-function rulesIn(texts: readonly string[]): readonly AclRule[] | undefined {
-  const read = texts.map(readRules);
-  const usable = read.filter((one) => one.type === 'rules');
-  return usable.length < read.length ? undefined : usable.flatMap(({ rules }) => rules);
+function rulesIn({ parts }: RuleSet): readonly AclRule[] {
+  return parts.flatMap((part) => [...part.rules()]);
 }
 
 function denialsIn(rules: readonly AclRule[]): ReadonlySet<string> {

@@ -1,51 +1,51 @@
 import type { AclDemand, AclResource } from '../../../../request/access-rule.js';
-import { foldCase, toByteString } from '../../../../store/byte-string.js';
-import { type AccessLevel, type AclRule, allows, strongerLevel } from './rule.js';
+import { foldCase } from '../../../../store/byte-string.js';
+import { CompiledRules, type WordRules } from './compiled-rules.js';
+import {
+  type AccessLevel,
+  type AclRule,
+  allows,
+  strongerIntentions,
+  strongerLevel,
+} from './rule.js';
 
-/** The rules of one resource. */
-interface Ruled {
-  readonly exact: Map<string, AccessLevel>;
-  readonly prefixes: Map<string, AccessLevel>;
-  /** The distinct lengths of the prefixes, longest first. */
-  lengths: readonly number[];
-  /** The names in the rules that allow no write, by their lower-case form. */
-  readonly unwritable: { readonly exact: Spellings; readonly prefixes: Spellings };
-}
+type Access = AclDemand['access'];
+type Form = 'exact' | 'prefixes';
 
-type Spellings = Map<string, string[]>;
+const FORMS: readonly Form[] = ['exact', 'prefixes'];
 
 /** The resources whose names lookups take in any letter case. A session has the name of its node. */
 const CASELESS: readonly AclResource[] = ['intention', 'node', 'query', 'service', 'session'];
 
-/** The joined rules of any number of policies, indexed for fast decisions. */
+/**
+ * The joined rules of any number of policies. If several rules name the same thing, `deny` wins, or
+ * else the rule that allows the most. The set copies no rule: each decision looks into every part.
+ */
 export class RuleSet {
-  readonly #ruled = new Map<AclResource, Ruled>();
+  #parts: readonly CompiledRules[];
 
-  /** If several rules name the same thing, `deny` wins, or else the rule that allows the most. */
-  constructor(rules: Iterable<AclRule>) {
-    for (const rule of mergeRules(rules)) {
-      this.#add(rule.word, rule, rule.level);
-      if (rule.word === 'service') this.#add('intention', rule, intentionsOf(rule));
-    }
-    for (const ruled of this.#ruled.values()) {
-      const lengths = new Set(Array.from(ruled.prefixes.keys(), (prefix) => prefix.length));
-      ruled.lengths = [...lengths].sort((left, right) => right - left);
-    }
+  constructor(rules: readonly AclRule[]) {
+    this.#parts = rules.length === 0 ? [] : [new CompiledRules(rules)];
+  }
+
+  static of(parts: readonly CompiledRules[]): RuleSet {
+    const set = new RuleSet([]);
+    set.#parts = parts;
+    return set;
+  }
+
+  get parts(): readonly CompiledRules[] {
+    return this.#parts;
   }
 
   /** A text that is equal only for sets that decide alike, so that their tokens can share results. */
   describe(): string {
-    return JSON.stringify(
-      Array.from(this.#ruled, ([word, { exact, prefixes }]) => [word, [...exact], [...prefixes]]),
-    );
+    return this.#parts.map((part) => part.describe()).join();
   }
 
   /** The names and prefixes whose rules allow an access. No rule allows it on a name that begins otherwise. */
-  namesAllowing(resource: AclResource, access: AclDemand['access']): readonly string[] {
-    const { exact = [], prefixes = [] } = this.#ruled.get(resource) ?? {};
-    return [...exact, ...prefixes].flatMap(([name, level]) =>
-      allows(level, access) ? [name] : [],
-    );
+  namesAllowing(resource: AclResource, access: Access): readonly string[] {
+    return [...new Set(this.#rulesOn(resource).namesAllowing(access))];
   }
 
   /**
@@ -54,16 +54,16 @@ export class RuleSet {
    */
   decide(demand: AclDemand): boolean | undefined {
     const { resource, name, access, isPrefix = false, isAny = false } = demand;
-    const ruled = this.#ruled.get(resource);
-    if (ruled === undefined) {
+    const rules = this.#rulesOn(resource);
+    if (rules.isEmpty) {
       // Without rules of their own, `mesh` and `peering` follow the rule for `operator`.
       const isOperators = resource === 'mesh' || resource === 'peering';
       return isOperators ? this.decide({ ...demand, resource: 'operator' }) : undefined;
     }
-    if (isPrefix) return decideTree(ruled, name, access);
-    if (isAny) return decideAny(ruled, access);
+    if (isPrefix) return rules.decideTree(name, access);
+    if (isAny) return rules.decideAny(access);
     if (this.guardedSpellingOf(demand) !== undefined) return false;
-    const level = levelOf(ruled, name);
+    const level = rules.levelOf(name);
     return level === undefined ? undefined : allows(level, access);
   }
 
@@ -72,102 +72,160 @@ export class RuleSet {
    * Lookups ignore the case, so a writer of `DB` would get the calls for `db`.
    */
   guardedSpellingOf({ resource, name, access }: AclDemand): string | undefined {
-    const ruled = this.#ruled.get(resource);
-    if (ruled === undefined || access !== 'write' || !CASELESS.includes(resource)) return undefined;
-    const { exact, prefixes } = ruled.unwritable;
-    const folded = foldCase(name);
-    const starts = ruled.lengths.flatMap((length) =>
-      length > name.length ? [] : (prefixes.get(folded.slice(0, length)) ?? []),
-    );
-    return [...(exact.get(folded) ?? []), ...starts]
-      .map((start) => start + name.slice(start.length))
-      .find((spelling) => spelling !== name && levelOf(ruled, spelling) !== 'write');
+    if (access !== 'write' || !CASELESS.includes(resource)) return undefined;
+    return this.#rulesOn(resource).unwritableSpellingOf(name);
   }
 
-  #add(resource: AclResource, { name, isPrefix }: AclRule, level: AccessLevel): void {
-    let ruled = this.#ruled.get(resource);
-    if (ruled === undefined) {
-      const unwritable = { exact: new Map(), prefixes: new Map() };
-      ruled = { exact: new Map(), prefixes: new Map(), lengths: [], unwritable };
-      this.#ruled.set(resource, ruled);
+  #rulesOn(resource: AclResource): ResourceRules {
+    const word = resource === 'intention' ? 'service' : resource;
+    const found: WordRules[] = [];
+    for (const { words } of this.#parts) {
+      const rules = words.get(word);
+      if (rules !== undefined) found.push(rules);
     }
-    // Store the name of a key as a byte string, because `decide` gets the names of keys in that
-    // form.
-    const asked = resource === 'key' ? toByteString(name) : name;
-    (isPrefix ? ruled.prefixes : ruled.exact).set(asked, level);
-    if (level === 'write' || !CASELESS.includes(resource)) return;
-    const spellings = isPrefix ? ruled.unwritable.prefixes : ruled.unwritable.exact;
-    spellings.set(foldCase(name), [...(spellings.get(foldCase(name)) ?? []), name]);
+    return new ResourceRules(found, resource === 'intention');
   }
 }
 
 /**
- * Merges rules that have the same word and name and are both exact or both prefix rules. A
- * service's intention rights are merged separately from its access level.
+ * The rules of all parts of a set on one resource. Rules with one name allow an access together only
+ * if one of them does, and refuse it only if one of them does. So a search may begin in single parts.
  */
-function mergeRules(rules: Iterable<AclRule>): Iterable<AclRule> {
-  const merged = new Map<string, AclRule>();
-  for (const rule of rules) {
-    const place = `${rule.word} ${rule.isPrefix} ${rule.name}`;
-    const other = merged.get(place);
-    merged.set(place, other === undefined ? rule : mergeTwo(other, rule));
-  }
-  return merged.values();
-}
+class ResourceRules {
+  readonly #parts: readonly WordRules[];
+  readonly #isIntention: boolean;
 
-function mergeTwo(one: AclRule, other: AclRule): AclRule {
-  const level = strongerLevel(one.level, other.level);
-  const intentions =
-    one.intentions !== undefined && other.intentions !== undefined
-      ? strongerLevel(one.intentions, other.intentions)
-      : (one.intentions ?? other.intentions);
-  return { ...one, level, ...(intentions === undefined ? {} : { intentions }) };
+  constructor(parts: readonly WordRules[], isIntention: boolean) {
+    this.#parts = parts;
+    this.#isIntention = isIntention;
+  }
+
+  get isEmpty(): boolean {
+    return this.#parts.length === 0;
+  }
+
+  levelOf(name: string): AccessLevel | undefined {
+    return this.#joinedLevel('exact', name) ?? this.#coveringLevel(name);
+  }
+
+  *namesAllowing(access: Access): Generator<string> {
+    for (const form of FORMS) {
+      for (const part of this.#parts) {
+        for (const [name, rule] of part[form]) {
+          if (this.#ruleAllows(rule, access) && !this.#refuses(form, name, access)) yield name;
+        }
+      }
+    }
+  }
+
+  /**
+   * Returns true if any rule allows the access, for whatever name. Otherwise returns false if there
+   * is a rule for the empty prefix, and undefined (no rule decides) if there is none.
+   */
+  decideAny(access: Access): boolean | undefined {
+    if (this.namesAllowing(access).next().done !== true) return true;
+    return this.#joinedLevel('prefixes', '') === undefined ? undefined : false;
+  }
+
+  /**
+   * Whether the access is allowed on every name that begins with `prefix`: the rule that covers the
+   * prefix must allow it, and no rule below the prefix may refuse it. Returns undefined if no rule
+   * refuses it and none covers the prefix; the default policy then decides.
+   */
+  decideTree(prefix: string, access: Access): boolean | undefined {
+    for (const part of this.#parts) {
+      const names = this.#namesRefusing(part, access);
+      for (let at = firstFrom(names, prefix); at < names.length; at += 1) {
+        const name = names[at] as string;
+        if (!name.startsWith(prefix)) break;
+        if (FORMS.some((form) => this.#refuses(form, name, access))) return false;
+      }
+    }
+    const covering = this.#coveringLevel(prefix);
+    return covering === undefined ? undefined : allows(covering, access);
+  }
+
+  unwritableSpellingOf(name: string): string | undefined {
+    const folded = foldCase(name);
+    if (folded === name && this.#parts.every((part) => part.spellings === undefined)) {
+      return undefined;
+    }
+    const lengths = [...new Set(this.#parts.flatMap((part) => part.lengths))]
+      .filter((length) => length <= name.length)
+      .sort((left, right) => right - left);
+    return [
+      ...this.#unwritable('exact', folded),
+      ...lengths.flatMap((length) => this.#unwritable('prefixes', folded.slice(0, length))),
+    ]
+      .map((start) => start + name.slice(start.length))
+      .find((spelling) => spelling !== name && this.levelOf(spelling) !== 'write');
+  }
+
+  /** The spellings of a name whose rules allow no write. */
+  #unwritable(form: Form, folded: string): readonly string[] {
+    return this.#parts
+      .flatMap(
+        (part) => part.spellings?.[form].get(folded) ?? (part[form].has(folded) ? folded : []),
+      )
+      .filter((name) => this.#refuses(form, name, 'write'));
+  }
+
+  #coveringLevel(name: string): AccessLevel | undefined {
+    let longest = -1;
+    for (const { prefixes, lengths } of this.#parts) {
+      for (const length of lengths) {
+        if (length <= longest) break;
+        if (length <= name.length && prefixes.has(name.slice(0, length))) longest = length;
+      }
+    }
+    return longest < 0 ? undefined : this.#joinedLevel('prefixes', name.slice(0, longest));
+  }
+
+  /** The level of all rules with one name. Their rights on intentions are joined separately. */
+  #joinedLevel(form: Form, name: string): AccessLevel | undefined {
+    let level: AccessLevel | undefined;
+    let intentions: AccessLevel | undefined;
+    for (const part of this.#parts) {
+      const rule = (form === 'exact' ? part.exact : part.prefixes).get(name);
+      if (rule === undefined) continue;
+      level = level === undefined ? rule.level : strongerLevel(level, rule.level);
+      intentions = strongerIntentions(intentions, rule.intentions);
+    }
+    return level !== undefined && this.#isIntention ? intentionLevel(level, intentions) : level;
+  }
+
+  #refuses(form: Form, name: string, access: Access): boolean {
+    const level = this.#joinedLevel(form, name);
+    return level !== undefined && !allows(level, access);
+  }
+
+  #ruleAllows({ level, intentions }: AclRule, access: Access): boolean {
+    return allows(this.#isIntention ? intentionLevel(level, intentions) : level, access);
+  }
+
+  #namesRefusing(part: WordRules, access: Access): readonly string[] {
+    const kind = this.#isIntention ? `${access} intentions` : access;
+    part.refusing ??= {};
+    part.refusing[kind] ??= [...part.exact, ...part.prefixes]
+      .flatMap(([name, rule]) => (this.#ruleAllows(rule, access) ? [] : name))
+      .sort();
+    return part.refusing[kind];
+  }
 }
 
 /** A right to read or write a service includes reading its intentions, unless the rule says otherwise. */
-function intentionsOf({ level, intentions }: AclRule): AccessLevel {
+function intentionLevel(level: AccessLevel, intentions: AccessLevel | undefined): AccessLevel {
   return intentions ?? (level === 'deny' ? 'deny' : 'read');
 }
 
-function levelOf(ruled: Ruled, name: string): AccessLevel | undefined {
-  return ruled.exact.get(name) ?? coveringLevel(ruled, name);
-}
-
-function coveringLevel({ prefixes, lengths }: Ruled, name: string): AccessLevel | undefined {
-  for (const length of lengths) {
-    if (length > name.length) continue;
-    const level = prefixes.get(name.slice(0, length));
-    if (level !== undefined) return level;
+/** The position of the first name that does not sort before `from`. */
+function firstFrom(sorted: readonly string[], from: string): number {
+  let low = 0;
+  let high = sorted.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((sorted[middle] as string) < from) low = middle + 1;
+    else high = middle;
   }
-  return undefined;
-}
-
-/**
- * Returns true if any rule allows the access, for whatever name. Otherwise returns false if there
- * is a rule for the empty prefix, and undefined (no rule decides) if there is none.
- */
-function decideAny({ exact, prefixes }: Ruled, access: AclDemand['access']): boolean | undefined {
-  for (const levels of [exact.values(), prefixes.values()]) {
-    for (const level of levels) if (allows(level, access)) return true;
-  }
-  return prefixes.has('') ? false : undefined;
-}
-
-/**
- * Whether the access is allowed on every name that begins with `prefix`: the rule that covers the
- * prefix must allow it, and no rule below the prefix may refuse it. Returns undefined if no rule
- * refuses it and none covers the prefix; the default policy then decides.
- */
-function decideTree(
-  ruled: Ruled,
-  prefix: string,
-  access: AclDemand['access'],
-): boolean | undefined {
-  for (const rules of [ruled.exact, ruled.prefixes]) {
-    for (const [name, level] of rules) {
-      if (name.startsWith(prefix) && !allows(level, access)) return false;
-    }
-  }
-  const covering = coveringLevel(ruled, prefix);
-  return covering === undefined ? undefined : allows(covering, access);
+  return low;
 }

@@ -38,6 +38,14 @@ export function strongerLevel(left: AccessLevel, right: AccessLevel): AccessLeve
   return strictest.indexOf(left) < strictest.indexOf(right) ? left : right;
 }
 
+/** Like {@link strongerLevel} for the access to intentions, which a rule may leave out. */
+export function strongerIntentions(
+  left: AccessLevel | undefined,
+  right: AccessLevel | undefined,
+): AccessLevel | undefined {
+  return left !== undefined && right !== undefined ? strongerLevel(left, right) : (left ?? right);
+}
+
 /** Whether a level includes an access. */
 export function allows(level: AccessLevel, access: 'read' | 'list' | 'write'): boolean {
   switch (level) {
