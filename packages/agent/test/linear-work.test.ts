@@ -169,6 +169,21 @@ test.each(['id', 'destination'])('the work is linear when each intention is read
   expect(visits).toBeLessThan(VISITS_MAX);
 });
 
+test('the work is linear when the intentions of each source are matched', () => {
+  const log = new StateLog();
+  for (const Name of [...ids, '*']) {
+    setEntry(log, 'service-intentions', `to-${Name}`, { Sources: [{ Name, Action: 'deny' }] });
+  }
+  const visits = countVisitedRows(() => {
+    for (const id of ids) {
+      const query = { by: 'source', names: [id.toUpperCase()] };
+      const { value } = intentionMatch.read(log.state, query, ignoredWatches);
+      expect(allOf(value).map(({ source }) => source)).toEqual([id, '*']);
+    }
+  });
+  expect(visits).toBeLessThan(VISITS_MAX);
+});
+
 test('the list of intentions is sorted in steps, and in the order of a single sort', () => {
   const log = new StateLog();
   const names = ['web', 'Web', 'web-1', 'we', '*', 'köln', '\u{1f600}', '\uffee', 'Z'];

@@ -10,12 +10,19 @@ interface Entry {
 }
 
 /** The ids of the intentions in an entry. Only those of the older, id-based API have one. */
-export function intentionIdsOf({ kind, content }: Entry): readonly string[] {
+export function intentionIdsOf(entry: Entry): readonly string[] {
+  return textsOfSources(entry, 'LegacyID').filter((id) => id !== '');
+}
+
+/** The names of the sources of the intentions in an entry. */
+export function intentionSourcesOf(entry: Entry): readonly string[] {
+  return textsOfSources(entry, 'Name');
+}
+
+function textsOfSources({ kind, content }: Entry, field: string): readonly string[] {
   const { Sources } = content;
   if (kind !== 'service-intentions' || !Array.isArray(Sources)) return [];
-  return Sources.map((source) => source?.LegacyID).filter(
-    (id) => typeof id === 'string' && id !== '',
-  );
+  return Sources.map((source) => source?.[field]).filter((value) => typeof value === 'string');
 }
 
 /** The services whose subsets a resolver or splitter may use. */

@@ -10,7 +10,7 @@ import { type Codec, codecOf } from '../../../store/codec.js';
 import type { Indexed } from '../../../store/indexed.js';
 import { count, type Fields, messageCodec, nested, text } from '../../../store/message.js';
 import { defineTable, type Table } from '../../../store/table.js';
-import { intentionIdsOf, subsetOwnersOf } from './entry-references.js';
+import { intentionIdsOf, intentionSourcesOf, subsetOwnersOf } from './entry-references.js';
 
 /** A JSON object. */
 export type JsonObject = Readonly<Record<string, unknown>>;
@@ -56,8 +56,13 @@ export function entryKey(kind: string, ...name: readonly [string?]): ByteString 
   return `${ENTRY_PREFIX}${tableKey(kind, ...name.map((one) => one ?? ''))}`;
 }
 
-/** Entries by kind and name, by the ids of their intentions, and by the services whose subsets they use. */
-export const configTable: Table<ConfigEntry, 'intentionId' | 'subsetOwner'> = defineTable({
+type FurtherKey = 'intentionId' | 'intentionSource' | 'subsetOwner';
+
+/**
+ * Entries by kind and name, by the ids and the sources of their intentions, and by the services whose
+ * subsets they use.
+ */
+export const configTable: Table<ConfigEntry, FurtherKey> = defineTable({
   name: 'configEntries',
   number: 53,
   record: messageCodec<ConfigEntry>({
@@ -68,6 +73,7 @@ export const configTable: Table<ConfigEntry, 'intentionId' | 'subsetOwner'> = de
   key: ({ kind, name }) => entryKey(kind, name),
   keys: {
     intentionId: (entry) => intentionIdsOf(entry).map((id) => tableKey(id, entry.name)),
+    intentionSource: (entry) => intentionSourcesOf(entry).map((name) => tableKey(name, entry.name)),
     subsetOwner: (entry) =>
       subsetOwnersOf(entry).map((owner) => tableKey(owner, entry.kind, entry.name)),
   },

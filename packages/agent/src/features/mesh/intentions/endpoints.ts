@@ -9,7 +9,7 @@ import { foldCase, tableKey } from '../../../store/byte-string.js';
 import type { Codec } from '../../../store/codec.js';
 import { commandFailure } from '../../../store/command-failure.js';
 import { entryCodec } from '../../../store/command-set.js';
-import type { Filtered } from '../../../store/filtered.js';
+import { type Filtered, filteredOut } from '../../../store/filtered.js';
 import {
   count,
   demand,
@@ -35,7 +35,12 @@ import { putEntry } from '../config-entries/commands.js';
 import { entryDemands } from '../config-entries/endpoints.js';
 import { intentionFields } from '../config-entries/intention-fields.js';
 import { intentionDemand } from '../config-entries/kinds.js';
-import { configTable, entryKey, jsonObjectCodec } from '../config-entries/table.js';
+import {
+  type ConfigEntry,
+  configTable,
+  entryKey,
+  jsonObjectCodec,
+} from '../config-entries/table.js';
 import {
   applyIntention,
   definitionOf,
@@ -102,14 +107,38 @@ export const EVERY_INTENTION: MatchRequest = { by: '', names: [] };
 
 const matchCodec: Codec<MatchRequest> = messageCodec({ by: text(1), names: texts(2) });
 
-function allIntentions(
-  state: State,
-  watch: WatchSet,
-  intentionsIn: typeof intentionsOf,
-  isWanted: (intention: Intention) => boolean = () => true,
-): QueryAnswer<Filtered<Intention>> {
+function allIntentions(state: State, watch: WatchSet): QueryAnswer<Filtered<Intention>> {
   const { index, value } = listValues(state, configTable, watch, entryKey(INTENTIONS_KIND));
-  return { index, value: inOrderOfEntries(value, intentionsIn, isWanted) };
+  return { index, value: inOrderOfEntries(value, intentionsOf, () => true) };
+}
+
+/** The intentions that apply to some sources. It reads and watches only the entries that name one, or `*`. */
+function intentionsFrom(
+  state: State,
+  names: readonly string[],
+  watch: WatchSet,
+): QueryAnswer<Filtered<Intention>> {
+  const sources = new Set([...names, WILDCARD].map(foldCase));
+  const bySource = treeOf(state, configTable, 'intentionSource');
+  const ranges = Array.from(sources, (name) => bySource.entriesWatched(tableKey(name), watch));
+  const value = inOrderOfEntries(
+    distinctEntries(ranges),
+    (entry) => actingIntentionsOf(entry, (source) => sources.has(foldCase(source))),
+    (one) => names.some((name) => concerns(one, 'source', name)),
+  );
+  return { index: tablesIndex(state, configTable), value };
+}
+
+function* distinctEntries(
+  ranges: readonly Iterable<{ readonly value: ConfigEntry }>[],
+): Generator<ConfigEntry | typeof filteredOut> {
+  const seen = new Set<string>();
+  for (const range of ranges) {
+    for (const { value } of range) {
+      yield seen.has(value.name) ? filteredOut : value;
+      seen.add(value.name);
+    }
+  }
 }
 
 function intentionsWithIds(
@@ -167,7 +196,7 @@ export const intentionList: ReadEndpoint<
   read(state, { by, names }, watch) {
     if (by === 'id') return intentionsWithIds(state, names, watch);
     if (by === 'destination') return intentionsTo(state, names, watch, intentionsOf);
-    return allIntentions(state, watch, intentionsOf);
+    return allIntentions(state, watch);
   },
 };
 
@@ -193,10 +222,7 @@ export const intentionMatch: ReadEndpoint<
   request: matchCodec,
   response: intentionsCodec,
   read(state, { by, names }, watch) {
-    if (by !== 'source') return intentionsTo(state, names, watch);
-    return allIntentions(state, watch, actingIntentionsOf, (one) =>
-      names.some((name) => concerns(one, by, name)),
-    );
+    return (by === 'source' ? intentionsFrom : intentionsTo)(state, names, watch);
   },
 };
 

@@ -32,22 +32,23 @@ export interface Intention extends PlainPart<typeof intentionFields> {
 /**
  * The intentions in a config entry. Leaves out invalid sources, and sources in another namespace,
  * partition, peer or sameness group.
+ *
+ * @param isWanted selects sources by their names.
  */
-export function intentionsOf({
-  name: destination,
-  content,
-  createIndex,
-  modifyIndex,
-}: ConfigEntry): readonly Intention[] {
+export function intentionsOf(
+  { name: destination, content, createIndex, modifyIndex }: ConfigEntry,
+  isWanted: (source: string) => boolean = () => true,
+): readonly Intention[] {
   const sources = content['Sources'];
   if (!Array.isArray(sources)) return [];
   return sources.flatMap((given: unknown) => {
     const source = objectOf(given);
-    if (typeof source['Name'] !== 'string' || isForeignSource(source)) return [];
+    const name = source['Name'];
+    if (typeof name !== 'string' || !isWanted(name) || isForeignSource(source)) return [];
     const permissions = source['Permissions'];
     return [
       {
-        source: source['Name'],
+        source: name,
         destination,
         action: textOf(source['Action']),
         permissions: Array.isArray(permissions) ? permissions : [],
@@ -66,8 +67,11 @@ export function intentionsOf({
 export const JWT_REFUSAL = 'The intentions of this service demand a JWT, which cannot be verified';
 
 /** The intentions of an entry as they act. Nothing verifies a JWT, so an entry with one denies. */
-export function actingIntentionsOf(entry: ConfigEntry): readonly Intention[] {
-  const stored = intentionsOf(entry);
+export function actingIntentionsOf(
+  entry: ConfigEntry,
+  isWanted?: (source: string) => boolean,
+): readonly Intention[] {
+  const stored = intentionsOf(entry, isWanted);
   if (!demandsJwt(entry.content)) return stored;
   return stored.map((one) =>
     one.action === 'deny'
