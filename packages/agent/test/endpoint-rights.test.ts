@@ -367,6 +367,7 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   // The handler applies the caller's rights to each instance; `http/route-rights.test.ts` tries that.
   'Ui.Service': anybody,
   'Ui.Services': less('service:read')(),
+  'Ui.SummedServices': instances(),
 };
 
 let closed: ClosedDatacenter;

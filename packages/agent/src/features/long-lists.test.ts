@@ -129,6 +129,7 @@ test.each([
   // The node with many services is split into three parts, so it counts three times.
   ['Internal.NodeDump', near, NODE_COUNT + 3],
   ['Ui.Services', {}, 2],
+  ['Ui.SummedServices', {}, 2],
   ['Coordinate.ListNodes', {}, NODE_COUNT],
 ])('%s %j looks at few entries in a turn of the event loop', (name, request, count) => {
   const { found, entriesMax } = goThrough(name, request);

@@ -56,6 +56,7 @@ const questions: readonly (readonly [name: string, request: unknown])[] = [
   ['Health.ChecksInState', { ...inProduction, name: 'passing' }],
   ['Health.ChecksInState', { ...everywhere, name: 'bogus' }],
   ['Internal.NodeDump', everywhere],
+  ['Ui.SummedServices', {}],
   ['Catalog.AddressOwner', { name: '10.0.0.1' }],
   ['Catalog.AddressOwner', { name: 'no address' }],
   ['PreparedQuery.List', everywhere],

@@ -69,6 +69,7 @@ export async function listServices(context: RouteContext, request: ApiRequest): 
   });
 }
 
-function isUnsupported(error: unknown): boolean {
+/** Whether a read has failed because an agent on its way cannot serve it. */
+export function isUnsupported(error: unknown): boolean {
   return error instanceof HttpError && error.headers[ERROR_HEADER] === 'UNSUPPORTED';
 }

@@ -6,6 +6,7 @@ import { consistencyOf } from '../../../kit/http/read-options.js';
 import { inTurns, slicesOf } from '../../../kit/http/sliced-list.js';
 import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import type { ReadEndpoint } from '../../../request/endpoint.js';
+import { foldCase } from '../../../store/byte-string.js';
 import { catalogNodeServices, internalNodeDump } from '../../data/catalog/endpoints.js';
 import { nodeInfoSchema, serviceHealthSchema } from '../../data/catalog/filter-schemas.js';
 import { filterOf, type ListFilter } from '../../data/catalog/list-query.js';
@@ -13,6 +14,7 @@ import type { CatalogNode, HealthCheck, NodeService } from '../../data/catalog/m
 import { checkView, nodeView, serviceHealthView } from '../../data/catalog/node-views.js';
 import type { NodeDump } from '../../data/catalog/nodes.js';
 import { nodeServiceView } from '../../data/catalog/service-view.js';
+import { isUnsupported } from '../../data/catalog/services-routes.js';
 import { healthNodeChecks } from '../../data/health/endpoints.js';
 import type { RouteContext } from '../../route-context.js';
 import type { ExplainContext } from '../explain/agent/inquiry.js';
@@ -20,14 +22,22 @@ import { type ServiceJudge, serviceJudge } from './agent/judge-services.js';
 import { judgeCounted } from './counted-services.js';
 import { uiServices } from './endpoints.js';
 import { uiNode } from './nodes.js';
-import { instancesOn, ServiceSummaries } from './service-summaries.js';
+import {
+  addDumps,
+  instancesOn,
+  ServiceSummaries,
+  type SummedService,
+  summaryView,
+  type WholeNode,
+} from './service-summaries.js';
+import { uiSummedServices } from './summed-services.js';
 import { countedServiceView } from './views.js';
 
 const ALL_NODES = { nodeMeta: {}, near: '' };
 const AS_REGISTERED = { isTranslated: false };
 
 /**
- * The routes of Consul's web interface that other consoles read, too. The two lists fetch the whole
+ * The routes of Consul's web interface that other consoles read, too. The two lists grow with the
  * catalog, so our own pages use the short lists instead.
  */
 export function consoleRoutes(context: ExplainContext): readonly TypedRoute[] {
@@ -57,9 +67,13 @@ function listServices(
   const filter = filterOf(request, serviceHealthSchema);
   const datacenter = request.datacenter || context.config.datacenter;
   const summaries = new ServiceSummaries();
+  const summed = new Map<string, SummedService>();
   let judge: ServiceJudge = judgeCounted;
   const viewsOf = (counted: api.UiService): readonly api.UiSummarizedService[] => {
-    const view = Object.assign(counted, summaries.viewOf(counted.Name, datacenter));
+    const view = Object.assign(
+      counted,
+      summaryView(summed.get(foldCase(counted.Name)), datacenter),
+    );
     if (!filter.isActive) return [view];
     const matches = summaries.instanceCountsOf(counted.Name);
     return matches.InstanceCount === 0 ? [] : [Object.assign(view, matches)];
@@ -68,18 +82,45 @@ function listServices(
     endpoint: uiServices,
     query: {},
     async prepare() {
-      const nodes: WholeNode[] = [];
-      for await (const dumps of partsOf(context, request, internalNodeDump, ALL_NODES)) {
-        addDumps(nodes, dumps);
-      }
-      const instances = matching(context, request, instancesOn(nodes), filter, (instance) =>
-        serviceHealthView(instance, AS_REGISTERED),
-      );
-      for await (const some of instances) for (const instance of some) summaries.add(instance);
+      const ofServer = filter.isActive ? [] : await sumsOfServer(context, request);
+      if (ofServer.length === 0) await addInstances(context, request, filter, summaries);
+      for (const one of [...ofServer, ...summaries.services()]) summed.set(one.key, one);
       judge = await serviceJudge(context, request.options);
     },
     answer: (services) => json(services.flatMap((one) => viewsOf(countedServiceView(judge(one))))),
   });
+}
+
+/** Empty if the caller may see only a part of the catalog, or an agent on the way has an older release. */
+async function sumsOfServer(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<readonly SummedService[]> {
+  const found: SummedService[] = [];
+  try {
+    for await (const some of partsOf(context, request, uiSummedServices, {})) found.push(...some);
+  } catch (error) {
+    if (isUnsupported(error)) return [];
+    throw error;
+  }
+  return found;
+}
+
+/** Fetches the whole catalog, and adds the instances that pass the filter. */
+async function addInstances(
+  context: RouteContext,
+  request: ApiRequest,
+  filter: ListFilter,
+  summaries: ServiceSummaries,
+): Promise<void> {
+  const nodes: WholeNode[] = [];
+  for await (const dumps of partsOf(context, request, internalNodeDump, ALL_NODES)) {
+    addDumps(nodes, dumps);
+  }
+  const instances = matching(context, request, instancesOn(nodes), filter, (instance) =>
+    serviceHealthView(instance, AS_REGISTERED),
+  );
+  for await (const some of instances) for (const instance of some) summaries.add(instance);
 }
 
 function listNodes(
@@ -143,24 +184,6 @@ function nodeInfoView({ node, services, checks }: NodeDump): api.UiNodeInfo {
     Services: services.map((service) => nodeServiceView(service, AS_REGISTERED)),
     Checks: checks.map(checkView),
   };
-}
-
-interface WholeNode extends NodeDump {
-  readonly services: NodeService[];
-  readonly checks: HealthCheck[];
-}
-
-/** A node with very many records arrives as several dumps in a row, which this joins. */
-function addDumps(nodes: WholeNode[], dumps: readonly NodeDump[]): void {
-  for (const { node, services, checks } of dumps) {
-    const last = nodes.at(-1);
-    if (last?.node.node === node.node) {
-      last.services.push(...services);
-      last.checks.push(...checks);
-    } else {
-      nodes.push({ node, services: [...services], checks: [...checks] });
-    }
-  }
 }
 
 /** Reads a list in parts, with the consistency of the request but without its wait. */

@@ -13,11 +13,13 @@ import { uiOpinions } from './opinions.js';
 import { pageRoutes } from './page-routes.js';
 import { uiServer } from './server/ui-server.js';
 import { uiService } from './service-detail.js';
+import { uiSummedServices } from './summed-services.js';
 
 /** The web interface: its pages, and the compact API responses that they use. */
 export const ui: Feature<AgentRouteContext> = defineFeature<AgentRouteContext>({
   endpoints: [
     uiServices,
+    uiSummedServices,
     uiService,
     uiInstances,
     uiInstanceSearch,

@@ -44,7 +44,7 @@ const CLOSED: Record<string, string> = {
   Status: 'Condition FarServers Leader Membership Opinion Peers ReadIndex Ready Summary',
   Summary: 'Instances Places Services',
   Txn: 'Apply Read',
-  Ui: 'Causes Changes InstanceSearch Instances Keys Node Nodes Opinions Service Services',
+  Ui: 'Causes Changes InstanceSearch Instances Keys Node Nodes Opinions Service Services SummedServices',
 };
 
 test('every endpoint has been judged as open or closed to tenants', () => {
