@@ -67,6 +67,7 @@ const TESTS = [
   ['ipv6', 1, 'two members with the default address, on machines that have only IPv6'],
   ['large-values', 3, 'how soon a leader is replaced when values are large'],
   ['long-life', 2, 'a service outlives ten tokens, restarts of its agent and a hanging peer'],
+  ['many-tokens', 2, '40,000 tokens with one large policy read from agents with small heaps'],
   ['mixed-hub', 3, 'a hub of the last release with new spokes, and the reverse'],
   ['mixed-federation', 2, 'global writes in a federation of this checkout and the last release'],
   ['mixed-lists', 1, 'agents of this checkout and of release 0.3 give equal lists under writes'],

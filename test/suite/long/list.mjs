@@ -117,6 +117,7 @@ const REAL_TIME = [
   'npm run e2e -- churn',
   'npm run e2e -- demo',
   'npm run e2e -- full-heap',
+  'npm run e2e -- many-tokens',
   'npm run e2e -- full-store',
   'npm run e2e -- generated-clients',
   'npm run e2e -- long-life',
