@@ -5,6 +5,7 @@ import { withRecovery } from '../control/agent-recovery.js';
 import { awaitingSetup, awaitSetup } from '../control/await-access-setup.js';
 import { RemoteAuthorizer } from '../control/remote-authorizer.js';
 import { aclAuthorizer, isAwaitingTokens } from '../features/access/acl/authorizer.js';
+import { knownRules } from '../features/access/acl/caller-rules.js';
 import { rightsTtlMs } from '../features/access/acl/known-tokens.js';
 import { tokenArrivals } from '../features/access/acl/server/token-arrivals.js';
 import { changeFollower } from '../features/access/acl/server/token-changes/change-follower.js';
@@ -58,11 +59,12 @@ function remoteAuthorizer(
  * Creates a server's authorizer, which decides what callers may do based on the replicated state.
  */
 export function serverAuthorizer(
-  { config, clock, metrics }: AgentContext,
+  { config, clock, metrics, heapLimitBytes = 0 }: AgentContext,
   server: Server,
 ): Authorizer {
   const { acl, datacenter } = config;
   if (acl.isEnabled !== true) return openAuthorizer;
+  knownRules.growTo(heapLimitBytes);
   const primary = config.settings.primaryDatacenter?.toLowerCase() || datacenter;
   const blocker = (): string | undefined => server.use(federationServer).federation.blocker;
   const isUnderWay = (): boolean =>

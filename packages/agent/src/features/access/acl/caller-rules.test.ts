@@ -114,3 +114,15 @@ test('idle tokens keep replaced policies in memory only up to the bound', async 
   expect(await isCollected(replaced)).toBe(true);
   expect(known.get(idle, 'dc1')).toBeUndefined();
 });
+
+test.each([
+  [256, false],
+  [4096, true],
+])('with a heap of %i MiB, the first of 45,000 tokens is remembered: %s', (mebibytes, isKnown) => {
+  const known = new KnownRules();
+  known.growTo(mebibytes * 1024 * 1024);
+  const [first, other] = [tokenOf('first'), tokenOf('other')];
+  const entry = { policies: undefined, roles: undefined, rules: undefined };
+  for (let at = 0; at < 45_000; at += 1) known.set(at === 0 ? first : other, 'dc1', entry);
+  expect(known.get(first, 'dc1') !== undefined).toBe(isKnown);
+});

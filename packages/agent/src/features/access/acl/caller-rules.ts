@@ -9,15 +9,10 @@ import { RuleSet } from './rules/rule-set.js';
 import { findTemplate, nodeIdentityRules, serviceIdentityRules } from './rules/templates.js';
 import { policyTable, roleTable } from './table.js';
 
-/**
- * Enough for 2,500 tokens in use that have an identity each, or 15,000 that share theirs. With more, a
- * server with a heap of 256 MiB would refuse writes. A forgotten token compiles only its identities again.
- */
-const KNOWN_BYTES_MAX = 16 * 1024 * 1024;
-
 /** The compiled rules of each policy. A changed policy is a new object, so entries never go stale. */
 const compiledPolicies = new WeakMap<AclPolicy, CompiledRules | undefined>();
-const knownRules = new KnownRules(KNOWN_BYTES_MAX);
+/** All agents of a process share it, as they share the heap. */
+export const knownRules: KnownRules = new KnownRules();
 const stamps = new WeakMap<object, object>();
 
 /** Identifies a version of a tree without keeping it in memory, as each idle token otherwise would. */

@@ -2,6 +2,14 @@ import type { AclToken } from './model.js';
 import type { CompiledRules } from './rules/compiled-rules.js';
 import type { RuleSet } from './rules/rule-set.js';
 
+/**
+ * The least bound is enough for 2,500 tokens in use that have an identity each, or 15,000 that share
+ * theirs. A forgotten token compiles only its identities again.
+ */
+const BYTES_MIN = 16 * 1024 * 1024;
+const BYTES_MAX = 256 * 1024 * 1024;
+/** With a larger share, reads could make a server with a small heap refuse new data. */
+const HEAP_SHARE = 1 / 16;
 /** Estimates of the memory of an entry, and of its reference to a part. */
 const ENTRY_BYTES = 400;
 const REFERENCE_BYTES = 16;
@@ -21,7 +29,7 @@ type Generation = Map<string, WeakMap<AclToken, KnownEntry>>;
  * each compiled policy once, since the entry of an idle token keeps a replaced policy in memory.
  */
 export class KnownRules {
-  readonly #halfBytes: number;
+  #halfBytes: number;
   #newer: Generation = new Map();
   /** The entries that are forgotten next, unless they are used again. */
   #older: Generation = new Map();
@@ -29,8 +37,14 @@ export class KnownRules {
   /** The parts that `#newerBytes` includes. */
   #counted = new WeakSet<CompiledRules>();
 
-  constructor(bytesMax: number) {
+  constructor(bytesMax: number = BYTES_MIN) {
     this.#halfBytes = bytesMax / 2;
+  }
+
+  /** Raises the bound to the share of a large heap. */
+  growTo(heapLimitBytes: number): void {
+    const bytes = Math.min(BYTES_MAX, heapLimitBytes * HEAP_SHARE);
+    this.#halfBytes = Math.max(this.#halfBytes, bytes / 2);
   }
 
   get(token: AclToken, datacenter: string): KnownEntry | undefined {

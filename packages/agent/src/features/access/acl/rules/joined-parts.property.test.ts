@@ -108,19 +108,22 @@ describe('a set that refers to compiled policies', () => {
     },
   );
 
-  test.prop([cases], { numRuns: 10 })('has another description if one rule differs', ({ policies }) => {
-    const rule: AclRule = { word: 'service', name: 'db', isPrefix: false, level: 'read' };
-    const variants: readonly AclRule[] = [
-      rule,
-      { ...rule, word: 'node' },
-      { ...rule, name: 'DB' },
-      { ...rule, isPrefix: true },
-      { ...rule, level: 'deny' },
-      { ...rule, intentions: 'deny' },
-    ];
-    const descriptions = [...variants, rule].map((one) =>
-      RuleSet.of([...policies, [one]].map(compile)).describe(),
-    );
-    expect(new Set(descriptions).size).toBe(variants.length);
-  });
+  test.prop([cases], { numRuns: 10 })(
+    'has another description if one rule differs',
+    ({ policies }) => {
+      const rule: AclRule = { word: 'service', name: 'db', isPrefix: false, level: 'read' };
+      const variants: readonly AclRule[] = [
+        rule,
+        { ...rule, word: 'node' },
+        { ...rule, name: 'DB' },
+        { ...rule, isPrefix: true },
+        { ...rule, level: 'deny' },
+        { ...rule, intentions: 'deny' },
+      ];
+      const descriptions = [...variants, rule].map((one) =>
+        RuleSet.of([...policies, [one]].map(compile)).describe(),
+      );
+      expect(new Set(descriptions).size).toBe(variants.length);
+    },
+  );
 });

@@ -154,20 +154,18 @@ class ResourceRules {
       .filter((length) => length <= name.length)
       .sort((left, right) => right - left);
     return [
-      ...this.#unwritable('exact', folded),
-      ...lengths.flatMap((length) => this.#unwritable('prefixes', folded.slice(0, length))),
+      ...this.#spellings('exact', folded),
+      ...lengths.flatMap((length) => this.#spellings('prefixes', folded.slice(0, length))),
     ]
       .map((start) => start + name.slice(start.length))
       .find((spelling) => spelling !== name && this.levelOf(spelling) !== 'write');
   }
 
-  /** The spellings of a name whose rules allow no write. */
-  #unwritable(form: Form, folded: string): readonly string[] {
-    return this.#parts
-      .flatMap(
-        (part) => part.spellings?.[form].get(folded) ?? (part[form].has(folded) ? folded : []),
-      )
-      .filter((name) => this.#refuses(form, name, 'write'));
+  /** The names in the rules that have this lower-case form. */
+  #spellings(form: Form, folded: string): readonly string[] {
+    return this.#parts.flatMap(
+      (part) => part.spellings?.[form].get(folded) ?? (part[form].has(folded) ? folded : []),
+    );
   }
 
   #coveringLevel(name: string): AccessLevel | undefined {
