@@ -34,8 +34,8 @@ export function ownMachine(env: ProxyEnvironment): StreamingMachine {
     ended.throwIfAborted();
     const request = new AbortController();
     const abort = (): void => request.abort(ended.reason);
-    const late = new Error(`no answer within ${limitMs / 1000} s`);
-    const timer = setTimeout(() => request.abort(late), limitMs);
+    const late = (): Error => new Error(`no answer within ${limitMs / 1000} s`);
+    const timer = setTimeout(() => request.abort(late()), limitMs);
     ended.addEventListener('abort', abort);
     let response: IncomingMessage | undefined;
     try {

@@ -102,6 +102,8 @@ export interface LocalServicesRuntime extends LocalServices {
   tokensChanged(): void;
   /** Resolves once the catalogue has the changes made so far, or after a moment if it cannot be reached. */
   synced(): Promise<void>;
+  /** Whether no change of this check waits to be sent to the catalogue. */
+  isCheckSynced(id: string): boolean;
   /**
    * Returns the token with which a service was registered. An empty text means the default token,
    * and undefined means that the service does not exist.

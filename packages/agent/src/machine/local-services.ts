@@ -12,13 +12,10 @@ import { isRunning } from '../features/data/catalog/local-services.js';
 import type { ServiceDefinition } from '../features/data/catalog/model.js';
 import { unknownCheck, unknownService } from '../features/operations/agent/local-rights.js';
 import { headOf } from '../outgoing/program-output.js';
-import { openAuthorizer } from '../request/authorizer.js';
 import { RequestError } from '../request/request-error.js';
 import { AntiEntropy } from './anti-entropy.js';
-import { CheckSupervisor } from './check-supervisor.js';
-import type { AliasSource } from './checks/alias-check.js';
-import { createCheckTrust } from './checks/check-trust.js';
-import { createRunner } from './checks/create-runner.js';
+import type { ReportedCheck } from './check-files.js';
+import { createSupervisor } from './create-supervisor.js';
 import { type ConfiguredDefinitions, localNode, type ReloadedDefinitions } from './definitions.js';
 import {
   checksWaitingFor,
@@ -70,7 +67,8 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
     this.#options = options;
     this.#configured = config;
     this.#maker = new RecordMaker(config);
-    this.#store = dataDirectory === undefined ? forgetfulStore : createDiskStore(dataDirectory);
+    this.#store =
+      dataDirectory === undefined ? forgetfulStore : createDiskStore(dataDirectory, rng);
     const outputIntervalMs = config.checkUpdateIntervalMs;
     const timing = createSyncTiming({ rng, clusterSize, outputIntervalMs });
     this.#state = new LocalState({
@@ -80,7 +78,10 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
     });
     this.#registry = new LocalRegistry({
       state: this.#state,
-      supervisor: this.#createSupervisor(),
+      supervisor: createSupervisor(options, this.#state, {
+        onChange: (listener) => this.#registry.onChange(listener),
+        report: (id, result) => this.#registry.report(id, result),
+      }),
       clock,
       logger,
       conditions: options.conditions,
@@ -134,7 +135,7 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
     this.#registry.stop();
     await this.#antiEntropy.stop();
     await this.#store.retry();
-    await this.#store.settled();
+    await this.#store.close();
   }
 
   stopSyncing(): void {
@@ -163,6 +164,10 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
 
   synced(): Promise<void> {
     return this.#antiEntropy.synced();
+  }
+
+  isCheckSynced(id: string): boolean {
+    return this.#state.isCompared && !this.#state.outOfSync.checks.has(id);
   }
 
   tokenOf(serviceId: string): string | undefined {
@@ -254,12 +259,13 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
     // Clients answer this error by registering again, which is the cure.
     if (!isRunning(check)) throw unknownCheck(id);
     if (!isStatus(status)) throw new RequestError('INVALID', `Invalid check status: '${status}'`);
-    if (this.#registry.renewTtl(id) === undefined) {
+    const ttlMs = this.#registry.renewTtl(id);
+    if (ttlMs === undefined) {
       throw new RequestError('INVALID', `CheckID "${id}" does not have associated TTL`);
     }
     const bytesMax = registration.outputBytesMax ?? config.checkOutputBytesMax;
     this.#registry.report(id, { status, output: headOf(output, bytesMax), isNews });
-    await this.#kept([this.#saveCheck(id)]);
+    await this.#kept([this.#store.renewCheck(this.#reported(id, ttlMs))]);
   }
 
   async #setMaintenance(
@@ -311,14 +317,21 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
     this.#options.conditions.replace('registration-unsaved', evidence ? [{ evidence }] : []);
   }
 
-  /** Saves a check that was just registered or reported. Both restart the TTL, if it has one. */
+  /** Saves a check that was just registered, which restarts its TTL, if it has one. */
   #saveCheck(id: string): Promise<void> {
+    const { registration, token, origin } = this.#demandCheck(id);
+    const { ttlMs } = registration;
+    return this.#store.saveCheck(
+      ttlMs === undefined ? { registration, token, origin } : this.#reported(id, ttlMs),
+    );
+  }
+
+  /** A TTL check whose TTL has just been restarted. */
+  #reported(id: string, ttlMs: number): ReportedCheck {
     const { registration, token, origin, check } = this.#demandCheck(id);
-    const saved = { registration, token, origin };
-    if (registration.ttlMs === undefined) return this.#store.saveCheck(saved);
-    const expiresAtWallMs = this.#options.clock.wallMs() + registration.ttlMs;
+    const expiresAtWallMs = this.#options.clock.wallMs() + ttlMs;
     const ttlState = { status: check.status, output: check.output, expiresAtWallMs };
-    return this.#store.saveCheck({ ...saved, ttlState });
+    return { registration, token, origin, ttlState };
   }
 
   /** The store repeats a failed write. The checks of the configuration need no file. */
@@ -336,36 +349,6 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
     const record = this.#state.checks.get(id);
     if (record === undefined) throw unknownCheck(id);
     return record;
-  }
-
-  #createSupervisor(): CheckSupervisor {
-    const { config, clock, rng, requester, logger } = this.#options;
-    const state = this.#state;
-    const trust = createCheckTrust({ config, clock, logger });
-    const source: AliasSource = {
-      serviceNameOf: (id) => state.services.get(id)?.service.service,
-      checks: () => Array.from(state.checks.values(), ({ check }) => check),
-      isStatusUnknown: (id) => state.isStatusUnknown(id),
-      onChange: (listener) => this.#registry.onChange(listener),
-    };
-    return new CheckSupervisor(({ check, registration, token, origin }, dueInMs) =>
-      createRunner(registration, {
-        clock,
-        rng,
-        requester,
-        token: () => token || defaultTokenOf(config),
-        nodeName: config.nodeName,
-        source,
-        // The author of the agent's files can read every check of this machine anyway.
-        authorizer: origin === 'file' ? openAuthorizer : this.#options.authorizer,
-        trust,
-        network: this.#options.probeNetwork,
-        outputBytesMax: registration.outputBytesMax ?? config.checkOutputBytesMax,
-        report: (result) => this.#registry.report(check.checkId, result),
-        lastOutput: () => state.checks.get(check.checkId)?.check.output ?? '',
-        ...(dueInMs === undefined ? {} : { dueInMs }),
-      }),
-    );
   }
 
   #armSweep(): void {

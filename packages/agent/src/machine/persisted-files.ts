@@ -25,6 +25,8 @@ export interface PersistedTtlState {
   readonly output: string;
   /** When the report expires, on the wall clock. */
   readonly expiresAtWallMs: number;
+  /** Makes each version of a file unique. It is written, and never read. */
+  readonly id?: string;
 }
 
 /** The content of a check's file. */

@@ -56,7 +56,7 @@ test('of several changes in quick succession, the last one is stored', async () 
   const writes = [1, 2, 3].map((port) => saveService(store, 'web', port));
   writes.push(store.removeService('web'), saveService(store, 'web', 4));
   await Promise.all(writes);
-  await store.settled();
+  await store.close();
   expect(await portsOf(disk)).toEqual(new Map([['web', 4]]));
 });
 

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
-import type { Disk } from '@konsul/runtime';
+import { createSystemRng, type Disk, type Rng } from '@konsul/runtime';
 import { FileWriter } from '../config/file-writer.js';
+import { CheckFiles, type ReportedCheck } from './check-files.js';
 import {
   type PersistedCheck,
   type PersistedService,
-  readPersistedCheck,
   readPersistedService,
   reasonOf,
   type Salvaged,
@@ -69,6 +69,11 @@ export interface DefinitionStore {
    */
   saveService(service: PersistedService, after?: readonly DefinitionKey[]): Promise<void>;
   saveCheck(check: PersistedCheck): Promise<void>;
+  /**
+   * Saves a heartbeat. One that only extends the saved deadline is not synced: it survives the death
+   * of the process, but a power failure may bring back an earlier deadline.
+   */
+  renewCheck(check: ReportedCheck): Promise<void>;
   /** Removes a service's file, if there is one. */
   removeService(id: string): Promise<void>;
   /** Removes a check's file, if there is one, once the changes of `after` are on disk. */
@@ -77,8 +82,11 @@ export interface DefinitionStore {
   failure(): unknown;
   /** Repeats the failed changes. Never rejects. */
   retry(): Promise<void>;
-  /** Resolves once no file is being written, even if some writes have failed. */
-  settled(): Promise<void>;
+  /**
+   * Syncs the deadlines of all heartbeats. Resolves once no file is being written, even if some
+   * writes have failed.
+   */
+  close(): Promise<void>;
 }
 
 /** A store for agents without a data directory: it stores nothing. */
@@ -91,19 +99,17 @@ export const forgetfulStore: DefinitionStore = {
   setAside: () => undefined,
   saveService: () => Promise.resolve(),
   saveCheck: () => Promise.resolve(),
+  renewCheck: () => Promise.resolve(),
   removeService: () => Promise.resolve(),
   removeCheck: () => Promise.resolve(),
-  settled: () => Promise.resolve(),
+  close: () => Promise.resolve(),
 };
 
 /** Stores each service and check in a JSON file of its own under `services/` and `checks/`. */
-export function createDiskStore({
-  path: root,
-  disk,
-}: {
-  readonly path: string;
-  readonly disk: Disk;
-}): DefinitionStore {
+export function createDiskStore(
+  { path: root, disk }: { readonly path: string; readonly disk: Disk },
+  rng: Rng = createSystemRng(),
+): DefinitionStore {
   const writer = new FileWriter(disk);
   // The unreadable files by path. A registration can still be looked up here, because its file's
   // name is derived from its id.
@@ -130,10 +136,16 @@ export function createDiskStore({
     unread.delete(path);
     return writer.replace({ path, bytes, after: after.map((other) => pathOf(...other)) });
   };
+  const checkFiles = new CheckFiles({
+    disk,
+    directory: `${root}/checks`,
+    rng,
+    writeFile: (id, bytes) => replace(['check', id], bytes),
+  });
   return {
     load: async () => ({
       services: await load('service', readPersistedService),
-      checks: await load('check', readPersistedCheck),
+      checks: await checkFiles.load((read) => load('check', read)),
     }),
     unread: {
       has: (kind, id) => unread.size > 0 && unread.has(pathOf(kind, id)),
@@ -152,13 +164,16 @@ export function createDiskStore({
     },
     saveService: (content, after) =>
       replace(['service', content.service.id], writePersisted(content), after),
-    saveCheck: (content) =>
-      replace(['check', content.registration.id ?? ''], writePersisted(content)),
+    saveCheck: (content) => checkFiles.save(content),
+    renewCheck: (content) => checkFiles.renew(content),
     removeService: (id) => replace(['service', id], undefined),
-    removeCheck: (id, after) => replace(['check', id], undefined, after),
+    removeCheck: (id, after) => checkFiles.forget(id, replace(['check', id], undefined, after)),
     failure: () => writer.failure,
     retry: () => writer.retry(),
-    settled: () => writer.settled(),
+    async close() {
+      await checkFiles.close();
+      await writer.settled();
+    },
   };
 }
 

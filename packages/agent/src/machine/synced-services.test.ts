@@ -75,6 +75,23 @@ test('a change that is already being sent is waited for', async () => {
   expect(await isThere).toBe(1);
 });
 
+test('a heartbeat that changes nothing neither calls the servers nor waits for them', async () => {
+  const local = await rig.start();
+  const services = createSyncedServices(local);
+  const report = { status: 'passing', output: 'fine' } as const;
+  await answered(services.registerCheck({ name: 'up', ttlMs: 60_000 }, ''), () => undefined);
+  await answered(services.updateTtl('up', report), () => undefined);
+  const callCount = (): number => rig.requester.reads.length + rig.requester.writes.length;
+  const before = callCount();
+  await services.updateTtl('up', report);
+  await rig.pass(1000);
+  expect(callCount()).toBe(before);
+
+  rig.requester.gate = new Promise(() => undefined);
+  await local.registerService(registrationOf({ service: 'other' }));
+  expect((await answered(services.updateTtl('up', report), () => undefined)).afterMs).toBe(0);
+});
+
 test('without a leader the caller still gets an answer, and the catalogue follows later', async () => {
   const services = createSyncedServices(await rig.start());
   rig.requester.gate = new Promise(() => undefined);

@@ -24,6 +24,10 @@ export function createSyncedServices(local: LocalServicesRuntime): LocalServices
     setNodeMaintenance: (request) => synced(local.setNodeMaintenance(request)),
     registerCheck: (check, token) => synced(local.registerCheck(check, token)),
     deregisterCheck: (id) => synced(local.deregisterCheck(id)),
-    updateTtl: (id, report) => synced(local.updateTtl(id, report)),
+    async updateTtl(id, report) {
+      await local.updateTtl(id, report);
+      // Most heartbeats change nothing, and must not wait for the changes of others.
+      if (!local.isCheckSynced(id)) await local.synced();
+    },
   };
 }

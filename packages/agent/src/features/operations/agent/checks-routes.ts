@@ -106,7 +106,7 @@ async function demandCheck(
   const check = local.services.checks().get(id);
   await demandOwn(request, check && onCheck(check, 'write'), {
     node: config.nodeName,
-    unknown: unknownCheck(id),
+    unknown: () => unknownCheck(id),
   });
 }
 

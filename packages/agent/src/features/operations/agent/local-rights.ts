@@ -41,17 +41,17 @@ export function onCheck(
 /**
  * Checks that the caller has the right `demand` on a service or check of this agent. `demand` is
  * undefined if the id is unknown, or if the stored file of the service or check cannot be read.
- * Then only a caller with write access to the node passes; any other caller gets the error
- * `unknown`.
+ * Then only a caller with write access to the node passes; any other caller gets the error that
+ * `unknown` makes.
  */
 export async function demandOwn(
   request: ApiRequest,
   demand: AclDemand | undefined,
-  { node, unknown }: { readonly node: string; readonly unknown: RequestError },
+  { node, unknown }: { readonly node: string; readonly unknown: () => RequestError },
 ): Promise<void> {
   if (demand !== undefined) return await request.demand(demand);
   const may = await request.permissions();
-  if (!may({ resource: 'node', name: node, access: 'write' })) throw unknown;
+  if (!may({ resource: 'node', name: node, access: 'write' })) throw unknown();
 }
 
 /** The refusal for an unknown service id. */

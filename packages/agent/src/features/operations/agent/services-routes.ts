@@ -92,7 +92,7 @@ async function demandService(
   const service = local.services.services().get(id);
   await demandOwn(request, service && onService(service.service, 'write'), {
     node: config.nodeName,
-    unknown: unknownService(id),
+    unknown: () => unknownService(id),
   });
 }
 
