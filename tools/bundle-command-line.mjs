@@ -6,9 +6,8 @@
 // long to load an ES module, and an ES import of a built-in module loads all its lazy parts.
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { build } from 'rolldown';
+import { writeSmallChunks } from './bundle-chunks.mjs';
 import { licencesOf } from './bundle-licences.mjs';
-import { COMMAND_LINE_OUTPUT } from './bundle-output.mjs';
 
 const root = fileURLToPath(new URL('../', import.meta.url));
 const agent = `${root}packages/agent`;
@@ -20,17 +19,19 @@ const installed = Object.keys({ ...manifest.dependencies, ...manifest.peerDepend
   (name) => !BUNDLED.test(name),
 );
 
-const { output } = await build({
-  input: { cli: `${agent}/src/cli/main.ts` },
-  platform: 'node',
-  tsconfig: `${root}tsconfig.base.json`,
-  transform: { target: 'node20' },
-  external: (id) => installed.some((name) => id === name || id.startsWith(`${name}/`)),
-  onLog(level, log, report) {
-    report(log.code === 'UNRESOLVED_IMPORT' ? 'error' : level, log);
+const output = await writeSmallChunks(
+  {
+    input: { cli: `${agent}/src/cli/main.ts` },
+    platform: 'node',
+    tsconfig: `${root}tsconfig.base.json`,
+    transform: { target: 'node20' },
+    external: (id) => installed.some((name) => id === name || id.startsWith(`${name}/`)),
+    onLog(level, log, report) {
+      report(log.code === 'UNRESOLVED_IMPORT' ? 'error' : level, log);
+    },
   },
-  output: { ...COMMAND_LINE_OUTPUT, dir: `${agent}/dist` },
-});
+  `${agent}/dist`,
+);
 const written = new Set(output.map(({ fileName }) => fileName));
 for (const name of readdirSync(`${agent}/dist`)) {
   if (/^cli-.*\.cjs$/.test(name) && !written.has(name)) rmSync(`${agent}/dist/${name}`);

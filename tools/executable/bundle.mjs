@@ -3,8 +3,8 @@ import { isAscii } from 'node:buffer';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { build } from 'rolldown';
+import { writeSmallChunks } from '../bundle-chunks.mjs';
 import { licencesOf } from '../bundle-licences.mjs';
-import { COMMAND_LINE_OUTPUT } from '../bundle-output.mjs';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 
@@ -36,17 +36,19 @@ const libraryParts = {
 export async function writeChunks(folder) {
   // The agent contains the pages of the web interface.
   await import('../../packages/agent/ui/build.mjs');
-  const { output } = await build({
-    input: `${root}tools/executable/entry.mjs`,
-    platform: 'node',
-    tsconfig: `${root}tsconfig.base.json`,
-    plugins: [libraryParts],
-    // An import that is not found would be left in the bundle, and fail on the user's machine.
-    onLog(level, log, report) {
-      report(log.code === 'UNRESOLVED_IMPORT' ? 'error' : level, log);
+  const output = await writeSmallChunks(
+    {
+      input: `${root}tools/executable/entry.mjs`,
+      platform: 'node',
+      tsconfig: `${root}tsconfig.base.json`,
+      plugins: [libraryParts],
+      // An import that is not found would be left in the bundle, and fail on the user's machine.
+      onLog(level, log, report) {
+        report(log.code === 'UNRESOLVED_IMPORT' ? 'error' : level, log);
+      },
     },
-    output: { ...COMMAND_LINE_OUTPUT, dir: folder },
-  });
+    folder,
+  );
   for (const { fileName, code } of output) {
     // The bundler leaves such characters in tagged templates, and the loader would misread them.
     if (!isAscii(Buffer.from(code))) throw new Error(`${fileName} has characters beyond ASCII`);

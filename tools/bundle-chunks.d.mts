@@ -1,0 +1,1 @@
+export const CHUNK_BYTES_MAX: number;
