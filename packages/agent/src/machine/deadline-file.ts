@@ -4,8 +4,19 @@ import { putRecord, RECORD_BYTES } from './deadline-records.js';
 /** The changed records of one block share a write. */
 const BLOCK_BYTES = 32 * 1024;
 
+/** Writes alternate between a check's two records, so one that fails halfway leaves the last deadline. */
+const SLOT_BYTES = 2 * RECORD_BYTES;
+
+interface Slot {
+  readonly position: number;
+  /** Where in the slot the newer record is. */
+  offset: number;
+  /** The number of the write that carries the newer record. */
+  writeNumber: number;
+}
+
 /**
- * A file with one record for each TTL check, which is overwritten in place and never synced. A
+ * A file with one slot for each TTL check, which is overwritten in place and never synced. A
  * written record survives the death of the process, but perhaps no power failure.
  *
  * The first write replaces the file of an earlier process, and so does the first after a failure.
@@ -15,13 +26,14 @@ export class DeadlineFile {
   readonly #path: string;
   /** The content that the file has once all writes are done. */
   #records: Buffer = Buffer.alloc(0);
-  readonly #positions = new Map<string, number>();
+  readonly #slots = new Map<string, Slot>();
   readonly #freePositions: number[] = [];
   /** The range of bytes that waits for a write, for each block that has one. */
   #changed = new Map<number, { start: number; end: number }>();
   #file: DiskFile | undefined;
   /** The write that has not begun yet, which all new records join. */
   #next: Promise<void> | undefined;
+  #nextNumber = 0;
   #settled: Promise<void> = Promise.resolve();
   #isClosed = false;
 
@@ -41,7 +53,10 @@ export class DeadlineFile {
 
   /** Sets the record of a check. The next `write` stores it. */
   set(id: string, digest: Uint8Array, wallMs: number): void {
-    const start = this.#positions.get(id) ?? this.#allocate(id);
+    const slot = this.#slots.get(id) ?? this.#allocate(id);
+    if (slot.writeNumber !== this.#nextNumber) slot.offset = RECORD_BYTES - slot.offset;
+    slot.writeNumber = this.#nextNumber;
+    const start = slot.position + slot.offset;
     const end = start + RECORD_BYTES;
     putRecord(this.#records, start, digest, wallMs);
     const block = Math.floor(start / BLOCK_BYTES);
@@ -52,12 +67,12 @@ export class DeadlineFile {
     });
   }
 
-  /** Lets another check overwrite the record of this one. */
+  /** Lets another check overwrite the records of this one. */
   release(id: string): void {
-    const position = this.#positions.get(id);
-    if (position === undefined) return;
-    this.#positions.delete(id);
-    this.#freePositions.push(position);
+    const slot = this.#slots.get(id);
+    if (slot === undefined) return;
+    this.#slots.delete(id);
+    this.#freePositions.push(slot.position);
   }
 
   /** Resolves once the operating system has all records that were set so far. */
@@ -82,29 +97,32 @@ export class DeadlineFile {
     await this.#disk.remove(this.#path).catch(() => undefined);
   }
 
-  #allocate(id: string): number {
-    const position = this.#freePositions.pop() ?? this.#positions.size * RECORD_BYTES;
+  #allocate(id: string): Slot {
+    const position = this.#freePositions.pop() ?? this.#slots.size * SLOT_BYTES;
     if (position === this.#records.length) {
-      this.#records = Buffer.concat([this.#records], Math.max(2 * position, RECORD_BYTES));
+      this.#records = Buffer.concat([this.#records], Math.max(2 * position, SLOT_BYTES));
     }
-    this.#positions.set(id, position);
-    return position;
+    const slot = { position, offset: 0, writeNumber: this.#nextNumber };
+    this.#slots.set(id, slot);
+    return slot;
   }
 
   async #writeChanged(): Promise<void> {
     const ranges = this.#changed.values();
     this.#changed = new Map();
     this.#next = undefined;
+    this.#nextNumber += 1;
     if (this.#file === undefined) return await this.#replace();
     for (const { start, end } of ranges) await this.#file.write(start, this.#copy(start, end));
   }
 
   async #replace(): Promise<void> {
     const temporary = `${this.#path}.new`;
-    const sizeBytes = (this.#positions.size + this.#freePositions.length) * RECORD_BYTES;
+    const sizeBytes = (this.#slots.size + this.#freePositions.length) * SLOT_BYTES;
     const records = this.#copy(0, sizeBytes);
+    // A power failure could undo a truncation, and so bring back the records of a left-over file.
+    await this.#disk.remove(temporary);
     this.#file = await this.#disk.open(temporary, { create: true, isSecret: true });
-    await this.#file.truncate(0);
     await this.#file.write(0, records);
     await this.#disk.rename(temporary, this.#path);
   }

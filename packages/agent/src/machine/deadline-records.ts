@@ -21,7 +21,7 @@ export function putRecord(records: Buffer, at: number, digest: Uint8Array, wallM
   records.writeUInt32BE(crc32(records.subarray(at, at + CHECKSUM_AT)), at + CHECKSUM_AT);
 }
 
-/** Returns a function that finds the deadline for a digest. Damaged and empty records are skipped. */
+/** Returns a function that finds the latest deadline for a digest. Damaged records are skipped. */
 export function readRecords(bytes: Uint8Array): (digest: Uint8Array) => number | undefined {
   const records = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   const deadlines = new Map<string, number>();
@@ -29,7 +29,8 @@ export function readRecords(bytes: Uint8Array): (digest: Uint8Array) => number |
     const checksum = crc32(records.subarray(at, at + CHECKSUM_AT));
     if (checksum !== records.readUInt32BE(at + CHECKSUM_AT)) continue;
     const key = records.toString('hex', at, at + DIGEST_BYTES);
-    deadlines.set(key, records.readDoubleBE(at + DIGEST_BYTES));
+    const wallMs = records.readDoubleBE(at + DIGEST_BYTES);
+    deadlines.set(key, Math.max(wallMs, deadlines.get(key) ?? wallMs));
   }
   return (digest) => deadlines.get(Buffer.from(digest).toString('hex'));
 }

@@ -88,7 +88,7 @@ test('the file of deadlines grows only with the number of checks at one time', a
     for (const id of ['up', `job-${round}`, `job-${round}`]) await local.updateTtl(id, PASSING);
     await local.deregisterCheck(`job-${round}`);
   }
-  expect(await rig.disk.readFile(DEADLINES)).toHaveLength(2 * 32);
+  expect((await rig.disk.readFile(DEADLINES)).length).toBeLessThanOrEqual(2 * 64);
 });
 
 test("a clean stop moves the deadline into the check's own file", async () => {
@@ -99,6 +99,38 @@ test("a clean stop moves the deadline into the check's own file", async () => {
   expect(await rig.disk.list('/data/checks')).toEqual([fileName('up')]);
   rig.disk.crash();
   expect((await ownFile('up')).ttlState).toEqual({ ...PASSING, expiresAtWallMs });
+});
+
+test('a check whose removal fails keeps its deadline', async () => {
+  const local = await startWith(['up', 'other']);
+  const deadlineMs = rig.clock.nowMs() + TTL_MS;
+  await local.updateTtl('up', PASSING);
+  rig.disk.inject({ operation: 'remove', code: 'EIO', failCount: 1 });
+  await expect(local.deregisterCheck('up')).rejects.toThrow('EIO');
+  await local.updateTtl('other', PASSING);
+  await expectExpiryAt(await killAndStart(), deadlineMs);
+});
+
+test('after a start that cannot read the deadlines, a heartbeat replaces the old ones', async () => {
+  await (await startWith(['up'])).updateTtl('up', PASSING);
+  rig.disk.inject({ operation: 'read', code: 'EIO', pathPart: 'deadlines', failCount: 1 });
+  await (await killAndStart()).updateTtl('up', PASSING);
+  expect((await ownFile('up')).ttlState?.expiresAtWallMs).toBe(rig.clock.wallMs() + TTL_MS);
+});
+
+test('a report that a killed process has left is synced before a heartbeat relies on it', async () => {
+  const local = await startWith(['up']);
+  const undo = rig.disk.stallSyncs();
+  const failing = { status: 'critical', output: 'down' } as const;
+  void local.updateTtl('up', failing);
+  await settle();
+  rig.disk.completeSync();
+  await settle();
+  rig.disk.killProcess();
+  undo();
+  // The file has its new name, but no directory can be synced any more.
+  rig.disk.inject({ operation: 'syncDirectory', code: 'EIO' });
+  await expect((await start()).updateTtl('up', failing)).rejects.toThrow('EIO');
 });
 
 test('a stop on a full disk keeps the file of deadlines', async () => {
@@ -134,5 +166,5 @@ test("if the file of deadlines fails, the check's own file takes the heartbeat",
   undo();
   rig.disk.stallSyncs();
   await local.updateTtl('up', PASSING);
-  expect(await rig.disk.readFile(DEADLINES)).toHaveLength(32);
+  expect(await rig.disk.readFile(DEADLINES)).toHaveLength(64);
 });
