@@ -37,7 +37,11 @@ export async function writeSmallChunks(input, dir) {
         includeDependenciesRecursively: false,
       },
     ];
-    const { output } = await bundle.write({ ...COMMAND_LINE_OUTPUT, codeSplitting: { groups }, dir });
+    const { output } = await bundle.write({
+      ...COMMAND_LINE_OUTPUT,
+      codeSplitting: { groups },
+      dir,
+    });
     refuseCircles(output);
     return output;
   } finally {

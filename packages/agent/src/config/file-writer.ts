@@ -7,11 +7,21 @@ export interface FileChange {
   readonly bytes: Uint8Array | undefined;
   /** Paths whose earlier changes must be on disk first. If one has failed, this change fails, too. */
   readonly after: readonly string[];
+  /** Whether it may be written beside its neighbours in the queue that allow it, too. Default false. */
+  readonly isUnordered?: boolean;
 }
+
+/** Files that are written at the same time share the commits of the file system's journal. */
+const UNORDERED_COUNT_MAX = 32;
 
 interface Waiter {
   readonly resolve: () => void;
   readonly reject: (error: unknown) => void;
+}
+
+interface Queued {
+  readonly change: FileChange;
+  readonly waiters: Waiter[];
 }
 
 /**
@@ -20,10 +30,7 @@ interface Waiter {
  */
 export class FileWriter {
   readonly #disk: Disk;
-  readonly #pending = new Map<
-    string,
-    { readonly change: FileChange; readonly waiters: Waiter[] }
-  >();
+  readonly #pending = new Map<string, Queued>();
   readonly #failed = new Map<string, { readonly change: FileChange; readonly error: unknown }>();
   #writing: Promise<void> | undefined;
 
@@ -59,18 +66,33 @@ export class FileWriter {
   }
 
   async #writeAll(): Promise<void> {
-    for (const [path, { change, waiters }] of this.#pending) {
-      this.#pending.delete(path);
-      this.#failed.delete(path);
-      try {
-        await this.#write(change);
-        for (const { resolve } of waiters) resolve();
-      } catch (error) {
-        this.#failed.set(path, { change, error });
-        for (const { reject } of waiters) reject(error);
-      }
+    while (this.#pending.size > 0) {
+      await Promise.all(this.#takeNext().map((queued) => this.#writeAndAnswer(queued)));
     }
     this.#writing = undefined;
+  }
+
+  #takeNext(): readonly Queued[] {
+    const taken: Queued[] = [];
+    for (const [path, queued] of this.#pending) {
+      const { isUnordered = false } = queued.change;
+      if (!isUnordered && taken.length > 0) break;
+      this.#pending.delete(path);
+      taken.push(queued);
+      if (!isUnordered || taken.length === UNORDERED_COUNT_MAX) break;
+    }
+    return taken;
+  }
+
+  async #writeAndAnswer({ change, waiters }: Queued): Promise<void> {
+    this.#failed.delete(change.path);
+    try {
+      await this.#write(change);
+      for (const { resolve } of waiters) resolve();
+    } catch (error) {
+      this.#failed.set(change.path, { change, error });
+      for (const { reject } of waiters) reject(error);
+    }
   }
 
   async #write({ path, bytes, after }: FileChange): Promise<void> {

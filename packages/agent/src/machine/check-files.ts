@@ -1,4 +1,5 @@
 import { type Disk, type Rng, randomUuid } from '@konsul/runtime';
+import type { FileChange } from '../config/file-writer.js';
 import { isSame } from '../store/structural-equality.js';
 import { DeadlineFile } from './deadline-file.js';
 import { digestOf, readRecords } from './deadline-records.js';
@@ -26,12 +27,14 @@ interface SavedReport {
   successor?: Promise<void>;
 }
 
+type WriteOrder = Pick<FileChange, 'isUnordered'>;
+
 export interface CheckFilesOptions {
   readonly disk: Disk;
   readonly directory: string;
   readonly rng: Rng;
   /** Replaces the file of a check, and syncs it. */
-  readonly writeFile: (id: string, bytes: Uint8Array) => Promise<void>;
+  readonly writeFile: (id: string, bytes: Uint8Array, order: WriteOrder) => Promise<void>;
 }
 
 /**
@@ -85,14 +88,14 @@ export class CheckFiles {
   }
 
   /** Writes and syncs the file of a check. */
-  save(check: PersistedCheck): Promise<void> {
+  save(check: PersistedCheck, order: WriteOrder = {}): Promise<void> {
     const { rng, writeFile } = this.#options;
     const id = idOf(check);
     const { ttlState } = check;
-    if (ttlState === undefined) return this.forget(id, writeFile(id, writePersisted(check)));
+    if (ttlState === undefined) return this.forget(id, writeFile(id, writePersisted(check), order));
     // Without the id, a clock that was set back could repeat an earlier version with its digest.
     const bytes = writePersisted({ ...check, ttlState: { ...ttlState, id: randomUuid(rng) } });
-    const synced = writeFile(id, bytes);
+    const synced = writeFile(id, bytes, order);
     const former = this.#reports.get(id);
     if (former !== undefined) former.successor = synced;
     this.#reports.set(id, {
@@ -143,7 +146,9 @@ export class CheckFiles {
     if (!this.#isLoaded) return;
     await this.#deadlines.close();
     const writes = Array.from(this.#reports.values(), ({ check, deadlineInFileMs, synced }) =>
-      check.ttlState.expiresAtWallMs === deadlineInFileMs ? synced : this.save(check),
+      check.ttlState.expiresAtWallMs === deadlineInFileMs
+        ? synced
+        : this.save(check, { isUnordered: true }),
     );
     const outcomes = await Promise.allSettled(writes);
     if (outcomes.every(({ status }) => status === 'fulfilled')) await this.#deadlines.remove();

@@ -101,6 +101,24 @@ test("a clean stop moves the deadline into the check's own file", async () => {
   expect((await ownFile('up')).ttlState).toEqual({ ...PASSING, expiresAtWallMs });
 });
 
+test('a stop syncs the files of several checks at the same time', async () => {
+  const ids = ['a', 'b', 'c', 'd'];
+  const local = await startWith(ids);
+  await Promise.all(ids.map((id) => local.updateTtl(id, PASSING)));
+  const undo = rig.disk.stallSyncs();
+  const stopped = local.stop();
+  await settle();
+  // The first file is written at once, and needs two syncs.
+  for (let count = 0; count < 2; count += 1) {
+    rig.disk.completeSync();
+    await settle();
+  }
+  const names = await rig.disk.list('/data/checks');
+  expect(names.filter((name) => name.endsWith('.json.new'))).toHaveLength(3);
+  undo();
+  await stopped;
+});
+
 test('a check whose removal fails keeps its deadline', async () => {
   const local = await startWith(['up', 'other']);
   const deadlineMs = rig.clock.nowMs() + TTL_MS;

@@ -131,16 +131,22 @@ export function createDiskStore(
     key: DefinitionKey,
     bytes: Uint8Array | undefined,
     after: readonly DefinitionKey[] = [],
+    isUnordered = false,
   ): Promise<void> => {
     const path = pathOf(...key);
     unread.delete(path);
-    return writer.replace({ path, bytes, after: after.map((other) => pathOf(...other)) });
+    return writer.replace({
+      path,
+      bytes,
+      after: after.map((other) => pathOf(...other)),
+      isUnordered,
+    });
   };
   const checkFiles = new CheckFiles({
     disk,
     directory: `${root}/checks`,
     rng,
-    writeFile: (id, bytes) => replace(['check', id], bytes),
+    writeFile: (id, bytes, { isUnordered }) => replace(['check', id], bytes, [], isUnordered),
   });
   return {
     load: async () => ({

@@ -8,6 +8,7 @@ import { waitForChange } from '../../../kit/http/wait-for-change.js';
 import { serviceSchema } from '../../data/catalog/filter-schemas.js';
 import { filterOf } from '../../data/catalog/list-query.js';
 import type { MaintenanceRequest, ServiceRegistration } from '../../data/catalog/local-services.js';
+import type { ServiceDefinition } from '../../data/catalog/model.js';
 import { serviceRegistrationBody } from '../../data/catalog/service-body.js';
 import { agentServiceView } from '../../data/catalog/service-view.js';
 import type { AgentRouteContext } from './local-agent.js';
@@ -24,12 +25,13 @@ import {
 export function agentServiceRoutes(context: AgentRouteContext): readonly TypedRoute[] {
   const { config } = context;
   const { services } = context.local;
+  const viewOf = keptViews(config.datacenter);
   return [
     {
       path: '/v1/agent/services',
       summary: 'The services of this agent, by id.',
       rights: { GET: ['service:read'] },
-      methods: { GET: (request) => listServices(context, request) },
+      methods: { GET: (request) => listServices(context, request, viewOf) },
     },
     {
       path: '/v1/agent/service/*',
@@ -96,15 +98,27 @@ async function demandService(
   });
 }
 
+type ServiceViewOf = (service: ServiceDefinition) => api.AgentService;
+
+/** Builds each view once: programs poll the list, and a changed service is a new object. */
+function keptViews(datacenter: string): ServiceViewOf {
+  const views = new WeakMap<ServiceDefinition, api.AgentService>();
+  return (service) => {
+    const view = views.get(service) ?? agentServiceView(service, datacenter);
+    views.set(service, view);
+    return view;
+  };
+}
+
 async function listServices(
   context: AgentRouteContext,
   request: ApiRequest,
+  viewOf: ServiceViewOf,
 ): Promise<AnswerTo<'GET /v1/agent/services'>> {
-  const { local, config } = context;
   return await listOwn(context, request, {
-    things: local.services.services(),
+    things: context.local.services.services(),
     demandOf: ({ service }) => onService(service, 'read'),
-    viewOf: (service) => agentServiceView(service, config.datacenter),
+    viewOf,
     filter: filterOf(request, serviceSchema),
   });
 }
