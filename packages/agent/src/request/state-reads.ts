@@ -66,6 +66,7 @@ export class StateReads {
       judge: options.judge,
       watchRights: options.authorizer.watchRights ?? ignoreRights,
       createWatchSet: () => role.createWatchSet('cache'),
+      clock: world.clock,
     });
   }
 

@@ -213,6 +213,21 @@ describe.each([
     }
   });
 
+  test('a token that waits elsewhere is still judged for each read, and at each moment', async () => {
+    const { cluster, commit, get, warm, watch } = setUp(agent);
+    const [url, other] = [KEY + mode, `/v1/kv/acme/a?raw${mode}`];
+    commit(make.setRulesOf(3, deny('key "acme/a"')));
+    await watch(await warm(WEB + mode), SECRETS.expiring, BOB, EVE);
+    for (const one of [url, other]) await warm(one);
+    const statuses = async (...asked: [string, string][]): Promise<number[]> =>
+      (await Promise.all(asked.map((one) => get(...one)))).map(({ status }) => status);
+    expect(await statuses([url, SECRETS.expiring], [url, BOB], [url, EVE])).toEqual([200, 200, 200]);
+    cluster.clock.advanceBy(2000);
+    commit(make.setRulesOf(2, deny('key "a"')));
+    const asked: [string, string][] = [[url, SECRETS.expiring], [url, BOB], [other, EVE], [other, EVE]];
+    for (const one of asked) expect(await statuses(one)).toEqual([403]);
+  });
+
   test('no watch on a token outlives its queries', async () => {
     const { cluster, cached, get, warm } = setUp(agent);
     const url = await warm(KEY + mode);
