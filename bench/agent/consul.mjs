@@ -40,7 +40,7 @@ const options = readOptions(
     rounds: 'A rate is the median of this many rounds.',
     secs: 'The seconds of a round. The row tokens takes half as many, rounded up.',
     warm: [
-      'The longest warm-up of each side in seconds. In the row tokens, only the first request gets it.',
+      'The longest warm-up of each side in seconds.',
       'Raise it on a busy machine, where Node needs longer to compile its code.',
     ],
     requests: 'Row tokens: the requests to measure. A part of them implies --dry.',

@@ -25,8 +25,6 @@ export const TOKEN_COUNT = 500;
 const SESSION_COUNT = 100;
 /** The row has many requests, so a round gets only this share of `secs`. */
 const ROUND_SHARE = 1 / 2;
-/** The first request warms up the code that all share, so the later ones need less time. */
-const LATER_WARM_UP_S = 1;
 
 /** By the names that `--requests` accepts. The fields are those of `wrkLoad`. */
 export const TOKEN_REQUESTS = {
@@ -114,8 +112,7 @@ export function measureTokens(options) {
       await bySide(clusters, (cluster) => assertWholeAnswers(cluster.http(0), requestAt(cluster)));
       const loadOf = (cluster) => wrkLoad(cluster.http(0), { ...requestAt(cluster), mark: '' });
       const measure = `${tokenCount} tokens, ${name.replace('-', ' ')}`;
-      const warm = name === requests[0] ? options.warm : Math.min(options.warm, LATER_WARM_UP_S);
-      lines.push(...(await rateAndCpu(measure, { clusters, loadOf }, { ...options, secs, warm })));
+      lines.push(...(await rateAndCpu(measure, { clusters, loadOf }, { ...options, secs })));
     }
     return lines;
   });
