@@ -55,6 +55,17 @@ describe('the rules of tokens', () => {
     expect(new Set(sets.flatMap(({ parts }) => parts)).size).toBe(3);
   });
 
+  test('have few parts, even with more identities than fit into one text', () => {
+    const names = Array.from({ length: 1000 }, (_, at) => `service-${at}`);
+    const serviceIdentities = names.map((serviceName) => ({ serviceName, datacenters: [] }));
+    const nodeIdentities = [{ nodeName: 'n1', datacenter: 'dc1' }];
+    const rules = rulesOf(tokenOf('', { serviceIdentities, nodeIdentities }));
+    const writes = (name: string) => rules.decide({ resource: 'service', name, access: 'write' });
+    expect(rules.parts.length).toBeLessThan(5);
+    expect([...names, 'other'].filter(writes)).toEqual(names);
+    expect(rules.decide({ resource: 'node', name: 'n1', access: 'write' })).toBe(true);
+  });
+
   test('stay the same object while other policies and roles change', () => {
     const token = tokenOf('web');
     const before = rulesOf(token);

@@ -5,6 +5,7 @@ import { KnownRules } from './known-rules.js';
 import { type NamedLookup, policiesOf, rolesOf } from './lookup.js';
 import type { AclGrants, AclLink, AclPolicy, AclToken } from './model.js';
 import { type CompiledRules, compileText } from './rules/compiled-rules.js';
+import { RULES_LENGTH_MAX } from './rules/read-rules.js';
 import { RuleSet } from './rules/rule-set.js';
 import { findTemplate, nodeIdentityRules, serviceIdentityRules } from './rules/templates.js';
 import { policyTable, roleTable } from './table.js';
@@ -146,19 +147,33 @@ function madeRules(
   { serviceIdentities, nodeIdentities, templatedPolicies }: AclGrants,
   here: string,
 ): readonly string[] {
-  return [
+  const identities = [
     ...serviceIdentities
       .filter(({ datacenters }) => countsIn(datacenters, here))
       .map(({ serviceName }) => serviceIdentityRules(serviceName)),
     ...nodeIdentities
       .filter(({ datacenter }) => countsIn([datacenter], here))
       .map(({ nodeName }) => nodeIdentityRules(nodeName)),
+  ];
+  return [
+    ...joinTexts(identities),
     ...templatedPolicies
       .filter(({ datacenters }) => countsIn(datacenters, here))
       // A template that this release does not know becomes an unreadable rule, so that the whole
       // set is refused.
       .map(({ templateName, name }) => findTemplate(templateName)?.rulesOf(name) ?? '?'),
   ];
+}
+
+/** A gateway may have hundreds of identities, and each decision looks into the rules of every text. */
+function joinTexts(texts: readonly string[]): readonly string[] {
+  const joined: string[] = [];
+  for (const text of texts) {
+    const last = joined.at(-1);
+    if (last === undefined || last.length + text.length >= RULES_LENGTH_MAX) joined.push(text);
+    else joined[joined.length - 1] = `${last}\n${text}`;
+  }
+  return joined;
 }
 
 function countsIn(datacenters: readonly string[], here: string): boolean {
