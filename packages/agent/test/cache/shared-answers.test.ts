@@ -213,6 +213,19 @@ describe.each([
     }
   });
 
+  test('a query ends with its token after another query of that token has hung up', async () => {
+    const { commit, get, warm, watch } = setUp(agent);
+    const url = await warm(KEY + mode);
+    const hangUp = new AbortController();
+    const other = get(url, ANN, hangUp.signal);
+    const results = await watch(url, ANN);
+    hangUp.abort();
+    await other;
+    commit(make.deleteToken(ANN));
+    await settle();
+    expect(results).toMatchObject({ [ANN]: { status: 403 } });
+  });
+
   test('no watch on a token outlives its queries', async () => {
     const { cluster, cached, get, warm } = setUp(agent);
     const url = await warm(KEY + mode);
@@ -260,6 +273,18 @@ test('a caller that shows no token gets no shared answer, whose host name a toke
   expect(counts).toEqual({ reads: 3, hits: 0 });
   await cached.get(KEY, { authorization: `Bearer ${BOB}` });
   expect(counts).toEqual({ reads: 3, hits: 1 });
+});
+
+test.each([
+  ['accept-encoding', 'gzip'],
+  ['host', 'localhost'],
+  ['x-consul-namespace', 'other'],
+  ['x-consul-partition', 'other'],
+])('an answer is not shared with a request whose header %s differs', async (name, value) => {
+  const { cached, counts, warm } = setUp('first');
+  await warm(KEY);
+  await cached.get(KEY, { 'x-consul-token': BOB, [name]: value });
+  expect(counts.hits).toBe(0);
 });
 
 test('the token in the query counts before the one in the header', async () => {
@@ -312,6 +337,32 @@ test('a long list that its reader lost a permission for meanwhile reaches no oth
     await Promise.all(results);
     expect(await get(WEB, BOB)).toEqual(whole);
   }
+});
+
+test("a token that is deleted while it waits for another token's read gets nothing", async () => {
+  const atReads: (() => void)[] = [];
+  const { commit, get, warm } = setUp('first', {
+    callRules: () => [
+      {
+        wrapRead(endpoint) {
+          atReads.shift()?.();
+          return endpoint;
+        },
+      },
+    ],
+  });
+  for (let number = 4; number < 24; number += 1) commit(register(number, 'web'));
+  await warm(WEB);
+  commit(register(24, 'web'));
+  await get(WEB, ANN);
+  commit(register(25, 'web'));
+  // Ann's read is outdated at once, so Bob reads again, and Eve waits for him.
+  atReads.push(
+    () => queueMicrotask(() => commit(register(26, 'web'))),
+    () => commit(make.deleteToken(EVE)),
+  );
+  const results = await Promise.all([ANN, BOB, EVE].map((token) => get(WEB, token)));
+  expect(results.map(({ status }) => status)).toEqual([200, 200, 403]);
 });
 
 test('a list of services that came from the cache sleeps through a change that is not in it', async () => {
