@@ -5,6 +5,7 @@ import type { Authorizer } from './authorizer.js';
 import type { AnswerTracker } from './cache/answer-tracker.js';
 import { Audiences, seesAll } from './cache/audiences.js';
 import type { CacheValidator } from './cache/cache-validator.js';
+import { EncodedAnswers } from './cache/encoded-answers.js';
 import { type ReadWatch, readWatched, type WatchedRead } from './cache/watched-read.js';
 import { type Call, isKeepable } from './call.js';
 import { isShared, type ReadEndpoint } from './endpoint.js';
@@ -54,6 +55,7 @@ export class StateReads {
   /** Apart from the others, so that a tenant's filters push none of those out of the cache. */
   readonly #tenantLists: SharedReads;
   readonly #audiences: Audiences;
+  readonly #encoded = new EncodedAnswers();
 
   constructor(role: ServerRole, world: WaitingWorld, options: StateReadsOptions) {
     this.#role = role;
@@ -87,7 +89,14 @@ export class StateReads {
     const first = { index, value, state, metadata, may: judged };
     if (isForAll && cached !== undefined)
       return await this.#showToAll(endpoint, call, first, cached.watch);
-    return (await this.#show(endpoint, call, first)) as Answer;
+    const show = (): Promise<Answer> => this.#show(endpoint, call, first) as Promise<Answer>;
+    // The shared lists must see each selective read, to know which items its caller has got.
+    const isReusable =
+      call.origin !== 'here' &&
+      judged !== undefined &&
+      seesAll(call, judged) &&
+      endpoint.sharing?.isSelective?.(call.request) !== true;
+    return await (isReusable ? this.#encoded.answer(call, first, show) : show());
   }
 
   /**

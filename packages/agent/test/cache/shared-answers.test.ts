@@ -1,5 +1,6 @@
 import { silentMetrics } from '@konsul/runtime';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
+import { healthServiceNodes } from '../../src/features/data/health/endpoints.js';
 import { RequestError } from '../../src/request/request-error.js';
 import { type Command, encodeCommand } from '../support/commands.js';
 import * as make from './commands.js';
@@ -221,11 +222,31 @@ describe.each([
     for (const one of [url, other]) await warm(one);
     const statuses = async (...asked: [string, string][]): Promise<number[]> =>
       (await Promise.all(asked.map((one) => get(...one)))).map(({ status }) => status);
-    expect(await statuses([url, SECRETS.expiring], [url, BOB], [url, EVE])).toEqual([200, 200, 200]);
+    expect(await statuses([url, SECRETS.expiring], [url, BOB], [url, EVE])).toEqual([
+      200, 200, 200,
+    ]);
     cluster.clock.advanceBy(2000);
     commit(make.setRulesOf(2, deny('key "a"')));
-    const asked: [string, string][] = [[url, SECRETS.expiring], [url, BOB], [other, EVE], [other, EVE]];
+    const asked: [string, string][] = [
+      [url, SECRETS.expiring],
+      [url, BOB],
+      [other, EVE],
+      [other, EVE],
+    ];
     for (const one of asked) expect(await statuses(one)).toEqual([403]);
+  });
+
+  test('a query ends with its token after another query of that token has hung up', async () => {
+    const { commit, get, warm, watch } = setUp(agent);
+    const url = await warm(KEY + mode);
+    const hangUp = new AbortController();
+    const other = get(url, ANN, hangUp.signal);
+    const results = await watch(url, ANN);
+    hangUp.abort();
+    await other;
+    commit(make.deleteToken(ANN));
+    await settle();
+    expect(results).toMatchObject({ [ANN]: { status: 403 } });
   });
 
   test('no watch on a token outlives its queries', async () => {
@@ -265,6 +286,27 @@ test.each([
   expect(await get(KEY, BOB)).toMatchObject({ status: 403 });
 });
 
+test('a server encodes an answer once for the tokens of client agents that see all', async () => {
+  const { commit, getAnew } = setUp('client');
+  commit(make.setRulesOf(3, deny('node "n2"')));
+  const encode = vi.spyOn(healthServiceNodes.response, 'encode');
+  try {
+    for (const status of ['critical', 'passing'] as const) {
+      commit(register(1, 'web', status));
+      encode.mockClear();
+      const answers = [];
+      for (const token of [EVE, ANN, BOB, EVE]) answers.push(await getAnew(WEB, token));
+      expect(encode).toHaveBeenCalledTimes(3);
+      expect(answers.slice(2)).toEqual([answers[1], answers[0]]);
+      expect(answers.map(({ body }) => body.includes('"n2"'))).toEqual([false, true, true, false]);
+      expect(answers[1]?.body.includes('"n1"')).toBe(status === 'passing');
+    }
+    expect((await getAnew('/v1/health/service/db?passing', BOB)).body).toBe('[]');
+  } finally {
+    encode.mockRestore();
+  }
+});
+
 test('a caller that shows no token gets no shared answer, whose host name a token has vouched for', async () => {
   const { cached, commit, counts, get, warm } = setUp('first');
   commit(make.setToken('anonymous', true));
@@ -275,6 +317,18 @@ test('a caller that shows no token gets no shared answer, whose host name a toke
   expect(counts).toEqual({ reads: 3, hits: 0 });
   await cached.get(KEY, { authorization: `Bearer ${BOB}` });
   expect(counts).toEqual({ reads: 3, hits: 1 });
+});
+
+test.each([
+  ['accept-encoding', 'gzip'],
+  ['host', 'localhost'],
+  ['x-consul-namespace', 'other'],
+  ['x-consul-partition', 'other'],
+])('an answer is not shared with a request whose header %s differs', async (name, value) => {
+  const { cached, counts, warm } = setUp('first');
+  await warm(KEY);
+  await cached.get(KEY, { 'x-consul-token': BOB, [name]: value });
+  expect(counts.hits).toBe(0);
 });
 
 test('the token in the query counts before the one in the header', async () => {
@@ -327,6 +381,32 @@ test('a long list that its reader lost a permission for meanwhile reaches no oth
     await Promise.all(results);
     expect(await get(WEB, BOB)).toEqual(whole);
   }
+});
+
+test("a token that is deleted while it waits for another token's read gets nothing", async () => {
+  const atReads: (() => void)[] = [];
+  const { commit, get, warm } = setUp('first', {
+    callRules: () => [
+      {
+        wrapRead(endpoint) {
+          atReads.shift()?.();
+          return endpoint;
+        },
+      },
+    ],
+  });
+  for (let number = 4; number < 24; number += 1) commit(register(number, 'web'));
+  await warm(WEB);
+  commit(register(24, 'web'));
+  await get(WEB, ANN);
+  commit(register(25, 'web'));
+  // Ann's read is outdated at once, so Bob reads again, and Eve waits for him.
+  atReads.push(
+    () => queueMicrotask(() => commit(register(26, 'web'))),
+    () => commit(make.deleteToken(EVE)),
+  );
+  const results = await Promise.all([ANN, BOB, EVE].map((token) => get(WEB, token)));
+  expect(results.map(({ status }) => status)).toEqual([200, 200, 403]);
 });
 
 test('a list of services that came from the cache sleeps through a change that is not in it', async () => {

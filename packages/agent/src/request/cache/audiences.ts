@@ -34,6 +34,11 @@ export function seesAll({ endpoint, request, options }: Call, may: AclPermission
   return isPlain && endpoint.kind === 'read' && endpoint.showsAll?.(request, may) === true;
 }
 
+/** Equal for calls that ask one endpoint the same. */
+export function readKeyOf({ endpoint, body }: Call): string {
+  return `${endpoint.name} ${latin1(body)}`;
+}
+
 /** Makes the audiences of one server. All waiting requests of a token share one watch on it. */
 export class Audiences {
   readonly #options: AudiencesOptions;
@@ -44,8 +49,9 @@ export class Audiences {
   }
 
   /** It keeps only the endpoint and the request, and nothing of their caller. */
-  of({ endpoint, request, body }: Call): Audience {
-    const read = `${endpoint.name} ${latin1(body)}`;
+  of(call: Call): Audience {
+    const { endpoint, request } = call;
+    const read = readKeyOf(call);
     const includes = (token: string): boolean => {
       const watch = this.#watches.get(token);
       if (watch?.passed.has(read) === true && !this.#isExpired(watch)) return true;
