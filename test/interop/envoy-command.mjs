@@ -2,7 +2,7 @@
 //   node test/interop/envoy-command.mjs
 import assert from 'node:assert/strict';
 import { createSocket } from 'node:dgram';
-import { once } from 'node:events';
+import { on, once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { get } from 'node:https';
 import { join } from 'node:path';
@@ -29,11 +29,16 @@ const CONFIG = {
 const statusOf = async (url) => (await fetch(url)).status;
 const textOf = async (url) => await (await fetch(url)).text();
 
-async function firstDatagram(port) {
+/** Waits for one metric, since those that Envoy creates before it reads its bootstrap have no tags. */
+async function datagramOf(metric, port) {
   const socket = createSocket('udp4').bind(port, '127.0.0.1');
-  const [message] = await once(socket, 'message', { signal: AbortSignal.timeout(60_000) });
-  socket.close();
-  return String(message);
+  try {
+    for await (const [message] of on(socket, 'message', { signal: AbortSignal.timeout(60_000) })) {
+      if (String(message).includes(metric)) return String(message);
+    }
+  } finally {
+    socket.close();
+  }
 }
 
 async function run({ cluster, directory, program, env }) {
@@ -98,8 +103,8 @@ async function run({ cluster, directory, program, env }) {
     );
     assert.match(await text(response), /^envoy_server_live\{.*team="shop".* 1$/m);
     assert.match(await textOf(`${STATS}/stats?filter=server.live`), /^server.live: 1\n$/);
-    assert.match(await firstDatagram(8125), /^envoy\./);
-    assert.match(await firstDatagram(8126), /team:shop/);
+    assert.match(await datagramOf('server.live:', 8125), /^envoy\./);
+    assert.match(await datagramOf('server.live:', 8126), /team:shop/);
   });
   await step(
     'upstreams and ports are in the labels of metrics, and not in their names',
