@@ -49,6 +49,8 @@ export class CheckFiles {
   readonly #deadlines: DeadlineFile;
   readonly #reports = new Map<string, SavedReport>();
   #isLoaded = false;
+  /** An agent without TTL checks never touches the file of deadlines. */
+  #hasHadReports = false;
 
   constructor(options: CheckFilesOptions) {
     this.#options = options;
@@ -62,18 +64,33 @@ export class CheckFiles {
   async load(
     readAll: (read: (bytes: Uint8Array) => PersistedCheck) => Promise<PersistedCheck[]>,
   ): Promise<PersistedCheck[]> {
-    const { disk, directory } = this.#options;
-    const records = await this.#deadlines.read();
-    const deadlineOf = records && readRecords(records);
-    let synced: Promise<void> | undefined;
-    const checks = await readAll((bytes) => {
+    const digests = new Map<PersistedCheck, Uint8Array>();
+    const stored = await readAll((bytes) => {
       const check = readPersistedCheck(bytes);
-      // Unread records may hold any deadline, so the next heartbeat must write a new version.
-      if (check.ttlState === undefined || deadlineOf === undefined) return check;
-      // The former process may have died before it synced the name of a file.
-      synced ??= disk.syncDirectory(directory);
-      synced.catch(() => undefined);
-      const digest = digestOf(bytes);
+      if (check.ttlState !== undefined) digests.set(check, digestOf(bytes));
+      return check;
+    });
+    const checks = digests.size === 0 ? stored : await this.#withDeadlines(stored, digests);
+    this.#isLoaded = true;
+    return checks;
+  }
+
+  async #withDeadlines(
+    stored: PersistedCheck[],
+    digests: ReadonlyMap<PersistedCheck, Uint8Array>,
+  ): Promise<PersistedCheck[]> {
+    const { disk, directory } = this.#options;
+    this.#hasHadReports = true;
+    const records = await this.#deadlines.read();
+    // Unread records may hold any deadline, so the next heartbeat must write a new version.
+    if (records === undefined) return stored;
+    const deadlineOf = readRecords(records);
+    // The former process may have died before it synced the name of a file.
+    const synced = disk.syncDirectory(directory);
+    await synced.catch(() => undefined);
+    return stored.map((check) => {
+      const digest = digests.get(check);
+      if (check.ttlState === undefined || digest === undefined) return check;
       const deadlineInFileMs = check.ttlState.expiresAtWallMs;
       const expiresAtWallMs = deadlineOf(digest) ?? deadlineInFileMs;
       const renewed = { ...check, ttlState: { ...check.ttlState, expiresAtWallMs } };
@@ -82,9 +99,6 @@ export class CheckFiles {
       this.#reports.set(id, { check: renewed, deadlineInFileMs, digest, synced });
       return renewed;
     });
-    await synced?.catch(() => undefined);
-    this.#isLoaded = true;
-    return checks;
   }
 
   /** Writes and syncs the file of a check. */
@@ -93,6 +107,7 @@ export class CheckFiles {
     const id = idOf(check);
     const { ttlState } = check;
     if (ttlState === undefined) return this.forget(id, writeFile(id, writePersisted(check), order));
+    this.#hasHadReports = true;
     // Without the id, a clock that was set back could repeat an earlier version with its digest.
     const bytes = writePersisted({ ...check, ttlState: { ...ttlState, id: randomUuid(rng) } });
     const synced = writeFile(id, bytes, order);
@@ -143,7 +158,7 @@ export class CheckFiles {
    * deadlines is removed unless one of these writes fails. Never rejects.
    */
   async close(): Promise<void> {
-    if (!this.#isLoaded) return;
+    if (!this.#isLoaded || !this.#hasHadReports) return;
     await this.#deadlines.close();
     const writes = Array.from(this.#reports.values(), ({ check, deadlineInFileMs, synced }) =>
       check.ttlState.expiresAtWallMs === deadlineInFileMs

@@ -41,9 +41,6 @@ import {
 import type { ResponseTarget } from './response-writer.js';
 import { type SharedRead, SharedWaits, type WaitingRequest } from './shared-waits.js';
 
-/** These statuses say nothing about an equal request with another token. */
-const OWN_FAILURES: readonly unknown[] = [403, 429];
-
 export interface ResponderOptions {
   readonly dispatcher: Dispatcher;
   readonly config: HttpConfig;
@@ -335,7 +332,8 @@ export class Responder {
       // Abort the read unless its response is complete. A streamed response cannot be shared, so
       // the rest of it is not needed.
       if (made?.response.type !== 'whole') abort.abort();
-      return OWN_FAILURES.includes(made?.response.status) ? 'refused' : made?.cached;
+      if (made?.response.status === 403) return 'denied';
+      return made?.response.status === 429 ? 'limited' : made?.cached;
     };
   }
 

@@ -13,13 +13,13 @@ const UNKEPT_MS = 30_000;
 const UNKEPT_COUNT_MAX = 4096;
 
 /**
- * Reads the answer to a question with one request's token, and caches it. Resolves with `refused` if
- * that token was refused or limited, and with undefined if the read failed otherwise or the answer
+ * Reads the answer to a question with one request's token, and caches it. Resolves with `denied` or
+ * `limited` if that token was, and with undefined if the read failed otherwise or the answer
  * cannot be cached. `isAdmitted` says that the read was already counted against the rate limit.
  */
 export type SharedRead = (
   isAdmitted: boolean,
-) => Promise<CachedHttpResponse | 'refused' | undefined>;
+) => Promise<CachedHttpResponse | 'denied' | 'limited' | undefined>;
 
 /** A blocking query. */
 export interface WaitingRequest {
@@ -164,9 +164,12 @@ export class SharedWaits {
       read(isAdmitted).then((answer) => {
         this.#reads.delete(key);
         if (typeof answer === 'object') return answer;
+        // The token may get the permission soon, and only a shared wait ends when it loses it again.
+        // A server can afford to read twice for each refusal.
+        if (answer === 'denied' && question.sharedKey !== undefined) return undefined;
         if (this.#unkept.size >= UNKEPT_COUNT_MAX) this.#unkept.clear();
         // One token's refusal must not end the sharing for the others.
-        const unkeptKey = answer === 'refused' ? question.ownKey : key;
+        const unkeptKey = answer === undefined ? key : question.ownKey;
         this.#unkept.set(unkeptKey, this.#options.clock.nowMs() + UNKEPT_MS);
         return undefined;
       });
