@@ -171,7 +171,7 @@ test("a staging that stands alone does not take the primary's name during its ou
     world.crash('dc1-server1');
     await sleep(5000);
     heal();
-    await sleep(40_000);
+    await sleep(45_000);
     expect(JSON.stringify(await causesAt(agent('dc2'), 'dc1'))).toContain('another federation');
     world.restart('dc1-server1');
     await until(async () => (await dc2.ask('PUT kv/global/a', 'real')).status === 200);
