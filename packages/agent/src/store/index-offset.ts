@@ -9,21 +9,26 @@ export const INDEX_OFFSET_FORMAT = 4;
 
 /** The only row of {@link indexOffsetTable}. */
 export interface IndexOffset {
-  /** Invariant: above 0. Only a restore or an import changes it, and never lowers it. */
+  /** Only a restore or an import changes it, and never lowers it. */
   readonly offset: number;
+  /**
+   * The index of the last backup that came from another log, or 0. Every later change has a higher one.
+   * A server of 0.8 drops this field, so no reducer may decide by it.
+   */
+  readonly backupIndex: number;
 }
 
 /**
  * Stores how far the indexes that clients see are ahead of the Raft log. A backup from another log
  * may have higher indexes than this log has reached. Blocking queries and fencing tokens need later
  * changes to get still higher ones, but Raft's log cannot skip entries. The table is empty until
- * such a backup is restored.
+ * a backup from another log is restored.
  */
 export const indexOffsetTable: Table<IndexOffset> = defineTable({
   name: 'index-offsets',
   number: 80,
   isIndexed: false,
-  record: messageCodec({ offset: count(1) }),
+  record: messageCodec({ offset: count(1), backupIndex: count(2) }),
   key: () => '',
   keys: {},
 });
@@ -38,13 +43,22 @@ export function indexOffset(state: State): number {
   return treeOf(state, indexOffsetTable).get('')?.offset ?? 0;
 }
 
-/** Replaces the offset. A state without an offset stays readable for older releases. */
-export function setIndexOffset(transaction: StateTransaction, offset: number): void {
+/** See {@link IndexOffset.backupIndex}. */
+export function backupIndexOf(state: State): number {
+  return treeOf(state, indexOffsetTable).get('')?.backupIndex ?? 0;
+}
+
+/** Replaces the offset. A state in which both numbers are 0 stays readable for older releases. */
+export function setIndexOffset(
+  transaction: StateTransaction,
+  offset: number,
+  backupIndex: number = backupIndexOf(transaction.base),
+): void {
   const offsets = transaction.table(indexOffsetTable);
-  if (offset === 0) {
+  if (offset === 0 && backupIndex === 0) {
     offsets.delete('');
     return;
   }
-  offsets.put({ offset });
+  offsets.put({ offset, backupIndex });
   noteFormat(transaction, INDEX_OFFSET_FORMAT);
 }

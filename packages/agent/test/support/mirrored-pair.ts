@@ -20,9 +20,11 @@ import type { Command as StoreCommand } from '../../src/store/command.js';
 import type { CommandResult } from '../../src/store/command-failure.js';
 import { entryOf } from '../../src/store/command-set.js';
 import { allOf, type Filtered } from '../../src/store/filtered.js';
+import { setIndexOffset } from '../../src/store/index-offset.js';
 import { demand } from '../../src/store/message.js';
 import { treeOf } from '../../src/store/state.js';
 import { StateHolder } from '../../src/store/state-holder.js';
+import { StateTransaction } from '../../src/store/state-transaction.js';
 import { ignoredWatches } from '../../src/store/watch-set.js';
 import { type Command, encodeCommand } from './commands.js';
 
@@ -49,6 +51,17 @@ export class Site {
   rebuild(clusterId: string): void {
     this.holder = new StateHolder(stateSchema);
     this.clusterId = clusterId;
+  }
+
+  /** Returns a function that restores the present state on a new disk. */
+  save(): (clusterId: string) => void {
+    const { state, appliedIndex } = this.holder;
+    return (clusterId) => {
+      const transaction = new StateTransaction(state, appliedIndex);
+      setIndexOffset(transaction, 0, appliedIndex);
+      this.rebuild(clusterId);
+      this.holder.abandon(transaction.commit().state, appliedIndex + 1);
+    };
   }
 
   /** The values below a prefix, by their names without it. */

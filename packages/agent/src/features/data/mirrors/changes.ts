@@ -34,6 +34,8 @@ export interface PrefixSummary extends Position {
   /** Counted like a quota. */
   readonly bytes: number;
   readonly checksum: number;
+  /** The index of the backup that the source was restored from; 0 if there is none, and from 0.8. */
+  readonly backupIndex: number;
 }
 
 export interface SourceChange extends KeyChange {
@@ -41,6 +43,8 @@ export interface SourceChange extends KeyChange {
   readonly isTree: boolean;
   /** Whether the key is a folder in a copy at the source. Only such a key can close a loop. */
   readonly isCopiedFolder: boolean;
+  /** Whether the source has not written the key since its restore. */
+  readonly isFromBackup: boolean;
 }
 
 /** The first item of an answer is the summary, and each further one a change. */
@@ -62,6 +66,7 @@ const summaryCodec = messageCodec<PrefixSummary>({
   keyCount: count(3),
   bytes: count(4),
   checksum: count(5),
+  backupIndex: count(6),
 });
 
 const changeCodec = messageCodec<SourceChange>({
@@ -71,6 +76,7 @@ const changeCodec = messageCodec<SourceChange>({
   isDeleted: flag(5),
   isTree: flag(6),
   isCopiedFolder: flag(7),
+  isFromBackup: flag(8),
 });
 
 export const changesCodec: Codec<readonly ChangesItem[]> = listCodec(

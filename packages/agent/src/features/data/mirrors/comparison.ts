@@ -31,6 +31,10 @@ export interface Difference {
   readonly lostCount: number;
   /** One of them, by its name at the source. */
   readonly firstLost: ByteString;
+  /** The number of held keys that get a value from the source's backup. */
+  readonly revertedCount: number;
+  /** One of them, by its name at the source. */
+  readonly firstReverted: ByteString;
   /** The bytes that the keys gain, without the new tombstones; below 0 if they shrink. */
   readonly addedBytes: number;
   /** Whether a key is new, or its value longer. */
@@ -45,6 +49,7 @@ export class Comparison {
   readonly #written = new Set<ByteString>();
   readonly #different = new Map<ByteString, KeyChange>();
   readonly #deletions: SourceChange[] = [];
+  readonly #reverted: ByteString[] = [];
   #isLoop = false;
 
   constructor(held: HeldKeys) {
@@ -59,6 +64,8 @@ export class Comparison {
     const held = this.#contentOf(name);
     if (held?.flags === flags && isSameBytes(held.value, value)) return;
     this.#different.set(name, { name, value, flags, isDeleted });
+    // A status returns to `current` without a write, so it would stop a chain for good.
+    if (held && change.isFromBackup && !change.isCopiedFolder) this.#reverted.push(name);
   }
 
   /**
@@ -96,6 +103,8 @@ export class Comparison {
       heldCount: pairs.count(copy.key) - (copy.folder === undefined ? 1 : 0),
       lostCount: lost.length,
       firstLost: copy.prefix + (lost[0] ?? ''),
+      revertedCount: this.#reverted.length,
+      firstReverted: copy.prefix + (this.#reverted[0] ?? ''),
       addedBytes,
       isGrowing,
       isLoop: this.#isLoop,

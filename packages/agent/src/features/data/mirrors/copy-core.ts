@@ -2,7 +2,7 @@ import { backoffMs, type ProtocolCore } from '@konsul/runtime/core';
 import type { PrefixSummary } from './changes.js';
 import type { KeyChange } from './commands.js';
 import type { Difference } from './comparison.js';
-import { quoted } from './definition.js';
+import { lossOf } from './replaced-source.js';
 import type { CopyProgress, Position } from './table.js';
 
 /** A copy that has not been confirmed for this long is not current. */
@@ -191,6 +191,7 @@ export class CopyCore implements ProtocolCore<CopyInput, CopyEffect> {
     const news = isNews ? { successor: position } : {};
     const stop = (state: Progress['state'], reason: string): void =>
       this.#stop(state, reason, nowMs, news);
+    const loss = isReplaced && difference ? lossOf(summary, difference, source) : undefined;
     this.#receivedBytes = answer.receivedBytes;
     if (summary.bytes > bytesMax) {
       stop('too-large', `the source has ${summary.bytes} bytes, and the quota is ${bytesMax}`);
@@ -200,10 +201,8 @@ export class CopyCore implements ProtocolCore<CopyInput, CopyEffect> {
       this.#needsAllKeys = true;
     } else if (difference.isLoop) {
       stop('loop', 'the source has this copy among its keys, so mirrors copy each other in a loop');
-    } else if (isReplaced && difference.lostCount > 0) {
-      const { lostCount, heldCount, firstLost } = difference;
-      const loss = `${lostCount} of the ${heldCount} keys in the copy, such as ${quoted(firstLost)}`;
-      stop('replaced', `the source was rebuilt, and lacks ${loss}`);
+    } else if (loss !== undefined) {
+      stop('replaced', loss);
     } else if (difference.isGrowing && usedBytes + difference.addedBytes > bytesMax) {
       const needed = `the copy would take ${usedBytes + difference.addedBytes} bytes`;
       const deleted = deletedBytes > 0 ? `, ${deletedBytes} of them for recently deleted keys` : '';

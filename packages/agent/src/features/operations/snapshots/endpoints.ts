@@ -55,6 +55,8 @@ export interface RestorePiece {
   readonly sizeBytes: number;
   /** The index at which the image was saved; 0 from an agent that does not send it. */
   readonly index: number;
+  /** The cluster that has saved the image; absent from an agent of 0.8. */
+  readonly clusterId?: string | undefined;
   readonly bytes: Uint8Array;
   /** Whether to restore even if that stops the global writes of the federation. */
   readonly isForced?: boolean | undefined;
@@ -71,6 +73,7 @@ export const restorePieceCodec: Codec<RestorePiece> = messageCodec({
   index: count(5),
   isForced: maybe(flag(6)),
   isIsolated: maybe(flag(7)),
+  clusterId: maybe(text(8)),
 });
 
 /**

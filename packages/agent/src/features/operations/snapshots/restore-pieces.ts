@@ -12,7 +12,10 @@ const PIECE_MS = 10_000;
  * that time decides its size.
  */
 export function* restorePieces(
-  { id, index, state }: Pick<RestorePiece, 'id' | 'index'> & { readonly state: Uint8Array },
+  {
+    state,
+    ...image
+  }: Pick<RestorePiece, 'id' | 'index' | 'clusterId'> & { readonly state: Uint8Array },
   clock: Pick<Clock, 'nowMs'>,
 ): Generator<RestorePiece> {
   let offset = 0;
@@ -20,7 +23,7 @@ export function* restorePieces(
   do {
     const bytes = state.subarray(offset, offset + pieceBytes);
     const sentAtMs = clock.nowMs();
-    yield { id, offset, sizeBytes: state.length, index, bytes };
+    yield { offset, sizeBytes: state.length, bytes, ...image };
     offset += bytes.length;
     const fitting = Math.floor((bytes.length * PIECE_MS) / Math.max(1, clock.nowMs() - sentAtMs));
     pieceBytes = Math.min(Math.max(fitting, PIECE_BYTES_MIN), PIECE_BYTES_MAX);

@@ -145,7 +145,7 @@ async function piecesOf(
   const { origin, state } = await openOrRefuse(context, archive);
   const index = Number.isSafeInteger(origin.index) ? Math.max(0, origin.index) : 0;
   const id = [0, 1, 2, 3].map(() => rng.uint32().toString(16)).join('');
-  return restorePieces({ id, index, state }, clock);
+  return restorePieces({ id, index, clusterId: origin.clusterId, state }, clock);
 }
 
 async function importBatch(

@@ -6,6 +6,7 @@ import type { CallRule } from '../../../../request/call-rule.js';
 import type { ReadEndpoint } from '../../../../request/endpoint.js';
 import type { ByteString } from '../../../../store/byte-string.js';
 import { type Filtered, filteredOut, filterMap } from '../../../../store/filtered.js';
+import { backupIndexOf } from '../../../../store/index-offset.js';
 import { type State, treeOf } from '../../../../store/state.js';
 import { outsideName, residencyOf } from '../../../residency.js';
 import { bytesOfRow } from '../../kv/row-bytes.js';
@@ -22,7 +23,14 @@ import { Checksums, hashOfKey } from './checksum.js';
 
 /** Hashing this many bytes takes about as long as skipping an item of a list. */
 const HASHED_BYTES_PER_ITEM = 2048;
-const NO_CONTENT = { value: new Uint8Array(0), flags: 0n };
+const WRITE = { isDeleted: false, isTree: false };
+const DELETION = {
+  isDeleted: true,
+  isCopiedFolder: false,
+  isFromBackup: false,
+  value: new Uint8Array(0),
+  flags: 0n,
+};
 
 // They remember by the pages of a tree, so all servers of a process can share them.
 const checksums = new Checksums((pair) => hashOfKey(pair.key, pair));
@@ -66,18 +74,20 @@ function* itemsOf(state: State, request: ChangesRequest): Generator<ChangesItem 
   const pairs = treeOf(state, kvTable);
   const bytes = yield* asSkippedItems(sizes.of(pairs, prefix, bytesOfRow));
   const checksum = bytes > bytesMax ? 0 : yield* asSkippedItems(checksums.of(pairs, prefix));
-  yield { summary: { clusterId: '', index: 0, keyCount: pairs.count(prefix), bytes, checksum } };
+  const [keyCount, backupIndex] = [pairs.count(prefix), backupIndexOf(state)];
+  yield { summary: { clusterId: '', index: 0, keyCount, bytes, checksum, backupIndex } };
   if (bytes > bytesMax) return;
-  for (const { key, value, flags } of pairs.changedSince(prefix, since)) {
+  for (const { key, value, flags, modifyIndex } of pairs.changedSince(prefix, since)) {
     const isCopiedFolder = key.endsWith('/') && copyAround(state, key) !== undefined;
     const name = key.slice(prefix.length);
-    yield { change: { name, value, flags, isDeleted: false, isTree: false, isCopiedFolder } };
+    const isFromBackup = modifyIndex <= backupIndex;
+    yield { change: { name, value, flags, isCopiedFolder, isFromBackup, ...WRITE } };
   }
   if (since === 0) return;
   for (const { key } of treeOf(state, tombstoneTable).changedSince(prefix, since)) {
     const isTree = yield* hasOnlyNewKeys(pairs, key, since);
     const name = key.slice(prefix.length);
-    yield { change: { name, isDeleted: true, isTree, isCopiedFolder: false, ...NO_CONTENT } };
+    yield { change: { name, isTree, ...DELETION } };
   }
 }
 

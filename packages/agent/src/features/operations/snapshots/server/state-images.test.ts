@@ -3,7 +3,7 @@ import { silentLogger, systemClock, TurnQueue } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { describe, expect, it } from 'vitest';
 import { type Command, encodeCommand } from '../../../../../test/support/commands.js';
-import { indexOffset } from '../../../../store/index-offset.js';
+import { backupIndexOf, indexOffset } from '../../../../store/index-offset.js';
 import { writtenFormat } from '../../../../store/log-format.js';
 import { readValues } from '../../../../store/read-table.js';
 import { encodeSnapshot } from '../../../../store/snapshot.js';
@@ -81,10 +81,18 @@ async function restore(
   from: StateHolder,
   into: StateHolder,
   parts: Partial<StateImagesOptions> = {},
+  clusterId?: string,
 ): Promise<State> {
   const image = Buffer.concat([...encodeSnapshot(stateSchema, from.state)]);
   const images = imagesOf(into, parts);
-  await images.take({ id: 'image', offset: 0, sizeBytes: image.length, index: 0, bytes: image });
+  await images.take({
+    id: 'image',
+    offset: 0,
+    sizeBytes: image.length,
+    index: 0,
+    clusterId,
+    bytes: image,
+  });
   return into.state;
 }
 
@@ -186,6 +194,36 @@ describe('restoring a backup', () => {
   it('into a longer log stays readable for older releases', async () => {
     const state = await restore(holderOf([set('a')], 20), holderOf([set('x')], 50));
     expect([writtenFormat(state), indexOffset(state)]).toEqual([1, 0]);
+  });
+
+  it.each([
+    ['with higher indexes', 'own', 5, 4, 20],
+    ['of another cluster', 'other', 50, 4, 20],
+    ['of the same log', 'own', 50, 4, 0],
+    ['through an agent of 0.8', undefined, 50, 4, 0],
+    ['among servers of 0.1', 'other', 50, 3, 0],
+  ])(
+    '%s records its index if it is from another log',
+    async (_, saver, ownIndex, formatMax, recorded) => {
+      const parts = {
+        clusterId: () => 'own',
+        formatBlocker: (format: number) => (format > formatMax ? 'upgrade first' : undefined),
+      };
+      const state = await restore(
+        holderOf([set('a')], 20),
+        holderOf([set('x')], ownIndex),
+        parts,
+        saver,
+      );
+      expect([backupIndexOf(state), writtenFormat(state)]).toEqual([recorded, recorded ? 4 : 1]);
+    },
+  );
+
+  it('in place keeps the index of the backup that the cluster has begun with', async () => {
+    const into = holderOf([set('x')]);
+    await restore(holderOf([set('a')], 20), into);
+    write(into, 'b');
+    expect(backupIndexOf(await restore(into, into))).toBe(20);
   });
 
   it('among older servers lowers its indexes, so that it hides no later change', async () => {

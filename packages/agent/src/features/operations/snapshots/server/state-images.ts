@@ -12,6 +12,7 @@ import type { ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { CommandResult } from '../../../../store/command-failure.js';
 import {
+  backupIndexOf,
   INDEX_OFFSET_FORMAT,
   indexOffset,
   setIndexOffset,
@@ -195,7 +196,7 @@ export class StateImages {
     pieces: Uint8Array[],
     last: RestorePiece,
   ): Promise<Pick<AdaptedImage, 'lowered'> & Rehearsal> {
-    const { holder, formatBlocker } = this.#options;
+    const { holder, formatBlocker, clusterId } = this.#options;
     // Lower the indexes while an older server cannot continue above them. A refusal would leave the
     // operator without the data.
     const reason = formatBlocker(INDEX_OFFSET_FORMAT);
@@ -206,7 +207,12 @@ export class StateImages {
     const index = Math.min(highestIndex, indexMax);
     // Isolation belongs to the cluster: no later restore ends it, and no backup carries it elsewhere.
     const isolates = last.isIsolated === true || isIsolated(holder.state);
-    const state = this.#continued(await this.#moved(restored.state, index), index, isolates);
+    // Servers with fixed node ids keep the id of their cluster, but not their log.
+    const isOtherLog =
+      index > holder.appliedIndex || (!!last.clusterId && last.clusterId !== clusterId());
+    const backupIndex = isOtherLog && reason === undefined ? index : backupIndexOf(restored.state);
+    const moved = await this.#moved(restored.state, index);
+    const state = this.#continued(moved, { highestIndex: index, backupIndex }, isolates);
     const blocker = formatBlocker(writtenFormat(state));
     if (blocker !== undefined)
       throw new RequestError('INVALID', blocker, { reason: 'UPGRADE_REQUIRED' });
@@ -259,12 +265,16 @@ export class StateImages {
    * {@link isReturning} holds. Later changes get indexes above both `highestIndex` and those of
    * the running cluster.
    */
-  #continued(restored: State, highestIndex: number, isolates: boolean): State {
+  #continued(
+    restored: State,
+    { highestIndex, backupIndex }: { readonly highestIndex: number; readonly backupIndex: number },
+    isolates: boolean,
+  ): State {
     const { datacenter, holder, drawId, possibleMembers } = this.#options;
     const { record, revision } = roleOf(holder.state);
     const gap = Math.max(0, highestIndex - holder.appliedIndex);
     const transaction = new StateTransaction(restored, holder.appliedIndex + gap);
-    setIndexOffset(transaction, indexOffset(holder.state) + gap);
+    setIndexOffset(transaction, indexOffset(holder.state) + gap, backupIndex);
     noteFormat(transaction, writtenFormat(holder.state));
     const states = { backup: restored, running: holder.state };
     keepAreas(transaction, states, datacenter);
