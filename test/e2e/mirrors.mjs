@@ -4,8 +4,9 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { eventually } from '../support/processes/agent-process.mjs';
-import { builtRelease } from '../support/processes/build-release.mjs';
+import { builtRelease, LAST_RELEASE } from '../support/processes/build-release.mjs';
 import { ip } from '../support/processes/separate-network.mjs';
 import { playInOwnNetwork } from './production/own-fleet.mjs';
 import { commandsOf, shellIn } from './secure-files/guide.mjs';
@@ -13,6 +14,7 @@ import { commandsOf, shellIn } from './secure-files/guide.mjs';
 const KEY_COUNT = 100;
 const SLOW_MS = 200_000;
 const olderRelease = await builtRelease('b2f7e1072', console.log);
+const lastRelease = await builtRelease(LAST_RELEASE, console.log);
 
 const tc = (line) => execFileSync('tc', line.split(' '));
 const networkOf = (datacenter) => `${datacenter.hostOf(0)}/24`;
@@ -81,11 +83,11 @@ await playInOwnNetwork('mirrors', {}, async (fleet) => {
   const shell = await shellIn(fleet.directory);
   const variables = `export CONSUL_CACERT=${join(fleet.directory, 'roots.pem')} CONSUL_HTTP_TOKEN=${fleet.token}`;
   /** Types a command of the guide, in which the shops have other names. */
-  const type = (line) =>
+  const type = (line, at = hub) =>
     shell.type(
       `set -o pipefail; ${variables}; ${line.replace(/shop-(\d)/g, (_, n) => `dc${Number(n) + 1}`)}`,
       {
-        address: `https://${hub.servers[0].host}:8501`,
+        address: `https://${at.servers[0].host}:8501`,
       },
     );
   const copyOf = async ({ name }) =>
@@ -132,8 +134,55 @@ await playInOwnNetwork('mirrors', {}, async (fleet) => {
   heal();
   await timed('the copy has caught up', isCopied(first), SLOW_MS);
 
-  const steps = commandsOf('mirrors', 'A rebuilt or removed');
-  const [accept, ...deletions] = steps.splice(4);
+  const [writeBack, accept] = commandsOf('mirrors', 'A restored or rebuilt');
+  const [restore, reconcile] = commandsOf('disasters', 'All servers of a datacenter are lost');
+  /** Repeats a command until its exit code is 0. @returns its output. */
+  const repeat = (line, at) =>
+    eventually(
+      line,
+      () =>
+        type(line, at).catch((error) =>
+          delay(2000).then(() => assert.fail(error.stdout + error.stderr)),
+        ),
+      SLOW_MS,
+    );
+  await first.server.ok('PUT kv/out/total', '100');
+  await first.server.konsul('snapshot save dc3.tgz');
+  await first.server.ok('PUT kv/out/total', '950');
+  await first.server.ok('PUT kv/out/0', 'after the backup');
+  await timed('the changes since the backup are copied', isCopied(first));
+  const restoreOnNewDisk = async () => {
+    await first.destroyServers();
+    await first.startServers();
+    await type(restore, first);
+    await repeat(reconcile, first);
+  };
+  const newest = await valuesAt(first, 'out/');
+  await restoreOnNewDisk();
+  await timed('a restored shop stops its copy', hasState(first, 'replaced'), SLOW_MS);
+  console.log(await hub.server.konsul('mirror list'));
+  const withoutValues = await hub.server.run('mirror write-back -yes sites/dc2/');
+  assert.equal(withoutValues.code, 1);
+  assert.match(withoutValues.stdout, /Different in "dc2" \(2 keys\):\n +out\/0\n +out\/total\n/);
+  assert.deepEqual(await valuesAt(hub, 'sites/dc2/'), newest);
+  // Without a terminal, the command cannot ask.
+  const confirmed = writeBack.replace('write-back', 'write-back -yes');
+  console.log(await repeat(confirmed));
+  assert.deepEqual(await valuesAt(first, 'out/'), newest);
+
+  await first.server.ok('PUT kv/out/order', 'not in the backup');
+  await timed('the restored shop is followed', isCopied(first));
+  await restoreOnNewDisk();
+  console.log(await repeat(confirmed));
+  assert.deepEqual(await valuesAt(first, 'out/'), { ...newest, order: btoa('not in the backup') });
+  await first.servers[0].stop('SIGTERM');
+  await first.servers[0].start(lastRelease);
+  fleet.reconnect();
+  await eventually('the restored shop writes with 0.8', () =>
+    first.server.ok('PUT kv/out/total', '951'),
+  );
+  await timed('it is copied after its way back', isCopied(first), SLOW_MS);
+
   const installAgain = async () => {
     const kept = await valuesAt(hub, 'sites/dc2/');
     await first.destroyServers();
@@ -152,13 +201,13 @@ await playInOwnNetwork('mirrors', {}, async (fleet) => {
   };
   const kept = await installAgain();
   console.log(await hub.server.konsul('mirror list'));
-  for (const line of steps) await type(line);
+  await type(confirmed.replace(' -overwrite', ''));
   await timed('it continues when the shop has its keys back', isCopied(first), SLOW_MS);
   assert.deepEqual(await valuesAt(first, 'out/'), { ...kept, 0: btoa('new') });
   await installAgain();
   await type(accept);
   await timed('an accepted shop is followed', isCopied(first));
-  for (const line of deletions) await type(line);
+  for (const line of commandsOf('mirrors', 'A removed source')) await type(line);
   assert.deepEqual(await hub.server.get('mirror'), []);
   assert.equal(await hub.server.ok('PUT kv/sites/dc2/new', 'ordinary'), true);
 });

@@ -21,6 +21,7 @@ const EXEMPT = {
   'migrate start-empty': 'It needs a new datacenter that waits; `import-wait.test.ts` runs it.',
   'migrate verify': NEEDS_CONSUL,
   'mirror accept': NEEDS_REBUILT_SOURCE,
+  'mirror write-back': NEEDS_REBUILT_SOURCE,
   'PUT /v1/mirror/:id/accept/:source': NEEDS_REBUILT_SOURCE,
   'secure federate': NEEDS_OTHER_FILES,
   'secure move': NEEDS_OTHER_FILES,

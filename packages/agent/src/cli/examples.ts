@@ -77,6 +77,7 @@ export const examples: readonly string[] = [
   "konsul mirror create -from='shop-*' -to='sites/{datacenter}/' out/",
   'konsul mirror list',
   "konsul mirror update -max-bytes=10MiB 'sites/{datacenter}/'",
+  'konsul mirror write-back -overwrite sites/shop-1/',
   'konsul mirror accept sites/shop-1/',
   'konsul mirror delete -delete-keys sites/shop-1/',
   'konsul monitor -log-level=debug',

@@ -6,7 +6,7 @@
  * - `unreachable`: the source has not answered for 150 s.
  * - `denied`: the source refuses the mirror's token, or does not get it.
  * - `too-large`: the keys exceed the quota.
- * - `replaced`: the source was rebuilt, and lacks keys of the copy; an operator must accept it.
+ * - `replaced`: the source was rebuilt or restored, and lacks keys of the copy, or has older values.
  * - `loop`: the source has this copy among the keys that it would send.
  * - `unsupported`: the source, or a datacenter on the route, runs a release without mirrors.
  * - `blocked`: the copy has not begun, since its folder is in use. It has no status key.

@@ -8,7 +8,7 @@ import { findMirror } from './find.js';
 
 export const mirrorAccept: CliCommand = {
   usage: '[options] FOLDER',
-  help: 'Lets the copy in FOLDER follow the cluster that has replaced its source. The keys that this cluster lacks are then deleted from the copy. To keep them, save them first with `kv export`, or write them at the source again.',
+  help: 'Lets the copy in FOLDER follow the cluster that has replaced its source. The copy then loses the keys that this cluster lacks, and takes its values, also older ones. To keep them, use `mirror write-back` instead.',
   flags: serverFlags,
   async run(context) {
     const { mirror, copy: named } = await findMirror(context);
@@ -25,7 +25,7 @@ export const mirrorAccept: CliCommand = {
     const params = { id: mirror.ID, source: copy.Datacenter };
     const call = context.client.call('PUT /v1/mirror/:id/accept/:source', { params });
     await attempt('Error accepting the source', call);
-    const done = `Accepted the new "${copy.Datacenter}". With its next answer, ${copy.To} loses the keys that it lacks.`;
+    const done = `Accepted the new "${copy.Datacenter}". With its next answer, ${copy.To} takes its values, and loses the keys that it lacks.`;
     context.say(oneLine(done));
     return 0;
   },

@@ -52,8 +52,8 @@ function fixesOf({ ID }: api.Mirror, { State, To, Datacenter }: api.MirrorCopy):
       `Delete keys at the source, or raise the quota: konsul mirror update -max-bytes=SIZE ${ID}`,
     ],
     replaced: [
-      `To keep these keys, write them at the source again ("konsul kv export ${folder}" has them), ${retry}`,
-      `To delete them here, too: konsul mirror accept ${folder}`,
+      `To give the source its keys back: konsul mirror write-back ${folder}`,
+      `To lose them here, too: konsul mirror accept ${folder}`,
     ],
     unreachable: [`To find the cause: konsul explain ${Datacenter}`],
     loop: [`Delete the mirror that copies into a mirrored folder, with -delete-keys, ${retry}`],

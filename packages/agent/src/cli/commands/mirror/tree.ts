@@ -22,4 +22,8 @@ export const mirrorCommands: CommandTree<CommandContext> = {
     synopsis: 'Changes the token or the quota of a mirror',
     load: async () => (await import('./define.js')).mirrorUpdate,
   },
+  'write-back': {
+    synopsis: 'Gives a rebuilt or restored source its keys back',
+    load: async () => (await import('./write-back.js')).mirrorWriteBack,
+  },
 };
