@@ -135,7 +135,7 @@ await playInOwnNetwork('mirrors', {}, async (fleet) => {
   await timed('the copy has caught up', isCopied(first), SLOW_MS);
 
   const [writeBack, accept] = commandsOf('mirrors', 'A restored or rebuilt');
-  const [restore, reconcile] = commandsOf('disasters', 'All servers of a datacenter are lost');
+  const [restore] = commandsOf('disasters', 'All servers of a datacenter are lost');
   /** Repeats a command until its exit code is 0. @returns its output. */
   const repeat = (line, at) =>
     eventually(
@@ -155,7 +155,6 @@ await playInOwnNetwork('mirrors', {}, async (fleet) => {
     await first.destroyServers();
     await first.startServers();
     await type(restore, first);
-    await repeat(reconcile, first);
   };
   const newest = await valuesAt(first, 'out/');
   await restoreOnNewDisk();
