@@ -1,6 +1,7 @@
 import type * as api from '@konsul/client/api';
 import { formatTable } from '@konsul/runtime/command-line';
 import { shortDuration } from '../../../config/schema/short-duration.js';
+import { isChurn } from '../../../features/data/mirrors/quota.js';
 import { refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
@@ -43,14 +44,16 @@ function describe(mirror: api.Mirror): string {
 }
 
 /** A command names a folder only if no shell would change it. */
-function fixesOf({ ID }: api.Mirror, { State, To, Datacenter }: api.MirrorCopy): readonly string[] {
+function fixesOf({ ID }: api.Mirror, copy: api.MirrorCopy): readonly string[] {
+  const { State, To, Datacenter, Reason } = copy;
   const folder = /^\w[\w./-]*$/.test(To) ? To : 'FOLDER';
   const retry = `then: konsul mirror update ${ID}`;
+  const shrink = isChurn(Reason)
+    ? 'Reduce the churn by using the same names again'
+    : 'Delete keys at the source';
   const fixes: Partial<Record<api.CopyState, readonly string[]>> = {
     denied: [`If the token is the cause: konsul mirror update -from-token-file=FILE ${ID}`],
-    'too-large': [
-      `Delete keys at the source, or raise the quota: konsul mirror update -max-bytes=SIZE ${ID}`,
-    ],
+    'too-large': [`${shrink}, or raise the quota: konsul mirror update -max-bytes=SIZE ${ID}`],
     replaced: [
       `To keep these keys, write them at the source again ("konsul kv export ${folder}" has them), ${retry}`,
       `To delete them here, too: konsul mirror accept ${folder}`,

@@ -206,31 +206,63 @@ describe('the quota', () => {
     expect(pair.status['State']).toBe('current');
   });
 
-  test('counts deleted keys, but never refuses a deletion', async () => {
-    const pair = await copied(['kept'], { bytesMax });
-    for (let count = 0; count < 20 && pair.status['State'] === 'current'; count += 1) {
-      pair.source.apply({ type: 'kv-delete', key: `out/${count - 1}` });
-      pair.source.put(`out/${count}`);
-      await pair.answer();
-    }
-    expect(pair.core.reason).toMatch(/\d+ of them for recently deleted keys/);
+  /** Eleven keys fill the quota, and the tombstones of nine such sets exceed their bound. */
+  const setOf = (folder: number) => Array.from({ length: 11 }, (_, at) => `v${folder}/${at}`);
+  const replaceKeys = async (pair: MirroredPair, names: readonly string[]) => {
     pair.source.apply({ type: 'kv-delete-tree', prefix: 'out/' });
-    await pair.answer();
-    expect([pair.status['State'], pair.values]).toEqual(['current', {}]);
+    for (const name of names) pair.source.put(`out/${name}`);
+    await pair.settle();
+    return pair.status['State'];
+  };
+  const churned = async () => {
+    const pair = await copied(setOf(0), { bytesMax, to: 'a/long/destination/' });
+    for (let folder = 1; folder <= 9; folder += 1)
+      expect(await replaceKeys(pair, setOf(folder))).toBe('current');
+    return pair;
+  };
+
+  test('lets a full copy be deleted and imported again', async () => {
+    const pair = await copied(setOf(0), { bytesMax });
+    for (let round = 0; round < 10; round += 1) {
+      await replaceKeys(pair, []);
+      expect(await replaceKeys(pair, setOf(0))).toBe('current');
+    }
+    expect(pair.values).toEqual(pair.source.values('out/'));
   });
 
-  test('never stops a source that is within it for longer than tombstones last', async () => {
-    const names = (folder: string) => Array.from({ length: 11 }, (_, at) => `${folder}/${at}`);
-    const pair = await copied(names('v1'), { bytesMax, to: 'a/long/destination/' });
-    for (const folder of ['v2', 'v3']) {
-      pair.source.apply({ type: 'kv-delete-tree', prefix: 'out/' });
-      for (const name of names(folder)) pair.source.put(`out/${name}`);
-      await pair.settle();
-      expect(pair.status['State']).toBe(folder === 'v2' ? 'current' : 'too-large');
-    }
+  test('bounds deleted keys by eight times its size, until their tombstones expire', async () => {
+    const pair = await churned();
+    expect(await replaceKeys(pair, setOf(10))).toBe('too-large');
+    expect(pair.core.reason).toBe(
+      'too much churn at the source: recently deleted keys take 26145 bytes, and may take 8 times the quota of 3000',
+    );
     pair.reader.apply({ type: 'reap-tombstones', upToIndex: pair.reader.holder.appliedIndex });
     await pair.answer();
-    expect(Object.keys(pair.values).sort()).toEqual(names('v3').sort());
+    expect(Object.keys(pair.values).sort()).toEqual(setOf(10).sort());
+  });
+
+  test('never refuses a deletion', async () => {
+    const pair = await churned();
+    expect([await replaceKeys(pair, []), pair.values]).toEqual(['current', {}]);
+  });
+
+  test('does not count a deleted key that exists again', async () => {
+    const pair = await copied([], { bytesMax });
+    for (let folder = 0; folder < 9; folder += 1) await replaceKeys(pair, setOf(folder));
+    await replaceKeys(pair, []);
+    expect(await replaceKeys(pair, setOf(0).slice(0, 8))).toBe('too-large');
+    expect(await replaceKeys(pair, setOf(0).slice(0, 9))).toBe('current');
+    pair.source.put('out/new');
+    await pair.answer();
+    expect([pair.status['State'], pair.values['new']]).toEqual(['current', 'x']);
+  });
+
+  test('holds for a source that understates its size, and grows key by key', async () => {
+    const pair = await copied(setOf(0), { bytesMax });
+    pair.source.put('out/more');
+    const [first, ...rest] = pair.source.changes('out/', pair.ask(), 999_999).items;
+    await pair.answer(() => [{ summary: { ...first?.summary, bytes: 1 } as never }, ...rest]);
+    expect(pair.core.reason).toBe('the copy would take 3181 bytes, and the quota is 3000');
   });
 
   test('holds for a source that understates its size', async () => {

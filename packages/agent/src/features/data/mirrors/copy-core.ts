@@ -3,6 +3,7 @@ import type { PrefixSummary } from './changes.js';
 import type { KeyChange } from './commands.js';
 import type { Difference } from './comparison.js';
 import { quoted } from './definition.js';
+import { type CopySize, quotaProblem } from './quota.js';
 import type { CopyProgress, Position } from './table.js';
 
 /** A copy that has not been confirmed for this long is not current. */
@@ -36,9 +37,7 @@ export interface ComparedAnswer {
   readonly receivedBytes: number;
   /** Undefined if the answer does not lead to the source's checksum, or was not read to its end. */
   readonly difference: Difference | undefined;
-  /** The bytes that the copy takes, and those of its tombstones among them. */
-  readonly usedBytes: number;
-  readonly deletedBytes: number;
+  readonly size: CopySize;
 }
 
 export type CopyInput =
@@ -181,7 +180,7 @@ export class CopyCore implements ProtocolCore<CopyInput, CopyEffect> {
   }
 
   #onAnswer(call: OpenCall, answer: ComparedAnswer, nowMs: number): void {
-    const { summary, difference, usedBytes, deletedBytes } = answer;
+    const { summary, difference, size } = answer;
     const { bytesMax } = this.#options;
     const { source, successor } = this.#progress;
     const position = { clusterId: summary.clusterId, index: summary.index };
@@ -191,6 +190,7 @@ export class CopyCore implements ProtocolCore<CopyInput, CopyEffect> {
     const news = isNews ? { successor: position } : {};
     const stop = (state: Progress['state'], reason: string): void =>
       this.#stop(state, reason, nowMs, news);
+    const excess = difference && quotaProblem(size, difference, bytesMax);
     this.#receivedBytes = answer.receivedBytes;
     if (summary.bytes > bytesMax) {
       stop('too-large', `the source has ${summary.bytes} bytes, and the quota is ${bytesMax}`);
@@ -204,10 +204,8 @@ export class CopyCore implements ProtocolCore<CopyInput, CopyEffect> {
       const { lostCount, heldCount, firstLost } = difference;
       const loss = `${lostCount} of the ${heldCount} keys in the copy, such as ${quoted(firstLost)}`;
       stop('replaced', `the source was rebuilt, and lacks ${loss}`);
-    } else if (difference.isGrowing && usedBytes + difference.addedBytes > bytesMax) {
-      const needed = `the copy would take ${usedBytes + difference.addedBytes} bytes`;
-      const deleted = deletedBytes > 0 ? `, ${deletedBytes} of them for recently deleted keys` : '';
-      stop('too-large', `${needed}${deleted}, and the quota is ${bytesMax}`);
+    } else if (excess !== undefined) {
+      stop('too-large', excess);
     } else {
       this.#keyCount = summary.keyCount;
       this.#follow(difference, position, call.sentAtMs, nowMs);

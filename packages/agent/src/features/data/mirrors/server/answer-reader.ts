@@ -1,14 +1,14 @@
 import type { Pace } from '@konsul/runtime';
-import { PrefixSums, type Tree } from '@konsul/runtime/tree';
 import type { ByteString } from '../../../../store/byte-string.js';
 import { type State, treeOf } from '../../../../store/state.js';
-import { bytesOfRow, type StoredRow } from '../../kv/row-bytes.js';
-import { kvTable, tombstoneTable } from '../../kv/table.js';
+import { bytesOfRow } from '../../kv/row-bytes.js';
+import { kvTable } from '../../kv/table.js';
 import { CHECKSUM_MODULUS, type ChangesItem, type PrefixSummary } from '../changes.js';
 import { Comparison } from '../comparison.js';
 import type { ComparedAnswer } from '../copy-core.js';
 import type { Content, Copy } from '../table.js';
 import { Checksums, hashOfKey } from './checksum.js';
+import { CopySizes } from './copy-sizes.js';
 
 /** An answer of a source, whose rest may still be on its way. */
 export interface SourceAnswer {
@@ -22,11 +22,12 @@ export class AnswerReader {
   readonly #copy: Pick<Copy, 'id' | 'key' | 'prefix'>;
   readonly #bytesMax: number;
   readonly #checksums: Checksums;
-  readonly #sizes = new PrefixSums<StoredRow>();
+  readonly #sizes: CopySizes;
 
   constructor(copy: Pick<Copy, 'id' | 'key' | 'prefix'>, bytesMax: number) {
     this.#copy = copy;
     this.#bytesMax = bytesMax;
+    this.#sizes = new CopySizes(copy, bytesMax);
     this.#checksums = new Checksums((pair) =>
       pair.key === copy.key ? 0 : this.#hashOf(pair.key.slice(copy.key.length), pair),
     );
@@ -61,15 +62,8 @@ export class AnswerReader {
     }
     const isWhole = countedBytes <= this.#bytesMax && summary.bytes <= this.#bytesMax;
     const difference = isWhole ? await inTurns(comparison.finish(summary), pace) : undefined;
-    // Keys count as at the source, so that both ends agree on the size.
-    const bytesOf = (row: StoredRow): number =>
-      row.key === key ? 0 : bytesOfRow(row) - key.length + prefix.length;
-    const bytesIn = (tree: Tree<StoredRow>): Promise<number> =>
-      inTurns(this.#sizes.of(tree, key, bytesOf), pace);
-    const deletedBytes = await bytesIn(treeOf(state, tombstoneTable) as Tree<StoredRow>);
-    const folderBytes = folder ? bytesOfRow({ key: prefix, value: folder.value }) : 0;
-    const usedBytes = deletedBytes + folderBytes + (await bytesIn(pairs as Tree<StoredRow>));
-    return { summary, receivedBytes, difference, usedBytes, deletedBytes };
+    const size = await inTurns(this.#sizes.of(state, folder, difference?.changes ?? []), pace);
+    return { summary, receivedBytes, difference, size };
   }
 
   #hashOf(name: ByteString, content: Content): number {
