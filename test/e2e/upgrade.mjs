@@ -100,6 +100,16 @@ async function refusalOfIsolation(leader) {
   return text;
 }
 
+/** Asks for a mirror that adopts its folder, which needs log format 10. @returns the refusal. */
+async function refusalOfAdoption(leader) {
+  const { status, headers, text } = await leader.http('/v1/mirror', {
+    method: 'POST',
+    body: { From: 'dc3', Prefix: 'out/', To: 'in/', Adopt: true },
+  });
+  assert.equal(headers.get('x-konsul-error'), 'UPGRADE_REQUIRED', `${status} ${text}`);
+  return text;
+}
+
 /**
  * Checks that a command that the old release cannot read is refused while any server still runs
  * that release. The error must name that server. If such a command entered the log, the old server
@@ -117,6 +127,7 @@ async function isNewRefused({ cluster }) {
     5: (leader) => refusalOfArea(leader, { TokenInOverviews: true }),
     6: refusalOfFormerSecret,
     7: refusalOfIsolation,
+    9: refusalOfAdoption,
   }[format];
   assert(refusalOf, `this test lacks a request that needs a log format above ${format}`);
   const [upgraded, , old] = cluster.servers;

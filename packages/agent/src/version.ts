@@ -16,4 +16,4 @@ export const CONSUL_VERSION = '1.21.0';
  * first command or field that the previous release would misread, and return the new format from
  * the command's `format`. Such entries are refused until every server can read them.
  */
-export const LOG_FORMAT = 9;
+export const LOG_FORMAT = 10;

@@ -295,6 +295,7 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'Machine.Services': operatorRead,
   'Machine.Status': anybody,
   'Mirror.Accept': operatorWrite,
+  'Mirror.Adopt': refused('operator:write', 'key:write')({ to: 'x/' }),
   'Mirror.Create': refused('operator:write', 'key:write')({ to: 'x/' }),
   'Mirror.Delete': operatorWrite,
   'Mirror.List': operatorRead,

@@ -5,8 +5,9 @@
  * - `copying`: the first answer, or a long one, is under way.
  * - `unreachable`: the source has not answered for 150 s.
  * - `denied`: the source refuses the mirror's token, or does not get it.
- * - `too-large`: the keys exceed the quota.
+ * - `too-large`: the keys exceed the quota, or the recently deleted ones eight times the quota.
  * - `replaced`: the source was rebuilt, and lacks keys of the copy; an operator must accept it.
+ * - `differs`: the source would delete or change keys of an adopted folder; an operator must accept it.
  * - `loop`: the source has this copy among the keys that it would send.
  * - `unsupported`: the source, or a datacenter on the route, runs a release without mirrors.
  * - `blocked`: the copy has not begun, since its folder is in use. It has no status key.
@@ -18,6 +19,7 @@ export type CopyState =
   | 'denied'
   | 'too-large'
   | 'replaced'
+  | 'differs'
   | 'loop'
   | 'unsupported'
   | 'blocked';
@@ -51,8 +53,10 @@ export interface MirrorDefinition extends MirrorChange {
   readonly From: string;
   /** The folder at the sources, such as `out/`. */
   readonly Prefix: string;
-  /** The empty folder here. `{datacenter}` stands for the source, and a pattern needs it. */
+  /** The folder here, which must be empty without `Adopt`. `{datacenter}` stands for the source, and a pattern needs it. */
   readonly To: string;
+  /** Lets copies begin in folders that have keys, and keep them. It writes log format 10, so the datacenter cannot go back to release 0.8. */
+  readonly Adopt?: boolean;
 }
 
 /** The keys that a mirror holds of one source. */

@@ -1,5 +1,6 @@
 import { booleanFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
+import { awaitsAcceptance } from '../../../features/data/mirrors/definition.js';
 import { attempt } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
@@ -8,14 +9,14 @@ import { findMirror } from './find.js';
 
 export const mirrorAccept: CliCommand = {
   usage: '[options] FOLDER',
-  help: 'Lets the copy in FOLDER follow the cluster that has replaced its source. The keys that this cluster lacks are then deleted from the copy. To keep them, save them first with `kv export`, or write them at the source again.',
+  help: 'Lets the copy in FOLDER follow a source that has replaced the former one, or that differs from an adopted folder. The copy then loses the keys that the source lacks, and takes its values. To keep the present ones, save them first with `kv export`, or write them at the source again.',
   flags: serverFlags,
   async run(context) {
     const { mirror, copy: named } = await findMirror(context);
     const candidates = named ? [named] : mirror.Copies;
-    const [copy, ...others] = candidates.filter(({ State }) => State === 'replaced');
+    const [copy, ...others] = candidates.filter(({ State }) => awaitsAcceptance(State));
     if (copy === undefined) {
-      const detail = `No source of ${(named ?? mirror).To} is in the state "replaced", so there is nothing to accept; see "konsul mirror list"`;
+      const detail = `No source of ${(named ?? mirror).To} is in the state "replaced" or "differs", so there is nothing to accept; see "konsul mirror list"`;
       throw new AgentError('INVALID_USAGE', oneLine(detail));
     }
     if (others.length > 0) {
@@ -25,7 +26,8 @@ export const mirrorAccept: CliCommand = {
     const params = { id: mirror.ID, source: copy.Datacenter };
     const call = context.client.call('PUT /v1/mirror/:id/accept/:source', { params });
     await attempt('Error accepting the source', call);
-    const done = `Accepted the new "${copy.Datacenter}". With its next answer, ${copy.To} loses the keys that it lacks.`;
+    const source = `${copy.State === 'replaced' ? 'the new ' : ''}"${copy.Datacenter}"`;
+    const done = `Accepted ${source}. With its next answer, ${copy.To} loses the keys that it lacks, and takes its values.`;
     context.say(oneLine(done));
     return 0;
   },
@@ -49,10 +51,12 @@ export const mirrorDelete: CliCommand = {
       : client.call('DELETE /v1/mirror/:id', { params: { id }, query });
     await attempt('Error deleting the mirror', call);
     const subject = copy ? `the copy in ${copy.To}` : `the mirror to ${mirror.To}`;
-    const keys = isDeletingKeys ? ', with its keys.' : '. Its keys stay, and can be written.';
+    const writable = copy && mirror.Adopt ? '' : ', and can be written';
+    const keys = isDeletingKeys ? ', with its keys.' : `. Its keys stay${writable}.`;
     say(oneLine(`Deleted ${subject}${keys}`));
     if (copy === undefined) return 0;
-    const fate = isDeletingKeys ? 'is copied again' : 'is listed as blocked';
+    const kept = mirror.Adopt ? 'is adopted again' : 'is listed as blocked';
+    const fate = isDeletingKeys ? 'is copied again' : kept;
     say(
       oneLine(`As long as "${copy.Datacenter}" is linked, it matches ${mirror.From} and ${fate}.`),
     );

@@ -1,8 +1,8 @@
 import type * as api from '@konsul/client/api';
-import { type FlagSpec, valueFlags } from '@konsul/runtime/command-line';
+import { booleanFlags, type FlagSpec, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
 import { asFolder } from '../../../features/data/mirrors/definition.js';
-import { attempt, refuseMore } from '../../attempt.js';
+import { apiErrorOf, attempt, refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { readText, refuseReplaced } from '../../given-data.js';
@@ -19,6 +19,9 @@ const changeFlags: readonly FlagSpec[] = valueFlags({
     'Quota of each copy, such as 500kB or 10MiB. A key counts 256 bytes more than its name and value. Default: 1MiB.',
 });
 
+const ADOPTION_NOTE =
+  'Note: adoption has written log format 10, so this datacenter cannot go back to release 0.8.';
+
 export const mirrorCreate: CliCommand = {
   usage: '-from=DATACENTER -to=FOLDER [options] PREFIX',
   help: 'Makes the servers keep a read-only copy of the keys below PREFIX in other datacenters. The sources need a link, but no federation and no set-up. The command first reads each source that answers, and creates nothing if all of them deny that.',
@@ -26,23 +29,35 @@ export const mirrorCreate: CliCommand = {
     ...serverFlags,
     ...valueFlags({
       from: "The source: a datacenter, or a pattern such as 'shop-*', which also matches later ones.",
-      to: 'The empty folder for the copy. {datacenter} stands for the source; a pattern needs it.',
+      to: 'The folder for the copy, which must be empty without -adopt. {datacenter} stands for the source; a pattern needs it.',
+    }),
+    ...booleanFlags({
+      adopt:
+        'Take over the keys that are in the folder. If the source would delete or change one, the copy waits for `mirror accept`. The datacenter then cannot go back to release 0.8.',
     }),
     ...changeFlags,
     ...formatFlag,
   ],
   async run(context) {
-    const { client, flags, positionals, say } = context;
+    const { client, flags, positionals, say, complain } = context;
     refuseMore(positionals, 1);
     const isJson = wantsJson(flags);
     const From = required(flags.text('from'), '-from: the datacenter to copy from');
     const To = required(flags.text('to'), '-to: the folder for the copy');
     const Prefix = required(positionals[0], 'PREFIX: the folder to copy, such as out/');
-    const body = { From, Prefix, To, ...(await changeOf(context)) };
+    const isAdopting = flags.isOn('adopt');
+    const body = {
+      From,
+      Prefix,
+      To,
+      ...(isAdopting && { Adopt: true }),
+      ...(await changeOf(context)),
+    };
     const created = await attempt(
       'Error creating the mirror',
-      client.call('POST /v1/mirror', { body }),
+      client.call('POST /v1/mirror', { body }).catch(nameOldAgent),
     );
+    if (isAdopting) complain(ADOPTION_NOTE);
     if (isJson) return sayJson(say, created);
     say(
       oneLine(
@@ -50,6 +65,8 @@ export const mirrorCreate: CliCommand = {
       ),
     );
     sayChecks(context, created.Sources);
+    if (isAdopting)
+      say('"konsul mirror list" shows whether a copy differs from its source, and waits for you.');
     return 0;
   },
 };
@@ -76,6 +93,12 @@ export const mirrorUpdate: CliCommand = {
     return 0;
   },
 };
+
+function nameOldAgent(error: unknown): never {
+  if (!apiErrorOf(error)?.detail.includes('unknown field "Adopt"')) throw error;
+  const detail = '-adopt needs an agent and servers of a release after 0.8; upgrade them first';
+  throw new AgentError('UNEXPECTED_RESPONSE', detail, { cause: error });
+}
 
 function required(given: string | undefined, words: string): string {
   if (!given) throw new AgentError('INVALID_USAGE', `Missing ${words}`);

@@ -25,10 +25,10 @@ export const mirrorList: CliCommand = {
 };
 
 function describe(mirror: api.Mirror): string {
-  const { ID, From, Prefix, To, MaxBytes, HasToken, Copies } = mirror;
+  const { ID, From, Prefix, To, MaxBytes, HasToken, Adopt, Copies } = mirror;
   const token = HasToken ? 'with a token' : 'without a token';
   const title = oneLine(
-    `${Prefix} in ${From} -> ${To} (mirror ${ID}, ${token}, quota ${MaxBytes} bytes)`,
+    `${Prefix} in ${From} -> ${To} (mirror ${ID}, ${token}, quota ${MaxBytes} bytes${Adopt ? ', adopts folders' : ''})`,
   );
   if (Copies.length === 0) return `${title}\nNo datacenter matches yet.`;
   const rows = Copies.map(({ To, Datacenter, State, Partial, Keys, AgeMs }) => {
@@ -57,6 +57,10 @@ function fixesOf({ ID }: api.Mirror, copy: api.MirrorCopy): readonly string[] {
     replaced: [
       `To keep these keys, write them at the source again ("konsul kv export ${folder}" has them), ${retry}`,
       `To delete them here, too: konsul mirror accept ${folder}`,
+    ],
+    differs: [
+      `To keep the keys as they are here, write them at the source, ${retry}`,
+      `To take those of the source: konsul mirror accept ${folder}`,
     ],
     unreachable: [`To find the cause: konsul explain ${Datacenter}`],
     loop: [`Delete the mirror that copies into a mirrored folder, with -delete-keys, ${retry}`],

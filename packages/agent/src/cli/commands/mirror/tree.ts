@@ -3,7 +3,7 @@ import type { CommandContext } from '../../command.js';
 
 export const mirrorCommands: CommandTree<CommandContext> = {
   accept: {
-    synopsis: 'Lets a copy follow its rebuilt source',
+    synopsis: 'Lets a stopped copy follow a source that differs',
     load: async () => (await import('./copies.js')).mirrorAccept,
   },
   create: {

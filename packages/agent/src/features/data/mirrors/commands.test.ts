@@ -110,7 +110,7 @@ test('a copy begins only in an empty folder of its own', async () => {
   expect(['sites/', 'sites/a/b/', 'used/', 'global/', 'sites/b/'].map(blockerOf)).toEqual([
     expect.stringContaining('overlaps "sites/a/"'),
     expect.stringContaining('overlaps "sites/a/"'),
-    '"used/" is not empty; move or delete its key first',
+    '"used/" is not empty; move or delete its key first, or create the mirror with -adopt (Adopt)',
     '"global/" belongs to the federation',
     undefined,
   ]);

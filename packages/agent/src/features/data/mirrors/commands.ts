@@ -16,8 +16,12 @@ import {
 import { type State, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { deleteKv, deleteKvTree, setKv } from '../kv/pairs.js';
+import { adoptedProgress } from './adoption.js';
+import { awaitsAcceptance } from './definition.js';
 import { copyBlocker } from './ownership.js';
 import {
+  ADOPTION_FORMAT,
+  adoptingTable,
   type Content,
   type Copy,
   copyCodec,
@@ -57,14 +61,32 @@ export const createMirror: Command<'mirror-create', MirrorDefinition> = defineCo
   number: 150,
   format: () => MIRROR_FORMAT,
   body: definitionCodec,
+  reduce: addMirror,
+});
+
+/** Like {@link createMirror}, for a mirror whose copies may begin in folders that have keys. */
+export const createAdoptingMirror: Command<'mirror-adopt', MirrorDefinition> = defineCommand({
+  type: 'mirror-adopt',
+  number: 156,
+  format: () => ADOPTION_FORMAT,
+  body: definitionCodec,
   reduce(transaction, definition) {
-    const twin = refuseTwin(transaction.base, definition);
-    if (twin !== undefined) return twin;
-    const { index } = transaction;
-    transaction.table(mirrorTable).put({ ...definition, createIndex: index, modifyIndex: index });
-    return undefined;
+    const failure = addMirror(transaction, definition);
+    if (failure === undefined) transaction.table(adoptingTable).put({ id: definition.id });
+    return failure;
   },
 });
+
+function addMirror(
+  transaction: StateTransaction,
+  definition: MirrorDefinition,
+): CommandFailure | undefined {
+  const twin = refuseTwin(transaction.base, definition);
+  if (twin !== undefined) return twin;
+  const { index } = transaction;
+  transaction.table(mirrorTable).put({ ...definition, createIndex: index, modifyIndex: index });
+  return undefined;
+}
 
 /** Replaces the token and the quota of a mirror. Nothing else can change. */
 export const updateMirror: Command<'mirror-update', MirrorDefinition> = defineCommand({
@@ -117,6 +139,7 @@ export const deleteMirror: Command<'mirror-delete', DeleteRequest> = defineComma
     const ended = copies.entriesBy('mirror', isWhole ? tableKey(id) : tableKey(id, datacenter));
     if (isWhole && !transaction.table(mirrorTable).delete(tableKey(id))) return mirrorMissing(id);
     if (!isWhole && ended.length === 0) return copyMissing(request);
+    if (isWhole) transaction.table(adoptingTable).delete(tableKey(id));
     for (const { key, folder } of ended.map(({ value }) => value)) {
       copies.delete(key);
       if (isDeletingKeys) deleteKvTree(transaction, key);
@@ -127,7 +150,7 @@ export const deleteMirror: Command<'mirror-delete', DeleteRequest> = defineComma
   },
 });
 
-/** Makes the cluster that has replaced a source the one that its copy follows. */
+/** Lets a copy follow the cluster that it has stopped at, whatever that does to its keys. */
 export const acceptSource: Command<'mirror-accept', CopyRequest> = defineCommand({
   type: 'mirror-accept',
   number: 153,
@@ -138,7 +161,7 @@ export const acceptSource: Command<'mirror-accept', CopyRequest> = defineCommand
     const copies = transaction.table(copyTable);
     const copy = copies.find('mirror', tableKey(request.id, request.datacenter));
     if (copy === undefined) return copyMissing(request);
-    if (copy.state !== 'replaced') {
+    if (!awaitsAcceptance(copy.state)) {
       const problem = `the copy of "${copy.datacenter}" is ${copy.state}; only a replaced source can be accepted`;
       return commandFailure('CONFLICT', problem);
     }
@@ -189,7 +212,8 @@ export const commitCopy: Command<'mirror-commit', CopyCommit, number> = defineCo
     if (problem !== undefined) return commandFailure('CONFLICT', problem);
     const copies = transaction.table(copyTable);
     const folder = keepsFolder ? copies.get(copy.key)?.folder : copy.folder;
-    copies.put({ ...copy, folder, revision: transaction.index });
+    const adopted = copy.revision === 0 ? adoptedProgress(transaction.base, copy.key) : undefined;
+    copies.put({ ...copy, folder, ...adopted, revision: transaction.index });
     setKv(transaction, { key: copy.key, value: status, flags: 0n });
     transaction.later(changing(transaction, copy.key, changes));
     return transaction.index;

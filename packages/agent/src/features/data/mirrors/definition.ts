@@ -1,3 +1,4 @@
+import type { CopyState } from '@konsul/client/api';
 import { DATACENTER_NAME, DATACENTER_NAME_WORDS } from '../../../config/datacenter-name.js';
 import { type ByteString, fromByteString } from '../../../store/byte-string.js';
 import { GLOBAL_PREFIX } from '../kv/global-keys.js';
@@ -64,6 +65,11 @@ export function emptyCopy(
     successor: undefined,
     folder: undefined,
   };
+}
+
+/** Whether a copy has stopped to keep keys that its source would delete or change. */
+export function awaitsAcceptance(state: CopyState): boolean {
+  return state === 'replaced' || state === 'differs';
 }
 
 /** The prefix that the folders of all copies of a mirror have. */

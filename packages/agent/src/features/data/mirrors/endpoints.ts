@@ -41,6 +41,7 @@ export interface CopyReport {
 
 export interface MirrorReport extends Omit<MirrorDefinition, 'token'> {
   readonly hasToken: boolean;
+  readonly isAdopting: boolean;
   readonly copies: readonly CopyReport[];
 }
 
@@ -77,6 +78,7 @@ const reportCodec = messageCodec<MirrorReport>({
   hasToken: flag(5),
   bytesMax: count(6),
   copies: many(7, copyReportCodec),
+  isAdopting: flag(8),
 });
 
 const checksCodec: Codec<readonly SourceCheck[]> = listCodec(
@@ -126,6 +128,9 @@ export const mirrorCreate: ServerEndpoint<MirrorDefinition, readonly SourceCheck
   request: definitionCodec,
   response: checksCodec,
 };
+
+/** Creates a mirror that adopts folders. It is no field of the request, which release 0.8 would ignore. */
+export const mirrorAdopt: typeof mirrorCreate = { ...mirrorCreate, name: 'Mirror.Adopt' };
 
 /** Like {@link mirrorCreate}, for another token or quota. Stopped copies are tried again at once. */
 export const mirrorUpdate: ServerEndpoint<UpdateRequest, readonly SourceCheck[]> = {

@@ -1,9 +1,11 @@
 import { type ByteString, tableKey } from '../../../store/byte-string.js';
 import { type State, treeOf } from '../../../store/state.js';
 import { GLOBAL_PREFIX } from '../kv/global-keys.js';
-import { kvTable } from '../kv/table.js';
+import { kvTable, lockTable } from '../kv/table.js';
 import type { KeyGuard } from '../kv/write-guard.js';
+import { isAdopting } from './adoption.js';
 import { quoted } from './definition.js';
+import { refusalOf } from './refusal.js';
 import { type Copy, copyTable } from './table.js';
 
 /** Bounds the copies of a pattern, since neighbours can announce any number of datacenters. */
@@ -28,20 +30,29 @@ function copyOverlapping(state: State, prefix: ByteString): Copy | undefined {
 /** Refuses every change of a copy that does not come from its mirror. */
 export const guardCopies: KeyGuard = (state, key, isTree) => {
   const copy = isTree ? copyOverlapping(state, key) : copyAround(state, key);
-  if (copy === undefined) return undefined;
-  return `the keys below ${quoted(copy.key)} are read-only: mirror ${copy.mirrorId} copies them from ${quoted(copy.prefix)} in "${copy.datacenter}". Change them there, or delete the mirror`;
+  return copy && refusalOf(copy);
 };
 
 /** Says why a mirror cannot begin a copy in a folder. */
-export function copyBlocker(state: State, mirrorId: string, key: ByteString): string | undefined {
+export function copyBlocker(
+  state: State,
+  mirrorId: string,
+  key: ByteString,
+  mayAdopt: boolean = isAdopting(state, mirrorId),
+): string | undefined {
   if (key.startsWith(GLOBAL_PREFIX)) return `${quoted(key)} belongs to the federation`;
   const other = copyOverlapping(state, key);
   if (other !== undefined) {
     return `${quoted(key)} overlaps ${quoted(other.key)}, the copy of mirror ${other.mirrorId}`;
   }
   const keyCount = treeOf(state, kvTable).count(key);
-  if (keyCount > 0) {
-    return `${quoted(key)} is not empty; move or delete its ${keyCount === 1 ? 'key' : `${keyCount} keys`} first`;
+  if (keyCount > 0 && !mayAdopt) {
+    return `${quoted(key)} is not empty; move or delete its ${keyCount === 1 ? 'key' : `${keyCount} keys`} first, or create the mirror with -adopt (Adopt)`;
+  }
+  // The end of a session changes its keys, and nothing but the mirror may change a copy.
+  const lock = treeOf(state, lockTable).last(key);
+  if (lock !== undefined) {
+    return `${quoted(lock.key)} is locked, and a copy has no locks; release the locks below ${quoted(key)} first`;
   }
   if (treeOf(state, copyTable, 'mirror').count(tableKey(mirrorId)) < COPY_COUNT_MAX)
     return undefined;

@@ -5,6 +5,7 @@ import { type ApiResponse, done, json } from '../../../kit/http/api-response.js'
 import { HttpError } from '../../../kit/http/http-error.js';
 import {
   converted,
+  flag,
   type JsonReader,
   optional,
   type ReadersOf,
@@ -22,6 +23,7 @@ import {
   type CopyReport,
   type MirrorReport,
   mirrorAccept,
+  mirrorAdopt,
   mirrorCreate,
   mirrorDelete,
   mirrorList,
@@ -42,6 +44,7 @@ const createBody = record({
   To: folder,
   Token: secret,
   MaxBytes: quota,
+  Adopt: flag,
 } satisfies ReadersOf<api.MirrorDefinition>);
 
 const updateBody = record({
@@ -54,7 +57,10 @@ export function mirrorRoutes({ requester, rng }: RouteContext): readonly TypedRo
     endpoint: ServerEndpoint<Request, Response>,
     asked: Request,
     { options }: ApiRequest,
-  ): Promise<Response> => requester.serve(endpoint, asked, options).catch(nameUpgrade);
+  ): Promise<Response> =>
+    requester
+      .serve(endpoint, asked, options)
+      .catch((error: unknown) => nameUpgrade(endpoint.name, error));
   const remove = async (request: ApiRequest, datacenter: string): Promise<ApiResponse<never>> => {
     const isDeletingKeys = request.isOn('delete-keys');
     await serve(mirrorDelete, { id: request.parameter('id'), datacenter, isDeletingKeys }, request);
@@ -71,7 +77,8 @@ export function mirrorRoutes({ requester, rng }: RouteContext): readonly TypedRo
           const { From: from, Prefix: prefix, To: to, ...rest } = await request.json(createBody);
           const id = randomUuid(rng);
           const limits = { token: rest.Token, bytesMax: rest.MaxBytes || DEFAULT_BYTES_MAX };
-          const checks = await serve(mirrorCreate, { id, from, prefix, to, ...limits }, request);
+          const endpoint = rest.Adopt ? mirrorAdopt : mirrorCreate;
+          const checks = await serve(endpoint, { id, from, prefix, to, ...limits }, request);
           return json(checkedView(id, checks));
         },
       },
@@ -98,7 +105,7 @@ export function mirrorRoutes({ requester, rng }: RouteContext): readonly TypedRo
     {
       path: '/v1/mirror/:id/accept/:source',
       summary:
-        'Lets a copy follow its rebuilt source, which deletes the keys that the source lacks.',
+        'Lets a copy that is `replaced` or `differs` follow its source, which deletes or changes its keys.',
       methods: {
         async PUT(request) {
           const copy = { id: request.parameter('id'), datacenter: sourceOf(request) };
@@ -117,9 +124,13 @@ function sourceOf(request: ApiRequest): string {
   return source;
 }
 
-function nameUpgrade(error: unknown): never {
+function nameUpgrade(endpoint: string, error: unknown): never {
   if (!hasReason(error, 'UNSUPPORTED')) throw error;
-  const detail = 'mirrors need servers of release 0.8 or later; upgrade the servers first';
+  const need =
+    endpoint === mirrorAdopt.name
+      ? 'adoption needs servers of a release after 0.8'
+      : 'mirrors need servers of release 0.8 or later';
+  const detail = `${need}; upgrade the servers first`;
   throw new RequestError('INVALID', detail, { reason: 'UPGRADE_REQUIRED' });
 }
 
@@ -143,6 +154,7 @@ function mirrorView(mirror: MirrorReport): api.Mirror {
     To: fromByteString(mirror.to),
     HasToken: mirror.hasToken,
     MaxBytes: mirror.bytesMax,
+    Adopt: mirror.isAdopting,
     Copies: mirror.copies.map(copyView),
   };
 }

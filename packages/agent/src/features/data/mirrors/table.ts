@@ -17,8 +17,10 @@ import {
 import { defineTable, type Table } from '../../../store/table.js';
 import type { KvWrite } from '../kv/pairs.js';
 
-/** The log format of every command of mirrors. Sources write none. */
+/** The log format of the commands of mirrors. Sources write none. */
 export const MIRROR_FORMAT = 9;
+/** The log format of a mirror that adopts folders, whose commits release 0.8 would refuse. */
+export const ADOPTION_FORMAT = 10;
 
 /** An order to copy a folder of keys from other datacenters. */
 export interface MirrorDefinition {
@@ -110,6 +112,19 @@ export const mirrorTable: Table<Mirror> = defineTable({
   number: 150,
   isIndexed: false,
   record: messageCodec({ ...definitionFields, createIndex: count(14), modifyIndex: count(15) }),
+  key: ({ id }) => tableKey(id),
+  keys: {},
+});
+
+/**
+ * The mirrors that adopt folders. Release 0.8 refuses a snapshot with this table. It would drop a field
+ * of the mirror, and then overwrite adopted keys unasked.
+ */
+export const adoptingTable: Table<Pick<Mirror, 'id'>> = defineTable({
+  name: 'adoptingMirrors',
+  number: 152,
+  isIndexed: false,
+  record: messageCodec({ id: text(1) }),
   key: ({ id }) => tableKey(id),
   keys: {},
 });

@@ -7,6 +7,7 @@ import { entryOf } from '../../../../store/command-set.js';
 import { treeOf } from '../../../../store/state.js';
 import {
   acceptSource,
+  createAdoptingMirror,
   createMirror,
   deleteMirror,
   mirrorMissing,
@@ -17,6 +18,7 @@ import { definitionProblem, destinationOf, quoted } from '../definition.js';
 import {
   type MirrorReport,
   mirrorAccept,
+  mirrorAdopt,
   mirrorCreate,
   mirrorDelete,
   mirrorList,
@@ -24,7 +26,13 @@ import {
   type SourceCheck,
 } from '../endpoints.js';
 import { copyBlocker } from '../ownership.js';
-import { MIRROR_FORMAT, type Mirror, type MirrorDefinition, mirrorTable } from '../table.js';
+import {
+  ADOPTION_FORMAT,
+  MIRROR_FORMAT,
+  type Mirror,
+  type MirrorDefinition,
+  mirrorTable,
+} from '../table.js';
 import { checkSources, sourcesOf } from './ask-source.js';
 import { Copies } from './copies.js';
 import { createPublisher, reportMirrors } from './report.js';
@@ -47,18 +55,23 @@ export function mirrorServer(server: ServerParts): MirrorModule {
     await copies.review();
     return true;
   };
+  const create = async (
+    mirror: MirrorDefinition,
+    mayAdopt: boolean,
+  ): Promise<readonly SourceCheck[]> => {
+    requireDefinable(server, mirror, mayAdopt);
+    const checks = await checkSources(server, mirror);
+    requireReadable(mirror, checks);
+    await commit(entryOf(mayAdopt ? createAdoptingMirror : createMirror, mirror));
+    return checks;
+  };
   return {
     callRule: sourceRule(server),
     report,
     answers: [
       bind(mirrorList, report),
-      bind(mirrorCreate, async (mirror) => {
-        requireDefinable(server, mirror);
-        const checks = await checkSources(server, mirror);
-        requireReadable(mirror, checks);
-        await commit(entryOf(createMirror, mirror));
-        return checks;
-      }),
+      bind(mirrorCreate, (mirror) => create(mirror, false)),
+      bind(mirrorAdopt, (mirror) => create(mirror, true)),
       bind(mirrorUpdate, async ({ id, token, isTokenGiven, bytesMax }) => {
         const change = { ...(isTokenGiven && { token }), ...(bytesMax > 0 && { bytesMax }) };
         const asked = { ...mirrorWith(server, id), ...change };
@@ -89,16 +102,21 @@ function mirrorWith({ holder }: ServerParts, id: string): Mirror {
   return mirror;
 }
 
-function requireDefinable(server: ServerParts, mirror: MirrorDefinition): void {
+function requireDefinable(server: ServerParts, mirror: MirrorDefinition, mayAdopt: boolean): void {
   const problem = definitionProblem(mirror, server.context.config.datacenter);
   if (problem !== undefined) throw new RequestError('INVALID', problem);
-  const upgrade = server.formatBlocker(MIRROR_FORMAT);
+  const upgrade = server.formatBlocker(mayAdopt ? ADOPTION_FORMAT : MIRROR_FORMAT);
   if (upgrade !== undefined)
     throw new RequestError('INVALID', upgrade, { reason: 'UPGRADE_REQUIRED' });
   const twin = refuseTwin(server.holder.state, mirror);
   if (twin !== undefined) throw commandError(twin);
   for (const source of sourcesOf(server, mirror)) {
-    const blocker = copyBlocker(server.holder.state, mirror.id, destinationOf(mirror, source));
+    const blocker = copyBlocker(
+      server.holder.state,
+      mirror.id,
+      destinationOf(mirror, source),
+      mayAdopt,
+    );
     if (blocker !== undefined) throw new RequestError('INVALID', blocker, { reason: 'CONFLICT' });
   }
 }

@@ -4,6 +4,7 @@ import { fromByteString, tableKey } from '../../../../store/byte-string.js';
 import { treeOf } from '../../../../store/state.js';
 import type { Failure } from '../../../../telemetry/conditions.js';
 import { kvTable } from '../../kv/table.js';
+import { isAdopting } from '../adoption.js';
 import { AGE_MS_MAX } from '../copy-core.js';
 import { destinationOf } from '../definition.js';
 import type { CopyReport, MirrorReport } from '../endpoints.js';
@@ -30,6 +31,7 @@ export function reportMirrors(server: ServerParts, copies: Copies): readonly Mir
       prefix,
       to,
       hasToken: token !== '',
+      isAdopting: isAdopting(state, id),
       bytesMax,
       copies: [...begun, ...waiting],
     };

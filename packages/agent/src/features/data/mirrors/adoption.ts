@@ -1,0 +1,30 @@
+import { type ByteString, tableKey } from '../../../store/byte-string.js';
+import { type State, treeOf } from '../../../store/state.js';
+import { kvTable } from '../kv/table.js';
+import { adoptingTable, type CopyProgress, type Position } from './table.js';
+
+/**
+ * The source of keys that were in a folder before its copy. No cluster continues it, so the real source
+ * is met like a rebuilt one: recorded as the successor, and followed only if it fits or is accepted.
+ */
+const FORMER_WRITER: Position = { clusterId: 'adopted', index: 0 };
+
+export function isAdopting(state: State, mirrorId: string): boolean {
+  return treeOf(state, adoptingTable).get(tableKey(mirrorId)) !== undefined;
+}
+
+/** The progress of a copy that begins in a folder with keys; undefined if the folder is empty. */
+export function adoptedProgress(
+  state: State,
+  key: ByteString,
+): Pick<CopyProgress, 'source' | 'folder'> | undefined {
+  const pairs = treeOf(state, kvTable);
+  if (pairs.count(key) === 0) return undefined;
+  const pair = pairs.get(key);
+  return { source: FORMER_WRITER, folder: pair && { value: pair.value, flags: pair.flags } };
+}
+
+/** Whether a copy has adopted its keys, and has neither followed nor accepted a source yet. */
+export function hasAdoptedKeys({ source }: Pick<CopyProgress, 'source'>): boolean {
+  return source?.clusterId === FORMER_WRITER.clusterId;
+}
