@@ -2,12 +2,16 @@ import type { Buffer } from 'node:buffer';
 import { booleanFlags, valueFlags } from '@konsul/runtime/command-line';
 import { parseJsonDocument } from '../../../config/json-document.js';
 import { AgentError, isAgentError } from '../../../errors.js';
-import { attempt, refuseMore } from '../../attempt.js';
+import { copyInRefusal } from '../../../features/data/mirrors/refusal.js';
+import { apiErrorOf, attempt, refuseMore } from '../../attempt.js';
 import { writeFlags } from '../../client-flags.js';
 import type { CliCommand, CliHost } from '../../command.js';
 import { decodeBase64, readData, textOf } from '../../given-data.js';
+import { oneLine } from '../../printable.js';
 import { type KeyWrite, KeyWriter } from './key-writer.js';
 import { letterCaseWarning, scopedKey } from './pair.js';
+
+const SKIP_HINT = "To import all keys but those in mirrors' copies, add -skip-copies.";
 
 /** `kv import`. Source: Consul's command of that name. */
 export const kvImport: CliCommand = {
@@ -15,7 +19,11 @@ export const kvImport: CliCommand = {
   help: 'Writes the keys in the JSON that `kv export` prints. DATA is the JSON itself, @FILE to read it from a file, or - to read it from standard input. The keys are written in their order, in transactions of up to 128 keys. If a key cannot be written, the import stops, and the keys written before it stay.',
   flags: [
     ...writeFlags,
-    ...booleanFlags({ global: 'Put the keys below global/, unless they are there.' }),
+    ...booleanFlags({
+      global: 'Put the keys below global/, unless they are there.',
+      'skip-copies':
+        "Leave out the keys in mirrors' copies, which are read-only, and list these copies.",
+    }),
     ...valueFlags({ prefix: 'Directory that the keys are put into.' }),
   ],
   async run({ client, flags, host, positionals, say, complain }) {
@@ -33,27 +41,61 @@ export const kvImport: CliCommand = {
     }));
     const warning = letterCaseWarning(writes.map(({ key }) => key));
     if (warning !== undefined) complain(warning);
-    await writeAll(writes, new KeyWriter(client), say);
+    await writeAll(writes, new KeyWriter(client), { say, isSkipping: flags.isOn('skip-copies') });
     return 0;
   },
 };
 
+/** Learns the copies from the servers' refusals, since the list of mirrors needs `operator:read`. */
 async function writeAll(
   writes: readonly KeyWrite[],
   writer: KeyWriter,
-  say: (line: string) => void,
+  { say, isSkipping }: { readonly say: (line: string) => void; readonly isSkipping: boolean },
 ): Promise<void> {
+  let [left, doneCount] = [writes, 0];
+  while (left.length > 0) {
+    const { writtenCount, error } = await writeUntilError(left, writer, say);
+    if (error === undefined) return;
+    doneCount += writtenCount;
+    const open = left.slice(writtenCount);
+    const folder = copyInRefusal(apiErrorOf(error)?.detail ?? '');
+    left = open.filter(({ key }) => folder === undefined || !key.startsWith(folder));
+    const skippedCount = open.length - left.length;
+    if (!isSkipping || skippedCount === 0) {
+      const progress = progressText({
+        doneCount,
+        openCount: writer.openCount,
+        count: writes.length,
+      });
+      const hint = skippedCount > 0 ? [SKIP_HINT] : [];
+      throw new AgentError(error.code, [error.detail, ...progress, ...hint].join('\n'), {
+        cause: error,
+      });
+    }
+    say(
+      oneLine(
+        `Skipped: ${folder} (a mirror's copy, ${skippedCount} ${skippedCount === 1 ? 'key' : 'keys'})`,
+      ),
+    );
+  }
+}
+
+async function writeUntilError(
+  writes: readonly KeyWrite[],
+  writer: KeyWriter,
+  say: (line: string) => void,
+): Promise<{ readonly writtenCount: number; readonly error?: AgentError }> {
   const outcomes = writer.outcomes(writes);
-  for (const [doneCount, { key }] of writes.entries()) {
+  for (const [writtenCount, { key }] of writes.entries()) {
     try {
       await attempt(`Error! Failed writing data for key ${key}`, outcomes.next());
     } catch (error) {
       if (!isAgentError(error)) throw error;
-      const rest = progressText({ doneCount, openCount: writer.openCount, count: writes.length });
-      throw new AgentError(error.code, [error.detail, ...rest].join('\n'), { cause: error });
+      return { writtenCount, error };
     }
     say(`Imported: ${key}`);
   }
+  return { writtenCount: writes.length };
 }
 
 /**
