@@ -2,7 +2,11 @@
 import type { ServerParts } from '../../src/cluster/server-module.js';
 import { kvTable } from '../../src/features/data/kv/table.js';
 import { type ChangesItem, changesCodec } from '../../src/features/data/mirrors/changes.js';
-import { commitCopy, createMirror } from '../../src/features/data/mirrors/commands.js';
+import {
+  commitCopy,
+  createAdoptingMirror,
+  createMirror,
+} from '../../src/features/data/mirrors/commands.js';
 import {
   CopyCore,
   type CopyCoreOptions,
@@ -20,9 +24,11 @@ import type { Command as StoreCommand } from '../../src/store/command.js';
 import type { CommandResult } from '../../src/store/command-failure.js';
 import { entryOf } from '../../src/store/command-set.js';
 import { allOf, type Filtered } from '../../src/store/filtered.js';
+import { setIndexOffset } from '../../src/store/index-offset.js';
 import { demand } from '../../src/store/message.js';
 import { treeOf } from '../../src/store/state.js';
 import { StateHolder } from '../../src/store/state-holder.js';
+import { StateTransaction } from '../../src/store/state-transaction.js';
 import { ignoredWatches } from '../../src/store/watch-set.js';
 import { type Command, encodeCommand } from './commands.js';
 
@@ -49,6 +55,17 @@ export class Site {
   rebuild(clusterId: string): void {
     this.holder = new StateHolder(stateSchema);
     this.clusterId = clusterId;
+  }
+
+  /** Returns a function that restores the present state on a new disk. */
+  save(): (clusterId: string) => void {
+    const { state, appliedIndex } = this.holder;
+    return (clusterId) => {
+      const transaction = new StateTransaction(state, appliedIndex);
+      setIndexOffset(transaction, 0, appliedIndex);
+      this.rebuild(clusterId);
+      this.holder.abandon(transaction.commit().state, appliedIndex + 1);
+    };
   }
 
   /** The values below a prefix, by their names without it. */
@@ -82,6 +99,7 @@ export interface PairOptions extends Partial<Pick<CopyCoreOptions, 'bytesMax' | 
   readonly reader?: Site;
   readonly prefix?: string;
   readonly to?: string;
+  readonly isAdopting?: boolean;
 }
 
 export class MirroredPair {
@@ -110,7 +128,7 @@ export class MirroredPair {
     this.#options = options;
     this.id = `mirror-to-${to}`;
     const mirror = { id: this.id, from: 'a', prefix, to, token: '', bytesMax: 1 };
-    reader.run(createMirror, mirror);
+    reader.run(options.isAdopting ? createAdoptingMirror : createMirror, mirror);
     const copy = emptyCopy(mirror, 'a', `<copy in ${to}>`, 1);
     reader.run(commitCopy, commitOf(copy, copy, []));
     this.restart();

@@ -3,6 +3,7 @@ import { type ByteString, byteStringOf } from '../../../store/byte-string.js';
 import { isSameBytes } from '../../../store/structural-equality.js';
 import { bytesOfRow } from '../kv/row-bytes.js';
 import type { KvPair } from '../kv/table.js';
+import { holdsData } from './adoption.js';
 import { CHECKSUM_MODULUS, type PrefixSummary, type SourceChange } from './changes.js';
 import type { KeyChange } from './commands.js';
 import type { Content, Copy } from './table.js';
@@ -31,6 +32,14 @@ export interface Difference {
   readonly lostCount: number;
   /** One of them, by its name at the source. */
   readonly firstLost: ByteString;
+  /** The number of held keys that get another value or other flags. */
+  readonly changedCount: number;
+  /** One of them, by its name at the source. */
+  readonly firstChanged: ByteString;
+  /** The number of held keys that get a value from the source's backup. */
+  readonly revertedCount: number;
+  /** One of them, by its name at the source. */
+  readonly firstReverted: ByteString;
   /** The bytes that the keys gain, without the new tombstones; below 0 if they shrink. */
   readonly addedBytes: number;
   /** Whether a key is new, or its value longer. */
@@ -45,6 +54,8 @@ export class Comparison {
   readonly #written = new Set<ByteString>();
   readonly #different = new Map<ByteString, KeyChange>();
   readonly #deletions: SourceChange[] = [];
+  readonly #changed: ByteString[] = [];
+  readonly #reverted: ByteString[] = [];
   #isLoop = false;
 
   constructor(held: HeldKeys) {
@@ -59,6 +70,9 @@ export class Comparison {
     const held = this.#contentOf(name);
     if (held?.flags === flags && isSameBytes(held.value, value)) return;
     this.#different.set(name, { name, value, flags, isDeleted });
+    if (held && holdsData(this.#held.copy.key + name, held)) this.#changed.push(name);
+    // A status returns to `current` without a write, so it would stop a chain for good.
+    if (held && change.isFromBackup && !change.isCopiedFolder) this.#reverted.push(name);
   }
 
   /**
@@ -96,6 +110,10 @@ export class Comparison {
       heldCount: pairs.count(copy.key) - (copy.folder === undefined ? 1 : 0),
       lostCount: lost.length,
       firstLost: copy.prefix + (lost[0] ?? ''),
+      changedCount: this.#changed.length,
+      firstChanged: copy.prefix + (this.#changed[0] ?? ''),
+      revertedCount: this.#reverted.length,
+      firstReverted: copy.prefix + (this.#reverted[0] ?? ''),
       addedBytes,
       isGrowing,
       isLoop: this.#isLoop,

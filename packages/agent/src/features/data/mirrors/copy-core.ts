@@ -1,9 +1,10 @@
 import { backoffMs, type ProtocolCore } from '@konsul/runtime/core';
+import { hasAdoptedKeys } from './adoption.js';
 import type { PrefixSummary } from './changes.js';
 import type { KeyChange } from './commands.js';
 import type { Difference } from './comparison.js';
-import { quoted } from './definition.js';
 import { type CopySize, quotaProblem } from './quota.js';
+import { adoptedLossOf, lossOf } from './replaced-source.js';
 import type { CopyProgress, Position } from './table.js';
 
 /** A copy that has not been confirmed for this long is not current. */
@@ -190,6 +191,9 @@ export class CopyCore implements ProtocolCore<CopyInput, CopyEffect> {
     const news = isNews ? { successor: position } : {};
     const stop = (state: Progress['state'], reason: string): void =>
       this.#stop(state, reason, nowMs, news);
+    const adoptedLoss =
+      difference && hasAdoptedKeys(this.#progress) ? adoptedLossOf(difference) : undefined;
+    const loss = isReplaced && difference ? lossOf(summary, difference, source) : undefined;
     const excess = difference && quotaProblem(size, difference, bytesMax);
     this.#receivedBytes = answer.receivedBytes;
     if (summary.bytes > bytesMax) {
@@ -200,10 +204,10 @@ export class CopyCore implements ProtocolCore<CopyInput, CopyEffect> {
       this.#needsAllKeys = true;
     } else if (difference.isLoop) {
       stop('loop', 'the source has this copy among its keys, so mirrors copy each other in a loop');
-    } else if (isReplaced && difference.lostCount > 0) {
-      const { lostCount, heldCount, firstLost } = difference;
-      const loss = `${lostCount} of the ${heldCount} keys in the copy, such as ${quoted(firstLost)}`;
-      stop('replaced', `the source was rebuilt, and lacks ${loss}`);
+    } else if (adoptedLoss !== undefined) {
+      stop('differs', adoptedLoss);
+    } else if (loss !== undefined) {
+      stop('replaced', loss);
     } else if (excess !== undefined) {
       stop('too-large', excess);
     } else {
