@@ -40,6 +40,22 @@ test("a refused key is printed with the server's reason and the present state", 
   });
 });
 
+test('-skip-copies skips only the keys of a copy, and stops at any other refusal', async () => {
+  const host = new FakeHost({
+    'PUT /v1/txn': { status: 409, text: '{}' },
+    // The words of release 0.8.
+    'PUT /v1/kv/b/1?flags=0': { status: 400, text: 'the keys below "b/" are read-only: mirror m' },
+    'PUT /v1/kv/bc?flags=0': true,
+    'PUT /v1/kv/d?flags=0': { status: 403, text: 'Permission denied' },
+  });
+  const data = JSON.stringify(['b/1', 'bc', 'b/2', 'd'].map((key) => ({ key, value: '' })));
+  expect(await host.run('kv', 'import', '-skip-copies', data)).toMatchObject({
+    code: 1,
+    stdout: "Skipped: b/ (a mirror's copy, 2 keys)\nImported: bc\n",
+    stderr: expect.stringMatching(/Permission denied\)\nImported before it: 1 of 4 keys.\n$/),
+  });
+});
+
 test('keys whose writing is uncertain are reported as uncertain', async () => {
   const result = await importing({ 'PUT /v1/txn': { status: 500, text: 'leadership lost' } });
   expect(result).toMatchObject({
