@@ -6,7 +6,7 @@
  * - `unreachable`: the source has not answered for 150 s.
  * - `denied`: the source refuses the mirror's token, or does not get it.
  * - `too-large`: the keys exceed the quota, or the recently deleted ones eight times the quota.
- * - `replaced`: the source was rebuilt, and lacks keys of the copy; an operator must accept it.
+ * - `replaced`: the source was rebuilt or restored, and lacks keys of the copy, or has older values.
  * - `differs`: the source would delete or change keys of an adopted folder; an operator must accept it.
  * - `loop`: the source has this copy among the keys that it would send.
  * - `unsupported`: the source, or a datacenter on the route, runs a release without mirrors.

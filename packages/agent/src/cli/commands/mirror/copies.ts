@@ -9,7 +9,7 @@ import { findMirror } from './find.js';
 
 export const mirrorAccept: CliCommand = {
   usage: '[options] FOLDER',
-  help: 'Lets the copy in FOLDER follow a source that has replaced the former one, or that differs from an adopted folder. The copy then loses the keys that the source lacks, and takes its values. To keep the present ones, save them first with `kv export`, or write them at the source again.',
+  help: 'Lets the copy in FOLDER follow the cluster that has replaced its source, or the source that differs from its adopted keys. The copy then loses the keys that this cluster lacks, and takes its values, also older ones. To keep them, use `mirror write-back` instead.',
   flags: serverFlags,
   async run(context) {
     const { mirror, copy: named } = await findMirror(context);
@@ -27,7 +27,7 @@ export const mirrorAccept: CliCommand = {
     const call = context.client.call('PUT /v1/mirror/:id/accept/:source', { params });
     await attempt('Error accepting the source', call);
     const source = `${copy.State === 'replaced' ? 'the new ' : ''}"${copy.Datacenter}"`;
-    const done = `Accepted ${source}. With its next answer, ${copy.To} loses the keys that it lacks, and takes its values.`;
+    const done = `Accepted ${source}. With its next answer, ${copy.To} takes its values, and loses the keys that it lacks.`;
     context.say(oneLine(done));
     return 0;
   },

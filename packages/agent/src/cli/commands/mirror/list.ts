@@ -55,8 +55,8 @@ function fixesOf({ ID }: api.Mirror, copy: api.MirrorCopy): readonly string[] {
     denied: [`If the token is the cause: konsul mirror update -from-token-file=FILE ${ID}`],
     'too-large': [`${shrink}, or raise the quota: konsul mirror update -max-bytes=SIZE ${ID}`],
     replaced: [
-      `To keep these keys, write them at the source again ("konsul kv export ${folder}" has them), ${retry}`,
-      `To delete them here, too: konsul mirror accept ${folder}`,
+      `To give the source its keys back: konsul mirror write-back ${folder}`,
+      `To lose them here, too: konsul mirror accept ${folder}`,
     ],
     differs: [
       `To keep the keys as they are here, write them at the source, ${retry}`,
