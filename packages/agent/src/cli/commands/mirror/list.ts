@@ -1,6 +1,7 @@
 import type * as api from '@konsul/client/api';
 import { formatTable } from '@konsul/runtime/command-line';
 import { shortDuration } from '../../../config/schema/short-duration.js';
+import { isChurn } from '../../../features/data/mirrors/quota.js';
 import { refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
@@ -24,10 +25,10 @@ export const mirrorList: CliCommand = {
 };
 
 function describe(mirror: api.Mirror): string {
-  const { ID, From, Prefix, To, MaxBytes, HasToken, Copies } = mirror;
+  const { ID, From, Prefix, To, MaxBytes, HasToken, Adopt, Copies } = mirror;
   const token = HasToken ? 'with a token' : 'without a token';
   const title = oneLine(
-    `${Prefix} in ${From} -> ${To} (mirror ${ID}, ${token}, quota ${MaxBytes} bytes)`,
+    `${Prefix} in ${From} -> ${To} (mirror ${ID}, ${token}, quota ${MaxBytes} bytes${Adopt ? ', adopts folders' : ''})`,
   );
   if (Copies.length === 0) return `${title}\nNo datacenter matches yet.`;
   const rows = Copies.map(({ To, Datacenter, State, Partial, Keys, AgeMs }) => {
@@ -43,17 +44,23 @@ function describe(mirror: api.Mirror): string {
 }
 
 /** A command names a folder only if no shell would change it. */
-function fixesOf({ ID }: api.Mirror, { State, To, Datacenter }: api.MirrorCopy): readonly string[] {
+function fixesOf({ ID }: api.Mirror, copy: api.MirrorCopy): readonly string[] {
+  const { State, To, Datacenter, Reason } = copy;
   const folder = /^\w[\w./-]*$/.test(To) ? To : 'FOLDER';
   const retry = `then: konsul mirror update ${ID}`;
+  const shrink = isChurn(Reason)
+    ? 'Reduce the churn by using the same names again'
+    : 'Delete keys at the source';
   const fixes: Partial<Record<api.CopyState, readonly string[]>> = {
     denied: [`If the token is the cause: konsul mirror update -from-token-file=FILE ${ID}`],
-    'too-large': [
-      `Delete keys at the source, or raise the quota: konsul mirror update -max-bytes=SIZE ${ID}`,
-    ],
+    'too-large': [`${shrink}, or raise the quota: konsul mirror update -max-bytes=SIZE ${ID}`],
     replaced: [
       `To give the source its keys back: konsul mirror write-back ${folder}`,
       `To lose them here, too: konsul mirror accept ${folder}`,
+    ],
+    differs: [
+      `To keep the keys as they are here, write them at the source, ${retry}`,
+      `To take those of the source: konsul mirror accept ${folder}`,
     ],
     unreachable: [`To find the cause: konsul explain ${Datacenter}`],
     loop: [`Delete the mirror that copies into a mirrored folder, with -delete-keys, ${retry}`],
