@@ -367,6 +367,30 @@ test('each shared answer counts against the rate limit', async () => {
   ]);
 });
 
+describe.each(['first', 'client'] as const)('a denied blocking query at %s', (agent) => {
+  const url = `${KEY}&index=1&wait=5m`;
+
+  test('counts once against the rate limit', async () => {
+    const limit = vi.fn();
+    const { commit, get } = setUp(agent, { path: { [agent]: { limit } } });
+    commit(make.setRulesOf(2, deny('key "a"')));
+    expect(await get(url, BOB)).toMatchObject({ status: 403 });
+    expect(limit).toHaveBeenCalledTimes(1);
+  });
+
+  test('lets a later query of its token end when the permission is lost again', async () => {
+    const { commit, get, getAnew, watch } = setUp(agent);
+    commit(make.setRulesOf(2, deny('key "a"')));
+    await get(url, BOB);
+    commit(make.setRulesOf(2, READ_ALL));
+    const { headers } = await getAnew(KEY, BOB);
+    const results = await watch(`${KEY}&index=${headers['X-Consul-Index']}&wait=5m`, BOB);
+    commit(make.setRulesOf(2, deny('key "a"')));
+    await settle();
+    expect(results[BOB]).toMatchObject({ status: 403 });
+  });
+});
+
 test('a long list that its reader lost a permission for meanwhile reaches no other token', async () => {
   for (let turnCount = 0; turnCount < 12; turnCount += 1) {
     const { commit, get, getAnew, warm } = setUp('first');

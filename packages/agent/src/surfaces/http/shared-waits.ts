@@ -156,20 +156,22 @@ export class SharedWaits {
 
   #read(
     key: string,
-    { read, question }: WaitingRequest,
+    request: WaitingRequest,
     isAdmitted: boolean,
   ): Promise<CachedHttpResponse | undefined> {
     const reading =
       this.#reads.get(key) ??
-      read(isAdmitted).then((answer) => {
+      request.read(isAdmitted).then((answer) => {
         this.#reads.delete(key);
         if (typeof answer === 'object') return answer;
         // The token may get the permission soon, and only a shared wait ends when it loses it again.
-        // A server can afford to read twice for each refusal.
-        if (answer === 'denied' && question.sharedKey !== undefined) return undefined;
+        if (answer === 'denied') {
+          request.isAdmitted = true;
+          return undefined;
+        }
         if (this.#unkept.size >= UNKEPT_COUNT_MAX) this.#unkept.clear();
         // One token's refusal must not end the sharing for the others.
-        const unkeptKey = answer === undefined ? key : question.ownKey;
+        const unkeptKey = answer === undefined ? key : request.question.ownKey;
         this.#unkept.set(unkeptKey, this.#options.clock.nowMs() + UNKEPT_MS);
         return undefined;
       });
