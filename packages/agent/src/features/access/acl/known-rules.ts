@@ -3,13 +3,13 @@ import type { CompiledRules } from './rules/compiled-rules.js';
 import type { RuleSet } from './rules/rule-set.js';
 
 /**
- * The least bound is enough for 2,500 tokens in use that have an identity each, or 15,000 that share
+ * The least bound is enough for 1,200 tokens in use that have an identity each, or 7,000 that share
  * theirs. A forgotten token compiles only its identities again.
  */
-const BYTES_MIN = 16 * 1024 * 1024;
+const BYTES_MIN = 8 * 1024 * 1024;
 const BYTES_MAX = 256 * 1024 * 1024;
 /** With a larger share, reads could make a server with a small heap refuse new data. */
-const HEAP_SHARE = 1 / 16;
+const HEAP_SHARE = 1 / 32;
 /** Estimates of the memory of an entry, and of its reference to a part. */
 const ENTRY_BYTES = 400;
 const REFERENCE_BYTES = 16;
