@@ -69,17 +69,20 @@ describe('a hub that is restored on empty disks', () => {
     }),
   );
 
-  test.each([1, 2, 3])('returns right after its bootstrap, whenever it starts (seed %d)', (seed) =>
-    withLostHub(
-      { seed },
-      async ({ federation, start, untilBootstrapped, restore, expectReturn }) => {
-        await federation.sleep(37_000 * seed);
-        await start();
-        await untilBootstrapped();
-        expect(await restore()).toContain("dc1 returns to the backup's federation");
-        await expectReturn();
-      },
-    ),
+  // The other datacenter dials every 30 s, so these starts cover its whole period.
+  test.each([1, 2, 3, 4])(
+    'returns right after its bootstrap, whenever it starts (seed %d)',
+    (seed) =>
+      withLostHub(
+        { seed },
+        async ({ federation, start, untilBootstrapped, restore, expectReturn }) => {
+          await federation.sleep(37_000 * seed);
+          await start();
+          await untilBootstrapped();
+          expect(await restore()).toContain("dc1 returns to the backup's federation");
+          await expectReturn();
+        },
+      ),
   );
 
   test('returns to a federation that has elected another primary', () =>

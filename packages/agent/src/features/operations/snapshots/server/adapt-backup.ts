@@ -77,16 +77,21 @@ export function keepRegions(
  * sign of the backup's other members they keep it, since a sealed lab would wait for those forever.
  */
 export function isReturning(
-  { backup, running }: { readonly backup: State; readonly running: State },
+  states: { readonly backup: State; readonly running: State },
   datacenter: string,
   possibleMembers: readonly string[],
 ): boolean {
+  return formerMembers(states, datacenter).some((name) => possibleMembers.includes(name));
+}
+
+/** The other members of the backup's federation, if it is not the running one and lists this datacenter. */
+export function formerMembers(
+  { backup, running }: { readonly backup: State; readonly running: State },
+  datacenter: string,
+): readonly string[] {
   const { id, members = [] } = roleOf(backup).record ?? {};
-  return (
-    id !== roleOf(running).record?.id &&
-    members.includes(datacenter) &&
-    possibleMembers.some((name) => members.includes(name))
-  );
+  const isFormer = id !== roleOf(running).record?.id && members.includes(datacenter);
+  return isFormer ? members.filter((name) => name !== datacenter) : [];
 }
 
 /**

@@ -38,6 +38,7 @@ export function snapshotServer(server: ServerParts): ServerModule {
     logger: context.logger,
     drawId: () => drawId(context.rng),
     possibleMembers: () => server.use(dataLossServer).possibleMembers(),
+    awaitMember: (members: readonly string[]) => server.use(dataLossServer).awaitMember(members),
   };
   const images = new StateImages(options);
   // A plan has a receiver of its own, so that it cannot cancel a restore whose parts are arriving.

@@ -72,6 +72,7 @@ function imagesOf(into: StateHolder, parts: Partial<StateImagesOptions> = {}): S
     logger: silentLogger,
     drawId: () => '00000000000000ff',
     possibleMembers: () => [],
+    awaitMember: async () => undefined,
     ...parts,
   });
 }

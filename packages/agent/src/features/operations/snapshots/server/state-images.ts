@@ -31,6 +31,7 @@ import { keepMachines } from '../../machines/keep-machines.js';
 import { IMAGE_BYTES_MAX, type ImagePiece, type RestorePiece } from '../endpoints.js';
 import {
   dropForeignRuns,
+  formerMembers,
   isReturning,
   keepAreas,
   keepRegions,
@@ -62,6 +63,8 @@ export interface StateImagesOptions {
   readonly drawId: () => string;
   /** The datacenters that may miss this one as a member, if it has never had another. */
   readonly possibleMembers: () => readonly string[];
+  /** Gives these datacenters the time to become one of `possibleMembers`. */
+  readonly awaitMember: (members: readonly string[]) => Promise<void>;
 }
 
 interface AdaptedImage {
@@ -195,7 +198,7 @@ export class StateImages {
     pieces: Uint8Array[],
     last: RestorePiece,
   ): Promise<Pick<AdaptedImage, 'lowered'> & Rehearsal> {
-    const { holder, formatBlocker } = this.#options;
+    const { datacenter, holder, formatBlocker, awaitMember } = this.#options;
     // Lower the indexes while an older server cannot continue above them. A refusal would leave the
     // operator without the data.
     const reason = formatBlocker(INDEX_OFFSET_FORMAT);
@@ -206,6 +209,8 @@ export class StateImages {
     const index = Math.min(highestIndex, indexMax);
     // Isolation belongs to the cluster: no later restore ends it, and no backup carries it elsewhere.
     const isolates = last.isIsolated === true || isIsolated(holder.state);
+    const members = formerMembers({ backup: restored.state, running: holder.state }, datacenter);
+    if (!isolates && members.length > 0) await awaitMember(members);
     const state = this.#continued(await this.#moved(restored.state, index), index, isolates);
     const blocker = formatBlocker(writtenFormat(state));
     if (blocker !== undefined)
