@@ -78,7 +78,9 @@ function scene(title: string, play: () => Promise<void>): void {
       expect(await atHub()).toEqual(NEW);
       await loseDisk();
       await must('shop', 'PUT snapshot?force', backup);
-      await federation.sleep(60_000);
+      while (!(await must('hub', 'GET mirror')).text.includes('older backup'))
+        await federation.sleep(2000);
+      await federation.sleep(500);
       await play();
       expect((await writeBack('')).stdout).toBe(
         'The copy in in/ is current, and follows "shop".\n',
@@ -175,5 +177,14 @@ test('a copy that is still listed as current is no success while its source is s
     const { code, stdout } = await writeBack('-yes');
     expect([code, stdout]).toEqual([1, expect.stringContaining('has not confirmed the copy')]);
     heal();
-    await federation.sleep(30_000);
+    await federation.sleep(15_000);
+  }));
+
+test('an adopted folder that differs gives its source its keys, too', () =>
+  federation.run(async () => {
+    await must('hub', 'PUT kv/adopted/a', 'kept');
+    const mirror = { From: 'shop', Prefix: 'out/new/', To: 'adopted/', Token: READER, Adopt: true };
+    await must('hub', 'POST mirror', mirror);
+    const { code } = await operator().run('mirror', 'write-back', '-yes', 'adopted/');
+    expect([code, await valuesAt('shop', 'out/new/')]).toEqual([0, { a: 'kept' }]);
   }));

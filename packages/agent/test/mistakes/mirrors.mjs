@@ -1,5 +1,6 @@
 const FOLDER = 'features/data/mirrors/';
 const CORE = `src/${FOLDER}copy-core.test.ts`;
+const REPLACED = `src/${FOLDER}replaced-source.test.ts`;
 const COMMANDS = `src/${FOLDER}commands.test.ts`;
 const AGENTS = `src/${FOLDER}mirrors.test.ts`;
 
@@ -24,6 +25,27 @@ export const mistakes = [
     text: 'successor !== undefined || !continues(position, source)',
     replacement: '!continues(position, source)',
     test: CORE,
+  },
+  {
+    name: 'an older backup overwrites the values of a copy',
+    file: `${FOLDER}server/source.ts`,
+    text: 'modifyIndex <= backupIndex',
+    replacement: 'modifyIndex < backupIndex',
+    test: REPLACED,
+  },
+  {
+    name: 'a backup that is newer than a copy stops it',
+    file: `${FOLDER}replaced-source.ts`,
+    text: ' && backupIndex < (followed?.index ?? 0)',
+    replacement: '',
+    test: REPLACED,
+  },
+  {
+    name: "a restored hub's older status stops its readers",
+    file: `${FOLDER}comparison.ts`,
+    text: ' && !change.isCopiedFolder',
+    replacement: '',
+    test: REPLACED,
   },
   {
     name: 'the age counts from the answer',

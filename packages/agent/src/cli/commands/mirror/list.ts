@@ -59,7 +59,7 @@ function fixesOf({ ID }: api.Mirror, copy: api.MirrorCopy): readonly string[] {
       `To lose them here, too: konsul mirror accept ${folder}`,
     ],
     differs: [
-      `To keep the keys as they are here, write them at the source, ${retry}`,
+      `To give the source the keys as they are here: konsul mirror write-back -overwrite ${folder}`,
       `To take those of the source: konsul mirror accept ${folder}`,
     ],
     unreachable: [`To find the cause: konsul explain ${Datacenter}`],

@@ -25,7 +25,7 @@ interface Target {
 
 export const mirrorWriteBack: CliCommand = {
   usage: '[options] FOLDER',
-  help: "Gives a rebuilt or restored source its keys back, from the copy in FOLDER that has stopped as replaced. Run it before the source's programs start. It lists the keys, asks, and writes the missing ones with check-and-set and your token. It deletes nothing, never accepts the source, and can be repeated. The exit code is 0 once the copy is current; while it stays stopped, the command lists the keys that differ, and exits with 1.",
+  help: "Gives a rebuilt or restored source its keys back, from the copy in FOLDER, in the state replaced or differs. Run it before the source's programs start. It lists the keys, asks, and writes the missing ones with check-and-set and your token. It deletes nothing, never accepts the source, and can be repeated. The exit code is 0 once the copy is current; while it stays stopped, the command lists the keys that differ, and exits with 1.",
   flags: [
     ...serverFlags,
     ...booleanFlags({
@@ -40,8 +40,8 @@ export const mirrorWriteBack: CliCommand = {
   async run(context) {
     const target = await findTarget(context);
     // A copy can be listed as current for minutes after its source was lost.
-    const before = target.copy.State === 'replaced' ? target.copy : await askAgain(context, target);
-    if (before?.State !== 'replaced') return conclude(context, target, before);
+    const before = hasStoppedForKeys(target.copy) ? target.copy : await askAgain(context, target);
+    if (!hasStoppedForKeys(before)) return conclude(context, target, before);
     const plan = await compare(context, target);
     const isOverwriting = context.flags.isOn('overwrite');
     const writes = [...(isOverwriting ? plan.different : []), ...plan.missing];
@@ -52,6 +52,11 @@ export const mirrorWriteBack: CliCommand = {
     return conclude(context, target, await askAgain(context, target));
   },
 };
+
+/** In any other state, a difference may be a change that the copy has yet to follow. */
+function hasStoppedForKeys(copy: api.MirrorCopy | undefined): boolean {
+  return copy?.State === 'replaced' || copy?.State === 'differs';
+}
 
 async function findTarget(context: CommandContext): Promise<Target> {
   const { client, flags, host } = context;
@@ -134,8 +139,9 @@ async function write(
   target: Target,
   writes: readonly KeyWrite[],
 ): Promise<void> {
-  const { To, Datacenter, State } = await readCopy(context, target);
-  if (State !== 'replaced') {
+  const copy = await readCopy(context, target);
+  const { To, Datacenter, State } = copy;
+  if (!hasStoppedForKeys(copy)) {
     const detail = `Nothing was written, because the copy in ${To} has become ${State} meanwhile`;
     throw new AgentError('UNEXPECTED_RESPONSE', oneLine(detail));
   }
@@ -166,7 +172,7 @@ async function conclude(
     say([`The copy in ${To} is current, and follows "${Datacenter}".`]);
     return 0;
   }
-  if (copy?.State !== 'replaced') {
+  if (copy === undefined || !hasStoppedForKeys(copy)) {
     const reason = copy?.Reason ?? 'no answer has come within a minute';
     say([
       `"${Datacenter}" has not confirmed the copy in ${To}: ${reason}`,
