@@ -45,6 +45,20 @@ scene('an adopted folder that differs waits for the command that the list prints
   expect(await s.dc1.key('in/same')).toEqual(before);
 });
 
+scene('a reversed mirror keeps the change that the former copy has missed', async (s) => {
+  await s.dc2.ok('PUT kv/out/color', 'old');
+  await s.dc1.ok('PUT kv/in/color', 'new');
+  await s.konsul('dc1', ...ADOPT);
+  await s.reaches('differs', 1);
+  const host = Object.assign(hostAt(s.federation.agent('dc1')), {
+    pause: s.federation.sleep,
+    nowMs: () => s.federation.world.clock.nowMs(),
+  });
+  const { stdout } = await host.run('mirror', 'write-back', '-overwrite', '-yes', 'in/');
+  expect(stdout).toContain('The copy in in/ is current');
+  expect((await s.dc2.key('out/color'))?.value).toBe('new');
+});
+
 scene('a folder is adopted only once its locks are released', async (s) => {
   const { ID } = await s.dc1.ok<{ ID: string }>('PUT session/create', {});
   await s.dc2.ok('PUT kv/out/a/leader', 'me');

@@ -59,8 +59,8 @@ function fixesOf({ ID }: api.Mirror, copy: api.MirrorCopy): readonly string[] {
       `To lose them here, too: konsul mirror accept ${folder}`,
     ],
     differs: [
-      `To keep the keys as they are here, write them at the source, ${retry}`,
-      `To take those of the source: konsul mirror accept ${folder}`,
+      `To take the source's keys: konsul mirror accept ${folder}`,
+      `To give the source the adopted ones instead: konsul mirror write-back -overwrite ${folder}`,
     ],
     unreachable: [`To find the cause: konsul explain ${Datacenter}`],
     loop: [`Delete the mirror that copies into a mirrored folder, with -delete-keys, ${retry}`],

@@ -1,6 +1,7 @@
 import type * as api from '@konsul/client/api';
 import { booleanFlags, FlagValues, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
+import { awaitsAcceptance } from '../../../features/data/mirrors/definition.js';
 import { attempt } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
@@ -25,7 +26,7 @@ interface Target {
 
 export const mirrorWriteBack: CliCommand = {
   usage: '[options] FOLDER',
-  help: "Gives a rebuilt or restored source its keys back, from the copy in FOLDER that has stopped as replaced. Run it before the source's programs start. It lists the keys, asks, and writes the missing ones with check-and-set and your token. It deletes nothing, never accepts the source, and can be repeated. The exit code is 0 once the copy is current; while it stays stopped, the command lists the keys that differ, and exits with 1.",
+  help: "Gives a rebuilt or restored source its keys back, from the copy in FOLDER that has stopped as replaced, or as differs. Run it before the source's programs start. It lists the keys, asks, and writes the missing ones with check-and-set and your token. It deletes nothing, never accepts the source, and can be repeated. The exit code is 0 once the copy is current; while it stays stopped, the command lists the keys that differ, and exits with 1.",
   flags: [
     ...serverFlags,
     ...booleanFlags({
@@ -40,8 +41,10 @@ export const mirrorWriteBack: CliCommand = {
   async run(context) {
     const target = await findTarget(context);
     // A copy can be listed as current for minutes after its source was lost.
-    const before = target.copy.State === 'replaced' ? target.copy : await askAgain(context, target);
-    if (before?.State !== 'replaced') return conclude(context, target, before);
+    const before = awaitsAcceptance(target.copy.State)
+      ? target.copy
+      : await askAgain(context, target);
+    if (!awaitsAcceptance(before?.State)) return conclude(context, target, before);
     const plan = await compare(context, target);
     const isOverwriting = context.flags.isOn('overwrite');
     const writes = [...(isOverwriting ? plan.different : []), ...plan.missing];
@@ -135,7 +138,7 @@ async function write(
   writes: readonly KeyWrite[],
 ): Promise<void> {
   const { To, Datacenter, State } = await readCopy(context, target);
-  if (State !== 'replaced') {
+  if (!awaitsAcceptance(State)) {
     const detail = `Nothing was written, because the copy in ${To} has become ${State} meanwhile`;
     throw new AgentError('UNEXPECTED_RESPONSE', oneLine(detail));
   }
@@ -166,7 +169,7 @@ async function conclude(
     say([`The copy in ${To} is current, and follows "${Datacenter}".`]);
     return 0;
   }
-  if (copy?.State !== 'replaced') {
+  if (copy === undefined || !awaitsAcceptance(copy.State)) {
     const reason = copy?.Reason ?? 'no answer has come within a minute';
     say([
       `"${Datacenter}" has not confirmed the copy in ${To}: ${reason}`,

@@ -68,7 +68,7 @@ export function emptyCopy(
 }
 
 /** Whether a copy has stopped to keep keys that its source would delete or change. */
-export function awaitsAcceptance(state: CopyState): boolean {
+export function awaitsAcceptance(state: CopyState | undefined): boolean {
   return state === 'replaced' || state === 'differs';
 }
 
