@@ -19,7 +19,7 @@ const USAGE = `${COMMAND} [options]
   --shape copies        backups that are restored beside their originals, or in their place
   --shape links         bulk data on long, thin links whose bandwidth changes, and that lose answers
   --shape remote        reads in another datacenter are compared with its history
-  --shape mirrors       chained mirrors under long cuts, restores, rebuilds and lost permissions
+  --shape mirrors       chained mirrors under cuts, restores, rebuilds, adoption and churn
   --shape runbooks      the recovery of lost servers, datacenters and primaries, with long pauses
   --shape tokens        cached answers and waits of many tokens are compared with uncached ones
   --workloads a,b       choose among these workloads only

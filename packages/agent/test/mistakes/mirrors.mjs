@@ -1,6 +1,7 @@
 const FOLDER = 'features/data/mirrors/';
 const CORE = `src/${FOLDER}copy-core.test.ts`;
 const COMMANDS = `src/${FOLDER}commands.test.ts`;
+const ADOPTION = `src/${FOLDER}adoption.test.ts`;
 const AGENTS = `src/${FOLDER}mirrors.test.ts`;
 
 export const mistakes = [
@@ -38,6 +39,20 @@ export const mistakes = [
     text: 'else if (difference.isLoop)',
     replacement: 'else if (false)',
     test: CORE,
+  },
+  {
+    name: 'adopted keys are overwritten unasked',
+    file: `${FOLDER}copy-core.ts`,
+    text: 'else if (adoptedLoss !== undefined)',
+    replacement: 'else if (false)',
+    test: ADOPTION,
+  },
+  {
+    name: 'a locked key is adopted',
+    file: `${FOLDER}ownership.ts`,
+    text: 'if (lock !== undefined)',
+    replacement: 'if (false)',
+    test: ADOPTION,
   },
   {
     name: 'a commit ignores that its copy has changed',

@@ -5,6 +5,9 @@ export const PROMISES = {
   past: 'a copy is a state that its source has had',
   age: 'a copy is no older than it says',
   keeps: 'a copy never shrinks by accident',
+  newest: 'a copy never goes back in time by accident',
+  adopts: 'adoption changes no key unasked',
+  healthy: 'no healthy source is stopped',
   readOnly: 'a copy refuses every write',
   quota: 'a copy keeps its quota',
   converges: 'every copy ends equal to its source',
@@ -32,13 +35,17 @@ interface Period {
 
 export const textOf = (keys: Keys): string => JSON.stringify(Object.entries(keys).sort());
 
+/** Each value is written once, and a later one has a higher number. */
+const serialOf = (value: string | undefined): number => Number(value?.slice(1) ?? -1);
+
 export class History {
   readonly sights: Sight[] = [];
   readonly #periods = new Map<string, Period[]>();
   readonly #keys = new Map<string, Keys>();
-  /** The time from which a reader may lose a key, by reader, shop and name. No name is used twice. */
+  /** The time from which a reader may lose a key or a value, by reader, shop, and name or value. */
   readonly #released = new Map<string, number>();
-  readonly #everSeen = new Map<string, Set<string>>();
+  /** The names of all values that a shop has ever had. */
+  readonly #everSeen = new Map<string, Map<string, string>>();
 
   keysOf(shop: string): Keys {
     return this.#keys.get(shop) ?? {};
@@ -49,12 +56,21 @@ export class History {
     (periods.at(-1) as Period).untilMs = nowMs;
     this.#periods.set(shop, [...periods, { text: textOf(keys), untilMs: Infinity }]);
     this.#keys.set(shop, keys);
-    this.#everSeen.set(shop, new Set([...(this.#everSeen.get(shop) ?? []), ...Object.keys(keys)]));
+    const seen = this.#everSeen.get(shop) ?? new Map<string, string>();
+    for (const [name, value] of Object.entries(keys)) seen.set(value, name);
+    this.#everSeen.set(shop, seen);
   }
 
   /** The names that a shop has ever had, except those in `kept`. */
   namesBeside(shop: string, kept: Keys): string[] {
-    return [...(this.#everSeen.get(shop) ?? [])].filter((name) => !(name in kept));
+    return [...(this.#everSeen.get(shop)?.values() ?? [])].filter((name) => !(name in kept));
+  }
+
+  /** The values that a shop has ever had, and that are newer than those in `kept`. */
+  valuesAfter(shop: string, kept: Keys): string[] {
+    return [...(this.#everSeen.get(shop) ?? [])]
+      .filter(([value, name]) => serialOf(value) > serialOf(kept[name]))
+      .map(([value]) => value);
   }
 
   release(readers: readonly string[], shop: string, names: readonly string[], atMs: number): void {
@@ -81,11 +97,18 @@ export class History {
       if (Object.keys(keys).length > keyCountMax) throw new BrokenPromise(PROMISES.quota, where);
       const before = last.get(`${reader} ${shop}`);
       last.set(`${reader} ${shop}`, sight);
-      const lost = Object.keys(before?.generation === generation ? before.keys : {}).filter(
-        (name) =>
-          !(name in keys) && (this.#released.get(`${reader} ${shop} ${name}`) ?? Infinity) > atMs,
-      );
+      const held = Object.entries(before?.generation === generation ? before.keys : {});
+      const mustKeep = (one: string) =>
+        (this.#released.get(`${reader} ${shop} ${one}`) ?? Infinity) > atMs;
+      const lost = held.map(([name]) => name).filter((name) => !(name in keys) && mustKeep(name));
       if (lost.length > 0) throw new BrokenPromise(PROMISES.keeps, `${where} has lost ${lost}`);
+      for (const [name, value] of held) {
+        if (name in keys && serialOf(keys[name]) < serialOf(value) && mustKeep(value))
+          throw new BrokenPromise(
+            PROMISES.newest,
+            `${where}: ${name} fell from ${value} to ${keys[name]}`,
+          );
+      }
     }
   }
 }

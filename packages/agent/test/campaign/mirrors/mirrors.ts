@@ -1,10 +1,9 @@
-import { type Rng, randomBetween, seededRng } from '@konsul/runtime';
+import { seededRng } from '@konsul/runtime';
 import { simulateFederation } from '../../../src/testing/index.js';
 import type { RunResult } from '../run-script.js';
 import { chooser } from '../story-run.js';
 import { ALL, HUB, QUOTA_KEY_COUNT, SHOPS, Shops } from './shops.js';
-
-type Fault = 'cut' | 'long cut' | 'crash' | 'hide' | 'flood' | 'restore' | 'rebuild' | 'accept';
+import { type Fault, REBUILDS, Steps } from './steps.js';
 
 /** All choices of a seed, apart from the writes. */
 export interface MirrorStory {
@@ -18,31 +17,26 @@ export interface MirrorStory {
 }
 
 const TOMBSTONE_TTL = '10s';
-const FOLDERS = ['', 'a/', 'a/b/', 'c/'];
+
+const isRebuild = (fault: Fault): boolean => REBUILDS.some((one) => one === fault);
 
 export function drawMirrors(seed: number): MirrorStory {
   const oneOf = chooser(seededRng(seed));
   const serverCount = oneOf(1, 1, 1, 1, 1, 1, 1, 3);
-  const kinds = [
-    'cut',
-    'cut',
-    'crash',
-    'hide',
-    'flood',
-    'restore',
-    'restore',
-    'rebuild',
-    'rebuild',
-    'accept',
-  ] as const;
+  const others = ['cut', 'cut', 'crash', 'hide', 'flood', 'churn', 'accept'] as const;
+  const kinds = [...others, 'restore', 'restore', 'adopt', 'adopt', ...REBUILDS] as const;
   const drawn = Array.from({ length: 5 }, (_, at) => {
     const fault =
-      at === 2 && serverCount === 1 ? oneOf('long cut', 'rebuild', 'restore') : oneOf(...kinds);
-    return [fault, fault === 'rebuild' ? oneOf(HUB, SHOPS[1], SHOPS[1]) : oneOf(...ALL)] as const;
+      at === 2 && serverCount === 1
+        ? oneOf('long cut', 'rebuild', 'new disk', 'new disk')
+        : oneOf(...kinds);
+    const datacenter = isRebuild(fault) ? oneOf(HUB, SHOPS[1], SHOPS[1]) : oneOf(...ALL);
+    const needsShop = fault === 'flood' || fault === 'churn';
+    return [fault, needsShop && datacenter === HUB ? SHOPS[1] : datacenter] as const;
   });
-  const rebuildCount = drawn.filter(([fault, at]) => fault === 'rebuild' && at !== HUB).length;
-  // A second rebuild with the same ids could pass the index of the first unnoticed.
-  const hasFixedIds = rebuildCount === 1 && serverCount === 1 && oneOf(true, false);
+  const rebuilds = drawn.filter(([fault, at]) => isRebuild(fault) && at !== HUB);
+  // With the same ids, a backup or a second rebuild could pass the former index unnoticed.
+  const hasFixedIds = serverCount === 1 && rebuilds.map(([fault]) => fault).join() === 'rebuild';
   return {
     seed,
     topology: oneOf('wan', 'areas'),
@@ -69,7 +63,8 @@ export async function playMirrors(
     await shops.start();
     if (hasFixedIds) await steps.lengthenLog(SHOPS[1]);
     await steps.writeFor(4000);
-    for (const datacenter of ALL) await shops.save(datacenter);
+    await steps.saveAll();
+    await steps.writeFor(2000);
     let isOver = false;
     const watching = ALL.map(async (reader) => {
       while (!isOver) await Promise.all([shops.look(reader), federation.sleep(1500)]);
@@ -78,106 +73,14 @@ export async function playMirrors(
       for (const [fault, datacenter] of story.faults) {
         onLine?.(`--- ${fault} at ${datacenter}, at ${Math.round(shops.nowMs)} ms`);
         await steps.inflict(fault, datacenter);
-        await steps.writeFor(6000);
+        await steps.writeFor(5000);
       }
       await shops.converge();
     } finally {
       isOver = true;
       await Promise.all(watching);
       shops.history.check(QUOTA_KEY_COUNT);
+      shops.stops.check();
     }
   });
-}
-
-class Steps {
-  readonly #shops: Shops;
-  readonly #rng: Rng;
-  readonly #oneOf: ReturnType<typeof chooser>;
-  #serial = 0;
-
-  constructor(shops: Shops, rng: Rng) {
-    this.#shops = shops;
-    this.#rng = rng;
-    this.#oneOf = chooser(rng);
-  }
-
-  async inflict(fault: Fault, datacenter: string): Promise<void> {
-    const shops = this.#shops;
-    const { world, namesIn } = shops.federation;
-    if (fault === 'cut' || fault === 'long cut') {
-      const heal = world.partition([
-        namesIn(datacenter),
-        namesIn(...ALL.filter((name) => name !== datacenter)),
-      ]);
-      await this.writeFor(fault === 'cut' ? 8000 : 150_000);
-      // The tombstones of the last deletions expire, too.
-      await shops.federation.sleep(this.#oneOf(1000, 25_000));
-      heal();
-      shops.count(`${fault}s`);
-    } else if (fault === 'hide') {
-      await shops.setHidden(datacenter === HUB ? 'sites/shop-2/a/' : 'out/a/');
-      await this.writeFor(8000);
-      if (this.#oneOf(true, true, false)) await shops.setHidden(undefined);
-    } else if (fault === 'flood') await this.#flood(datacenter === HUB ? SHOPS[1] : datacenter);
-    else if (fault === 'crash')
-      await shops.crashLeader(datacenter, randomBetween(this.#rng, 100, 8000));
-    else if (fault === 'accept') await shops.acceptAll();
-    else await shops[fault](datacenter);
-  }
-
-  /** The shops write, and somebody tries to write to a copy. */
-  async writeFor(durationMs: number): Promise<void> {
-    const shops = this.#shops;
-    for (const endMs = shops.nowMs + durationMs; shops.nowMs < endMs; ) {
-      const shop = this.#oneOf(...SHOPS);
-      await shops.write(
-        shop,
-        Array.from({ length: this.#oneOf(1, 2, 5) }, () => this.#operation(shop)),
-      );
-      await shops.federation.sleep(randomBetween(this.#rng, 0, durationMs / 6));
-    }
-    const line = this.#oneOf(
-      'PUT kv/sites/shop-2/k',
-      'DELETE kv/sites/?recurse',
-      'DELETE kv/sites/shop-2/',
-    );
-    await shops.tryToWrite(this.#oneOf(...ALL), line, [
-      { KV: { Verb: 'delete-tree', Key: 'sites/shop-2/' } },
-    ]);
-  }
-
-  /** Puts a log so far ahead that a rebuilt one does not pass it. */
-  async lengthenLog(shop: string): Promise<void> {
-    const agent = this.#shops.federation.agent(shop);
-    for (let count = 0; count < 300; count += 1)
-      await agent.request('PUT', '/v1/kv/other', { body: `${count}` });
-  }
-
-  #operation(shop: string): object {
-    const names = Object.keys(this.#shops.history.keysOf(shop));
-    const kind =
-      names.length < 3
-        ? 'add'
-        : this.#oneOf('add', 'add', 'add', 'add', 'set', 'set', 'delete', 'delete', 'tree');
-    if (kind === 'tree')
-      return { Verb: 'delete-tree', Key: `out/${this.#oneOf('a', 'a/b/', 'c/', 'k')}` };
-    if (kind === 'delete') return { Verb: 'delete', Key: `out/${this.#oneOf(...names)}` };
-    return this.#set(
-      kind === 'set' ? this.#oneOf(...names) : `${this.#oneOf(...FOLDERS)}k${this.#serial}`,
-    );
-  }
-
-  #set(name: string): object {
-    this.#serial += 1;
-    return { Verb: 'set', Key: `out/${name}`, Value: btoa(`v${this.#serial}`) };
-  }
-
-  async #flood(shop: string): Promise<void> {
-    const some = () => Array.from({ length: 60 }, () => this.#set(`flood/${this.#serial}`));
-    for (let count = 0; count < 3; count += 1) {
-      await this.#shops.write(shop, some());
-      await this.#shops.federation.sleep(2000);
-    }
-    await this.#shops.write(shop, [{ Verb: 'delete-tree', Key: 'out/flood/' }]);
-  }
 }

@@ -1,5 +1,6 @@
 const FOLDER = 'features/data/mirrors/';
 const KEEPS = 'a copy never shrinks by accident';
+const HEALTHY = 'no healthy source is stopped';
 
 /** Mistakes in mirrors, in the form of `../mistakes.mjs`. */
 export const mirrorMistakes = [
@@ -13,9 +14,37 @@ export const mirrorMistakes = [
   {
     name: 'mirrors: a rebuilt source is followed',
     file: `${FOLDER}copy-core.ts`,
-    text: 'isReplaced && difference.lostCount > 0',
-    replacement: 'false',
-    breaks: KEEPS,
+    text: 'else if (loss !== undefined)',
+    replacement: 'else if (false)',
+    breaks: 'a copy never',
+  },
+  {
+    name: 'mirrors: a source with an older backup is followed',
+    file: `${FOLDER}replaced-source.ts`,
+    text: '!isOlder || revertedCount === 0',
+    replacement: 'true',
+    breaks: 'a copy never goes back in time by accident',
+  },
+  {
+    name: 'mirrors: each value of a new cluster counts as a loss',
+    file: `${FOLDER}copy-core.ts`,
+    text: 'lossOf(summary, difference, source)',
+    replacement: 'adoptedLossOf(difference)',
+    breaks: HEALTHY,
+  },
+  {
+    name: 'mirrors: deleted keys get half the room of live ones',
+    file: `${FOLDER}quota.ts`,
+    text: 'DELETED_FACTOR = 8',
+    replacement: 'DELETED_FACTOR = 0.5',
+    breaks: HEALTHY,
+  },
+  {
+    name: 'mirrors: adopted keys are overwritten',
+    file: `${FOLDER}copy-core.ts`,
+    text: 'else if (adoptedLoss !== undefined)',
+    replacement: 'else if (false)',
+    breaks: 'adoption changes no key unasked',
   },
   {
     name: 'mirrors: an index that has fallen is not noticed',

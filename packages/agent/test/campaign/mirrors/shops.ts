@@ -5,6 +5,7 @@ import type { SimulatedAgent, SimulatedFederation } from '../../../src/testing/i
 import { eraseDisk } from '../../support/erase-disk.js';
 import { BrokenPromise, StoryRun } from '../story-run.js';
 import { History, type Keys, PROMISES, type Sight, textOf } from './history.js';
+import { Stops } from './stops.js';
 
 export const HUB = 'hub';
 /** The first is the primary, which is never rebuilt, since it holds the tokens. */
@@ -17,15 +18,26 @@ const STEPS = 'the steps of the story succeed';
 const CURRENT_MS = 152_000;
 /** A restored reader has the status of its backup for this long. */
 const RESTORED_MS = 2000;
+const REBUILD_MS = 5000;
+
+const isWaiting = (state: api.CopyState): boolean => state === 'replaced' || state === 'differs';
+
+const stateIn = (status: string = '{}') => (JSON.parse(status) as Partial<api.CopyStatus>).State;
+
+/** The datacenters that one copies from, and that copy from it. */
+export const peersOf = (one: string): readonly string[] => (one === HUB ? SHOPS : [HUB]);
 
 export class Shops extends StoryRun {
   readonly history: History = new History();
+  readonly stops: Stops = new Stops();
   readonly #hasAreas: boolean;
   readonly #hasAcl: boolean;
   readonly #hasFixedIds: boolean;
   readonly #backups = new Map<string, Uint8Array>();
   /** Odd while a datacenter is being restored or rebuilt. */
   readonly #generations = new Map<string, number>();
+  /** The time at which a datacenter has last lost its disks. */
+  readonly #rebuiltAtMs = new Map<string, number>();
   #hubReplacedAtMs = -Infinity;
 
   constructor(
@@ -75,10 +87,10 @@ export class Shops extends StoryRun {
       });
     }
     for (const shop of SHOPS) await this.#record(shop);
-    for (const datacenter of ALL) await this.#define(datacenter);
+    for (const datacenter of ALL) await this.define(datacenter);
   }
 
-  async #define(datacenter: string): Promise<void> {
+  async define(datacenter: string, fields: { Adopt?: true } = {}): Promise<void> {
     const Token = this.#hasAcl ? TOKEN : '';
     const gather = {
       From: 'shop-*',
@@ -89,9 +101,23 @@ export class Shops extends StoryRun {
     const mirror = datacenter === HUB ? gather : { From: HUB, Prefix: 'sites/', To: 'sites/' };
     await this.until(STEPS, async () => {
       if ((await this.#mirrorAt(datacenter)) !== undefined) return true;
-      await this.ask(this.#at(datacenter), 'POST mirror', { ...mirror, Token });
+      await this.ask(this.#at(datacenter), 'POST mirror', { ...mirror, ...fields, Token });
       return false;
     });
+  }
+
+  /** Keeps the keys. */
+  async deleteMirror(datacenter: string): Promise<void> {
+    const { ID } = await this.until(STEPS, () => this.#mirrorAt(datacenter));
+    await this.#must(datacenter, `DELETE mirror/${ID}`);
+  }
+
+  /** The copied keys of a datacenter with their indexes, and without the statuses. */
+  async indexedKeys(datacenter: string): Promise<string[]> {
+    const answer = await this.#at(datacenter).request('GET', '/v1/kv/sites/?recurse&consistent');
+    return (answer.status === 404 ? [] : answer.json<api.KvPair[]>())
+      .filter(({ Key }) => !Key.endsWith('/'))
+      .map(({ Key, ModifyIndex }) => `${Key} at ${ModifyIndex}`);
   }
 
   async #mirrorAt(datacenter: string): Promise<api.Mirror | undefined> {
@@ -147,38 +173,45 @@ export class Shops extends StoryRun {
     await sleep(downMs);
     world.restart(leader.name);
     await this.#mustRead(datacenter, 'out/');
-    this.count('crashed leaders');
   }
 
-  async save(datacenter: string): Promise<void> {
-    this.#backups.set(datacenter, (await this.#must(datacenter, 'GET snapshot')).bytes);
+  async backupOf(datacenter: string): Promise<Uint8Array> {
+    return (await this.#must(datacenter, 'GET snapshot')).bytes;
   }
 
-  /** A copy follows the restore of its source. */
-  async restore(datacenter: string): Promise<void> {
+  /** A copy follows a restore in its source's own cluster. */
+  async restoreInPlace(datacenter: string, backup: Uint8Array): Promise<void> {
     const startMs = this.nowMs;
-    await this.#replace(datacenter, () =>
-      this.#must(datacenter, 'PUT snapshot?force', this.#backups.get(datacenter)),
-    );
-    await this.#releaseMissing(datacenter, datacenter === HUB ? SHOPS : ALL, startMs);
-    this.count(`restores of ${datacenter === HUB ? 'the hub' : 'a shop'}`);
+    await this.restore(datacenter, backup);
+    this.#releaseMissing(datacenter, datacenter === HUB ? SHOPS : ALL, startMs);
   }
 
-  /** Lets readers lose the keys that a datacenter lacks. A hub that has just changed may lack any. */
-  async #releaseMissing(source: string, readers: readonly string[], atMs: number): Promise<void> {
+  /** The restored copies meet the clusters that have replaced their sources since the backup. */
+  async restore(datacenter: string, backup: Uint8Array): Promise<void> {
+    for (const source of peersOf(datacenter).filter((one) => this.#rebuiltAtMs.has(one)))
+      this.stops.allowUntilAccepted([datacenter, source], 'replaced');
+    await this.#replace(datacenter, () => this.#must(datacenter, 'PUT snapshot?force', backup));
+  }
+
+  /** Lets readers lose the keys and values that a datacenter lacks. A hub that has just changed may lack any. */
+  #releaseMissing(source: string, readers: readonly string[], atMs: number): void {
     const { history } = this;
     for (const shop of source === HUB ? SHOPS : [source]) {
       const kept = source === HUB ? {} : history.keysOf(shop);
-      history.release(readers, shop, history.namesBeside(shop, kept), atMs);
+      const missing = [...history.namesBeside(shop, kept), ...history.valuesAfter(shop, kept)];
+      history.release(readers, shop, missing, atMs);
     }
   }
 
+  /** Starts a datacenter on empty disks, and links it. */
   async rebuild(datacenter: string): Promise<void> {
     const { world, namesIn, sleep, agents } = this.federation;
+    this.#rebuiltAtMs.set(datacenter, this.nowMs);
+    for (const reader of peersOf(datacenter)) this.stops.allow([reader, datacenter], 'replaced');
     await this.#replace(datacenter, async () => {
       for (const name of namesIn(datacenter)) world.crash(name);
       for (const name of namesIn(datacenter)) await this.#erase(name, datacenter);
-      await sleep(5000);
+      await sleep(REBUILD_MS);
       for (const name of namesIn(datacenter)) world.restart(name);
       for (const peer of this.#hasAreas ? ALL.filter((name) => name !== datacenter) : []) {
         const RetryJoin = agents
@@ -188,8 +221,6 @@ export class Shops extends StoryRun {
       }
       await this.#mustRead(datacenter, 'out/');
     });
-    await this.#define(datacenter);
-    this.count(`rebuilds of ${datacenter === HUB ? 'the hub' : 'a shop'}`);
   }
 
   /** An erased disk keeps the file with the ids of its node and its cluster. */
@@ -208,20 +239,28 @@ export class Shops extends StoryRun {
   async #replace(datacenter: string, change: () => Promise<unknown>): Promise<void> {
     const next = () =>
       this.#generations.set(datacenter, (this.#generations.get(datacenter) ?? 0) + 1);
+    const startMs = this.nowMs;
     next();
     await change();
     if (datacenter === HUB) this.#hubReplacedAtMs = this.nowMs;
     else await this.#record(datacenter);
     next();
+    // A hub that has gone back cannot know that a shop has, too, and passes its values on as new ones.
+    for (const shop of this.#generations.has(HUB) ? SHOPS : []) {
+      const undone = this.history.valuesAfter(shop, this.history.keysOf(shop));
+      this.history.release(ALL, shop, undone, startMs);
+    }
   }
 
+  /** Accepts only the sources that the story has given a cause. */
   async acceptAll(): Promise<void> {
     for (const reader of ALL) {
       const { ID, Copies = [] } = (await this.#mirrorAt(reader)) ?? {};
-      for (const { Datacenter } of Copies.filter(({ State }) => State === 'replaced')) {
-        await this.#releaseMissing(Datacenter, reader === HUB ? ALL : [reader], this.nowMs);
+      for (const { Datacenter, State } of Copies) {
+        if (!isWaiting(State) || !this.stops.mayNeedAcceptance([reader, Datacenter])) continue;
+        this.#releaseMissing(Datacenter, reader === HUB ? ALL : [reader], this.nowMs);
         await this.ask(this.#at(reader), `PUT mirror/${ID}/accept/${Datacenter}`);
-        this.count('accepted sources');
+        this.count(`acceptances of a copy that is ${State}`);
       }
     }
   }
@@ -238,12 +277,14 @@ export class Shops extends StoryRun {
       generation !== (this.#generations.get(reader) ?? 0)
     )
       return [];
+    if (reader !== HUB) this.stops.see([reader, HUB], stateIn(all['']), startMs);
     for (const shop of SHOPS) {
       const below = Object.entries(all).filter(([name]) => name.startsWith(`${shop}/`));
       const { '': status, ...keys } = Object.fromEntries(
         below.map(([name, value]) => [name.slice(shop.length + 1), value]),
       );
-      const { State } = JSON.parse(status ?? '{}') as Partial<api.CopyStatus>;
+      const State = stateIn(status);
+      if (reader === HUB) this.stops.see([HUB, shop], State, startMs);
       const { AgeMs = Infinity } = listed.find(({ Datacenter }) => Datacenter === shop) ?? {};
       const isCurrent =
         reader === HUB && State === 'current' && startMs > this.#hubReplacedAtMs + RESTORED_MS;
@@ -254,27 +295,36 @@ export class Shops extends StoryRun {
     return this.history.sights.slice(-SHOPS.length);
   }
 
-  /** Accepts what has stopped, and waits until every copy is current and equal to its shop. */
+  /** A copy stays `current` until it notices that its source is gone. */
+  #isFollowing({ Datacenter, State, AgeMs = Infinity }: api.MirrorCopy): boolean {
+    const rebuiltAtMs = this.#rebuiltAtMs.get(Datacenter) ?? -Infinity;
+    return State === 'current' && this.nowMs - AgeMs > rebuiltAtMs + REBUILD_MS / 2;
+  }
+
+  /** Accepts what may have stopped, and waits until every copy is current and equal to its shop. */
   async converge(): Promise<void> {
+    let waiting: string | undefined;
+    const isInSync = async (reader: string): Promise<boolean> => {
+      const sights = await this.look(reader);
+      const copies = (await this.#mirrorAt(reader))?.Copies ?? [];
+      const { Datacenter, Reason } = copies.find(({ State }) => isWaiting(State)) ?? {};
+      waiting = Datacenter && `${Datacenter} at ${reader} needs an acceptance: ${Reason}`;
+      return (
+        sights.length > 0 &&
+        sights.every(({ shop, keys }) => textOf(keys) === textOf(this.history.keysOf(shop))) &&
+        copies.length > 0 &&
+        copies.every((copy) => this.#isFollowing(copy))
+      );
+    };
     await this.until(PROMISES.converges, async () => {
       await this.setHidden(undefined);
       await this.acceptAll();
       await this.federation.sleep(1500);
-      for (const reader of ALL) {
-        const sights = await this.look(reader);
-        const copies = (await this.#mirrorAt(reader))?.Copies ?? [];
-        const isEqual = sights.every(
-          ({ shop, keys }) => textOf(keys) === textOf(this.history.keysOf(shop)),
-        );
-        if (
-          !isEqual ||
-          sights.length === 0 ||
-          copies.length === 0 ||
-          copies.some(({ State }) => State !== 'current')
-        )
-          return false;
-      }
+      for (const reader of [HUB, ...SHOPS]) if (!(await isInSync(reader))) return false;
       return true;
+    }).catch((error: unknown) => {
+      throw waiting === undefined ? error : new BrokenPromise(PROMISES.healthy, waiting);
     });
+    this.stops.end(this.nowMs);
   }
 }
