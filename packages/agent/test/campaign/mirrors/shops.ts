@@ -106,6 +106,11 @@ export class Shops extends StoryRun {
     });
   }
 
+  async askAgain(reader: string): Promise<void> {
+    const { ID } = await this.until(STEPS, () => this.#mirrorAt(reader));
+    await this.#must(reader, `PUT mirror/${ID}`, {});
+  }
+
   /** Keeps the keys. */
   async deleteMirror(datacenter: string): Promise<void> {
     const { ID } = await this.until(STEPS, () => this.#mirrorAt(datacenter));

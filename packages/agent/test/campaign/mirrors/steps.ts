@@ -63,10 +63,27 @@ export class Steps {
     else if (fault === 'adopt') await this.#adopt(datacenter);
     else if (fault === 'restore') await shops.restoreInPlace(datacenter, backup);
     else if (fault === 'rebuild') await this.#loseDisk(datacenter, undefined);
-    else if (fault === 'new disk') await this.#loseDisk(datacenter, backup);
+    else if (fault === 'new disk')
+      await this.#loseDisk(datacenter, await this.#lastBackup(datacenter, backup));
     else if (fault === 'move') await this.#move(datacenter, backup);
     else await this.#reinstall(datacenter);
     shops.count(`${fault} at ${datacenter === HUB ? 'the hub' : 'a shop'}`);
+  }
+
+  /** An old backup lacks keys, which stops a copy anyway. So most lack only the newest values. */
+  async #lastBackup(datacenter: string, oldBackup: Uint8Array): Promise<Uint8Array> {
+    if (this.#oneOf(true, false, false)) return oldBackup;
+    const shops = this.#shops;
+    await shops.converge();
+    const backup = await shops.backupOf(datacenter);
+    const names = Object.keys(shops.history.keysOf(SHOPS[1])).slice(0, 5);
+    if (names.length > 0)
+      await shops.write(
+        SHOPS[1],
+        names.map((name) => this.#set(name)),
+      );
+    await shops.federation.sleep(4000);
+    return backup;
   }
 
   /** The datacenter loses data for good, so its readers may wait for an operator. */
@@ -75,7 +92,11 @@ export class Steps {
     for (const reader of peersOf(datacenter))
       shops.stops.allowUntilAccepted([reader, datacenter], 'replaced');
     await shops.rebuild(datacenter);
-    await (backup ? shops.restore(datacenter, backup) : shops.define(datacenter));
+    if (backup === undefined) return await shops.define(datacenter);
+    await shops.restore(datacenter, backup);
+    // The readers meet the backup before a shop deletes a key, which would stop them anyway.
+    for (const reader of peersOf(datacenter)) await shops.askAgain(reader);
+    await shops.federation.sleep(4000);
   }
 
   /** Nothing is lost: a shop has a complete backup, and the hub copies again what its old one lacks. */
