@@ -33,7 +33,6 @@ export class Shops extends StoryRun {
   readonly #hasAreas: boolean;
   readonly #hasAcl: boolean;
   readonly #hasFixedIds: boolean;
-  readonly #backups = new Map<string, Uint8Array>();
   /** Odd while a datacenter is being restored or rebuilt. */
   readonly #generations = new Map<string, number>();
   /** The time at which a datacenter has last lost its disks. */

@@ -76,12 +76,7 @@ export class Steps {
     const shops = this.#shops;
     await shops.converge();
     const backup = await shops.backupOf(datacenter);
-    const names = Object.keys(shops.history.keysOf(SHOPS[1])).slice(0, 5);
-    if (names.length > 0)
-      await shops.write(
-        SHOPS[1],
-        names.map((name) => this.#set(name)),
-      );
+    await this.#overwrite(SHOPS[1]);
     await shops.federation.sleep(4000);
     return backup;
   }
@@ -133,7 +128,7 @@ export class Steps {
     if (isBehind) {
       for (const source of peersOf(reader))
         shops.stops.allowUntilAccepted([reader, source], 'differs');
-      await this.writeFor(1000);
+      await (this.#oneOf(true, false) ? this.writeFor(1000) : this.#overwrite(SHOPS[1]));
     }
     await shops.federation.sleep(2500);
     const before = await shops.indexedKeys(reader);
@@ -142,6 +137,13 @@ export class Steps {
     const after = await shops.indexedKeys(reader);
     const changed = before.filter((key) => !after.includes(key));
     if (changed.length > 0) throw new BrokenPromise(PROMISES.adopts, `${reader}: ${changed}`);
+  }
+
+  /** Changes values, and neither adds nor deletes a key. */
+  async #overwrite(shop: string): Promise<void> {
+    const names = Object.keys(this.#shops.history.keysOf(shop)).slice(0, 5);
+    const operations = names.map((name) => this.#set(name));
+    if (operations.length > 0) await this.#shops.write(shop, operations);
   }
 
   /** An outbox that fits the quota. Its deleted keys exceed the quota, but not their own bound. */
