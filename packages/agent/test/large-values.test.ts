@@ -144,6 +144,7 @@ describe('no turn of the event loop handles more than a few large values', () =>
       clock: systemClock,
       drawId: () => '00000000000000ff',
       possibleMembers: () => [],
+      awaitMember: async () => undefined,
     });
     const sizeBytes = image.length;
     await expectSmallTurns(() =>
