@@ -125,6 +125,11 @@ export const conditionKinds = {
     afterMs: 10_000,
     namesDatacenters: true,
   },
+  'routes-left-out': {
+    text: 'offers each neighbour routes to at most 256 datacenters, so some cannot reach the others through it',
+    cure: 'In the area with each neighbour, list only the datacenters that it must reach (-relay-to). Or link the datacenters that are left out with their callers, directly or through a second hub.',
+    namesDatacenters: true,
+  },
   'health-out-of-date': {
     text: 'cannot update the catalog, so the health of its services is out of date',
     cure: 'Let the agent reach the server port (ports.server), and give it the current security_file of its datacenter or, without such files, an agent token with node:write. Until then callers get its instances as they last were.',

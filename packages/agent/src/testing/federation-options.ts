@@ -22,7 +22,7 @@ export interface AgentPlace {
 export interface FederationOptions {
   /** Determines the whole run. */
   readonly seed: number;
-  /** The first one is the primary. Default `dc1`, `dc2` and `dc3`. */
+  /** Up to 255 names. The first one is the primary. Default `dc1`, `dc2` and `dc3`. */
   readonly datacenters?: readonly string[];
   /** Servers in each datacenter, 1 to 9. Default 1. */
   readonly serverCount?: number;
@@ -54,7 +54,8 @@ export const MANAGEMENT_TOKEN = '5b1d4b5c-6a06-4d1e-9c0a-0b2b6e3b8f11';
 
 export const DEFAULT_DATACENTERS: readonly string[] = ['dc1', 'dc2', 'dc3'];
 export const TOPOLOGIES: readonly Topology[] = ['wan', 'areas', 'hub'];
-const DATACENTER_COUNT_MAX = 100;
+/** The number of a datacenter is one byte of its addresses. */
+const DATACENTER_COUNT_MAX = 255;
 
 export const FEDERATION_RULES: OptionRules<FederationOptions> = {
   required: { seed: option.integer(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER) },

@@ -131,6 +131,11 @@ export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
     return this.#advertiser.advertsFor(neighbour);
   }
 
+  /** The datacenters that some neighbour may reach, but that do not fit its 256 adverts. */
+  get leftOut(): readonly string[] {
+    return this.#advertiser.leftOut;
+  }
+
   /** The answer to a neighbour's heartbeat: the changes after its cursor, or else all adverts. */
   answerFor(neighbour: string, cursor: AdvertCursor | undefined): AdvertMessage {
     return this.#advertiser.logOf(neighbour).after(cursor);

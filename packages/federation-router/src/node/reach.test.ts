@@ -1,7 +1,9 @@
 import { RpcError } from '@konsul/rpc';
+import { silentLogger } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { createFederationRouter, createReach, type Reach, type ReachOptions } from '../index.js';
+import { encodeAdverts } from '../wire/adverts.js';
 
 /** The chain a - b - c, with one server each. Those in `down` neither call nor answer. */
 function createChain(options: Partial<ReachOptions> = { mayRelay: () => true }) {
@@ -28,7 +30,7 @@ function createChain(options: Partial<ReachOptions> = { mayRelay: () => true }) 
     reach.start();
     return reach;
   };
-  const [a, b] = [start('a', 'b'), start('b', 'a', 'c'), start('c', 'b')];
+  const [a, b, c] = [start('a', 'b'), start('b', 'a', 'c'), start('c', 'b')];
   const changes: string[] = [];
   a.on('route-changed', ({ datacenter, path }) => {
     changes.push(`${datacenter}: ${path?.join(' ') ?? 'none'}`);
@@ -40,7 +42,7 @@ function createChain(options: Partial<ReachOptions> = { mayRelay: () => true }) 
       await new Promise(setImmediate);
     }
   };
-  return { a, b, pass, down, changes };
+  return { a, b, c, pass, down, changes };
 }
 
 test('a route through a hub is found, withdrawn when its end fails, and found again', async () => {
@@ -54,6 +56,18 @@ test('a route through a hub is found, withdrawn when its end fails, and found ag
   down.clear();
   await pass(1000);
   expect(changes).toEqual(['b: b', 'c: b c', 'c: none', 'c: b c']);
+});
+
+test('a hub warns once of the datacenters that do not fit its adverts', async () => {
+  const warn = vi.fn();
+  const logger = { ...silentLogger, warn, child: () => logger };
+  const { a, b, c, pass } = createChain({ mayRelay: (_, to) => to !== 'a', logger });
+  const behind = Array.from({ length: 256 }, (_, at) => ({ path: [`x${100 + at}`], costMs: 1 }));
+  c.stop();
+  vi.spyOn(c, 'answer').mockReturnValue(encodeAdverts(behind));
+  await pass(3000);
+  expect([b.leftOut(), a.routesTo('x354').length, a.routesTo('x355')]).toEqual([['x355'], 1, []]);
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('256'), { datacenters: 'x355' }]]);
 });
 
 test('by default a hub advertises nothing', async () => {

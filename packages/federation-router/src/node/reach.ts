@@ -32,6 +32,7 @@ import { refuseOption } from '../errors.js';
 import { decodeHeartbeat, encodeHeartbeat, type Heartbeat } from '../wire/adverts.js';
 import { reportFault } from './core-fault.js';
 import type { FederationRouter } from './federation-router.js';
+import { watchLeftOut } from './left-out-watch.js';
 
 /** The RPC method of the heartbeats. Serve it with {@link Reach.answer}. */
 export const REACH_METHOD = 'konsul.reach';
@@ -118,6 +119,8 @@ export interface Reach
   datacenters(): readonly string[];
   /** Whether a datacenter has a route, or lost it so recently that a call should wait for one. */
   isExpected(datacenter: string): boolean;
+  /** The datacenters that do not fit the 256 adverts of some neighbour, as of the last second. */
+  leftOut(): readonly string[];
 }
 
 const RULES: OptionRules<ReachOptions> = {
@@ -163,6 +166,7 @@ class ReachDriver extends HubSource<ReachEvents> implements Reach {
   readonly #metrics: Metrics;
   readonly #events: EventHub<ReachEvents>;
   readonly #core: ReachCore;
+  readonly leftOut: Reach['leftOut'];
   #driver: Driver<ReachInput, ReachEffect> | undefined;
   #isStopped = false;
   #revision: number | undefined;
@@ -195,6 +199,7 @@ class ReachDriver extends HubSource<ReachEvents> implements Reach {
       epoch: clock.wallMs() >>> 0,
       readLink: (neighbour) => this.#readLink(neighbour),
     });
+    this.leftOut = watchLeftOut(this.#core, { clock, logger });
     router.excuseDelays?.(
       (areaId, server, sinceMs) =>
         !this.#isStopped && this.#core.isDelayed({ areaId, server }, sinceMs),
@@ -251,6 +256,7 @@ class ReachDriver extends HubSource<ReachEvents> implements Reach {
 
   #input(input: ReachInput): void {
     this.#driver?.input(input);
+    this.leftOut();
     for (const name of this.#core.takeRevised()) void this.#reportRevised(name);
   }
 

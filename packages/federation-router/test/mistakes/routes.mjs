@@ -25,8 +25,8 @@ export const mistakes = [
   {
     name: 'a neighbour gets more adverts than fit a message',
     file: 'core/advertiser.ts',
-    text: 'isOverLimit || this.#wasOverLimit ? undefined : targets',
-    replacement: 'targets',
+    text: 'limit.fits(name) ? found.get(name) : undefined',
+    replacement: 'found.get(name)',
     test,
   },
   {

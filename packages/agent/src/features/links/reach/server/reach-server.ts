@@ -186,15 +186,15 @@ function knowsOther(server: ServerParts, reach: AgentReach, name: string): boole
 }
 
 /**
- * Updates the metrics of links and the memory of the name `local` whenever a route changes. Also
- * runs periodically, because adding or removing a broken link changes no route.
+ * Updates the metrics and conditions of links and the memory of the name `local` whenever a route
+ * changes. Also runs periodically, because adding or removing a broken link changes no route.
  */
 function routeReview(
   { context, router, holder, connections, listener }: ServerParts,
   reach: AgentReach,
   localName: LocalNameMemory,
 ): Repeater {
-  const { clock, rng, config, logger, metrics } = context;
+  const { clock, rng, config, logger, metrics, conditions } = context;
   const gauge = new HopsGauge(metrics);
   const counters = [connections, listener].map((source) => new LinkBytes(metrics, source));
   const repeater = createRepeater({
@@ -208,6 +208,9 @@ function routeReview(
       const linked = [...new Set(names)].filter((name) => name !== config.datacenter);
       gauge.update(linked, reach.routes, clock.nowMs());
       for (const counter of counters) counter.update(linked);
+      const leftOut = reach.leftOut();
+      const evidence = `no room for ${leftOut.length}: ${leftOut.join(', ')}`;
+      conditions.replace('routes-left-out', leftOut.length === 0 ? [] : [{ evidence }]);
       await localName.update();
     },
     onError: (error) => logger.warn('the known datacenters are not recorded', { error }),

@@ -43,6 +43,7 @@ export class AgentReach implements Relays {
   readonly answer: Reach['answer'];
   readonly publish: Reach['publish'];
   readonly routesTo: Reach['routesTo'];
+  readonly leftOut: Reach['leftOut'];
 
   constructor(parts: ReachParts) {
     this.#parts = parts;
@@ -67,6 +68,7 @@ export class AgentReach implements Relays {
     this.answer = this.#reach.answer;
     this.publish = this.#reach.publish;
     this.routesTo = this.#reach.routesTo;
+    this.leftOut = this.#reach.leftOut;
     this.#reach.on('server-heard', () => this.#notify());
     this.#reach.on('route-changed', ({ datacenter, path }) => {
       logger.info('the way to a datacenter changed', {
