@@ -35,6 +35,7 @@ const DATA_NAMES = [
   'dns-answers.json',
   'remote-services.json',
   'datacenter-named-local',
+  'token-changes',
   'acl-bootstrap-reset',
   'taken-over',
 ];

@@ -73,6 +73,27 @@ export const mistakes = [
     test,
   },
   {
+    name: 'a restart lets a deleted token work again',
+    file: `${FOLDER}/change-follower.ts`,
+    text: 'this.#store(primary, question, answer);',
+    replacement: '',
+    test,
+  },
+  {
+    name: 'a damaged file lets a deleted token work again',
+    file: `${FOLDER}/answer-files.ts`,
+    text: 'answers.map(withoutTokens)',
+    replacement: 'answers',
+    test,
+  },
+  {
+    name: 'a stored token works in another federation',
+    file: `${FOLDER}/change-follower.ts`,
+    text: 'record?.id !== last.federationId',
+    replacement: 'record === undefined',
+    test,
+  },
+  {
     name: 'a primary that lacks data tells of tokens',
     file: `${FOLDER}/change-source.ts`,
     text: ' && role.closed === undefined',

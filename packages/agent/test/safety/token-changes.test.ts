@@ -1,4 +1,6 @@
 import { itemKinds, type WriteOperation } from '@konsul/replicator/core';
+import { seededRng, writeFileAtomically } from '@konsul/runtime';
+import { VirtualDisk } from '@konsul/simulation';
 import { expect, test, vi } from 'vitest';
 import { finish, pass } from '../../../../test/support/steps.js';
 import { aclAuthorizer } from '../../src/features/access/acl/authorizer.js';
@@ -22,6 +24,7 @@ import { unknownEndpoint } from '../../src/request/request-error.js';
 import { Datacenter, serveBy } from './datacenter.js';
 
 const ROUND_MS = 2000;
+const FOLDER = '/data/token-changes';
 
 function token(accessorId: string, secretId = `secret-${accessorId}`): WriteOperation {
   const policies = [{ id: 'p', name: '' }];
@@ -53,12 +56,14 @@ function pair(...more: readonly WriteOperation[]) {
   const link = { lagSeconds: 60, heldIndex: 1000, call: vi.fn(answer) };
   const serve = async (endpoint: unknown, message: SealedMessage) =>
     endpoint === tokenChanges ? await link.call(message) : link;
+  const disk = new VirtualDisk({ rng: seededRng(1) });
   const parts = {
     holder: copy,
+    dataDirectory: { disk, path: '/data' } as never,
     context: copy.context({ datacenter: 'dc2', acl: { isEnabled: true } }),
     requester: () => ({ serve }) as never,
   };
-  const follower = new ChangeFollower(parts);
+  let follower = new ChangeFollower(parts);
   follower.start();
   const authorizer = aclAuthorizer({
     datacenter: 'dc2',
@@ -79,7 +84,20 @@ function pair(...more: readonly WriteOperation[]) {
     }
   };
   return {
-    ...{ primary, copy, link, answer, authorizer, catchUp, accessOf },
+    ...{ primary, copy, link, answer, authorizer, catchUp, accessOf, disk },
+    files: () => disk.list(FOLDER),
+    /** Starts the server again without its link, and with an empty state until `replay` has run. */
+    async restart(replay?: () => void) {
+      await follower.stop();
+      link.call.mockImplementation(failing(new Error('the link is down')));
+      const { state, appliedIndex } = copy;
+      copy.abandon(new Datacenter().state, 0);
+      follower = new ChangeFollower(parts);
+      await follower.prepare();
+      if (replay === undefined) copy.abandon(state, appliedIndex);
+      else replay();
+      follower.start();
+    },
     arrivals: new TokenArrivals(parts, follower),
     round: (count = 1) => pass(clock, count * ROUND_MS),
     resolve: (...names: readonly string[]) =>
@@ -332,4 +350,119 @@ test('only members get answers, and only their answers to this very request coun
   link.call.mockImplementation(() => answer(first));
   expect(await resolve('c')).toBe(false);
   expect(accessOf('c')).toBe('refused');
+});
+
+/** A pair whose secondary refuses `a`, and has let its successor `c` in. */
+async function afterRotation() {
+  const made = await afterDeletion();
+  made.primary.write(token('c'));
+  await made.resolve('c');
+  return { ...made, accesses: () => ['a', 'b', 'c'].map(made.accessOf) };
+}
+
+test('a rotation outlasts restarts without the primary, and its files end with the lag', async () => {
+  const { restart, round, accesses, catchUp, files } = await afterRotation();
+  for (let count = 0; count < 2; count += 1) {
+    await restart();
+    expect(accesses()).toEqual(['refused', 'read', 'read']);
+    await round(5);
+  }
+  expect(await files()).toHaveLength(2);
+  catchUp();
+  await round();
+  expect(await files()).toEqual([]);
+});
+
+test('a restart revives no new token that was deleted, even if that file is damaged', async () => {
+  const { primary, restart, round, accesses, disk, files } = await afterRotation();
+  primary.write(deletion('c'));
+  await round();
+  await restart();
+  expect(accesses()).toEqual(['refused', 'read', 'refused']);
+  await writeFileAtomically(disk, FOLDER, (await files()).at(-1)!, new Uint8Array(0));
+  for (let count = 0; count < 2; count += 1) {
+    await restart();
+    await round();
+    expect(accesses()).toEqual(['refused', 'read', 'refused']);
+  }
+});
+
+test('a restart brings back no answer that was void', async () => {
+  const { primary, copy, restart, round, accesses } = await afterRotation();
+  primary.abandon(copy.state, copy.appliedIndex);
+  await round();
+  await restart();
+  expect(accesses()).toEqual(['read', 'read', 'refused']);
+});
+
+test.each([
+  ['another federation', { id: 'other' }],
+  ['a datacenter that has become the primary', { primary: 'dc2', epoch: 2 }],
+])('stored answers do not count in %s', async (_, record) => {
+  const { copy, restart, accesses } = await afterRotation();
+  const { state, appliedIndex } = copy;
+  const changed = new Datacenter();
+  changed.abandon(state, appliedIndex);
+  changed.setRecord(record);
+  await restart(() => copy.abandon(changed.state, changed.appliedIndex));
+  expect(accesses()).toEqual(['read', 'read', 'refused']);
+});
+
+test('stored answers outlast the replay of an earlier primary, and a confirmed handover', async () => {
+  const { copy, restart, round, accesses } = await afterRotation();
+  const { state, appliedIndex } = copy;
+  copy.setRecord({ epoch: 3 });
+  await round();
+  const earlier = new Datacenter();
+  earlier.abandon(state, appliedIndex);
+  earlier.setRecord({ primary: 'dc2', epoch: 2 });
+  await restart(() => copy.abandon(earlier.state, earlier.appliedIndex));
+  copy.setRecord({ primary: 'dc1', epoch: 3 });
+  await round(5);
+  expect(accesses()).toEqual(['refused', 'read', 'read']);
+});
+
+test('a new token does not count with the policies of an older copy', async () => {
+  const { primary, copy, catchUp, resolve, accessOf } = pair(policy('write'));
+  const { state, appliedIndex } = copy;
+  primary.write(policy('read'));
+  catchUp();
+  primary.write(token('c'));
+  await resolve('c');
+  expect(accessOf('c')).toBe('read');
+  copy.abandon(state, appliedIndex);
+  expect(accessOf('c')).toBe('refused');
+});
+
+test('a failed write delays no refusal, and is repeated', async () => {
+  const { primary, disk, restart, round, accessOf, files } = pair();
+  vi.spyOn(disk, 'open').mockRejectedValueOnce(new Error('the disk is full'));
+  primary.write(deletion('a'));
+  await round();
+  expect([accessOf('a'), await files()]).toEqual(['refused', []]);
+  await round();
+  await restart();
+  expect(accessOf('a')).toBe('refused');
+});
+
+test('the unused successor of a deleted token is fetched once, and works when the link fails', async () => {
+  const { primary, link, round, accessOf } = await afterDeletion();
+  primary.write(token('c'), token('d'));
+  link.call.mockClear();
+  await round(3);
+  expect([link.call.mock.calls.length, accessOf('c')]).toEqual([4, 'refused']);
+  primary.write(deletion('d'), policy('write'), token('c'));
+  await round();
+  link.call.mockImplementation(failing(new Error('the link is down')));
+  await round();
+  expect(['a', 'b', 'c', 'd'].map(accessOf)).toEqual(['refused', 'read', 'write', 'refused']);
+});
+
+test('new tokens are not fetched unasked without a deletion, or in bulk', async () => {
+  const { primary, link, round } = pair();
+  primary.write(...Array.from({ length: 65 }, (_, at) => token(`n${at}`)));
+  await round(2);
+  primary.write(deletion('a'));
+  await round(2);
+  expect(link.call).toHaveBeenCalledTimes(4);
 });

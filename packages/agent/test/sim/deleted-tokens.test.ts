@@ -199,6 +199,45 @@ test('a refusal outlasts a change of the leader and a cut link, and returns afte
   });
 });
 
+test.each([1, 3])(
+  'a rotation holds while %i servers are cut off and restart',
+  async (serverCount) => {
+    await atSite({ serverCount }, async (site) => {
+      const { federation, statuses, statusAt, all, inside } = site;
+      const { world, sleep } = federation;
+      const old = await site.makeToken();
+      await site.fillLink(2);
+      const next = await site.makeToken();
+      await site.remove(old);
+      await site.expectSoon(old.SecretID, 403);
+      expect(await statusAt(inside[0]!, next.SecretID)).toBe(200);
+      await sleep(3000);
+
+      const heal = world.partition([federation.namesIn('dc1'), inside]);
+      for (const name of inside) world.crash(name);
+      for (const name of inside) world.restart(name);
+      await site.until(async () => {
+        const answers = await statuses(old.SecretID).catch((): number[] => []);
+        expect(answers).not.toContain(200);
+        return answers.length > 0 && answers.every((status) => status === 403);
+      });
+      await sleep(20_000);
+      for (const path of ['kv/a', 'kv/a?stale']) {
+        expect(await statuses(old.SecretID, path)).toEqual(all(403));
+        expect(await statuses(next.SecretID, path)).toEqual(all(200));
+      }
+      expect(await site.isBehind()).toBe(true);
+
+      heal();
+      while (await site.isBehind()) await sleep(5000);
+      await sleep(5000);
+      expect(await statuses(old.SecretID)).toEqual(all(403));
+      for (const name of inside)
+        expect(await world.disk(name).list('/data/token-changes')).toEqual([]);
+    });
+  },
+);
+
 test.each(['dc2', 'dc3'])(
   'a deletion that the next primary, %s, never had does not stay refused',
   async (next) => {

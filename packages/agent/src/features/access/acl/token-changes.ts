@@ -101,7 +101,7 @@ export interface SecondaryChanges extends WaitingChanges {
 }
 
 const version: Fields<Version> = { run: text(1), index: count(2) };
-const versionCodec = messageCodec<Version>(version);
+export const versionCodec: Codec<Version> = messageCodec<Version>(version);
 const positionCodec = messageCodec<Position>({ ...version, key: maybe(byteString(3)) });
 const cursorsCodec = messageCodec<ChangeCursors>({
   asOf: nested(1, versionCodec),

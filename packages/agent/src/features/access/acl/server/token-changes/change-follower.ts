@@ -4,7 +4,7 @@ import { createRepeater, type Repeater } from '../../../../../cluster/repeater.j
 import type { ServerModule, ServerParts } from '../../../../../cluster/server-module.js';
 import type { CallRule } from '../../../../../request/call-rule.js';
 import { hasReason } from '../../../../../request/request-error.js';
-import type { State } from '../../../../../store/state.js';
+import { type State, treeOf } from '../../../../../store/state.js';
 import { aclReplication } from '../../../../global/federation/acl-replication.js';
 import { otherPrimary, roleOf } from '../../../../global/federation/table.js';
 import { tokenSelf } from '../../endpoints.js';
@@ -13,11 +13,13 @@ import { tokensOf } from '../../lookup.js';
 import { secretKey, tokenTable } from '../../table.js';
 import {
   type TokenChanges,
+  type TokenHead,
   tokenChanges,
   tokenChangesCodec,
   tokenChangesRequestCodec,
 } from '../../token-changes.js';
 import { tokenRights } from '../../token-rights.js';
+import { AnswerFiles, type StoredAnswer } from './answer-files.js';
 import { fingerprintOf } from './fingerprint.js';
 import { seal, unseal } from './seals.js';
 import { type Question, TokenOverlay } from './token-overlay.js';
@@ -38,11 +40,15 @@ const UNKNOWN_PAUSE_MS = 500;
 /** The reads that show callers their own tokens. */
 const OWN_TOKEN_READS: readonly string[] = [tokenSelf.name, tokenRights.name, tokenExpansion.name];
 
-type Parts = Pick<ServerParts, 'context' | 'holder' | 'requester'>;
+type Parts = Pick<ServerParts, 'context' | 'holder' | 'requester'> &
+  Partial<Pick<ServerParts, 'dataDirectory'>>;
+
+/** The tokens that a call asks for: those of callers, or spare ones. */
+type Wanted = { readonly secrets?: readonly string[]; readonly spares?: readonly TokenHead[] };
 
 /**
  * Asks the primary for changed tokens while this datacenter's copy lags (ADR 78). Each server asks
- * for itself, so a change of the leader loses nothing. A failed call changes nothing.
+ * for itself, so a change of the leader loses nothing. A failed call or a restart revives no token.
  */
 export class ChangeFollower implements ServerModule {
   readonly waiting: WaitingReports;
@@ -58,6 +64,9 @@ export class ChangeFollower implements ServerModule {
   };
   readonly #parts: Parts;
   readonly #overlay = new TokenOverlay();
+  readonly #files: AnswerFiles | undefined;
+  /** The answers from before the start, until the state has reached their federation and epoch. */
+  #stored: readonly StoredAnswer[] = [];
   #repeater: Repeater | undefined;
   #stopListening: Cancel | undefined;
   /** The end of the last call. Calls take turns, so that a later answer is never the older one. */
@@ -72,6 +81,7 @@ export class ChangeFollower implements ServerModule {
   constructor(parts: Parts) {
     this.#parts = parts;
     this.waiting = new WaitingReports(parts.context.clock);
+    this.#files = parts.dataDirectory && new AnswerFiles(parts.dataDirectory, parts.context.logger);
   }
 
   /** Whether the copy lags, and the primary has answered the last call. */
@@ -89,8 +99,15 @@ export class ChangeFollower implements ServerModule {
     return tokensOf(view).bySecret(secretId) !== undefined;
   }
 
+  async prepare(): Promise<void> {
+    if (this.#parts.context.config.acl.isEnabled !== true) return;
+    this.#stored = (await this.#files?.load()) ?? [];
+    this.#listen();
+    this.#recall();
+  }
+
   start(): void {
-    const { context, holder } = this.#parts;
+    const { context } = this.#parts;
     if (context.config.acl.isEnabled !== true) return;
     this.#repeater = createRepeater({
       ...context,
@@ -98,17 +115,15 @@ export class ChangeFollower implements ServerModule {
       task: () => this.#follow(),
       onError: (error) => context.logger.warn('failed to follow changed tokens', { error }),
     });
-    this.#stopListening = holder.onChanged((touched) => {
-      if (touched === undefined) this.#overlay.rewind();
-      if (this.#source !== undefined) this.#checkSource();
-    });
+    this.#listen();
   }
 
-  stop(): void {
+  async stop(): Promise<void> {
     this.#repeater?.stop();
     this.#repeater = undefined;
     this.#stopListening?.();
     this.#cancelHandover?.();
+    await this.#files?.settled();
   }
 
   /**
@@ -122,7 +137,7 @@ export class ChangeFollower implements ServerModule {
     const unknownOf = (some: readonly string[]): string[] => some.filter((one) => !this.knows(one));
     let unknown = unknownOf([...new Set(secrets)]);
     while (unknown.length > 0) {
-      const answer = await this.#ask(unknown);
+      const answer = await this.#ask({ secrets: unknown });
       if (answer === undefined) return false;
       const askedCount = unknown.length;
       unknown = unknownOf(unknown);
@@ -138,18 +153,66 @@ export class ChangeFollower implements ServerModule {
     return otherPrimary(this.#parts.holder.state, this.#parts.context.config.datacenter);
   }
 
+  #listen(): void {
+    this.#stopListening ??= this.#parts.holder.onChanged((touched) => {
+      if (touched === undefined) this.#overlay.rewind();
+      if (this.#source !== undefined) this.#checkSource();
+      this.#recall();
+    });
+  }
+
+  /** Takes the stored answers again. An earlier state, as in a replay of the log, would void them. */
+  #recall(): void {
+    const last = this.#stored.at(-1);
+    if (last === undefined) return;
+    const { state } = this.#parts.holder;
+    const { record } = roleOf(state);
+    if (record?.id !== last.federationId || record.epoch < last.epoch) return;
+    for (const { held, answer } of this.#stored) {
+      this.#wake(this.#overlay.take(state, { held, doubted: [] }, answer));
+    }
+    this.#stored = [];
+    // Answers without changes are not stored, so the progress of a sweep is unknown.
+    this.#overlay.rewind();
+    this.#setSource(last.primary);
+    this.#checkSource();
+  }
+
+  /** Stores an answer, unless a restarted server would judge all tokens alike without it. */
+  #store(primary: string, { held }: Question, answer: TokenChanges): void {
+    const { state } = this.#parts.holder;
+    const { record } = roleOf(state);
+    const files = this.#files;
+    if (files === undefined || record === undefined || this.#repeater === undefined) return;
+    if (answer.isReset || this.#stored.length > 0) files.clear();
+    this.#stored = [];
+    const hasTokens = treeOf(state, tokenTable).size > 0;
+    const isNeeded =
+      answer.items.length > 0 ||
+      answer.heads.some(({ fingerprint }) => hasTokens || fingerprint === '') ||
+      (files.epoch !== undefined &&
+        (answer.heads.length > 0 || answer.hasGap || files.epoch !== record.epoch));
+    if (isNeeded)
+      files.add({ federationId: record.id, epoch: record.epoch, primary, held, answer });
+  }
+
   async #follow(): Promise<void> {
-    this.#overlay.prune(this.#parts.holder.state);
+    const { holder } = this.#parts;
+    this.#overlay.prune(holder.state);
+    this.#files?.prune(roleOf(holder.state).line);
     const isNeeded =
       this.#primary !== undefined && (!this.#overlay.isEmpty || (await this.#isLagging()));
     if (!isNeeded) {
       this.#isFollowing = false;
       return;
     }
-    let answer = await this.#ask([]);
+    let answer = await this.#ask({});
     while (answer !== undefined && (answer.hasMore || this.#overlay.isSweeping)) {
-      answer = await this.#ask([]);
+      answer = await this.#ask({});
     }
+    // The users of a deleted token may turn to its successor only after the link has failed.
+    const spares = answer === undefined ? [] : this.#overlay.missingSpares(holder.state);
+    if (spares.length > 0) await this.#ask({ spares });
   }
 
   /** Only the leader knows the lag. Without one, nothing is copied. */
@@ -165,9 +228,9 @@ export class ChangeFollower implements ServerModule {
   }
 
   /** Resolves with undefined if there was no answer. */
-  #ask(secrets: readonly string[]): Promise<TokenChanges | undefined> {
+  #ask(wanted: Wanted): Promise<TokenChanges | undefined> {
     const asked = this.#calls.then(async () => {
-      const answer = await this.#exchange(secrets);
+      const answer = await this.#exchange(wanted);
       this.#isFollowing = answer !== undefined;
       return answer;
     });
@@ -175,7 +238,7 @@ export class ChangeFollower implements ServerModule {
     return asked;
   }
 
-  async #exchange(secrets: readonly string[]): Promise<TokenChanges | undefined> {
+  async #exchange({ secrets = [], spares = [] }: Wanted): Promise<TokenChanges | undefined> {
     const { context, holder } = this.#parts;
     const primary = this.#primary;
     if (primary === undefined || this.#repeater === undefined) return undefined;
@@ -184,10 +247,12 @@ export class ChangeFollower implements ServerModule {
     const { restoredIndex } = holder;
     try {
       const question = this.#overlay.question(holder.state);
-      const answer = await this.#call(primary, question, secrets);
+      const wanted = [...secrets.map(fingerprintOf), ...spares.map((one) => one.fingerprint)];
+      const answer = await this.#call(primary, question, wanted);
       if (primary !== this.#primary || restoredIndex !== holder.restoredIndex) return undefined;
       this.#setSource(primary);
-      this.#wake(this.#overlay.take(holder.state, question, answer));
+      this.#wake(this.#overlay.take(holder.state, question, answer, spares));
+      this.#store(primary, question, answer);
       this.waiting.note(context.config.datacenter, answer.waiting);
       return answer;
     } catch (error) {
@@ -198,6 +263,7 @@ export class ChangeFollower implements ServerModule {
         // Nobody would report that a deletion was undone.
         this.#clear();
       }
+      this.#wake(this.#overlay.useSpares());
       return undefined;
     }
   }
@@ -205,12 +271,12 @@ export class ChangeFollower implements ServerModule {
   async #call(
     primary: string,
     question: Question,
-    secrets: readonly string[],
+    wanted: readonly string[],
   ): Promise<TokenChanges> {
     const { context, holder, requester } = this.#parts;
     const own = context.config.datacenter;
     const nonce = drawId(context.rng);
-    const request = { nonce, wanted: secrets.map(fingerprintOf), ...question };
+    const request = { nonce, wanted, ...question };
     const outbound = { from: own, to: primary, codec: tokenChangesRequestCodec };
     const answer = await requester().serve(tokenChanges, seal(holder.state, outbound, request), {
       datacenter: primary,
@@ -242,6 +308,8 @@ export class ChangeFollower implements ServerModule {
 
   #clear(): void {
     this.#setSource(undefined);
+    this.#stored = [];
+    this.#files?.clear();
     this.#wake(this.#overlay.clear(this.#parts.holder.state));
   }
 

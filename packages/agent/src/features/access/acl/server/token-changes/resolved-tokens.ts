@@ -29,6 +29,8 @@ export interface ResolvedToken {
   readonly key: ByteString;
   readonly token: AclToken;
   readonly asOf: Version;
+  /** The copy's version at the question. The answer left out the roles and policies that it had. */
+  readonly held: Version;
   /** Writes the token, its roles and its policies into a transaction that is never installed. */
   addTo(transaction: StateTransaction): void;
 }
@@ -40,6 +42,7 @@ type Rows<Row> = ReadonlyMap<ByteString, Row | undefined>;
 export function resolvedTokens(
   state: State,
   { items, cursors: { asOf } }: TokenChanges,
+  held: Version,
 ): readonly ResolvedToken[] {
   const kinds = globalKindsOf(state);
   if (items.some(({ key, value }) => value && problemOf(kinds, key, value))) return [];
@@ -70,7 +73,7 @@ export function resolvedTokens(
       replace(transaction, roleTable, roles, roleKeys);
       replace(transaction, policyTable, policies, policyKeys(transaction));
     };
-    return [{ key, token, asOf, addTo }];
+    return [{ key, token, asOf, held, addTo }];
   });
 }
 

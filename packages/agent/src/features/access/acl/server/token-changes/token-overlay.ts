@@ -12,6 +12,7 @@ import type {
   HeldToken,
   TokenChanges,
   TokenChangesRequest,
+  TokenHead,
 } from '../../token-changes.js';
 import { NO_VERSION } from './find-changes.js';
 import { fingerprintOfToken } from './fingerprint.js';
@@ -19,6 +20,8 @@ import { type ResolvedToken, resolvedTokens } from './resolved-tokens.js';
 
 /** About 10 kB. */
 const DOUBTED_COUNT_MAX = 128;
+/** More new tokens than this are bulk data, which must not travel twice. */
+const SPARE_COUNT_MAX = 64;
 
 /** A request, without the parts that do not come from the overlay. */
 export type Question = Omit<TokenChangesRequest, 'nonce' | 'wanted'>;
@@ -44,6 +47,11 @@ export class TokenOverlay {
   /** By the token's key. It includes tokens that the copy lacks, since it may get them first. */
   readonly #heads = new Map<ByteString, KnownHead>();
   readonly #resolved = new Map<string, ResolvedToken>();
+  /**
+   * New tokens that nobody has used here, by their keys; undefined: the primary did not send it. They
+   * count only after a call has failed, since a first use gets the token's present permissions.
+   */
+  readonly #spares = new Map<ByteString, ResolvedToken | undefined>();
   #views = new WeakMap<State, Map<string, State>>();
   #cursors: ChangeCursors | undefined;
   #sweep: Sweep | undefined;
@@ -74,8 +82,47 @@ export class TokenOverlay {
     return { held, cursors: this.#cursors, doubted: this.#nextDoubted(state) };
   }
 
-  /** Adds the answer to a question. @returns the secrets whose permissions may have changed. */
-  take(state: State, asked: Question, answer: TokenChanges): readonly string[] {
+  /** The new tokens that may replace a deleted one, and that the primary has not been asked for. */
+  missingSpares(state: State): readonly TokenHead[] {
+    const tokens = treeOf(state, tokenTable);
+    const created: TokenHead[] = [];
+    let hasDeletion = false;
+    for (const [key, { fingerprint }] of this.#heads) {
+      const token = tokens.get(key);
+      if (token !== undefined && fingerprintOfToken(token) === fingerprint) continue;
+      hasDeletion ||= token !== undefined || fingerprint === '';
+      if (fingerprint !== '') created.push({ key, fingerprint });
+    }
+    if (!hasDeletion || created.length > SPARE_COUNT_MAX) return [];
+    const used = new Set(
+      [...this.#resolved.values()].map(({ token }) => fingerprintOfToken(token)),
+    );
+    return created.filter(
+      ({ key, fingerprint }) => !this.#spares.has(key) && !used.has(fingerprint),
+    );
+  }
+
+  /** Lets the spare tokens count. @returns their secrets. */
+  useSpares(): readonly string[] {
+    const spares = [...this.#spares.values()].flatMap((spare) => spare ?? []);
+    for (const spare of spares) this.#resolved.set(spare.token.secretId, spare);
+    this.#spares.clear();
+    if (spares.length > 0) this.#views = new WeakMap();
+    return spares.map(({ token }) => token.secretId);
+  }
+
+  /**
+   * Adds the answer to a question.
+   *
+   * @param spares - those of {@link missingSpares} that the question has asked for.
+   * @returns the secrets whose permissions may have changed.
+   */
+  take(
+    state: State,
+    asked: Pick<Question, 'held' | 'doubted'>,
+    answer: TokenChanges,
+    spares: readonly TokenHead[] = [],
+  ): readonly string[] {
     const { asOf } = answer.cursors;
     const changed = answer.isReset ? [...this.clear(state)] : [];
     const last = asked.doubted.length < DOUBTED_COUNT_MAX ? undefined : asked.doubted.at(-1);
@@ -84,10 +131,14 @@ export class TokenOverlay {
     const heads = new Map(answer.heads.map(({ key, fingerprint }) => [key, fingerprint]));
     // A sweep passes only the tokens of the copy. The others are resolved again when they are used.
     if (answer.hasGap) changed.push(...this.#dropResolved());
-    for (const resolved of resolvedTokens(state, answer)) {
+    const sent = resolvedTokens(state, answer, asked.held);
+    if (sent.length === 0) for (const { key } of spares) this.#spares.set(key, undefined);
+    for (const { key } of [...answer.heads, ...sent]) this.#spares.delete(key);
+    for (const resolved of sent) {
       const { key, token } = resolved;
       heads.set(key, fingerprintOfToken(token));
-      this.#resolved.set(token.secretId, resolved);
+      if (spares.length > 0) this.#spares.set(key, resolved);
+      else this.#resolved.set(token.secretId, resolved);
       changed.push(token.secretId);
     }
     for (const [key, fingerprint] of heads) this.#heads.set(key, { fingerprint, asOf });
@@ -102,6 +153,7 @@ export class TokenOverlay {
     for (const facts of [this.#heads, this.#resolved]) {
       for (const [name, { asOf }] of facts) if (covers(line, asOf)) facts.delete(name);
     }
+    for (const key of this.#spares.keys()) if (!this.#heads.has(key)) this.#spares.delete(key);
     if (this.#sweep !== undefined && covers(line, this.#sweep.asOf)) this.#sweep = undefined;
   }
 
@@ -123,6 +175,7 @@ export class TokenOverlay {
   #dropResolved(): readonly string[] {
     const secrets = [...this.#resolved.keys()];
     this.#resolved.clear();
+    this.#spares.clear();
     return secrets;
   }
 
@@ -140,6 +193,7 @@ export class TokenOverlay {
     const isNew =
       resolved !== undefined &&
       isAhead(state, resolved.key, resolved.asOf) &&
+      isHeld(state, resolved.held) &&
       !this.#isDeleted(state, resolved.token);
     if (!isNew && tokensOf(state).bySecret(secretId) === undefined) return state;
     const gone = [...treeOf(state, tokenTable, 'secret').entries(secretKey(secretId))]
@@ -175,6 +229,11 @@ export class TokenOverlay {
     }
     return doubted;
   }
+}
+
+/** A copy can be older than at a question: after a restore, and while a restarted server reads its log. */
+function isHeld(state: State, version: Version): boolean {
+  return version.run === NO_VERSION.run || covers(roleOf(state).line, version);
 }
 
 /**
