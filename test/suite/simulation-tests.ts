@@ -20,7 +20,7 @@ export const SIMULATION_TESTS: readonly string[] = [
   'packages/agent/test/federation/*write*.test.ts',
   'packages/agent/test/federation/global-{conditions,logins,rights}.test.ts',
   'packages/agent/test/federation/kv-export.test.ts',
-  'packages/agent/test/life-cycle/{isolated-restore,outages,rebuilt-datacenter,runbook}.test.ts',
+  'packages/agent/test/life-cycle/{isolated-restore,outages,promoted-copy,rebuilt-datacenter,runbook}.test.ts',
   'packages/agent/test/rollouts/{hard-cases,inner-state,older-releases,prefixes,rules,thirteen}.test.ts',
   'packages/agent/test/sim/thin-replication.test.ts',
   'packages/cluster/test/adapters/write-behind-faults.test.ts',

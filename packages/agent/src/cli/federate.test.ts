@@ -150,4 +150,5 @@ test('datacenter federate lists the keys that a rebuilt datacenter gives up befo
   expect(code).toBe(2);
   expect(stdout).toMatch(/because dc1 does not have them: 12 \(/);
   expect(stdout).toMatch(/^dc4 becomes the primary datacenter in place of dc1\.$/m);
+  expect(stdout).toMatch(/^Do not promote a test copy/m);
 });

@@ -18,6 +18,12 @@ const NEXT_PULL_MS = 200;
 /** A larger batch saves nothing. It must also stay far below `wholeMax`, or readers see parts of it. */
 const BATCH_MAX: DifferenceSize = { itemCount: 1_000, bytes: 262_144 };
 
+/** The secondaries that get each write at once while all are in sync, and none votes. */
+export function usuallyUnbatched(members: readonly string[], primary: string): readonly string[] {
+  const secondaries = members.filter((name) => name !== primary);
+  return secondaries.length < SECONDARIES_MIN ? secondaries : secondaries.slice(0, UNBATCHED_COUNT);
+}
+
 /**
  * Decides which pulls a primary with many secondaries holds back, so that one answer carries several
  * writes. Each answer costs the primary about the same, however little it carries.

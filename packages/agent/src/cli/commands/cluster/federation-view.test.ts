@@ -60,6 +60,7 @@ describe('a federation', () => {
     };
     const words = wordsOf(viewFederation(closed, [closed, dc2, silent, foreign])).join('\n');
     expect(words).toMatch(/it waits for dc3\. Add -force/);
+    expect(words).toMatch(/^Do not use -force on a test copy/m);
     expect(words).toMatch(
       /^dc4 belongs to another federation, of dc4.*\n.*federate -primary=dc1" at dc4\.$/m,
     );

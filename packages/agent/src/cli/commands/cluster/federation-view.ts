@@ -1,4 +1,5 @@
 import { compareClaims } from '@konsul/replicator/core';
+import { NO_FORCED_TEST_COPY } from '../datacenter/test-copy.js';
 import type { Member } from './member.js';
 import { unionsOf } from './rival-federations.js';
 
@@ -104,6 +105,7 @@ export function wordsOf(view: FederationView): readonly string[] {
       ? []
       : [
           `${closed.name} takes no global writes: it waits for ${waiting.map(({ name }) => name).join(', ') || 'answers'}. Add -force to continue without them. Writes that only they have are then missing until they return, and are merged or set aside then.`,
+          NO_FORCED_TEST_COPY,
         ]),
     ...foreignWordsOf(view),
     ...silent.map(

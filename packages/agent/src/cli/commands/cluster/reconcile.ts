@@ -32,7 +32,7 @@ export const clusterReconcile: CliCommand = {
     ...changeFlags,
     ...booleanFlags({
       force:
-        'Like -yes. In addition, a primary that waits for datacenters that do not answer continues without them.',
+        'Like -yes. In addition, a primary that waits for datacenters that do not answer continues without them. Never use it on a test copy, whose writes can then reach production.',
     }),
   ],
   async run(context) {

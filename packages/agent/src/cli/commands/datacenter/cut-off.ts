@@ -1,3 +1,5 @@
+import type * as api from '@konsul/client/api';
+import { usuallyUnbatched } from '@konsul/replicator/core';
 import type { CommandClient } from '../../http-client.js';
 
 /**
@@ -22,6 +24,20 @@ export async function warnOfCutOff(
   return [
     `There is no route from ${names.join(', ')} to ${primary}. Global data there will not be updated, and cannot be written.`,
     `Link them with "konsul operator area create", or choose a primary that all datacenters can reach.`,
+  ];
+}
+
+/** Warns if a lost primary sent a datacenter batches, and no secondary that got each write is in reach. */
+export async function warnOfBatches(
+  client: CommandClient,
+  { Datacenter: own, Primary: primary, Members: members }: api.FederationStatus,
+): Promise<readonly string[]> {
+  const ahead = usuallyUnbatched(members, primary);
+  if (ahead.includes(own) || !members.includes(own)) return [];
+  const reached = await reachedFrom(client, own);
+  if (ahead.some((name) => reached?.has(name))) return [];
+  return [
+    `${own} may lack the last 500 ms of writes, since it got them in batches. ${ahead.join(' and ')} got each write at once if they were in sync: promote one of them, or link ${own} with one first.`,
   ];
 }
 

@@ -4,7 +4,7 @@ import { AgentError } from '../../../errors.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { isConfirmed } from '../../confirm.js';
 import { datacenterNames } from '../../name-lists.js';
-import { warnOfCutOff } from './cut-off.js';
+import { warnOfBatches, warnOfCutOff } from './cut-off.js';
 import {
   change,
   changeFlags,
@@ -16,6 +16,7 @@ import {
   reportWithHome,
   statusOf,
 } from './federation-status.js';
+import { NO_TEST_COPY } from './test-copy.js';
 
 /**
  * The time that the members have to answer. After that, the promotion continues without those that
@@ -29,9 +30,6 @@ const LOOK_INTERVAL_MS = 250;
 type Without = api.FederationActionQuery['without'];
 
 const WITHOUTS: readonly Without[] = ['silent', 'unmerged', 'nobody', 'majority'];
-
-const NO_TEST_COPY =
-  'Do not promote a test copy: its writes can reach production. Restore it with -isolated instead.';
 
 /** `datacenter promote`. */
 export const datacenterPromote: CliCommand = {
@@ -174,6 +172,7 @@ export async function planOfPromotion(
     proof === ''
       ? `It is unknown when ${own} was last in sync with ${primary}, so global writes may be missing.`
       : `${own} was last confirmed in sync with ${primary} ${proof} ago. Later global writes may be missing.`,
+    ...(isThere ? [] : await warnOfBatches(client, status)),
     `Writes that only ${primary} has are lost unless it returns. If it does, run "konsul datacenter set-aside" there to review and restore them.`,
     `Tokens and permissions that only ${primary} has revoked stay valid until it returns. Repeat recent revocations after the promotion.`,
     ...(isThere

@@ -6,6 +6,7 @@ import { warnOfCutOff } from './cut-off.js';
 import { change, checkChange, statusOf } from './federation-status.js';
 import { itemName } from './item-name.js';
 import { isOpen, planOfPromotion, promote } from './promote.js';
+import { NO_TEST_COPY } from './test-copy.js';
 import { planOfSwitch, switchPrimary } from './switch.js';
 import { commandOf, type UnionStep } from './union-plan.js';
 
@@ -79,7 +80,7 @@ async function wordsOf(
         `${step.at} bootstraps a federation; its global data (${ITEMS}) stays as it is. Items: ${count}.`,
       ];
     case 'promote':
-      return await planOfPromotion(context, status);
+      return [...(await planOfPromotion(context, status)), NO_TEST_COPY];
     case 'switch': {
       const others = status.Members.filter((name) => name !== step.name);
       const warning = await warnOfCutOff(client, { primary: step.name, others });
