@@ -150,5 +150,17 @@ test('datacenter federate lists the keys that a rebuilt datacenter gives up befo
   expect(code).toBe(2);
   expect(stdout).toMatch(/because dc1 does not have them: 12 \(/);
   expect(stdout).toMatch(/^dc4 becomes the primary datacenter in place of dc1\.$/m);
-  expect(stdout).toMatch(/^Do not promote a test copy/m);
+});
+
+test('datacenter federate warns of test copies if it has to promote', async () => {
+  const host = new FakeHost({
+    [`GET ${PATH}`]: { ...primary, Datacenter: 'dc2', Role: 'secondary', Members: ['dc1', 'dc2'] },
+    [`GET ${PATH}?dc=dc1`]: { status: 500, text: 'No path to datacenter' },
+    [`GET ${PATH}?dc=dc4`]: { ...own, Datacenter: 'dc4' },
+    [`GET ${PATH}/check?epoch=1&action=promote`]: { Refusal: '' },
+    [`GET ${PATH}/check?dc=dc4&name=dc2&epoch=0&action=join`]: { Refusal: '' },
+  });
+  const flags = ['-primary=dc2', '-secondary=dc4'];
+  const { stdout, stderr } = await host.run('datacenter', 'federate', ...flags);
+  expect(stdout + stderr).toMatch(/^Do not promote a test copy/m);
 });

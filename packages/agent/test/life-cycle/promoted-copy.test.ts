@@ -7,15 +7,13 @@ import { addSecondCluster } from '../support/second-cluster.js';
 
 const OPTIONS = { seed: 1, datacenters: ['dc1', 'dc2', 'dc3'] };
 
-/** Restores `datacenter` beside dc3, makes the copy an open primary with `command`, and writes there. */
-async function drill(scenario: Scenario, datacenter: string, command: string, more: string[] = []) {
+/** Restores `datacenter` beside dc3, makes the copy an open primary with `commands`, and writes there. */
+async function drill(scenario: Scenario, datacenter: string, commands: readonly string[]) {
   const { federation, dc1, dc3, until } = scenario;
   const { world, namesIn, sleep, agent } = federation;
   const type = async (at: Pick<SimulatedAgent, 'request'>, line: string) => {
     const host = Object.assign(hostAt(at, world.clock.wallMs()), { pause: sleep });
-    const { code, stdout, stderr } = await host.run(...line.split(' '));
-    console.log('$', line, code, stdout, stderr);
-    return { code, text: stdout + stderr };
+    return await host.run(...line.split(' '));
   };
   for (const key of ['contested', 'deleted', 'changed']) await dc1.ok(`PUT kv/global/${key}`, 'real');
   await sleep(1000);
@@ -32,50 +30,56 @@ async function drill(scenario: Scenario, datacenter: string, command: string, mo
   connect();
   await until(() => isDone('GET', 'status/leader?dc=dc3'));
   await sleep(20_000);
-  const { text: printed } = await type(copy, command);
+  let printed = '';
+  for (const line of commands) printed += (await type(copy, line)).stdout;
   await until(() => isDone('PUT', 'kv/global/changed', 'drill'));
   for (const key of ['contested', 'deleted']) await isDone('DELETE', `kv/global/${key}`);
-  for (const line of more) await type(copy, line);
   await until(async () => (await dc3.key('global/deleted')) === undefined);
   await sleep(2000);
   world.crash(copy.name);
   await dc1.ok('PUT kv/global/contested', 'newer');
   const valuesAt = (at = dc1) =>
     Promise.all(['contested', 'deleted', 'changed'].map(async (key) => (await at.key(`global/${key}`))?.value));
-  return { printed, heal, valuesAt, at: (name: string, line: string) => type(agent(name), line) };
+  const at = async (name: string, line: string): Promise<void> => {
+    const { code, stdout, stderr } = await type(agent(name), line);
+    expect(code, `${line}: ${stdout}${stderr}`).toBe(0);
+  };
+  return { printed, heal, valuesAt, at };
 }
 
+const PROMOTE = 'datacenter promote -yes';
 const REAL = ['newer', 'real', 'real'];
 
-test('after a forced reconcile on a copy, which warns, undo and write-back repair production', () =>
+test('write-back and undo repair production after the changes have spread', () =>
   inFederation(OPTIONS, async (scenario) => {
-    const { federation, dc2, until } = scenario;
-    const { printed, heal, valuesAt, at } = await drill(scenario, 'dc1', 'cluster reconcile -force');
-    expect(printed).toMatch(/test copy: its writes can reach production/);
+    const { federation, dc1, dc2, until } = scenario;
+    const { heal, valuesAt, at } = await drill(scenario, 'dc2', [PROMOTE]);
     heal();
-    await until(async () => (await valuesAt(dc2))[1] === undefined);
+    await until(async () => (await valuesAt(dc1))[1] === undefined);
     await federation.sleep(5000);
     expect(await valuesAt(dc2)).toEqual([undefined, undefined, 'drill']);
-    for (const name of ['dc1', 'dc2', 'dc3']) await at(name, 'datacenter set-aside -write-back -yes -overwrite');
+    await at('dc1', 'datacenter set-aside -write-back -overwrite -yes');
     for (const key of ['deleted', 'changed']) await at('dc1', `global undo -yes global/${key}`);
     await federation.sleep(1000);
     expect(await valuesAt(dc2)).toEqual(REAL);
   }));
 
 test.each([
-  ['as it is', [], []],
+  ['a forced reconcile', 'dc1', ['cluster reconcile -force'], []],
   [
-    'after the copy has removed the primary',
-    ['datacenter remove -yes dc1'],
-    ['datacenter promote -yes', 'datacenter remove -yes dc2'],
+    'a promotion and a removal',
+    'dc2',
+    [PROMOTE, 'datacenter remove -yes dc1'],
+    [PROMOTE, 'datacenter remove -yes dc2'],
   ],
-])('a removal of the site protects production, and the site returns %s', (_, atCopy, atSite) =>
+])('after %s on a copy, removing the site protects production', (_, copied, atCopy, atSite) =>
   inFederation(OPTIONS, async (scenario) => {
     const { federation, dc1, dc2, dc3, until } = scenario;
-    const { heal, valuesAt, at } = await drill(scenario, 'dc2', 'datacenter promote -yes', atCopy);
+    const { printed, heal, valuesAt, at } = await drill(scenario, copied, atCopy);
+    expect(printed).toContain('a test copy: its writes can reach production');
     await at('dc1', 'datacenter remove -yes dc3');
     heal();
-    await federation.sleep(40_000);
+    await federation.sleep(30_000);
     for (const line of [...atSite, 'datacenter federate -primary=dc1 -yes']) await at('dc3', line);
     await until(async () => (await valuesAt(dc3))[1] === 'real');
     for (const one of [dc1, dc2, dc3]) expect(await valuesAt(one)).toEqual(REAL);
