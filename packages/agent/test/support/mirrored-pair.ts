@@ -2,7 +2,11 @@
 import type { ServerParts } from '../../src/cluster/server-module.js';
 import { kvTable } from '../../src/features/data/kv/table.js';
 import { type ChangesItem, changesCodec } from '../../src/features/data/mirrors/changes.js';
-import { commitCopy, createMirror } from '../../src/features/data/mirrors/commands.js';
+import {
+  commitCopy,
+  createAdoptingMirror,
+  createMirror,
+} from '../../src/features/data/mirrors/commands.js';
 import {
   CopyCore,
   type CopyCoreOptions,
@@ -95,6 +99,7 @@ export interface PairOptions extends Partial<Pick<CopyCoreOptions, 'bytesMax' | 
   readonly reader?: Site;
   readonly prefix?: string;
   readonly to?: string;
+  readonly isAdopting?: boolean;
 }
 
 export class MirroredPair {
@@ -123,7 +128,7 @@ export class MirroredPair {
     this.#options = options;
     this.id = `mirror-to-${to}`;
     const mirror = { id: this.id, from: 'a', prefix, to, token: '', bytesMax: 1 };
-    reader.run(createMirror, mirror);
+    reader.run(options.isAdopting ? createAdoptingMirror : createMirror, mirror);
     const copy = emptyCopy(mirror, 'a', `<copy in ${to}>`, 1);
     reader.run(commitCopy, commitOf(copy, copy, []));
     this.restart();

@@ -1,8 +1,10 @@
 import { backoffMs, type ProtocolCore } from '@konsul/runtime/core';
+import { hasAdoptedKeys } from './adoption.js';
 import type { PrefixSummary } from './changes.js';
 import type { KeyChange } from './commands.js';
 import type { Difference } from './comparison.js';
-import { lossOf } from './replaced-source.js';
+import { type CopySize, quotaProblem } from './quota.js';
+import { adoptedLossOf, lossOf } from './replaced-source.js';
 import type { CopyProgress, Position } from './table.js';
 
 /** A copy that has not been confirmed for this long is not current. */
@@ -36,9 +38,7 @@ export interface ComparedAnswer {
   readonly receivedBytes: number;
   /** Undefined if the answer does not lead to the source's checksum, or was not read to its end. */
   readonly difference: Difference | undefined;
-  /** The bytes that the copy takes, and those of its tombstones among them. */
-  readonly usedBytes: number;
-  readonly deletedBytes: number;
+  readonly size: CopySize;
 }
 
 export type CopyInput =
@@ -181,7 +181,7 @@ export class CopyCore implements ProtocolCore<CopyInput, CopyEffect> {
   }
 
   #onAnswer(call: OpenCall, answer: ComparedAnswer, nowMs: number): void {
-    const { summary, difference, usedBytes, deletedBytes } = answer;
+    const { summary, difference, size } = answer;
     const { bytesMax } = this.#options;
     const { source, successor } = this.#progress;
     const position = { clusterId: summary.clusterId, index: summary.index };
@@ -191,7 +191,10 @@ export class CopyCore implements ProtocolCore<CopyInput, CopyEffect> {
     const news = isNews ? { successor: position } : {};
     const stop = (state: Progress['state'], reason: string): void =>
       this.#stop(state, reason, nowMs, news);
+    const adoptedLoss =
+      difference && hasAdoptedKeys(this.#progress) ? adoptedLossOf(difference) : undefined;
     const loss = isReplaced && difference ? lossOf(summary, difference, source) : undefined;
+    const excess = difference && quotaProblem(size, difference, bytesMax);
     this.#receivedBytes = answer.receivedBytes;
     if (summary.bytes > bytesMax) {
       stop('too-large', `the source has ${summary.bytes} bytes, and the quota is ${bytesMax}`);
@@ -201,12 +204,12 @@ export class CopyCore implements ProtocolCore<CopyInput, CopyEffect> {
       this.#needsAllKeys = true;
     } else if (difference.isLoop) {
       stop('loop', 'the source has this copy among its keys, so mirrors copy each other in a loop');
+    } else if (adoptedLoss !== undefined) {
+      stop('differs', adoptedLoss);
     } else if (loss !== undefined) {
       stop('replaced', loss);
-    } else if (difference.isGrowing && usedBytes + difference.addedBytes > bytesMax) {
-      const needed = `the copy would take ${usedBytes + difference.addedBytes} bytes`;
-      const deleted = deletedBytes > 0 ? `, ${deletedBytes} of them for recently deleted keys` : '';
-      stop('too-large', `${needed}${deleted}, and the quota is ${bytesMax}`);
+    } else if (excess !== undefined) {
+      stop('too-large', excess);
     } else {
       this.#keyCount = summary.keyCount;
       this.#follow(difference, position, call.sentAtMs, nowMs);

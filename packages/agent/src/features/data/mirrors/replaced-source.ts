@@ -26,3 +26,16 @@ export function lossOf(
   const reverts = `has the backup's values for ${keys(revertedCount, firstReverted)}`;
   return `the source was restored from an older backup, and ${reverts}${lacks ? `; it ${lacks}` : ''}`;
 }
+
+/** Like {@link lossOf}, for keys that were adopted. Nothing tells their age, so every change is a loss. */
+export function adoptedLossOf(difference: Difference): string | undefined {
+  const { heldCount, lostCount, firstLost, changedCount, firstChanged } = difference;
+  const losses = [
+    ...(lostCount > 0 ? [`lacks ${lostCount}, such as ${quoted(firstLost)}`] : []),
+    ...(changedCount > 0
+      ? [`has other values for ${changedCount}, such as ${quoted(firstChanged)}`]
+      : []),
+  ];
+  if (losses.length === 0) return undefined;
+  return `of the ${heldCount} adopted keys, the source ${losses.join(', and ')}`;
+}
