@@ -211,6 +211,8 @@ async function mirrorCases({ dc1, dc2 }, check) {
     );
     assert.match(await client.konsul('mirror list'), /mirrored\/dc1\/ +dc1 +current +1 /);
     assert.ok(!(await client.ask('GET mirror')).text.includes(client.token));
+    const [{ ID, To }] = await client.get('mirror');
+    assert.equal((await client.get(`mirror/${ID}`)).To, To);
     assert.equal((await client.ask('PUT kv/mirrored/dc1/a', 'two')).status, 400);
     await client.konsul('mirror delete -delete-keys mirrored/dc1/');
     await eventually('it is copied again', async () => assert.equal((await copy()).Keys, 1));

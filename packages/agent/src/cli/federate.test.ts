@@ -158,7 +158,7 @@ test('datacenter federate warns of test copies if it has to promote', async () =
     [`GET ${PATH}?dc=dc1`]: { status: 500, text: 'No path to datacenter' },
     [`GET ${PATH}?dc=dc4`]: { ...own, Datacenter: 'dc4' },
     [`GET ${PATH}/check?epoch=1&action=promote`]: { Refusal: '' },
-    [`GET ${PATH}/check?dc=dc4&name=dc2&epoch=0&action=join`]: { Refusal: '' },
+    [`GET ${PATH}/check?dc=dc4&name=dc2&epoch=0&action=found`]: { Refusal: '' },
   });
   const flags = ['-primary=dc2', '-secondary=dc4'];
   const { stdout, stderr } = await host.run('datacenter', 'federate', ...flags);

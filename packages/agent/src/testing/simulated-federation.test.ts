@@ -210,6 +210,7 @@ test.each([
   [{ servers: 3 }, /servers/],
   [{ serverCount: 0 }, /serverCount.*1.*9/],
   [{ datacenters: ['dc1', 'dc1'] }, /datacenters.*different names/],
+  [{ datacenters: Array.from({ length: 256 }, (_, at) => `dc${at}`) }, /datacenters.*1 to 255/],
   [{ config: () => 'no_such_key = 1' }, /no_such_key/],
 ])('the options %o are refused with the reason', async (options, reason) => {
   const starting = simulateFederation({ seed: 1, ...options } as FederationOptions);

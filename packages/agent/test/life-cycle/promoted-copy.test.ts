@@ -15,13 +15,18 @@ async function drill(scenario: Scenario, datacenter: string, commands: readonly 
     const host = Object.assign(hostAt(at, world.clock.wallMs()), { pause: sleep });
     return await host.run(...line.split(' '));
   };
-  for (const key of ['contested', 'deleted', 'changed']) await dc1.ok(`PUT kv/global/${key}`, 'real');
+  for (const key of ['contested', 'deleted', 'changed'])
+    await dc1.ok(`PUT kv/global/${key}`, 'real');
   await sleep(1000);
   const backup = (await agent(datacenter).request('GET', '/v1/snapshot')).bytes;
   const production = namesIn('dc1', 'dc2');
   const heal = world.partition([namesIn('dc3'), production]);
+  await dc1.ok('PUT kv/global/contested', 'newer');
   await sleep(20_000);
-  const copy = await addSecondCluster(federation, OPTIONS, { datacenter, hcl: `primary_datacenter = "${datacenter}"` });
+  const copy = await addSecondCluster(federation, OPTIONS, {
+    datacenter,
+    hcl: `primary_datacenter = "${datacenter}"`,
+  });
   world.partition([[copy.name], production]);
   const connect = world.partition([[copy.name], namesIn('dc3')]);
   const isDone = async (method: string, path: string, body?: string | Uint8Array) =>
@@ -33,13 +38,17 @@ async function drill(scenario: Scenario, datacenter: string, commands: readonly 
   let printed = '';
   for (const line of commands) printed += (await type(copy, line)).stdout;
   await until(() => isDone('PUT', 'kv/global/changed', 'drill'));
-  for (const key of ['contested', 'deleted']) await isDone('DELETE', `kv/global/${key}`);
+  await isDone('PUT', 'kv/global/contested', 'drill');
+  await isDone('DELETE', 'kv/global/deleted');
   await until(async () => (await dc3.key('global/deleted')) === undefined);
   await sleep(2000);
   world.crash(copy.name);
-  await dc1.ok('PUT kv/global/contested', 'newer');
   const valuesAt = (at = dc1) =>
-    Promise.all(['contested', 'deleted', 'changed'].map(async (key) => (await at.key(`global/${key}`))?.value));
+    Promise.all(
+      ['contested', 'deleted', 'changed'].map(
+        async (key) => (await at.key(`global/${key}`))?.value,
+      ),
+    );
   const at = async (name: string, line: string): Promise<void> => {
     const { code, stdout, stderr } = await type(agent(name), line);
     expect(code, `${line}: ${stdout}${stderr}`).toBe(0);
@@ -57,8 +66,9 @@ test('write-back and undo repair production after the changes have spread', () =
     heal();
     await until(async () => (await valuesAt(dc1))[1] === undefined);
     await federation.sleep(5000);
-    expect(await valuesAt(dc2)).toEqual([undefined, undefined, 'drill']);
-    await at('dc1', 'datacenter set-aside -write-back -overwrite -yes');
+    expect(await valuesAt(dc2)).toEqual(['drill', undefined, 'drill']);
+    for (const name of ['dc1', 'dc2'])
+      await at(name, 'datacenter set-aside -write-back -overwrite -yes');
     for (const key of ['deleted', 'changed']) await at('dc1', `global undo -yes global/${key}`);
     await federation.sleep(1000);
     expect(await valuesAt(dc2)).toEqual(REAL);

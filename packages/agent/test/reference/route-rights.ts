@@ -140,6 +140,7 @@ export const routeRights: Readonly<Record<string, RouteRights>> = {
   'PUT /v1/kv/*': refused('key:write'),
   'DELETE /v1/kv/*': refused('key:write'),
   'GET /v1/mirror': operatorRead,
+  'GET /v1/mirror/:id': operatorRead,
   'POST /v1/mirror': refused('operator:write', 'key:write'),
   // If the mirror exists, these also need `key:write` on its destination; `mirrors.test.ts` tries that.
   'PUT /v1/mirror/:id': operatorWrite,

@@ -1,3 +1,5 @@
+import type { OverviewQuery } from './shared.js';
+
 /**
  * The state of a mirror's copy. It keeps its keys in all of them.
  *
@@ -41,7 +43,7 @@ export interface CopyStatus {
 
 /** The fields of a mirror that can change. An absent one stays as it is. */
 export interface MirrorChange {
-  /** The secret of a token that may read the whole prefix at the sources. No answer shows it. */
+  /** The secret of a token that may read the whole prefix at the sources, up to 1,024 bytes. No answer shows it. */
   readonly Token?: string;
   /** The quota of each copy, in which a key counts 256 bytes more than its name and value. Default 1 MiB. */
   readonly MaxBytes?: number;
@@ -116,7 +118,8 @@ interface DeleteQuery {
 
 /** The routes of mirrors. A token that every answering source denies is refused. */
 export interface MirrorRoutes {
-  'GET /v1/mirror': { response: readonly Mirror[] };
+  'GET /v1/mirror': { query: OverviewQuery; response: readonly Mirror[] };
+  'GET /v1/mirror/:id': { response: Mirror };
   'POST /v1/mirror': { body: MirrorDefinition; response: CheckedMirror };
   'PUT /v1/mirror/:id': { body: MirrorChange; response: CheckedMirror };
   'DELETE /v1/mirror/:id': { query: DeleteQuery };

@@ -2,6 +2,7 @@ import type * as api from '@konsul/client/api';
 import { booleanFlags, type FlagValues, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
 import { kindNamed, kindNames } from '../../../features/mesh/config-entries/kinds.js';
+import { REGION_KIND } from '../../../features/mesh/config-entries/region-entry.js';
 import { attempt, refuseMore, unchecked } from '../../attempt.js';
 import { serverFlags, writeFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
@@ -10,6 +11,7 @@ import { entryNames } from '../../name-lists.js';
 import { oneLine } from '../../printable.js';
 import type { NameList } from '../../suggestions.js';
 import { readEntryFile } from './entry-text.js';
+import { warnOfStoppedMirrors } from './stopped-mirrors.js';
 
 const kindFlag = valueFlags({ kind: 'Kind of the entry, such as service-defaults.' });
 const nameFlag = valueFlags({ name: 'Name of the entry.' });
@@ -72,7 +74,7 @@ export const configList: CliCommand = {
 /** `config write`. Source: Consul's command of that name. */
 export const configWrite: CliCommand = {
   usage: '[options] FILE',
-  help: 'Writes a config entry from a file in HCL or JSON, or from standard input for "-".',
+  help: 'Writes a config entry from a file in HCL or JSON, or from standard input for "-". After writing a region, it warns of the mirrors that stop.',
   flags: [
     ...writeFlags,
     ...booleanFlags({ cas: 'Write it only if it was not changed since -modify-index.' }),
@@ -107,6 +109,9 @@ export const configWrite: CliCommand = {
     say(`Config entry written: ${name}`);
     const effect = answer.header('X-Konsul-No-Effect');
     if (effect !== undefined) say(`Note: ${effect}`);
+    if (kind.toLowerCase() !== REGION_KIND) return 0;
+    const warnings = await warnOfStoppedMirrors(client, name.slice(kind.length + 1));
+    for (const warning of warnings) complain(oneLine(warning));
     return 0;
   },
 };

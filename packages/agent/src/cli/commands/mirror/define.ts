@@ -7,6 +7,7 @@ import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { readText, refuseReplaced } from '../../given-data.js';
 import { formatFlag, sayJson, wantsJson } from '../../json-output.js';
+import { datacenterNames } from '../../name-lists.js';
 import { oneLine } from '../../printable.js';
 import { bareToken } from '../../token-text.js';
 import { findMirror } from './find.js';
@@ -143,7 +144,10 @@ function withKeyCount({ Datacenter, Keys }: api.SourceCheck): string {
   return `${Datacenter} (${Keys} ${Keys === 1 ? 'key' : 'keys'})`;
 }
 
-function sayChecks({ say, complain }: CommandContext, checks: readonly api.SourceCheck[]): void {
+function sayChecks(
+  { say, complain, suggestions }: CommandContext,
+  checks: readonly api.SourceCheck[],
+): void {
   const readable = checks.filter(({ Result }) => Result === 'readable');
   if (checks.length === 0) say('No datacenter matches yet, so nothing was checked.');
   if (readable.length > 0) {
@@ -151,5 +155,6 @@ function sayChecks({ say, complain }: CommandContext, checks: readonly api.Sourc
   }
   for (const { Datacenter, Result, Reason } of checks) {
     if (Result !== 'readable') complain(oneLine(`${FINDINGS[Result]}: ${Datacenter}: ${Reason}`));
+    if (Result === 'unchecked') suggestions.notFound(datacenterNames, Datacenter);
   }
 }

@@ -2,6 +2,7 @@ import type * as api from '@konsul/client/api';
 import { formatTable } from '@konsul/runtime/command-line';
 import { shortDuration } from '../../../config/schema/short-duration.js';
 import { isChurn } from '../../../features/data/mirrors/quota.js';
+import { REGION_REFUSAL } from '../../../request/access-rule.js';
 import { refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
@@ -52,7 +53,11 @@ function fixesOf({ ID }: api.Mirror, copy: api.MirrorCopy): readonly string[] {
     ? 'Reduce the churn by using the same names again'
     : 'Delete keys at the source';
   const fixes: Partial<Record<api.CopyState, readonly string[]>> = {
-    denied: [`If the token is the cause: konsul mirror update -from-token-file=FILE ${ID}`],
+    denied: [
+      Reason.startsWith(REGION_REFUSAL)
+        ? `No token helps. Mirror only folders without keys of the region, after: konsul mirror delete ${folder}`
+        : `If the token is the cause: konsul mirror update -from-token-file=FILE ${ID}`,
+    ],
     'too-large': [`${shrink}, or raise the quota: konsul mirror update -max-bytes=SIZE ${ID}`],
     replaced: [
       `To give the source its keys back: konsul mirror write-back ${folder}`,

@@ -14,10 +14,12 @@ import {
   whole,
 } from '../../../kit/http/json-decode.js';
 import type { TypedRoute } from '../../../kit/http/typed-route.js';
+import { commandError } from '../../../request/command-error.js';
 import type { ServerEndpoint } from '../../../request/endpoint.js';
 import { hasReason, RequestError } from '../../../request/request-error.js';
 import { fromByteString, toByteString } from '../../../store/byte-string.js';
 import type { RouteContext } from '../../route-context.js';
+import { mirrorMissing } from './commands.js';
 import { asFolder, DEFAULT_BYTES_MAX } from './definition.js';
 import {
   type CopyReport,
@@ -86,8 +88,14 @@ export function mirrorRoutes({ requester, rng }: RouteContext): readonly TypedRo
     {
       path: '/v1/mirror/:id',
       summary:
-        'PUT changes the token or the quota of a mirror. DELETE ends it; its keys stay, as ordinary ones. Each change also needs `key:write` on the destination.',
+        'GET reads a mirror. PUT changes its token or quota. DELETE ends it; its keys stay, as ordinary ones. Each change also needs `key:write` on the destination.',
       methods: {
+        async GET(request) {
+          const id = request.parameter('id');
+          const mirror = (await serve(mirrorList, {}, request)).find((one) => one.id === id);
+          if (mirror === undefined) throw commandError(mirrorMissing(id));
+          return json(mirrorView(mirror));
+        },
         async PUT(request) {
           const { Token: token, MaxBytes: bytesMax } = await request.json(updateBody);
           const id = request.parameter('id');

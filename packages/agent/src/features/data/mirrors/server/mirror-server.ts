@@ -38,6 +38,9 @@ import { Copies } from './copies.js';
 import { createPublisher, reportMirrors } from './report.js';
 import { sourceRule } from './source.js';
 
+/** Every question to a source carries the token, also while nothing changes. */
+const TOKEN_BYTES_MAX = 1024;
+
 export interface MirrorModule extends ServerModule {
   readonly callRule: CallRule;
   report(): readonly MirrorReport[];
@@ -73,6 +76,7 @@ export function mirrorServer(server: ServerParts): MirrorModule {
       bind(mirrorCreate, (mirror) => create(mirror, false)),
       bind(mirrorAdopt, (mirror) => create(mirror, true)),
       bind(mirrorUpdate, async ({ id, token, isTokenGiven, bytesMax }) => {
+        requireShortToken(token);
         const change = { ...(isTokenGiven && { token }), ...(bytesMax > 0 && { bytesMax }) };
         const asked = { ...mirrorWith(server, id), ...change };
         const checks = await checkSources(server, asked);
@@ -105,6 +109,7 @@ function mirrorWith({ holder }: ServerParts, id: string): Mirror {
 function requireDefinable(server: ServerParts, mirror: MirrorDefinition, mayAdopt: boolean): void {
   const problem = definitionProblem(mirror, server.context.config.datacenter);
   if (problem !== undefined) throw new RequestError('INVALID', problem);
+  requireShortToken(mirror.token);
   const upgrade = server.formatBlocker(mayAdopt ? ADOPTION_FORMAT : MIRROR_FORMAT);
   if (upgrade !== undefined)
     throw new RequestError('INVALID', upgrade, { reason: 'UPGRADE_REQUIRED' });
@@ -119,6 +124,15 @@ function requireDefinable(server: ServerParts, mirror: MirrorDefinition, mayAdop
     );
     if (blocker !== undefined) throw new RequestError('INVALID', blocker, { reason: 'CONFLICT' });
   }
+}
+
+function requireShortToken(token: string): void {
+  const bytes = Buffer.byteLength(token);
+  if (bytes <= TOKEN_BYTES_MAX) return;
+  throw new RequestError(
+    'INVALID',
+    `Token must have at most ${TOKEN_BYTES_MAX} bytes, got ${bytes}`,
+  );
 }
 
 /** Refuses a token that works nowhere. One source that denies it must not stop the others. */

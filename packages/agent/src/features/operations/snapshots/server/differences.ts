@@ -7,6 +7,7 @@ import { authMethodTable, bindingRuleTable } from '../../../access/auth-methods/
 import { checkTable, nodeTable, serviceTable } from '../../../data/catalog/table.js';
 import { globalLockTable } from '../../../data/kv/global-lock-table.js';
 import { kvTable } from '../../../data/kv/table.js';
+import { mirrorTable } from '../../../data/mirrors/table.js';
 import { queryTable } from '../../../data/queries/table.js';
 import { sessionTable } from '../../../data/sessions/table.js';
 import { globalKindsOf } from '../../../global/federation/kinds.js';
@@ -14,6 +15,7 @@ import { prefixTable, rolloutTable } from '../../../governance/rollouts/table.js
 import { areaTable } from '../../../links/areas/table.js';
 import { rootTable } from '../../../mesh/authority/table.js';
 import { configTable } from '../../../mesh/config-entries/table.js';
+import { listingTable, machineTable } from '../../machines/table.js';
 import type { Difference } from '../restore-plan.js';
 
 /** The tables that users know, with the names of their rows, and of their global rows if these differ. */
@@ -35,6 +37,9 @@ const COMPARED: readonly (readonly [table: AnyTable, name: string, globalName?: 
   [serviceTable, 'service instances'],
   [checkTable, 'checks'],
   [areaTable, 'network areas'],
+  [mirrorTable, 'mirrors'],
+  [machineTable, 'machines'],
+  [listingTable, 'services of machines'],
 ];
 
 /** A row that two states do not have in common. */
