@@ -1,8 +1,9 @@
 // The pure part of the package: the reducer for a replicated state, and the core that runs on its
 // leader.
-export { usuallyUnbatched } from './batching.js';
+
 export type { AnswerTerms, CommittedData } from './answer-pull.js';
 export { answerPull } from './answer-pull.js';
+export { usuallyUnbatched } from './batching.js';
 export type { Claim } from './claim.js';
 export { claimOf, compareClaims, isSameClaim } from './claim.js';
 export type { ReplicatorConfig } from './config.js';

@@ -6,8 +6,8 @@ import { warnOfCutOff } from './cut-off.js';
 import { change, checkChange, statusOf } from './federation-status.js';
 import { itemName } from './item-name.js';
 import { isOpen, planOfPromotion, promote } from './promote.js';
-import { NO_TEST_COPY } from './test-copy.js';
 import { planOfSwitch, switchPrimary } from './switch.js';
+import { NO_TEST_COPY } from './test-copy.js';
 import { commandOf, type UnionStep } from './union-plan.js';
 
 /**
