@@ -19,7 +19,7 @@ export const SIMULATION_TESTS: readonly string[] = [
   'packages/agent/test/cures/{federations,joins,mirrors,names,registrations,restarts,restored-source,roots,services,sidecars}.test.ts',
   'packages/agent/test/federation/*write*.test.ts',
   'packages/agent/test/federation/global-{conditions,logins,rights}.test.ts',
-  'packages/agent/test/federation/kv-export.test.ts',
+  'packages/agent/test/federation/{kv-export,mirror-advice}.test.ts',
   'packages/agent/test/life-cycle/{isolated-restore,outages,promoted-copy,rebuilt-datacenter,runbook}.test.ts',
   'packages/agent/test/rollouts/{hard-cases,inner-state,older-releases,prefixes,rules,thirteen}.test.ts',
   'packages/agent/test/sim/thin-replication.test.ts',
