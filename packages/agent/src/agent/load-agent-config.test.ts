@@ -231,6 +231,18 @@ describe('configuration files that start Consul', () => {
     expect(retryJoin).toEqual(['8.8.4.4', 'b:8301']);
   });
 
+  test.each([
+    ['5s', true],
+    ['10m', true],
+    ['601s', false],
+    ['0s', false],
+  ])('with use_cache and a cache_max_age of %s warns: %s', async (age, warns) => {
+    const warning = /^dns_config.cache_max_age: names stop resolving at most (5|600)s into an/;
+    expect(await warningsOf(`dns_config { use_cache = true cache_max_age = "${age}" }`)).toEqual(
+      warns ? [expect.stringMatching(warning)] : [],
+    );
+  });
+
   test('may have settings that a client ignores, or that a server does not need', async () => {
     expect(await warningsOf('retry_join_wan = ["10.0.0.1"]')).toEqual([
       'retry_join_wan: has no effect here, because clients do not join other datacenters',

@@ -8,6 +8,8 @@ import type { AgentSettings } from './settings.js';
 import { checkXds } from './xds-settings.js';
 
 const BACKUP_INTERVAL_MIN_MS = 1000;
+/** Consul's users set such ages to keep prepared queries fresh, and do not expect them to limit an outage. */
+const SHORT_CACHE_AGE_MS_MAX = 600_000;
 
 /** Largest log entry. It must fit into one message between servers. */
 export const LOG_ENTRY_BYTES_MAX: number = 15 * 1024 * 1024;
@@ -41,6 +43,9 @@ function checkDnsCache({ dns }: AgentSettings, findings: Findings): void {
     findings.warning('dns', 'dns_config.use_cache', text);
   } else if (!dns.useCache && dns.cacheMaxAgeMs > 0) {
     findings.warning('dns', 'dns_config.cache_max_age', 'has no effect without use_cache');
+  } else if (dns.cacheMaxAgeMs > 0 && dns.cacheMaxAgeMs <= SHORT_CACHE_AGE_MS_MAX) {
+    const text = `names stop resolving at most ${dns.cacheMaxAgeMs / 1000}s into an outage, unlike in Consul; remove the key, since answers are current without it while the servers answer`;
+    findings.warning('dns', 'dns_config.cache_max_age', text);
   }
 }
 

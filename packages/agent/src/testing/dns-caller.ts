@@ -16,13 +16,13 @@ export interface DnsAnswer {
   readonly code: string;
   readonly answers: readonly DnsAnswerRecord[];
   readonly additionals: readonly DnsAnswerRecord[];
-  /** Present on a last known answer, which has the extended error "stale answer". */
+  /** Present on a last known answer, which has the extended error "stale answer" or "stale NXDOMAIN answer". */
   readonly isStale?: true;
 }
 
 /** Source: RFC 8914. */
 const OPTION_EXTENDED_ERROR = 15;
-const ERROR_STALE_ANSWER = 3;
+const STALE_ERRORS: readonly unknown[] = [3, 19];
 const TIMEOUT_MS = 15_000;
 const DATAGRAM_BYTES_MAX = 65_000;
 
@@ -76,7 +76,7 @@ function answerOf(bytes: Uint8Array): DnsAnswer {
     .flatMap((record) => (record.type === 'OPT' ? record.options : []))
     .some(
       ({ code, data }) =>
-        Number(code) === OPTION_EXTENDED_ERROR && data?.readUInt16BE(0) === ERROR_STALE_ANSWER,
+        Number(code) === OPTION_EXTENDED_ERROR && STALE_ERRORS.includes(data?.readUInt16BE(0)),
     );
   return {
     ...(isStale && { isStale }),

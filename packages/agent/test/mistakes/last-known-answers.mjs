@@ -1,4 +1,5 @@
 const test = 'test/safety/last-known-answers.test.ts';
+const outages = 'test/safety/resolver-outages.test.ts';
 const folder = 'surfaces/dns/last-known';
 
 export const mistakes = [
@@ -71,6 +72,27 @@ export const mistakes = [
     text: 'Math.max(0, clock.wallMs() - savedAtWallMs)',
     replacement: '(clock.wallMs() - savedAtWallMs)',
     test,
+  },
+  {
+    name: 'a negative answer hides a service that a silent datacenter had',
+    file: `${folder}/negative-answers.ts`,
+    text: 'outcome.value.some(',
+    replacement: '[].some(',
+    test: outages,
+  },
+  {
+    name: 'the other spelling of a name that is gone stands in for it',
+    file: `${folder}/result-table.ts`,
+    text: 'const hadStandIn = this.removeStandIns(question, isGone);',
+    replacement: 'const hadStandIn = false;',
+    test: outages,
+  },
+  {
+    name: 'one slow lookup counts as the silence of its servers',
+    file: `${folder}/silent-servers.ts`,
+    text: 'this.#note(datacenter, isAnswered !== true);',
+    replacement: 'this.#note(datacenter, true);',
+    test: outages,
   },
   {
     name: 'a restart forgets the service names of other datacenters',

@@ -3,6 +3,7 @@ import { VirtualClock, VirtualDisk } from '@konsul/simulation';
 import type { AgentConfig } from '../../src/config/agent-config.js';
 import { defaultSettings } from '../../src/config/defaults.js';
 import { tokenRights } from '../../src/features/access/acl/token-rights.js';
+import { summaryPlaces } from '../../src/features/data/summary/endpoints.js';
 import { RequestError } from '../../src/request/request-error.js';
 import type { DnsInstance } from '../../src/surfaces/dns/backend.js';
 import { LastKnownAnswers } from '../../src/surfaces/dns/last-known/last-known-answers.js';
@@ -33,6 +34,12 @@ export class Rig {
   } as AgentConfig;
   reply: readonly DnsInstance[] | RequestError = [instance('a')];
   forbidden: readonly object[] | RequestError = [];
+  /** The datacenters that leave all calls besides the lookups unanswered. */
+  frozen: readonly string[] = [];
+  /** The other datacenters that the own servers know to have had the service. */
+  places: readonly object[] = [];
+  lookupCount = 0;
+  checkCount = 0;
   expirationTimeMs = 0;
   delayMs = 0;
   wallStepMs = 0;
@@ -43,6 +50,7 @@ export class Rig {
   readonly #backend = backendOf(({ name, datacenter = 'dc1' }) =>
     outcomeOf(async (): Promise<Outcome> => {
       const { reply, delayMs } = this;
+      this.lookupCount += 1;
       if (delayMs > 0) await sleep(this.clock, delayMs);
       if (reply instanceof RequestError) throw reply;
       return { type: 'found', value: { items: reply, service: name } };
@@ -74,10 +82,15 @@ export class Rig {
       if (forbidden instanceof RequestError) throw forbidden;
       return { index: 1, value: endpoint === tokenRights ? [{ expirationTimeMs }] : forbidden };
     };
+    const serve = async (endpoint: unknown, _: unknown, options: { datacenter?: string }) => {
+      if (options.datacenter !== undefined) this.checkCount += 1;
+      while (this.frozen.includes(options.datacenter ?? 'dc1')) await sleep(this.clock, 250);
+      return endpoint === summaryPlaces ? this.places : ['dc1', 'dc2'];
+    };
     this.answers = new LastKnownAnswers({
       rules: new KeepingRules(this.config, 'salt', () => this.isRefused),
       backend: this.#backend,
-      requester: { read, serve: async () => ['dc1', 'dc2'] } as never,
+      requester: { read, serve } as never,
       file: hasDirectory ? file : undefined,
       datacenter: 'dc1',
       clock,
@@ -109,9 +122,19 @@ export class Rig {
   async look(question: Question = WEB): Promise<string> {
     const fallback = this.answers.over(this.#backend);
     const outcome = await ask(fallback?.backend ?? this.#backend, question, {});
-    if (outcome.type !== 'found') return outcome.type;
+    const mark = fallback?.staleAgeMs() === undefined ? '' : ' stale';
+    if (outcome.type !== 'found') return outcome.type + mark;
     const names = (outcome.value.items as DnsInstance[]).map(({ node }) => node.node).sort();
-    return names.join() + (fallback?.staleAgeMs() === undefined ? '' : ' stale');
+    return names.join() + mark;
+  }
+
+  /** The answer if it comes within `durationMs`, which pass in any case. */
+  async lookFor(durationMs: number, question: Question = WEB): Promise<string> {
+    let text = 'nothing yet';
+    void this.look(question).then((answer) => (text = answer));
+    await new Promise(setImmediate);
+    await this.pass(durationMs);
+    return text;
   }
 }
 

@@ -70,6 +70,21 @@ export type DnsOutcome<T> =
  */
 export type SilenceListener = (isSilent: (datacenter: string) => boolean) => boolean;
 
+/** The datacenter name that stands for all datacenters, unless a datacenter has this name. */
+export const GLOBAL_NAME = 'global';
+
+/** Given by a caller that keeps results. The lookup notes in it how it came to its outcome. */
+export interface LookupTrace {
+  /** The datacenters that the caller knows to be silent. They fail without a call. */
+  readonly silent: readonly string[];
+  /** Where it has looked for instances; {@link GLOBAL_NAME} if the servers chose the datacenters. */
+  readonly places: { readonly service: string; readonly datacenter: string }[];
+  /** No `service-resolver` makes the service's name with the own datacenter differ from that without. */
+  isDirect?: boolean;
+  /** A prepared query has failed because a silent datacenter had its service. */
+  isIncomplete?: boolean;
+}
+
 /** The address family that the client needs; absent: any. */
 export type AddressFamily = 'ipv4' | 'ipv6';
 
@@ -87,6 +102,7 @@ export interface ServiceLookup {
   readonly datacenter: string | undefined;
   readonly family?: AddressFamily;
   readonly onSilence?: SilenceListener | undefined;
+  readonly trace?: LookupTrace | undefined;
 }
 
 /**
@@ -109,6 +125,7 @@ export interface DnsBackend {
     readonly clientAddress: string;
     readonly family?: AddressFamily;
     readonly onSilence?: SilenceListener | undefined;
+    readonly trace?: LookupTrace | undefined;
   }): Promise<DnsOutcome<DnsQueryResult>>;
   pointer(request: { readonly address: string }): Promise<DnsOutcome<DnsPointer>>;
   /** Servers of the agent's datacenter, for NS records. */

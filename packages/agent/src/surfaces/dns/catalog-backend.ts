@@ -21,17 +21,18 @@ import { queryExecute } from '../../features/data/queries/endpoints.js';
 import { forgoRest } from '../../request/long-answer.js';
 import { RequestError } from '../../request/request-error.js';
 import type { ReadOptions, Requester } from '../../request/requester.js';
-import type {
-  AddressFamily,
-  DnsBackend,
-  DnsInstance,
-  DnsNode,
-  DnsOutcome,
-  ServiceLookup,
+import {
+  type AddressFamily,
+  type DnsBackend,
+  type DnsInstance,
+  type DnsNode,
+  type DnsOutcome,
+  GLOBAL_NAME,
+  type ServiceLookup,
 } from './backend.js';
 import { withLocalName } from './local-backend.js';
 import { NodeBranches } from './node-branches.js';
-import { BRANCH, found, MISSING, outcomeOf } from './outcome.js';
+import { BRANCH, found, MISSING, outcomeOf, SILENT } from './outcome.js';
 import { followResolvers, type ResolverParts, type SubsetLookup } from './service-resolvers.js';
 import { reportSilentPlaces, requireAnswered } from './silent-datacenters.js';
 
@@ -53,9 +54,6 @@ export interface CatalogBackendOptions {
   /** Whether to leave out instances with the status `warning`, in addition to critical ones. */
   readonly onlyPassing: boolean;
 }
-
-/** The name that stands for all datacenters, unless a datacenter has this name. */
-const GLOBAL_NAME = 'global';
 
 const noFilter = { nodeMeta: {}, near: '' } as const;
 
@@ -132,7 +130,9 @@ class CatalogBackend implements DnsBackend {
 
   #find(lookup: SubsetLookup): ReturnType<DnsBackend['serviceInstances']> {
     return this.#outcome(lookup.datacenter, async () => {
-      const { tag, port, family, datacenter } = lookup;
+      const { service, tag, port, family, datacenter, trace } = lookup;
+      trace?.places.push({ service, datacenter: datacenter ?? this.#options.datacenter });
+      if (datacenter !== undefined && trace?.silent.includes(datacenter)) return SILENT;
       if (datacenter === GLOBAL_NAME) {
         const everywhere = await this.#inSeveral(lookup, 'global-name');
         if (everywhere !== undefined) return found(everywhere);
@@ -144,6 +144,7 @@ class CatalogBackend implements DnsBackend {
         return this.#askedPort(health, port, this.#instanceOf(health, family));
       });
       if (hasFailover && datacenter === undefined && lookup.isConnect !== true) {
+        trace?.places.push({ service, datacenter: GLOBAL_NAME });
         const instead = await this.#inSeveral(lookup, 'own-failover');
         if (instead !== undefined) return found(instead);
       }
@@ -168,10 +169,14 @@ class CatalogBackend implements DnsBackend {
     clientAddress,
     family,
     onSilence,
+    trace,
   }: Parameters<DnsBackend['preparedQuery']>[0]): ReturnType<DnsBackend['preparedQuery']> {
     return this.#outcome(datacenter, async () => {
       const { requester, datacenter: own, nodeName, segment } = this.#options;
       const { consistency = 'default', maxStaleMs = 0 } = this.#reading(undefined);
+      // Another datacenter may reach targets that this one cannot, and a new name is worth the wait.
+      const maySkip = (datacenter ?? own) === own && onSilence !== undefined;
+      const silent = maySkip ? (trace?.silent ?? []) : [];
       const pieces = await requester.serve(
         queryExecute,
         {
@@ -185,11 +190,12 @@ class CatalogBackend implements DnsBackend {
           clientAddress,
           consistency,
           maxStaleMs,
+          ...(silent.length > 0 && { silent }),
         },
         this.#asking(datacenter),
       );
       const { service = '', dnsTtl = '', usesCallerToken } = pieces[0]?.outcome ?? {};
-      requireAnswered(pieces[0]?.outcome, onSilence);
+      requireAnswered(pieces[0]?.outcome, { onSilence, trace });
       return found({
         service,
         usesCallerToken,

@@ -71,9 +71,10 @@ export function createDnsListeners(options: DnsListenersOptions): DnsListeners {
   const logged = refusalLog({ datacenter: config.datacenter, clock, logger });
   const direct = backendOver(logged(requester));
   const lastKnown = createLastKnown(options, direct);
-  const resolverOver = (through: Requester, onForeignHost: () => void): DnsResolver => {
+  const resolverOver = (through: Requester, onUnrepeatable: () => void): DnsResolver => {
     const backend = backendOver(logged(through));
-    return createResolver(options, lastKnown.over(backend) ?? { backend }, recursor, onForeignHost);
+    const fallback = lastKnown.over(backend, onUnrepeatable) ?? { backend };
+    return createResolver(options, fallback, recursor, onUnrepeatable);
   };
   const resolver = createResolver(options, { backend: direct }, recursor);
   // Use the settings object as the version of the configuration: every reload and every change of a

@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { addressBytes } from './address.js';
 import { type DnsRecord, RECORD_TYPE_NUMBERS, targetOf } from './record.js';
-import type { DnsResponse } from './response.js';
+import { type DnsResponse, RCODE } from './response.js';
 import { isEncodableName, LABEL_BYTES_MAX, labelsOf } from './wire-name.js';
 
 /** Options for encoding a response. */
@@ -22,9 +22,10 @@ const FLAGS = {
 const CLASS_IN = 1;
 const TYPE_OPT = 41;
 const OPTION_CLIENT_SUBNET = 8;
-/** Source: RFC 8914 sections 2 and 4.4. */
+/** Source: RFC 8914 sections 2, 4.4 and 4.20. */
 const OPTION_EXTENDED_ERROR = 15;
 const ERROR_STALE_ANSWER = 3;
+const ERROR_STALE_NXDOMAIN = 19;
 const POINTER_OFFSET_MAX = 0x3fff;
 const POINTER_BYTES = 2;
 const TEXT_BYTES_MAX = 255;
@@ -111,7 +112,8 @@ function writeOpt(writer: MessageWriter, response: DnsResponse): void {
   }
   if (response.staleAgeMs !== undefined) {
     const text = Buffer.from(`${Math.round(response.staleAgeMs / 1000)} s old`);
-    options.push([OPTION_EXTENDED_ERROR, Uint8Array.of(0, ERROR_STALE_ANSWER, ...text)]);
+    const code = response.rcode === RCODE.nameError ? ERROR_STALE_NXDOMAIN : ERROR_STALE_ANSWER;
+    options.push([OPTION_EXTENDED_ERROR, Uint8Array.of(0, code, ...text)]);
   }
   writer.uint16(options.reduce((sum, [, data]) => sum + 4 + data.length, 0));
   for (const [code, data] of options) {

@@ -17,6 +17,11 @@ const REFUSAL_CODES: ReadonlySet<RequestErrorCode> = new Set<RequestErrorCode>([
 
 export const MISSING = { type: 'missing' } as const;
 export const BRANCH = { type: 'branch' } as const;
+export const SILENT = { type: 'failed', reason: 'the servers are silent', isOutage: true } as const;
+
+export function isOutage(outcome: DnsOutcome<unknown>): boolean {
+  return outcome.type === 'failed' && outcome.isOutage === true;
+}
 
 export function found<T>(value: T): DnsOutcome<T> {
   return { type: 'found', value };
@@ -39,7 +44,7 @@ export async function outcomeOf<T>(
     // that the name does not exist.
     if (error.reason === 'UNKNOWN_TOKEN') return { type: 'failed', reason, refusedBy: datacenter };
     if (error.code === 'DENIED') return MISSING;
-    const isOutage = !REFUSAL_CODES.has(error.code) || error.reason === 'OVERLOADED';
-    return { type: 'failed', reason, isOutage };
+    const isUnanswered = !REFUSAL_CODES.has(error.code) || error.reason === 'OVERLOADED';
+    return { type: 'failed', reason, isOutage: isUnanswered };
   }
 }

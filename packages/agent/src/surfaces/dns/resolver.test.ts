@@ -6,8 +6,9 @@ import { defaultSettings } from '../../config/defaults.js';
 import type { DnsBackend, DnsInstance, DnsNode } from './backend.js';
 import { decodeQuery } from './query.js';
 import type { DnsRecord } from './record.js';
-import { DnsResolver, type DnsResolverOptions, serviceTtlMs, ttlSeconds } from './resolver.js';
+import { DnsResolver, type DnsResolverOptions } from './resolver.js';
 import { encodeTrimmed } from './trim.js';
+import { serviceTtlMs, ttlSeconds } from './ttl.js';
 
 const clock: Clock = {
   nowMs: () => 0,

@@ -1,4 +1,4 @@
-import { type Clock, type Rng, shuffle } from '@konsul/runtime';
+import { type Clock, type Rng, shuffle, within } from '@konsul/runtime';
 import type { DnsSettings } from '../../config/network-settings.js';
 import {
   type AnswerSections,
@@ -16,32 +16,7 @@ import { type DnsLookup, parseDnsName } from './name.js';
 import { type DnsQuery, subnetAddressOf } from './query.js';
 import { type DnsRecord, targetOf } from './record.js';
 import { asStale, type DnsResponse, emptyResponse, RCODE, type Rcode } from './response.js';
-
-/** Largest TTL. Source: RFC 2181 section 8. */
-const TTL_SECONDS_MAX = 2 ** 31 - 1;
-
-/** A duration in whole seconds, within the limits of a record. */
-export function ttlSeconds(ttlMs: number): number {
-  return Math.min(TTL_SECONDS_MAX, Math.max(0, Math.floor(ttlMs / 1000)));
-}
-
-/**
- * The TTL for a service, given its name in lower case. Uses the table's entry for that exact name,
- * else the longest matching `prefix*` entry, else 0.
- */
-export function serviceTtlMs(service: string, table: Readonly<Record<string, number>>): number {
-  let longest = -1;
-  let ttlMs = 0;
-  for (const [given, patternTtlMs] of Object.entries(table)) {
-    const pattern = given.toLowerCase();
-    if (pattern === service) return patternTtlMs;
-    const prefix = pattern.slice(0, -1);
-    if (!pattern.endsWith('*') || !service.startsWith(prefix) || prefix.length <= longest) continue;
-    longest = prefix.length;
-    ttlMs = patternTtlMs;
-  }
-  return ttlMs;
-}
+import { serviceTtlMs, ttlSeconds } from './ttl.js';
 
 /** Whether an answer may contain an instance. */
 export function isUsable({ status }: DnsInstance, { onlyPassing }: DnsSettings): boolean {
@@ -68,7 +43,14 @@ export interface DnsResolverOptions {
 export type Resolution =
   | { readonly type: 'answered'; readonly response: DnsResponse }
   /** The name is outside the agent's domains: forward the query unchanged. */
-  | { readonly type: 'recurse' };
+  | {
+      readonly type: 'recurse';
+      /**
+       * Set if the catalog may have the name after all. Called if the recursors give no record, with
+       * whether they have denied the name. It resolves to a response that replaces theirs, if any.
+       */
+      readonly instead?: (isDenied: boolean) => Promise<DnsResponse | undefined>;
+    };
 
 /** The result of a lookup, from which the response is made. */
 type Result =
@@ -83,6 +65,8 @@ type Result =
 /** Maximum length of a chain of CNAME records that is followed within the agent's domains. */
 const OWN_CNAME_DEPTH_MAX = 3;
 const NAME_SERVER_COUNT_MAX = 3;
+/** A reverse lookup goes to the recursors after this time. A last known answer comes before it. */
+const REVERSE_WAIT_MS = 1800;
 /** Maximum number of host names in SRV records that are looked up for one answer. */
 const SRV_HOST_COUNT_MAX = 8;
 
@@ -118,16 +102,37 @@ export class DnsResolver {
       return this.#plain(query, RCODE.notImplemented);
     }
     const request: Request = { query, lookup, domain, clientAddress, recordCountMax };
-    const result = await this.#look(request).catch(() => FAILED);
-    if (lookup.type === 'pointer' && result === MISSING && hasRecursor) {
-      return this.#elsewhere(query);
+    const looking = this.#look(request).catch(() => FAILED);
+    if (lookup.type === 'pointer' && hasRecursor) return await this.#reverse(request, looking);
+    return { type: 'answered', response: await this.#marked(request, await looking) };
+  }
+
+  /**
+   * Forwards a reverse name unless the catalog has it. The recursors' denial is passed on only if a
+   * server has just said the same, or resolvers would cache it for an address of the catalog.
+   */
+  async #reverse(request: Request, looking: Promise<Result>): Promise<Resolution> {
+    const { clock, staleAgeMs } = this.#options;
+    const { query } = request;
+    const early = await (query.isRecursionDesired
+      ? within(clock, REVERSE_WAIT_MS, looking)
+      : looking);
+    if (!query.isRecursionDesired && early === MISSING) return this.#elsewhere(query);
+    if (!query.isRecursionDesired || early?.type === 'sections') {
+      return { type: 'answered', response: await this.#marked(request, await looking) };
     }
+    const instead = async (isDenied: boolean): Promise<DnsResponse | undefined> => {
+      const result = await looking;
+      const isOutside = result === MISSING && !(isDenied && staleAgeMs?.() !== undefined);
+      return isOutside ? undefined : await this.#marked(request, result);
+    };
+    return { type: 'recurse', instead };
+  }
+
+  async #marked(request: Request, result: Result): Promise<DnsResponse> {
     const response = await this.#respond(request, result);
     const ageMs = this.#options.staleAgeMs?.();
-    return {
-      type: 'answered',
-      response: ageMs === undefined ? response : asStale(response, ageMs),
-    };
+    return ageMs === undefined ? response : asStale(response, ageMs);
   }
 
   /**

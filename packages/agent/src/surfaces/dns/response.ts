@@ -63,3 +63,16 @@ export function emptyResponse(query: DnsQuery, rcode: Rcode): DnsResponse {
     dependsOnClient: false,
   };
 }
+
+/**
+ * Reads from the header of another server's response whether the name has records. A truncated
+ * response counts as `found`, since the client asks again. Source: RFC 1035 section 4.1.1.
+ */
+export function verdictOf(message: Uint8Array | undefined): 'found' | 'denied' | 'failed' {
+  if (message === undefined) return 'failed';
+  const [, , flags = 0, codes = 0, , , countHigh = 0, countLow = 0] = message;
+  const rcode = codes & 0x0f;
+  if (rcode !== RCODE.noError) return rcode === RCODE.nameError ? 'denied' : 'failed';
+  const isTruncated = (flags & 0x02) !== 0;
+  return isTruncated || countHigh + countLow > 0 ? 'found' : 'denied';
+}

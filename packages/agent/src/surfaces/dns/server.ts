@@ -15,7 +15,7 @@ import { encodeResponse } from './message.js';
 import { type DecodedQuery, type DnsQuery, decodeQuery, isReverseQuery } from './query.js';
 import type { DnsRecursor } from './recursor.js';
 import type { DnsResolver } from './resolver.js';
-import { emptyResponse, RCODE } from './response.js';
+import { emptyResponse, RCODE, verdictOf } from './response.js';
 import { TcpSession } from './tcp-session.js';
 import { encodeTrimmed, udpRecordCountMax } from './trim.js';
 
@@ -240,6 +240,9 @@ export class DnsServer {
       return bytes;
     }
     const answer = await recursor?.forward(asked.bytes, transport);
+    const verdict = verdictOf(answer);
+    const own = verdict === 'found' ? undefined : await resolution.instead?.(verdict === 'denied');
+    if (own !== undefined) return encodeTrimmed(own, this.#trimSettings(transport));
     return answer ?? this.#failure(query, transport);
   }
 

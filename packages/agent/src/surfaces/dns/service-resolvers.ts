@@ -49,9 +49,9 @@ export async function followResolvers(
   parts: ResolverParts,
   lookup: ServiceLookup,
 ): Promise<Outcome> {
-  const { service, tag, datacenter, onSilence } = lookup;
+  const { service, tag, datacenter, onSilence, trace } = lookup;
   const named = SUBSET_TAG.exec(tag ?? '');
-  if (datacenter !== undefined && named === null) return await parts.find(lookup);
+  if (datacenter !== undefined && named === null) return await findInNamed(parts, lookup);
   // Read the entry and the instances in parallel, because most services have no entry.
   let isSilent: IsSilent | undefined;
   const keep = (given: IsSilent): void => {
@@ -62,7 +62,8 @@ export async function followResolvers(
     parts.find(note === undefined ? lookup : { ...lookup, onSilence: note }),
     readEntry(parts, service, datacenter),
   ]);
-  if (entry === undefined) {
+  if (entry === undefined || (named === null && leavesAlone(entry) && hasUsable(parts, plain))) {
+    if (trace !== undefined) trace.isDirect = true;
     // With an entry, a former result may come from a target that the plain lookup knows nothing of.
     if (isSilent !== undefined) onSilence?.(isSilent);
     return plain;
@@ -79,6 +80,23 @@ export async function followResolvers(
   }
   if (subset === '') return plain;
   return await parts.find({ ...asked, isInSubset: subsetRule(entry, subset).matches });
+}
+
+/** No entry applies to this lookup. It is read only to tell whether the name without a datacenter agrees. */
+async function findInNamed(parts: ResolverParts, lookup: ServiceLookup): Promise<Outcome> {
+  const { service, datacenter, trace } = lookup;
+  if (trace === undefined || datacenter !== parts.ownDatacenter) return await parts.find(lookup);
+  const [outcome, isDirect] = await Promise.all([
+    parts.find(lookup),
+    readEntry(parts, service).then(leavesAlone, () => false),
+  ]);
+  trace.isDirect = isDirect;
+  return outcome;
+}
+
+/** Whether the first target of an entry is the whole service in the own datacenter. */
+function leavesAlone(entry: ResolverEntry | undefined): boolean {
+  return !entry?.Redirect && !entry?.DefaultSubset;
 }
 
 async function readEntry(

@@ -2,7 +2,7 @@ import type { QueryOutcome } from '../../features/data/queries/messages.js';
 import { summaryPlaces } from '../../features/data/summary/endpoints.js';
 import { RequestError } from '../../request/request-error.js';
 import type { Requester } from '../../request/requester.js';
-import type { SilenceListener } from './backend.js';
+import { GLOBAL_NAME, type ServiceLookup, type SilenceListener } from './backend.js';
 
 /**
  * @throws RequestError if a prepared query has found nothing, and a datacenter that gave no answer is
@@ -10,10 +10,14 @@ import type { SilenceListener } from './backend.js';
  */
 export function requireAnswered(
   outcome: QueryOutcome | undefined,
-  onSilence: SilenceListener | undefined,
+  { onSilence, trace }: Pick<ServiceLookup, 'onSilence' | 'trace'>,
 ): void {
   if (outcome === undefined) return;
   const { service, datacenter, isIncomplete = false, unreachable = [] } = outcome;
+  if (trace !== undefined) {
+    trace.places.push({ service, datacenter: GLOBAL_NAME });
+    trace.isIncomplete = isIncomplete;
+  }
   if (!isIncomplete && unreachable.length === 0) return;
   // A server of release 0.7 does not name the datacenters.
   const isKnown = onSilence?.((one) =>

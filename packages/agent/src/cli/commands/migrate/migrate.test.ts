@@ -51,6 +51,16 @@ test('the check names Envoy, legacy tokens, idle entries and refused keys of the
   });
 });
 
+test('the check and validate warn of a cache_max_age that would end old DNS answers early', async () => {
+  const host = consulWith(consulSnapshot([]));
+  host.files['c.hcl'] = 'data_dir = "d"\ndns_config { use_cache = true, cache_max_age = "5m" }';
+  const warning = 'dns_config.cache_max_age: names stop resolving at most 300s into an outage';
+  const checked = await host.run('migrate', 'check', 'c.hcl');
+  expect([checked.code, checked.stdout]).toEqual([0, expect.stringContaining(warning)]);
+  const validated = await host.run('validate', 'c.hcl');
+  expect([validated.code, validated.stderr]).toEqual([0, expect.stringContaining(warning)]);
+});
+
 test('the check calls those proxies a problem that Envoy cannot run here', async () => {
   const registered = (Service: string, Kind: string, more: object = {}) => {
     const settings = { DestinationServiceName: 'web', ...more };

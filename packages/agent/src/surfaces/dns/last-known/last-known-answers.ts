@@ -1,7 +1,8 @@
 import { Cancellation, type Metrics, shuffle, sleep, within } from '@konsul/runtime';
 import type { Conditions } from '../../../telemetry/conditions.js';
-import type { DnsBackend } from '../backend.js';
-import { backendOf, datacenterOf, keyOf, type Outcome, type Question } from './question.js';
+import { type DnsBackend, GLOBAL_NAME, type LookupTrace } from '../backend.js';
+import { isOutage, SILENT } from '../outcome.js';
+import { backendOf, datacenterOf, homeOf, keyOf, type Outcome, type Question } from './question.js';
 import { ResultKeeper, type ResultKeeperOptions } from './result-keeper.js';
 import type { Entry } from './result-table.js';
 
@@ -10,6 +11,11 @@ import type { Entry } from './result-table.js';
  * give up after 2 s. Source: RFC 8767 section 5.
  */
 const WAIT_MS = 1700;
+/** The time after that wait in which the own servers can still object to a negative answer. */
+const RECALL_MS = 50;
+/** A lookup that takes longer has its servers checked. */
+const SLOW_MS = 500;
+const POLL_MS = 100;
 /** Queries go on making lookups that fail within this time, and so see the end of an outage at once. */
 const QUICK_FAILURE_MS = 100;
 const PROBE_INTERVAL_MS = 1000;
@@ -27,6 +33,12 @@ export interface Fallback {
   readonly backend: DnsBackend;
   /** The age of the oldest last known result that the backend has given; undefined: it gave none. */
   readonly staleAgeMs: () => number | undefined;
+}
+
+interface Asked {
+  readonly clientAddress: string;
+  readonly trace: LookupTrace;
+  readonly untilMs: number;
 }
 
 /** Answers lookups from their last results while no server can answer them (ADR 79). */
@@ -56,20 +68,32 @@ export class LastKnownAnswers {
     return this.#keeper.stop();
   }
 
-  /** @returns undefined if the agent gives no last known answers. */
-  over(live: DnsBackend): Fallback | undefined {
+  /**
+   * @param onUnrepeatable - called if a live answer may differ once a silent datacenter is back.
+   * @returns undefined if the agent gives no last known answers.
+   */
+  over(live: DnsBackend, onUnrepeatable?: () => void): Fallback | undefined {
     const { rules, clock, rng } = this.#options;
     if (!rules.isOn) return undefined;
     // The lookups of a chain of aliases share the wait.
     const untilMs = clock.nowMs() + WAIT_MS;
     let staleAgeMs: number | undefined;
     const backend = backendOf(async (question, clientAddress = '') => {
-      const answer = await this.#answer(question, live, { clientAddress, untilMs });
+      const trace = this.#keeper.newTrace();
+      const answer = await this.#answer(question, live, { clientAddress, trace, untilMs });
+      const { silent, places } = trace;
+      // The servers do not say which of the silent datacenters a prepared query has passed over.
+      const skipped = silent.filter(
+        (name) => question.kind === 'query' || places.some((one) => one.datacenter === name),
+      );
+      for (const name of skipped) this.#keeper.silence.suspect(name);
+      if (skipped.length > 0) onUnrepeatable?.();
       if ('type' in answer) return answer;
       const ageMs = clock.nowMs() - answer.confirmedAtMs;
       this.#report(answer, ageMs, staleAgeMs === undefined);
       staleAgeMs = Math.max(staleAgeMs ?? 0, ageMs);
-      const { service, items } = answer.result;
+      const { service, items, negative } = answer.result;
+      if (negative !== undefined) return { type: negative };
       // The resolver keeps the order of a prepared query, which would send all to one instance.
       const ordered = question.kind === 'query' ? shuffle(rng, items) : items;
       return { type: 'found', value: { service, items: ordered } };
@@ -77,28 +101,71 @@ export class LastKnownAnswers {
     return { backend, staleAgeMs: () => staleAgeMs };
   }
 
-  async #answer(
-    question: Question,
-    live: DnsBackend,
-    { clientAddress, untilMs }: { readonly clientAddress: string; readonly untilMs: number },
-  ): Promise<Outcome | Entry> {
+  async #answer(question: Question, live: DnsBackend, asked: Asked): Promise<Outcome | Entry> {
     const { clock } = this.#options;
+    const { clientAddress, trace, untilMs } = asked;
     const keeper = this.#keeper;
     const known = keeper.use(question);
-    if (known === undefined) return await keeper.lookUp(question, live, { clientAddress });
     const startedAtMs = clock.nowMs();
-    const key = keyOf(question);
-    if (this.#probed.has(key)) {
-      this.#probed.set(key, startedAtMs);
-      return known;
+    const recall = (): Promise<Entry | undefined> =>
+      keeper.recall(question, trace, untilMs + RECALL_MS);
+    const home = homeOf(question, this.#options.datacenter);
+    if (home !== undefined && keeper.silence.has(home)) {
+      keeper.silence.suspect(home);
+      return (await recall()) ?? SILENT;
     }
-    const onSilence = keeper.silenceListener(question);
-    const lookup = keeper.lookUp(question, live, { clientAddress, onSilence });
-    const outcome = await within(clock, untilMs - startedAtMs, lookup);
-    if (outcome !== undefined && !isOutage(outcome)) return outcome;
+    if (known !== undefined && this.#probed.has(keyOf(question))) {
+      this.#probed.set(keyOf(question), startedAtMs);
+      const old = await recall();
+      if (old !== undefined) return old;
+    }
+    const onSilence = known && keeper.silenceListener(question);
+    const lookup = keeper.lookUp(question, live, {
+      clientAddress,
+      onSilence,
+      trace,
+      isQuery: true,
+    });
+    const outcome = await this.#wait(question, lookup, asked);
+    if (known === undefined || (outcome !== undefined && !isOutage(outcome))) return await lookup;
     void this.#probe(question, lookup, startedAtMs);
     // The lookup, or another one, may have removed the result meanwhile.
-    return keeper.find(question) ?? (await lookup);
+    return (await recall()) ?? (await lookup);
+  }
+
+  /**
+   * A resolver repeats a query that takes long, and may ignore the answers to its former tries. So a
+   * query stops waiting as soon as a new one would be answered at once.
+   */
+  async #wait(
+    question: Question,
+    lookup: Promise<Outcome>,
+    { trace, untilMs }: Asked,
+  ): Promise<Outcome | undefined> {
+    const { clock } = this.#options;
+    const slowAtMs = clock.nowMs() + SLOW_MS;
+    for (;;) {
+      const outcome = await within(clock, Math.min(POLL_MS, untilMs - clock.nowMs()), lookup);
+      if (outcome !== undefined) return outcome;
+      if (clock.nowMs() >= slowAtMs) this.#suspect(question, trace);
+      const isGivenUp = this.#probed.has(keyOf(question)) || this.#isSilent(question);
+      if (isGivenUp || clock.nowMs() >= untilMs) return undefined;
+    }
+  }
+
+  #isSilent(question: Question): boolean {
+    const home = homeOf(question, this.#options.datacenter);
+    return home !== undefined && this.#keeper.silence.has(home);
+  }
+
+  /** Has the servers checked that a lookup may be waiting for. */
+  #suspect(question: Question, { places }: LookupTrace): void {
+    const keeper = this.#keeper;
+    const { datacenter: own } = this.#options;
+    const items = [...places, ...(keeper.find(question)?.result.items ?? [])];
+    const names = new Set([own, homeOf(question, own) ?? own, ...items.map(datacenterOf)]);
+    names.delete(GLOBAL_NAME);
+    for (const name of names) keeper.silence.suspect(name);
   }
 
   /** Repeats a lookup in place of the queries, for as long as it is slow to fail. */
@@ -114,20 +181,20 @@ export class LastKnownAnswers {
       startedAtMs = clock.nowMs();
       const isInUse = startedAtMs - (this.#probed.get(key) ?? 0) < PROBED_MS;
       if (this.#running.aborted || !isInUse || keeper.find(question) === undefined) break;
+      if (this.#isSilent(question)) break;
       lookup = keeper.lookUp(question, backend, { onSilence: keeper.silenceListener(question) });
     }
     this.#probed.delete(key);
   }
 
-  #report({ result }: Entry, ageMs: number, isFirst: boolean): void {
+  #report({ question, result }: Entry, ageMs: number, isFirst: boolean): void {
     const { metrics, conditions, datacenter } = this.#options;
     if (isFirst) metrics.increment('dns.stale_answers');
-    const subject = result.items.map(datacenterOf).find((one) => one !== datacenter) ?? datacenter;
+    const places = result.negative
+      ? [homeOf(question, datacenter)]
+      : result.items.map(datacenterOf);
+    const subject = places.find((one) => one !== datacenter) ?? datacenter;
     const evidence = `the last such answer was ${Math.round(ageMs / 1000)} s old`;
     conditions?.raise('dns-stale-answers', { subject, evidence });
   }
-}
-
-function isOutage(outcome: Outcome): boolean {
-  return outcome.type === 'failed' && outcome.isOutage === true;
 }

@@ -1,9 +1,12 @@
-import type {
-  AddressFamily,
-  DnsBackend,
-  DnsInstance,
-  DnsOutcome,
-  SilenceListener,
+import { LOCAL_NAME } from '../../../features/data/catalog/local-name.js';
+import {
+  type AddressFamily,
+  type DnsBackend,
+  type DnsInstance,
+  type DnsOutcome,
+  GLOBAL_NAME,
+  type LookupTrace,
+  type SilenceListener,
 } from '../backend.js';
 
 /** One lookup of a backend, as plain data. */
@@ -29,6 +32,10 @@ export interface Result {
   readonly ttlMs?: number | undefined;
   /** True if a prepared query is known to have no token of its own. */
   readonly usesCallerToken?: boolean | undefined;
+  /** True if it is also the result of the question's {@link otherSpelling}. */
+  readonly isDirect?: true | undefined;
+  /** Set for a negative answer. Its items are the places where the lookup found nothing. */
+  readonly negative?: 'missing' | 'branch' | undefined;
 }
 
 export type Outcome = DnsOutcome<Result>;
@@ -42,6 +49,20 @@ export function nameOf({ kind, name, datacenter, tag, port, isConnect }: Questio
 
 export function keyOf(question: Question, family: string = question.family ?? ''): string {
   return nameOf(question) + family;
+}
+
+/** The question with the own datacenter in its name if it has none, and the reverse. */
+export function otherSpelling(question: Question, own: string): Question | undefined {
+  const { kind, datacenter = own } = question;
+  if (datacenter !== own || (kind !== 'service' && kind !== 'node' && kind !== 'query')) return;
+  return { ...question, datacenter: question.datacenter === undefined ? own : undefined };
+}
+
+/** The datacenter without whose servers a lookup fails; undefined: it needs no server. */
+export function homeOf({ kind, name, datacenter }: Question, own: string): string | undefined {
+  const isOwn = (one: string): boolean => one === own || one === LOCAL_NAME || one === GLOBAL_NAME;
+  if (kind === 'datacenter') return isOwn(name) ? undefined : own;
+  return datacenter === undefined || isOwn(datacenter) ? own : datacenter;
 }
 
 export function isInstance(item: Item): item is DnsInstance {
@@ -63,13 +84,14 @@ export function identityOf(item: Item): string {
 export interface Asker {
   readonly clientAddress?: string;
   readonly onSilence?: SilenceListener | undefined;
+  readonly trace?: LookupTrace;
 }
 
 /** Puts a question to a backend. */
 export async function ask(
   backend: DnsBackend,
   { kind, name, datacenter, tag, port, isConnect, family }: Question,
-  { clientAddress = '', onSilence }: Asker,
+  { clientAddress = '', onSilence, trace }: Asker,
 ): Promise<Outcome> {
   const place = { datacenter, ...(family && { family }) };
   switch (kind) {
@@ -77,12 +99,12 @@ export async function ask(
       return mapped(await backend.node({ node: name, ...place }), (node) => ({ items: [node] }));
     case 'service': {
       const parts = { ...(port !== undefined && { port }), ...(isConnect && { isConnect }) };
-      const lookup = { service: name, tag, onSilence, ...place, ...parts };
+      const lookup = { service: name, tag, onSilence, trace, ...place, ...parts };
       return mapped(await backend.serviceInstances(lookup), (items) => ({ items, service: name }));
     }
     case 'query':
       return mapped(
-        await backend.preparedQuery({ query: name, clientAddress, onSilence, ...place }),
+        await backend.preparedQuery({ query: name, clientAddress, onSilence, trace, ...place }),
         ({ instances, ...rest }) => ({ items: instances, ...rest }),
       );
     case 'pointer':

@@ -2,12 +2,14 @@ import type { Cancel, Clock, Rng } from '@konsul/runtime';
 import { readExpiry } from '../../../features/access/acl/agent/token-expiry.js';
 import type { ServicePlace } from '../../../features/operations/regions/forbidden-places.js';
 import type { Requester } from '../../../request/requester.js';
-import type { DnsBackend, DnsInstance, SilenceListener } from '../backend.js';
+import type { DnsBackend, DnsInstance, LookupTrace, SilenceListener } from '../backend.js';
 import { byRank } from '../instance-order.js';
+import { NegativeAnswers } from './negative-answers.js';
 import {
   type Asker,
   ask,
   datacenterOf,
+  homeOf,
   type Item,
   nameOf,
   type Outcome,
@@ -19,6 +21,7 @@ import { ResultRights } from './result-rights.js';
 import { ResultStore } from './result-store.js';
 import type { Entry, ResultTable } from './result-table.js';
 import type { KeepingRules } from './rules.js';
+import { SilentServers } from './silent-servers.js';
 import { WithdrawalWatch } from './withdrawal-watch.js';
 
 const TICK_MS = 1000;
@@ -43,12 +46,20 @@ export interface ResultKeeperOptions {
 interface Flight {
   count: number;
   removalCount: number;
+  foundCount: number;
+}
+
+/** The parts of a lookup that only a query has. The negative outcomes of other lookups are not kept. */
+interface QueryAsker extends Asker {
+  readonly isQuery?: boolean;
 }
 
 /** Runs lookups, and keeps the last result of each name true to what they and the servers report. */
 export class ResultKeeper {
+  readonly silence: SilentServers;
   readonly #options: ResultKeeperOptions;
   readonly #store: ResultStore;
+  readonly #negatives: NegativeAnswers;
   readonly #watch: WithdrawalWatch;
   readonly #rights: ResultRights;
   readonly #flights = new Map<string, Flight>();
@@ -60,6 +71,8 @@ export class ResultKeeper {
     this.#options = options;
     const { rules } = options;
     this.#store = new ResultStore({ ...options, ageMsMax: () => rules.ageMsMax });
+    this.#negatives = new NegativeAnswers(options);
+    this.silence = new SilentServers({ ...options, others: () => this.#homes() });
     this.#rights = new ResultRights({
       ...options,
       saved: () => this.#store.rights,
@@ -76,6 +89,7 @@ export class ResultKeeper {
       onUnlisted: (name) => doubt(this.#store.table.entries(), name),
       onAccepted: (token) => this.#learnExpiry(token),
       onUnknownToken: (token) => (token === rules.token ? this.clear() : undefined),
+      onInterrupted: () => this.silence.suspect(options.datacenter),
     });
   }
 
@@ -94,6 +108,7 @@ export class ResultKeeper {
     this.#cancelTick?.();
     this.#watch.stop();
     this.#rights.stop();
+    this.silence.stop();
     await this.#store.close();
   }
 
@@ -101,54 +116,102 @@ export class ResultKeeper {
     this.#clearCount += 1;
     this.#rights.stop();
     this.#removeAll(() => true);
+    this.#negatives.removeAll(() => true);
   }
 
-  /** The last result of a name, if it may be served. That of another address family stands in. */
+  /**
+   * The last answer of a name, if it may be served. The result of another address family or spelling
+   * stands in.
+   */
   find(question: Question): Entry | undefined {
-    const { rules, clock } = this.#options;
-    const { table, expiry } = this.#store;
-    const { binding, servedAgeMsMax } = rules;
-    const hasExpired =
-      expiry?.binding === binding && expiry.wallMs > 0 && expiry.wallMs <= clock.wallMs();
-    if (hasExpired) return undefined;
-    const oldestMs = clock.nowMs() - servedAgeMsMax;
-    return table
-      .ofName(question)
-      .find((entry) => entry.binding === binding && entry.confirmedAtMs >= oldestMs);
+    return this.#findResult(question) ?? this.#findNegative(question);
   }
 
   /** Like {@link find}, for a query. It keeps the name in use, even if its result is too old. */
   use(question: Question): Entry | undefined {
     const { table } = this.#store;
-    const [nearest] = table.ofName(question);
-    if (nearest === undefined) return undefined;
-    table.use(nearest, this.#options.clock.nowMs());
+    const nowMs = this.#options.clock.nowMs();
+    const nearest = table.ofName(question)[0] ?? table.standIns(question)[0];
+    if (nearest !== undefined) table.use(nearest, nowMs);
+    else this.#negatives.use(question, nowMs);
     return this.find(question);
   }
 
-  /** Looks a name up, and takes note of the outcome. Never rejects. */
-  async lookUp(question: Question, backend: DnsBackend, asker: Asker = {}): Promise<Outcome> {
+  /**
+   * Like {@link find}, for a query whose lookup has no answer. A negative answer waits until `untilMs`
+   * for the own servers to tell whether a silent datacenter had the service.
+   */
+  async recall(
+    question: Question,
+    trace: LookupTrace,
+    untilMs: number,
+  ): Promise<Entry | undefined> {
+    const known = this.find(question);
+    if (known?.result.negative !== 'missing') return known;
+    if (this.silence.has(this.#options.datacenter)) return known;
+    const mayRepeat = await this.#negatives.mayRepeat(known, trace.places, untilMs);
+    return mayRepeat ? this.find(question) : this.#findResult(question);
+  }
+
+  newTrace(): LookupTrace {
+    return { silent: this.silence.names, places: [] };
+  }
+
+  #findResult(question: Question): Entry | undefined {
+    const { table } = this.#store;
+    return this.#servable(table.ofName(question)) ?? this.#servable(table.standIns(question));
+  }
+
+  #findNegative(question: Question): Entry | undefined {
+    return this.#servable(this.#negatives.find(question, this.#store.table));
+  }
+
+  #servable(entries: readonly Entry[]): Entry | undefined {
     const { rules, clock } = this.#options;
+    const { expiry } = this.#store;
+    const { binding, servedAgeMsMax } = rules;
+    const hasExpired =
+      expiry?.binding === binding && expiry.wallMs > 0 && expiry.wallMs <= clock.wallMs();
+    if (hasExpired) return undefined;
+    const oldestMs = clock.nowMs() - servedAgeMsMax;
+    return entries.find((entry) => entry.binding === binding && entry.confirmedAtMs >= oldestMs);
+  }
+
+  /** Looks a name up, and takes note of the outcome. Never rejects. */
+  async lookUp(question: Question, backend: DnsBackend, asker: QueryAsker = {}): Promise<Outcome> {
+    const { rules, clock } = this.#options;
+    const { clientAddress = '', onSilence, trace = this.newTrace(), isQuery = false } = asker;
     const name = nameOf(question);
-    const flight = this.#flights.get(name) ?? { count: 0, removalCount: 0 };
+    const flight = this.#flights.get(name) ?? { count: 0, removalCount: 0, foundCount: 0 };
     this.#flights.set(name, flight);
     flight.count += 1;
     const startedAtMs = clock.nowMs();
-    const version = (): string => `${rules.binding} ${this.#clearCount} ${flight.removalCount}`;
-    const before = version();
-    const outcome = await ask(backend, question, asker).catch(
+    const version = (count = flight.removalCount): string =>
+      `${rules.binding} ${this.#clearCount} ${count}`;
+    const [before, beforeFound] = [version(), version(flight.foundCount)];
+    const outcome = await ask(backend, question, { clientAddress, onSilence, trace }).catch(
       (error: unknown): Outcome => ({ type: 'failed', reason: String(error) }),
     );
     flight.count -= 1;
     if (flight.count === 0) this.#flights.delete(name);
     if (this.#isStopped) return outcome;
-    const result = outcome.type === 'found' ? this.#usablePart(question, outcome.value) : undefined;
+    const negative = this.#negativeOf(question, outcome);
+    if (negative === undefined && (outcome.type === 'found' || trace.isIncomplete === true)) {
+      flight.foundCount += 1;
+      this.#negatives.remove(question);
+    }
+    const result =
+      outcome.type === 'found' ? this.#usablePart(question, outcome.value, trace) : undefined;
     if (result !== undefined) {
       // A result that was on its way must not bring back a name that was removed meanwhile.
       if (rules.isOn && version() === before) this.#keep(question, result, startedAtMs);
     } else if (outcome.type !== 'failed' || outcome.refusedBy !== undefined) {
       flight.removalCount += 1;
       this.#removeName(question, outcome);
+    }
+    if (negative && isQuery && rules.isOn && version(flight.foundCount) === beforeFound) {
+      this.#negatives.keep(question, { negative, places: trace.places, startedAtMs });
+      this.#maintain([]);
     }
     return outcome;
   }
@@ -159,26 +222,40 @@ export class ResultKeeper {
       this.#remove((table) =>
         table.removeFromName(question, (item) => !isSilent(datacenterOf(item))),
       );
-      return this.find(question) !== undefined;
+      return this.#findResult(question) !== undefined;
     };
   }
 
-  #usablePart(question: Question, result: Result): Result | undefined {
+  #negativeOf(question: Question, outcome: Outcome): Result['negative'] {
+    if (outcome.type !== 'found') return outcome.type === 'failed' ? undefined : outcome.type;
+    const hasAnswer = outcome.value.items.some((item) => this.#isUsable(item, question));
+    return hasAnswer ? undefined : 'missing';
+  }
+
+  /** A prepared query has chosen its instances itself. */
+  #isUsable(item: Item, { kind }: Question): boolean {
+    return kind !== 'service' || this.#options.rules.isUsable(item as DnsInstance);
+  }
+
+  #usablePart(question: Question, result: Result, trace: LookupTrace): Result | undefined {
     const { kind } = question;
-    const { rules, rng } = this.#options;
-    // A prepared query has chosen its instances itself.
+    const { rng, datacenter: own } = this.#options;
     const items = result.items.filter(
       (item) =>
-        (kind !== 'service' || rules.isUsable(item as DnsInstance)) &&
+        this.#isUsable(item, question) &&
         !this.#isForbidden(item, result) &&
         !this.#rights.isRevoked(item, { question, result }),
     );
     if (items.length === 0) return undefined;
     const isLong = kind === 'service' && items.length > UNSHUFFLED_COUNT_MAX;
     const { service, usesCallerToken } = result;
+    const isDirect =
+      (kind !== 'service' || trace.isDirect === true) &&
+      result.items.every((item) => datacenterOf(item) === own);
     return {
       service,
       usesCallerToken,
+      isDirect: isDirect || undefined,
       items: isLong ? [...byRank(rng, items as DnsInstance[])] : items,
     };
   }
@@ -194,6 +271,7 @@ export class ResultKeeper {
       const kept = table.get(question);
       doubt(table.related(question).filter((entry) => entry !== kept));
     }
+    if (!result.isDirect) this.#remove((one) => one.removeStandIns(question, () => true));
     this.#rights.cover(known);
     this.#maintain(this.#placesOf(result));
   }
@@ -202,6 +280,7 @@ export class ResultKeeper {
     const { datacenter: own } = this.#options;
     const refusedBy = outcome.type === 'failed' ? outcome.refusedBy : undefined;
     if (refusedBy !== undefined) this.#onUnknownToken(question, refusedBy);
+    if (refusedBy !== undefined) this.#negatives.remove(question);
     this.#remove((table) => table.removeName(question));
     // A prepared query may have a token or rules of its own, so only a lookup can tell about it.
     if (question.tag === undefined && question.port === undefined) {
@@ -217,7 +296,16 @@ export class ResultKeeper {
         (other === 'service' || other === 'node') && datacenter === refusedBy;
       doubt(this.#store.table.entries().filter(isWitness).slice(0, 1));
     } else if (refusedBy === own) this.clear();
-    else this.#removeAll((item) => datacenterOf(item) === refusedBy);
+    else {
+      this.#removeAll((item) => datacenterOf(item) === refusedBy);
+      this.#negatives.removeAll(({ question }) => question.datacenter === refusedBy);
+    }
+  }
+
+  /** The datacenters that known names are looked up in. */
+  #homes(): readonly string[] {
+    const entries = [...this.#store.table.entries(), ...this.#negatives.entries()];
+    return entries.flatMap(({ question }) => homeOf(question, this.#options.datacenter) ?? []);
   }
 
   #removeAll(isGone: (item: Item, entry: Entry) => boolean): void {
@@ -261,6 +349,7 @@ export class ResultKeeper {
     const entries = this.#store.table.entries();
     const isUnused = ({ usedAtMs }: Entry): boolean => nowMs - usedAtMs > rules.idleMsMax;
     if (entries.some(isUnused)) this.#removeAll((_, entry) => isUnused(entry));
+    this.#negatives.removeAll(isUnused);
     const due = entries
       .filter((one) => nowMs - one.checkedAtMs > Math.max(REFRESH_MS, (nowMs - one.usedAtMs) / 4))
       .filter((one) => !isUnused(one) && !this.#flights.has(nameOf(one.question)))
@@ -272,7 +361,8 @@ export class ResultKeeper {
     }
     this.#store.saveIfDue();
     // Only the watch can tell that a place is allowed again.
-    const isWatchNeeded = entries.length > 0 || (rules.isOn && this.#watch.hasForbidden);
+    const isWatchNeeded =
+      entries.length + this.#negatives.size > 0 || (rules.isOn && this.#watch.hasForbidden);
     if (!isWatchNeeded) this.#watch.stop();
     const isIdle = !isWatchNeeded && this.#options.file?.hasFailed !== true;
     this.#cancelTick = isIdle ? undefined : clock.schedule(nowMs + TICK_MS, () => this.#tick());

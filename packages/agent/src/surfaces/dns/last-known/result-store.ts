@@ -40,7 +40,10 @@ export class ResultStore {
   }
 
   /** For reading, and for the times of use. */
-  get table(): Pick<ResultTable, 'size' | 'entries' | 'get' | 'ofName' | 'related' | 'use'> {
+  get table(): Pick<
+    ResultTable,
+    'size' | 'entries' | 'get' | 'ofName' | 'standIns' | 'related' | 'use'
+  > {
     return this.#table;
   }
 
@@ -84,6 +87,7 @@ export class ResultStore {
     const saved = this.#saved.get(question);
     const isSame =
       saved?.binding === binding &&
+      saved.result.isDirect === result.isDirect &&
       saved.result.items.length === this.#table.get(question)?.result.items.length;
     const confirmationMs = Math.min(CONFIRMATION_INTERVAL_MS_MAX, this.#options.ageMsMax() / 16);
     this.#saveAfter(isSame ? confirmationMs : GATHER_MS);

@@ -5,6 +5,7 @@ import {
   FAMILIES,
   type Item,
   keyOf,
+  otherSpelling,
   type Question,
   type Result,
 } from './question.js';
@@ -74,6 +75,19 @@ export class ResultTable {
     return [...families].flatMap((one) => this.#entries.get(keyOf(question, one ?? '')) ?? []);
   }
 
+  /** The entries of the name's other spelling that may stand in for it. */
+  standIns(question: Question): readonly Entry[] {
+    const other = otherSpelling(question, this.#own);
+    return other === undefined ? [] : this.ofName(other).filter(({ result }) => result.isDirect);
+  }
+
+  /** Keeps the name's other spelling from standing in for it, if that has an item which is gone. */
+  removeStandIns(question: Question, isGone: (item: Item) => boolean): boolean {
+    const outdated = this.standIns(question).filter(({ result }) => result.items.some(isGone));
+    for (const entry of outdated) entry.result = { ...entry.result, isDirect: undefined };
+    return outdated.length > 0;
+  }
+
   use(entry: Entry, nowMs: number): void {
     entry.usedAtMs = nowMs;
     this.#casual.delete(entry);
@@ -115,7 +129,8 @@ export class ResultTable {
 
   /** Removes items from the results of a name, for all address families. */
   removeFromName(question: Question, isGone: (item: Item) => boolean): boolean {
-    return this.#removeItems(this.ofName(question), isGone);
+    const hadStandIn = this.removeStandIns(question, isGone);
+    return this.#removeItems(this.ofName(question), isGone) || hadStandIn;
   }
 
   removeEverywhere(isGone: (item: Item, entry: Entry) => boolean): boolean {
@@ -172,8 +187,9 @@ export class ResultTable {
   }
 }
 
-function withItems({ service, ttlMs, usesCallerToken }: Result, items: readonly Item[]): Result {
-  return { service, ttlMs, usesCallerToken, items };
+function withItems(result: Result, items: readonly Item[]): Result {
+  const { service, ttlMs, usesCallerToken, isDirect, negative } = result;
+  return { service, ttlMs, usesCallerToken, isDirect, negative, items };
 }
 
 function subjectOf({ question, result: { service } }: Entry): string {

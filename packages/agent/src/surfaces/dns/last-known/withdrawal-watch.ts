@@ -27,6 +27,8 @@ export interface WithdrawalWatchOptions {
   /** Called when a server has accepted the token. Its failure is ignored. */
   readonly onAccepted: (token: string) => Promise<void>;
   readonly onUnknownToken: (token: string) => void;
+  /** Called when the query has lost its server, or has failed. */
+  readonly onInterrupted: () => void;
 }
 
 /**
@@ -73,7 +75,7 @@ export class WithdrawalWatch {
   }
 
   async #run(running: Cancellation): Promise<void> {
-    const { clock, token, onUnknownToken } = this.#options;
+    const { clock, token, onUnknownToken, onInterrupted } = this.#options;
     let index = 0;
     while (!running.aborted) {
       await sleep(clock, PAUSE_MS, running);
@@ -87,13 +89,14 @@ export class WithdrawalWatch {
         index = 0;
         if (query.aborted) continue;
         if (hasReason(error, 'UNKNOWN_TOKEN')) onUnknownToken(secret);
+        else onInterrupted();
         await sleep(clock, WAIT_MS, running);
       }
     }
   }
 
   async #ask(token: string, index: number, signal: Cancellation): Promise<number> {
-    const { requester, datacenter, onForbidden, onAccepted } = this.#options;
+    const { requester, datacenter, onForbidden, onAccepted, onInterrupted } = this.#options;
     const all = new Map(this.#options.places().map((place) => [keyOf(place), place]));
     const asked = [...new Map([...all, ...this.#forbidden])].slice(0, PLACE_COUNT_MAX);
     // The index says nothing about a place that the last query did not have.
@@ -103,7 +106,7 @@ export class WithdrawalWatch {
     const answer = await requester.read(
       forbiddenPlaces,
       { datacenter, places: asked.map(([, place]) => place) },
-      { token, consistency: 'stale', minIndex, waitMs: WAIT_MS, signal },
+      { token, consistency: 'stale', minIndex, waitMs: WAIT_MS, signal, onInterrupted },
     );
     this.#forbidden = new Map(answer.value.map((place) => [keyOf(place), place]));
     if (this.hasForbidden) onForbidden();

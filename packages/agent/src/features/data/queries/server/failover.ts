@@ -40,6 +40,8 @@ export interface FailoverRequest {
   /** The caller's datacenter, if it is another one. */
   readonly neighbour: string | undefined;
   readonly dependencies: Dependencies | undefined;
+  /** These datacenters count as unreachable without a call. */
+  readonly silent?: readonly string[] | undefined;
   readonly read: (datacenter: string, signal: CancelSignal) => Promise<Instances>;
 }
 
@@ -73,13 +75,14 @@ export class Failover {
     const { logger, linked, isSilent } = this.#options;
     const { query, dependencies } = this.#request;
     const order = this.#order();
-    const queue = this.#silentLast(order);
+    const queue = this.#queueOf(order);
     dependencies?.require(this.#staysAt(queue.join()));
-    const failed: string[] = [];
+    const askedCount = queue.length;
+    const failed = order.filter((one) => !queue.includes(one));
     let linkFailure: unknown;
     for (const [at, datacenter] of queue.entries()) {
       const mayDefer = (): boolean =>
-        at < order.length && queue.slice(at + 1).some((later) => !isSilent?.(later));
+        at < askedCount && queue.slice(at + 1).some((later) => !isSilent?.(later));
       try {
         const answer = await this.#ask(datacenter, mayDefer);
         if (answer === undefined) {
@@ -107,7 +110,7 @@ export class Failover {
     }
     const missed = this.#missedWithService(failed);
     const isIncomplete = missed.length > 0;
-    if (isIncomplete) dependencies?.release();
+    if (isIncomplete || failed.length > 0) dependencies?.release();
     const unreachable = [...new Set([...failed, ...missed, ...this.#unheard()])];
     return { type: 'none', isIncomplete, unreachable, linkFailure, failoverCount: order.length };
   }
@@ -156,7 +159,12 @@ export class Failover {
     return [...new Set(wanted)].filter((datacenter) => others.includes(datacenter));
   }
 
-  #silentLast(order: readonly string[]): string[] {
+  /** The datacenters to ask, the silent ones last. */
+  #queueOf(all: readonly string[]): string[] {
+    // Only a call tells why a datacenter that may still run Consul fails.
+    const order = all.filter(
+      (one) => !this.#request.silent?.includes(one) || this.#options.linked?.().includes(one),
+    );
     const silent = order.length > 1 ? order.filter((one) => this.#options.isSilent?.(one)) : [];
     return [...order.filter((one) => !silent.includes(one)), ...silent];
   }
@@ -167,7 +175,7 @@ export class Failover {
     return () => {
       if (clock.nowMs() - checkedAtMs < ROUTE_CHECK_MS) return true;
       checkedAtMs = clock.nowMs();
-      return this.#silentLast(this.#order()).join() === queue;
+      return this.#queueOf(this.#order()).join() === queue;
     };
   }
 
