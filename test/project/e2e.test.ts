@@ -21,6 +21,7 @@ const withOtherPrograms = [
   'move-from-consul',
   'move-link',
   'publish',
+  'resolver-outages',
   'runtimes',
 ];
 const names = [

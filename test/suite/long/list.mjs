@@ -136,6 +136,7 @@ const AS_ROOT = [
   'npm run e2e -- move-from-consul',
   'npm run e2e -- move-federation',
   'npm run e2e -- move-link',
+  'npm run e2e -- resolver-outages',
   'npm run e2e -- backup-store',
   'bash test/interop/run-debian.sh --tools',
 ];

@@ -128,7 +128,8 @@ test.each(['wan', 'hub'] as const)(
         );
         await register(dc3, 'late');
         await federation.sleep(5000);
-        scene.cut('dc3');
+        if (topology === 'wan') federation.world.pause('dc3-server1');
+        else scene.cut('dc3');
         await federation.sleep(6000);
         await expectInTurn(scene, { 'first.service.dc3': '10.9.3.1 stale' }, 1800);
         await federation.sleep(3000);

@@ -7,6 +7,8 @@ import type { KeepingRules } from './rules.js';
 
 /** Servers are silent if a check takes longer. A call needs 2 s to move on from one silent server. */
 const SILENT_AFTER_MS = 3000;
+/** If the check of the own servers takes longer, those of the other datacenters begin. */
+const SLOW_MS = 500;
 /** A check goes on for this long, so that its late answer ends the silence. */
 const CHECK_MS_MAX = 10_000;
 /** The failure recheck timer of RFC 8767 section 5. It can be short, since it is one call for all names. */
@@ -21,7 +23,7 @@ export interface SilentServersOptions {
   readonly requester: Requester;
   readonly clock: Clock;
   readonly datacenter: string;
-  /** The datacenters to suspect when the own servers fall silent, since they were reached through those. */
+  /** The datacenters to suspect together with the own servers, since they are reached through those. */
   readonly others: () => readonly string[];
 }
 
@@ -84,7 +86,9 @@ export class SilentServers {
     const cancel = (): void => signal.abort();
     this.#running.addEventListener('abort', cancel);
     const answering = this.#answers(datacenter, signal);
-    let isAnswered = await within(clock, SILENT_AFTER_MS, answering);
+    let isAnswered = await within(clock, SLOW_MS, answering);
+    if (isAnswered !== true) this.#suspectOthers(datacenter);
+    isAnswered ??= await within(clock, SILENT_AFTER_MS - SLOW_MS, answering);
     if (isAnswered === undefined) {
       this.#note(datacenter, true);
       isAnswered = await within(clock, CHECK_MS_MAX - SILENT_AFTER_MS, answering);
@@ -111,7 +115,11 @@ export class SilentServers {
     if (isSilent === this.has(datacenter)) return;
     const rest = this.#names.filter((one) => one !== datacenter);
     this.#names = isSilent ? [...rest, datacenter].sort() : rest;
-    if (!isSilent || datacenter !== this.#options.datacenter) return;
-    for (const other of new Set(this.#options.others())) this.suspect(other);
+  }
+
+  #suspectOthers(datacenter: string): void {
+    const { datacenter: own, others } = this.#options;
+    if (datacenter !== own || this.has(own)) return;
+    for (const other of new Set(others())) this.suspect(other);
   }
 }
