@@ -32,6 +32,8 @@ jobs:
         with: { fetch-depth: 0 }
       - uses: ./.github/actions/linux
         with: { node: "${{ inputs.node }}" }
+      - if: contains(matrix.test.command, 'resolver-outages')
+        run: sudo apt-get -qq -y install --no-install-recommends dnsmasq-base unbound
       - run: node tools/prepare-tests.mjs
       # sudo looks for a program in its own path, which lacks this Node. So `env` looks for it.
       - run: .ci/without-skips ${{ matrix.test.needsRoot && 'sudo' || '' }} env "PATH=$PATH" ${{ matrix.test.command }}

@@ -23,9 +23,9 @@ function stale(names: Names): Names {
   return Object.fromEntries(Object.entries(names).map(([name, text]) => [name, `${text} stale`]));
 }
 
-test.each(['crashed', 'cut off'])('ten seconds after its server is %s, no name waits', (fault) =>
+test.each(['crashed', 'frozen'])('ten seconds after its server is %s, no name waits', (fault) =>
   inOutageScene({ clientCount: 1 }, async (scene) => {
-    const { dc1, dc2, federation, agent } = scene;
+    const { dc1, dc2, federation } = scene;
     const { world, sleep } = federation;
     for (const service of ['web', 'api', 'old', 'new', 'safe', 'moved'])
       await register(dc2, service);
@@ -60,9 +60,8 @@ test.each(['crashed', 'cut off'])('ten seconds after its server is %s, no name w
     await expectInTurn(scene, used, 1000);
     await sleep(5000);
     const heal = scene.cut('dc1');
-    const others = federation.agents.map(({ name }) => name).filter((one) => one !== agent.name);
-    const mend = fault === 'cut off' ? world.partition([[agent.name], others]) : undefined;
-    if (fault === 'crashed') world.crash('dc2-server1');
+    if (fault === 'frozen') world.pause('dc2-server1');
+    else world.crash('dc2-server1');
     await sleep(10_000);
     const agreeing = [
       'web.service.dc2',
@@ -88,8 +87,8 @@ test.each(['crashed', 'cut off'])('ten seconds after its server is %s, no name w
       });
     }
     heal();
-    if (mend === undefined) world.restart('dc2-server1');
-    else mend();
+    if (fault === 'crashed') world.restart('dc2-server1');
+    else world.resume('dc2-server1');
     await sleep(60_000);
     await expectInTurn(scene, used, 1000);
   }),
@@ -102,7 +101,7 @@ test.each(['wan', 'hub'] as const)(
       { topology, datacenters: ['dc1', 'dc2', 'dc3'], clientCount: 1 },
       async (scene) => {
         const { dc1, dc2, dc3, federation } = scene;
-        for (const service of ['first', 'db', 'twice']) await register(dc3, service);
+        for (const service of ['db', 'twice']) await register(dc3, service);
         await register(dc1, 'twice');
         for (const add of [addQuery, addResolver]) {
           for (const service of ['db', 'late', 'none']) await add(dc2, service, 'dc3');
@@ -118,7 +117,6 @@ test.each(['wan', 'hub'] as const)(
         await expectInTurn(
           scene,
           {
-            'first.service.dc3': '10.9.3.1',
             ...all('db', '10.9.3.1'),
             ...twice('10.9.3.1'),
             ...all('late', 'NXDOMAIN'),
@@ -131,15 +129,16 @@ test.each(['wan', 'hub'] as const)(
         if (topology === 'wan') federation.world.pause('dc3-server1');
         else scene.cut('dc3');
         await federation.sleep(6000);
-        await expectInTurn(scene, { 'first.service.dc3': '10.9.3.1 stale' }, 1800);
-        await federation.sleep(3000);
-        await expectInTurn(scene, {
-          ...stale(all('db', '10.9.3.1')),
-          ...all('late', 'SERVFAIL'),
-          ...all('none', 'NXDOMAIN'),
-          ...stale(all('none', 'NXDOMAIN', ['service.dc3', 'service'])),
-        });
-        await expectInTurn(scene, twice('10.9.1.1'), 400);
+        for (let round = 0; round < 10; round += 1) {
+          await expectInTurn(scene, {
+            ...stale(all('db', '10.9.3.1')),
+            ...all('late', 'SERVFAIL'),
+            ...all('none', 'NXDOMAIN'),
+            ...stale(all('none', 'NXDOMAIN', ['service.dc3', 'service'])),
+          });
+          await expectInTurn(scene, twice('10.9.1.1'), 400);
+          await federation.sleep(3700);
+        }
         federation.world.crash('dc2-server1');
         await federation.sleep(10_000);
         await expectInTurn(scene, {

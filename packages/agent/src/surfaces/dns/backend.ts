@@ -75,8 +75,6 @@ export const GLOBAL_NAME = 'global';
 
 /** Given by a caller that keeps results. The lookup notes in it how it came to its outcome. */
 export interface LookupTrace {
-  /** The datacenters that the caller knows to be silent. They fail without a call. */
-  readonly silent: readonly string[];
   /** Where it has looked for instances; {@link GLOBAL_NAME} if the servers chose the datacenters. */
   readonly places: { readonly service: string; readonly datacenter: string }[];
   /** No `service-resolver` makes the service's name with the own datacenter differ from that without. */

@@ -32,7 +32,7 @@ import {
 } from './backend.js';
 import { withLocalName } from './local-backend.js';
 import { NodeBranches } from './node-branches.js';
-import { BRANCH, found, MISSING, outcomeOf, SILENT } from './outcome.js';
+import { BRANCH, found, MISSING, outcomeOf } from './outcome.js';
 import { followResolvers, type ResolverParts, type SubsetLookup } from './service-resolvers.js';
 import { reportSilentPlaces, requireAnswered } from './silent-datacenters.js';
 
@@ -132,7 +132,6 @@ class CatalogBackend implements DnsBackend {
     return this.#outcome(lookup.datacenter, async () => {
       const { service, tag, port, family, datacenter, trace } = lookup;
       trace?.places.push({ service, datacenter: datacenter ?? this.#options.datacenter });
-      if (datacenter !== undefined && trace?.silent.includes(datacenter)) return SILENT;
       if (datacenter === GLOBAL_NAME) {
         const everywhere = await this.#inSeveral(lookup, 'global-name');
         if (everywhere !== undefined) return found(everywhere);
@@ -174,9 +173,6 @@ class CatalogBackend implements DnsBackend {
     return this.#outcome(datacenter, async () => {
       const { requester, datacenter: own, nodeName, segment } = this.#options;
       const { consistency = 'default', maxStaleMs = 0 } = this.#reading(undefined);
-      // Another datacenter may reach targets that this one cannot, and a new name is worth the wait.
-      const maySkip = (datacenter ?? own) === own && onSilence !== undefined;
-      const silent = maySkip ? (trace?.silent ?? []) : [];
       const pieces = await requester.serve(
         queryExecute,
         {
@@ -190,7 +186,6 @@ class CatalogBackend implements DnsBackend {
           clientAddress,
           consistency,
           maxStaleMs,
-          ...(silent.length > 0 && { silent }),
         },
         this.#asking(datacenter),
       );

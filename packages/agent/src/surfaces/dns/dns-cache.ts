@@ -35,10 +35,10 @@ const SHUFFLES_PER_SECOND = 50;
 export interface DnsCacheOptions {
   readonly requester: Requester;
   /**
-   * Makes a resolver that reads through `requester`. The resolver calls `onUnrepeatable` if its
-   * response depends on more than those reads, such as an external DNS server.
+   * Makes a resolver that reads through `requester`. The resolver calls `onForeignHost` whenever it
+   * queries an external DNS server.
    */
-  readonly resolverOver: (requester: Requester, onUnrepeatable: () => void) => DnsResolver;
+  readonly resolverOver: (requester: Requester, onForeignHost: () => void) => DnsResolver;
   /** Returns a value that changes with each change of the configuration. */
   readonly configVersion: () => unknown;
   readonly clock: Clock;

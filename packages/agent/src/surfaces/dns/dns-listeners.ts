@@ -71,10 +71,9 @@ export function createDnsListeners(options: DnsListenersOptions): DnsListeners {
   const logged = refusalLog({ datacenter: config.datacenter, clock, logger });
   const direct = backendOver(logged(requester));
   const lastKnown = createLastKnown(options, direct);
-  const resolverOver = (through: Requester, onUnrepeatable: () => void): DnsResolver => {
+  const resolverOver = (through: Requester, onForeignHost: () => void): DnsResolver => {
     const backend = backendOver(logged(through));
-    const fallback = lastKnown.over(backend, onUnrepeatable) ?? { backend };
-    return createResolver(options, fallback, recursor, onUnrepeatable);
+    return createResolver(options, lastKnown.over(backend) ?? { backend }, recursor, onForeignHost);
   };
   const resolver = createResolver(options, { backend: direct }, recursor);
   // Use the settings object as the version of the configuration: every reload and every change of a

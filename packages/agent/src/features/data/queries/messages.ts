@@ -69,8 +69,6 @@ export interface ExecuteRequest extends ResolveRequest {
   /** The consistency mode: `default`, `consistent` or `stale`. */
   readonly consistency: string;
   readonly maxStaleMs: number;
-  /** The failover targets that the caller knows to be silent, and does not want to wait for. */
-  readonly silent?: readonly string[];
 }
 
 /** Codec of {@link ExecuteRequest}. */
@@ -85,7 +83,6 @@ export const executeRequestCodec: Codec<ExecuteRequest> = messageCodec({
   clientAddress: text(9),
   consistency: text(10),
   maxStaleMs: count(11),
-  silent: maybe(texts(12)),
 });
 
 /** The result of a query, without the instances. */

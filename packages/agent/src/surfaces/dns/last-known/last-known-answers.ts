@@ -1,6 +1,6 @@
 import { Cancellation, type Metrics, shuffle, sleep, within } from '@konsul/runtime';
 import type { Conditions } from '../../../telemetry/conditions.js';
-import { type DnsBackend, GLOBAL_NAME, type LookupTrace } from '../backend.js';
+import type { DnsBackend, LookupTrace } from '../backend.js';
 import { isOutage, SILENT } from '../outcome.js';
 import { backendOf, datacenterOf, homeOf, keyOf, type Outcome, type Question } from './question.js';
 import { ResultKeeper, type ResultKeeperOptions } from './result-keeper.js';
@@ -35,12 +35,6 @@ export interface Fallback {
   readonly staleAgeMs: () => number | undefined;
 }
 
-interface Asked {
-  readonly clientAddress: string;
-  readonly trace: LookupTrace;
-  readonly untilMs: number;
-}
-
 /** Answers lookups from their last results while no server can answer them (ADR 79). */
 export class LastKnownAnswers {
   readonly #options: LastKnownOptions;
@@ -68,26 +62,15 @@ export class LastKnownAnswers {
     return this.#keeper.stop();
   }
 
-  /**
-   * @param onUnrepeatable - called if a live answer may differ once a silent datacenter is back.
-   * @returns undefined if the agent gives no last known answers.
-   */
-  over(live: DnsBackend, onUnrepeatable?: () => void): Fallback | undefined {
+  /** @returns undefined if the agent gives no last known answers. */
+  over(live: DnsBackend): Fallback | undefined {
     const { rules, clock, rng } = this.#options;
     if (!rules.isOn) return undefined;
     // The lookups of a chain of aliases share the wait.
     const untilMs = clock.nowMs() + WAIT_MS;
     let staleAgeMs: number | undefined;
     const backend = backendOf(async (question, clientAddress = '') => {
-      const trace = this.#keeper.newTrace();
-      const answer = await this.#answer(question, live, { clientAddress, trace, untilMs });
-      const { silent, places } = trace;
-      // The servers do not say which of the silent datacenters a prepared query has passed over.
-      const skipped = silent.filter(
-        (name) => question.kind === 'query' || places.some((one) => one.datacenter === name),
-      );
-      for (const name of skipped) this.#keeper.silence.suspect(name);
-      if (skipped.length > 0) onUnrepeatable?.();
+      const answer = await this.#answer(question, live, { clientAddress, untilMs });
       if ('type' in answer) return answer;
       const ageMs = clock.nowMs() - answer.confirmedAtMs;
       this.#report(answer, ageMs, staleAgeMs === undefined);
@@ -101,9 +84,13 @@ export class LastKnownAnswers {
     return { backend, staleAgeMs: () => staleAgeMs };
   }
 
-  async #answer(question: Question, live: DnsBackend, asked: Asked): Promise<Outcome | Entry> {
+  async #answer(
+    question: Question,
+    live: DnsBackend,
+    { clientAddress, untilMs }: { readonly clientAddress: string; readonly untilMs: number },
+  ): Promise<Outcome | Entry> {
     const { clock } = this.#options;
-    const { clientAddress, trace, untilMs } = asked;
+    const trace: LookupTrace = { places: [] };
     const keeper = this.#keeper;
     const known = keeper.use(question);
     const startedAtMs = clock.nowMs();
@@ -126,7 +113,7 @@ export class LastKnownAnswers {
       trace,
       isQuery: true,
     });
-    const outcome = await this.#wait(question, lookup, asked);
+    const outcome = await this.#wait(question, lookup, untilMs);
     if (known === undefined || (outcome !== undefined && !isOutage(outcome))) return await lookup;
     void this.#probe(question, lookup, startedAtMs);
     // The lookup, or another one, may have removed the result meanwhile.
@@ -140,14 +127,15 @@ export class LastKnownAnswers {
   async #wait(
     question: Question,
     lookup: Promise<Outcome>,
-    { trace, untilMs }: Asked,
+    untilMs: number,
   ): Promise<Outcome | undefined> {
-    const { clock } = this.#options;
+    const { clock, datacenter: own } = this.#options;
+    const { silence } = this.#keeper;
     const slowAtMs = clock.nowMs() + SLOW_MS;
     for (;;) {
       const outcome = await within(clock, Math.min(POLL_MS, untilMs - clock.nowMs()), lookup);
       if (outcome !== undefined) return outcome;
-      if (clock.nowMs() >= slowAtMs) this.#suspect(question, trace);
+      if (clock.nowMs() >= slowAtMs) silence.suspect(homeOf(question, own) ?? own);
       const isGivenUp = this.#probed.has(keyOf(question)) || this.#isSilent(question);
       if (isGivenUp || clock.nowMs() >= untilMs) return undefined;
     }
@@ -156,16 +144,6 @@ export class LastKnownAnswers {
   #isSilent(question: Question): boolean {
     const home = homeOf(question, this.#options.datacenter);
     return home !== undefined && this.#keeper.silence.has(home);
-  }
-
-  /** Has the servers checked that a lookup may be waiting for. */
-  #suspect(question: Question, { places }: LookupTrace): void {
-    const keeper = this.#keeper;
-    const { datacenter: own } = this.#options;
-    const items = [...places, ...(keeper.find(question)?.result.items ?? [])];
-    const names = new Set([own, homeOf(question, own) ?? own, ...items.map(datacenterOf)]);
-    names.delete(GLOBAL_NAME);
-    for (const name of names) keeper.silence.suspect(name);
   }
 
   /** Repeats a lookup in place of the queries, for as long as it is slow to fail. */

@@ -153,10 +153,6 @@ export class ResultKeeper {
     return mayRepeat ? this.find(question) : this.#findResult(question);
   }
 
-  newTrace(): LookupTrace {
-    return { silent: this.silence.names, places: [] };
-  }
-
   #findResult(question: Question): Entry | undefined {
     const { table } = this.#store;
     return this.#servable(table.ofName(question)) ?? this.#servable(table.standIns(question));
@@ -180,7 +176,7 @@ export class ResultKeeper {
   /** Looks a name up, and takes note of the outcome. Never rejects. */
   async lookUp(question: Question, backend: DnsBackend, asker: QueryAsker = {}): Promise<Outcome> {
     const { rules, clock } = this.#options;
-    const { clientAddress = '', onSilence, trace = this.newTrace(), isQuery = false } = asker;
+    const { clientAddress = '', onSilence, trace = { places: [] }, isQuery = false } = asker;
     const name = nameOf(question);
     const flight = this.#flights.get(name) ?? { count: 0, removalCount: 0, foundCount: 0 };
     this.#flights.set(name, flight);

@@ -36,19 +36,14 @@ export class SilentServers {
   /** The datacenters that are being checked, with the time of the last suspicion. */
   readonly #suspected = new Map<string, number>();
   readonly #running = new Cancellation();
-  #names: readonly string[] = [];
+  readonly #silent = new Set<string>();
 
   constructor(options: SilentServersOptions) {
     this.#options = options;
   }
 
-  /** The silent datacenters. The list never changes, but is replaced. */
-  get names(): readonly string[] {
-    return this.#names;
-  }
-
   has(datacenter: string): boolean {
-    return this.#names.includes(datacenter);
+    return this.#silent.has(datacenter);
   }
 
   /** Starts to check a datacenter, or prolongs its checks. */
@@ -66,11 +61,12 @@ export class SilentServers {
   }
 
   async #recheck(datacenter: string): Promise<void> {
-    const { clock, rules } = this.#options;
+    const { clock, rules, datacenter: own } = this.#options;
+    // A later check of the own servers does not suspect the others again.
+    const suspectedAtMs = (): number =>
+      Math.max(...[datacenter, own].map((one) => this.#suspected.get(one) ?? -Infinity));
     const isWanted = (): boolean =>
-      !this.#running.aborted &&
-      rules.isOn &&
-      clock.nowMs() - (this.#suspected.get(datacenter) ?? 0) < CHECKED_MS;
+      !this.#running.aborted && rules.isOn && clock.nowMs() - suspectedAtMs() < CHECKED_MS;
     do {
       const nextAtMs = clock.nowMs() + RECHECK_MS;
       await this.#check(datacenter);
@@ -112,9 +108,8 @@ export class SilentServers {
   }
 
   #note(datacenter: string, isSilent: boolean): void {
-    if (isSilent === this.has(datacenter)) return;
-    const rest = this.#names.filter((one) => one !== datacenter);
-    this.#names = isSilent ? [...rest, datacenter].sort() : rest;
+    if (isSilent) this.#silent.add(datacenter);
+    else this.#silent.delete(datacenter);
   }
 
   #suspectOthers(datacenter: string): void {

@@ -40,8 +40,6 @@ export interface FailoverRequest {
   /** The caller's datacenter, if it is another one. */
   readonly neighbour: string | undefined;
   readonly dependencies: Dependencies | undefined;
-  /** These datacenters count as unreachable without a call. */
-  readonly silent?: readonly string[] | undefined;
   readonly read: (datacenter: string, signal: CancelSignal) => Promise<Instances>;
 }
 
@@ -75,14 +73,13 @@ export class Failover {
     const { logger, linked, isSilent } = this.#options;
     const { query, dependencies } = this.#request;
     const order = this.#order();
-    const queue = this.#queueOf(order);
+    const queue = this.#silentLast(order);
     dependencies?.require(this.#staysAt(queue.join()));
-    const askedCount = queue.length;
-    const failed = order.filter((one) => !queue.includes(one));
+    const failed: string[] = [];
     let linkFailure: unknown;
     for (const [at, datacenter] of queue.entries()) {
       const mayDefer = (): boolean =>
-        at < askedCount && queue.slice(at + 1).some((later) => !isSilent?.(later));
+        at < order.length && queue.slice(at + 1).some((later) => !isSilent?.(later));
       try {
         const answer = await this.#ask(datacenter, mayDefer);
         if (answer === undefined) {
@@ -110,7 +107,7 @@ export class Failover {
     }
     const missed = this.#missedWithService(failed);
     const isIncomplete = missed.length > 0;
-    if (isIncomplete || failed.length > 0) dependencies?.release();
+    if (isIncomplete) dependencies?.release();
     const unreachable = [...new Set([...failed, ...missed, ...this.#unheard()])];
     return { type: 'none', isIncomplete, unreachable, linkFailure, failoverCount: order.length };
   }
@@ -159,12 +156,7 @@ export class Failover {
     return [...new Set(wanted)].filter((datacenter) => others.includes(datacenter));
   }
 
-  /** The datacenters to ask, the silent ones last. */
-  #queueOf(all: readonly string[]): string[] {
-    // Only a call tells why a datacenter that may still run Consul fails.
-    const order = all.filter(
-      (one) => !this.#request.silent?.includes(one) || this.#options.linked?.().includes(one),
-    );
+  #silentLast(order: readonly string[]): string[] {
     const silent = order.length > 1 ? order.filter((one) => this.#options.isSilent?.(one)) : [];
     return [...order.filter((one) => !silent.includes(one)), ...silent];
   }
@@ -175,7 +167,7 @@ export class Failover {
     return () => {
       if (clock.nowMs() - checkedAtMs < ROUTE_CHECK_MS) return true;
       checkedAtMs = clock.nowMs();
-      return this.#queueOf(this.#order()).join() === queue;
+      return this.#silentLast(this.#order()).join() === queue;
     };
   }
 

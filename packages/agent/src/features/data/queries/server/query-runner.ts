@@ -70,7 +70,7 @@ export class QueryRunner {
       tenant === undefined &&
       hasFailover(query) &&
       !this.#isReady([wanted.service, token], isHome, dependencies)
-        ? await this.#failOver(query, wanted, { node, ...options }, caller, request.silent)
+        ? await this.#failOver(query, wanted, { node, ...options }, caller)
         : undefined;
     const found = away?.type === 'found' ? away : undefined;
     const missed = away?.type === 'none' && !isHome ? away : undefined;
@@ -134,13 +134,12 @@ export class QueryRunner {
     wanted: InstancesRequest,
     options: ReadOptions,
     { neighbour, dependencies }: QueryCaller,
-    silent: readonly string[] | undefined,
   ): Promise<FailoverResult> {
     // Equal requests share a followed answer, so the order is drawn here.
     const anywhere = { ...wanted, near: '', nearAddress: '', ownNode: '', seed: 0 };
     const read = (datacenter: string, signal: CancelSignal): Promise<Instances> =>
       this.#read(anywhere, { datacenter, signal, ...options }, dependencies);
-    return new Failover(this.#options, { query, neighbour, dependencies, silent, read }).run();
+    return new Failover(this.#options, { query, neighbour, dependencies, read }).run();
   }
 
   async #read(
