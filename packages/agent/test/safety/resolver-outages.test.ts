@@ -46,7 +46,10 @@ describe('a negative answer', () => {
   });
 
   test.each<[string, (rig: Rig) => unknown]>([
-    ['another token', (rig) => rig.set('acl', { tokens: { dns: 'other' } })],
+    [
+      'another token',
+      (rig) => rig.set('acl', { tokens: { ...rig.config.acl.tokens, dns: 'other' } }),
+    ],
     ['a deleted token', (rig) => answer(rig, WEB, UNKNOWN_TOKEN)],
     ['a refusal of its token', (rig) => answer(rig, { ...FAR, name: 'x' }, UNKNOWN_TOKEN)],
     ['cache_max_age', (rig) => rig.set('dns', { cacheMaxAgeMs: 50 })],
