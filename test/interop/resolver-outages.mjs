@@ -3,18 +3,18 @@
 // Consul gets the same input. Needs Debian's `dnsmasq-base` and `unbound`.
 //   node test/interop/resolver-outages.mjs
 import assert from 'node:assert/strict';
-import { execFile, spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { promisify } from 'node:util';
 import { AgentProcess, eventually, startCommand } from '../support/processes/agent-process.mjs';
 import { programTest } from './peers/peer-test.mjs';
 
 const SETTLED_MS = 10_000;
 const OUTAGE_MS = 25_000;
 const LOOKUP_MS_MAX = 200;
-const PAUSE_MS = 200;
+const PAUSE_MS = 300;
 const PATH = `${process.env.PATH}:/usr/sbin`;
 
 /** The search list makes each short name of a node ask for a service first, which does not exist. */
@@ -38,17 +38,26 @@ const OUTAGES = [
   { title: 'frozen, without a query for 10 s', signal: 'SIGSTOP', quietMs: SETTLED_MS },
 ];
 
-/** The mount lasts as long as the command. The time is that of `getent` alone, in microseconds. */
+/** Prints a line for each name that it reads: the output of `getent`, and its time in microseconds. */
 const GETENT = `mount --bind "$1" /etc/resolv.conf || exit
-  start=\${EPOCHREALTIME/./}
-  getent -s dns "$2" "$3"
-  echo $((\${EPOCHREALTIME/./} - start))`;
+  while read -r name; do
+    start=\${EPOCHREALTIME/./}
+    found=$(getent -s dns "$2" "$name")
+    echo $found $((\${EPOCHREALTIME/./} - start))
+  done`;
 
-async function getent({ file, database }, [name, expected]) {
-  const words = ['--mount', 'bash', '-c', GETENT, 'getent', file, database, name];
-  const { stdout } = await promisify(execFile)('unshare', words, { env: { PATH } });
-  const printed = stdout.trim().split(/\s+/);
-  return { name, isRight: printed.includes(expected), tookMs: Number(printed.at(-1)) / 1000 };
+/** Starts a shell with a `resolv.conf` of its own. It ends with its input, and so with this process. */
+function startGetent(file, database) {
+  const words = ['--mount', 'bash', '--norc', '-c', GETENT, 'getent', file, database];
+  const shell = spawn('unshare', words, { env: { PATH }, stdio: ['pipe', 'pipe', 'inherit'] });
+  const lines = createInterface({ input: shell.stdout })[Symbol.asyncIterator]();
+  return async ([name, expected]) => {
+    shell.stdin.write(`${name}\n`);
+    const { value, done } = await lines.next();
+    assert.ok(!done, `the shell for ${file} has ended`);
+    const printed = value.split(' ');
+    return { name, isRight: printed.includes(expected), tookMs: Number(printed.at(-1)) / 1000 };
+  };
 }
 
 /** @returns the ways to ask the agent, each with its names. */
@@ -69,6 +78,8 @@ async function startResolvers(network, agent, directory) {
     pidfile: ""
     directory: "${directory}"
     use-syslog: no
+    log-replies: yes
+    log-servfail: yes
     module-config: "iterator"
     do-not-query-localhost: no
     local-zone: "." refuse
@@ -83,9 +94,13 @@ async function startResolvers(network, agent, directory) {
     { title: 'dnsmasq', host: `${network}.4`, database: 'ahosts', names: NAMES, more: SPELLINGS },
     { title: 'Unbound', host: `${network}.5`, database: 'ahosts', names: NAMES, more: SPELLINGS },
     { title: 'reverse', host: agent, database: 'hosts', names: ADDRESSES },
-  ].map((way) => ({ ...way, file: join(directory, `${way.title}.resolv.conf`) }));
-  for (const { file, host } of ways) await writeFile(file, `nameserver ${host}\n${SEARCH}\n`);
-  return ways;
+  ];
+  const open = async (way) => {
+    const file = join(directory, `${way.title}.resolv.conf`);
+    await writeFile(file, `nameserver ${way.host}\n${SEARCH}\n`);
+    return { ...way, getent: startGetent(file, way.database) };
+  };
+  return await Promise.all(ways.map(open));
 }
 
 async function startAgents(network, directory, programLine) {
@@ -125,7 +140,7 @@ async function keepAsking(way, startedAtMs) {
     if (atMs > OUTAGE_MS && lateCount >= names.length) return lookups;
     const isLate = atMs >= SETTLED_MS;
     if (isLate) lateCount += 1;
-    lookups.push({ isLate, ...(await getent(way, names[lookups.length % names.length])) });
+    lookups.push({ isLate, ...(await way.getent(names[lookups.length % names.length])) });
   }
 }
 
@@ -141,7 +156,7 @@ async function play(side, network, { directory: parent }, programLine) {
     await sleep(10_000);
     for (const way of ways) {
       for (const name of Object.entries(way.names)) {
-        const resolves = async () => assert.ok((await getent(way, name)).isRight);
+        const resolves = async () => assert.ok((await way.getent(name)).isRight);
         await eventually(`${side}: ${name[0]} resolves ${way.title}`, resolves);
       }
     }

@@ -75,7 +75,7 @@ const TESTS = [
   ['move-from-consul', 2, 'a real Consul with Vault on top moves by the guide, and back'],
   ['move-link', 2, 'a link to a real Consul at 80 ms, with 300 services and restarts of watches'],
   ['publish', 4, 'the guides, with packages from a local registry by npm, pnpm and Yarn'],
-  ['resolver-outages', 4, 'getent, dnsmasq and Unbound while the server is killed or frozen'],
+  ['resolver-outages', 3, 'getent, dnsmasq and Unbound while the server is killed or frozen'],
   ['restore', 2, 'a datacenter that is restored from its snapshot on other servers'],
   ['lost-hub', 3, 'a hub loses its disks, and returns to its federation from a backup'],
   ['names', 6, 'a staging joins production, and a cut-off site restores the primary'],
