@@ -187,6 +187,17 @@ describe('silent servers', () => {
     expect(await rig.lookFor(0, FAR)).toBe('b stale');
   });
 
+  test('are noticed without a query, also soon after an outage', async () => {
+    const rig = await saved();
+    for (let count = 0; count < 2; count += 1) {
+      Object.assign(rig, { reply: DOWN, delayMs: 60_000, forbidden: DOWN, frozen: ['dc1'] });
+      await rig.pass(5000);
+      expect(await rig.lookFor(0)).toBe('a stale');
+      Object.assign(rig, { forbidden: [], frozen: [] });
+      await rig.pass(3000);
+    }
+  });
+
   test('are checked only while their names are asked for', async () => {
     const rig = await slowed(['dc1']);
     rig.clock.advanceBy(300_000);

@@ -72,7 +72,11 @@ export class ResultKeeper {
     const { rules } = options;
     this.#store = new ResultStore({ ...options, ageMsMax: () => rules.ageMsMax });
     this.#negatives = new NegativeAnswers(options);
-    this.silence = new SilentServers({ ...options, others: () => this.#homes() });
+    this.silence = new SilentServers({
+      ...options,
+      others: () => this.#homes(),
+      onOwnBack: () => this.#watch.resume(),
+    });
     this.#rights = new ResultRights({
       ...options,
       saved: () => this.#store.rights,

@@ -25,6 +25,8 @@ export interface SilentServersOptions {
   readonly datacenter: string;
   /** The datacenters to suspect together with the own servers, since they are reached through those. */
   readonly others: () => readonly string[];
+  /** Called when the own servers are not silent any more. */
+  readonly onOwnBack: () => void;
 }
 
 /**
@@ -108,8 +110,9 @@ export class SilentServers {
   }
 
   #note(datacenter: string, isSilent: boolean): void {
+    const { datacenter: own, onOwnBack } = this.#options;
     if (isSilent) this.#silent.add(datacenter);
-    else this.#silent.delete(datacenter);
+    else if (this.#silent.delete(datacenter) && datacenter === own) onOwnBack();
   }
 
   #suspectOthers(datacenter: string): void {

@@ -67,6 +67,11 @@ export class WithdrawalWatch {
     }
   }
 
+  /** Ends the pause after a failure, during which the watch would miss the next outage. */
+  resume(): void {
+    this.#query?.abort();
+  }
+
   stop(): void {
     this.#running?.abort();
     this.#query?.abort();
@@ -90,7 +95,7 @@ export class WithdrawalWatch {
         if (query.aborted) continue;
         if (hasReason(error, 'UNKNOWN_TOKEN')) onUnknownToken(secret);
         else onInterrupted();
-        await sleep(clock, WAIT_MS, running);
+        await sleep(clock, WAIT_MS, query);
       }
     }
   }
