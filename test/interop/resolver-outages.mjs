@@ -163,7 +163,8 @@ async function play(side, network, { directory: parent }, programLine) {
     await sleep(2000);
     server.signal(signal);
     const startedAtMs = performance.now();
-    await sleep(quietMs);
+    // A timer may fire a moment early, and the first lookup would then count as an early one.
+    await sleep(quietMs + 10);
     const ask = async (way) => ({ outage, way, lookups: await keepAsking(way, startedAtMs) });
     rows.push(...(await Promise.all(ways.map(ask))));
     if (signal === 'SIGKILL') await server.start();
