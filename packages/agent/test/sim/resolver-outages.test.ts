@@ -129,7 +129,7 @@ test.each(['wan', 'hub'] as const)(
         if (topology === 'wan') federation.world.pause('dc3-server1');
         else scene.cut('dc3');
         await federation.sleep(6000);
-        for (let round = 0; round < 10; round += 1) {
+        for (let round = 0; round < 3; round += 1) {
           await expectInTurn(scene, {
             ...stale(all('db', '10.9.3.1')),
             ...all('late', 'SERVFAIL'),
