@@ -21,13 +21,14 @@ import { queryExecute } from '../../features/data/queries/endpoints.js';
 import { forgoRest } from '../../request/long-answer.js';
 import { RequestError } from '../../request/request-error.js';
 import type { ReadOptions, Requester } from '../../request/requester.js';
-import type {
-  AddressFamily,
-  DnsBackend,
-  DnsInstance,
-  DnsNode,
-  DnsOutcome,
-  ServiceLookup,
+import {
+  type AddressFamily,
+  type DnsBackend,
+  type DnsInstance,
+  type DnsNode,
+  type DnsOutcome,
+  GLOBAL_NAME,
+  type ServiceLookup,
 } from './backend.js';
 import { withLocalName } from './local-backend.js';
 import { NodeBranches } from './node-branches.js';
@@ -53,9 +54,6 @@ export interface CatalogBackendOptions {
   /** Whether to leave out instances with the status `warning`, in addition to critical ones. */
   readonly onlyPassing: boolean;
 }
-
-/** The name that stands for all datacenters, unless a datacenter has this name. */
-const GLOBAL_NAME = 'global';
 
 const noFilter = { nodeMeta: {}, near: '' } as const;
 
@@ -132,7 +130,8 @@ class CatalogBackend implements DnsBackend {
 
   #find(lookup: SubsetLookup): ReturnType<DnsBackend['serviceInstances']> {
     return this.#outcome(lookup.datacenter, async () => {
-      const { tag, port, family, datacenter } = lookup;
+      const { service, tag, port, family, datacenter, trace } = lookup;
+      trace?.places.push({ service, datacenter: datacenter ?? this.#options.datacenter });
       if (datacenter === GLOBAL_NAME) {
         const everywhere = await this.#inSeveral(lookup, 'global-name');
         if (everywhere !== undefined) return found(everywhere);
@@ -144,6 +143,7 @@ class CatalogBackend implements DnsBackend {
         return this.#askedPort(health, port, this.#instanceOf(health, family));
       });
       if (hasFailover && datacenter === undefined && lookup.isConnect !== true) {
+        trace?.places.push({ service, datacenter: GLOBAL_NAME });
         const instead = await this.#inSeveral(lookup, 'own-failover');
         if (instead !== undefined) return found(instead);
       }
@@ -168,6 +168,7 @@ class CatalogBackend implements DnsBackend {
     clientAddress,
     family,
     onSilence,
+    trace,
   }: Parameters<DnsBackend['preparedQuery']>[0]): ReturnType<DnsBackend['preparedQuery']> {
     return this.#outcome(datacenter, async () => {
       const { requester, datacenter: own, nodeName, segment } = this.#options;
@@ -189,7 +190,7 @@ class CatalogBackend implements DnsBackend {
         this.#asking(datacenter),
       );
       const { service = '', dnsTtl = '', usesCallerToken } = pieces[0]?.outcome ?? {};
-      requireAnswered(pieces[0]?.outcome, onSilence);
+      requireAnswered(pieces[0]?.outcome, { onSilence, trace });
       return found({
         service,
         usesCallerToken,
