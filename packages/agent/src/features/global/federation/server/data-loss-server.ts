@@ -1,5 +1,5 @@
 import { syncedVersionOf } from '@konsul/replicator';
-import { createOccasionalLog, type OccasionalLog, Waiters } from '@konsul/runtime';
+import { createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
 import { createRepeater } from '../../../../cluster/repeater.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import type { CallRule } from '../../../../request/call-rule.js';
@@ -34,8 +34,6 @@ import { type LinkFacts, unansweredLinks } from './unanswered-links.js';
 const INQUIRY_INTERVAL_MS = 1000;
 /** Members that have not given a datacenter up call it within this time. Requests wait longer. */
 const FIRST_CALL_MS = 5000;
-/** Members look for lost servers every 30 s, and the servers then tell each other of the dials. */
-const FIRST_DIAL_MS = 40_000;
 const NO_ANSWERS: Answers = { answered: [], unanswered: [], isSearching: false };
 const UNLINKED =
   'global data is written here, although primary_datacenter names another datacenter, to which no link is configured: this datacenter will not join by itself; link it and run "datacenter federate", or remove the setting';
@@ -51,11 +49,6 @@ export interface DataLossModule extends ServerModule {
    * not denied that. Empty once it has had another member. Only the leader knows all of them.
    */
   possibleMembers(): readonly string[];
-  /**
-   * Waits until one of `members` is a possible member, while this server is so new that they may
-   * not have looked for it yet.
-   */
-  awaitMember(members: readonly string[]): Promise<void>;
 }
 
 /** Keeps a member of a federation that has lost its data from acting as if it stood alone. */
@@ -74,8 +67,6 @@ export function dataLossServer(server: ServerParts): DataLossModule {
     setTags: (own) => lan.setTags(own),
   });
   const log = createOccasionalLog(context);
-  const dialledByMs = context.clock.nowMs() + FIRST_DIAL_MS;
-  const contacts = new Waiters(context.clock);
   let leadingSinceMs = 0;
 
   const commonFacts = (needsAnswers = wantsElections(server)) => {
@@ -98,7 +89,6 @@ export function dataLossServer(server: ServerParts): DataLossModule {
     intervalMs: INQUIRY_INTERVAL_MS,
     task: async () => {
       diallers.share();
-      contacts.wake();
       if (!isDoubtful(server) || !isLone(holder.state) || !consensus.isReadyLeader)
         return announce();
       for (const name of commonFacts(true).unanswered) void inquiry.ask(name).then(announce);
@@ -115,8 +105,6 @@ export function dataLossServer(server: ServerParts): DataLossModule {
 
   const findLister = (): string | undefined =>
     isLone(holder.state) ? commonFacts(false).listedBy : undefined;
-  const possibleMembers = (): readonly string[] =>
-    isLone(holder.state) ? possibleMembersOf(commonFacts(true), diallers.all()) : [];
   const dataLossGuard: DataLossGuard = {
     requireOwnData(entry, isDurable, isLock = false) {
       requireAdmitted(server.use(nameHooks));
@@ -140,16 +128,8 @@ export function dataLossServer(server: ServerParts): DataLossModule {
     dataLossGuard,
     answers: [bind(federationStatus, () => statusOf(server, () => commonFacts(true)))],
     listedBy: findLister,
-    possibleMembers,
-    async awaitMember(members) {
-      const { record, removal } = roleOf(holder.state);
-      // A datacenter without a federation takes the backup's anyway, and a removed one never does.
-      const isDecided = !isLone(holder.state) || record === undefined || removal !== undefined;
-      const hasCalled = (): boolean => possibleMembers().some((name) => members.includes(name));
-      if (isDecided || context.clock.nowMs() >= dialledByMs || hasCalled()) return;
-      context.logger.info("the restore waits for a member of the backup's federation", { members });
-      await contacts.until(hasCalled, dialledByMs);
-    },
+    possibleMembers: () =>
+      isLone(holder.state) ? possibleMembersOf(commonFacts(true), diallers.all()) : [],
     callRule: globalDataRule({ holder, requests: federation.requests, dataLossGuard }),
     begin() {
       leadingSinceMs = context.clock.nowMs();
@@ -158,7 +138,6 @@ export function dataLossServer(server: ServerParts): DataLossModule {
     stop() {
       stopReading();
       repeater.stop();
-      contacts.close();
     },
     membersChanged: readTags,
   };

@@ -15,6 +15,7 @@ import {
 } from '../endpoints.js';
 import type { RestorePlan } from '../restore-plan.js';
 import { importWait } from './import-wait.js';
+import { memberWait } from './member-wait.js';
 import { planRestore } from './plan-restore.js';
 import { restoreBlocker } from './restore-blocker.js';
 import { dialledAddresses, requireIsolable } from './restore-links.js';
@@ -38,7 +39,7 @@ export function snapshotServer(server: ServerParts): ServerModule {
     logger: context.logger,
     drawId: () => drawId(context.rng),
     possibleMembers: () => server.use(dataLossServer).possibleMembers(),
-    awaitMember: (members: readonly string[]) => server.use(dataLossServer).awaitMember(members),
+    awaitMember: server.use(memberWait).awaitMember,
   };
   const images = new StateImages(options);
   // A plan has a receiver of its own, so that it cannot cancel a restore whose parts are arriving.
