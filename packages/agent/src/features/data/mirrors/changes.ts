@@ -43,7 +43,7 @@ export interface SourceChange extends KeyChange {
   readonly isTree: boolean;
   /** Whether the key is a folder in a copy at the source. Only such a key can close a loop. */
   readonly isCopiedFolder: boolean;
-  /** Whether the source has not written the key since its restore. */
+  /** Whether the source may not have written the value since its restore. */
   readonly isFromBackup: boolean;
 }
 

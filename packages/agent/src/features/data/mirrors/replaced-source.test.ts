@@ -1,5 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { MirroredPair } from '../../../../test/support/mirrored-pair.js';
+import { MirroredPair, type Site } from '../../../../test/support/mirrored-pair.js';
+import { StateTransaction } from '../../../store/state-transaction.js';
+import { putLock } from '../kv/pairs.js';
 import { acceptSource } from './commands.js';
 
 const OLD = { name: 'shop', stock: '7', total: '100' };
@@ -9,6 +11,13 @@ const sight = (pair: MirroredPair) => [pair.status['State'], pair.values];
 
 function write({ source }: MirroredPair, values: Record<string, string>): void {
   for (const [name, value] of Object.entries(values)) source.put(`out/${name}`, value);
+}
+
+/** Locks a key, or without a session releases it, as the end of a session does. */
+function lock({ holder }: Site, key: string, session: string): void {
+  const transaction = new StateTransaction(holder.state, holder.appliedIndex + 1);
+  putLock(transaction, { key, session, lockIndex: 1 });
+  holder.abandon(transaction.commit().state, transaction.index);
 }
 
 /** A copy that has followed its source beyond a backup. */
@@ -82,6 +91,33 @@ describe('a source that is restored from an older backup', () => {
     restore('second');
     await pair.settle();
     expect(pair.status['State']).toBe('replaced');
+  });
+
+  test('stays stopped when a lock from the backup ends, until the key is locked again', async () => {
+    const pair = new MirroredPair();
+    write(pair, { total: '100' });
+    lock(pair.source, 'out/total', 'lost');
+    const restore = pair.source.save();
+    write(pair, { total: '950' });
+    await pair.answer();
+    restore('second');
+    lock(pair.source, 'out/total', '');
+    await pair.settle();
+    expect(sight(pair)).toEqual(['replaced', { total: '950' }]);
+    write(pair, { total: '951' });
+    lock(pair.source, 'out/total', 'new');
+    await pair.settle();
+    expect(sight(pair)).toEqual(['current', { total: '951' }]);
+  });
+
+  test('is followed once it has created a key again, and has released it', async () => {
+    const { pair, restore } = await pastBackup();
+    restore('second');
+    pair.source.apply({ type: 'kv-delete', key: 'out/total' });
+    write(pair, { ...NEW, total: '951' });
+    lock(pair.source, 'out/total', '');
+    await pair.settle();
+    expect(sight(pair)).toEqual(['current', { ...NEW, total: '951' }]);
   });
 
   test('is followed if it only has keys again that were deleted', async () => {
@@ -204,6 +240,19 @@ describe.each([
     expect([last.status['State'], last.values[total]]).toEqual(['replaced', '950']);
     for (const pair of [hub, last]) await pair.settle();
     expect([last.status['State'], last.values[total]]).toEqual(['current', '950']);
+  });
+
+  test('does not stop the reader by a key that had a lock before its adoption', async () => {
+    const { hub, last } = await chain();
+    lock(hub.reader, 'sites/a/total', '');
+    const restore = hub.reader.save();
+    write(hub, NEW);
+    for (const pair of [hub, last]) await pair.answer();
+    restore('second');
+    hub.restart();
+    write(hub, { total: '951' });
+    for (const pair of [hub, last]) await pair.settle();
+    expect([last.status['State'], last.values[total]]).toEqual(['current', '951']);
   });
 
   test('does not stop the reader by an older status', async () => {

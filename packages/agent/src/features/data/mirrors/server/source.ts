@@ -77,10 +77,11 @@ function* itemsOf(state: State, request: ChangesRequest): Generator<ChangesItem 
   const [keyCount, backupIndex] = [pairs.count(prefix), backupIndexOf(state)];
   yield { summary: { clusterId: '', index: 0, keyCount, bytes, checksum, backupIndex } };
   if (bytes > bytesMax) return;
-  for (const { key, value, flags, modifyIndex } of pairs.changedSince(prefix, since)) {
+  for (const pair of pairs.changedSince(prefix, since)) {
+    const { key, value, flags } = pair;
     const isCopiedFolder = key.endsWith('/') && copyAround(state, key) !== undefined;
     const name = key.slice(prefix.length);
-    const isFromBackup = modifyIndex <= backupIndex;
+    const isFromBackup = mayBeFromBackup(state, pair, backupIndex);
     yield { change: { name, value, flags, isCopiedFolder, isFromBackup, ...WRITE } };
   }
   if (since === 0) return;
@@ -89,6 +90,17 @@ function* itemsOf(state: State, request: ChangesRequest): Generator<ChangesItem 
     const name = key.slice(prefix.length);
     yield { change: { name, isTree, ...DELETION } };
   }
+}
+
+/**
+ * The sessions of a backup end soon after its restore, which raises the indexes of their keys and keeps
+ * the values. So the index of a released key proves no write, except in a copy, which has no locks.
+ */
+function mayBeFromBackup(state: State, pair: KvPair, backupIndex: number): boolean {
+  const { key, createIndex, modifyIndex, lockIndex, session } = pair;
+  if (modifyIndex <= backupIndex) return true;
+  const isReleased = lockIndex > 0 && session === '';
+  return isReleased && createIndex <= backupIndex && copyAround(state, key) === undefined;
 }
 
 /**
