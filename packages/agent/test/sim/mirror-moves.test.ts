@@ -38,7 +38,8 @@ scene('an adopted folder that differs waits for the command that the list prints
   const { stdout } = await s.konsul('dc1', 'mirror', 'list');
   expect(stdout).toContain('adopts folders');
   expect(stdout).toContain('lacks 1, such as "out/own", and has other values for 1');
-  const [, command = ''] = /konsul (mirror accept .*)/.exec(stdout) ?? [];
+  // The first command must not write a tool's outdated values over those of the source.
+  const [, command = ''] = /konsul (mirror .*)/.exec(stdout) ?? [];
   expect((await s.konsul('dc1', ...command.split(' '))).code).toBe(0);
   await s.reaches('current', 2);
   expect((await s.dc1.key('in/other'))?.value).toBe('theirs');

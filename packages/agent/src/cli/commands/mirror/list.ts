@@ -59,8 +59,8 @@ function fixesOf({ ID }: api.Mirror, copy: api.MirrorCopy): readonly string[] {
       `To lose them here, too: konsul mirror accept ${folder}`,
     ],
     differs: [
-      `To give the source the keys as they are here: konsul mirror write-back -overwrite ${folder}`,
-      `To take those of the source: konsul mirror accept ${folder}`,
+      `To take the keys of the source: konsul mirror accept ${folder}`,
+      `Only if those here are newer, give them to the source: konsul mirror write-back -overwrite ${folder}`,
     ],
     unreachable: [`To find the cause: konsul explain ${Datacenter}`],
     loop: [`Delete the mirror that copies into a mirrored folder, with -delete-keys, ${retry}`],
