@@ -104,6 +104,13 @@ test('a mirror that is deleted before its acceptance leaves the folder as it was
   expect([pair.reader.values('in/'), treeOf(state, adoptingTable).size]).toEqual([here, 0]);
 });
 
+test('a mirror still adopts after one of its copies was deleted', () => {
+  const { reader, id, copy } = adopting({ a: '1' }, {});
+  reader.run(deleteMirror, { id, datacenter: 'a', isDeletingKeys: false });
+  const again = { ...copy, revision: 0 };
+  expect(reader.run(commitCopy, commitOf(again, again, [])).type).toBe('value');
+});
+
 test('the log refuses a folder with a locked key, and one that overlaps a copy', () => {
   const { reader } = adopting({ a: '1' }, {});
   const mirror = { id: 'm', from: 'b', prefix: 'out/', to: 'other/', token: '', bytesMax: 1 };
