@@ -387,6 +387,27 @@ test('a restart revives no new token that was deleted, even if that file is dama
   }
 });
 
+test('a restart revives no new token whose deletion a full disk has refused', async () => {
+  const { primary, restart, round, accesses, disk, files, catchUp } = await afterRotation();
+  const open = disk.open.bind(disk);
+  const full = vi.spyOn(disk, 'open').mockImplementation(async (path, options) => {
+    const file = await open(path, options);
+    vi.spyOn(file, 'write').mockRejectedValue(new Error('the disk is full'));
+    return file;
+  });
+  primary.write(deletion('c'));
+  await round();
+  for (let count = 0; count < 2; count += 1) {
+    await restart();
+    full.mockRestore();
+    await round();
+    expect(accesses()).toEqual(['refused', 'read', 'refused']);
+  }
+  catchUp();
+  await round();
+  expect(await files()).toEqual([]);
+});
+
 test('a restart brings back no answer that was void', async () => {
   const { primary, copy, restart, round, accesses } = await afterRotation();
   primary.abandon(copy.state, copy.appliedIndex);

@@ -6,7 +6,8 @@ import { count, messageCodec, nested, text } from '../../../../../store/message.
 import { type TokenChanges, tokenChangesCodec, versionCodec } from '../../token-changes.js';
 
 const FOLDER = 'token-changes';
-const NAME = /^\d{12}$/;
+/** A write that has not ended leaves the suffix. */
+const NAME = /^\d{12}(\.new)?$/;
 /** Over two hours of answers that all bring changes. Beyond that, the oldest ones are dropped. */
 const FILE_COUNT_MAX = 4096;
 
@@ -69,9 +70,8 @@ export class AnswerFiles {
       return [];
     });
     for (const name of names) {
-      if (name.endsWith('.new')) this.#obsolete.add(name);
       if (!NAME.test(name)) continue;
-      this.#lastNumber = Number(name);
+      this.#lastNumber = Number.parseInt(name, 10);
       const stored = await this.#read(name);
       // The lost answer may have deleted a token that an earlier one brought.
       if (stored === undefined) answers = answers.map(withoutTokens);
@@ -110,6 +110,7 @@ export class AnswerFiles {
   async #read(name: string): Promise<StoredAnswer | undefined> {
     const file = `${this.#directory.path}/${name}`;
     try {
+      if (name.endsWith('.new')) throw new Error('the file is incomplete');
       const stored = codec.decode(await this.#directory.disk.readFile(file));
       if (isMalformed(stored) || stored.primary === '') throw new Error('the file is damaged');
       return stored;
