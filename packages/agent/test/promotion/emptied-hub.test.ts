@@ -1,5 +1,6 @@
 import type * as api from '@konsul/client/api';
 import { describe, expect, test } from 'vitest';
+import { isIsolated } from '../../src/features/links/isolation/table.js';
 import type { FederationOptions } from '../../src/testing/index.js';
 import { inFederation } from '../federation/simulated-calls.js';
 import { hostAt } from '../support/agent-commands.js';
@@ -24,6 +25,7 @@ async function loseHub(scenario: Elected) {
   return {
     ...scenario,
     run,
+    bytes,
     start: await destroy(scenario, 'dc1'),
     explain: async () => JSON.parse((await run('dc1', 'explain -format=json')).stdout),
     untilBootstrapped: () => until(async () => (await status('dc1'))?.Role === 'primary'),
@@ -95,6 +97,24 @@ describe('a hub that is restored on empty disks', () => {
         await hub.expectReturn();
       },
     ));
+
+  test('drops a waiting restore for a later one, and stays isolated', () =>
+    withLostHub({}, async (hub) => {
+      const { dc1, bytes } = hub;
+      hub.crash('dc2');
+      await hub.start();
+      await hub.untilBootstrapped();
+      const waiting = dc1.ask('PUT snapshot', bytes);
+      await hub.federation.sleep(3000);
+      await dc1.ok('PUT snapshot/isolated', bytes);
+      await dc1.ok('PUT kv/lab', 'x');
+      expect(await waiting).toMatchObject({
+        status: 400,
+        text: expect.stringContaining('another restore has begun'),
+      });
+      expect(isIsolated(await dc1.state())).toBe(true);
+      expect((await dc1.key('lab'))?.value).toBe('x');
+    }));
 
   test('counts a dial at a follower, and names the writes that the restore drops', () =>
     withLostHub({ serverCount: 3 }, async (hub) => {

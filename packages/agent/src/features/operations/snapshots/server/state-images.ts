@@ -101,6 +101,8 @@ export class StateImages {
    * it.
    */
   #incoming: Incoming | undefined;
+  /** The image whose first part came last. */
+  #newestId: string | undefined;
   #cancelTimeout: Cancel = () => undefined;
 
   constructor(options: StateImagesOptions) {
@@ -139,7 +141,10 @@ export class StateImages {
     if (sizeBytes > IMAGE_BYTES_MAX)
       throw new RequestError('TOO_LARGE', 'the snapshot is too large');
     if (offset === 0) this.#options.heaps?.checkRestore(sizeBytes);
-    if (offset === 0) this.#incoming = { id, pieces: [], bytes: 0 };
+    if (offset === 0) {
+      this.#incoming = { id, pieces: [], bytes: 0 };
+      this.#newestId = id;
+    }
     const incoming = this.#incoming;
     if (incoming?.id !== id || incoming.bytes !== offset) {
       throw new RequestError(
@@ -163,6 +168,9 @@ export class StateImages {
   async #restore(pieces: Uint8Array[], last: RestorePiece): Promise<void> {
     const { raft, holder, logger } = this.#options;
     const { chunks, lowered, ...sums } = await this.#encode(pieces, last);
+    // A restore that has waited for a member would undo a later one, and the isolation of that.
+    if (last.id !== this.#newestId)
+      throw new RequestError('INVALID', 'the snapshot was not restored: another restore has begun');
     const metadata = { index: holder.appliedIndex, term: raft.status().term, ...sums };
     try {
       await raft.restore(metadata, inOrder(chunks));
