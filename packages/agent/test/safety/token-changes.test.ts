@@ -487,3 +487,28 @@ test('new tokens are not fetched unasked without a deletion, or in bulk', async 
   await round(2);
   expect(link.call).toHaveBeenCalledTimes(4);
 });
+
+test('a fetched token that was deleted without a tombstone stays refused', async () => {
+  const { primary, link, restart, round, accessOf } = await afterDeletion();
+  primary.write(token('c'));
+  await round();
+  primary.write(deletion('c'));
+  primary.act({ type: 'reap', keys: [globalTokenKey('c')] });
+  await round();
+  link.call.mockImplementation(failing(new Error('the link is down')));
+  await round();
+  expect(accessOf('c')).toBe('refused');
+  await restart();
+  expect(accessOf('c')).toBe('refused');
+});
+
+test('the files are secret, and end with a primary that lacks the call', async () => {
+  const { primary, link, disk, round, files } = pair();
+  const open = vi.spyOn(disk, 'open');
+  primary.write(deletion('a'));
+  await round();
+  expect(open.mock.calls.map(([, options]) => options?.isSecret)).toEqual([true]);
+  link.call.mockImplementation(failing(unknownEndpoint(tokenChanges.name)));
+  await round();
+  expect(await files()).toEqual([]);
+});
