@@ -387,6 +387,27 @@ test('a restart revives no new token that was deleted, even if that file is dama
   }
 });
 
+test('a restart revives no new token whose deletion a full disk has refused', async () => {
+  const { primary, restart, round, accesses, disk, files, catchUp } = await afterRotation();
+  const open = disk.open.bind(disk);
+  const full = vi.spyOn(disk, 'open').mockImplementation(async (path, options) => {
+    const file = await open(path, options);
+    vi.spyOn(file, 'write').mockRejectedValue(new Error('the disk is full'));
+    return file;
+  });
+  primary.write(deletion('c'));
+  await round();
+  for (let count = 0; count < 2; count += 1) {
+    await restart();
+    full.mockRestore();
+    await round();
+    expect(accesses()).toEqual(['refused', 'read', 'refused']);
+  }
+  catchUp();
+  await round();
+  expect(await files()).toEqual([]);
+});
+
 test('a restart brings back no answer that was void', async () => {
   const { primary, copy, restart, round, accesses } = await afterRotation();
   primary.abandon(copy.state, copy.appliedIndex);
@@ -465,4 +486,29 @@ test('new tokens are not fetched unasked without a deletion, or in bulk', async 
   primary.write(deletion('a'));
   await round(2);
   expect(link.call).toHaveBeenCalledTimes(4);
+});
+
+test('a fetched token that was deleted without a tombstone stays refused', async () => {
+  const { primary, link, restart, round, accessOf } = await afterDeletion();
+  primary.write(token('c'));
+  await round();
+  primary.write(deletion('c'));
+  primary.act({ type: 'reap', keys: [globalTokenKey('c')] });
+  await round();
+  link.call.mockImplementation(failing(new Error('the link is down')));
+  await round();
+  expect(accessOf('c')).toBe('refused');
+  await restart();
+  expect(accessOf('c')).toBe('refused');
+});
+
+test('the files are secret, and end with a primary that lacks the call', async () => {
+  const { primary, link, disk, round, files } = pair();
+  const open = vi.spyOn(disk, 'open');
+  primary.write(deletion('a'));
+  await round();
+  expect(open.mock.calls.map(([, options]) => options?.isSecret)).toEqual([true]);
+  link.call.mockImplementation(failing(unknownEndpoint(tokenChanges.name)));
+  await round();
+  expect(await files()).toEqual([]);
 });
