@@ -160,6 +160,7 @@ describe('silent servers', () => {
 
   test('have all their names answered without a lookup, until a recheck is answered', async () => {
     const rig = await slowed(['dc1']);
+    await rig.pass(3000);
     Object.assign(rig, { lookupCount: 0, checkCount: 0 });
     for (let round = 0; round < 20; round += 1) {
       expect(await rig.lookFor(0, NODE)).toBe('a stale');
@@ -173,6 +174,16 @@ describe('silent servers', () => {
     rig.frozen = [];
     await rig.pass(500);
     expect(await answer(rig, NODE, [instance('d')])).toBe('d');
+  });
+
+  test.each([
+    ['in their first seconds', 'dc1', 0],
+    ['of another datacenter', 'dc2', 20_000],
+  ])('%s are still asked for a new name', async (_, datacenter, pauseMs) => {
+    const rig = await slowed([datacenter]);
+    await rig.lookFor(pauseMs, FAR);
+    Object.assign(rig, { reply: [instance('d')], delayMs: 0 });
+    expect(await rig.look({ ...NONE, name: 'new', datacenter })).toBe('d');
   });
 
   test('are not concluded from a slow lookup', async () => {

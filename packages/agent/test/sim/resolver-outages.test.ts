@@ -5,6 +5,7 @@ import {
   inOutageScene,
   type OutageScene,
   register,
+  USE_CACHE,
 } from './outage-scene.js';
 
 type Names = Readonly<Record<string, string>>;
@@ -148,3 +149,32 @@ test.each(['wan', 'hub'] as const)(
       },
     ),
 );
+
+test('a new name waits for a server that is back within seconds', () =>
+  inOutageScene({ clientCount: 1 }, async ({ dc2, federation: { world, sleep }, look }) => {
+    for (const service of ['web', 'new']) await register(dc2, service);
+    await look('web.service');
+    await sleep(3000);
+    world.pause('dc2-server1');
+    await look('web.service');
+    await sleep(2500);
+    const asking = look('new.service');
+    await sleep(1000);
+    world.resume('dc2-server1');
+    expect(await asking).toBe('10.9.2.1');
+  }));
+
+test('a name with the own datacenter counts once against the rate limit', () => {
+  const limits = 'limits { rpc_rate = 100, rpc_max_burst = 150 }';
+  return inOutageScene(
+    { clientCount: 1, config: () => `${USE_CACHE}\n${limits}` },
+    async ({ dc2, federation, look }) => {
+      await register(dc2, 'web');
+      await federation.sleep(5000);
+      const answers = new Set<string>();
+      // More than the 50 queries a second for which the agent builds new responses.
+      for (let count = 0; count < 140; count += 1) answers.add(await look('web.service.dc2'));
+      expect([...answers]).toEqual(['10.9.2.1']);
+    },
+  );
+});

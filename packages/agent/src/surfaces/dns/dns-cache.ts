@@ -136,8 +136,11 @@ export class DnsCache {
       }
     };
     const recording: Requester = {
-      read: async (endpoint, request, options = {}) =>
-        (await record(this.#reads.read(endpoint, request, options))).answer,
+      read: async (endpoint, request, options = {}) => {
+        const reading = this.#reads.read(endpoint, request, options);
+        // No response depends on a read that the rate limit does not count.
+        return (await (options.isAdmitted === true ? reading : record(reading))).answer;
+      },
       serve: async (endpoint, request, options = {}) =>
         (await record(this.#served.serve(endpoint, request, options))).value,
       write: () => Promise.reject(new TypeError('a DNS question writes nothing')),

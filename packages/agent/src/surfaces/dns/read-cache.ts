@@ -62,7 +62,7 @@ export class ReadCache {
     const bytes = Buffer.from(endpoint.request.encode(request)).toString('latin1');
     const parts = [endpoint.name, datacenter, token, consistency, maxStaleMs, minIndex, inParts];
     const key = JSON.stringify(parts) + bytes;
-    let isAdmitted = false;
+    let { isAdmitted = false } = options;
     let confirmedSinceMs: number | undefined;
     // The cast is safe: the key contains the name of the endpoint, whose answers all have this type.
     const fromOther = (other: BasedRead<unknown>): BasedRead<Response> => {

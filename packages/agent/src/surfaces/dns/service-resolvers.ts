@@ -86,11 +86,11 @@ export async function followResolvers(
 async function findInNamed(parts: ResolverParts, lookup: ServiceLookup): Promise<Outcome> {
   const { service, datacenter, trace } = lookup;
   if (trace === undefined || datacenter !== parts.ownDatacenter) return await parts.find(lookup);
-  const [outcome, isDirect] = await Promise.all([
-    parts.find(lookup),
-    readEntry(parts, service).then(leavesAlone, () => false),
-  ]);
-  trace.isDirect = isDirect;
+  const outcome = await parts.find(lookup);
+  if (!hasUsable(parts, outcome)) return outcome;
+  // The rate limit has admitted the lookup, and must not count it twice.
+  const reading = (): ReadOptions => ({ ...parts.reading(undefined), isAdmitted: true });
+  trace.isDirect = await readEntry({ ...parts, reading }, service).then(leavesAlone, () => false);
   return outcome;
 }
 

@@ -99,7 +99,10 @@ export class LastKnownAnswers {
     const home = homeOf(question, this.#options.datacenter);
     if (home !== undefined && keeper.silence.has(home)) {
       keeper.silence.suspect(home);
-      return (await recall()) ?? SILENT;
+      const old = await recall();
+      if (old !== undefined) return old;
+      // A lookup outlasts a restart or a slow link, and fails at once if the own servers know better.
+      if (keeper.silence.isLasting) return SILENT;
     }
     if (known !== undefined && this.#probed.has(keyOf(question))) {
       this.#probed.set(keyOf(question), startedAtMs);

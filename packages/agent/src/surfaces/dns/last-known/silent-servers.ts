@@ -7,6 +7,8 @@ import type { KeepingRules } from './rules.js';
 
 /** Servers are silent if a check takes longer. A call needs 2 s to move on from one silent server. */
 const SILENT_AFTER_MS = 3000;
+/** By this time, a lookup that began with the first check has used up its retries. */
+const LASTING_AFTER_MS = 4000;
 /** If the check of the own servers takes longer, those of the other datacenters begin. */
 const SLOW_MS = 500;
 /** A check goes on for this long, so that its late answer ends the silence. */
@@ -38,7 +40,8 @@ export class SilentServers {
   /** The datacenters that are being checked, with the time of the last suspicion. */
   readonly #suspected = new Map<string, number>();
   readonly #running = new Cancellation();
-  readonly #silent = new Set<string>();
+  /** The silent datacenters, with the time since which they count as such. */
+  readonly #silent = new Map<string, number>();
 
   constructor(options: SilentServersOptions) {
     this.#options = options;
@@ -46,6 +49,12 @@ export class SilentServers {
 
   has(datacenter: string): boolean {
     return this.#silent.has(datacenter);
+  }
+
+  /** Whether the own servers are silent for longer than a lookup would have waited for them. */
+  get isLasting(): boolean {
+    const { clock, datacenter: own } = this.#options;
+    return clock.nowMs() - (this.#silent.get(own) ?? Infinity) >= LASTING_AFTER_MS;
   }
 
   /** Starts to check a datacenter, or prolongs its checks. */
@@ -110,8 +119,8 @@ export class SilentServers {
   }
 
   #note(datacenter: string, isSilent: boolean): void {
-    const { datacenter: own, onOwnBack } = this.#options;
-    if (isSilent) this.#silent.add(datacenter);
+    const { clock, datacenter: own, onOwnBack } = this.#options;
+    if (isSilent) this.#silent.set(datacenter, this.#silent.get(datacenter) ?? clock.nowMs());
     else if (this.#silent.delete(datacenter) && datacenter === own) onOwnBack();
   }
 
