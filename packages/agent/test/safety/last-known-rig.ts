@@ -36,6 +36,8 @@ export class Rig {
   forbidden: readonly object[] | RequestError = [];
   /** The datacenters that leave all calls besides the lookups unanswered. */
   frozen: readonly string[] = [];
+  /** The error of those calls, if any. */
+  refusal: RequestError | undefined;
   /** The other datacenters that the own servers know to have had the service. */
   places: readonly object[] = [];
   lookupCount = 0;
@@ -85,6 +87,7 @@ export class Rig {
     const serve = async (endpoint: unknown, _: unknown, options: { datacenter?: string }) => {
       if (options.datacenter !== undefined) this.checkCount += 1;
       while (this.frozen.includes(options.datacenter ?? 'dc1')) await sleep(this.clock, 250);
+      if (this.refusal !== undefined) throw this.refusal;
       return endpoint === summaryPlaces ? this.places : ['dc1', 'dc2'];
     };
     this.answers = new LastKnownAnswers({

@@ -103,6 +103,12 @@ describe('a negative answer', () => {
     expect(await rig.lookFor(2000, FAR)).toBe('failed');
   });
 
+  test('is not repeated if the own servers refuse to tell whether it still holds', async () => {
+    const rig = await withNegative(FAR);
+    rig.refusal = new RequestError('RATE_LIMITED', 'no');
+    expect(await rig.look(FAR)).toBe('failed');
+  });
+
   test('in a flood evicts no result, and no negative answer in regular use', async () => {
     const rig = await withNegative();
     await rig.pass(10_000);
@@ -190,6 +196,25 @@ describe('silent servers', () => {
     const rig = await slowed([]);
     Object.assign(rig, { reply: [instance('d')], delayMs: 1000 });
     expect(await rig.lookFor(1500, NODE)).toBe('d');
+  });
+
+  test('end with the refusal of an overloaded server', async () => {
+    const rig = await slowed(['dc1']);
+    const refusal = new RequestError('RATE_LIMITED', 'busy', { reason: 'OVERLOADED' });
+    Object.assign(rig, { refusal, frozen: [], reply: [instance('d')], delayMs: 0 });
+    await rig.pass(500);
+    expect(await rig.look(NODE)).toBe('d');
+  });
+
+  test('cost a bounded number of checks in a flood of datacenters, and none after the stop', async () => {
+    const rig = await saved();
+    Object.assign(rig, { reply: DOWN, delayMs: 60_000, refusal: DOWN });
+    for (let at = 0; at < 300; at += 1) void rig.look({ ...FAR, datacenter: `far${at}` });
+    await rig.pass(1000);
+    expect(rig.checkCount).toBe(256);
+    await rig.answers.stop();
+    await rig.pass(3000);
+    expect(rig.checkCount).toBe(256);
   });
 
   test('of the own datacenter have the others checked, too', async () => {
