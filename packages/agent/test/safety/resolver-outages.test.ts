@@ -103,6 +103,12 @@ describe('a negative answer', () => {
     expect(await rig.lookFor(2000, FAR)).toBe('failed');
   });
 
+  test('is not repeated if the own servers refuse to tell whether it still holds', async () => {
+    const rig = await withNegative(FAR);
+    rig.refusal = new RequestError('RATE_LIMITED', 'no');
+    expect(await rig.look(FAR)).toBe('failed');
+  });
+
   test('in a flood evicts no result, and no negative answer in regular use', async () => {
     const rig = await withNegative();
     await rig.pass(10_000);
@@ -160,6 +166,7 @@ describe('silent servers', () => {
 
   test('have all their names answered without a lookup, until a recheck is answered', async () => {
     const rig = await slowed(['dc1']);
+    await rig.pass(3000);
     Object.assign(rig, { lookupCount: 0, checkCount: 0 });
     for (let round = 0; round < 20; round += 1) {
       expect(await rig.lookFor(0, NODE)).toBe('a stale');
@@ -175,10 +182,39 @@ describe('silent servers', () => {
     expect(await answer(rig, NODE, [instance('d')])).toBe('d');
   });
 
+  test.each([
+    ['in their first seconds', 'dc1', 0],
+    ['of another datacenter', 'dc2', 20_000],
+  ])('%s are still asked for a new name', async (_, datacenter, pauseMs) => {
+    const rig = await slowed([datacenter]);
+    await rig.lookFor(pauseMs, FAR);
+    Object.assign(rig, { reply: [instance('d')], delayMs: 0 });
+    expect(await rig.look({ ...NONE, name: 'new', datacenter })).toBe('d');
+  });
+
   test('are not concluded from a slow lookup', async () => {
     const rig = await slowed([]);
     Object.assign(rig, { reply: [instance('d')], delayMs: 1000 });
     expect(await rig.lookFor(1500, NODE)).toBe('d');
+  });
+
+  test('end with the refusal of an overloaded server', async () => {
+    const rig = await slowed(['dc1']);
+    const refusal = new RequestError('RATE_LIMITED', 'busy', { reason: 'OVERLOADED' });
+    Object.assign(rig, { refusal, frozen: [], reply: [instance('d')], delayMs: 0 });
+    await rig.pass(500);
+    expect(await rig.look(NODE)).toBe('d');
+  });
+
+  test('cost a bounded number of checks in a flood of datacenters, and none after the stop', async () => {
+    const rig = await saved();
+    Object.assign(rig, { reply: DOWN, delayMs: 60_000, refusal: DOWN });
+    for (let at = 0; at < 300; at += 1) void rig.look({ ...FAR, datacenter: `far${at}` });
+    await rig.pass(1000);
+    expect(rig.checkCount).toBe(256);
+    await rig.answers.stop();
+    await rig.pass(3000);
+    expect(rig.checkCount).toBe(256);
   });
 
   test('of the own datacenter have the others checked, too', async () => {
