@@ -31,7 +31,7 @@ const CLOSED: Record<string, string> = {
   Keyring: 'Operate',
   Machine:
     'Allow CheckRoots Enrol List ListServices ReplaceSecret Revoke RotateSecret Services Status',
-  Mirror: 'Accept Create Delete List Update',
+  Mirror: 'Accept Adopt Create Delete List Update',
   Operator: `AutopilotApply AutopilotSettings AutopilotState Load RaftConfiguration RaftRemovePeer
     RaftTransferLeader Segments Top Usage`,
   PreparedQuery: 'Apply Explain Get List',
