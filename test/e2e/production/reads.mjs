@@ -296,6 +296,8 @@ export async function readCases(fleet, check) {
     const covered = new Set(reads.map(({ path }) => coverage.routeOf(`GET /v1/${path}`)));
     // A preview needs a datacenter outside of the federation; `datacenter federate` asks for one.
     covered.add('GET /v1/operator/federation/preview');
+    // No mirror exists yet; the cases of writes read theirs.
+    covered.add('GET /v1/mirror/:id');
     assert.deepEqual(
       coverage.routes.filter((one) => one.startsWith('GET') && !covered.has(one)),
       [],
