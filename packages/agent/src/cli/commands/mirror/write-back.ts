@@ -25,7 +25,7 @@ interface Target {
 
 export const mirrorWriteBack: CliCommand = {
   usage: '[options] FOLDER',
-  help: "Gives a rebuilt or restored source its keys back, from the copy in FOLDER, in the state replaced or differs. Run it before the source's programs start. It lists the keys, asks, and writes the missing ones with check-and-set and your token. It deletes nothing, never accepts the source, and can be repeated. The exit code is 0 once the copy is current; while it stays stopped, the command lists the keys that differ, and exits with 1.",
+  help: "Gives a rebuilt or restored source its keys back, from the copy in FOLDER, in the state replaced or differs. Run it before the source's programs start. It shows its plan, asks, and writes the missing ones with check-and-set and your token. It deletes nothing, never accepts the source, and can be repeated. The exit code is 0 once the copy is current; while it stays stopped, the command names the keys that differ, and exits with 1.",
   flags: [
     ...serverFlags,
     ...booleanFlags({
