@@ -1,5 +1,5 @@
 import { assert, expect, it, onTestFinished, vi } from 'vitest';
-import { startCluster } from './cluster.js';
+import { bytesOf, startCluster } from './cluster.js';
 
 it('admits a datacenter that asks twice at once, as its configuration and an operator may', async () => {
   const { sites, stop } = startCluster(['dc1', 'dc2']);
@@ -16,7 +16,7 @@ it('ends a preview although a leader of the primary steps down during it', async
   const [primary, joiner] = sites.map(({ replicator }) => replicator);
   assert(primary && joiner);
   await primary.found();
-  await primary.set('key', 'value');
+  await primary.write([{ type: 'set', key: 'key', kind: 0, value: bytesOf('value') }]);
   const handle = primary.handle.bind(primary);
   // A stopped replicator gives empty answers. The first call asks for the federation's record.
   const calls = vi.spyOn(primary, 'handle');
