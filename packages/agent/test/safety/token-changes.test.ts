@@ -84,7 +84,14 @@ function pair(...more: readonly WriteOperation[]) {
     }
   };
   return {
-    ...{ primary, copy, link, answer, authorizer, catchUp, accessOf, disk },
+    primary,
+    copy,
+    link,
+    answer,
+    authorizer,
+    catchUp,
+    accessOf,
+    disk,
     files: () => disk.list(FOLDER),
     /** Starts the server again without its link, and with an empty state until `replay` has run. */
     async restart(replay?: () => void) {
