@@ -38,6 +38,7 @@ export class Shops extends StoryRun {
   /** The time at which a datacenter has last lost its disks. */
   readonly #rebuiltAtMs = new Map<string, number>();
   #hubReplacedAtMs = -Infinity;
+  #isHiding = false;
 
   constructor(
     federation: SimulatedFederation,
@@ -100,7 +101,10 @@ export class Shops extends StoryRun {
     const mirror = datacenter === HUB ? gather : { From: HUB, Prefix: 'sites/', To: 'sites/' };
     await this.until(STEPS, async () => {
       if ((await this.#mirrorAt(datacenter)) !== undefined) return true;
-      await this.ask(this.#at(datacenter), 'POST mirror', { ...mirror, ...fields, Token });
+      const body = { ...mirror, ...fields, Token };
+      const isCreated = await this.ask(this.#at(datacenter), 'POST mirror', body);
+      // A new mirror is refused unless its token may read the whole folder of a source.
+      if (!isCreated && this.#isHiding) await this.setHidden(undefined);
       return false;
     });
   }
@@ -138,7 +142,8 @@ export class Shops extends StoryRun {
       prefix ? rule(prefix, 'deny') : '',
     ].join('\n');
     const { ID } = (await this.#must(SHOPS[0], 'GET acl/policy/name/mirror')).json<api.AclPolicy>();
-    await this.ask(this.#at(SHOPS[0]), `PUT acl/policy/${ID}`, { Name: 'mirror', Rules });
+    if (await this.ask(this.#at(SHOPS[0]), `PUT acl/policy/${ID}`, { Name: 'mirror', Rules }))
+      this.#isHiding = prefix !== undefined;
   }
 
   async #record(shop: string): Promise<void> {
