@@ -53,6 +53,7 @@ const AGENT_ARROWS: Record<string, readonly string[]> = {
   certificates: [],
   outgoing: [],
   clouds: ['config', 'outgoing'],
+  probes: ['config', 'outgoing'],
   telemetry: ['config', 'request', 'outgoing'],
   request: ['store', 'config'],
   kit: ['store', 'request', 'config'],
@@ -64,14 +65,15 @@ const AGENT_ARROWS: Record<string, readonly string[]> = {
     'certificates',
     'telemetry',
     'outgoing',
+    'probes',
     'cluster',
   ],
-  machine: ['store', 'request', 'features', 'config', 'telemetry', 'outgoing'],
+  machine: ['store', 'request', 'features', 'config', 'telemetry', 'outgoing', 'probes'],
   // `cluster` may not import `features`: a feature's server code lies in the feature's folder, so
   // changing a feature needs no change in `cluster`.
   cluster: ['store', 'request', 'kit', 'config', 'certificates', 'telemetry', 'outgoing', 'clouds'],
   control: ['request', 'kit', 'features', 'config', 'telemetry', 'cluster'],
-  watch: ['config', 'telemetry', 'machine', 'outgoing'],
+  watch: ['config', 'telemetry', 'probes', 'outgoing'],
   surfaces: ['request', 'kit', 'features', 'config', 'telemetry'],
   'own-certificate': [
     'store',

@@ -6,7 +6,7 @@ import type { Findings } from '../config/findings.js';
 import { CONNECT_PROXY } from '../features/data/catalog/mesh.js';
 import type { ServiceDefinition } from '../features/data/catalog/model.js';
 import { agentServiceView } from '../features/data/catalog/service-view.js';
-import { targetProblem } from './checks/probe-target.js';
+import { targetProblem } from '../probes/probe-target.js';
 import { configuredChecks, configuredServices, reasonToLeaveOut } from './definitions.js';
 import { RecordMaker } from './record-maker.js';
 import type { CheckRecord } from './records.js';

@@ -1,5 +1,5 @@
 import { isSame } from '../store/structural-equality.js';
-import type { CheckRunner } from './checks/probe.js';
+import type { CheckRunner } from '../probes/probe.js';
 import { TtlCheck } from './checks/ttl-check.js';
 import type { CheckRecord } from './records.js';
 

@@ -3,7 +3,7 @@ import { type Endpoint, formatEndpoint, machineAddresses } from '@konsul/runtime
 import type { CheckRegistration } from '../config/definitions.js';
 import type { ServiceDefinition } from '../features/data/catalog/model.js';
 import type { Conditions, Failure } from '../telemetry/conditions.js';
-import { parseGrpcAddress, parseProbeAddress, parseProbeUrl } from './checks/probe-target.js';
+import { parseGrpcAddress, parseProbeAddress, parseProbeUrl } from '../probes/probe-target.js';
 import type { LocalState } from './local-state.js';
 
 const LOOPBACK_ADDRESSES: readonly string[] = ['127.0.0.1', '::1'];

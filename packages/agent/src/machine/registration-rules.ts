@@ -6,7 +6,7 @@ import type { CheckStatus, ServiceDefinition } from '../features/data/catalog/mo
 import { portsProblem } from '../features/data/catalog/named-ports.js';
 import { SERF_CHECK_ID, SERVER_SERVICE } from '../features/data/catalog/reserved-names.js';
 import { tableKey } from '../store/byte-string.js';
-import { targetProblem } from './checks/probe-target.js';
+import { targetProblem } from '../probes/probe-target.js';
 
 const META_PAIR_COUNT_MAX = 64;
 const META_KEY_LENGTH_MAX = 128;

@@ -7,7 +7,7 @@ import type { CheckStatus } from '../../features/data/catalog/model.js';
 import { RequestError } from '../../request/request-error.js';
 import { checkRecordOf } from '../records.js';
 import { RemoteAliasCheck } from './alias-check.js';
-import type { ProbeResult } from './probe.js';
+import type { ProbeResult } from '../../probes/probe.js';
 
 let rig: LocalRig;
 let reports: ProbeResult[];

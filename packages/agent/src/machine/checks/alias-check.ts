@@ -9,7 +9,7 @@ import type { Requester } from '../../request/requester.js';
 import { tableKey } from '../../store/byte-string.js';
 import { isSame } from '../../store/structural-equality.js';
 import { aliasResult, areKnown, isAliased, quotable } from './alias-rule.js';
-import type { CheckRunner, ProbeResult, ReportResult } from './probe.js';
+import type { CheckRunner, ProbeResult, ReportResult } from '../../probes/probe.js';
 
 /**
  * Pause between two reads. In a busy cluster some check changes all the time, and each change ends

@@ -4,18 +4,18 @@ import { dialReason, type Endpoint, formatEndpoint, type Network } from '@konsul
 import type { CheckRegistration } from '../../config/definitions.js';
 import type { MachineTrust } from '../../outgoing/machine-trust.js';
 import { createDockerProbe } from './docker-probe.js';
-import { createGrpcProbe } from './grpc-probe.js';
-import { createHttpProbe } from './http-probe.js';
-import { withHttp2Session } from './http2-session.js';
-import type { Probe } from './probe.js';
-import { dialOver } from './probe-dial.js';
+import { createGrpcProbe } from '../../probes/grpc-probe.js';
+import { createHttpProbe } from '../../probes/http-probe.js';
+import { withHttp2Session } from '../../probes/http2-session.js';
+import type { Probe } from '../../probes/probe.js';
+import { dialOver } from '../../probes/probe-dial.js';
 import {
   parseGrpcAddress,
   parseProbeAddress,
   parseProbeUrl,
   targetProblem,
-} from './probe-target.js';
-import { type ProbeTls, tlsOptionsOf } from './probe-tls.js';
+} from '../../probes/probe-target.js';
+import { type ProbeTls, tlsOptionsOf } from '../../probes/probe-tls.js';
 import { createScriptProbe } from './script-probe.js';
 import { createUdpProbe } from './udp-probe.js';
 

@@ -8,8 +8,8 @@ import { tableKey } from '../../store/byte-string.js';
 import { SIDECAR_LISTENING } from '../sidecar.js';
 import { type AliasSource, LocalAliasCheck, RemoteAliasCheck } from './alias-check.js';
 import { createProbe, usesTls } from './create-probe.js';
-import { PeriodicCheck } from './periodic-check.js';
-import type { CheckRunner, ReportResult } from './probe.js';
+import { PeriodicCheck } from '../../probes/periodic-check.js';
+import type { CheckRunner, ReportResult } from '../../probes/probe.js';
 import { TtlCheck } from './ttl-check.js';
 
 const DEFAULT_TIMEOUT_MS = 10_000;

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { dockerEndpoint } from './docker-client.js';
 import { createDockerProbe } from './docker-probe.js';
-import type { ProbeResult } from './probe.js';
+import type { ProbeResult } from '../../probes/probe.js';
 
 /** A frame of Docker's output: stream, three zeros, length, bytes. */
 function frame(text: string, stream = 1): Buffer {

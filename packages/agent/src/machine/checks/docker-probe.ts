@@ -4,7 +4,7 @@ import { systemReason } from '@konsul/runtime';
 import { OutputTail } from '../../outgoing/program-output.js';
 import { callDocker, type DockerCall, dockerEndpoint } from './docker-client.js';
 import { DockerOutput } from './docker-output.js';
-import { type Probe, programOutput, programStatus } from './probe.js';
+import { type Probe, programOutput, programStatus } from '../../probes/probe.js';
 
 /** Maximum length of Docker's answers about a program. */
 const ANSWER_BYTES_MAX = 1024 * 1024;

@@ -23,8 +23,8 @@ import { freePort } from '../../../../../test/support/free-port.js';
 import type { CheckRegistration } from '../../config/definitions.js';
 import { createMachineTrust } from '../../outgoing/machine-trust.js';
 import { createProbe } from './create-probe.js';
-import type { ProbeResult } from './probe.js';
-import { targetProblem } from './probe-target.js';
+import type { ProbeResult } from '../../probes/probe.js';
+import { targetProblem } from '../../probes/probe-target.js';
 
 const cleanups: (() => Promise<void>)[] = [];
 afterEach(async () => {

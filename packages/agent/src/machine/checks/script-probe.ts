@@ -1,6 +1,6 @@
 import { OutputTail } from '../../outgoing/program-output.js';
 import { runToEnd } from '../../outgoing/run-to-end.js';
-import { type Probe, programOutput, programStatus } from './probe.js';
+import { type Probe, programOutput, programStatus } from '../../probes/probe.js';
 
 /**
  * Runs a program: passing if it exits with 0, warning with 1, critical with anything else or after

@@ -1,5 +1,5 @@
 import type { Cancel, Clock } from '@konsul/runtime';
-import type { CheckRunner, ReportResult } from './probe.js';
+import type { CheckRunner, ReportResult } from '../../probes/probe.js';
 
 export interface TtlCheckOptions {
   readonly ttlMs: number;

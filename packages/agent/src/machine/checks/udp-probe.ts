@@ -1,7 +1,7 @@
 import { createSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
 import { type Endpoint, formatEndpoint } from '@konsul/runtime';
-import type { Probe } from './probe.js';
+import type { Probe } from '../../probes/probe.js';
 
 /** The datagram to send. Any content would do. */
 const PING = new TextEncoder().encode('PING');

@@ -3,7 +3,7 @@ import { type ClientRequest, type IncomingMessage, request as requestHttp } from
 import { connect as connectTcp, type Socket } from 'node:net';
 import { type ConnectionOptions, connect as connectTls } from 'node:tls';
 import { type Network, systemReason } from '@konsul/runtime';
-import { shownUrl } from '../../config/shown-url.js';
+import { shownUrl } from '../config/shown-url.js';
 import { type HttpExpectation, resultOf } from './http-result.js';
 import { HEAD_BYTES_MAX, lenientConnection } from './lenient-answer.js';
 import type { Probe } from './probe.js';

@@ -1,6 +1,6 @@
 import type { ConnectionOptions } from 'node:tls';
-import type { MachineTrust } from '../../outgoing/machine-trust.js';
-import { serverNameOptions } from '../../outgoing/server-name.js';
+import type { MachineTrust } from '../outgoing/machine-trust.js';
+import { serverNameOptions } from '../outgoing/server-name.js';
 
 /** The TLS settings of a check's connections. */
 export interface ProbeTls {

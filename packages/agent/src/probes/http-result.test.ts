@@ -4,11 +4,11 @@ import type { AddressInfo } from 'node:net';
 import { gzipSync } from 'node:zlib';
 import { silentLogger } from '@konsul/runtime';
 import { expect, onTestFinished, test } from 'vitest';
-import { localConfig } from '../../../test/local/local-rig.js';
-import { checkRegistrationBody } from '../../features/data/catalog/check-body.js';
-import { createMachineTrust } from '../../outgoing/machine-trust.js';
-import { RecordMaker } from '../record-maker.js';
-import { createProbe } from './create-probe.js';
+import { localConfig } from '../../test/local/local-rig.js';
+import { checkRegistrationBody } from '../features/data/catalog/check-body.js';
+import { createMachineTrust } from '../outgoing/machine-trust.js';
+import { RecordMaker } from '../machine/record-maker.js';
+import { createProbe } from '../machine/checks/create-probe.js';
 
 type Answer = (response: ServerResponse) => unknown;
 

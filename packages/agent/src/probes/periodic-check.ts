@@ -1,5 +1,5 @@
 import { type Cancel, type Clock, formatGoDuration, type Rng, randomRatio } from '@konsul/runtime';
-import type { CheckStatus } from '../../features/data/catalog/model.js';
+import type { CheckStatus } from '../config/definitions.js';
 import type { CheckRunner, Probe, ProbeResult, ReportResult } from './probe.js';
 
 /**

@@ -1,5 +1,5 @@
-import type { CheckStatus } from '../../features/data/catalog/model.js';
-import type { OutputTail } from '../../outgoing/program-output.js';
+import type { CheckStatus } from '../config/definitions.js';
+import type { OutputTail } from '../outgoing/program-output.js';
 
 /** The result of one probe. */
 export interface ProbeResult {

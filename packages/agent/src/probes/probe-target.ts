@@ -1,6 +1,6 @@
 import { type Endpoint, parseEndpoint } from '@konsul/runtime';
-import type { CheckRegistration } from '../../config/definitions.js';
-import { shownInvalidUrl } from '../../config/shown-url.js';
+import type { CheckRegistration } from '../config/definitions.js';
+import { shownInvalidUrl } from '../config/shown-url.js';
 
 /** The address of a gRPC server, and the service to ask about; empty: the whole server. */
 export interface GrpcAddress {

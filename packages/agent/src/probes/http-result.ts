@@ -2,7 +2,7 @@ import { Buffer } from 'node:buffer';
 import { type IncomingMessage, STATUS_CODES } from 'node:http';
 import { pipeline, type Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { OutputTail } from '../../outgoing/program-output.js';
+import { OutputTail } from '../outgoing/program-output.js';
 import type { ProbeResult } from './probe.js';
 
 const TOO_MANY_REQUESTS = 429;
