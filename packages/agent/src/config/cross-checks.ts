@@ -1,4 +1,5 @@
 import ipaddr from 'ipaddr.js';
+import { checkAgentless } from './agentless-checks.js';
 import { checkConsulLinks } from './consul-link-checks.js';
 import type { Findings } from './findings.js';
 import { readHostPattern } from './host-pattern.js';
@@ -29,6 +30,7 @@ export function crossCheck(settings: AgentSettings, findings: Findings): void {
   checkTelemetry(settings, findings);
   checkAcl(settings, findings);
   checkAudit(settings, findings);
+  checkAgentless(settings, findings);
   checkBackup(settings, findings);
   checkConsulLinks(settings, findings);
   checkFailover(settings, findings);

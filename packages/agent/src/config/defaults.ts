@@ -24,6 +24,7 @@ import {
   uiFields,
   xdsFields,
 } from './network-settings.js';
+import { agentlessFields } from './agentless-settings.js';
 import {
   autopilotFields,
   backupFields,
@@ -68,6 +69,7 @@ export const defaultSettings: AgentSettings = {
   unixSockets: { mode: undefined, user: undefined, group: undefined },
   performance: defaultsOf(performanceFields),
   autopilot: defaultsOf(autopilotFields),
+  agentless: defaultsOf(agentlessFields),
   backup: defaultsOf(backupFields),
   consulLinks: [],
   globalData: defaultsOf(globalDataFields),

@@ -13,6 +13,7 @@ import type {
   poolFields,
   serverFields,
 } from './agent-settings.js';
+import type { AgentlessSettings } from './agentless-settings.js';
 import type { ConsulLinkSettings } from './consul-link-settings.js';
 import type { CheckRegistration, ConfiguredService } from './definitions.js';
 import type {
@@ -65,6 +66,7 @@ export interface AgentSettings
   readonly gossipWan: GossipSettings;
   readonly performance: PerformanceSettings;
   readonly autopilot: AutopilotSettings;
+  readonly agentless: AgentlessSettings;
   readonly backup: BackupSettings;
   readonly consulLinks: readonly ConsulLinkSettings[];
   readonly globalData: GlobalDataSettings;

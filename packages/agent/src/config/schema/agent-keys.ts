@@ -34,6 +34,7 @@ import {
 import { plainKeys } from './plain-keys.js';
 import { type Fragment, type KeyTable, section } from './section.js';
 import {
+  agentless,
   autopilot,
   backup,
   consulLinks,
@@ -95,6 +96,11 @@ const servers: KeyTable<AgentSettings> = {
     'autopilot',
     autopilot,
     'Removes dead servers from the Raft group, and gives new ones a vote once they are stable. Settings made by `konsul operator autopilot set-config` take precedence over this block.',
+  ],
+  agentless: [
+    'agentless',
+    agentless,
+    'Lets services without a local agent register with the servers, and lets the servers run checks. Give all servers the same block.',
   ],
   backup: [
     'backup',

@@ -1,3 +1,4 @@
+import { type AgentlessSettings, agentlessFields } from '../agentless-settings.js';
 import { type ConsulLinkSettings, consulLinkFields } from '../consul-link-settings.js';
 import type {
   AutopilotSettings,
@@ -42,6 +43,10 @@ export const performance: ValueKind<Fragment<PerformanceSettings>> = section<Per
 
 export const autopilot: ValueKind<Fragment<AutopilotSettings>> = section<AutopilotSettings>({
   ...plainKeys(autopilotFields),
+});
+
+export const agentless: ValueKind<Fragment<AgentlessSettings>> = section<AgentlessSettings>({
+  ...plainKeys(agentlessFields),
 });
 
 export const backup: ValueKind<Fragment<BackupSettings>> = section<BackupSettings>({

@@ -1,9 +1,10 @@
 import { SharedParts } from '../../../store/shared-parts.js';
-import type { HealthCheck, NodeService } from './model.js';
+import type { HealthCheck, NodeService, ServiceDefinition } from './model.js';
 
 // Each row is made by one literal. So all rows of a table have one hidden class, with no spare room.
 
-const shared = new SharedParts(8 * 1024 * 1024);
+/** The texts and parts that the catalog's rows share, also with their copies in other tables. */
+export const shared: SharedParts = new SharedParts(8 * 1024 * 1024);
 
 /** Longer outputs mostly name an address or a time, so they differ. */
 const SHARED_OUTPUT_LENGTH_MAX = 40;
@@ -32,6 +33,17 @@ export function packService(row: NodeService): NodeService {
     createIndex: row.createIndex,
     modifyIndex: row.modifyIndex,
   });
+}
+
+/** Like {@link packService}, for the copy of an instance in another table. */
+export function packServiceDefinition(definition: ServiceDefinition): ServiceDefinition {
+  const { node, createIndex, modifyIndex, ...packed } = packService({
+    node: '',
+    createIndex: 0,
+    modifyIndex: 0,
+    ...definition,
+  });
+  return packed;
 }
 
 /** An equal check that shares its parts with its instance, if it has one, and with other rows. */

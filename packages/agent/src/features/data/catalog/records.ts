@@ -53,7 +53,7 @@ function settings(number: number): Field<string> {
 /**
  * The status of a check. A missing status counts as `critical`, since the check has not run yet.
  */
-function status(number: number): Field<CheckStatus> {
+export function statusField(number: number): Field<CheckStatus> {
   const { wireType, write, read } = text(number);
   return {
     number,
@@ -137,7 +137,7 @@ export const checkCodec: Codec<HealthCheck> = messageCodec<HealthCheck>({
   node: text(1),
   checkId: text(2),
   name: text(3),
-  status: status(4),
+  status: statusField(4),
   ...plainRecord(catalogCheckFields),
   probe: nested(12, probeCodec),
   createIndex: count(14),

@@ -1,0 +1,25 @@
+import type { SettingsOf } from './setting-fields.js';
+
+/** `agentless`: services without a local agent, and checks that servers run. */
+export const agentlessFields = {
+  callers: [
+    'texts',
+    'Networks of the load balancer, or of the services themselves. A service that is registered over a connection from there belongs to the datacenter, not to this server. `http_max_conns_per_client` does not apply to them.',
+  ],
+  checkTargets: [
+    'texts',
+    'Networks to which servers may send the checks of such services, and of external nodes. Loopback and link-local addresses need ranges of their own.',
+  ],
+  instanceCountMax: [
+    'count',
+    'Number of instances without an agent, hidden ones included, beyond which new ones are refused.',
+    { key: 'max_instances', default: 20_000, min: 1 },
+  ],
+  probesPerSecondMax: [
+    'count',
+    'Probes that the servers together send in a second. A registration that would need more is refused.',
+    { key: 'max_probes_per_second', default: 500, min: 1 },
+  ],
+} as const;
+
+export type AgentlessSettings = SettingsOf<typeof agentlessFields>;
