@@ -1,7 +1,7 @@
 import type { ConfigHost } from '../config/config-host.js';
 import { isConsulDirectory } from '../config/consul-directory.js';
+import { RecordMaker, type RecordSettings } from '../features/data/catalog/local/record-maker.js';
 import { reasonOf } from '../machine/persisted-files.js';
-import { RecordMaker, type RecordSettings } from '../machine/record-maker.js';
 import {
   CONSUL_FILE_NAME,
   persistedCheckOf,

@@ -13,6 +13,7 @@ import {
   poolFields,
   serverFields,
 } from './agent-settings.js';
+import { agentlessFields } from './agentless-settings.js';
 import {
   addressFields,
   dnsFields,
@@ -24,7 +25,6 @@ import {
   uiFields,
   xdsFields,
 } from './network-settings.js';
-import { agentlessFields } from './agentless-settings.js';
 import {
   autopilotFields,
   backupFields,

@@ -3,14 +3,14 @@ import type { AgentConfig } from '../config/agent-config.js';
 import { boundNotices, type CheckRegistration } from '../config/definitions.js';
 import { serviceDnsWarning } from '../config/dns-name.js';
 import type { Findings } from '../config/findings.js';
+import { RecordMaker } from '../features/data/catalog/local/record-maker.js';
+import type { CheckRecord } from '../features/data/catalog/local/records.js';
+import { WILDCARD_ADDRESS } from '../features/data/catalog/local/registration-rules.js';
 import { CONNECT_PROXY } from '../features/data/catalog/mesh.js';
 import type { ServiceDefinition } from '../features/data/catalog/model.js';
 import { agentServiceView } from '../features/data/catalog/service-view.js';
 import { targetProblem } from '../probes/probe-target.js';
 import { configuredChecks, configuredServices, reasonToLeaveOut } from './definitions.js';
-import { RecordMaker } from './record-maker.js';
-import type { CheckRecord } from './records.js';
-import { WILDCARD_ADDRESS } from './registration-rules.js';
 import { collisionNotices } from './shared-check-ids.js';
 import { sidecarIdOf, sidecarPortNotice, sidecarPortProblem } from './sidecar.js';
 

@@ -1,7 +1,7 @@
-import { isSame } from '../store/structural-equality.js';
+import type { CheckRecord } from '../features/data/catalog/local/records.js';
 import type { CheckRunner } from '../probes/probe.js';
+import { isSame } from '../store/structural-equality.js';
 import { TtlCheck } from './checks/ttl-check.js';
-import type { CheckRecord } from './records.js';
 
 interface Supervised {
   readonly registration: CheckRecord['registration'];

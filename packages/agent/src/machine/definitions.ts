@@ -1,4 +1,3 @@
-import ipaddr from 'ipaddr.js';
 import type { AgentConfig } from '../config/agent-config.js';
 import type {
   CheckRegistration,
@@ -11,6 +10,7 @@ import { plainPart } from '../config/plain-fields.js';
 import { serviceFields } from '../config/service-fields.js';
 import { defaultsOf } from '../config/setting-fields.js';
 import { failoverOf } from '../features/data/catalog/failover-targets.js';
+import { addressProblem } from '../features/data/catalog/local/registration-rules.js';
 import type { ServiceRegistration } from '../features/data/catalog/local-services.js';
 import {
   type NodeDefinition,
@@ -23,7 +23,6 @@ import { portsOf } from '../features/data/catalog/named-ports.js';
 import { proxyBody } from '../features/data/catalog/proxy-body.js';
 import { SERVER_SERVICE } from '../features/data/catalog/reserved-names.js';
 import { CONSUL_VERSION, VERSION } from '../version.js';
-import { addressProblem } from './registration-rules.js';
 import { type SidecarPorts, withSidecar } from './sidecar.js';
 
 /** The settings that define services and checks. */
@@ -145,35 +144,6 @@ function serviceOf(configured: ConfiguredService): ServiceDefinition {
   };
 }
 
-/**
- * Completes a service for registration: gives it an id and, if its address is an IP address, the
- * tagged addresses for IPv4 or IPv6.
- */
-export function completeService(service: ServiceDefinition): ServiceDefinition {
-  return {
-    ...service,
-    id: service.id === '' ? service.service : service.id,
-    taggedAddresses: { ...impliedAddresses(service), ...service.taggedAddresses },
-  };
-}
-
-/**
- * The tagged addresses for IPv4 and IPv6, derived from those under `lan` and `wan`, or else from
- * the service's address.
- */
-function impliedAddresses(service: ServiceDefinition): Record<string, ServiceAddress> {
-  const { address, port, taggedAddresses } = service;
-  if (familyOf(address) === undefined) return {};
-  const implied: Record<string, ServiceAddress> = {};
-  for (const place of ['lan', 'wan']) {
-    const given = taggedAddresses[place] ?? { address, port };
-    const family = familyOf(given.address);
-    if (family === undefined) continue;
-    implied[`${place}_${family}`] = { address: given.address, port: given.port || port };
-  }
-  return implied;
-}
-
 /** This machine's entry in the catalogue. */
 export function localNode(
   config: Pick<
@@ -195,10 +165,4 @@ export function localNode(
       'konsul-version': VERSION,
     },
   };
-}
-
-function familyOf(address: string): 'ipv4' | 'ipv6' | undefined {
-  // Return early: most services have no address, and trying to parse one is slow.
-  if (address === '') return undefined;
-  return ipaddr.isValid(address) ? ipaddr.parse(address).kind() : undefined;
 }

@@ -1,13 +1,13 @@
 import type { Clock, Logger } from '@konsul/runtime';
 import { AGENT_SERVICES } from '../config/agent-services.js';
 import { AgentError } from '../errors.js';
+import type { RecordMaker, ServiceRecords } from '../features/data/catalog/local/record-maker.js';
+import { type CheckRecord, isProbed } from '../features/data/catalog/local/records.js';
 import { isSame } from '../store/structural-equality.js';
 import { type ConfiguredDefinitions, configuredChecks, configuredServices } from './definitions.js';
 import type { LocalRegistry } from './local-registry.js';
 import type { PersistedCheck } from './persisted-files.js';
 import type { DefinitionStore, PersistedDefinitions } from './persistence.js';
-import type { RecordMaker, ServiceRecords } from './record-maker.js';
-import { type CheckRecord, isProbed } from './records.js';
 import { collides, renamed, renamedIdOf } from './shared-check-ids.js';
 import { serviceReason } from './unread-checks.js';
 

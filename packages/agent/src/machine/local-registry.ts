@@ -1,6 +1,7 @@
 import { type Clock, createEventHub, type EventHub, type Logger } from '@konsul/runtime';
 import { serviceDnsWarning } from '../config/dns-name.js';
 import { withShownUrls } from '../config/shown-url.js';
+import type { CheckRecord, ServiceRecord } from '../features/data/catalog/local/records.js';
 import type { TtlReport } from '../features/data/catalog/local-services.js';
 import { CANNOT_RUN_OUTPUT, UNREAD_CHECK_TYPE } from '../features/data/catalog/reserved-names.js';
 import { tableKey } from '../store/byte-string.js';
@@ -8,7 +9,6 @@ import type { Conditions } from '../telemetry/conditions.js';
 import type { CheckSupervisor } from './check-supervisor.js';
 import { FlappingChecks } from './flapping-checks.js';
 import type { LocalState } from './local-state.js';
-import type { CheckRecord, ServiceRecord } from './records.js';
 import { collides, renamed, renamedIdOf } from './shared-check-ids.js';
 
 /**

@@ -2,6 +2,13 @@ import { type Cancel, TurnQueue } from '@konsul/runtime';
 import type { CheckRegistration } from '../config/definitions.js';
 import { agentTokenOf, defaultTokenOf } from '../config/own-tokens.js';
 import { NODE_MAINTENANCE_CHECK_ID } from '../features/data/catalog/check-ids.js';
+import { RecordMaker, type ServiceRecords } from '../features/data/catalog/local/record-maker.js';
+import {
+  type CheckRecord,
+  maintenanceRecordOf,
+  serviceMaintenanceCheckId,
+} from '../features/data/catalog/local/records.js';
+import { isStatus } from '../features/data/catalog/local/registration-rules.js';
 import type {
   LocalCheck,
   MaintenanceRequest,
@@ -35,9 +42,6 @@ import {
   type DefinitionStore,
   forgetfulStore,
 } from './persistence.js';
-import { RecordMaker, type ServiceRecords } from './record-maker.js';
-import { type CheckRecord, maintenanceRecordOf, serviceMaintenanceCheckId } from './records.js';
-import { isStatus } from './registration-rules.js';
 import { sidecarIdsOf, sidecarPortProblem, withSidecar } from './sidecar.js';
 import { createSyncTiming } from './sync-timing.js';
 import { UnreadChecks } from './unread-checks.js';

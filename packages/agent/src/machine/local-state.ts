@@ -1,3 +1,8 @@
+import {
+  type CheckRecord,
+  isProbed,
+  type ServiceRecord,
+} from '../features/data/catalog/local/records.js';
 import type { LocalCheck, TtlReport } from '../features/data/catalog/local-services.js';
 import { withoutLoweringNote } from '../features/data/catalog/lowered-checks.js';
 import type {
@@ -7,7 +12,6 @@ import type {
 } from '../features/data/catalog/model.js';
 import { isSame } from '../store/structural-equality.js';
 import { HeldOutputs } from './held-outputs.js';
-import { type CheckRecord, isProbed, type ServiceRecord } from './records.js';
 import type {
   Comparison,
   GoneCheck,

@@ -6,11 +6,11 @@ import { freePort } from '../../../../test/support/free-port.js';
 import { LocalRig, localConfig } from '../../test/local/local-rig.js';
 import { serviceWith } from '../../test/support/definitions.js';
 import type { CheckRegistration } from '../config/definitions.js';
+import { checkRecordOf } from '../features/data/catalog/local/records.js';
 import { localNode } from './definitions.js';
 import { LocalState } from './local-state.js';
 import { dialHere, isOwnAddress, LoopbackListeners } from './loopback-listeners.js';
 import { forgetfulStore } from './persistence.js';
-import { checkRecordOf } from './records.js';
 
 const OWNER = { nodeName: 'n1', token: '', origin: 'api' } as const;
 

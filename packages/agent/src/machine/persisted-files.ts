@@ -3,9 +3,9 @@ import { checkFields } from '../config/check-fields.js';
 import type { CheckRegistration } from '../config/definitions.js';
 import { eachField, fieldsOf, type PlainField } from '../config/plain-fields.js';
 import { type ServiceFields, serviceFields } from '../config/service-fields.js';
+import type { RegistrationOrigin } from '../features/data/catalog/local/records.js';
 import type { CheckStatus, ServiceDefinition } from '../features/data/catalog/model.js';
 import { isSame } from '../store/structural-equality.js';
-import type { RegistrationOrigin } from './records.js';
 
 /**
  * The version of the file format. The agent does not load a file with a newer version, and keeps it

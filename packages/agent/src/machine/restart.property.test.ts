@@ -8,12 +8,12 @@ import { eachField, type PlainField, type PlainTable } from '../config/plain-fie
 import { serviceFields } from '../config/service-fields.js';
 import { isAgentError } from '../errors.js';
 import { checkRegistrationBody } from '../features/data/catalog/check-body.js';
+import { RecordMaker } from '../features/data/catalog/local/record-maker.js';
 import { serviceRegistrationBody } from '../features/data/catalog/service-body.js';
 import { HttpError } from '../kit/http/http-error.js';
 import { RequestError } from '../request/request-error.js';
 import type { LocalServicesRuntime } from './local-services-options.js';
 import { readPersistedCheck, writePersisted } from './persisted-files.js';
-import { RecordMaker } from './record-maker.js';
 
 const RUNS = { seed: 1, numRuns: Number(process.env['RESTART_RUNS'] ?? 300) };
 const config = { ...localConfig, enableScriptChecks: true };

@@ -1,9 +1,10 @@
 // The catalogue has one check for each id of a node. If two services use the same id, the later
 // check keeps it and the earlier one is renamed, since a service without checks counts as healthy.
+
+import type { CheckRecord } from '../features/data/catalog/local/records.js';
 import { UNREAD_CHECK_TYPE } from '../features/data/catalog/reserved-names.js';
 import { tableKey } from '../store/byte-string.js';
 import { isSame } from '../store/structural-equality.js';
-import type { CheckRecord } from './records.js';
 
 /** The id of a check after another service has taken its own. */
 export function renamedIdOf({ check }: CheckRecord): string {

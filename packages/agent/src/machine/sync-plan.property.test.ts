@@ -4,13 +4,17 @@ import { CatalogRequester } from '../../test/local/catalog-requester.js';
 import { plainPart } from '../config/plain-fields.js';
 import { serviceFields } from '../config/service-fields.js';
 import { catalogDeregister, catalogRegister } from '../features/data/catalog/endpoints.js';
+import {
+  type CheckRecord,
+  checkRecordOf,
+  type ServiceRecord,
+} from '../features/data/catalog/local/records.js';
 import type {
   CheckDefinition,
   NodeDefinition,
   ServiceDefinition,
 } from '../features/data/catalog/model.js';
 import { RequestError } from '../request/request-error.js';
-import { type CheckRecord, checkRecordOf, type ServiceRecord } from './records.js';
 import { compareCatalogs, type IndexedCatalog, planSync, type RemoteCatalog } from './sync-plan.js';
 
 const node: NodeDefinition = {

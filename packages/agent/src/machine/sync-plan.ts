@@ -1,3 +1,4 @@
+import type { CheckRecord, ServiceRecord } from '../features/data/catalog/local/records.js';
 import type {
   CatalogNode,
   CheckDefinition,
@@ -10,7 +11,6 @@ import { SERF_CHECK_ID, SERVER_SERVICE } from '../features/data/catalog/reserved
 import { tableKey } from '../store/byte-string.js';
 import { isSame } from '../store/structural-equality.js';
 import type { UnreadDefinitions } from './persistence.js';
-import type { CheckRecord, ServiceRecord } from './records.js';
 
 /** This machine's node, services and checks. */
 export interface LocalCatalog {

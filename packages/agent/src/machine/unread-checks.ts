@@ -1,16 +1,16 @@
 import { NODE_MAINTENANCE_CHECK_ID } from '../features/data/catalog/check-ids.js';
-import { UNREAD_CHECK_TYPE } from '../features/data/catalog/reserved-names.js';
-import { isSame } from '../store/structural-equality.js';
-import type { Conditions } from '../telemetry/conditions.js';
-import type { LocalRegistry } from './local-registry.js';
-import type { DefinitionStore, UnreadFile } from './persistence.js';
-import type { RecordMaker } from './record-maker.js';
+import type { RecordMaker } from '../features/data/catalog/local/record-maker.js';
 import {
   type CheckRecord,
   placeholderOf,
   serviceMaintenanceCheckId,
   unreadRecordOf,
-} from './records.js';
+} from '../features/data/catalog/local/records.js';
+import { UNREAD_CHECK_TYPE } from '../features/data/catalog/reserved-names.js';
+import { isSame } from '../store/structural-equality.js';
+import type { Conditions } from '../telemetry/conditions.js';
+import type { LocalRegistry } from './local-registry.js';
+import type { DefinitionStore, UnreadFile } from './persistence.js';
 import type { RemoteCatalog } from './sync-plan.js';
 
 /** Begins the id of the placeholder for an instance whose checks are unknown. */

@@ -6,9 +6,9 @@ import { silentLogger } from '@konsul/runtime';
 import { expect, onTestFinished, test } from 'vitest';
 import { localConfig } from '../../test/local/local-rig.js';
 import { checkRegistrationBody } from '../features/data/catalog/check-body.js';
-import { createMachineTrust } from '../outgoing/machine-trust.js';
-import { RecordMaker } from '../machine/record-maker.js';
+import { RecordMaker } from '../features/data/catalog/local/record-maker.js';
 import { createProbe } from '../machine/checks/create-probe.js';
+import { createMachineTrust } from '../outgoing/machine-trust.js';
 
 type Answer = (response: ServerResponse) => unknown;
 

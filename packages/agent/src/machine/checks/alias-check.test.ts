@@ -3,11 +3,11 @@ import { beforeEach, describe, expect, test } from 'vitest';
 import { LocalRig } from '../../../test/local/local-rig.js';
 import { serviceWith } from '../../../test/support/definitions.js';
 import { catalogRegister } from '../../features/data/catalog/endpoints.js';
+import { checkRecordOf } from '../../features/data/catalog/local/records.js';
 import type { CheckStatus } from '../../features/data/catalog/model.js';
-import { RequestError } from '../../request/request-error.js';
-import { checkRecordOf } from '../records.js';
-import { RemoteAliasCheck } from './alias-check.js';
 import type { ProbeResult } from '../../probes/probe.js';
+import { RequestError } from '../../request/request-error.js';
+import { RemoteAliasCheck } from './alias-check.js';
 
 let rig: LocalRig;
 let reports: ProbeResult[];

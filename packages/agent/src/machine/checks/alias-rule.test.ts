@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { checkRecordOf } from '../../features/data/catalog/local/records.js';
 import type { CheckDefinition, CheckStatus } from '../../features/data/catalog/model.js';
-import { checkRecordOf } from '../records.js';
 import { aliasResult } from './alias-rule.js';
 
 const check = (name: string, serviceId: string, status: CheckStatus): CheckDefinition => ({

@@ -118,7 +118,8 @@ export function findEdited(state: State, { edit, caller }: EditRequest): Instanc
   return instance?.maintenance ? instance : undefined;
 }
 
-function toChange(instance: Pick<Instance, 'service'> | undefined): readonly AclDemand[] {
+/** The permission that any change of an instance needs. */
+export function toChange(instance: Pick<Instance, 'service'> | undefined): readonly AclDemand[] {
   if (instance === undefined) return [];
   return [{ resource: 'service', name: instance.service.service, access: 'write' }];
 }

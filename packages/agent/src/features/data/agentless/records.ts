@@ -26,7 +26,9 @@ import type { CheckResult, Hiding, Instance, InstanceCheck } from './model.js';
  * A check without its token. The fields of checks that servers do not run are there, so that the
  * leader can say why it refuses one.
  */
-export const definitionCodec: Codec<CheckRegistration> = messageCodec<Omit<CheckRegistration, 'token'>>({
+export const definitionCodec: Codec<CheckRegistration> = messageCodec<
+  Omit<CheckRegistration, 'token'>
+>({
   id: maybe(text(1)),
   name: maybe(text(2)),
   notes: maybe(text(3)),

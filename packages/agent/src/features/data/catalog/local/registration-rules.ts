@@ -1,12 +1,12 @@
-import { type CheckRegistration, checkDefinitionProblem } from '../config/definitions.js';
-import { WAN_FEDERATION_KEY } from '../config/service-fields.js';
-import { failoverProblem } from '../features/data/catalog/failover-targets.js';
-import { meshProblem } from '../features/data/catalog/mesh.js';
-import type { CheckStatus, ServiceDefinition } from '../features/data/catalog/model.js';
-import { portsProblem } from '../features/data/catalog/named-ports.js';
-import { SERF_CHECK_ID, SERVER_SERVICE } from '../features/data/catalog/reserved-names.js';
-import { tableKey } from '../store/byte-string.js';
-import { targetProblem } from '../probes/probe-target.js';
+import { type CheckRegistration, checkDefinitionProblem } from '../../../../config/definitions.js';
+import { WAN_FEDERATION_KEY } from '../../../../config/service-fields.js';
+import { targetProblem } from '../../../../probes/probe-target.js';
+import { tableKey } from '../../../../store/byte-string.js';
+import { failoverProblem } from '../failover-targets.js';
+import { meshProblem } from '../mesh.js';
+import type { CheckStatus, ServiceDefinition } from '../model.js';
+import { portsProblem } from '../named-ports.js';
+import { SERF_CHECK_ID, SERVER_SERVICE } from '../reserved-names.js';
 
 const META_PAIR_COUNT_MAX = 64;
 const META_KEY_LENGTH_MAX = 128;

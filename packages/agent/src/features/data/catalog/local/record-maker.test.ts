@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { registrationOf } from '../../test/local/local-rig.js';
-import type { CheckRegistration } from '../config/definitions.js';
+import { registrationOf } from '../../../../../test/local/local-rig.js';
+import type { CheckRegistration } from '../../../../config/definitions.js';
 import { RecordMaker } from './record-maker.js';
 
 const maker = new RecordMaker({

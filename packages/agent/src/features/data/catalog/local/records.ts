@@ -1,13 +1,13 @@
-import { formatGoDuration } from '@konsul/runtime';
-import type { CheckRegistration } from '../config/definitions.js';
+import { formatGoDuration } from '@konsul/runtime/core';
+import type { CheckRegistration } from '../../../../config/definitions.js';
 import {
   checkIdsOfService,
   NODE_MAINTENANCE_CHECK_ID,
   SERVICE_MAINTENANCE_PREFIX,
-} from '../features/data/catalog/check-ids.js';
-import { checkOf } from '../features/data/catalog/check-probe.js';
-import type { CheckDefinition, ServiceDefinition } from '../features/data/catalog/model.js';
-import { CANNOT_RUN_OUTPUT, UNREAD_CHECK_TYPE } from '../features/data/catalog/reserved-names.js';
+} from '../check-ids.js';
+import { checkOf } from '../check-probe.js';
+import type { CheckDefinition, ServiceDefinition } from '../model.js';
+import { CANNOT_RUN_OUTPUT, UNREAD_CHECK_TYPE } from '../reserved-names.js';
 
 /**
  * The source of a definition: the API or a configuration file. Only definitions from the API are

@@ -1,8 +1,7 @@
-import type { AgentConfig } from '../config/agent-config.js';
-import { type CheckRegistration, effectiveCheck, hasKind } from '../config/definitions.js';
-import type { ServiceRegistration } from '../features/data/catalog/local-services.js';
-import { completeService } from './definitions.js';
-import type { PersistedCheck, PersistedService } from './persisted-files.js';
+import type { AgentConfig } from '../../../../config/agent-config.js';
+import { type CheckRegistration, effectiveCheck, hasKind } from '../../../../config/definitions.js';
+import type { ServiceRegistration } from '../local-services.js';
+import { completeService } from './complete-service.js';
 import {
   type CheckRecord,
   checkRecordOf,
@@ -30,6 +29,12 @@ export type RecordSettings = Pick<
 export interface ServiceRecords {
   readonly service: ServiceRecord;
   readonly checks: readonly CheckRecord[];
+}
+
+/** A check as the data directory holds it. */
+interface StoredCheck extends Pick<CheckRecord, 'registration' | 'token'> {
+  /** Why its definition cannot be used. */
+  readonly problem?: string;
 }
 
 /** Converts registrations into records, or refuses them with Consul's error texts. */
@@ -76,12 +81,15 @@ export class RecordMaker {
   }
 
   /** Like {@link ofService}, for a service in the data directory. */
-  ofStoredService({ service, token }: PersistedService): ServiceRecords | string {
+  ofStoredService({
+    service,
+    token,
+  }: Pick<ServiceRecord, 'service' | 'token'>): ServiceRecords | string {
     return this.ofService({ service, checks: [], token, replaceExistingChecks: false }, 'api');
   }
 
   /** Like {@link ofCheck}, for a check or a maintenance in the data directory. */
-  ofStoredCheck({ registration, token, problem }: PersistedCheck): CheckRecord | string {
+  ofStoredCheck({ registration, token, problem }: StoredCheck): CheckRecord | string {
     if (problem !== undefined) return problem;
     const { id = '', serviceId = '', notes = '' } = registration;
     return isMaintenanceCheckId(id) && !hasKind(registration)

@@ -1,0 +1,155 @@
+import type { ServerParts } from '../../../../cluster/server-module.js';
+import { refusalFor } from '../../../../kit/access-rules.js';
+import { denial } from '../../../../request/access-rule.js';
+import { commandError } from '../../../../request/command-error.js';
+import { RequestError } from '../../../../request/request-error.js';
+import type { RequestCaller } from '../../../../request/server-role.js';
+import { tableKey } from '../../../../store/byte-string.js';
+import type { Command } from '../../../../store/command.js';
+import type { CommandFailure } from '../../../../store/command-failure.js';
+import { entryOf } from '../../../../store/command-set.js';
+import { treeOf } from '../../../../store/state.js';
+import { StateTransaction } from '../../../../store/state-transaction.js';
+import { isSame } from '../../../../store/structural-equality.js';
+import { maintenanceRecordOf } from '../../catalog/local/records.js';
+import { nodeOf } from '../addresses.js';
+import { editCommand, registerCommand } from '../commands.js';
+import { type EditRequest, findEdited, type RegisterRequest, toChange } from '../endpoints.js';
+import { holdersAgainst } from '../holders.js';
+import type { Edit, Instance } from '../model.js';
+import { type LeaderFacts, registered } from '../register.js';
+import { instanceTable } from '../table.js';
+import { type CheckRule, instanceOf, loneCheckOf } from './definitions.js';
+
+/** The leader's knowledge of instances that the replicated state lacks. */
+export interface SignsOfLife {
+  /** Whether a change is due or on its way that would make the instance critical or hide it. */
+  isExpiring(instance: Instance): boolean;
+  /** Called when an instance has repeated its registration, for which nothing is written. */
+  heard(instance: Instance): void;
+  /** Whether an instance still sends heartbeats, or answers probes. */
+  isHeard(instance: Instance): boolean;
+  /** Called when a registration has replaced an instance that was still heard. */
+  contested(holder: Instance, newcomer: Instance): void;
+}
+
+/** Answers the requests by which callers change instances. It runs on the leader. */
+export class Registrations {
+  readonly #server: Pick<ServerParts, 'context' | 'holder' | 'consensus'>;
+  readonly #rule: CheckRule;
+  readonly #life: SignsOfLife;
+
+  constructor(
+    server: Pick<ServerParts, 'context' | 'holder' | 'consensus'>,
+    rule: CheckRule,
+    life: SignsOfLife,
+  ) {
+    this.#server = server;
+    this.#rule = rule;
+    this.#life = life;
+  }
+
+  /** Answers `agentlessRegister`. */
+  async register(request: RegisterRequest): Promise<boolean> {
+    const instance = instanceOf(request, this.#rule);
+    const registration = { instance, replacesChecks: request.replacesChecks, ...this.#facts() };
+    const repeats = (): Instance | undefined => {
+      const known = treeOf(this.#server.holder.state, instanceTable).get(
+        instanceTable.key(instance),
+      );
+      const isUnchanged = known && isSame(registered(registration, known), known);
+      return isUnchanged && !this.#life.isExpiring(known) ? known : undefined;
+    };
+    if (repeats() !== undefined) {
+      // A later leader may have removed the instance.
+      await this.#server.consensus.verifyLeadership();
+      const known = repeats();
+      if (known !== undefined) {
+        this.#life.heard(known);
+        return true;
+      }
+    }
+    return await this.#replacing(instance, () => this.#write(registerCommand, registration));
+  }
+
+  /** Answers `agentlessEdit`. */
+  async edit(request: EditRequest, { may }: Pick<RequestCaller, 'may'>): Promise<boolean> {
+    const { holder, consensus } = this.#server;
+    // A later leader may know the instance, which would stay after its deregistration.
+    if (findEdited(holder.state, request) === undefined) await consensus.verifyLeadership();
+    const known = findEdited(holder.state, request);
+    if (known === undefined) return false;
+    // The endpoint's rule may have seen an earlier state.
+    const refusal = refusalFor(toChange(known), may);
+    if (refusal !== undefined) throw denial(refusal, may);
+    const { node, id, service } = known;
+    const edit = this.#editOf(request, known);
+    const input = { node, id, service: service.service, edit, ...this.#facts() };
+    const write = (): Promise<boolean> => this.#write(editCommand, input);
+    if (edit.type !== 'add-check') return await write();
+    return await this.#replacing({ ...known, checks: [edit.check] }, write);
+  }
+
+  #editOf({ edit, caller }: EditRequest, known: Instance): Edit {
+    switch (edit.type) {
+      case 'deregister':
+        return { type: 'deregister' };
+      case 'maintenance': {
+        const { check } = maintenanceRecordOf(
+          { serviceId: known.id, reason: edit.reason },
+          { nodeName: known.node, token: '', origin: 'api' },
+        );
+        // As on an agent, a repetition does not change the reason.
+        return {
+          type: 'maintenance',
+          notes: edit.isEnabled ? known.maintenance || check.notes : '',
+        };
+      }
+      case 'add-check':
+        return { type: 'add-check', check: loneCheckOf(edit.check, known, this.#rule) };
+      case 'remove-check': {
+        const unbound = treeOf(this.#server.holder.state, instanceTable, 'unboundCheck');
+        if (known.node === nodeOf(caller) || unbound.count(tableKey(edit.checkId)) < 2) return edit;
+        const text = `Several instances have the check ID ${JSON.stringify(edit.checkId)}. Name the address of one with ?address=`;
+        throw new RequestError('INVALID', text, { reason: 'CONFLICT' });
+      }
+    }
+  }
+
+  /** Runs a write that may replace the holders of the newcomer's ids, and reports the living ones. */
+  async #replacing(newcomer: Instance, write: () => Promise<boolean>): Promise<boolean> {
+    const holders = holdersAgainst(this.#draft(), newcomer);
+    const living = holders.find(({ instance }) => this.#life.isHeard(instance));
+    const isDone = await write();
+    if (isDone && living !== undefined) this.#life.contested(living.instance, newcomer);
+    return isDone;
+  }
+
+  /** @returns false if the instance is gone. */
+  async #write<Input>(command: Command<string, Input>, input: Input): Promise<boolean> {
+    const { consensus } = this.#server;
+    // Try it first, so that a client which repeats a refused request does not fill the log.
+    const result =
+      command.reduce(this.#draft(), input) ?? (await consensus.propose(entryOf(command, input)));
+    if (result.type !== 'failure') return true;
+    if (result.code === 'MISSING') return false;
+    throw errorOf(result);
+  }
+
+  #draft(): StateTransaction {
+    return new StateTransaction(this.#server.holder.state, 0);
+  }
+
+  #facts(): LeaderFacts {
+    const { datacenter, agentless } = this.#server.context.config;
+    const { instanceCountMax, probesPerSecondMax } = agentless;
+    return { datacenter, instanceCountMax, probesPerSecondMax };
+  }
+}
+
+/** The catalog answers its `INVALID` with status 500, as Consul does. A limit is the caller's matter. */
+function errorOf(failure: CommandFailure): RequestError {
+  return failure.code === 'INVALID'
+    ? new RequestError('INVALID', failure.message)
+    : commandError(failure);
+}
