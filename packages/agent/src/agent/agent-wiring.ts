@@ -181,6 +181,7 @@ function datacenterRulesOf(
     endpoints: allEndpoints,
     byLink: linkedCalls({ links: server.use(consulLinkServer).links, role, authorizer, turns }),
     advise: adviserOf(server),
+    lanServers: () => server.lan.servers(),
     admissionWaitMs: server.use(namesServer).admissionWaitMs,
     conditions,
     metrics,

@@ -1,5 +1,7 @@
 import type { FederationRouter } from '@konsul/federation-router';
 import type { Clock, Metrics } from '@konsul/runtime';
+import type { ServerParts } from '../cluster/server-module.js';
+import { serversOnlyFilter } from '../features/data/agentless/server/servers-only.js';
 import { FarCallMetrics } from '../features/links/reach/server/far-call-metrics.js';
 import { FarCalls, type FarCallsOptions } from '../features/links/reach/server/far-calls.js';
 import { relayFilter } from '../features/links/reach/server/relay-rule.js';
@@ -34,6 +36,8 @@ export interface DatacenterRuleParts {
   readonly conditions?: Conditions | undefined;
   /** If absent, the requests to other datacenters are not counted. */
   readonly metrics?: Metrics | undefined;
+  /** The servers of this datacenter. Default: none. */
+  readonly lanServers?: ServerParts['lanServers'];
   readonly clock: Clock;
 }
 
@@ -47,6 +51,7 @@ export function createDatacenterRules(parts: DatacenterRuleParts): DatacenterRul
   return {
     inbound: [
       new TenantFilter(datacenter, role, waitingCountMax, conditions),
+      serversOnlyFilter(parts.lanServers ?? (() => [])),
       relayFilter(datacenter, relays),
     ],
     outbound: (pathParts) => createOutbound(parts, pathParts, farMetrics),

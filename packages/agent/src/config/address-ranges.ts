@@ -23,9 +23,12 @@ function parseNetwork(text: string): [Address, number] {
   return isMapped ? [ipaddr.process(address.toString()), bits - MAPPED_BITS] : [address, bits];
 }
 
+const parsedNetworks = new WeakMap<readonly string[], readonly [Address, number][]>();
+
 /** Makes a test of whether an address lies in one of these networks. A host name lies in none. */
 export function withinNetworks(networks: readonly string[]): (address: string) => boolean {
-  const ranges = networks.map(parseNetwork);
+  const ranges = parsedNetworks.get(networks) ?? networks.map(parseNetwork);
+  parsedNetworks.set(networks, ranges);
   return (address) => {
     const ip = ranges.length === 0 ? undefined : parseIp(address);
     return ranges.some((range) => range[0].kind() === ip?.kind() && ip.match(range));

@@ -1,3 +1,4 @@
+import type { AgentlessSettings } from './agentless-settings.js';
 import { shortDuration } from './schema/short-duration.js';
 
 /** The compared part of an agent's configuration. Pure code uses this file, and cannot import the whole. */
@@ -7,6 +8,7 @@ export interface ComparedConfig {
   readonly bootstrapExpect: number;
   readonly isReadReplica: boolean;
   readonly primaryDatacenter: string;
+  readonly agentless?: AgentlessSettings;
   readonly globalData: {
     readonly automaticFailover?: boolean | undefined;
     readonly witness?: boolean | undefined;
@@ -27,6 +29,8 @@ export interface AgreedSetting {
   readonly read: (config: ComparedConfig) => string | number | boolean | undefined;
   /** Whether the value may name a datacenter that is hidden from another one. */
   readonly namesDatacenter?: boolean;
+  /** Whether the value tells of this datacenter's networks, which no other one needs to know. */
+  readonly isPrivate?: boolean;
 }
 
 /** The value that an agent reports for an {@link AgreedSetting}. */
@@ -68,7 +72,32 @@ export const agreedSettings: readonly AgreedSetting[] = [
     max_items: ({ maxItems }) => maxItems ?? 0,
     writes_per_second: ({ writesPerSecond }) => writesPerSecond ?? 0,
   }),
+  ...ofAgentless({
+    callers: ({ callers }) => networksText(callers),
+    check_targets: ({ checkTargets }) => networksText(checkTargets),
+    max_instances: ({ callers, instanceCountMax }) =>
+      callers.length > 0 ? instanceCountMax : undefined,
+    max_probes_per_second: ({ checkTargets, probesPerSecondMax }) =>
+      checkTargets.length > 0 ? probesPerSecondMax : undefined,
+  }),
 ];
+
+function ofAgentless(
+  readers: Record<string, (settings: AgentlessSettings) => string | number | undefined>,
+): readonly AgreedSetting[] {
+  return Object.entries(readers).map(([key, read]) => ({
+    key: `agentless.${key}`,
+    among: 'servers',
+    read: ({ agentless }) => agentless && read(agentless),
+    isPrivate: true,
+  }));
+}
+
+/** A list of networks in the characters that values may have. Their order does not matter. */
+function networksText(networks: readonly string[]): string {
+  const texts = networks.map((network) => network.toLowerCase().replace('/', '_'));
+  return [...new Set(texts)].sort().join('-') || 'none';
+}
 
 /** Only the primary's value of these counts, so a failover would change the federation's behaviour. */
 function ofVoters(
@@ -94,7 +123,9 @@ export function settingValues(config: ComparedConfig): readonly SettingValue[] {
 /** Leaves out the values that a caller from another datacenter must not see. */
 export function valuesForOutsiders(values: readonly SettingValue[]): readonly SettingValue[] {
   return values.filter(({ key }) =>
-    agreedSettings.some((setting) => setting.key === key && !setting.namesDatacenter),
+    agreedSettings.some(
+      (setting) => setting.key === key && !setting.namesDatacenter && !setting.isPrivate,
+    ),
   );
 }
 

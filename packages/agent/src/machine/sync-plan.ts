@@ -1,3 +1,4 @@
+import { isAgentlessNode } from '../features/data/catalog/agentless-nodes.js';
 import type { CheckRecord, ServiceRecord } from '../features/data/catalog/local/records.js';
 import type {
   CatalogNode,
@@ -101,8 +102,10 @@ export function compareCatalogs(local: LocalCatalog, remote: RemoteCatalog): Com
  */
 export function* compareInSteps(
   local: LocalCatalog,
-  remote: RemoteCatalog,
+  found: RemoteCatalog,
 ): Generator<void, Comparison> {
+  // This machine must remove nothing from a node that only has its name.
+  const remote = isAgentlessNode(found.node) ? { ...found, services: [], checks: [] } : found;
   const services = yield* compareServices(local, remote);
   const { checks, goneChecks } = yield* compareChecks(local, remote, services.goneServices);
   return { isNodeStale: isNodeStale(local.node, remote.node), ...services, checks, goneChecks };

@@ -8,6 +8,12 @@ import { RequestError } from './request-error.js';
 
 export type Send = (call: Call) => Promise<Answer>;
 
+/** The agent at the other end of a connection, as its hello message describes it. */
+export interface Peer {
+  readonly datacenter: string;
+  readonly nodeName?: string;
+}
+
 /**
  * A feature's check of the calls that other agents send to a server. Each step runs for all filters
  * before the next one does. A step refuses a call by throwing a RequestError.
@@ -20,7 +26,7 @@ export interface InboundFilter {
    */
   checkEnvelope?(envelope: RequestEnvelope, neighbour: string): void;
   /** Runs for a call to a known endpoint, also at a server that cannot serve. */
-  checkCall?(call: Call): void;
+  checkCall?(call: Call, peer: Peer): void;
   /**
    * Takes a call over, and has it answered by `next`. Later filters do not see it, and it is not
    * traced. Returns undefined to leave the call alone.

@@ -3,7 +3,7 @@ import { isMalformed } from '../store/codec.js';
 import type { Answer } from './answer.js';
 import { answerChanges } from './cache/changes-endpoint.js';
 import { Call, type LongAnswerUse } from './call.js';
-import type { InboundFilter, Send } from './datacenter-rules.js';
+import type { InboundFilter, Peer, Send } from './datacenter-rules.js';
 import type { Endpoint } from './endpoint.js';
 import type { AnswerEnvelope, RequestEnvelope } from './envelope.js';
 import { requestEnvelopeCodec } from './envelope-codec.js';
@@ -20,7 +20,7 @@ import type { Tracer } from './tracer.js';
  * certificate.
  */
 export interface Caller {
-  readonly peer: { readonly datacenter: string; readonly nodeName?: string };
+  readonly peer: Peer;
   /** Aborted when the caller no longer waits. */
   readonly signal: CancelSignal;
   readonly reportProgress?: Call['onProgress'];
@@ -81,7 +81,7 @@ export class InboundCalls {
     const call = Call.ofEnvelope(endpoint, envelope, { signal, longAnswerUse });
     call.onProgress = reportProgress;
     setTrafficClass?.(trafficClassOf(call));
-    for (const filter of filters) filter.checkCall?.(call);
+    for (const filter of filters) filter.checkCall?.(call, peer);
     if (role !== undefined && isForOtherServer(call, role)) throw NOT_SERVING;
     return call;
   }

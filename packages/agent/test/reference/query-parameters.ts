@@ -35,7 +35,8 @@ export const ownParameters: Readonly<Record<string, string>> = {
   acquire:
     'Lock the key for this session. The answer is false if another session has the lock, or during the lock delay after the session of a former holder has ended. For a global lock, any UUID that names the holder.',
   action: '`found`, `join`, `remove`, `promote` or `switch`.',
-  address: 'The address of a server.',
+  address:
+    'The address of a server. On the routes of services and checks, the address of a caller without a local agent, which selects among instances with equal ids.',
   by: '`source` or `destination`: the end of an intention that the names refer to.',
   authmethod: 'Only objects that belong to this auth method.',
   cas: 'Change it only if its `ModifyIndex` is this; 0: only if it does not exist. For an undo: only if this is the current revision.',

@@ -60,43 +60,60 @@ export interface CheckNoteQuery {
   readonly note?: string;
 }
 
+/** The query parameter by which a service without a local agent names itself. Other agents ignore it. */
+export interface CallerQuery {
+  /**
+   * The caller's address, which selects among instances with equal ids. Default: the last address of
+   * `X-Forwarded-For`, or else that of the connection.
+   */
+  readonly address?: string;
+}
+
 /** The routes of an agent's own services and checks. */
 export interface AgentServiceRoutes {
   'GET /v1/agent/services': {
-    query: FilterQuery;
+    query: FilterQuery & CallerQuery;
     response: Readonly<Record<string, AgentService>>;
   };
   /** Answers 404 if there is no such service. */
-  'GET /v1/agent/service/*id': { query: HashQuery; response: AgentService };
+  'GET /v1/agent/service/*id': { query: HashQuery & CallerQuery; response: AgentService };
   'PUT /v1/agent/service/register': {
-    query: {
+    query: CallerQuery & {
       /** Remove checks of the service that are missing in the body. */
       readonly 'replace-existing-checks'?: boolean;
     };
     body: AgentServiceRegistration;
   };
-  'PUT /v1/agent/service/deregister/*id': Record<never, never>;
-  'PUT /v1/agent/service/maintenance/*id': { query: MaintenanceQuery };
+  'PUT /v1/agent/service/deregister/*id': { query: CallerQuery };
+  'PUT /v1/agent/service/maintenance/*id': { query: MaintenanceQuery & CallerQuery };
   'PUT /v1/agent/maintenance': { query: MaintenanceQuery };
-  'GET /v1/agent/checks': { query: FilterQuery; response: Readonly<Record<string, HealthCheck>> };
-  'PUT /v1/agent/check/register': { body: AgentCheckRegistration };
-  'PUT /v1/agent/check/deregister/*id': Record<never, never>;
-  'PUT /v1/agent/check/pass/*id': { query: CheckNoteQuery };
-  'PUT /v1/agent/check/warn/*id': { query: CheckNoteQuery };
-  'PUT /v1/agent/check/fail/*id': { query: CheckNoteQuery };
-  'PUT /v1/agent/check/update/*id': { body: CheckUpdate };
+  'GET /v1/agent/checks': {
+    query: FilterQuery & CallerQuery;
+    response: Readonly<Record<string, HealthCheck>>;
+  };
+  'PUT /v1/agent/check/register': { query: CallerQuery; body: AgentCheckRegistration };
+  'PUT /v1/agent/check/deregister/*id': { query: CallerQuery };
+  'PUT /v1/agent/check/pass/*id': { query: CheckNoteQuery & CallerQuery };
+  'PUT /v1/agent/check/warn/*id': { query: CheckNoteQuery & CallerQuery };
+  'PUT /v1/agent/check/fail/*id': { query: CheckNoteQuery & CallerQuery };
+  'PUT /v1/agent/check/update/*id': { query: CallerQuery; body: CheckUpdate };
   /** Answers 429 for a warning, 503 if critical or in maintenance, and 404 for an unknown id. */
   'GET /v1/agent/health/service/id/*id': {
+    query: CallerQuery;
     response: AgentServiceChecksInfo;
     errorResponse: AgentServiceChecksInfo;
   };
   /** The answer is the status as one word. */
-  'GET /v1/agent/health/service/id/*id?format=text': { response: Uint8Array };
+  'GET /v1/agent/health/service/id/*id?format=text': { query: CallerQuery; response: Uint8Array };
   /** Answers 429 for a warning, 503 if critical or in maintenance, and 404 for an unknown name. */
   'GET /v1/agent/health/service/name/*name': {
+    query: CallerQuery;
     response: readonly AgentServiceChecksInfo[];
     errorResponse: readonly AgentServiceChecksInfo[];
   };
   /** The answer is the worst status as one word. */
-  'GET /v1/agent/health/service/name/*name?format=text': { response: Uint8Array };
+  'GET /v1/agent/health/service/name/*name?format=text': {
+    query: CallerQuery;
+    response: Uint8Array;
+  };
 }

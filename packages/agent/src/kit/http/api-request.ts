@@ -117,6 +117,11 @@ export class ApiRequest {
     return Array.isArray(value) ? (value[0] ?? '') : (value ?? '');
   }
 
+  /** The address that the connection comes from, which may be that of a proxy. */
+  get connectionAddress(): string {
+    return this.#parts.callerAddress;
+  }
+
   /**
    * The address of the client: the first address in `X-Forwarded-For`, or else the address that the
    * connection comes from.

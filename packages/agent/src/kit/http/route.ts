@@ -32,6 +32,7 @@ export interface HttpConfig
   > {
   /** Default false. */
   readonly isServer?: boolean;
+  readonly agentless?: Pick<AgentConfig['agentless'], 'callers'>;
   readonly http: HttpSettings;
   readonly ui: Pick<UiSettings, 'isEnabled' | 'contentPath'>;
   readonly limits: Pick<

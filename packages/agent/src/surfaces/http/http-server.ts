@@ -11,6 +11,7 @@ import {
   TurnQueue,
 } from '@konsul/runtime';
 import { allRoutes } from '../../features/registry.js';
+import { withinNetworks } from '../../config/address-ranges.js';
 import { AgentCache } from '../../kit/http/agent-cache.js';
 import { text } from '../../kit/http/api-response.js';
 import type { UrlTarget } from '../../kit/http/url-path.js';
@@ -121,6 +122,7 @@ class NodeHttpServer implements HttpServer {
     });
     this.#connections = new OpenConnections(
       () => config.limits.httpMaxConnectionsPerClient || Infinity,
+      withinNetworks(config.agentless?.callers ?? []),
     );
     // Turn the response cache off while tracing, so that each request's trace shows its full path
     // through the cluster.

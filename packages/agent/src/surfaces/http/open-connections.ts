@@ -13,6 +13,7 @@ export type ConnectionRefusal = 'source' | 'descriptors';
 /** All open connections of a listener, including those whose TLS handshake has not ended. */
 export class OpenConnections {
   readonly #sources: SourceLimits;
+  readonly #isExempt: (source: string) => boolean;
   readonly #sockets = new Set<Socket>();
   /**
    * Accepted sockets by the client's address. This lookup is needed because a request over TLS has
@@ -24,8 +25,13 @@ export class OpenConnections {
   /**
    * @param countPerSourceMax - returns the maximum number of connections from one address. Called
    * for each new connection.
+   * @param isExempt - whether an address may have any number, as a load balancer needs.
    */
-  constructor(countPerSourceMax: () => number) {
+  constructor(
+    countPerSourceMax: () => number,
+    isExempt: (source: string) => boolean = () => false,
+  ) {
+    this.#isExempt = isExempt;
     this.#sources = new SourceLimits(countPerSourceMax);
   }
 
@@ -35,7 +41,8 @@ export class OpenConnections {
    * open, so that its request can get an error answer.
    */
   add(socket: Socket): ConnectionRefusal | undefined {
-    const source = plainAddress(socket.remoteAddress ?? '');
+    const address = plainAddress(socket.remoteAddress ?? '');
+    const source = this.#isExempt(address) ? '' : address;
     const peer = peerOf(socket);
     const refusal = this.#admit(source);
     this.#sockets.add(socket);

@@ -4,13 +4,11 @@ import { demandAll } from '../../../kit/access-rules.js';
 import { outcomeCodec } from '../../../kit/plain-codecs.js';
 import type { AclDemand } from '../../../request/access-rule.js';
 import type { ServerEndpoint } from '../../../request/endpoint.js';
-import { foldCase } from '../../../store/byte-string.js';
 import { flag, many, messageCodec, nested, text } from '../../../store/message.js';
 import type { State } from '../../../store/state.js';
-import { SERVICE_MAINTENANCE_PREFIX } from '../catalog/check-ids.js';
 import type { CheckStatus, ServiceDefinition } from '../catalog/model.js';
 import { statusField } from '../catalog/records.js';
-import { findByCheck, findInstance } from './holders.js';
+import { findByCheck, findInstance, serviceInMaintenance } from './holders.js';
 import type { Instance } from './model.js';
 import { definitionCodec, serviceDefinitionCodec } from './records.js';
 
@@ -110,11 +108,9 @@ export const agentlessEdit: ServerEndpoint<EditRequest, boolean> = {
 /** The instance that an edit is for. */
 export function findEdited(state: State, { edit, caller }: EditRequest): Instance | undefined {
   if (edit.type !== 'remove-check') return findInstance(state, edit.id, caller);
-  const { checkId } = edit;
-  if (!foldCase(checkId).startsWith(SERVICE_MAINTENANCE_PREFIX)) {
-    return findByCheck(state, checkId, caller);
-  }
-  const instance = findInstance(state, checkId.slice(SERVICE_MAINTENANCE_PREFIX.length), caller);
+  const id = serviceInMaintenance(edit.checkId);
+  if (id === undefined) return findByCheck(state, edit.checkId, caller);
+  const instance = findInstance(state, id, caller);
   return instance?.maintenance ? instance : undefined;
 }
 

@@ -1,8 +1,9 @@
-import { tableKey } from '../../../store/byte-string.js';
+import { foldCase, tableKey } from '../../../store/byte-string.js';
 import { type State, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import type { TableChange } from '../../../store/table-change.js';
 import type { WatchSet } from '../../../store/watch-set.js';
+import { SERVICE_MAINTENANCE_PREFIX } from '../catalog/check-ids.js';
 import { nodeOf } from './addresses.js';
 import { type Instance, type InstanceCheck, isTtl } from './model.js';
 import { type InstanceIndex, instanceTable } from './table.js';
@@ -32,6 +33,12 @@ export function findByCheck(state: State, checkId: string, caller: string): Inst
 /** The check of an instance with this id, in any letter case. */
 export function checkOfInstance({ checks }: Instance, checkId: string): InstanceCheck | undefined {
   return checks.find(({ id }) => isSameId(id, checkId));
+}
+
+/** The id of the instance whose maintenance a check id stands for; undefined for other checks. */
+export function serviceInMaintenance(checkId: string): string | undefined {
+  const isMaintenance = foldCase(checkId).startsWith(SERVICE_MAINTENANCE_PREFIX);
+  return isMaintenance ? checkId.slice(SERVICE_MAINTENANCE_PREFIX.length) : undefined;
 }
 
 /** Whether the catalog takes two ids for one. */

@@ -1,6 +1,7 @@
 import { plainPart } from '../../../config/plain-fields.js';
 import { tableKey } from '../../../store/byte-string.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
+import { AGENTLESS_META } from '../catalog/agentless-nodes.js';
 import { deleteCheck, ensureCheck } from '../catalog/checks.js';
 import { checkRecordOf, maintenanceRecordOf } from '../catalog/local/records.js';
 import { type CheckDefinition, nodeFields } from '../catalog/model.js';
@@ -9,9 +10,6 @@ import { deleteService, ensureService } from '../catalog/services.js';
 import { checkTable, nodeTable, serviceTable } from '../catalog/table.js';
 import type { Instance } from './model.js';
 import { instanceTable, totalsTable } from './table.js';
-
-/** The metadata of the nodes of instances. Consul's web interface shows it, and consul-esm leaves such nodes alone. */
-const NODE_META: Readonly<Record<string, string>> = { 'external-source': 'konsul-agentless' };
 
 const HOUR_MS = 3_600_000;
 const INTERVAL_MS_MIN = 1000;
@@ -68,7 +66,7 @@ function list(transaction: StateTransaction, instance: Instance, datacenter: str
       address,
       datacenter,
       taggedAddresses: {},
-      meta: NODE_META,
+      meta: AGENTLESS_META,
       ...fields,
     });
   }

@@ -3,6 +3,7 @@ import { type CommandFailure, commandFailure } from '../../../store/command-fail
 import { type State, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { deleteCheck, ensureCheck } from './checks.js';
+import { deregisteredHook, type NodePart, nodeGuardHook } from './hooks.js';
 import type { Deregistration, Registration } from './model.js';
 import { deleteNode, ensureNode } from './nodes.js';
 import { deleteService, ensureService } from './services.js';
@@ -13,7 +14,7 @@ export function applyRegister(
   transaction: StateTransaction,
   command: Registration,
 ): CommandFailure | undefined {
-  const invalid = validateRegistration(command);
+  const invalid = validateRegistration(command) ?? guardFailure(transaction, command.node.node);
   if (invalid !== undefined) return invalid;
   const { node, service, checks, skipNodeUpdate } = command;
   const isKnown = transaction.table(nodeTable).get(tableKey(node.node)) !== undefined;
@@ -55,12 +56,31 @@ export function applyDeregister(
   transaction: StateTransaction,
   command: Deregistration,
 ): CommandFailure | undefined {
-  const { node, serviceId, checkId } = command;
-  if (node === '') return commandFailure('INVALID', 'Must provide node');
-  if (serviceId !== '') deleteService(transaction, node, serviceId);
-  else if (checkId !== '') deleteCheck(transaction, node, checkId);
-  else deleteNode(transaction, node);
+  if (command.node === '') return commandFailure('INVALID', 'Must provide node');
+  deregister(transaction, command.node, partOf(command));
   return undefined;
+}
+
+/** The part that a deregistration names; undefined: the whole node. */
+export function partOf({ serviceId, checkId }: Deregistration): NodePart | undefined {
+  if (serviceId !== '') return { type: 'service', id: serviceId };
+  return checkId === '' ? undefined : { type: 'check', id: checkId };
+}
+
+/** Removes a part of a node, or the whole node, at a caller's request. */
+export function deregister(transaction: StateTransaction, node: string, part?: NodePart): void {
+  if (part === undefined) deleteNode(transaction, node);
+  else if (part.type === 'service') deleteService(transaction, node, part.id);
+  else deleteCheck(transaction, node, part.id);
+  for (const react of transaction.hooks.of(deregisteredHook)) react(transaction, node, part);
+}
+
+/** Why callers may register nothing on a node with this name; undefined if they may. */
+export function guardFailure(
+  transaction: StateTransaction,
+  node: string,
+): CommandFailure | undefined {
+  return transaction.hooks.only(nodeGuardHook)?.(transaction, node);
 }
 
 /** Why a registration is invalid, regardless of the catalogue's content; undefined: it is valid. */

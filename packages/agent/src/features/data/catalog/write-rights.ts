@@ -2,6 +2,7 @@ import type { AclDemand } from '../../../request/access-rule.js';
 import { tableKey } from '../../../store/byte-string.js';
 import { type State, treeOf } from '../../../store/state.js';
 import { isSame } from '../../../store/structural-equality.js';
+import { hiddenServiceHook, type NodePart } from './hooks.js';
 import { CONNECT_PROXY, connectNameOf } from './mesh.js';
 import type {
   CatalogNode,
@@ -10,6 +11,7 @@ import type {
   Registration,
   ServiceDefinition,
 } from './model.js';
+import { partOf } from './register.js';
 import { checkTable, nodeTable, serviceTable } from './table.js';
 
 type NodeIdentity = Pick<Registration['node'], 'node' | 'id'>;
@@ -49,8 +51,8 @@ export function serviceWriteDemands(
   service: ServiceDefinition,
 ): readonly AclDemand[] {
   const id = service.id || service.service;
-  const known = treeOf(state, serviceTable).get(tableKey(node, id));
-  const names = [service.service, known?.service, connectNameOf(service)];
+  const known = serviceNameOfPart(state, node, { type: 'service', id });
+  const names = [service.service, known, connectNameOf(service)];
   // A gateway carries the traffic of other services, whatever its own name is.
   const isGateway = service.kind !== '' && service.kind !== CONNECT_PROXY;
   return isGateway ? write('service', names) : writeOn(node, names);
@@ -111,14 +113,20 @@ export function registrationDemands(
  * The rights that allow a deregistration; any one of them is enough. The write right on a node
  * covers everything on that node.
  */
-export function deregistrationDemands(
-  state: State,
-  { node, serviceId, checkId }: Deregistration,
-): readonly AclDemand[] {
-  const name =
-    serviceId === ''
-      ? treeOf(state, checkTable).get(tableKey(node, checkId))?.serviceName
-      : treeOf(state, serviceTable).get(tableKey(node, serviceId))?.service;
+export function deregistrationDemands(state: State, request: Deregistration): readonly AclDemand[] {
+  const { node } = request;
+  const part = partOf(request);
+  const name = part && serviceNameOfPart(state, node, part);
   const known = treeOf(state, nodeTable).get(tableKey(node))?.node ?? node;
   return [...writeOn(node, [name || undefined]), ...write('node', [known])];
+}
+
+/** The service of an instance or a check. Empty for a check of the node, and undefined for an unknown id. */
+function serviceNameOfPart(state: State, node: string, part: NodePart): string | undefined {
+  const key = tableKey(node, part.id);
+  const listed =
+    part.type === 'check'
+      ? treeOf(state, checkTable).get(key)?.serviceName
+      : treeOf(state, serviceTable).get(key)?.service;
+  return listed ?? state.hooks.only(hiddenServiceHook)?.(state, node, part);
 }

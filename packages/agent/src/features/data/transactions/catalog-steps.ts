@@ -2,7 +2,7 @@ import { plainPart } from '../../../config/plain-fields.js';
 import { tableKey } from '../../../store/byte-string.js';
 import type { CommandFailure } from '../../../store/command-failure.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
-import { deleteCheck, ensureCheck } from '../catalog/checks.js';
+import { ensureCheck } from '../catalog/checks.js';
 import {
   type CatalogNode,
   type HealthCheck,
@@ -10,9 +10,9 @@ import {
   nodeFields,
   type Registration,
 } from '../catalog/model.js';
-import { deleteNode, ensureNode } from '../catalog/nodes.js';
-import { validateRegistration } from '../catalog/register.js';
-import { deleteService, ensureService } from '../catalog/services.js';
+import { ensureNode } from '../catalog/nodes.js';
+import { deregister, guardFailure, validateRegistration } from '../catalog/register.js';
+import { ensureService } from '../catalog/services.js';
 import { checkTable, nodeTable, serviceTable } from '../catalog/table.js';
 
 /** The functions that find, write and remove one kind of object: nodes, services or checks. */
@@ -39,8 +39,9 @@ export function stepNode(
     title: 'Node',
     name: `node ${JSON.stringify(given.node || given.id)}`,
     find,
-    put: () => invalid(given) ?? ensureNode(transaction, given),
-    remove: () => deleteNode(transaction, find()?.node ?? ''),
+    put: () =>
+      invalid(given) ?? guardFailure(transaction, given.node) ?? ensureNode(transaction, given),
+    remove: () => deregister(transaction, given.id === '' ? given.node : (find()?.node ?? '')),
   });
 }
 
@@ -57,9 +58,10 @@ export function stepService(
     find: () => transaction.table(serviceTable).get(tableKey(given.node, id)),
     put: () =>
       invalid({ node: given.node }, { service: given }) ??
+      guardFailure(transaction, given.node) ??
       missingNode(transaction, given.node) ??
       ensureService(transaction, given.node, given),
-    remove: () => deleteService(transaction, given.node, id),
+    remove: () => deregister(transaction, given.node, { type: 'service', id }),
   });
 }
 
@@ -76,9 +78,10 @@ export function stepCheck(
     find: () => transaction.table(checkTable).get(tableKey(node, checkId)),
     put: () =>
       invalid({ node }, { checks: [given] }) ??
+      guardFailure(transaction, node) ??
       missingNode(transaction, node) ??
       ensureCheck(transaction, node, given),
-    remove: () => deleteCheck(transaction, node, checkId),
+    remove: () => deregister(transaction, node, { type: 'check', id: checkId }),
   });
 }
 

@@ -3,9 +3,15 @@ import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { done } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
+import {
+  agentlessCallerOf,
+  checksOf,
+  needsLocalAgent,
+} from '../../data/agentless/agent/agentless-caller.js';
 import { checkRegistrationBody, statusOf, ttlReportBody } from '../../data/catalog/check-body.js';
 import { checkSchema } from '../../data/catalog/filter-schemas.js';
 import { filterOf } from '../../data/catalog/list-query.js';
+import type { TtlReport } from '../../data/catalog/local-services.js';
 import type { CheckStatus } from '../../data/catalog/model.js';
 import { checkView } from '../../data/catalog/node-views.js';
 import type { AgentRouteContext } from './local-agent.js';
@@ -23,7 +29,6 @@ const changing: readonly AclRight[] = ['service:write', 'node:write'];
 
 /** The routes of this agent's checks. */
 export function agentCheckRoutes(context: AgentRouteContext): readonly TypedRoute[] {
-  const { config } = context;
   const { services } = context.local;
   const report = (verb: 'pass' | 'warn' | 'fail', status: CheckStatus): TypedRoute => ({
     path: `/v1/agent/check/${verb}/*`,
@@ -32,8 +37,10 @@ export function agentCheckRoutes(context: AgentRouteContext): readonly TypedRout
     methods: {
       PUT: async (request: ApiRequest) => {
         const id = request.requiredTail('Missing check ID');
+        const news = { status, output: request.text('note') };
+        if (await agentlessCallerOf(context, request)?.heartbeat(id, news)) return done();
         await demandCheck(context, request, id);
-        await services.updateTtl(id, { status, output: request.text('note') });
+        await services.updateTtl(id, news);
         return done();
       },
     },
@@ -49,17 +56,7 @@ export function agentCheckRoutes(context: AgentRouteContext): readonly TypedRout
       path: '/v1/agent/check/register',
       summary: 'Adds a check to this agent, or replaces it.',
       rights: { PUT: changing },
-      methods: {
-        PUT: async (request) => {
-          const check = await request.json(checkRegistrationBody);
-          await changeOwn(
-            request,
-            () => toRegisterCheck(check, services, config.nodeName),
-            () => services.registerCheck(check, check.token ?? request.ownToken),
-          );
-          return done();
-        },
-      },
+      methods: { PUT: (request) => registerCheck(context, request) },
     },
     {
       path: '/v1/agent/check/deregister/*',
@@ -68,6 +65,8 @@ export function agentCheckRoutes(context: AgentRouteContext): readonly TypedRout
       methods: {
         PUT: async (request) => {
           const id = request.requiredTail('Missing check ID');
+          const caller = agentlessCallerOf(context, request);
+          if (await caller?.edit({ type: 'remove-check', checkId: id })) return done();
           await demandCheck(context, request, id);
           await services.deregisterCheck(id);
           return done();
@@ -86,15 +85,43 @@ export function agentCheckRoutes(context: AgentRouteContext): readonly TypedRout
   ];
 }
 
+async function registerCheck(
+  context: AgentRouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'PUT /v1/agent/check/register'>> {
+  const { services } = context.local;
+  const check = await request.json(checkRegistrationBody);
+  const caller = agentlessCallerOf(context, request);
+  if (caller !== undefined) {
+    if (!check.serviceId) throw needsLocalAgent('A check without a ServiceID');
+    if (await caller.edit({ type: 'add-check', id: check.serviceId, check })) return done();
+  }
+  await changeOwn(
+    request,
+    () => toRegisterCheck(check, services, context.config.nodeName),
+    () => services.registerCheck(check, check.token ?? request.ownToken),
+  );
+  return done();
+}
+
 async function listChecks(
   context: AgentRouteContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'GET /v1/agent/checks'>> {
+  const filter = filterOf(request, checkSchema);
+  const caller = agentlessCallerOf(context, request);
+  const instances = await caller?.listForFilter({
+    CheckID: 'check',
+    ServiceID: 'id',
+    ServiceName: 'name',
+  });
   return await listOwn(context, request, {
-    things: context.local.services.checks(),
+    things: instances
+      ? new Map(instances.flatMap(checksOf).map((check) => [check.checkId, check]))
+      : context.local.services.checks(),
     demandOf: (check) => onCheck(check, 'read'),
     viewOf: checkView,
-    filter: filterOf(request, checkSchema),
+    filter,
   });
 }
 
@@ -116,10 +143,16 @@ async function updateCheck(
 ): Promise<AnswerTo<'PUT /v1/agent/check/update/*id'>> {
   const id = request.requiredTail('Missing check ID');
   const body = await request.json(ttlReportBody);
+  const caller = agentlessCallerOf(context, request);
+  if (await caller?.heartbeat(id, reportOf(body))) return done();
   await demandCheck(context, request, id);
+  await context.local.services.updateTtl(id, reportOf(body));
+  return done();
+}
+
+function reportOf(body: { readonly Status: string; readonly Output: string }): TtlReport {
   const refusal = `Invalid check status: '${body.Status}'`;
   const status = statusOf(body.Status, refusal);
   if (status === undefined) throw new HttpError(400, refusal);
-  await context.local.services.updateTtl(id, { status, output: body.Output });
-  return done();
+  return { status, output: body.Output };
 }

@@ -8,6 +8,7 @@ import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, json, text, withHeaders } from '../../../kit/http/api-response.js';
 import { errorHeader } from '../../../kit/http/http-error.js';
 import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
+import { agentlessCallerOf, checksOf } from '../../data/agentless/agent/agentless-caller.js';
 import type { LocalCheck } from '../../data/catalog/local-services.js';
 import type { ServiceDefinition } from '../../data/catalog/model.js';
 import { checkView } from '../../data/catalog/node-views.js';
@@ -49,7 +50,8 @@ async function healthOfId(
   request: ApiRequest,
 ): Promise<AnswerTo<'GET /v1/agent/health/service/id/*id'>> {
   const id = request.requiredTail('Missing serviceID');
-  const service = context.local.services.services().get(id);
+  const instance = await agentlessCallerOf(context, request)?.get(id);
+  const service = instance?.service ?? context.local.services.services().get(id);
   await request.demand(...(service === undefined ? [] : [onService(service.service, 'read')]));
   if (service === undefined) {
     return answer(request, {
@@ -59,7 +61,8 @@ async function healthOfId(
       view: { AggregatedStatus: 'critical', Service: null, Checks: null },
     });
   }
-  const { status, view } = serviceHealth(context, service, checksByService(context));
+  const checks = instance ? checksOf(instance) : ownChecksFinder(context)(service);
+  const { status, view } = serviceHealth(context, service, checks);
   return answer(request, { code: statusCodes[status], word: status, reason: status, view });
 }
 
@@ -69,11 +72,7 @@ async function healthOfName(
 ): Promise<AnswerTo<'GET /v1/agent/health/service/name/*name'>> {
   const name = request.requiredTail('Missing service Name');
   await request.demand(onService(name, 'read'));
-  const services = [...context.local.services.services().values()].filter(
-    ({ service }) => service === name,
-  );
-  const checks = checksByService(context);
-  const found = services.map((service) => serviceHealth(context, service, checks));
+  const found = await healthsOfName(context, request, name);
   if (found.length === 0) {
     const reason = `ServiceName ${name} Not Found`;
     return answer(request, { code: 404, word: 'critical', reason, view: [] });
@@ -83,26 +82,49 @@ async function healthOfName(
   return answer(request, { code: statusCodes[status], word: status, reason: status, view });
 }
 
+interface ServiceHealth {
+  readonly status: AggregatedStatus;
+  readonly view: AgentServiceChecksInfo;
+}
+
+/** The instances without an agent that the caller sees, or else this agent's own. */
+async function healthsOfName(
+  context: AgentRouteContext,
+  request: ApiRequest,
+  name: string,
+): Promise<readonly ServiceHealth[]> {
+  const listed = await agentlessCallerOf(context, request)?.list({ by: 'name', value: name });
+  const instances = listed?.filter(({ service }) => service.service === name) ?? [];
+  if (instances.length > 0) {
+    return instances.map((one) => serviceHealth(context, one.service, checksOf(one)));
+  }
+  const ownChecksOf = ownChecksFinder(context);
+  return [...context.local.services.services().values()]
+    .filter(({ service }) => service === name)
+    .map((service) => serviceHealth(context, service, ownChecksOf(service)));
+}
+
 /**
- * The checks of this machine by the id of their service, which is empty for those of the node. They
- * are grouped in one pass, since a machine may have thousands of checks.
+ * Makes a function that finds the checks of a service of this machine, followed by those of the node.
+ * They are grouped in one pass, since a machine may have thousands of checks.
  */
-function checksByService({ local }: AgentRouteContext): ReadonlyMap<string, readonly LocalCheck[]> {
+function ownChecksFinder({
+  local,
+}: AgentRouteContext): (service: ServiceDefinition) => readonly LocalCheck[] {
   const groups = new Map<string, LocalCheck[]>();
   for (const check of local.services.checks().values()) {
     const group = groups.get(check.serviceId);
     if (group === undefined) groups.set(check.serviceId, [check]);
     else group.push(check);
   }
-  return groups;
+  return (service) => [service.id, ''].flatMap((id) => groups.get(id) ?? []);
 }
 
 function serviceHealth(
   { config }: AgentRouteContext,
   service: ServiceDefinition,
-  byService: ReadonlyMap<string, readonly LocalCheck[]>,
-): { readonly status: AggregatedStatus; readonly view: AgentServiceChecksInfo } {
-  const checks = [service.id, ''].flatMap((id) => byService.get(id) ?? []);
+  checks: readonly LocalCheck[],
+): ServiceHealth {
   const status = worst(checks.map(statusOfCheck));
   const view = {
     AggregatedStatus: status,

@@ -5,6 +5,7 @@ import { done, json, text } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import { waitForChange } from '../../../kit/http/wait-for-change.js';
+import { agentlessCallerOf, needsLocalAgent } from '../../data/agentless/agent/agentless-caller.js';
 import { serviceSchema } from '../../data/catalog/filter-schemas.js';
 import { filterOf } from '../../data/catalog/list-query.js';
 import type { MaintenanceRequest, ServiceRegistration } from '../../data/catalog/local-services.js';
@@ -52,6 +53,8 @@ export function agentServiceRoutes(context: AgentRouteContext): readonly TypedRo
       methods: {
         PUT: async (request) => {
           const id = request.requiredTail('Missing service ID');
+          const caller = agentlessCallerOf(context, request);
+          if (await caller?.edit({ type: 'deregister', id })) return done();
           await demandService(context, request, id);
           await services.deregisterService(id);
           return done();
@@ -62,14 +65,7 @@ export function agentServiceRoutes(context: AgentRouteContext): readonly TypedRo
       path: '/v1/agent/service/maintenance/*',
       summary: 'Begins or ends the maintenance of a service.',
       rights: { PUT: ['service:write', 'node:write'] },
-      methods: {
-        PUT: async (request) => {
-          const id = request.requiredTail('Missing service ID');
-          await demandService(context, request, id);
-          await services.setServiceMaintenance(id, maintenanceOf(request));
-          return done();
-        },
-      },
+      methods: { PUT: (request) => setMaintenance(context, request) },
     },
     {
       path: '/v1/agent/maintenance',
@@ -77,6 +73,7 @@ export function agentServiceRoutes(context: AgentRouteContext): readonly TypedRo
       rights: { PUT: ['node:write'] },
       methods: {
         PUT: async (request) => {
+          if (agentlessCallerOf(context, request)) throw needsLocalAgent('Maintenance of a node');
           await request.demand({ resource: 'node', name: config.nodeName, access: 'write' });
           await services.setNodeMaintenance(maintenanceOf(request));
           return done();
@@ -84,6 +81,21 @@ export function agentServiceRoutes(context: AgentRouteContext): readonly TypedRo
       },
     },
   ];
+}
+
+async function setMaintenance(
+  context: AgentRouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'PUT /v1/agent/service/maintenance/*id'>> {
+  const id = request.requiredTail('Missing service ID');
+  const caller = agentlessCallerOf(context, request);
+  if (caller !== undefined) {
+    const { isEnabled, reason } = maintenanceOf(request);
+    if (await caller.edit({ type: 'maintenance', id, isEnabled, reason })) return done();
+  }
+  await demandService(context, request, id);
+  await context.local.services.setServiceMaintenance(id, maintenanceOf(request));
+  return done();
 }
 
 async function demandService(
@@ -115,11 +127,16 @@ async function listServices(
   request: ApiRequest,
   viewOf: ServiceViewOf,
 ): Promise<AnswerTo<'GET /v1/agent/services'>> {
+  const filter = filterOf(request, serviceSchema);
+  const caller = agentlessCallerOf(context, request);
+  const instances = await caller?.listForFilter({ ID: 'id', Service: 'name' });
   return await listOwn(context, request, {
-    things: context.local.services.services(),
+    things: instances
+      ? new Map(instances.map(({ service }) => [service.id, service]))
+      : context.local.services.services(),
     demandOf: ({ service }) => onService(service, 'read'),
     viewOf,
-    filter: filterOf(request, serviceSchema),
+    filter,
   });
 }
 
@@ -133,11 +150,16 @@ async function getService(
 ): Promise<AnswerTo<'GET /v1/agent/service/*id'>> {
   const id = request.requiredTail('Missing service ID');
   const known = request.text('hash');
-  const read = (): FoundService | undefined => {
-    const service = context.local.services.services().get(id);
-    if (service === undefined) return undefined;
+  const describe = (service: ServiceDefinition): FoundService => {
     const view = agentServiceView(service, context.config.datacenter);
     return { name: service.service, hash: contentHash(view), view };
+  };
+  const caller = agentlessCallerOf(context, request);
+  const instance = await caller?.get(id, ({ service }) => describe(service).hash === known);
+  if (instance !== undefined) return serviceAnswer(describe(instance.service));
+  const read = (): FoundService | undefined => {
+    const service = context.local.services.services().get(id);
+    return service && describe(service);
   };
   if (known !== '') {
     await demandSight(request, read());
@@ -148,8 +170,10 @@ async function getService(
   }
   const found = read();
   await demandSight(request, found);
-  if (found === undefined) return text(404, `unknown service ID: ${id}`);
-  const { hash, view } = found;
+  return found === undefined ? text(404, `unknown service ID: ${id}`) : serviceAnswer(found);
+}
+
+function serviceAnswer({ hash, view }: FoundService): AnswerTo<'GET /v1/agent/service/*id'> {
   return json<api.AgentService>({ ...view, ContentHash: hash }, { 'X-Consul-Contenthash': hash });
 }
 
@@ -168,9 +192,10 @@ function contentHash(view: object): string {
 }
 
 async function registerService(
-  { local, config }: AgentRouteContext,
+  context: AgentRouteContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'PUT /v1/agent/service/register'>> {
+  const { local, config } = context;
   const body = await request.json(serviceRegistrationBody);
   const registration: ServiceRegistration = {
     service: body.service,
@@ -181,6 +206,11 @@ async function registerService(
     replaceExistingChecks: request.isOn('replace-existing-checks'),
     ...(body.sidecar === undefined ? {} : { sidecar: body.sidecar }),
   };
+  const caller = agentlessCallerOf(context, request);
+  if (caller !== undefined) {
+    await caller.register(registration);
+    return done();
+  }
   await changeOwn(
     request,
     () => toRegister(registration, local.services, config.nodeName),

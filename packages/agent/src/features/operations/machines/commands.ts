@@ -6,6 +6,7 @@ import type { StateTransaction } from '../../../store/state-transaction.js';
 import { emptyToken } from '../../access/acl/built-in.js';
 import { localTokenKey, tokenTable } from '../../access/acl/table.js';
 import { deleteNode } from '../../data/catalog/nodes.js';
+import { guardFailure } from '../../data/catalog/register.js';
 import { enrolmentTable, listingTable, type Machine, machineTable } from './table.js';
 
 /** The log format of the commands about machines. */
@@ -52,6 +53,9 @@ export const enrolMachine: Command<'machine-enrol', NewMachine> = defineCommand(
     const rival = transaction.table(machineTable).find('id', tableKey(nodeId));
     const isRivalled = rival !== undefined && tableKey(rival.name) !== tableKey(name);
     if (isRivalled || hasChanged(transaction, machine)) return changed(name);
+    // The token of a machine may deregister whatever is on its node.
+    const reserved = guardFailure(transaction, name);
+    if (reserved !== undefined) return reserved;
     replace(transaction, { name, kind: 'enrolled', nodeId, address, accessorId, sinceMs: nowMs });
     transaction.table(tokenTable).put({
       ...emptyToken,

@@ -7,6 +7,7 @@ import { tableKey } from '../../../../store/byte-string.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { type State, treeOf } from '../../../../store/state.js';
 import { type Conditions, conditionOf } from '../../../../telemetry/conditions.js';
+import { isAgentlessNode } from '../agentless-nodes.js';
 import { awaitedNode, endWaitsCommand } from '../awaited-nodes.js';
 import { type CatalogCommand, catalogCommandCodec } from '../commands.js';
 import type { CatalogNode } from '../model.js';
@@ -236,6 +237,7 @@ export class CatalogReconciler {
       if (!isBelieved(member)) continue;
       if (awaitedNode(holder.state, member.name)) arrived.push(member.name);
       const current = catalogViewOf(holder.state, member.name);
+      if (isAgentlessNode(current?.node)) continue;
       const action = catalogActionFor(member, current, nodeName);
       if (action === undefined) continue;
       logger.info('member in the catalog', { node: member.name, action: action.type });

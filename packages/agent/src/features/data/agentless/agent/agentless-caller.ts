@@ -1,0 +1,161 @@
+import { parseIp, withinNetworks } from '../../../../config/address-ranges.js';
+import { equalitiesOf } from '../../../../kit/filter/filter-equalities.js';
+import type { ApiRequest } from '../../../../kit/http/api-request.js';
+import { HttpError } from '../../../../kit/http/http-error.js';
+import { parseWait } from '../../../../kit/http/read-options.js';
+import { hasReason, RequestError } from '../../../../request/request-error.js';
+import type { RequestOptions } from '../../../../request/requester.js';
+import type { RouteContext } from '../../../route-context.js';
+import type { LocalCheck, ServiceRegistration, TtlReport } from '../../catalog/local-services.js';
+import { cleanCaller } from '../addresses.js';
+import {
+  agentlessEdit,
+  agentlessHeartbeat,
+  agentlessRegister,
+  type WantedEdit,
+} from '../endpoints.js';
+import { agentlessGet, agentlessList, type ListedInstance, type Selection } from '../list.js';
+
+/** The caller of a request, if its connection comes from `agentless.callers`. */
+export function agentlessCallerOf(
+  context: RouteContext,
+  request: ApiRequest,
+): AgentlessCaller | undefined {
+  const callers = context.config.agentless?.callers;
+  const isAgentless = callers !== undefined && withinNetworks(callers)(request.connectionAddress);
+  return isAgentless ? new AgentlessCaller(context, request) : undefined;
+}
+
+/** The refusal of something that only a local agent can do. */
+export function needsLocalAgent(what: string): HttpError {
+  return new HttpError(400, `${what} needs a local agent, and this caller is in agentless.callers`);
+}
+
+/** The checks of an instance in the form of an agent's own. */
+export function checksOf({ service, checks }: ListedInstance): readonly LocalCheck[] {
+  return checks.map((check) => ({
+    ...check,
+    serviceName: service.service,
+    serviceTags: service.tags,
+  }));
+}
+
+/**
+ * Carries out one request of a service without an agent. Methods that take an id answer false or
+ * undefined if no instance has it, and the route then tries the server's own services.
+ */
+export class AgentlessCaller {
+  readonly #context: RouteContext;
+  readonly #request: ApiRequest;
+  readonly #address: string;
+  readonly #options: RequestOptions;
+
+  constructor(context: RouteContext, request: ApiRequest) {
+    this.#context = context;
+    this.#request = request;
+    this.#address =
+      cleanCaller(request.text('address')) ||
+      forwardedAddress(request) ||
+      cleanCaller(request.connectionAddress);
+    // Like an agent's own services, these ignore `?dc=`.
+    this.#options = { token: request.token, signal: request.signal };
+  }
+
+  async register(registration: ServiceRegistration): Promise<void> {
+    const { service, checks, sidecar, replaceExistingChecks } = registration;
+    if (sidecar !== undefined) throw needsLocalAgent('A sidecar');
+    // The connection's address is no substitute, since it may be the load balancer's.
+    const address = service.address || forwardedAddress(this.#request);
+    const request = {
+      caller: this.#address,
+      service: { ...service, address },
+      checks,
+      replacesChecks: replaceExistingChecks,
+    };
+    const registered = this.#context.requester.serve(agentlessRegister, request, this.#options);
+    if (await unlessUnsupported(registered)) return;
+    const text =
+      'Services without a local agent need a newer release than the leader runs. Upgrade all servers, and then set agentless.callers.';
+    throw new RequestError('INVALID', text, { reason: 'UNSUPPORTED' });
+  }
+
+  async edit(edit: WantedEdit): Promise<boolean> {
+    const request = { caller: this.#address, edit };
+    const edited = this.#context.requester.serve(agentlessEdit, request, this.#options);
+    return (await unlessUnsupported(edited)) ?? false;
+  }
+
+  async heartbeat(checkId: string, { status, output }: TtlReport): Promise<boolean> {
+    const request = { caller: this.#address, checkId, status, output };
+    const heard = this.#context.requester.serve(agentlessHeartbeat, request, this.#options);
+    return (await unlessUnsupported(heard)) ?? false;
+  }
+
+  /** One instance. While `isKnown` holds for it, waits for as long as the request allows. */
+  async get(
+    id: string,
+    isKnown: (instance: ListedInstance) => boolean = () => false,
+  ): Promise<ListedInstance | undefined> {
+    const { requester, clock, config } = this.#context;
+    const request = { caller: this.#address, id };
+    let answer = await unlessUnsupported(requester.read(agentlessGet, request, this.#options));
+    let untilMs: number | undefined;
+    while (answer?.value.some(isKnown)) {
+      untilMs ??= clock.nowMs() + parseWait(this.#request.text('wait'), config);
+      const waitMs = Math.ceil(untilMs - clock.nowMs());
+      if (waitMs <= 0) break;
+      const options = { minIndex: answer.index, waitMs, ...this.#options };
+      answer = await requester.read(agentlessGet, request, options);
+    }
+    return answer?.value[0];
+  }
+
+  /** The instances that the caller may see. */
+  async list(selection: Selection): Promise<readonly ListedInstance[]> {
+    const { requester, turns } = this.#context;
+    // For a selection, the header about hidden items would tell that one of them matches.
+    const { onTrimmed } = this.#request.options;
+    const noting = selection.by === 'all' && onTrimmed !== undefined ? { onTrimmed } : {};
+    const options = { inParts: true, ...noting, ...this.#options };
+    const request = { caller: this.#address, ...selection };
+    const answer = await unlessUnsupported(requester.read(agentlessList, request, options));
+    const instances = [...(answer?.value ?? [])];
+    for await (const part of answer?.rest ?? []) {
+      instances.push(...part);
+      await turns.next();
+    }
+    return instances;
+  }
+
+  /**
+   * Like {@link list}, without instances that the request's valid filter cannot match. `indexed` has the
+   * fields that an index can answer, the most selective one first.
+   */
+  async listForFilter(
+    indexed: Readonly<Record<string, Selection['by']>>,
+  ): Promise<readonly ListedInstance[]> {
+    const equalities = equalitiesOf(this.#request.text('filter'));
+    for (const [field, by] of Object.entries(indexed)) {
+      const value = equalities.get(field);
+      if (value !== undefined) return await this.list({ by, value });
+    }
+    return await this.list({ by: 'all', value: '' });
+  }
+}
+
+/** The last address of `X-Forwarded-For`. The load balancer has added it; a caller can choose the others. */
+function forwardedAddress(request: ApiRequest): string {
+  const header = request.header('x-forwarded-for');
+  const last = cleanCaller(header.slice(header.lastIndexOf(',') + 1));
+  return parseIp(last) === undefined ? '' : last;
+}
+
+/** Gives undefined if the leader's release lacks the endpoint. No instance can exist under such a leader. */
+async function unlessUnsupported<Value>(answer: Promise<Value>): Promise<Value | undefined> {
+  try {
+    return await answer;
+  } catch (error) {
+    if (hasReason(error, 'UNSUPPORTED')) return undefined;
+    throw error;
+  }
+}
