@@ -10,6 +10,7 @@ import {
   maybe,
   messageCodec,
   messageMap,
+  type NestableCodec,
   nested,
   text,
   textMap,
@@ -88,7 +89,7 @@ export const failoverTargetCodec: Codec<FailoverTarget> = messageCodec({
 });
 
 /** Codec of a service instance. It also encodes service definitions. */
-export const serviceCodec: Codec<NodeService> = messageCodec<NodeService>({
+export const serviceCodec: NestableCodec<NodeService> = messageCodec<NodeService>({
   node: text(1),
   id: text(2),
   service: text(3),

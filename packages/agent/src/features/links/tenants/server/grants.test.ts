@@ -11,6 +11,7 @@ const CLOSED: Record<string, string> = {
     RoleRead RoleUpdate TokenChanges TokenCreate TokenDelete TokenExpansion TokenImport TokenList
     TokenRead TokenRights TokenSelf TokenUpdate WaitingChanges`,
   Agent: 'Certify',
+  Agentless: 'Edit Get Heartbeat List Register',
   Area: 'Apply CheckTls Get Join List Members',
   AutoEncrypt: 'Sign',
   Catalog: 'AddressOwner ConnectNodes Datacenters Deregister Register',
