@@ -301,6 +301,10 @@ export const conditionKinds = {
     needsRepeat: true,
     lifetimeMs: 30_000,
   },
+  'expiry-held': {
+    text: 'hears no heartbeat of any instance without an agent, and delays their expiry by up to five minutes',
+    cure: 'Check the load balancer before the servers, and that agentless.callers holds its address on every server. If the instances have really stopped, deregister them or wait.',
+  },
   'task-failing': {
     text: 'keeps failing',
     hiddenSubject: 'a task',
@@ -311,6 +315,12 @@ export const conditionKinds = {
   'listens-on-loopback': {
     text: 'listens only on loopback, so callers cannot connect to it',
     cure: 'Let it listen on its registered address, or on all addresses. Point its check at that address.',
+    isRoutine: true,
+  },
+  'id-contested': {
+    text: 'was replaced while it was alive, because another instance without an agent has registered the same ID',
+    cure: 'Give each instance and each TTL check an ID of its own. Instances can share one only if each registers from its own address, which a load balancer must pass on in X-Forwarded-For.',
+    lifetimeMs: 600_000,
     isRoutine: true,
   },
   'check-flapping': {

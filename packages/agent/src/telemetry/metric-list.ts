@@ -89,6 +89,12 @@ const machine: readonly MetricDescription[] = [
     ['session_ttl.invalidate', 'Time to end sessions that were not renewed.'],
   ]),
   ...metrics('counter', '', [
+    ['agentless.heartbeats', 'Heartbeats of instances without an agent, on the leader.'],
+    [
+      'agentless.changes',
+      'Changes of such instances that the leader has written: `result`, `silence` (an expired TTL or an unanswered probe), `hide`, `forget` and `restore`.',
+      'type',
+    ],
     [
       'backup.failures',
       'Backups that could not be made or failed their test restore, and failed runs of `backup.command`.',
@@ -99,6 +105,8 @@ const machine: readonly MetricDescription[] = [
     ],
   ]),
   ...metrics('gauge', '', [
+    ['agentless.instances.listed', 'Instances without an agent in the catalog, on the leader.'],
+    ['agentless.instances.hidden', 'Such instances that have left the catalog and may return.'],
     ['conditions.own', 'Lasting failures of this agent.', 'condition'],
     [
       'conditions.nodes',

@@ -14,6 +14,7 @@ import {
 import { changeCommand, editCommand, registerCommand } from './commands.js';
 import { agentlessEdit, agentlessHeartbeat, agentlessRegister } from './endpoints.js';
 import { agentlessGet, agentlessList } from './list.js';
+import { agentlessServer } from './server/agentless-server.js';
 import { instanceTable, totalsTable } from './table.js';
 
 /** Services without a local agent, whose instances belong to the datacenter. */
@@ -27,4 +28,5 @@ export const agentless: Feature = defineFeature({
     nodeDeletedHook.handle(followDeletedNode, 1),
     hiddenServiceHook.handle(hiddenServiceOf),
   ],
+  server: agentlessServer,
 });
