@@ -5,6 +5,7 @@ import { seededRng } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, expect, test } from 'vitest';
 import { defaultSettings } from '../src/config/defaults.js';
+import { instanceOf } from '../src/features/data/agentless/server/definitions.js';
 import { kvApply } from '../src/features/data/kv/endpoints.js';
 import { globalValue } from '../src/features/data/kv/global-keys.js';
 import { globalRequestCodec } from '../src/features/global/federation/requests/messages.js';
@@ -71,6 +72,20 @@ const failing = {
     checkWith({ checkId: 'd', serviceId: 'db', status: 'critical' }),
     checkWith({ checkId: 'serfHealth', status: 'critical' }),
   ],
+} as const;
+const instance = instanceOf(
+  {
+    caller: '',
+    service: serviceWith({ service: 'far', address: '10.7.0.1' }),
+    checks: [{ ttlMs: 1000, status: 'passing' }],
+    replacesChecks: false,
+  },
+  () => undefined,
+);
+const agentless = {
+  type: 'agentless-change',
+  datacenter: 'dc1',
+  changes: [{ type: 'restore', instance }],
 } as const;
 const position = { vector: [0, 0, 0, 0, 0, 0, 0, 0], error: 1, adjustment: 0, height: 0 };
 const coordinates = {
@@ -185,6 +200,11 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'ACL.Login': anybody,
   'ACL.Logout': { ...anybody, refusal: "Permission denied: token wasn't created via login" },
   'Agent.Certify': refused('node:write')({ name: 'x' }),
+  'Agentless.Edit': refused('service:write')({ edit: { type: 'deregister', id: 'far' } }),
+  'Agentless.Get': refused('service:read')({ id: 'far' }),
+  'Agentless.Heartbeat': refused('service:write')({ checkId: 'service:far' }),
+  'Agentless.List': less('service:read')({ by: 'all' }),
+  'Agentless.Register': refused('service:write')({ service: instance.service }),
   'AutoEncrypt.Sign': refused('node:write')({ name: 'x' }),
   'Area.Apply': { ...operatorWrite, asks: area },
   'Area.CheckTls': operatorWrite,
@@ -381,7 +401,7 @@ beforeEach(() => {
   const { holder, authorizer } = closed;
   const there = { type: 'config-set', entry, isConditional: false, expectedIndex: 0 } as const;
   const all = [registration, failing, coordinates, session, making, key, intention, there];
-  for (const command of all) closed.apply(command);
+  for (const command of [...all, agentless]) closed.apply(command);
   const role: ServerRole = {
     callRules: [],
     isReadyLeader: true,

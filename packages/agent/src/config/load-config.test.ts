@@ -369,6 +369,14 @@ describe('errors', () => {
       'check { name = "a" interval = "1s" ttl = "1s" script = "true" }',
       'flag -hcl: check[0].script: a program is given with its arguments; for a shell: args = ["sh", "-c", "..."]',
     ],
+    [
+      'server = true\nagentless { callers = ["10.0.0.1"] }',
+      'flag -hcl: agentless.callers: must hold networks such as 10.0.0.0/8, or 10.0.0.1/32 for one address, got "10.0.0.1"',
+    ],
+    [
+      'agentless { check_targets = ["fd00::/8"] }',
+      'flag -hcl: agentless.check_targets: needs server = true',
+    ],
     ['alt_domain = "consul"', 'flag -hcl: alt_domain: must differ from domain, both are consul.'],
     [
       'audit { enabled = true sink "a" { type = "file" } }',

@@ -127,6 +127,15 @@ test('a connection above the limit of one client gets 429, and is closed', async
   await closed;
 });
 
+test('a load balancer in agentless.callers may have more connections than one client', async () => {
+  const limits = { ...defaultConfig.limits, httpMaxConnectionsPerClient: 1 };
+  await start({ config: { limits, agentless: { callers: ['127.0.0.1/32'] } } });
+  const first = session;
+  session = await open();
+  expect((await get('/v1/kv/a')).status).toBe(404);
+  first.destroy();
+});
+
 test("the agent's own page may write, and a foreign one may not", async () => {
   await start();
   const statusFrom = async (origin: string): Promise<number> =>

@@ -9,6 +9,7 @@ import type { TokenCommand } from '../../src/features/access/acl/token-commands.
 import type { loginToken } from '../../src/features/access/auth-methods/login-commands.js';
 import type { MethodCommand } from '../../src/features/access/auth-methods/method-commands.js';
 import type { RuleCommand } from '../../src/features/access/auth-methods/rule-commands.js';
+import type { changeCommand } from '../../src/features/data/agentless/commands.js';
 import type {
   DeregisterCommand,
   RegisterCommand,
@@ -33,6 +34,7 @@ export type Command =
   | KvCommand
   | RegisterCommand
   | DeregisterCommand
+  | Tagged<typeof changeCommand>
   | AreaCommand
   | CoordinateCommand
   | ReapCommand

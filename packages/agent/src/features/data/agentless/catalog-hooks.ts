@@ -12,16 +12,21 @@ import { withoutCheck } from './register.js';
 import { instanceTable, totalsTable } from './table.js';
 
 /**
- * Keeps other writers from the nodes of instances, and from the names that such nodes may need. A node
- * that had such a name before the first registration stays as it is.
+ * Keeps other writers from the nodes of instances, and from the names that such nodes may need. While no
+ * instance needs a name, a node that has it may keep it, and an agent, which has an id, may take it.
  */
-export function guardNode(transaction: StateTransaction, node: string): CommandFailure | undefined {
+export function guardNode(
+  transaction: StateTransaction,
+  node: string,
+  nodeId: string,
+): CommandFailure | undefined {
   if (!isAgentlessNodeName(node) || transaction.find(totalsTable, '') === undefined) {
     return undefined;
   }
   const key = tableKey(node);
   const hasInstances = transaction.table(instanceTable).count(key) > 0;
-  if (!hasInstances && transaction.find(nodeTable, key) !== undefined) return undefined;
+  const hasClaim = nodeId !== '' || transaction.find(nodeTable, key) !== undefined;
+  if (hasClaim && !hasInstances) return undefined;
   const text = `Node name ${node} is reserved for services without a local agent, which register through /v1/agent/service/register`;
   return commandFailure('NODE_CONFLICT', text);
 }

@@ -56,7 +56,9 @@ export function registered(
   { instance, replacesChecks }: Pick<InstanceRegistration, 'instance' | 'replacesChecks'>,
   known: Instance | undefined,
 ): Instance {
-  if (known === undefined || known.hidden !== undefined) return instance;
+  if (known === undefined || known.hidden?.isBySetting) return instance;
+  // An agent would still have a silent instance, and would keep it in maintenance when it starts again.
+  if (known.hidden !== undefined) return { ...instance, maintenance: known.maintenance };
   const given = instance.checks.map((check) => withKnownResult(check, known));
   const others = known.checks.filter(({ id }) => checkOfInstance(instance, id) === undefined);
   const checks = replacesChecks ? given : [...given, ...others];

@@ -38,7 +38,7 @@ export const instanceTable: Table<Instance, InstanceIndex> = defineTable({
       isBound ? undefined : checks.map(({ id }) => tableKey(id, node)),
     // The probed instances that the next owner of their address and port would bring back.
     silent: (instance) =>
-      isSilent(instance) && !instance.checks.some(isTtl)
+      isSilent(instance) && !instance.checks.every(isTtl)
         ? tableKey(instance.node, String(instance.service.port), instance.id)
         : undefined,
   },

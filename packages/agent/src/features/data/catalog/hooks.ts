@@ -14,7 +14,7 @@ export const checkFailedHook: Hook<
 
 /** Returns why nothing may be registered on a node with this name; undefined if it may. */
 export const nodeGuardHook: Hook<
-  (transaction: StateTransaction, node: string) => CommandFailure | undefined
+  (transaction: StateTransaction, node: string, nodeId: string) => CommandFailure | undefined
 > = defineHook('nodeGuard');
 
 /** A service instance or a check of a node. */
@@ -23,12 +23,12 @@ export interface NodePart {
   readonly id: string;
 }
 
-/** Called after the deregistration of a part, or of the whole node, even if the catalogue did not have it. */
+/** Called after the deregistration of a part, or of the whole node, even if the catalog did not have it. */
 export const deregisteredHook: Hook<
   (transaction: StateTransaction, node: string, part: NodePart | undefined) => void
 > = defineHook('deregistered');
 
-/** Returns the name of the service to which a part belongs that the catalogue does not list. */
+/** Returns the name of the service to which a part belongs that the catalog does not list. */
 export const hiddenServiceHook: Hook<
   (state: State, node: string, part: NodePart) => string | undefined
 > = defineHook('hiddenService');

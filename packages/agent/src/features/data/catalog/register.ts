@@ -14,9 +14,9 @@ export function applyRegister(
   transaction: StateTransaction,
   command: Registration,
 ): CommandFailure | undefined {
-  const invalid = validateRegistration(command) ?? guardFailure(transaction, command.node.node);
-  if (invalid !== undefined) return invalid;
   const { node, service, checks, skipNodeUpdate } = command;
+  const invalid = validateRegistration(command) ?? guardFailure(transaction, node.node, node.id);
+  if (invalid !== undefined) return invalid;
   const isKnown = transaction.table(nodeTable).get(tableKey(node.node)) !== undefined;
   if (!isKnown || !skipNodeUpdate) {
     const failure = ensureNode(transaction, node);
@@ -79,8 +79,9 @@ export function deregister(transaction: StateTransaction, node: string, part?: N
 export function guardFailure(
   transaction: StateTransaction,
   node: string,
+  nodeId = '',
 ): CommandFailure | undefined {
-  return transaction.hooks.only(nodeGuardHook)?.(transaction, node);
+  return transaction.hooks.only(nodeGuardHook)?.(transaction, node, nodeId);
 }
 
 /** Why a registration is invalid, regardless of the catalogue's content; undefined: it is valid. */

@@ -5,6 +5,7 @@ import { RequestError } from '../../../../request/request-error.js';
 /**
  * Lets only this datacenter's servers pass on the calls of services without an agent. The server that
  * has taken a call from the HTTP API has matched it against `agentless.callers`, and names its caller.
+ * No certificate proves a peer's name, so the endpoints must still check the caller's permissions.
  */
 export function serversOnlyFilter(lanServers: ServerParts['lanServers']): InboundFilter {
   return {
