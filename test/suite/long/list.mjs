@@ -39,6 +39,7 @@ const VIRTUAL_TIME = [
   'ALL_ZONES=1 npm run e2e -- slow cron/all-zones',
   'ALL_TRIES=1 npx vitest run test/rollouts/thirteen',
   'PROPERTY_SEED=random READY_RUNS=2000 npx vitest run .property.test',
+  'PROPERTY_SEED=random INSTANCE_RUNS=2000 npx vitest run agentless/table.property',
   'npm run sim -w packages/cluster',
   'npm run sim -w packages/replicator',
   'npm run sim -w packages/federation-router',

@@ -2,8 +2,8 @@ import { connect, isIPv4 } from 'node:net';
 import { type Endpoint, formatEndpoint, machineAddresses } from '@konsul/runtime';
 import type { CheckRegistration } from '../config/definitions.js';
 import type { ServiceDefinition } from '../features/data/catalog/model.js';
-import type { Conditions, Failure } from '../telemetry/conditions.js';
 import { parseGrpcAddress, parseProbeAddress, parseProbeUrl } from '../probes/probe-target.js';
+import type { Conditions, Failure } from '../telemetry/conditions.js';
 import type { LocalState } from './local-state.js';
 
 const LOOPBACK_ADDRESSES: readonly string[] = ['127.0.0.1', '::1'];

@@ -2,11 +2,11 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { Socket } from 'node:net';
 import { startReason } from '@konsul/runtime';
 import type { ConfiguredWatch, WatchHttpHandler } from '../config/watch-subject.js';
-import { createHttpProbe } from '../probes/http-probe.js';
-import { parseProbeUrl } from '../probes/probe-target.js';
 import type { MachineTrust } from '../outgoing/machine-trust.js';
 import { OutputTail } from '../outgoing/program-output.js';
 import { inShell, quotingOf } from '../outgoing/shell.js';
+import { createHttpProbe } from '../probes/http-probe.js';
+import { parseProbeUrl } from '../probes/probe-target.js';
 import type { WatchChange } from './run-watch.js';
 
 /** Maximum number of bytes of a handler's output that are kept. Source: Consul. */

@@ -113,7 +113,11 @@ test('a bound instance is found by its own address, or by ?address=', async () =
   for (const call of [one, two]) {
     await succeed(call, 'PUT service/register', { Name: 'twin', Check: TTL });
   }
-  for (const line of ['PUT check/fail/service:twin', 'GET service/twin', 'PUT service/deregister/twin']) {
+  for (const line of [
+    'PUT check/fail/service:twin',
+    'GET service/twin',
+    'PUT service/deregister/twin',
+  ]) {
     expect((await other(line)).status).toBe(404);
   }
   expect((await other('GET services')).json()).not.toHaveProperty('twin');

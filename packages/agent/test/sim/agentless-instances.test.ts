@@ -1,5 +1,7 @@
 import type { ServiceEntry } from '@konsul/client/api';
 import { expect, test } from 'vitest';
+import { AGENTLESS_FORMAT } from '../../src/features/data/agentless/model.js';
+import { writtenFormat } from '../../src/store/log-format.js';
 import { behindBalancer, callsOf, succeed } from '../agentless/balanced-calls.js';
 import { type DatacenterCalls, inFederation } from '../federation/simulated-calls.js';
 import { AddedMachine } from '../support/added-machine.js';
@@ -78,9 +80,11 @@ test.each([
     await dc1.ok('PUT catalog/deregister', { Node: 'agentless-10-7-0-1' });
     await until(async () => (await nodesOf(dc1, 'web'))[0] === 'dc1-server1');
     await federation.sleep(120_000);
-    const { trees, tableIndexes } = await dc1.state();
-    expect(Object.keys({ ...trees, ...tableIndexes }).join()).not.toContain('agentless');
-    expect(await formatOf(dc1)).toBeLessThan(AGENTLESS_FORMAT);
+    const state = await dc1.state();
+    expect(Object.keys({ ...state.trees, ...state.tableIndexes }).join()).not.toContain(
+      'agentless',
+    );
+    expect(writtenFormat(state)).toBeLessThan(AGENTLESS_FORMAT);
   });
 });
 

@@ -2,6 +2,7 @@ import { backoffMs, type Cancel, type Clock, type Rng, randomRatio } from '@kons
 import { catalogNodeServices } from '../../features/data/catalog/endpoints.js';
 import type { CheckDefinition } from '../../features/data/catalog/model.js';
 import { healthNodeChecks } from '../../features/data/health/endpoints.js';
+import type { CheckRunner, ProbeResult, ReportResult } from '../../probes/probe.js';
 import type { AclPermissions } from '../../request/access-rule.js';
 import type { AgentAuthorizer } from '../../request/authorizer.js';
 import { RequestError } from '../../request/request-error.js';
@@ -9,7 +10,6 @@ import type { Requester } from '../../request/requester.js';
 import { tableKey } from '../../store/byte-string.js';
 import { isSame } from '../../store/structural-equality.js';
 import { aliasResult, areKnown, isAliased, quotable } from './alias-rule.js';
-import type { CheckRunner, ProbeResult, ReportResult } from '../../probes/probe.js';
 
 /**
  * Pause between two reads. In a busy cluster some check changes all the time, and each change ends

@@ -1,8 +1,8 @@
 import type { CheckDefinition } from '../../features/data/catalog/model.js';
 import { CANNOT_RUN_OUTPUT } from '../../features/data/catalog/reserved-names.js';
+import type { ProbeResult } from '../../probes/probe.js';
 import type { AclPermissions } from '../../request/access-rule.js';
 import { tableKey } from '../../store/byte-string.js';
-import type { ProbeResult } from '../../probes/probe.js';
 
 /** The service or node whose health an alias check copies. An empty service stands for the node. */
 export interface AliasSubject {

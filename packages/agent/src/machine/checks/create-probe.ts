@@ -3,7 +3,6 @@ import { connect as connectTls } from 'node:tls';
 import { dialReason, type Endpoint, formatEndpoint, type Network } from '@konsul/runtime';
 import type { CheckRegistration } from '../../config/definitions.js';
 import type { MachineTrust } from '../../outgoing/machine-trust.js';
-import { createDockerProbe } from './docker-probe.js';
 import { createGrpcProbe } from '../../probes/grpc-probe.js';
 import { createHttpProbe } from '../../probes/http-probe.js';
 import { withHttp2Session } from '../../probes/http2-session.js';
@@ -16,6 +15,7 @@ import {
   targetProblem,
 } from '../../probes/probe-target.js';
 import { type ProbeTls, tlsOptionsOf } from '../../probes/probe-tls.js';
+import { createDockerProbe } from './docker-probe.js';
 import { createScriptProbe } from './script-probe.js';
 import { createUdpProbe } from './udp-probe.js';
 

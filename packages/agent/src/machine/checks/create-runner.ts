@@ -2,14 +2,14 @@ import type { Clock, Network, Rng } from '@konsul/runtime';
 import type { CheckRegistration } from '../../config/definitions.js';
 import type { MachineTrust } from '../../outgoing/machine-trust.js';
 import { headOf } from '../../outgoing/program-output.js';
+import { PeriodicCheck } from '../../probes/periodic-check.js';
+import type { CheckRunner, ReportResult } from '../../probes/probe.js';
 import type { AgentAuthorizer } from '../../request/authorizer.js';
 import type { Requester } from '../../request/requester.js';
 import { tableKey } from '../../store/byte-string.js';
 import { SIDECAR_LISTENING } from '../sidecar.js';
 import { type AliasSource, LocalAliasCheck, RemoteAliasCheck } from './alias-check.js';
 import { createProbe, usesTls } from './create-probe.js';
-import { PeriodicCheck } from '../../probes/periodic-check.js';
-import type { CheckRunner, ReportResult } from '../../probes/probe.js';
 import { TtlCheck } from './ttl-check.js';
 
 const DEFAULT_TIMEOUT_MS = 10_000;

@@ -6,9 +6,9 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import type { ProbeResult } from '../../probes/probe.js';
 import { dockerEndpoint } from './docker-client.js';
 import { createDockerProbe } from './docker-probe.js';
-import type { ProbeResult } from '../../probes/probe.js';
 
 /** A frame of Docker's output: stream, three zeros, length, bytes. */
 function frame(text: string, stream = 1): Buffer {

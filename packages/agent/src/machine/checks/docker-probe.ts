@@ -2,9 +2,9 @@ import { Buffer } from 'node:buffer';
 import type { IncomingMessage } from 'node:http';
 import { systemReason } from '@konsul/runtime';
 import { OutputTail } from '../../outgoing/program-output.js';
+import { type Probe, programOutput, programStatus } from '../../probes/probe.js';
 import { callDocker, type DockerCall, dockerEndpoint } from './docker-client.js';
 import { DockerOutput } from './docker-output.js';
-import { type Probe, programOutput, programStatus } from '../../probes/probe.js';
 
 /** Maximum length of Docker's answers about a program. */
 const ANSWER_BYTES_MAX = 1024 * 1024;

@@ -22,9 +22,9 @@ import { createAuthority } from '../../../../../test/support/certificate-authori
 import { freePort } from '../../../../../test/support/free-port.js';
 import type { CheckRegistration } from '../../config/definitions.js';
 import { createMachineTrust } from '../../outgoing/machine-trust.js';
-import { createProbe } from './create-probe.js';
 import type { ProbeResult } from '../../probes/probe.js';
 import { targetProblem } from '../../probes/probe-target.js';
+import { createProbe } from './create-probe.js';
 
 const cleanups: (() => Promise<void>)[] = [];
 afterEach(async () => {

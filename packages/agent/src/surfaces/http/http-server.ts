@@ -10,8 +10,8 @@ import {
   type OccasionalLog,
   TurnQueue,
 } from '@konsul/runtime';
-import { allRoutes } from '../../features/registry.js';
 import { withinNetworks } from '../../config/address-ranges.js';
+import { allRoutes } from '../../features/registry.js';
 import { AgentCache } from '../../kit/http/agent-cache.js';
 import { text } from '../../kit/http/api-response.js';
 import type { UrlTarget } from '../../kit/http/url-path.js';

@@ -147,7 +147,10 @@ describe('a hidden instance', () => {
       await log.edit(A, MAINTAIN);
       log.hide(log.at(A), isBySetting);
       await log.register({ address: A });
-      expect(log.at(A)).toMatchObject({ hidden: undefined, maintenance: isBySetting ? '' : 'repair' });
+      expect(log.at(A)).toMatchObject({
+        hidden: undefined,
+        maintenance: isBySetting ? '' : 'repair',
+      });
     }
   });
 

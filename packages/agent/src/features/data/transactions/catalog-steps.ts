@@ -40,7 +40,9 @@ export function stepNode(
     name: `node ${JSON.stringify(given.node || given.id)}`,
     find,
     put: () =>
-      invalid(given) ?? guardFailure(transaction, given.node, given.id) ?? ensureNode(transaction, given),
+      invalid(given) ??
+      guardFailure(transaction, given.node, given.id) ??
+      ensureNode(transaction, given),
     remove: () => deregister(transaction, given.id === '' ? given.node : (find()?.node ?? '')),
   });
 }

@@ -1,0 +1,69 @@
+const FOLDER = 'features/data/agentless';
+const REGISTER_TEST = `src/${FOLDER}/register.test.ts`;
+const CATALOG_TEST = `src/${FOLDER}/catalog-hooks.test.ts`;
+
+export const mistakes = [
+  {
+    name: "a registration replaces another service's instance",
+    file: `${FOLDER}/register.ts`,
+    text: 'holder.instance.service.service !== instance.service.service',
+    replacement: 'false',
+    test: REGISTER_TEST,
+  },
+  {
+    name: 'a reused address brings a former instance back',
+    file: `${FOLDER}/register.ts`,
+    text: 'if (!isItself) removeInstance',
+    replacement: 'if (false) removeInstance',
+    test: REGISTER_TEST,
+  },
+  {
+    name: 'the result of an earlier registration counts',
+    file: `${FOLDER}/changes.ts`,
+    text: 'known?.registrationIndex === key.registrationIndex',
+    replacement: 'true',
+    test: REGISTER_TEST,
+  },
+  {
+    name: 'a former leader takes a registration for unchanged',
+    file: `${FOLDER}/server/registrations.ts`,
+    text: 'await this.#server.consensus.verifyLeadership();',
+    replacement: '',
+    test: REGISTER_TEST,
+  },
+  {
+    name: 'an edit relies on the permission for an earlier state',
+    file: `${FOLDER}/server/registrations.ts`,
+    text: 'if (refusal !== undefined) throw',
+    replacement: 'if (false) throw',
+    test: REGISTER_TEST,
+  },
+  {
+    name: 'a hidden instance outlives the deregistration of its node',
+    file: `${FOLDER}/catalog-hooks.ts`,
+    text: 'rows.entries(tableKey(node))) deleteRow(transaction, value);',
+    replacement: 'rows.entries(tableKey(node))) void value;',
+    test: CATALOG_TEST,
+  },
+  {
+    name: 'an agent takes the node of an instance',
+    file: `${FOLDER}/catalog-hooks.ts`,
+    text: 'hasClaim && !hasInstances',
+    replacement: 'hasClaim',
+    test: CATALOG_TEST,
+  },
+  {
+    name: 'a removed node is emptied of the instance that replaces its last one',
+    file: `${FOLDER}/listing.ts`,
+    text: 'transaction.settle();',
+    replacement: '',
+    test: CATALOG_TEST,
+  },
+  {
+    name: 'a caller chooses its address by the first entry of X-Forwarded-For',
+    file: `${FOLDER}/agent/agentless-caller.ts`,
+    text: "header.slice(header.lastIndexOf(',') + 1)",
+    replacement: "header.split(',')[0]",
+    test: 'test/agentless/routes.test.ts',
+  },
+];
