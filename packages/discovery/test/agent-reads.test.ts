@@ -3,7 +3,7 @@ import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { createSystemRng, silentLogger, systemClock } from '@konsul/runtime';
 import { expect, onTestFinished, test } from 'vitest';
-import { type AgentApi, createAgentApi, FollowedValue } from '../src/index.js';
+import { type AgentApi, createAgentApi, discover, FollowedValue } from '../src/index.js';
 
 async function apiOf(listener: RequestListener): Promise<AgentApi> {
   const server = createServer(listener).listen(0, '127.0.0.1');
@@ -32,4 +32,20 @@ test('a start that is repeated reads at once, since a pause would let the proces
   await followed.start();
   followed.stop();
   expect(values).toEqual(['1']);
+});
+
+test('the 404 of a load balancer without a route leaves the instances in place', async () => {
+  const entry = {
+    Node: { Node: 'node', Datacenter: 'dc1', Address: '127.0.0.1' },
+    Service: { ID: 'web-80', Service: 'web', Address: '', Port: 80, Tags: [], Meta: {} },
+  };
+  const lists = [JSON.stringify([entry])];
+  const { address } = await apiOf((_, response) => {
+    if (lists.length > 0) response.writeHead(200, { 'X-Consul-Index': 1 }).end(lists.pop());
+    else response.writeHead(404).end('404 page not found');
+  });
+  const web = await discover('web', { agent: address });
+  onTestFinished(() => web.stop());
+  await expect.poll(() => web.error?.message).toContain('load balancer answers 404');
+  expect(web.instances).toMatchObject([{ id: 'web-80' }]);
 });

@@ -18,7 +18,7 @@ import {
   waitRule,
   warnOfRefusal,
 } from './context.js';
-import { RetryPolicy } from './retry.js';
+import { outlastElection, RetryPolicy } from './retry.js';
 
 export interface RegisterOptions {
   /** The name of the service. */
@@ -29,11 +29,17 @@ export interface RegisterOptions {
   readonly server?: Server | undefined;
   /** Default: that of `server`, else none. */
   readonly port?: number | undefined;
-  /** Default: that of `server`, else that of the agent's node. */
+  /**
+   * Default: that of `server`, else that of the agent's node. Without a local agent, give it unless
+   * the load balancer sets `X-Forwarded-For`.
+   */
   readonly address?: string | undefined;
   readonly tags?: readonly string[] | undefined;
   readonly meta?: Readonly<Record<string, string>> | undefined;
-  /** The instance turns critical if no heartbeat arrives for this long. Default `10s`. */
+  /**
+   * The instance turns critical if no heartbeat arrives for this long, or for twice as long without
+   * a local agent. Default `10s`.
+   */
   readonly ttl?: DurationOption | undefined;
   /** The agent removes an instance that is critical for this long. Default `1m`, its lower limit. */
   readonly deregisterAfter?: DurationOption | undefined;
@@ -151,6 +157,15 @@ async function boundAddress(
     : bound;
 }
 
+/**
+ * An agent that has lost a check answers 404, and older releases of Consul 500. Servers without a
+ * leader answer 500 too, but have lost nothing, and a new registration would end a maintenance.
+ */
+function isUnknownCheck(error: unknown): boolean {
+  if (!isApiError(error)) return false;
+  return error.status === 404 || (error.status === 500 && error.code === 'INTERNAL');
+}
+
 class Heartbeat implements Registration {
   readonly id: string;
   error: Error | undefined;
@@ -213,10 +228,10 @@ class Heartbeat implements Registration {
     this.#ending.abort();
     await this.#beating;
     try {
-      if (await this.#isTakenOver()) return true;
-      await api.find('PUT /v1/agent/service/deregister/*id', {
-        params: { id: this.id },
-        ...this.#limits,
+      await outlastElection(this.#context, async () => {
+        if (await this.#isTakenOver()) return;
+        const call = { params: { id: this.id }, query: this.#caller, ...this.#limits };
+        await api.find('PUT /v1/agent/service/deregister/*id', call);
       });
       return true;
     } catch (error) {
@@ -230,10 +245,11 @@ class Heartbeat implements Registration {
   /** A process that replaces this one on the same port has the same id. */
   async #isTakenOver(): Promise<boolean> {
     const answer = await this.#context.api.request('GET /v1/agent/checks', {
-      query: { filter: `CheckID == ${JSON.stringify(this.#checkId)}` },
+      query: { filter: `CheckID == ${JSON.stringify(this.#checkId)}`, ...this.#caller },
       accepts: [400, 403, 404, 429, 500],
       ...this.#limits,
     });
+    if (answer.status === 500 && answer.toError().code === 'NO_LEADER') throw answer.toError();
     const notes = answer.status === 200 ? answer.json()?.[this.#checkId]?.Notes : undefined;
     return notes?.startsWith(OWNER_PREFIX) === true && notes !== this.#owner;
   }
@@ -263,13 +279,17 @@ class Heartbeat implements Registration {
   }
 
   async #report(health: Health): Promise<void> {
-    const limits: CallLimits = { ...this.#limits, queue: { to: 'agent', kind: 'renewal' } };
-    const call = { params: { id: this.#checkId }, body: health, ...limits };
+    const limits: CallLimits = {
+      // If a server behind a load balancer hangs, the next heartbeat must still reach another in time.
+      timeoutMs: Math.min(this.#ttlMs, CALL_MS_MAX),
+      isBackground: true,
+      queue: { to: 'agent', kind: 'renewal' },
+    };
+    const call = { params: { id: this.#checkId }, query: this.#caller, body: health, ...limits };
     try {
       await this.#context.api.call('PUT /v1/agent/check/update/*id', call);
     } catch (error) {
-      // An agent that has lost the check answers 404, and older releases of Consul 500.
-      if (!isApiError(error) || (error.status !== 404 && error.status !== 500)) throw error;
+      if (!isUnknownCheck(error)) throw error;
       await this.#register(health);
       this.#context.logger.info('a service was registered again', { id: this.id });
     }
@@ -291,7 +311,7 @@ class Heartbeat implements Registration {
       Status,
     };
     await this.#context.api.call('PUT /v1/agent/service/register', {
-      query: { 'replace-existing-checks': replacesChecks },
+      query: { 'replace-existing-checks': replacesChecks, ...this.#caller },
       body: {
         ...definition,
         ID: this.id,
@@ -329,6 +349,15 @@ class Heartbeat implements Registration {
 
   get #checkId(): string {
     return `service:${this.id}:heartbeat`;
+  }
+
+  /**
+   * Tells servers which instance is calling, since a load balancer may hide that. Instances at
+   * different addresses can then have the same id, as they can with local agents, which ignore it.
+   */
+  get #caller(): { readonly address?: string } {
+    const { address } = this.#options;
+    return address ? { address } : {};
   }
 
   get #beatMs(): number {

@@ -3,7 +3,7 @@ import type { Answer } from '../calls/answer.js';
 import { sleepUntil } from '../calls/timers.js';
 import { RETRY_MS_MIN } from '../core/query-pace.js';
 import { type ApiErrorCode, isApiError, isRefusal } from '../errors.js';
-import { type Context, millisecondsOf } from './context.js';
+import { CALL_MS_MAX, type Context, millisecondsOf } from './context.js';
 
 /** Longer than an election, or than the start of an agent. */
 const START_MS_MAX = 15_000;
@@ -12,6 +12,8 @@ const BACKOFF = { minMs: RETRY_MS_MIN, maxMs: 2000 };
 const UNKNOWN_TOKEN_MS_MAX = 60_000;
 const NEVER_REPEATED: readonly ApiErrorCode[] = ['INVALID_ARGUMENT', 'INVALID_VALUE', 'CLOSED'];
 const WRONG_REQUEST: readonly ApiErrorCode[] = ['INVALID', 'TOO_LARGE', 'UNEXPECTED_RESPONSE'];
+/** A load balancer gives the next connection to another server, so a few attempts are enough. */
+const UNANSWERED_COUNT_MAX = 3;
 
 /**
  * Decides whether a recipe gives up after a failure. Before its first success a failure may be a
@@ -54,6 +56,7 @@ export class RetryPolicy {
     }
     if (this.#startEndsAtMs === undefined) return;
     if (WRONG_REQUEST.includes(error.code)) throw error;
+    if (error.status === 400 && error.code === 'CONFLICT') throw error;
     const isAwaited = this.#waitsForAgent || this.#context.hasAnswered();
     if (error.code === 'UNREACHABLE' && !isAwaited) throw error;
     if (nowMs >= this.#startEndsAtMs) throw error;
@@ -76,6 +79,40 @@ export class RetryPolicy {
       await sleepUntil(clock, clock.nowMs() + backoffMs(failureCount, { rng, ...BACKOFF }), signal);
     }
   }
+}
+
+/**
+ * Repeats an idempotent call for up to {@link CALL_MS_MAX}, while servers elect a leader or their
+ * load balancer drops a dead one. An agent that is down causes no pause, so that it does not delay
+ * the end of the process.
+ *
+ * @throws the error of the last call.
+ */
+export async function outlastElection(
+  { clock, rng }: Context,
+  call: () => Promise<void>,
+): Promise<void> {
+  const untilMs = clock.nowMs() + CALL_MS_MAX;
+  for (let unansweredCount = 0; ; ) {
+    try {
+      return await call();
+    } catch (error) {
+      if (isApiError(error, 'UNREACHABLE')) {
+        unansweredCount += 1;
+        if (unansweredCount < UNANSWERED_COUNT_MAX && clock.nowMs() < untilMs) continue;
+      }
+      const atMs = clock.nowMs() + backoffMs(1, { rng, ...BACKOFF });
+      if (!isOutage(error) || atMs >= untilMs) throw error;
+      await new Promise<void>((resolve) => clock.schedule(atMs, resolve));
+    }
+  }
+}
+
+/** Consul answers 500 without a known reason for an id that it does not have, which does not pass. */
+function isOutage(error: unknown): boolean {
+  if (!isApiError(error) || error.status === undefined) return false;
+  if (error.status === 500) return error.code !== 'INTERNAL';
+  return error.status > 500 || error.status === 429;
 }
 
 /** The statuses of a refusal for load. The leader refuses a write with the second. */

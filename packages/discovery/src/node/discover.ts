@@ -189,9 +189,9 @@ export class DiscoveredService implements EventSource<DiscoveryEvents> {
     this.stop();
   }
 
-  #onList(text = '[]'): void {
+  #onList(text: string | undefined): void {
     const wasAway = this.#listed.length === 0 && this.#instances.length > 0;
-    this.#listed = readHealthEntries(text);
+    this.#listed = readHealthEntries(text, this.#listed);
     if (this.#listed.length === 0) this.#failover?.start();
     else {
       this.#failover?.stop();

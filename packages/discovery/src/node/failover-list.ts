@@ -23,8 +23,8 @@ export class FailoverList {
     this.#followed = {
       path: asked.path,
       query: { ...asked.query, failover: '' },
-      onValue: (text = '[]') => {
-        const instances = readHealthEntries(text);
+      onValue: (text) => {
+        const instances = readHealthEntries(text, this.#instances);
         const isNews = instances.length > 0 || this.#instances.length > 0;
         this.#instances = instances;
         if (isNews) onChanged();
