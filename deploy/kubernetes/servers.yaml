@@ -46,6 +46,7 @@ metadata:
 spec:
   selector: { app: konsul-server }
   ports:
+    - { name: http, port: 8500 }
     - { name: https, port: 8501 }
 ---
 apiVersion: apps/v1

@@ -4,6 +4,7 @@
 //   node test/interop/kubernetes-helm.mjs            checks the chart, and that deploy/kubernetes is current
 //   node test/interop/kubernetes-helm.mjs --full     also runs it, with IPv4 and with IPv6, and as a subchart
 //   node test/interop/kubernetes-helm.mjs --subchart runs it as a subchart, and loses its Secrets
+//   node test/interop/kubernetes-helm.mjs --agentless runs it without client agents; part of --full
 //   node test/interop/kubernetes-helm.mjs --ip=6     runs it with IPv6, or with 4
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -11,6 +12,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { parseAllDocuments } from 'yaml';
 import { MANIFESTS, renderManifests } from '../../tools/render-manifests.mjs';
 import { eventually } from '../support/processes/agent-process.mjs';
 import { findPrograms } from '../support/processes/programs.mjs';
@@ -29,6 +31,9 @@ const WRONG_VALUES = {
   'servers.podLabels.app=web': /podLabels cannot set/,
   'externalServers.enabled=true': /externalServers\/httpsAddress/,
   'sync.nodePorts=nodes': /sync\/nodePorts/,
+  'agentless.callers={10.0.0.1}': /agentless\/callers/,
+  'agentless.callers={10.0.0.0/8},externalServers.enabled=true,externalServers.join={a},externalServers.httpsAddress=a:1':
+    /no effect on external servers/,
   'gateways.enabled=true': /gateways\/wanAddress/,
   'sync.enabled=true,sync.namespaces={kube-system}': /and in sync.excludedNamespaces/,
 };
@@ -38,6 +43,15 @@ const BREAKING_CHANGES = [
   [{ domain: 'example' }, /certificates name "consul"/],
   [{ servers: { replicas: 1 } }, /no majority of the 3 servers/],
 ];
+
+function checkWithoutClients({ stdout }) {
+  const objects = parseAllDocuments(stdout).map((document) => document.toJS());
+  const find = (kind, name) =>
+    objects.find((one) => one.kind === kind && one.metadata.name === `release-name${name}`);
+  assert.deepEqual(find('Service', '-dns').spec.selector, { app: 'release-name-server' });
+  assert.ok(find('Job', '-setup-1').spec.template.spec.containers[0].args.includes('-token-for=dns'));
+  assert.match(find('ConfigMap', '').data['server.hcl'], /callers += \["fd00::\/8"\]/);
+}
 
 function checkChart(helm) {
   const run = (...words) => spawnSync(helm, [...words, CHART], { encoding: 'utf8' });
@@ -49,6 +63,7 @@ function checkChart(helm) {
   const odd = run('template', '--namespace=2024', '--set=servers.podAnnotations=null', sync);
   assert.equal(odd.stderr, '');
   assert.doesNotMatch(odd.stdout, /namespace: (2024|no)\b/, 'YAML reads these as no text');
+  checkWithoutClients(run('template', '--set=clients.enabled=false,agentless.callers={fd00::/8}'));
   const directory = mkdtempSync(join(tmpdir(), 'konsul-parent-'));
   try {
     checkParentValues(helm, writeParent(directory));
@@ -112,15 +127,36 @@ async function checkLife(release, ipVersion) {
   console.log(`OK: the chart with IPv${ipVersion}, in ${Math.round(performance.now() / 1000)} s`);
 }
 
+/** The servers start before their token for DNS exists, and must load it without a restart. */
+async function checkAgentless(release, { machineAddress }) {
+  const values = {
+    clients: { enabled: false },
+    gateways: { enabled: false },
+    sync: { enabled: false },
+    agentless: { callers: [`${machineAddress}/32`] },
+  };
+  await release.prepareCluster();
+  await step('helm install without client agents', () => release.apply('install', values));
+  await step('the servers take an instance, and CoreDNS finds it', () => release.checkAgentless());
+  console.log(`OK: the chart without client agents, in ${Math.round(performance.now() / 1000)} s`);
+}
+
 const options = {
+  agentless: { type: 'boolean' },
   ip: { type: 'string' },
   full: { type: 'boolean' },
   subchart: { type: 'boolean' },
 };
-const { ip, full, subchart } = parseArgs({ options, strict: false }).values;
+const { ip, full, subchart, agentless } = parseArgs({ options, strict: false }).values;
 if (subchart) {
   const programs = ['kube-controller-manager', 'helm'];
   await kubernetesTest({ name: 'subchart', programs }, checkSubchart);
+} else if (agentless) {
+  const programs = ['kube-controller-manager', 'helm', 'coredns'];
+  await kubernetesTest({ name: 'agentless', programs }, async (machine) => {
+    const release = new ChartRelease(machine);
+    await Promise.race([release.kubelet.run(), checkAgentless(release, machine.network)]);
+  });
 } else if (ip !== undefined) {
   const programs = ['kube-controller-manager', 'helm', 'coredns'];
   await kubernetesTest({ name: 'helm', programs, ipVersion: Number(ip) }, async (machine) => {
@@ -132,7 +168,7 @@ if (subchart) {
   if (helm !== undefined) {
     await step('the chart is valid, and deploy/kubernetes is current', () => checkChart(helm));
   }
-  for (const flag of full ? ['--ip=4', '--ip=6', '--subchart'] : []) {
+  for (const flag of full ? ['--ip=4', '--ip=6', '--subchart', '--agentless'] : []) {
     const words = [process.argv[1], flag];
     process.exitCode ||= spawnSync(process.execPath, words, { stdio: 'inherit' }).status ?? 1;
   }

@@ -67,10 +67,18 @@ externalServers:
   # For logins: the URL at which they reach the API server of Kubernetes.
   kubernetesAddress: ""
 
-# A client agent on each machine. These agents also answer DNS.
+# Services without a local agent, which register at the Service RELEASE-api.
+agentless:
+  # The networks of the pods, or of a load balancer before the servers, such as [10.244.0.0/16].
+  callers: []
+  # The networks to which the servers may send HTTP, TCP and gRPC checks.
+  checkTargets: []
+
+# A client agent on each machine. These agents also answer DNS; without them, the servers do.
 clients:
   enabled: true
   # A fixed address for the DNS Service, so that the configuration of CoreDNS outlasts an uninstall.
+  # It also applies without client agents.
   dnsClusterIP: ""
   # Further settings in HCL. They also apply to the agents of the gateways.
   extraConfig: ""

@@ -146,24 +146,38 @@ export class ChartRelease {
     });
   }
 
-  /** Runs CoreDNS with the guide's block. A client agent stands in for the Service's address. */
   async checkSync(name) {
-    const { directory, programs, network } = this.#machine;
-    const address = network.machineAddress.replace(/1$/, '250');
+    const address = this.#machine.network.machineAddress.replace(/1$/, '250');
     const annotations = { 'consul.hashicorp.com/service-sync': 'true' };
     for (const object of serviceObjects({ name, annotations, addresses: [address] })) {
       await this.#api.create(object);
     }
+    await this.#checkName(`${name}-shop`, address);
+  }
+
+  async checkAgentless() {
+    const Address = this.#machine.network.machineAddress;
+    const instance = { Name: 'web', Address, Check: { TTL: '1h', Status: 'passing' } };
+    await this.call('PUT', 'agent/service/register', JSON.stringify(instance));
+    assert.match((await this.json('catalog/service/web'))[0].Node, /^agentless-/);
+    await this.#checkName('web', Address);
+  }
+
+  /** Runs CoreDNS with the guide's block. A pod of the DNS Service stands in for its address. */
+  async #checkName(name, address) {
+    const { directory, programs } = this.#machine;
+    const { spec } = await this.#api.call('GET', `${OF_NAMESPACE}/services/konsul-dns`);
+    const pod = this.#pod(spec.selector.app.replace('konsul-', ''));
     const guide = readFileSync(join(ownCheckout, 'docs/guides/kubernetes.md'), 'utf8');
     const [block] = /^consul:53 \{[^}]+\}/m.exec(guide);
     const path = join(directory, 'Corefile');
-    writeFileSync(path, block.replace('CLUSTER_IP', `${hostOf(this.#pod('client').address)}:8600`));
+    writeFileSync(path, block.replace('CLUSTER_IP', `${hostOf(pod.address)}:8600`));
     const coredns = startCommand([programs.coredns, '-conf', path], join(directory, 'coredns.log'));
     const resolver = new Resolver();
     resolver.setServers(['127.0.0.1']);
     await eventually('DNS names the pod', async () => {
       const type = address.includes(':') ? 'AAAA' : 'A';
-      assert.deepEqual(await resolver.resolve(`${name}-shop.service.consul`, type), [address]);
+      assert.deepEqual(await resolver.resolve(`${name}.service.consul`, type), [address]);
     });
     await endProgram(coredns);
   }

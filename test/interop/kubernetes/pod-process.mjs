@@ -1,7 +1,7 @@
 // Runs the containers of a pod as processes of this checkout, with their variables and volumes.
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { ownCheckout, startCommand } from '../../support/processes/agent-process.mjs';
+import { eventually, ownCheckout, startCommand } from '../../support/processes/agent-process.mjs';
 
 export const PROGRAM = join(ownCheckout, 'packages/agent/bin/konsul.mjs');
 /** The folder of the image in which the manifests mount all volumes. */
@@ -69,9 +69,15 @@ export async function preparePod(pod, network, { api, directory, hostsPath }) {
         symlinkSync(join(directory, claim.metadata.uid), folder);
       }
       mkdirSync(folder, { recursive: true });
-      const files = await Promise.all((volume.projected?.sources ?? [volume]).map(filesOf));
-      for (const [file, text] of files.flat()) {
-        writeFileSync(join(folder, file), text, { mode: 0o640 });
+      for (const source of volume.projected?.sources ?? [volume]) {
+        const write = async () => {
+          for (const [file, text] of await filesOf(source)) {
+            writeFileSync(join(folder, file), text, { mode: 0o640 });
+          }
+        };
+        // The files of an optional Secret appear once it exists, while the pod runs.
+        if (source.secret?.optional) void eventually(`${name} gets ${source.secret.name}`, write);
+        else await write();
       }
     }
     const env = {};

@@ -46,6 +46,12 @@ ui_config { enabled = {{ .Values.ui.enabled }} }
 {{- if .Values.servers.redundancyZones }}
 autopilot { redundancy_zone_tag = "zone" }
 {{- end }}
+{{- if or (.Values.agentless).callers (.Values.agentless).checkTargets }}
+agentless {
+  callers       = {{ .Values.agentless.callers | default list | toRawJson }}
+  check_targets = {{ .Values.agentless.checkTargets | default list | toRawJson }}
+}
+{{- end }}
 
 {{ include "konsul.agentConfig" (list . "server") }}
 {{- end }}

@@ -3,6 +3,11 @@
 {{ .Values.fullnameOverride | default .Release.Name }}
 {{- end }}
 
+{{/* The role whose agents answer DNS; empty if the chart runs neither. Takes the root context. */}}
+{{- define "konsul.dnsRole" -}}
+{{ if .Values.clients.enabled }}client{{ else if not (.Values.externalServers).enabled }}server{{ end }}
+{{- end }}
+
 {{/* The name and namespace of an object. Takes the root context and the suffix of the name. */}}
 {{- define "konsul.metadata" -}}
 {{- $root := first . -}}

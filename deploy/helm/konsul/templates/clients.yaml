@@ -17,20 +17,6 @@ spec:
     - { name: dns-tcp, port: 53, targetPort: 8600 }
     - { name: dns-udp, port: 53, targetPort: 8600, protocol: UDP }
 ---
-# DNS from any client agent, so that the cluster's DNS server does not depend on one of them.
-apiVersion: v1
-kind: Service
-metadata:
-  {{- include "konsul.metadata" (list . "-dns") | nindent 2 }}
-spec:
-  {{- with $clients.dnsClusterIP }}
-  clusterIP: {{ quote . }}
-  {{- end }}
-  selector: { app: {{ $name }} }
-  ports:
-    - { name: dns-tcp, port: 53, targetPort: 8600 }
-    - { name: dns-udp, port: 53, targetPort: 8600, protocol: UDP }
----
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

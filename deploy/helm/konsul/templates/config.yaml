@@ -8,6 +8,9 @@
 {{- if eq .Values.join.provider "kubernetes" }}
 {{- fail "join.provider=kubernetes cannot find external servers; give their addresses in externalServers.join" }}
 {{- end }}
+{{- if or (.Values.agentless).callers (.Values.agentless).checkTargets }}
+{{- fail "agentless has no effect on external servers; set the block agentless in their own configuration" }}
+{{- end }}
 {{- if and .Values.logins.enabled (not (.Values.externalServers).kubernetesAddress) }}
 {{- fail "logins need externalServers.kubernetesAddress, at which the servers reach Kubernetes" }}
 {{- end }}

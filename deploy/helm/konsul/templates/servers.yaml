@@ -29,6 +29,9 @@ metadata:
 spec:
   selector: { app: {{ $name }} }
   ports:
+    {{- if $servers.plainHttp }}
+    - { name: http, port: 8500 }
+    {{- end }}
     - { name: https, port: 8501 }
 ---
 apiVersion: policy/v1
@@ -100,8 +103,20 @@ spec:
             {{- include "konsul.more" (list $servers.extraVolumeMounts 12) }}
       volumes:
         - name: config
+          {{- if .Values.clients.enabled }}
           configMap:
             {{- include "konsul.configFiles" (list . "server" $servers) | nindent 12 }}
+          {{- else }}
+          projected:
+            # The mode is 0440.
+            defaultMode: 288
+            sources:
+              - configMap:
+                  {{- include "konsul.configFiles" (list . "server" $servers) | nindent 18 }}
+              # The file dns.hcl with the token for DNS. The setup needs running servers to create
+              # it, so they start without it, and load it when Kubernetes adds the file.
+              - secret: { name: {{ include "konsul.name" . }}-dns-token, optional: true }
+          {{- end }}
         {{- include "konsul.securityVolume" (list . "server") | nindent 8 }}
         {{- include "konsul.more" (list $servers.extraVolumes 8) }}
   volumeClaimTemplates:

@@ -1,6 +1,6 @@
 {{- $name := include "konsul.name" . -}}
 {{- $parts := list -}}
-{{- range $part, $isOn := dict "dns" .Values.clients.enabled "gateway" .Values.gateways.enabled "metrics" .Values.metrics.serviceMonitor "sync" .Values.sync.enabled }}
+{{- range $part, $isOn := dict "dns" (include "konsul.dnsRole" .) "gateway" .Values.gateways.enabled "metrics" .Values.metrics.serviceMonitor "sync" .Values.sync.enabled }}
 {{- if $isOn }}{{ $parts = append $parts $part }}{{ end }}
 {{- end -}}
 apiVersion: v1
