@@ -79,6 +79,7 @@ export async function runAgent(config: AgentConfig, options: RunOptions): Promis
     rng,
     disk,
     network,
+    probeNetwork: host.probeNetwork,
     logger,
     metrics: raisingLimits(telemetry.metrics, options.conditions),
     conditions: options.conditions,

@@ -15,6 +15,7 @@ export interface AgentContext {
   readonly disk: Disk;
   /** If it is absent, the agent uses the machine's sockets. */
   readonly network?: Network | undefined;
+  readonly probeNetwork?: AgentHost['probeNetwork'];
   readonly hasAddress?: AgentHost['hasAddress'];
   /** If it is absent, a server neither reports its heap nor refuses writes for a full one. */
   readonly heap?: HostHeap | undefined;

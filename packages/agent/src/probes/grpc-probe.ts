@@ -1,7 +1,7 @@
 import type { ClientHttp2Session, IncomingHttpHeaders } from 'node:http2';
 import { type Endpoint, formatEndpoint } from '@konsul/runtime';
 import { withHttp2Session } from './http2-session.js';
-import type { Probe, ProbeResult } from './probe.js';
+import type { Probe, ProbeResult, ResolveTarget } from './probe.js';
 import type { ProbeTls } from './probe-tls.js';
 
 const METHOD_PATH = '/grpc.health.v1.Health/Check';
@@ -20,6 +20,7 @@ export interface GrpcTarget {
   readonly service: string;
   /** The TLS settings. Undefined for an unencrypted connection. */
   readonly tls: ProbeTls | undefined;
+  readonly resolve?: ResolveTarget | undefined;
 }
 
 /**
@@ -27,15 +28,18 @@ export interface GrpcTarget {
  *
  * Source: gRPC health checking protocol, and the protocol of gRPC over HTTP/2.
  */
-export function createGrpcProbe({ endpoint, service, tls }: GrpcTarget): Probe {
+export function createGrpcProbe({ endpoint, service, tls, resolve }: GrpcTarget): Probe {
   const name = service === '' ? formatEndpoint(endpoint) : `${formatEndpoint(endpoint)}/${service}`;
   return (signal) =>
-    withHttp2Session({ target: endpoint, tls, signal }, async (session): Promise<ProbeResult> => {
-      const status = await askHealth(session, endpoint, healthRequest(service));
-      if (status === SERVING) return { status: 'passing', output: `gRPC check ${name}: success` };
-      const word = statusNames[status] ?? String(status);
-      return { status: 'critical', output: `gRPC ${name} serving status: ${word}` };
-    });
+    withHttp2Session(
+      { target: endpoint, tls, signal, resolve },
+      async (session): Promise<ProbeResult> => {
+        const status = await askHealth(session, endpoint, healthRequest(service));
+        if (status === SERVING) return { status: 'passing', output: `gRPC check ${name}: success` };
+        const word = statusNames[status] ?? String(status);
+        return { status: 'critical', output: `gRPC ${name} serving status: ${word}` };
+      },
+    );
 }
 
 /** Sends the request. @returns the number of the health status. */

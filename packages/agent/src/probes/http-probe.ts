@@ -2,13 +2,13 @@ import { Buffer } from 'node:buffer';
 import { type ClientRequest, type IncomingMessage, request as requestHttp } from 'node:http';
 import { connect as connectTcp, type Socket } from 'node:net';
 import { type ConnectionOptions, connect as connectTls } from 'node:tls';
-import { type Network, systemReason } from '@konsul/runtime';
+import { type Endpoint, type Network, systemReason } from '@konsul/runtime';
 import { shownUrl } from '../config/shown-url.js';
 import { type HttpExpectation, resultOf } from './http-result.js';
 import { HEAD_BYTES_MAX, lenientConnection } from './lenient-answer.js';
-import type { Probe } from './probe.js';
+import type { Probe, ResolveTarget } from './probe.js';
 import { dialOver } from './probe-dial.js';
-import { parseProbeUrl } from './probe-target.js';
+import { endpointOfUrl, parseProbeUrl } from './probe-target.js';
 import { type ProbeTls, tlsOptionsOf } from './probe-tls.js';
 
 const REDIRECT_COUNT_MAX = 10;
@@ -28,6 +28,8 @@ export interface HttpTarget extends HttpExpectation {
   readonly tls: ProbeTls;
   /** Carries requests without TLS. Default: the real machine's network. */
   readonly network?: Network | undefined;
+  /** Default: the system resolves the name, and any address is dialled. */
+  readonly resolve?: ResolveTarget | undefined;
 }
 
 /** One request of a probe. A redirect leads to another one. */
@@ -78,13 +80,15 @@ async function exchange(
   // The options name the server, or Node would use the name in the header `Host`.
   const secured =
     hop.url.protocol === 'https:' ? await tlsOptionsOf(target.tls, hop.url.hostname) : undefined;
+  const named = endpointOfUrl(hop.url);
+  const to = target.resolve ? { host: await target.resolve(named), port: named.port } : named;
   return await new Promise((resolve, reject) => {
-    const request = openRequest(hop, secured, signal, target);
+    const request = openRequest(hop, { to, secured }, signal, target);
     request.once('response', resolve);
     // Keep this listener even after the response has arrived. A later error is irrelevant, but
     // without a listener it would crash the process.
     request.on('error', (error) => {
-      reject(new Error(`${labelOf(hop, target)}: ${systemReason(error)}`));
+      reject(new Error(`${labelOf(hop, target)}: ${systemReason(error)}`, { cause: error }));
     });
     // Also reject on `close`: if the server switches to another protocol, the request closes
     // without an error event.
@@ -95,13 +99,11 @@ async function exchange(
 
 function openRequest(
   hop: Hop,
-  secured: ConnectionOptions | undefined,
+  { to, secured }: { readonly to: Endpoint; readonly secured: ConnectionOptions | undefined },
   signal: AbortSignal,
   { network, isLenient = false }: HttpTarget,
 ): ClientRequest {
   const defaultPort = secured === undefined ? 80 : 443;
-  const host = hop.url.hostname.replace(/^\[|\]$/g, '');
-  const to = { host, port: Number(hop.url.port || defaultPort) };
   const dial = (): Socket => {
     if (secured !== undefined) return connectTls({ ...to, ...secured });
     return network === undefined ? connectTcp(to) : dialOver(network, to);

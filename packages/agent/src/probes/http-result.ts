@@ -17,21 +17,28 @@ export interface HttpExpectation {
   readonly expectedText?: string;
   /** How many bytes to keep from the end of an answer. */
   readonly outputBytesMax: number;
+  /** Whether the output holds only the status code. The body is then not read. Default false. */
+  readonly hidesAnswer?: boolean | undefined;
 }
 
 /** Judges an answer: passing if it is as expected, else warning on 429, and critical otherwise. */
 export async function resultOf(
   label: string,
   response: IncomingMessage,
-  { expectedStatuses = [], expectedText = '', outputBytesMax }: HttpExpectation,
+  { expectedStatuses = [], expectedText = '', outputBytesMax, hidesAnswer }: HttpExpectation,
 ): Promise<ProbeResult> {
   const tail = new OutputTail(outputBytesMax);
-  const end = await readBody(bodyOf(response), tail, Buffer.from(expectedText));
+  if (hidesAnswer) response.destroy();
+  const end = hidesAnswer
+    ? 'broken'
+    : await readBody(bodyOf(response), tail, Buffer.from(expectedText));
   const { statusCode = 0, statusMessage } = response;
   const phrase = statusMessage || (STATUS_CODES[statusCode] ?? '');
   const result = (status: ProbeResult['status'], reason?: string): ProbeResult => ({
     status,
-    output: `${label}: ${statusCode} ${phrase}${reason ? ` (${reason})` : ''} Output: ${tail.text()}`,
+    output: hidesAnswer
+      ? `HTTP status ${statusCode}`
+      : `${label}: ${statusCode} ${phrase}${reason ? ` (${reason})` : ''} Output: ${tail.text()}`,
   });
   const failing = statusCode === TOO_MANY_REQUESTS ? 'warning' : 'critical';
   if (expectedStatuses.length === 0) {

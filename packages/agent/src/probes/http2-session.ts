@@ -1,5 +1,6 @@
 import { type ClientHttp2Session, connect } from 'node:http2';
 import { type Endpoint, formatEndpoint } from '@konsul/runtime';
+import type { ResolveTarget } from './probe.js';
 import { type ProbeTls, tlsOptionsOf } from './probe-tls.js';
 
 /**
@@ -12,21 +13,26 @@ export async function withHttp2Session<Result>(
     target,
     tls,
     signal,
+    resolve,
   }: {
     readonly target: Endpoint;
     readonly tls: ProbeTls | undefined;
     readonly signal: AbortSignal;
+    readonly resolve?: ResolveTarget | undefined;
   },
   look: (session: ClientHttp2Session) => Promise<Result>,
 ): Promise<Result> {
-  const address = formatEndpoint(target);
+  const host = resolve ? await resolve(target) : target.host;
+  const address = formatEndpoint({ host, port: target.port });
   const secured = tls && (await tlsOptionsOf(tls, target.host));
   // Disable server push: no code listens to pushed streams, so an error on one would crash the
   // agent.
   const options = { settings: { enablePush: false }, ...secured };
   const session = connect(`${tls === undefined ? 'http' : 'https'}://${address}`, options);
   const failed = new Promise<never>((_, reject) => {
-    session.on('error', (error: Error) => reject(new Error(`${address}: ${error.message}`)));
+    session.on('error', (cause: Error) =>
+      reject(new Error(`${address}: ${cause.message}`, { cause })),
+    );
     session.once('close', () => reject(new Error(`${address}: connection closed`)));
   });
   // Prevent an unhandled rejection: closing the session always rejects `failed`, even after the

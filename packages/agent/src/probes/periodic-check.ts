@@ -1,11 +1,11 @@
 import { type Cancel, type Clock, formatGoDuration, type Rng, randomRatio } from '@konsul/runtime';
-import type { CheckStatus } from '../config/definitions.js';
+import type { CheckRegistration, CheckStatus } from '../config/definitions.js';
 import type { CheckRunner, Probe, ProbeResult, ReportResult } from './probe.js';
 
 /**
  * The minimum interval, so that a typing error cannot make a check send requests without a pause.
  */
-const INTERVAL_MS_MIN = 1000;
+export const INTERVAL_MS_MIN = 1000;
 
 export interface PeriodicCheckOptions {
   readonly probe: Probe;
@@ -108,6 +108,17 @@ export interface StatusThresholds {
   readonly successBeforePassing: number;
   readonly failuresBeforeWarning: number;
   readonly failuresBeforeCritical: number;
+}
+
+/** The thresholds that a check asks for. */
+export function thresholdsOf(check: CheckRegistration): StatusThresholds {
+  const { successBeforePassing = 0, failuresBeforeWarning = 0, failuresBeforeCritical = 0 } = check;
+  return {
+    successBeforePassing,
+    failuresBeforeWarning:
+      failuresBeforeWarning > 0 ? failuresBeforeWarning : failuresBeforeCritical,
+    failuresBeforeCritical,
+  };
 }
 
 /**

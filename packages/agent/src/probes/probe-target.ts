@@ -48,6 +48,12 @@ export function parseProbeUrl(text: string): URL | undefined {
   }
 }
 
+/** The host and port of an `http` or `https` URL. */
+export function endpointOfUrl({ hostname, port, protocol }: URL): Endpoint {
+  const defaultPort = protocol === 'https:' ? 443 : 80;
+  return { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port || defaultPort) };
+}
+
 /** Validates the address that a check tests. Returns the problem, or undefined if there is none. */
 export function targetProblem(check: CheckRegistration): string | undefined {
   const { http, tcp, udp, grpc, h2ping } = check;

@@ -1,3 +1,4 @@
+import type { Endpoint } from '@konsul/runtime';
 import type { CheckStatus } from '../config/definitions.js';
 import type { OutputTail } from '../outgoing/program-output.js';
 
@@ -16,6 +17,12 @@ export interface ProbeResult {
  * timed out.
  */
 export type Probe = (signal: AbortSignal) => Promise<ProbeResult>;
+
+/**
+ * Gives the IP address to dial for a target, before each connection of a probe. If it rejects, nothing
+ * is dialled, and the probe rejects with that error.
+ */
+export type ResolveTarget = (target: Endpoint) => Promise<string>;
 
 /** Updates the status of a check while the runner is active. */
 export interface CheckRunner {

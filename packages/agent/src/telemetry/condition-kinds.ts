@@ -323,6 +323,16 @@ export const conditionKinds = {
     lifetimeMs: 600_000,
     isRoutine: true,
   },
+  'check-not-run': {
+    text: 'is a check that the servers do not run, so it keeps its last status',
+    cure: 'Read the evidence. Add the target to agentless.check_targets on all servers, or register the check with a target and a kind that they allow.',
+    isRoutine: true,
+  },
+  'probes-late': {
+    text: 'runs the checks of instances without an agent, or of external nodes, less often than their intervals ask',
+    cure: 'Give the checks longer intervals and shorter timeouts, or raise agentless.max_probes_per_second on all servers.',
+    afterMs: 30_000,
+  },
   'check-flapping': {
     text: 'keeps failing and recovering, so callers keep losing the instance',
     cure: 'Fix the service, or give the check a longer timeout or TTL. failures_before_critical and success_before_passing smooth a probe.',

@@ -95,6 +95,7 @@ const machine: readonly MetricDescription[] = [
       'Changes of such instances that the leader has written: `result`, `silence` (an expired TTL or an unanswered probe), `hide`, `forget` and `restore`.',
       'type',
     ],
+    ['agentless.probes', 'Probes that this server has sent for checks that no agent runs.'],
     [
       'backup.failures',
       'Backups that could not be made or failed their test restore, and failed runs of `backup.command`.',

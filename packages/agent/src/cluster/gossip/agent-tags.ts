@@ -37,6 +37,9 @@ export const ADDRESS_LOST_TAG = 'addr_lost';
 /** The settings of a client agent that must agree in its datacenter. Servers are asked for theirs. */
 export const SETTINGS_TAG = 'cfg';
 
+/** The ports of a server's HTTP API, DNS and xDS. Servers that run checks send none there. */
+export const API_PORTS_TAG = 'api_ports';
+
 /** The room for the tags that a running agent sets when it fails. */
 const RESERVED_BYTES = 128;
 
@@ -72,6 +75,7 @@ export function lanTags(
     ...encodeServerTags({ ...serverTags(config, nodeId), wanJoinPort: wanPort, clusterId }),
     ...(config.security?.format === 2 && { [OWN_FILE_TAG]: '1' }),
     ...(config.wanGateways.length > 0 ? BEHIND_GATEWAY_TAGS : {}),
+    ...(config.agentless.checkTargets.length > 0 && { [API_PORTS_TAG]: apiPortsOf(config).join() }),
     // The address of this server in each segment, for the segment's clients.
     ...Object.fromEntries(
       config.segments.map(({ name, advertiseAddress, port }) => [
@@ -80,6 +84,12 @@ export function lanTags(
       ]),
     ),
   };
+}
+
+/** The configured ports of the HTTP API, DNS and xDS. */
+export function apiPortsOf({ ports }: Pick<AgentConfig, 'ports'>): number[] {
+  const { http, https, dns, grpc, grpcTls } = ports;
+  return [http, https, dns, grpc ?? 0, grpcTls ?? 0].filter((port) => port > 0);
 }
 
 /** The tags by which a server describes itself in a pool with several datacenters. */

@@ -2,14 +2,15 @@ import type { Clock, Network, Rng } from '@konsul/runtime';
 import type { CheckRegistration } from '../../config/definitions.js';
 import type { MachineTrust } from '../../outgoing/machine-trust.js';
 import { headOf } from '../../outgoing/program-output.js';
-import { PeriodicCheck } from '../../probes/periodic-check.js';
+import { usesTls } from '../../probes/network-probe.js';
+import { PeriodicCheck, thresholdsOf } from '../../probes/periodic-check.js';
 import type { CheckRunner, ReportResult } from '../../probes/probe.js';
 import type { AgentAuthorizer } from '../../request/authorizer.js';
 import type { Requester } from '../../request/requester.js';
 import { tableKey } from '../../store/byte-string.js';
 import { SIDECAR_LISTENING } from '../sidecar.js';
 import { type AliasSource, LocalAliasCheck, RemoteAliasCheck } from './alias-check.js';
-import { createProbe, usesTls } from './create-probe.js';
+import { createProbe } from './create-probe.js';
 import { TtlCheck } from './ttl-check.js';
 
 const DEFAULT_TIMEOUT_MS = 10_000;
@@ -66,7 +67,6 @@ function createPeriodicCheck(
   const probe = createProbe(registration, context);
   if (probe === undefined) return undefined;
   const isScript = registration.args !== undefined;
-  const failuresBeforeCritical = registration.failuresBeforeCritical ?? 0;
   return new PeriodicCheck({
     probe,
     // Reading the machine's authorities can take seconds on a busy machine.
@@ -77,11 +77,7 @@ function createPeriodicCheck(
     timeoutMs:
       positive(registration.timeoutMs) ??
       (isScript ? DEFAULT_SCRIPT_TIMEOUT_MS : DEFAULT_TIMEOUT_MS),
-    thresholds: {
-      successBeforePassing: registration.successBeforePassing ?? 0,
-      failuresBeforeWarning: positive(registration.failuresBeforeWarning) ?? failuresBeforeCritical,
-      failuresBeforeCritical,
-    },
+    thresholds: thresholdsOf(registration),
     clock,
     rng,
     report,

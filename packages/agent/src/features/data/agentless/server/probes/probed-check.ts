@@ -1,0 +1,114 @@
+import type { CheckRegistration } from '../../../../../config/definitions.js';
+import { type ByteString, tableKey } from '../../../../../store/byte-string.js';
+import { type State, treeOf } from '../../../../../store/state.js';
+import { isIsolated } from '../../../../links/isolation/table.js';
+import { hasAgent } from '../../../catalog/check-secrets.js';
+import type { CatalogNode, CheckProbe } from '../../../catalog/model.js';
+import { checkTable, nodeTable, serviceTable } from '../../../catalog/table.js';
+import { type CheckResult, isTtl, type RegistrationKey } from '../../model.js';
+import { instanceTable } from '../../table.js';
+
+/** A hidden instance is probed for this long, so that it can come back. */
+const HIDDEN_PROBES_MS = 3_600_000;
+/** For an external check that names no interval. Source: consul-esm. */
+const EXTERNAL_INTERVAL_MS = 30_000;
+
+/** Names a check that servers run. */
+export interface CheckName {
+  readonly isExternal: boolean;
+  /** Its key among the catalog's checks if it is external, else in the instances' index `check`. */
+  readonly key: ByteString;
+}
+
+/** A check that servers run, as the state has it. */
+export interface ProbedCheck {
+  readonly node: string;
+  readonly checkId: string;
+  /** The name of its service; empty for a check of a node. */
+  readonly service: string;
+  /** The address that `localhost` stands for. */
+  readonly address: string;
+  readonly definition: CheckRegistration;
+  readonly stored: CheckResult;
+  /** The index at which the definition was last written. */
+  readonly index: number;
+  /** Undefined for a check of an external node. */
+  readonly instance: RegistrationKey | undefined;
+}
+
+/** Finds a check; undefined if it is gone, or is none that servers run at this time. */
+export function probedCheckAt(
+  state: State,
+  { isExternal, key }: CheckName,
+  wallMs: number,
+): ProbedCheck | undefined {
+  // The targets of a copy belong to production.
+  if (isIsolated(state)) return undefined;
+  return isExternal ? externalCheckAt(state, key) : instanceCheckAt(state, key, wallMs);
+}
+
+/** Whether a node is marked as consul-esm asks. */
+export function isMarkedExternal(node: CatalogNode | undefined): node is CatalogNode {
+  return node?.meta['external-node'] === 'true';
+}
+
+function instanceCheckAt(state: State, key: ByteString, wallMs: number): ProbedCheck | undefined {
+  const instance = treeOf(state, instanceTable, 'check').get(key);
+  const check = instance?.checks.find(({ id }) => tableKey(id, instance.node) === key);
+  if (instance === undefined || check === undefined || isTtl(check)) return undefined;
+  const { node, id, registrationIndex, service, hidden } = instance;
+  if (hidden && (hidden.isBySetting || wallMs >= hidden.atWallMs + HIDDEN_PROBES_MS))
+    return undefined;
+  return {
+    node,
+    checkId: check.id,
+    service: service.service,
+    address: service.address,
+    definition: check.definition,
+    stored: check,
+    index: registrationIndex,
+    instance: { node, id, registrationIndex },
+  };
+}
+
+function externalCheckAt(state: State, key: ByteString): ProbedCheck | undefined {
+  const check = treeOf(state, checkTable).get(key);
+  const definition = check && definitionOf(check.probe);
+  if (check === undefined || definition === undefined) return undefined;
+  const node = treeOf(state, nodeTable).get(tableKey(check.node));
+  if (!isMarkedExternal(node) || hasAgent(state, node)) return undefined;
+  const service = treeOf(state, serviceTable).get(tableKey(check.node, check.serviceId));
+  return {
+    node: check.node,
+    checkId: check.checkId,
+    service: check.serviceName,
+    address: service?.address || node.address,
+    definition,
+    stored: { status: check.status, output: check.output, isSilent: false },
+    index: check.modifyIndex,
+    instance: undefined,
+  };
+}
+
+/** Undefined for a check without a probe, whose status its owner writes. */
+function definitionOf(probe: CheckProbe): CheckRegistration | undefined {
+  const { http, tcp, grpc, udp, settings } = probe;
+  if (!(http || tcp || grpc || udp || settings)) return undefined;
+  const more: Record<string, unknown> = Object(JSON.parse(settings ?? '{}'));
+  if (!(http || tcp || grpc || udp || more['H2PING'] || more['ScriptArgs'])) return undefined;
+  // The catalog's type of a check has the same precedence.
+  const target = (grpc && { grpc }) || (http && { http }) || (tcp && { tcp }) || {};
+  return {
+    method: probe.method,
+    body: probe.body,
+    header: probe.header,
+    tlsServerName: probe.tlsServerName,
+    tlsSkipVerify: probe.tlsSkipVerify,
+    disableRedirects: more['DisableRedirects'] === true,
+    tcpUseTls: more['TCPUseTLS'] === true,
+    grpcUseTls: more['GRPCUseTLS'] === true,
+    intervalMs: probe.intervalMs > 0 ? probe.intervalMs : EXTERNAL_INTERVAL_MS,
+    timeoutMs: probe.timeoutMs,
+    ...target,
+  };
+}
