@@ -6,6 +6,7 @@ const CAMPAIGNS = Object.entries({
   'npm run sim -w packages/cluster -- --scene random': 100,
   'npm run sim:federation -- --shape remote': 100,
   'npm run sim:federation -- --shape discovery': 200,
+  'npm run sim:federation -- --shape agentless': 200,
   'npm run sim:federation -- --shape copies': 100,
   'npm run sim:federation -- --shape mirrors': 100,
   'npm run sim:federation -- --shape runbooks': 50,
@@ -26,6 +27,7 @@ const FIRST_SEEDS = 20;
 /** A busy machine does not change the results of these. */
 const VIRTUAL_TIME = [
   'SIM_SEEDS=12 npm run e2e -- simulations write-behind-faults quiet-faults hot-keys-load',
+  'SEEDS=1000 npm test -- agentless/liveness-core.property',
   'SEEDS=48 npm run e2e -- simulations cluster/test/restore.test',
   ...CAMPAIGNS.map(([command]) => `${command} --seeds ${FIRST_SEEDS}`),
   'SIM_SEEDS=12 npx vitest run --project cluster test/copies.test test/deployments.test snapshot-forms start-signals',

@@ -16,6 +16,7 @@ const USAGE = `${COMMAND} [options]
   --shape small|large   three datacenters of one server, or of three servers and a client agent
   --shape elections     three to five datacenters that elect their primary
   --shape discovery     two datacenters whose services fail; lookups are compared with the truth
+  --shape agentless     services without an agent, behind a load balancer that fails
   --shape copies        backups that are restored beside their originals, or in their place
   --shape links         bulk data on long, thin links whose bandwidth changes, and that lose answers
   --shape remote        reads in another datacenter are compared with its history
@@ -82,6 +83,7 @@ const SHAPES_WITH_WORKLOADS = ['small', 'large', 'elections'];
 const SHAPES = [
   ...SHAPES_WITH_WORKLOADS,
   'discovery',
+  'agentless',
   'copies',
   'links',
   'remote',

@@ -1,3 +1,4 @@
+import { agentlessMistakes } from './agentless/mistakes.mjs';
 import { electionMistakes } from './elections/mistakes.mjs';
 import { mirrorMistakes } from './mirrors/mistakes.mjs';
 import { remoteMistakes } from './remote/mistakes.mjs';
@@ -117,6 +118,7 @@ export const mistakes = [
     shape: 'remote',
     breaks: 'tokens share no answer',
   },
+  ...agentlessMistakes,
   ...mirrorMistakes,
   ...remoteMistakes,
   ...rolloutMistakes,

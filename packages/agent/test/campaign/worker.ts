@@ -1,4 +1,5 @@
 // A process of `campaign.mjs`. It runs each job that it is sent, and replies with the result.
+import { drawAgentless, playAgentless } from './agentless/agentless.js';
 import { playStory } from './copies/stories.js';
 import { drawStory } from './copies/story.js';
 import { generateDiscovery } from './discovery/generate-discovery.js';
@@ -21,6 +22,7 @@ import { electionWorkloads, workloadNamed, workloads } from './workloads/all.js'
 type OnLine = RunOptions['onLine'];
 
 const STORIES = {
+  agentless: (seed: number, onLine: OnLine) => playAgentless(drawAgentless(seed), onLine),
   copies: (seed: number, onLine: OnLine) => playStory(drawStory(seed), onLine),
   links: (seed: number, onLine: OnLine) => playThinLinks(drawThinLinks(seed), onLine),
   mirrors: (seed: number, onLine: OnLine) => playMirrors(drawMirrors(seed), onLine),

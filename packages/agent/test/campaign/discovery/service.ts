@@ -5,14 +5,16 @@ import { type Instance, PORT } from './layout.js';
 /** `fail` answers with an error, `hang` does not answer, and `stop` closes the port. */
 export type Outage = 'fail' | 'hang' | 'stop';
 
+type Place = Pick<Instance, 'kind' | 'address'>;
+
 /** The program behind an instance. It works while it has no outage. */
 export class Service {
   readonly #world: World;
-  readonly #instance: Instance;
+  readonly #instance: Place;
   readonly #outages: Outage[] = [];
   #listener: StreamTransport | undefined;
 
-  constructor(world: World, instance: Instance) {
+  constructor(world: World, instance: Place) {
     this.#world = world;
     this.#instance = instance;
     this.#adjustPort();

@@ -218,7 +218,8 @@ export class LivenessCore implements ProtocolCore<LivenessInput, Write> {
     for (const watch of this.#writes.get(write) ?? []) {
       watch.writeCount -= 1;
       const isCurrent = this.#watchOf(watch.timers.instance) === watch;
-      if (isCurrent) this.#plan(watch, isApplied ? 0 : this.#ownMs + RETRY_MS);
+      // The pause keeps a change that has no effect from filling the log.
+      if (isCurrent) this.#plan(watch, this.#ownMs + (isApplied ? TICK_MS : RETRY_MS));
     }
     this.#writes.delete(write);
   }

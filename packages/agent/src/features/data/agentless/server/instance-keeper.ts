@@ -13,7 +13,7 @@ import { type CheckResult, type Instance, isTtl, type RegistrationKey } from '..
 import { instanceTable } from '../table.js';
 import { type LeaderParts, Liveness } from './liveness.js';
 import type { SignsOfLife } from './registrations.js';
-import { writeNewerInstances } from './restore.js';
+import { AfterRestore } from './restore.js';
 
 /**
  * For how long a confirmed leadership answers heartbeats that write nothing. The next leader restarts
@@ -143,7 +143,7 @@ export class InstanceKeeper implements SignsOfLife {
     this.#liveness?.stop();
     this.#liveness = undefined;
     const restoring = (this.#restoring ?? Promise.resolve())
-      .then(() => writeNewerInstances(this.#server, before, isLeading))
+      .then(() => new AfterRestore(this.#server, before, isLeading).run())
       .catch((error: unknown) => {
         const text = 'instances without an agent that are newer than the backup may be lost';
         const countBefore = treeOf(before, instanceTable).size;

@@ -1,0 +1,126 @@
+const FOLDER = 'features/data/agentless/';
+const MODEL = `src/${FOLDER}liveness-core.property.test.ts`;
+const CORE = `src/${FOLDER}liveness-core.test.ts`;
+const KEEPER = `src/${FOLDER}server/instance-keeper.test.ts`;
+
+export const mistakes = [
+  {
+    name: 'a check expires after one TTL',
+    file: `${FOLDER}instance-timers.ts`,
+    text: 'TTL_MULTIPLIER = 2',
+    replacement: 'TTL_MULTIPLIER = 1',
+    test: MODEL,
+  },
+  {
+    name: 'an outage holds nothing',
+    file: `${FOLDER}outage.ts`,
+    text: 'if (this.#isOn) this.#lastMs = nowMs;',
+    replacement: '',
+    test: MODEL,
+  },
+  {
+    name: 'an outage holds expiries for ever',
+    file: `${FOLDER}instance-timers.ts`,
+    text: 'Math.min(outageMs, heardMs + HOLD_MS)',
+    replacement: 'outageMs',
+    test: MODEL,
+  },
+  {
+    name: 'timers do not restart after an outage',
+    file: `${FOLDER}outage.ts`,
+    text: '    this.#heardMs = nowMs;',
+    replacement: 'this.#heardMs = nowMs; this.#lastMs = 0;',
+    test: CORE,
+  },
+  {
+    name: 'one silent address is an outage',
+    file: `${FOLDER}outage.ts`,
+    text: 'ADDRESS_COUNT = 3',
+    replacement: 'ADDRESS_COUNT = 1',
+    test: MODEL,
+  },
+  {
+    name: "the leader's pause counts against instances",
+    file: `${FOLDER}liveness-core.ts`,
+    text: 'Math.min(nowMs, this.#tickMs)',
+    replacement: 'nowMs',
+    test: MODEL,
+  },
+  {
+    name: 'every heartbeat is written',
+    file: `${FOLDER}instance-timers.ts`,
+    text: 'isOvertaking || this.#differs(timer)',
+    replacement: 'true',
+    test: MODEL,
+  },
+  {
+    name: 'a silent instance stays listed',
+    file: `${FOLDER}instance-timers.ts`,
+    text: 'return this.#silentMs + HIDE_MS;',
+    replacement: 'return NEVER;',
+    test: MODEL,
+  },
+  {
+    name: 'a hidden instance is forgotten at once',
+    file: `${FOLDER}instance-timers.ts`,
+    text: 'heartbeat: 24 * 3_600_000',
+    replacement: 'heartbeat: 0',
+    test: MODEL,
+  },
+  {
+    name: 'a heartbeat is answered while its expiry is on its way',
+    file: `${FOLDER}liveness-core.ts`,
+    text: 'const isWriting = watch.writeCount > 0;',
+    replacement: 'const isWriting = false;',
+    test: CORE,
+  },
+  {
+    name: 'a new leader takes all checks for passing',
+    file: `${FOLDER}instance-timers.ts`,
+    text: 'newest: known?.newest',
+    replacement: "newest: known?.newest ?? { ...check, status: 'passing' }",
+    test: CORE,
+  },
+  {
+    name: 'a probe counts for a later registration',
+    file: `${FOLDER}liveness-core.ts`,
+    text: 'watch?.timers.instance.registrationIndex === registrationIndex',
+    replacement: 'true',
+    test: CORE,
+  },
+  {
+    name: 'a probe brings an instance back after hours',
+    file: `${FOLDER}instance-timers.ts`,
+    text: 'nowMs - this.#hiddenMs > RETURN_MS.probe',
+    replacement: 'false',
+    test: CORE,
+  },
+  {
+    name: 'an isolated copy expires its instances',
+    file: `${FOLDER}server/liveness.ts`,
+    text: 'isIsolated(server.holder.state)',
+    replacement: 'false',
+    test: KEEPER,
+  },
+  {
+    name: 'a deposed leader acknowledges heartbeats',
+    file: `${FOLDER}server/instance-keeper.ts`,
+    text: 'startedMs - this.#confirmedMs < CONFIRMED_MS',
+    replacement: 'true',
+    test: KEEPER,
+  },
+  {
+    name: 'a heartbeat that has waited for a restore needs no permission',
+    file: `${FOLDER}server/instance-keeper.ts`,
+    text: 'if (refusal !== undefined) throw denial(refusal, may);',
+    replacement: '',
+    test: KEEPER,
+  },
+  {
+    name: 'a restore loses newer instances',
+    file: `${FOLDER}server/restore.ts`,
+    text: 'if (found === undefined) return true;',
+    replacement: 'if (found === undefined) return false;',
+    test: KEEPER,
+  },
+];
