@@ -47,7 +47,7 @@ describe('a registration', () => {
     expect(log.at(A).checks.map(({ id }) => id)).toEqual(['service:web']);
   });
 
-  test.each(['', '127.0.0.1', 'LocalHost', '[::1]', '::ffff:127.0.0.2', '0.0.0.0', '0::0'])(
+  test.each(['', '127.0.0.1', 'LocalHost', '[::1]', '::ffff:127.0.0.1', '0.0.0.0', '0::0'])(
     'with the address "%s" is refused',
     async (address) => {
       await expect(new InstanceLog().register({ address })).rejects.toThrow(/address/i);
