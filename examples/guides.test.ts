@@ -42,6 +42,7 @@ test.each([
   ...(process.env['GUIDES_PROJECT'] ? TESTING_GUIDES : []),
   ['write-a-service', '127.0.91.6'],
   ['mirrors', '127.0.91.7'],
+  ['services-without-an-agent', '127.0.91.8'],
 ])('%s does what it says', async (guide, usualHost) => {
   // The publish test may run beside the suite.
   const ownHost = process.env['GUIDES_PROJECT']
