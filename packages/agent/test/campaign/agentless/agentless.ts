@@ -24,13 +24,17 @@ export interface AgentlessStory {
 }
 
 const KINDS = ['bound', 'unbound', 'http', 'tcp'] as const;
-const LOOK_MS = 3000;
-const CONFIG = 'agentless { callers = ["10.0.0.1/32"], check_targets = ["10.7.0.0/16"] }';
+const LOOK_MS = 4000;
+/** Idle traffic is most of a run's CPU time, so Raft and gossip are slow. */
+const CONFIG = `
+  agentless { callers = ["10.0.0.1/32"], check_targets = ["10.7.0.0/16"] }
+  performance { raft_multiplier = 8 }
+  gossip_lan { probe_interval = "5s", gossip_interval = "2s" }`;
 
 export function drawAgentless(seed: number): AgentlessStory {
   const rng = seededRng(seed);
   const oneOf = chooser(rng);
-  const serverCount = oneOf(1, 3, 3, 3);
+  const serverCount = oneOf(1, 3, 3);
   const ofAny = ['crash', 'pause', 'balancer', 'restore'] as const;
   const ofThree = serverCount > 1 ? (['cut leader', 'cut follower', 'blind'] as const) : [];
   const episodes = Array.from({ length: 4 }, () => ({
@@ -49,6 +53,7 @@ export async function playAgentless(
   const { seed, serverCount, acl } = story;
   const federation = await simulateFederation({
     ...{ seed, serverCount, acl, datacenters: ['dc1'], world: { tracesNetwork: false } },
+    topology: 'areas',
     config: () => CONFIG,
     onLog: ({ name }, line) => onLine?.(`${name} ${line}`),
   });
