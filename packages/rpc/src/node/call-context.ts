@@ -1,3 +1,4 @@
+import type { X509Certificate } from 'node:crypto';
 import { Cancellation, type CancelSignal, type Endpoint } from '@konsul/runtime';
 import type { AbortReason, CallMetadata, CallProgress, Hello } from '../core/index.js';
 import type { Body, BodyCodec } from './body.js';
@@ -35,6 +36,8 @@ export interface CallContext {
   readonly isEncrypted: boolean;
   /** Set if the caller's certificate is below the intermediate authority of one datacenter. */
   readonly certifiedDatacenter?: string | undefined;
+  /** The caller's certificate, if it has shown one from a trusted authority. Each read parses it. */
+  readonly peerCertificate?: X509Certificate | undefined;
   readonly method: string;
   /**
    * The option `metadata` of the call; empty if it had none. Nothing checks that its texts are true.
@@ -75,6 +78,7 @@ export class RunningCallContext implements CallContext {
   reportProgress: CallContext['reportProgress'];
   setTrafficClass: CallContext['setTrafficClass'];
   readonly cancellation: Cancellation = new Cancellation();
+  readonly #connection: AcceptedConnection;
 
   constructor(options: {
     readonly connection: AcceptedConnection;
@@ -83,6 +87,7 @@ export class RunningCallContext implements CallContext {
     readonly deadlineMs: number;
   }) {
     const { connection, method, metadata = NO_METADATA, deadlineMs } = options;
+    this.#connection = connection;
     this.peer = connection.hello;
     this.remote = connection.remote;
     this.isEncrypted = connection.isEncrypted;
@@ -90,6 +95,10 @@ export class RunningCallContext implements CallContext {
     this.method = method;
     this.metadata = metadata;
     this.deadlineMs = deadlineMs;
+  }
+
+  get peerCertificate(): X509Certificate | undefined {
+    return this.#connection.peerCertificate;
   }
 
   get signal(): AbortSignal {

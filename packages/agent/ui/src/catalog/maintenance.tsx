@@ -10,18 +10,28 @@ interface SwitchProps {
   readonly target: api.UiMaintenance;
   /** The node of the agent that serves the page; empty if it is in another datacenter. */
   readonly agentNode: string;
+  /** The address of an instance without an agent; undefined for all other targets. */
+  readonly address?: string | undefined;
 }
+
+/** The names that servers give the nodes of instances without an agent. */
+const AGENTLESS_NODE = /^agentless-(?:(?:\d+-){3}\d+|(?:[\da-f]+-){7}[\da-f]+|.*-[\da-f]{16})$/;
 
 /** Begins and ends the maintenance of one of a service's instances. */
 export function InstanceMaintenance({
   detail,
+  instances,
 }: {
   readonly detail: api.UiServiceDetail;
+  readonly instances: readonly api.UiInstance[];
 }): JSX.Element | null {
   const { Maintenance: all, AgentNode, InstanceCount } = detail;
   const [chosen, setChosen] = useState('');
   const target = all.find((one) => nameOf(one) === chosen) ?? all[0];
   if (target === undefined) return null;
+  const address = AGENTLESS_NODE.test(target.Node)
+    ? (instances.find(({ Node }) => Node === target.Node)?.Address ?? 'ADDRESS')
+    : undefined;
   return (
     <section>
       <h2>Maintenance</h2>
@@ -39,7 +49,12 @@ export function InstanceMaintenance({
           ))}
         </select>
       )}
-      <MaintenanceSwitch key={nameOf(target)} target={target} agentNode={AgentNode} />
+      <MaintenanceSwitch
+        key={nameOf(target)}
+        target={target}
+        agentNode={AgentNode}
+        address={address}
+      />
       {InstanceCount > all.length && (
         <p class="small">
           The list has the first {all.length} instances. The command works for all.
@@ -54,8 +69,9 @@ export function InstanceMaintenance({
  * else writes to the catalogue. So there is a button only for the node of the agent that serves the
  * page, and a command for all others.
  */
-export function MaintenanceSwitch({ target, agentNode }: SwitchProps): JSX.Element {
+export function MaintenanceSwitch({ target, agentNode, address }: SwitchProps): JSX.Element {
   const { Node, ID, Enabled, Reason } = target;
+  const isOwn = Node.toLowerCase() === agentNode.toLowerCase();
   const subject = ID === '' ? Node : nameOf(target);
   return (
     <>
@@ -65,9 +81,15 @@ export function MaintenanceSwitch({ target, agentNode }: SwitchProps): JSX.Eleme
           : `${subject} is not in maintenance. Maintenance keeps callers away from it.`}
       </p>
       {Enabled && Reason !== '' && <p class="small">Reason: {Reason}</p>}
-      {Node.toLowerCase() === agentNode.toLowerCase() ? (
-        <OwnSwitch target={target} />
-      ) : (
+      {address !== undefined && (
+        <p>
+          It has no agent. To {Enabled ? 'end' : 'begin'} its maintenance, send this request to the
+          address at which it registers:
+          <code>{requestOf(target, address)}</code>
+        </p>
+      )}
+      {address === undefined && isOwn && <OwnSwitch target={target} />}
+      {address === undefined && !isOwn && (
         <p>
           Only the agent on {Node} can {Enabled ? 'end' : 'begin'} it. Open this page there, or run
           there:
@@ -109,6 +131,11 @@ function OwnSwitch({ target }: { readonly target: api.UiMaintenance }): JSX.Elem
 
 function nameOf({ ID, Node }: api.UiMaintenance): string {
   return `${ID} on ${Node}`;
+}
+
+function requestOf({ ID, Enabled }: api.UiMaintenance, address: string): string {
+  const query = new URLSearchParams({ enable: String(!Enabled), address });
+  return `PUT /v1/agent/service/maintenance/${encodeURIComponent(ID)}?${query}`;
 }
 
 /** The command that turns the maintenance on if it is off, and the reverse. */

@@ -11,23 +11,24 @@ import { InstanceMaintenance } from './maintenance';
 interface FactsProps {
   readonly name: string;
   readonly detail: api.UiServiceDetail;
+  readonly instances: readonly api.UiInstance[];
   /** The intentions are read again when this changes. */
   readonly version: number;
 }
 
 /** The facts about a service: tags, metadata, upstreams, intentions and maintenance. */
-export function ServiceFacts({ name, detail, version }: FactsProps): JSX.Element {
+export function ServiceFacts({ name, detail, instances, version }: FactsProps): JSX.Element {
   return (
     <div class="panels">
       {detail.Labels.length > 0 && <Labels name={name} detail={detail} />}
       {detail.Upstreams.length > 0 && <Upstreams upstreams={detail.Upstreams} />}
       <IntentionsOf name={name} version={version} />
-      <InstanceMaintenance detail={detail} />
+      <InstanceMaintenance detail={detail} instances={instances} />
     </div>
   );
 }
 
-function Labels({ name, detail }: Omit<FactsProps, 'version'>): JSX.Element {
+function Labels({ name, detail }: Pick<FactsProps, 'name' | 'detail'>): JSX.Element {
   const { Labels: all, InstanceCount } = detail;
   const tags = all.filter(({ Key }) => Key === '');
   const keys = new Set(all.map(({ Key }) => Key).filter((key) => key !== ''));
@@ -124,7 +125,7 @@ function pairOf({ SourceName, DestinationName }: api.Intention): string {
   return `${SourceName} → ${DestinationName}`;
 }
 
-function IntentionsOf({ name, version }: Omit<FactsProps, 'detail'>): JSX.Element {
+function IntentionsOf({ name, version }: Pick<FactsProps, 'name' | 'version'>): JSX.Element {
   const { value, error } = useOnce((signal) => readIntentions(name, signal), `${version}`);
   return (
     <section>

@@ -77,7 +77,7 @@ export function Service({ name }: { readonly name: string }): JSX.Element {
       <Instances instances={all} by="Node" sought={sought} onSearch={setSought} isFolded />
       <LatestChanges changes={history.map(withoutShownOutput)} about={name} />
       {detail !== undefined && detail.InstanceCount > 0 && (
-        <ServiceFacts name={name} detail={detail} version={round} />
+        <ServiceFacts name={name} detail={detail} instances={all} version={round} />
       )}
     </>
   );

@@ -11,6 +11,7 @@ export type InstanceIndex =
   | 'unboundId'
   | 'unboundName'
   | 'unboundCheck'
+  | 'hidden'
   | 'silent';
 
 /**
@@ -36,6 +37,9 @@ export const instanceTable: Table<Instance, InstanceIndex> = defineTable({
       isBound ? undefined : tableKey(service.service, id),
     unboundCheck: ({ isBound, node, checks }) =>
       isBound ? undefined : checks.map(({ id }) => tableKey(id, node)),
+    // The hidden instances of a service, the latest first.
+    hidden: ({ hidden, service, node, id }) =>
+      hidden && tableKey(service.service, String(1e15 - hidden.atWallMs), node, id),
     // The probed instances that the next owner of their address and port would bring back.
     silent: (instance) =>
       isSilent(instance) && !instance.checks.every(isTtl)

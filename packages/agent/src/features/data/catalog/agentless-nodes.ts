@@ -9,3 +9,8 @@ export const AGENTLESS_META: Readonly<Record<string, string>> = { 'external-sour
 export function isAgentlessNode(node: NodeDefinition | undefined): boolean {
   return node?.meta['external-source'] === SOURCE && node.id === '';
 }
+
+/** Whether a node asks for its checks to be run from elsewhere, as it does for consul-esm. */
+export function isMarkedExternal(node: NodeDefinition | undefined): boolean {
+  return node?.meta['external-node'] === 'true';
+}

@@ -130,6 +130,22 @@ const stateCauses = {
     text: 'has failing checks',
     cure: 'Fix the problem that the output of the check reports. If the connection is refused, nothing listens on that port: start the service, or correct the port in its definition.',
   },
+  'agentless-maintenance': {
+    text: 'has no agent, and is in maintenance mode',
+    cure: 'End the maintenance from a network in agentless.callers: PUT /v1/agent/service/maintenance/ID?enable=false&address=ADDRESS.',
+  },
+  'heartbeat-missing': {
+    text: 'has no agent, and its heartbeats do not reach the servers',
+    cure: 'If it still runs, read its log, and check its token and the load balancer. Its heartbeats must come from a network in agentless.callers, more often than its TTL.',
+  },
+  'probe-failing': {
+    text: 'has no agent, and fails a check that the servers run',
+    cure: 'Fix the problem that the output of the check reports. If nothing answers, start the service, or let the servers reach the port of the check through the firewall. In a check, localhost means the address of the instance.',
+  },
+  'instance-delisted': {
+    text: 'has no agent, and is hidden from the catalog because it stayed critical',
+    cure: 'Start it again, unless it is meant to be gone. It returns with a registration, with a good heartbeat within a day, or with a good probe within an hour unless DeregisterCriticalServiceAfter has removed it.',
+  },
   'sidecar-closed': {
     text: "admits nobody, so its agent keeps it out of the mesh's lists",
     cure: 'If its token is refused, start the proxy with a new one: konsul acl token create -service-identity=SERVICE. Register the service again with that token if the old one had registered it, or if the agent runs the proxy. For any other reason, read the log of its agent. The sidecar returns automatically.',

@@ -1,6 +1,6 @@
 import { parseGoDurationMs } from '@konsul/runtime/core';
 import { shortDuration } from '../../../config/schema/short-duration.js';
-import type { CheckDefinition } from '../../data/catalog/model.js';
+import type { CatalogNode, CheckDefinition } from '../../data/catalog/model.js';
 import { CERTIFICATE_CHECK_ID, SERF_CHECK_ID } from '../../data/catalog/reserved-names.js';
 import { countOf } from './verdict.js';
 
@@ -14,20 +14,24 @@ const AGENT_CHECK_IDS: readonly string[] = [SERF_CHECK_ID, CERTIFICATE_CHECK_ID]
  * last one, so the catalogue knows a check's interval, but not the time of its last run.
  *
  * @param subjects instances or nodes, each with all checks that bear on it.
+ * @param isProbed whether the servers run the checks of a node.
  */
 export function checkAgeTexts(
-  subjects: readonly { readonly checks: readonly CheckDefinition[] }[],
+  subjects: readonly { readonly checks: readonly CheckDefinition[]; readonly node?: CatalogNode }[],
+  isProbed: (node: CatalogNode) => boolean = () => false,
 ): readonly string[] {
   const timed = new Set<CheckDefinition>();
   const reported = new Set<CheckDefinition>();
   let slowest = { intervalMs: 0, name: '' };
-  for (const { checks } of subjects) {
+  for (const { checks, node } of subjects) {
     const hasAgent = checks.some(
       ({ checkId, status }) => checkId === SERF_CHECK_ID && status === 'passing',
     );
+    const isByServers = node !== undefined && isProbed(node);
     for (const check of checks) {
       if (AGENT_CHECK_IDS.includes(check.checkId) || AGELESS_TYPES.includes(check.type)) continue;
-      const intervalMs = hasAgent ? (parseGoDurationMs(check.interval) ?? 0) : 0;
+      const intervalMs =
+        hasAgent || isByServers ? parseGoDurationMs(check.interval) || check.probe.intervalMs : 0;
       (intervalMs > 0 ? timed : reported).add(check);
       if (intervalMs > slowest.intervalMs) slowest = { intervalMs, name: nameOf(check) };
     }

@@ -3,7 +3,7 @@ import { SERF_CHECK_ID, SIDECAR_CLOSED_PREFIX } from '../../data/catalog/reserve
 import type { Cause } from './causes.js';
 
 /** The longest part of a check's output that is shown. */
-const OUTPUT_LENGTH_MAX = 300;
+export const OUTPUT_LENGTH_MAX = 300;
 
 /** Whether a check puts a node or a service into maintenance. */
 export function isMaintenance(checkId: string): boolean {

@@ -4,10 +4,11 @@ import { foldCase } from '../../../store/byte-string.js';
 import { allOf } from '../../../store/filtered.js';
 import type { State } from '../../../store/state.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
+import { isAgentlessNode } from '../../data/catalog/agentless-nodes.js';
 import { isVisibleInstance } from '../../data/catalog/instance-query.js';
 import { CONNECT_PROXY } from '../../data/catalog/mesh.js';
 import { meshInstancesOf } from '../../data/catalog/mesh-instances.js';
-import type { FailoverTarget, HealthCheck, NodeService } from '../../data/catalog/model.js';
+import type { CatalogNode, FailoverTarget, NodeService } from '../../data/catalog/model.js';
 import { SERF_CHECK_ID } from '../../data/catalog/reserved-names.js';
 import { type ServiceHealth, worstOf } from '../../data/catalog/service-health.js';
 import { instancesOfService, withChecks } from '../../data/catalog/services.js';
@@ -16,7 +17,9 @@ import { checkAgeTexts } from './check-age.js';
 import { checkCauses } from './check-causes.js';
 import { compareRegistrations } from './compare-registrations.js';
 import { deadRoutes } from './dead-routes.js';
+import { agentlessCauses, hiddenCauses } from './explain-agentless.js';
 import type { Diagnosis } from './explain-datacenter.js';
+import { inWords } from './explanation.js';
 import { hasSeveralMachines, loopbackInstances } from './loopback-instances.js';
 import { upstreamReferences } from './references.js';
 import { placeText, type Resolution, resolutionOf, withRefusing } from './resolution.js';
@@ -56,12 +59,14 @@ export interface ServiceDiagnosis extends Diagnosis {
  * read do not count.
  *
  * @param refusingCount counts a service's instances whose agents report that they listen only on loopback.
+ * @param isProbed whether the servers run the checks of a node.
  */
 export function explainService(
   state: State,
   service: string,
   may: AclPermissions,
   refusingCount: (service: string) => number = () => 0,
+  isProbed: (node: CatalogNode) => boolean = isAgentlessNode,
 ): ServiceDiagnosis | undefined {
   if (!may({ resource: 'service', name: service, access: 'read' })) return undefined;
   let isAnyHidden = false;
@@ -76,14 +81,10 @@ export function explainService(
   const resolution = withRefusing(resultOf(resolutionOf(state, service)), refusingCount);
   const isRedirected =
     resolution?.datacenter === '' && foldCase(resolution.service) !== foldCase(service);
-  if (instances.length + inMesh.length === 0 && !isAnyHidden && !isRedirected) return undefined;
-  const onLoopback = resultOf(hasSeveralMachines(state))
-    ? allOf(loopbackInstances(state, service)).filter(
-        ({ node, service: name }) =>
-          may({ resource: 'node', name: node, access: 'read' }) &&
-          may({ resource: 'service', name, access: 'read' }),
-      )
-    : [];
+  const delisted = hiddenCauses(state, service, may);
+  const foundCount = instances.length + inMesh.length + delisted.length;
+  if (foundCount === 0 && !isAnyHidden && !isRedirected) return undefined;
+  const onLoopback = visibleOnLoopback(state, service, may);
   const counts = withUnreachable(
     countsOf(instances),
     countsOf(inMesh),
@@ -97,6 +98,9 @@ export function explainService(
   const mismatches = compareRegistrations(instances, inMesh);
   const ill = instances.filter(isIll);
   const illProxies = inMesh.filter((one) => one.service.kind === CONNECT_PROXY && isIll(one));
+  const isWorking = verdict.status !== 'critical';
+  // Beside working instances, hidden ones are most likely gone on purpose.
+  const ofDelisted = isWorking ? delisted.map(inWords) : [];
   return {
     verdict,
     instances,
@@ -104,35 +108,43 @@ export function explainService(
     resolution,
     failover: instances.find((one) => one.service.failover !== undefined)?.service.failover ?? [],
     isAllCritical: !isAnyHidden && instances.every(({ checks }) => worstOf(checks) === 'critical'),
-    isWorking: verdict.status !== 'critical',
+    isWorking,
     checked: [
       `the catalog, which lists ${countOf(instances.length, 'instance')}${isAnyHidden ? ' that this token may read' : ''}`,
-      ...checkAgeTexts([...instances, ...inMesh]),
+      ...checkAgeTexts([...instances, ...inMesh], isProbed),
     ],
-    unchecked: [...uncheckedOf(service, instances, inMesh), ...routes.unchecked],
+    unchecked: [...uncheckedOf(service, instances, inMesh, isProbed), ...routes.unchecked],
     // Nobody calls the services by which servers show their own state.
     notes: AGENT_SERVICES.includes(service)
       ? []
-      : [...mismatches.notes, ...sharedPortNotes(state, instances, may)],
+      : [...mismatches.notes, ...sharedPortNotes(state, instances, may), ...ofDelisted],
     otherPort: inMesh.length > 0 ? undefined : unprobedText(instances.filter((one) => !isIll(one))),
     causes: [
       ...resolverCauses(service, resolution),
       ...routes.causes,
       ...mismatches.causes,
       ...onLoopback.slice(0, SHOWN_COUNT_MAX).map(loopbackCause),
-      ...ill.slice(0, SHOWN_COUNT_MAX).flatMap(causesOf),
+      ...ill
+        .slice(0, SHOWN_COUNT_MAX)
+        .flatMap((one) => agentlessCauses(state, one) ?? causesOf(one)),
+      ...(isWorking ? [] : delisted),
       ...illProxies.slice(0, SHOWN_COUNT_MAX).flatMap((proxy) => causesOfProxy(proxy, ill)),
-      ...(isAnyHidden
-        ? [
-            {
-              cause: 'instances-hidden',
-              subject: service,
-              evidence: ['access control hides them'],
-            } as const,
-          ]
-        : []),
+      ...(isAnyHidden ? [unreadableCause(service)] : []),
     ],
   };
+}
+
+function visibleOnLoopback(
+  state: State,
+  service: string,
+  may: AclPermissions,
+): readonly NodeService[] {
+  if (!resultOf(hasSeveralMachines(state))) return [];
+  return allOf(loopbackInstances(state, service)).filter(
+    ({ node, service: name }) =>
+      may({ resource: 'node', name: node, access: 'read' }) &&
+      may({ resource: 'service', name, access: 'read' }),
+  );
 }
 
 function resultOf<Result>(steps: Generator<unknown, Result>): Result {
@@ -152,6 +164,10 @@ function resolverCauses(service: string, resolution: Resolution | undefined): re
   return [{ cause: 'resolver-empty', subject: service, evidence }];
 }
 
+function unreadableCause(subject: string): Cause {
+  return { cause: 'instances-hidden', subject, evidence: ['access control hides them'] };
+}
+
 function loopbackCause({ id, node, address }: NodeService): Cause {
   const evidence = [`its address is ${address}, and the datacenter has several machines`];
   return { cause: 'address-loopback', subject: `${id} on ${node}`, evidence };
@@ -162,9 +178,10 @@ function uncheckedOf(
   name: string,
   instances: readonly ServiceHealth[],
   inMesh: readonly ServiceHealth[],
+  isProbed: (node: CatalogNode) => boolean,
 ): readonly string[] {
-  const lacking = (isCheck: (check: HealthCheck) => boolean, why: string): readonly string[] => {
-    const found = instances.filter(({ checks }) => !checks.some(isCheck));
+  const lacking = (has: (instance: ServiceHealth) => boolean, why: string): readonly string[] => {
+    const found = instances.filter((one) => !has(one));
     const [first] = found;
     if (first === undefined) return [];
     const more = found.length > 1 ? ` and ${found.length - 1} more` : '';
@@ -172,11 +189,12 @@ function uncheckedOf(
   };
   return [
     ...lacking(
-      ({ serviceId }) => serviceId !== '',
+      ({ checks }) => checks.some(({ serviceId }) => serviceId !== ''),
       'it has no check, so it is listed even if dead',
     ),
     ...lacking(
-      ({ checkId }) => checkId === SERF_CHECK_ID,
+      ({ node, checks }) =>
+        isProbed(node) || checks.some(({ checkId }) => checkId === SERF_CHECK_ID),
       'its node has no agent that runs checks',
     ),
     ...(inMesh.length > 0 ? [`intentions; konsul intention check CALLER ${name} tests one`] : []),

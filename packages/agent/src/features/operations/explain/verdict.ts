@@ -49,6 +49,7 @@ export function stateOf({ isWorking, causes, notes = [] }: Outcome): string {
       ({ cause }) =>
         ![
           'instance-unreachable',
+          'instance-delisted',
           'areas-waiting',
           'dialled-without-area',
           'settings-differ',

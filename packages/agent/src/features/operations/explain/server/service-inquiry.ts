@@ -2,6 +2,8 @@ import type { ServerParts } from '../../../../cluster/server-module.js';
 import type { RequestCaller } from '../../../../request/server-role.js';
 import { tableKey } from '../../../../store/byte-string.js';
 import { treeOf } from '../../../../store/state.js';
+import { isAgentlessNode, isMarkedExternal } from '../../../data/catalog/agentless-nodes.js';
+import type { CatalogNode } from '../../../data/catalog/model.js';
 import { serviceTable } from '../../../data/catalog/table.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
 import { refusingCounts } from '../agent/refusing-counts.js';
@@ -26,7 +28,10 @@ export async function inquireService(
   const hasInstances = names.some((one) => instances.count(tableKey(one)) > 0);
   const parts = { requester: requester(), clock: context.clock };
   const refusing = hasInstances ? await refusingCounts(parts, { token: asker.token }) : undefined;
-  const local = explainService(holder.state, name, asker.may, refusing);
+  const probesExternal = context.config.agentless.checkTargets.length > 0;
+  const isProbed = (node: CatalogNode): boolean =>
+    (probesExternal && isMarkedExternal(node)) || isAgentlessNode(node);
+  const local = explainService(holder.state, name, asker.may, refusing, isProbed);
   if (local === undefined) return undefined;
   const diagnosis = await withFailover(server, name, asker, local);
   const isSentAway = local.resolution?.outcome === 'remote' && local.isAllCritical;

@@ -1,10 +1,11 @@
 import { type ByteString, tableKey } from '../../../../../store/byte-string.js';
 import { type State, treeOf } from '../../../../../store/state.js';
 import type { TouchedKeys } from '../../../../../store/watch-set.js';
+import { isMarkedExternal } from '../../../catalog/agentless-nodes.js';
 import { SERF_CHECK_ID } from '../../../catalog/reserved-names.js';
 import { checkTable, nodeTable } from '../../../catalog/table.js';
 import { instanceTable } from '../../table.js';
-import { type CheckName, isMarkedExternal } from './probed-check.js';
+import type { CheckName } from './probed-check.js';
 
 const SERF_CHECK_KEY = tableKey(SERF_CHECK_ID);
 

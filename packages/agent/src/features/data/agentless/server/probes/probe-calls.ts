@@ -1,5 +1,5 @@
 import { allMembers } from '@konsul/raft/core';
-import { type CallContext, methodError, type Peer } from '@konsul/rpc';
+import { type CallContext, methodError, type Peer, serverNameOf } from '@konsul/rpc';
 import { otherServers } from '../../../../../cluster/other-servers.js';
 import type { ServerParts } from '../../../../../cluster/server-module.js';
 import { tableKey } from '../../../../../store/byte-string.js';
@@ -25,6 +25,8 @@ const questionCodec = messageCodec({
 });
 const opinionCodec = messageCodec({ kind: count(1), status: statusField(2), output: text(3) });
 
+type Caller = Pick<CallContext, 'peer' | 'peerCertificate'>;
+
 /** The choice of the server that is asked first for one check. */
 export interface Preference {
   /** The server whose answer counted when the first one had none. */
@@ -35,6 +37,8 @@ export interface Preference {
 export class ProbeCalls {
   readonly #server: ServerParts;
   readonly #prober: Prober;
+  /** The hellos of the connections that have shown a server's certificate. */
+  readonly #proven = new WeakSet<Caller['peer']>();
   #turn = 0;
 
   constructor(server: ServerParts, prober: Prober) {
@@ -43,14 +47,9 @@ export class ProbeCalls {
   }
 
   /** Answers {@link PROBE_METHOD}. */
-  async answer({ peer }: Pick<CallContext, 'peer'>, body: Uint8Array): Promise<Uint8Array> {
+  async answer(caller: Caller, body: Uint8Array): Promise<Uint8Array> {
     const { context, holder } = this.#server;
-    const isServer =
-      peer.datacenter === context.config.datacenter &&
-      otherServers(this.#server).some(
-        ({ id, name }) => id === peer.nodeId && name === peer.nodeName,
-      );
-    if (!isServer) {
+    if (!this.#isServer(caller)) {
       throw methodError(
         'DENIED',
         'Permission denied: only the servers of this datacenter may request probes',
@@ -91,6 +90,22 @@ export class ProbeCalls {
     preference.server =
       first && isByFollower ? servers[opinions.indexOf(verdict)]?.name : undefined;
     return verdict;
+  }
+
+  /** Where the server port verifies names, the certificate must be a server's, as for Raft. */
+  #isServer(caller: Caller): boolean {
+    const { datacenter, domain, tls } = this.#server.context.config;
+    const { peer } = caller;
+    const isListed = otherServers(this.#server).some(
+      ({ id, name }) => id === peer.nodeId && name === peer.nodeName,
+    );
+    if (peer.datacenter !== datacenter || !isListed) return false;
+    const { verifyIncoming, verifyServerHostname } = tls.internalRpc;
+    if (!verifyIncoming || !verifyServerHostname || this.#proven.has(peer)) return true;
+    const name = serverNameOf(datacenter, domain.replace(/\.$/, ''));
+    if (caller.peerCertificate?.checkHost(name) === undefined) return false;
+    this.#proven.add(peer);
+    return true;
   }
 
   async #ask(

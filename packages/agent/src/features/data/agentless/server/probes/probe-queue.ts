@@ -5,12 +5,12 @@ export const LANE_RUNNING_MAX = 512;
 /** The most probes that start together, as a share of those of a second. */
 const BURST_SHARE = 0.1;
 
-/** The checks of an earlier lane go first when the limit of probes is reached. */
 const LANES = ['answering', 'silent', 'external', 'silent-external'] as const;
 export type LaneName = (typeof LANES)[number];
 
 interface Lane<Check> {
   readonly due: DeadlineQueue<Check>;
+  readonly isExternal: boolean;
   runningCount: number;
 }
 
@@ -20,7 +20,10 @@ interface Lane<Check> {
  */
 export class ProbeQueue<Check> {
   readonly #lanes = new Map<LaneName, Lane<Check>>(
-    LANES.map((name) => [name, { due: new DeadlineQueue(), runningCount: 0 }]),
+    LANES.map((name) => [
+      name,
+      { due: new DeadlineQueue(), isExternal: name.endsWith('external'), runningCount: 0 },
+    ]),
   );
   readonly #waiting = new Map<
     Check,
@@ -52,10 +55,18 @@ export class ProbeQueue<Check> {
     this.#waiting.delete(check);
   }
 
-  /** Takes a check whose probe may start now. */
+  /**
+   * Takes the check whose probe may start now and has waited longest. Registrations keep the instances
+   * within the limit, so they go first, and external checks share the rest.
+   */
   start(nowMs: number): Check | undefined {
     if (!this.#bucket.hasToken(nowMs)) return undefined;
-    for (const lane of this.#openLanes()) {
+    const lanes = this.#openLanes().sort(
+      (one, other) =>
+        Number(one.isExternal) - Number(other.isExternal) ||
+        (firstDueMs([one]) <= firstDueMs([other]) ? -1 : 1),
+    );
+    for (const lane of lanes) {
       const check = lane.due.takeDue(nowMs)?.value;
       if (check === undefined) continue;
       this.#bucket.take(nowMs);

@@ -2,8 +2,9 @@ import type { CheckRegistration } from '../../../../../config/definitions.js';
 import { type ByteString, tableKey } from '../../../../../store/byte-string.js';
 import { type State, treeOf } from '../../../../../store/state.js';
 import { isIsolated } from '../../../../links/isolation/table.js';
+import { isMarkedExternal } from '../../../catalog/agentless-nodes.js';
 import { hasAgent } from '../../../catalog/check-secrets.js';
-import type { CatalogNode, CheckProbe } from '../../../catalog/model.js';
+import type { CheckProbe } from '../../../catalog/model.js';
 import { checkTable, nodeTable, serviceTable } from '../../../catalog/table.js';
 import { type CheckResult, isTtl, type RegistrationKey } from '../../model.js';
 import { instanceTable } from '../../table.js';
@@ -47,11 +48,6 @@ export function probedCheckAt(
   return isExternal ? externalCheckAt(state, key) : instanceCheckAt(state, key, wallMs);
 }
 
-/** Whether a node is marked as consul-esm asks. */
-export function isMarkedExternal(node: CatalogNode | undefined): node is CatalogNode {
-  return node?.meta['external-node'] === 'true';
-}
-
 function instanceCheckAt(state: State, key: ByteString, wallMs: number): ProbedCheck | undefined {
   const instance = treeOf(state, instanceTable, 'check').get(key);
   const check = instance?.checks.find(({ id }) => tableKey(id, instance.node) === key);
@@ -76,7 +72,7 @@ function externalCheckAt(state: State, key: ByteString): ProbedCheck | undefined
   const definition = check && definitionOf(check.probe);
   if (check === undefined || definition === undefined) return undefined;
   const node = treeOf(state, nodeTable).get(tableKey(check.node));
-  if (!isMarkedExternal(node) || hasAgent(state, node)) return undefined;
+  if (node === undefined || !isMarkedExternal(node) || hasAgent(state, node)) return undefined;
   const service = treeOf(state, serviceTable).get(tableKey(check.node, check.serviceId));
   return {
     node: check.node,

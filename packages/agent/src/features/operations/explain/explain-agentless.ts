@@ -1,0 +1,69 @@
+import type { AclPermissions } from '../../../request/access-rule.js';
+import { tableKey } from '../../../store/byte-string.js';
+import { type State, treeOf } from '../../../store/state.js';
+import { checkOfInstance } from '../../data/agentless/holders.js';
+import { type Instance, isTtl } from '../../data/agentless/model.js';
+import { instanceTable } from '../../data/agentless/table.js';
+import type { ServiceHealth } from '../../data/catalog/service-health.js';
+import type { Cause, CauseName } from './causes.js';
+import { checkCauses, OUTPUT_LENGTH_MAX } from './check-causes.js';
+
+/** The most hidden instances that are described. After a deployment, a service has many. */
+const HIDDEN_COUNT_MAX = 5;
+
+/** Why an instance without an agent is unhealthy; undefined for any other instance. */
+export function agentlessCauses(
+  state: State,
+  { node, service, checks }: ServiceHealth,
+): readonly Cause[] | undefined {
+  const instance = treeOf(state, instanceTable).get(tableKey(node.node, service.id));
+  if (instance === undefined) return undefined;
+  return checks.flatMap((check) =>
+    checkCauses(subjectOf(instance), [check]).map((one) => ({
+      ...one,
+      cause: causeOf(one.cause, instance, check.checkId),
+    })),
+  );
+}
+
+/** The instances of a service that have left the catalog and can come back, the latest first. */
+export function hiddenCauses(state: State, service: string, may: AclPermissions): readonly Cause[] {
+  const causes: Cause[] = [];
+  let count = 0;
+  for (const { value: instance } of treeOf(state, instanceTable, 'hidden').entries(
+    tableKey(service),
+  )) {
+    count += 1;
+    if (count > HIDDEN_COUNT_MAX) break;
+    const { node, hidden, checks } = instance;
+    const isVisible =
+      may({ resource: 'node', name: node, access: 'read' }) &&
+      may({ resource: 'service', name: instance.service.service, access: 'read' });
+    if (hidden === undefined || !isVisible) continue;
+    const why = hidden.isBySetting
+      ? 'DeregisterCriticalServiceAfter had passed'
+      : 'it was silent for a minute';
+    const critical = checks.filter(({ status }) => status === 'critical');
+    const evidence = [
+      `hidden since ${new Date(hidden.atWallMs).toJSON()}, because ${why}`,
+      ...critical.map(
+        ({ id, output }) =>
+          `${id} is critical${output && `: ${output.slice(0, OUTPUT_LENGTH_MAX)}`}`,
+      ),
+    ];
+    causes.push({ cause: 'instance-delisted', subject: subjectOf(instance), evidence });
+  }
+  return causes;
+}
+
+function causeOf(general: CauseName, instance: Instance, checkId: string): CauseName {
+  if (general === 'maintenance') return 'agentless-maintenance';
+  const check = checkOfInstance(instance, checkId);
+  if (check === undefined) return general;
+  if (!isTtl(check)) return 'probe-failing';
+  return check.isSilent ? 'heartbeat-missing' : general;
+}
+
+function subjectOf({ id, service }: Instance): string {
+  return `${id} at ${service.address}`;
+}

@@ -1,0 +1,47 @@
+const FOLDER = 'features/data/agentless/server/probes';
+const PROBER_TEST = 'test/agentless/prober.test.ts';
+
+function inFile(name, mistake, text, replacement, test = `src/${FOLDER}/${name}.test.ts`) {
+  return { name: mistake, file: `${FOLDER}/${name}.ts`, text, replacement, test };
+}
+
+export const mistakes = [
+  inFile(
+    'target-rule',
+    'a wide range opens loopback and link-local addresses',
+    'hostBitsOf(network) <= guarded.bits',
+    'true',
+  ),
+  inFile('target-rule', 'a probe dials the unspecified address', ' || isNoHost(ip)', ''),
+  inFile('target-rule', "a probe dials a server's own port", 'ports.includes(port)', 'false'),
+  inFile('target-rule', 'servers send a request with a body', '|| body ', ''),
+  inFile(
+    'prober',
+    'a redirect or a name leads outside check_targets',
+    'addresses[problems.indexOf(undefined)]',
+    'addresses[0]',
+    PROBER_TEST,
+  ),
+  inFile(
+    'prober',
+    "a probe's output quotes the answer",
+    'hidesAnswer: true',
+    'hidesAnswer: false',
+    PROBER_TEST,
+  ),
+  inFile(
+    'prober',
+    "a server's pause counts towards a probe's timeout",
+    'else stepCount += 1;',
+    'else stepCount = STEP_COUNT;',
+    PROBER_TEST,
+  ),
+  inFile('opinions', 'one server alone declares a target silent', 'Math.min(2, serverCount)', '1'),
+  inFile(
+    'probe-calls',
+    'a client agent requests probes',
+    'caller.peerCertificate?.checkHost(name) === undefined',
+    'false',
+  ),
+  inFile('probe-queue', 'probes exceed their limit', 'this.#bucket.take(nowMs);', ''),
+];
