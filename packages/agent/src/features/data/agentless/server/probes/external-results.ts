@@ -46,8 +46,7 @@ export class ExternalResults {
         );
         context.conditions.clear('task-failing', TASK);
       } catch (evidence) {
-        if (!this.#isStopped)
-          context.conditions.raise('task-failing', { subject: TASK, evidence });
+        if (!this.#isStopped) context.conditions.raise('task-failing', { subject: TASK, evidence });
       }
     }
     this.#isWriting = false;
