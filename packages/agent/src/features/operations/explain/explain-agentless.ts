@@ -45,7 +45,7 @@ export function hiddenCauses(state: State, service: string, may: AclPermissions)
       : 'it was silent for a minute';
     const critical = checks.filter(({ status }) => status === 'critical');
     const evidence = [
-      `hidden since ${new Date(hidden.atWallMs).toJSON()}, because ${why}`,
+      why,
       ...critical.map(
         ({ id, output }) =>
           `${id} is critical${output && `: ${output.slice(0, OUTPUT_LENGTH_MAX)}`}`,
