@@ -4,7 +4,7 @@ import type { AgentPlace, ApiAnswer, SimulatedFederation } from '../../src/testi
 
 /** The simulation's requests come from 10.0.0.1, which stands for a load balancer here. */
 export function behindBalancer({ isServer }: AgentPlace): string {
-  return isServer ? 'agentless { callers = ["10.0.0.0/24"] }' : '';
+  return isServer ? 'agentless { callers = ["10.0.0.0/24"] check_targets = ["10.7.0.0/16"] }' : '';
 }
 
 /** Sends a request such as `PUT service/register` to a route below `/v1/agent/`. */

@@ -172,6 +172,23 @@ test('checks and maintenance are added, listed by a filter, and removed', async 
   expect(await served('kept')).toEqual(['kept@10.7.4.1']);
 });
 
+test("no answer shows a check's headers or URL", async () => {
+  const call = from('10.7.8.1');
+  const Header = { Authorization: ['s3cret'] };
+  const Check = { HTTP: 'http://localhost:8080/health?key=s3cret', Interval: '10s', Header };
+  await succeed(call, 'PUT service/register', { Name: 'probed', Check });
+  await scene.federation.sleep(30_000);
+  for (const path of [
+    'agent/checks',
+    'agent/health/service/name/probed',
+    'health/service/probed',
+    'health/node/agentless-10-7-8-1',
+  ]) {
+    const { text } = await scene.dc1.ask(`GET ${path}?address=10.7.8.1`);
+    expect([text.includes('service:probed'), text.includes('s3cret')], path).toEqual([true, false]);
+  }
+});
+
 test('a read with a hash waits until the instance changes', async () => {
   const call = from('10.7.5.1');
   await succeed(call, 'PUT service/register', { Name: 'watched', Check: TTL });
