@@ -1,5 +1,5 @@
 // Upgrades two datacenters of an earlier release to this checkout, agent by agent, and downgrades
-// them again:
+// them again. From 0.8, the servers of one are then upgraded again, and take a service without an agent:
 //   npm run e2e -- upgrade [--from COMMIT]
 // Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
@@ -11,6 +11,13 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { eventually, leaderOf, ownCheckout } from '../support/processes/agent-process.mjs';
 import { builtRelease, LAST_RELEASE, logFormatOf } from '../support/processes/build-release.mjs';
+import {
+  AGENTLESS,
+  askWithoutWriting,
+  FORMAT_BEFORE_BLOCK,
+  refusalOfInstance,
+  registerFirstInstance,
+} from './releases/first-instance.mjs';
 import { CatalogWatch, SteadyWriters } from './releases/steady-load.mjs';
 import { UpgradeCluster } from './releases/upgrade-cluster.mjs';
 
@@ -25,13 +32,13 @@ const log = (line) => {
 };
 
 /** Stops an agent and starts another release with its data, while the others continue. */
-async function replace(agent, checkout, { cluster, loads }) {
+async function replace(agent, checkout, { cluster, loads }, settings = {}) {
   await agent.stop();
   for (const { name, writers } of loads) {
     const wanted = writers.acknowledged.size + WRITES_WITHOUT_IT;
     await eventually(`${name} go on`, () => assert(writers.acknowledged.size >= wanted));
   }
-  await agent.start(checkout);
+  await agent.start(checkout, settings);
   await cluster.becomesWhole(`${agent.name} at ${Math.round(performance.now())}`);
   // Wait until the restarted server has caught up. Otherwise stopping the next server may leave no
   // majority.
@@ -130,17 +137,46 @@ async function isNewRefused({ cluster }) {
     9: refusalOfAdoption,
   }[format];
   assert(refusalOf, `this test lacks a request that needs a log format above ${format}`);
-  const [upgraded, , old] = cluster.servers;
+  await isRefusedBy(cluster.servers, refusalOf);
+}
+
+/** Makes the first server lead. Its refusal must name the third, which runs the old release. */
+async function isRefusedBy([upgraded, , old], refusalOf) {
   const { Config } = await upgraded.get('/v1/agent/self');
-  await eventually(`${upgraded.name} leads`, async () => {
-    if ((await leaderOf(upgraded)).startsWith(`${upgraded.host}:`)) return;
-    const path = `/v1/operator/raft/transfer-leader?id=${Config.NodeID}`;
-    await upgraded.http(path, { method: 'POST' });
-    throw new Error('another one still does');
-  });
-  const refusal = await refusalOf(upgraded);
+  const termOf = async () => (await upgraded.get('/v1/agent/self')).Stats.raft.term;
+  let refusal;
+  // After an election on a busy machine, the answer may be that of the old release.
+  for (let term; term !== (await termOf()); ) {
+    await eventually(`${upgraded.name} leads`, async () => {
+      term = await termOf();
+      if ((await leaderOf(upgraded)).startsWith(`${upgraded.host}:`)) return;
+      const path = `/v1/operator/raft/transfer-leader?id=${Config.NodeID}`;
+      await upgraded.http(path, { method: 'POST' });
+      throw new Error('another one still does');
+    });
+    refusal = await refusalOf(upgraded);
+  }
   assert(refusal.includes(old.name), `the refusal does not name ${old.name}: ${refusal}`);
   log(`a new command is refused: ${refusal.trim()}`);
+}
+
+/** Sets the block `agentless` on upgraded servers. Requests that write nothing leave the way back open. */
+async function tryBlock(run) {
+  for (const server of run.cluster.servers) await replace(server, ownCheckout, run, AGENTLESS);
+  for (const server of run.cluster.servers) await askWithoutWriting(server);
+  log('the servers have the block agentless, and no such instance');
+}
+
+/** Upgrades the servers of dc1 and sets the block in one step, and registers the first instance. */
+async function upgradeToBlock(run) {
+  const { servers, clients, farServers } = run.cluster;
+  for (const server of servers) {
+    if (server === servers.at(-1)) await isRefusedBy(servers, refusalOfInstance);
+    await replace(server, ownCheckout, run, AGENTLESS);
+    log(`${server.name} is of this checkout, with the block agentless`);
+  }
+  await registerFirstInstance(servers, [...clients, ...farServers]);
+  log(`an instance without an agent is registered, and the agents of ${values.from} find it`);
 }
 
 /** Looks for acknowledged writes that a server lacks. */
@@ -208,6 +244,7 @@ async function upgrade(directory, release) {
   await cluster.listsServices();
   const watch = new CatalogWatch(cluster.agents, cluster.serviceIds);
   const run = { cluster, loads };
+  const precedesBlock = logFormatOf(release) === FORMAT_BEFORE_BLOCK;
   try {
     for (const [to, checkout] of Object.entries({
       'this checkout': ownCheckout,
@@ -220,7 +257,9 @@ async function upgrade(directory, release) {
         const isOneLeft = agent === cluster.servers[1] && checkout === ownCheckout;
         if (isOneLeft) await isNewRefused(run);
       }
+      if (precedesBlock && checkout === ownCheckout) await tryBlock(run);
     }
+    if (precedesBlock) await upgradeToBlock(run);
   } catch (error) {
     flaws.push(error.message);
   }

@@ -124,23 +124,27 @@ export class AgentProcess {
     return this.#isWanted && !this.isRunning;
   }
 
-  /** Starts the program of a checkout with the existing data, and does not wait for it. */
-  launch(checkout = this.#spec.checkout ?? ownCheckout) {
+  /**
+   * Starts the program of a checkout with the existing data, and does not wait for it.
+   *
+   * @param more - further keys of the configuration, which last until the next reload or start.
+   */
+  launch(checkout = this.#spec.checkout ?? ownCheckout, more = {}) {
     const { name, host, clientHost = host, flags = [], entry = [] } = this.#spec;
     const program = this.#spec.programLine ?? [
       process.execPath,
       join(checkout, 'packages/agent/bin/konsul.mjs'),
     ];
     const words = [`-node=${name}`, `-bind=${host}`, `-client=${clientHost}`, ...flags];
-    const files = [`-config-file=${this.#writeConfig({})}`, `-data-dir=${this.dataDirectory}`];
+    const files = [`-config-file=${this.#writeConfig(more)}`, `-data-dir=${this.dataDirectory}`];
     this.#child = startCommand([...entry, ...program, 'agent', ...words, ...files], this.logPath);
     this.#isWanted = true;
   }
 
   /** Launches the agent, and waits until its HTTP API answers. */
-  async start(checkout) {
+  async start(checkout, more) {
     const { name } = this.#spec;
-    this.launch(checkout);
+    this.launch(checkout, more);
     await eventually(`${name} answers`, async () => {
       if (this.isRunning) await this.get(this.#spec.readyPath ?? '/v1/agent/self');
     });
