@@ -49,7 +49,9 @@ function checkWithoutClients({ stdout }) {
   const find = (kind, name) =>
     objects.find((one) => one.kind === kind && one.metadata.name === `release-name${name}`);
   assert.deepEqual(find('Service', '-dns').spec.selector, { app: 'release-name-server' });
-  assert.ok(find('Job', '-setup-1').spec.template.spec.containers[0].args.includes('-token-for=dns'));
+  assert.ok(
+    find('Job', '-setup-1').spec.template.spec.containers[0].args.includes('-token-for=dns'),
+  );
   assert.match(find('ConfigMap', '').data['server.hcl'], /callers += \["fd00::\/8"\]/);
 }
 

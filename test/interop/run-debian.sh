@@ -15,6 +15,7 @@ if [ "${1:-}" = --tools ]; then
 else
   command -v serf >/dev/null || missing+=(serf)
   command -v dig >/dev/null || missing+=(dnsutils)
+  [ -x /usr/sbin/haproxy ] || missing+=(haproxy)
   command -v zsh >/dev/null || missing+=(zsh)
   command -v fish >/dev/null || missing+=(fish)
   command -v chromium >/dev/null || missing+=(chromium fonts-inter)
@@ -47,9 +48,12 @@ if [ "${1:-}" = --tools ]; then
   exec node test/interop/patroni.mjs
 fi
 
-# The tests with Serf mostly wait and have addresses of their own, so they run beside the others.
+# The tests with Serf and HAProxy mostly wait and have addresses of their own, so they run beside the others.
 serf_log=$(mktemp)
-{ run_script test/interop/serf-agent.mjs && run_script test/interop/mixed-cluster.mjs && run_script test/interop/serf-command.mjs; } >"$serf_log" &
+{
+  run_script test/interop/serf-agent.mjs && run_script test/interop/mixed-cluster.mjs &&
+    run_script test/interop/serf-command.mjs && run_script test/interop/agentless.mjs
+} >"$serf_log" &
 serf_tests=$!
 finish() {
   local status=$?

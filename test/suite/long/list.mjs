@@ -136,6 +136,7 @@ const AS_ROOT = [
   'npm run peers-test',
   'node test/interop/kubernetes-sync.mjs',
   'node test/interop/consul-dashboard.mjs',
+  'node test/interop/agentless.mjs --full',
   'npm run e2e -- move-from-consul',
   'npm run e2e -- move-federation',
   'npm run e2e -- move-link',
