@@ -87,6 +87,7 @@ describe('heartbeats', () => {
     leader.register(instanceAt(0, PROBE));
     leader.step({ type: 'probe', of: former, checkId: 'check-0', result: SILENT });
     leader.run(1000);
+    expect(leader.writes).toEqual([]);
     leader.lagMs = () => 2000;
     leader.register(instanceAt(0, PROBE));
     leader.send('probe', 0, SILENT);
