@@ -107,7 +107,7 @@ const TESTS = [
   ['store-upgrade', 2, 'a store of release 0.5 is upgraded, rolled back and moved under load'],
   ['topology', 3, 'five datacenters that reach each other through relays, while links fail'],
   ['traffic-upgrade', 1, 'an upgrade while services call each other through proxies'],
-  ['upgrade', 4, 'an upgrade and a downgrade of two datacenters, while clients write'],
+  ['upgrade', 5, 'an upgrade and a downgrade of two datacenters, while clients write'],
   ['zones', 3, 'six servers in three zones lose voters and a zone, and newer ones take over'],
 ];
 
