@@ -6,7 +6,7 @@ export const SIMULATION_TESTS: readonly string[] = [
   'packages/agent/src/testing/simulated-federation.test.ts',
   'packages/agent/test/{follower-reads,promotion,regions,sim}/*.test.ts',
   'packages/agent/test/campaign/agentless/agentless.test.ts',
-  'packages/agent/test/agentless/server-checks.test.ts',
+  'packages/agent/test/agentless/{returns,server-checks}.test.ts',
   'packages/agent/test/campaign/campaign.test.ts',
   'packages/agent/test/campaign/copies/copies.test.ts',
   'packages/agent/test/campaign/links/thin-links.test.ts',

@@ -13,13 +13,20 @@ export const mistakes = [
   {
     name: 'a reused address brings a former instance back',
     file: `${FOLDER}/register.ts`,
-    text: 'if (!isItself) removeInstance',
+    text: 'if (former !== undefined) removeInstance',
     replacement: 'if (false) removeInstance',
     test: REGISTER_TEST,
   },
   {
+    name: 'a registration removes a living service that shares its port',
+    file: `${FOLDER}/server/former-owners.ts`,
+    text: "phase === 'after-silence' && isSameService",
+    replacement: "phase === 'after-silence'",
+    test: REGISTER_TEST,
+  },
+  {
     name: 'the result of an earlier registration counts',
-    file: `${FOLDER}/changes.ts`,
+    file: `${FOLDER}/holders.ts`,
     text: 'known?.registrationIndex === key.registrationIndex',
     replacement: 'true',
     test: REGISTER_TEST,

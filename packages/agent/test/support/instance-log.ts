@@ -3,6 +3,7 @@ import { nodeOf } from '../../src/features/data/agentless/addresses.js';
 import { changeCommand } from '../../src/features/data/agentless/commands.js';
 import type { WantedEdit } from '../../src/features/data/agentless/endpoints.js';
 import type { Change, Instance, Limits } from '../../src/features/data/agentless/model.js';
+import type { ProbePhase } from '../../src/features/data/agentless/probe-history.js';
 import { Registrations } from '../../src/features/data/agentless/server/registrations.js';
 import { instanceTable } from '../../src/features/data/agentless/table.js';
 import type { ServiceDefinition } from '../../src/features/data/catalog/model.js';
@@ -32,6 +33,8 @@ export interface Wanted extends Partial<ServiceDefinition> {
 export class InstanceLog extends StateLog {
   /** The addresses of the replaced instances that were reported as still heard. */
   readonly contested: string[] = [];
+  /** The phases of instances by their ids. The default is `steady`. */
+  readonly phases: Record<string, ProbePhase> = {};
   /** Runs when the leader asks whether it still leads. */
   onVerify: () => void = () => undefined;
   readonly #registrations: Registrations;
@@ -50,6 +53,7 @@ export class InstanceLog extends StateLog {
       {
         isExpiring: () => false,
         heard: () => undefined,
+        phaseOf: ({ id }) => this.phases[id] ?? 'steady',
         isHeard: ({ checks }) => !checks.every(({ isSilent }) => isSilent),
         contested: ({ service }) => void this.contested.push(service.address),
       },

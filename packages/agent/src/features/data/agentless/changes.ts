@@ -3,11 +3,10 @@ import { tableKey } from '../../../store/byte-string.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { ensureCheck } from '../catalog/checks.js';
 import { checkTable } from '../catalog/table.js';
-import { checkOfInstance, holdersAgainst } from './holders.js';
+import { checkOfInstance, holdersAgainst, registeredAs } from './holders.js';
 import { putInstance, removeInstance } from './listing.js';
-import { type Change, canBringBack, type Instance, type RegistrationKey } from './model.js';
+import { type Change, canBringBack, type Instance } from './model.js';
 import { nodeFailure } from './register.js';
-import { instanceTable } from './table.js';
 
 type ChangeOf<Type> = Extract<Change, { readonly type: Type }>;
 
@@ -25,11 +24,6 @@ export function applyChange(
     const known = registeredAs(transaction, change);
     if (known !== undefined) changeInstance(transaction, known, change, datacenter);
   }
-}
-
-function registeredAs(transaction: StateTransaction, key: RegistrationKey): Instance | undefined {
-  const known = transaction.table(instanceTable).get(tableKey(key.node, key.id));
-  return known?.registrationIndex === key.registrationIndex ? known : undefined;
 }
 
 function changeInstance(

@@ -33,6 +33,12 @@ const factFields: Fields<LeaderFacts> = {
   probesPerSecondMax: count(3),
 };
 
+const keyFields: Fields<RegistrationKey> = {
+  node: text(1),
+  id: text(2),
+  registrationIndex: count(3),
+};
+
 /** Adds an instance, or updates it. */
 export const registerCommand: Command<'agentless-register', InstanceRegistration> = defineCommand({
   type: 'agentless-register',
@@ -43,6 +49,7 @@ export const registerCommand: Command<'agentless-register', InstanceRegistration
     ...factFields,
     instance: nested(4, instanceCodec),
     replacesChecks: flag(5),
+    formerOwners: many(6, messageCodec(keyFields)),
   }),
   reduce: registerInstance,
 });
@@ -78,12 +85,6 @@ export const editCommand: Command<'agentless-edit', InstanceEdit> = defineComman
   }),
   reduce: editInstance,
 });
-
-const keyFields: Fields<RegistrationKey> = {
-  node: text(1),
-  id: text(2),
-  registrationIndex: count(3),
-};
 
 const changeField = oneOf<Change>({
   result: [1, { ...keyFields, checkId: text(4), ...resultFields }],

@@ -5,7 +5,7 @@ import type { TableChange } from '../../../store/table-change.js';
 import type { WatchSet } from '../../../store/watch-set.js';
 import { SERVICE_MAINTENANCE_PREFIX } from '../catalog/check-ids.js';
 import { nodeOf } from './addresses.js';
-import { type Instance, type InstanceCheck, isTtl } from './model.js';
+import { type Instance, type InstanceCheck, isTtl, type RegistrationKey } from './model.js';
 import { type InstanceIndex, instanceTable } from './table.js';
 
 /** The instance that a caller means by a service id: the one at its address, or else the unbound one. */
@@ -28,6 +28,15 @@ export function findByCheck(state: State, checkId: string, caller: string): Inst
     treeOf(state, instanceTable, 'check').get(tableKey(checkId, nodeOf(caller))) ??
     firstOf(treeOf(state, instanceTable, 'unboundCheck').entries(tableKey(checkId)))
   );
+}
+
+/** The instance, unless it is gone or has registered again. */
+export function registeredAs(
+  transaction: StateTransaction,
+  key: RegistrationKey,
+): Instance | undefined {
+  const known = transaction.table(instanceTable).get(tableKey(key.node, key.id));
+  return known?.registrationIndex === key.registrationIndex ? known : undefined;
 }
 
 /** The check of an instance with this id, in any letter case. */

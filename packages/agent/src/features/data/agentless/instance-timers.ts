@@ -7,7 +7,9 @@ import {
   type InstanceCheck,
   isSilent,
   isTtl,
+  sendsHeartbeats,
 } from './model.js';
+import { ProbeHistory } from './probe-history.js';
 
 /** With one TTL, a single lost heartbeat would expire a client that sends one every 20 s of 30. */
 const TTL_MULTIPLIER = 2;
@@ -38,12 +40,14 @@ export interface Now {
 
 /** Decides when one registration of an instance expires, is hidden, comes back and is forgotten. */
 export class InstanceTimers {
+  readonly history: ProbeHistory;
   #instance: Instance;
   #checks: readonly CheckTimer[] = [];
   #silentMs = NEVER;
   #hiddenMs = NEVER;
 
   constructor(instance: Instance, now: Now) {
+    this.history = new ProbeHistory(instance, now.ms);
     this.#instance = instance;
     this.follow(instance, now);
   }
@@ -98,7 +102,13 @@ export class InstanceTimers {
     const timer = this.#timerOf(checkId);
     if (timer === undefined) return undefined;
     // By then, the address may have another owner.
-    if (!isTtl(timer.check) && nowMs - this.#hiddenMs > RETURN_MS.probe) return undefined;
+    const isLate = nowMs - this.#hiddenMs > RETURN_MS.probe && !sendsHeartbeats(this.#instance);
+    if (isTtl(timer.check)) this.history.heard();
+    else if (isLate) return undefined;
+    else if (!result.isSilent) {
+      const wasSilent = this.#checks.every(({ check, newest = check }) => newest.isSilent);
+      this.history.answered(this.#instance, wasSilent, nowMs);
+    }
     const isOvertaking = isWriting && timer.newest?.status !== result.status;
     timer.heardMs = nowMs;
     timer.newest = result;

@@ -248,10 +248,53 @@ describe('removal', () => {
     const leader = leaderOf(1, { ttlMs: HOUR_MS }, { ...PROBE, ...REMOVAL });
     leader.send('probe', 0, BAD, 1);
     leader.run(91_000);
+    electAfter(leader, 2 * HOUR_MS);
     expect([leader.send('heartbeat', 0), leader.shown(0)]).toEqual([false, 'hidden']);
     leader.send('probe', 0, GOOD, 1);
     leader.run(500);
     expect(leader.shown(0)).toBe('passing,passing');
+  });
+});
+
+describe('the phase of a probed instance', () => {
+  const phaseOf = (leader: InstanceLeader): string =>
+    leader.core.phaseOf(leader.rowOf(0) as Instance);
+
+  test('is starting for half a minute, and its first answer is no return', () => {
+    const leader = leaderOf(1, PROBE);
+    leader.send('probe', 0, SILENT);
+    leader.run(29_000);
+    expect(phaseOf(leader)).toBe('starting');
+    leader.run(1000);
+    leader.send('probe', 0);
+    expect(phaseOf(leader)).toBe('steady');
+  });
+
+  test.each([
+    [5000, 'after-silence'],
+    [65_000, 'after-hiding'],
+  ])('after a silence of %i ms is %s for a minute', (silenceMs, phase) => {
+    const leader = leaderOf(1, PROBE);
+    leader.send('probe', 0);
+    expect(phaseOf(leader)).toBe('steady');
+    leader.send('probe', 0, SILENT);
+    leader.run(silenceMs);
+    leader.send('probe', 0);
+    leader.run(59_000);
+    leader.send('probe', 0);
+    expect(phaseOf(leader)).toBe(phase);
+    leader.run(1000);
+    expect(phaseOf(leader)).toBe('steady');
+  });
+
+  test('is steady once a heartbeat shows that the instance itself is back', () => {
+    const leader = leaderOf(1, TTL, PROBE);
+    leader.send('probe', 0, SILENT, 1);
+    leader.run(90_000);
+    leader.send('probe', 0, GOOD, 1);
+    expect(phaseOf(leader)).toBe('after-hiding');
+    leader.send('heartbeat', 0);
+    expect(phaseOf(leader)).toBe('steady');
   });
 });
 

@@ -9,6 +9,7 @@ import {
   type RegistrationKey,
 } from './model.js';
 import { Outage } from './outage.js';
+import type { ProbePhase } from './probe-history.js';
 
 /** The leader measures its own delay by ticks at this interval. */
 const TICK_MS = 250;
@@ -92,6 +93,10 @@ export class LivenessCore implements ProtocolCore<LivenessInput, Write> {
 
   isHeard(instance: RegistrationKey): boolean {
     return this.#watchOf(instance)?.timers.isHeard(this.#ownMs) ?? false;
+  }
+
+  phaseOf(instance: RegistrationKey): ProbePhase {
+    return this.#watchOf(instance)?.timers.history.phaseAt(this.#ownMs) ?? 'steady';
   }
 
   nextDeadlineMs(): number | undefined {

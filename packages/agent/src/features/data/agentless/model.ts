@@ -56,6 +56,11 @@ export function isSilent({ checks }: Instance): boolean {
   return checks.length > 0 && checks.every((check) => check.isSilent);
 }
 
+/** Whether an instance has a TTL check that has not expired. */
+export function sendsHeartbeats({ checks }: Instance): boolean {
+  return checks.some((check) => isTtl(check) && !check.isSilent);
+}
+
 /** Whether a result of this check that is not critical brings a hidden instance back. */
 export function canBringBack(check: InstanceCheck, { isBySetting }: Hiding): boolean {
   return isTtl(check) || !isBySetting;

@@ -66,6 +66,32 @@ describe('a registration', () => {
     await log.register({ address: A });
     expect(log.instances.map(({ id }) => id)).toEqual(['answers', 'port', 'ttl', 'web']);
   });
+
+  test.each([
+    ['after-hiding', 'old', 80, false],
+    ['after-silence', 'web', 80, false],
+    ['after-silence', 'old', 80, true],
+    ['steady', 'web', 80, true],
+    ['after-hiding', 'old', 0, true],
+  ] as const)('finds a passing instance (%s, of %s, port %i), which stays: %s', async (...row) => {
+    const [phase, service, port, stays] = row;
+    const log = new InstanceLog();
+    await log.register({ id: 'former', service, address: A, port, checks: [PROBED] });
+    log.phases['former'] = phase;
+    await log.register({ address: A, port });
+    expect(log.listed.includes(`former@${A}`)).toBe(stays);
+  });
+
+  test('of a known instance spares the neighbour that has returned with it', async () => {
+    const log = new InstanceLog();
+    const wanted = { address: A, port: 80, checks: [PROBED] };
+    for (const id of ['one', 'two']) await log.register({ id, ...wanted });
+    Object.assign(log.phases, { one: 'after-hiding', two: 'after-hiding' });
+    const { registrationIndex } = log.at(A, 'one');
+    await log.register({ id: 'one', ...wanted });
+    expect(log.listed).toHaveLength(2);
+    expect(log.at(A, 'one').registrationIndex).toBeGreaterThan(registrationIndex);
+  });
 });
 
 describe('equal ids', () => {

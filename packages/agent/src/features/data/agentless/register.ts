@@ -4,10 +4,10 @@ import type { StateTransaction } from '../../../store/state-transaction.js';
 import { serviceMaintenanceCheckId } from '../catalog/local/records.js';
 import { nodeTable } from '../catalog/table.js';
 import { isSameAddress } from './addresses.js';
-import { checkOfInstance, firstOf, holdersAgainst, isSameId } from './holders.js';
+import { checkOfInstance, firstOf, holdersAgainst, isSameId, registeredAs } from './holders.js';
 import { sizeFailure, totalsFailure } from './limits.js';
 import { putInstance, removeInstance } from './listing.js';
-import type { Edit, Instance, InstanceCheck, Limits } from './model.js';
+import type { Edit, Instance, InstanceCheck, Limits, RegistrationKey } from './model.js';
 import { instanceTable } from './table.js';
 
 /** The facts that the leader adds to a caller's request. */
@@ -20,6 +20,8 @@ export interface InstanceRegistration extends LeaderFacts {
   readonly instance: Instance;
   /** Whether to remove the checks of an earlier registration that this one lacks. */
   readonly replacesChecks: boolean;
+  /** The instances that have left its address and port. One that has registered again stays. */
+  readonly formerOwners: readonly RegistrationKey[];
 }
 
 export interface InstanceEdit extends LeaderFacts {
@@ -39,10 +41,9 @@ export function registerInstance(
   const ofNode = nodeFailure(transaction, registration.instance);
   if (ofNode !== undefined) return ofNode;
   const rows = transaction.table(instanceTable);
-  // The address has a new owner, whose answers to probes must not bring a former one back.
-  for (const { value } of rows.entriesBy('silent', tableKey(node, String(service.port)))) {
-    const isItself = isSameId(value.id, id) && value.service.service === service.service;
-    if (!isItself) removeInstance(transaction, value);
+  for (const key of registration.formerOwners) {
+    const former = registeredAs(transaction, key);
+    if (former !== undefined) removeInstance(transaction, former);
   }
   const known = rows.get(tableKey(node, id));
   if (known !== undefined && known.service.service !== service.service) {

@@ -2,7 +2,7 @@ import { tableKey } from '../../../store/byte-string.js';
 import { count, messageCodec } from '../../../store/message.js';
 import { defineTable, type Table } from '../../../store/table.js';
 import { packServiceDefinition, shared } from '../catalog/packed-rows.js';
-import { type Instance, isSilent, isTtl } from './model.js';
+import { type Instance, isTtl } from './model.js';
 import { instanceCodec } from './records.js';
 
 export type InstanceIndex =
@@ -12,7 +12,7 @@ export type InstanceIndex =
   | 'unboundName'
   | 'unboundCheck'
   | 'hidden'
-  | 'silent';
+  | 'probed';
 
 /**
  * The instances by node and id, hidden ones included. Invariants:
@@ -40,11 +40,9 @@ export const instanceTable: Table<Instance, InstanceIndex> = defineTable({
     // The hidden instances of a service, the latest first.
     hidden: ({ hidden, service, node, id }) =>
       hidden && tableKey(service.service, String(1e15 - hidden.atWallMs), node, id),
-    // The probed instances that the next owner of their address and port would bring back.
-    silent: (instance) =>
-      isSilent(instance) && !instance.checks.every(isTtl)
-        ? tableKey(instance.node, String(instance.service.port), instance.id)
-        : undefined,
+    // The instances whose probes the next owner of their address and port would answer.
+    probed: ({ node, id, service, checks }) =>
+      checks.every(isTtl) ? undefined : tableKey(node, String(service.port), id),
   },
 });
 

@@ -57,7 +57,13 @@ class Leader {
   }
 
   register(instance: Instance): void {
-    const input = { instance, replacesChecks: true, datacenter: 'dc1', ...LIMITS };
+    const input = {
+      instance,
+      replacesChecks: true,
+      formerOwners: [],
+      datacenter: 'dc1',
+      ...LIMITS,
+    };
     this.#apply(entryOf(registerCommand, input));
   }
 

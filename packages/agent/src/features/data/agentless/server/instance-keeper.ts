@@ -10,6 +10,7 @@ import type { TouchedKeys } from '../../../../store/watch-set.js';
 import { type Heartbeat, toChange } from '../endpoints.js';
 import { checkOfInstance, findByCheck } from '../holders.js';
 import { type CheckResult, type Instance, isTtl, type RegistrationKey } from '../model.js';
+import type { ProbePhase } from '../probe-history.js';
 import { instanceTable } from '../table.js';
 import { type LeaderParts, Liveness } from './liveness.js';
 import type { SignsOfLife } from './registrations.js';
@@ -99,6 +100,10 @@ export class InstanceKeeper implements SignsOfLife {
 
   isHeard(instance: Instance): boolean {
     return this.#liveness?.core.isHeard(instance) ?? false;
+  }
+
+  phaseOf(instance: Instance): ProbePhase {
+    return this.#liveness?.core.phaseOf(instance) ?? 'steady';
   }
 
   contested(holder: Instance, newcomer: Instance): void {

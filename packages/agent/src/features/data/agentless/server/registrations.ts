@@ -17,9 +17,11 @@ import { editCommand, registerCommand } from '../commands.js';
 import { type EditRequest, findEdited, type RegisterRequest, toChange } from '../endpoints.js';
 import { holdersAgainst } from '../holders.js';
 import type { Edit, Instance } from '../model.js';
+import type { ProbePhase } from '../probe-history.js';
 import { type LeaderFacts, registered } from '../register.js';
 import { instanceTable } from '../table.js';
 import { type CheckRule, instanceOf, loneCheckOf } from './definitions.js';
+import { formerOwnersOf } from './former-owners.js';
 
 /** The leader's knowledge of instances that the replicated state lacks. */
 export interface SignsOfLife {
@@ -29,6 +31,8 @@ export interface SignsOfLife {
   heard(instance: Instance): void;
   /** Whether an instance still sends heartbeats, or answers probes. */
   isHeard(instance: Instance): boolean;
+  /** What its probes say about the program at its address and port. */
+  phaseOf(instance: Instance): ProbePhase;
   /** Called when a registration has replaced an instance that was still heard. */
   contested(holder: Instance, newcomer: Instance): void;
 }
@@ -58,7 +62,10 @@ export class Registrations {
         instanceTable.key(instance),
       );
       const isUnchanged = known && isSame(registered(registration, known), known);
-      return isUnchanged && !this.#life.isExpiring(known) ? known : undefined;
+      if (!isUnchanged || this.#life.isExpiring(known)) return undefined;
+      // Only a write keeps a neighbour's registration from taking it for a former owner of the port.
+      const phase = this.#life.phaseOf(known);
+      return phase === 'steady' || phase === 'starting' ? known : undefined;
     };
     if (repeats() !== undefined) {
       // A later leader may have removed the instance.
@@ -69,7 +76,10 @@ export class Registrations {
         return true;
       }
     }
-    return await this.#replacing(instance, () => this.#write(registerCommand, registration));
+    const phaseOf = (other: Instance): ProbePhase => this.#life.phaseOf(other);
+    const formerOwners = formerOwnersOf(this.#server.holder.state, instance, phaseOf);
+    const input = { formerOwners, ...registration };
+    return await this.#replacing(instance, () => this.#write(registerCommand, input));
   }
 
   /** Answers `agentlessEdit`. */

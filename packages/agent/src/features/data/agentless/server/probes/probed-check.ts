@@ -6,7 +6,7 @@ import { isMarkedExternal } from '../../../catalog/agentless-nodes.js';
 import { hasAgent } from '../../../catalog/check-secrets.js';
 import type { CheckProbe } from '../../../catalog/model.js';
 import { checkTable, nodeTable, serviceTable } from '../../../catalog/table.js';
-import { type CheckResult, isTtl, type RegistrationKey } from '../../model.js';
+import { type CheckResult, isTtl, type RegistrationKey, sendsHeartbeats } from '../../model.js';
 import { instanceTable } from '../../table.js';
 
 /** A hidden instance is probed for this long, so that it can come back. */
@@ -53,8 +53,9 @@ function instanceCheckAt(state: State, key: ByteString, wallMs: number): ProbedC
   const check = instance?.checks.find(({ id }) => tableKey(id, instance.node) === key);
   if (instance === undefined || check === undefined || isTtl(check)) return undefined;
   const { node, id, registrationIndex, service, hidden } = instance;
-  if (hidden && (hidden.isBySetting || wallMs >= hidden.atWallMs + HIDDEN_PROBES_MS))
-    return undefined;
+  const isOver = hidden && (hidden.isBySetting || wallMs >= hidden.atWallMs + HIDDEN_PROBES_MS);
+  // Heartbeats bring an instance back only after the probe that removed it has passed.
+  if (isOver && !sendsHeartbeats(instance)) return undefined;
   return {
     node,
     checkId: check.id,
