@@ -1,6 +1,6 @@
 import type { ClientHttp2Session, IncomingHttpHeaders } from 'node:http2';
 import { type Endpoint, formatEndpoint } from '@konsul/runtime';
-import { withHttp2Session } from './http2-session.js';
+import { closedError, withHttp2Session } from './http2-session.js';
 import type { Probe, ProbeResult, ResolveTarget } from './probe.js';
 import type { ProbeTls } from './probe-tls.js';
 
@@ -59,8 +59,10 @@ function askHealth(
     });
     const chunks: Uint8Array[] = [];
     let answerBytes = 0;
+    let hasAnswered = false;
     let refusal: string | undefined;
     const takeStatus = (headers: IncomingHttpHeaders): void => {
+      hasAnswered = true;
       refusal ??= refusalOf(headers);
     };
     stream.on('response', takeStatus);
@@ -73,7 +75,8 @@ function askHealth(
     stream.on('error', reject);
     // The trailers after the answer say whether the call has failed.
     stream.once('close', () => {
-      if (refusal === undefined) resolve(healthStatus(joined(chunks, answerBytes)));
+      if (!hasAnswered) reject(closedError(formatEndpoint(endpoint)));
+      else if (refusal === undefined) resolve(healthStatus(joined(chunks, answerBytes)));
       else reject(new Error(refusal));
     });
     stream.end(body);

@@ -23,6 +23,8 @@ export interface HttpTarget extends HttpExpectation {
   readonly followsRedirects: boolean;
   /** Whether to take the loose answers that Go's client takes. Default false. */
   readonly isLenient?: boolean;
+  /** Default: {@link HEAD_BYTES_MAX}. */
+  readonly headBytesMax?: number | undefined;
   /** Whether outputs lack the URL's path, too. The path of a webhook is its secret. Default false. */
   readonly hidesPath?: boolean;
   readonly tls: ProbeTls;
@@ -101,7 +103,7 @@ function openRequest(
   hop: Hop,
   { to, secured }: { readonly to: Endpoint; readonly secured: ConnectionOptions | undefined },
   signal: AbortSignal,
-  { network, isLenient = false }: HttpTarget,
+  { network, isLenient = false, headBytesMax = HEAD_BYTES_MAX }: HttpTarget,
 ): ClientRequest {
   const defaultPort = secured === undefined ? 80 : 443;
   const dial = (): Socket => {
@@ -114,12 +116,12 @@ function openRequest(
     defaultPort,
     method: hop.method,
     headers: headersOf(hop),
-    maxHeaderSize: HEAD_BYTES_MAX,
+    maxHeaderSize: headBytesMax,
     // For chunks whose lines end in LF.
     insecureHTTPParser: isLenient,
     // Open a new connection each time: a reused connection could keep working while the service
     // refuses new ones.
-    createConnection: () => (isLenient ? lenientConnection(dial()) : dial()),
+    createConnection: () => (isLenient ? lenientConnection(dial(), headBytesMax) : dial()),
     signal,
   });
 }

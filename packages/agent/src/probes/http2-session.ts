@@ -25,26 +25,32 @@ export async function withHttp2Session<Result>(
   const host = resolve ? await resolve(target) : target.host;
   const address = formatEndpoint({ host, port: target.port });
   const secured = tls && (await tlsOptionsOf(tls, target.host));
+  signal.throwIfAborted();
   // Disable server push: no code listens to pushed streams, so an error on one would crash the
   // agent.
-  const options = { settings: { enablePush: false }, ...secured };
+  // The socket gets the signal, since a destroyed session leaves its attempt to connect running.
+  const options = { settings: { enablePush: false }, signal, ...secured };
   const session = connect(`${tls === undefined ? 'http' : 'https'}://${address}`, options);
   const failed = new Promise<never>((_, reject) => {
     session.on('error', (cause: Error) =>
       reject(new Error(`${address}: ${cause.message}`, { cause })),
     );
-    session.once('close', () => reject(new Error(`${address}: connection closed`)));
+    session.once('close', () => reject(closedError(address)));
   });
   // Prevent an unhandled rejection: closing the session always rejects `failed`, even after the
   // probe has ended.
   failed.catch(() => undefined);
   const abort = (): void => session.destroy(new Error('aborted'));
   signal.addEventListener('abort', abort);
-  if (signal.aborted) abort();
   try {
     return await Promise.race([failed, look(session)]);
   } finally {
     signal.removeEventListener('abort', abort);
     session.destroy();
   }
+}
+
+/** The error for a connection that has ended without an answer. Its code is that of Node's HTTP client. */
+export function closedError(address: string): Error {
+  return Object.assign(new Error(`${address}: connection closed`), { code: 'ECONNRESET' });
 }

@@ -13,8 +13,8 @@ const READ_HEADERS = ['content-length', 'transfer-encoding', 'content-encoding',
  * Node's parser demands. Health endpoints are often a line of shell, written against Go's lenient
  * client. Leniency is safe here only because the connection is not reused and nothing is passed on.
  */
-export function lenientConnection(socket: Duplex): Duplex {
-  const rewriter = new HeadRewriter();
+export function lenientConnection(socket: Duplex, headBytesMax?: number): Duplex {
+  const rewriter = new HeadRewriter(headBytesMax);
   const connection = new Duplex({
     read: () => void socket.resume(),
     // Node ends a request with an empty part. Written by itself, it could meet a server that has
@@ -43,11 +43,16 @@ export function lenientConnection(socket: Duplex): Duplex {
 
 /** Rewrites the head of an answer that arrives in parts, and passes its body on unchanged. */
 export class HeadRewriter {
+  readonly #headBytesMax: number;
   #headBytes = 0;
   #line = '';
   #status: { readonly code: string; readonly phrase: string } | undefined;
   #fields: string[] = [];
   #isInBody = false;
+
+  constructor(headBytesMax: number = HEAD_BYTES_MAX) {
+    this.#headBytesMax = headBytesMax;
+  }
 
   /** @throws Error if Go's client would refuse the head, too, or if it is too long. */
   take(chunk: Buffer): Buffer {
@@ -55,8 +60,8 @@ export class HeadRewriter {
     for (let at = 0; at < chunk.length; ) {
       const end = chunk.indexOf(LINE_FEED, at) + 1 || chunk.length;
       this.#headBytes += end - at;
-      if (this.#headBytes > HEAD_BYTES_MAX) {
-        throw new Error(`the headers exceed ${HEAD_BYTES_MAX} bytes`);
+      if (this.#headBytes > this.#headBytesMax) {
+        throw new Error(`the headers exceed ${this.#headBytesMax} bytes`);
       }
       this.#line += chunk.toString('latin1', at, end);
       at = end;

@@ -21,6 +21,8 @@ export interface ProbeContext {
   readonly resolve?: ResolveTarget | undefined;
   /** Whether the output of an HTTP probe holds only the status code. Default false. */
   readonly hidesAnswer?: boolean | undefined;
+  /** An HTTP answer with longer headers fails the probe. Default 1 MiB. */
+  readonly headBytesMax?: number | undefined;
 }
 
 /** Creates the probe of an HTTP, gRPC or TCP check with a valid target; undefined for other checks. */
@@ -50,7 +52,7 @@ export function usesTls(check: CheckRegistration): boolean {
 function httpProbeOf(
   check: CheckRegistration,
   url: string,
-  { outputBytesMax, trust, network, resolve, hidesAnswer }: ProbeContext,
+  { outputBytesMax, trust, network, resolve, hidesAnswer, headBytesMax }: ProbeContext,
 ): Probe {
   return createHttpProbe({
     url,
@@ -66,6 +68,7 @@ function httpProbeOf(
     network,
     resolve,
     hidesAnswer,
+    headBytesMax,
   });
 }
 

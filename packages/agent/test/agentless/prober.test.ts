@@ -138,3 +138,11 @@ test('a server that stops ends its probes without an opinion', () =>
     prober.stop();
     expect((await opinion).kind).toBe('none');
   }));
+
+test('a server reads no more than 64 KiB of headers', () =>
+  play(noNames, async ({ web, probe }) => {
+    web.answer = `200 OK\r\nA: ${'a'.repeat(60_000)}`;
+    expect((await probe({ http: 'http://localhost/' })).status).toBe('passing');
+    web.answer = `200 OK${'\r\nA:'.repeat(20_000)}`;
+    expect((await probe({ http: 'http://localhost/' })).output).toBe('No valid answer');
+  }));

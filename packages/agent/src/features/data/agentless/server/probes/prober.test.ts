@@ -1,8 +1,10 @@
 // Probes with TLS or gRPC use the real machine. They go to listeners of this test on loopback.
+import { once } from 'node:events';
 import { createServer as createHttp2Server } from 'node:http2';
 import { createServer as createHttpsServer } from 'node:https';
-import type { AddressInfo, Server } from 'node:net';
+import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import type { TLSSocket } from 'node:tls';
+import { Worker } from 'node:worker_threads';
 import { silentLogger, silentMetrics, systemClock } from '@konsul/runtime';
 import { expect, onTestFinished, test } from 'vitest';
 import { selfSigned } from '../../../../../../../../test/support/certificate-authority.js';
@@ -69,4 +71,50 @@ test('a gRPC probe dials the tested address, and quotes no message', async () =>
   expect(await probe({ grpc })).toMatchObject({ kind: 'answer', status: 'critical' });
   await new Promise((resolve) => server.close(resolve));
   expect(await probe({ grpc })).toMatchObject({ kind: 'silence', output: 'Connection refused' });
+});
+
+test('a port that closes without a gRPC answer is silent', async () => {
+  // So does a forwarded port whose program has ended.
+  const server = createServer((socket) =>
+    socket
+      .on('error', () => undefined)
+      .resume()
+      .end(),
+  );
+  expect(await probe({ grpc: `localhost:${await listen(server)}` })).toMatchObject({
+    kind: 'silence',
+    output: 'Connection closed without an answer',
+  });
+});
+
+/** A port whose queue is full, so that Linux drops further attempts to connect, as a dead machine does. */
+async function droppingPort(): Promise<number> {
+  const program = `
+    const server = require('node:net').createServer();
+    server.listen({ host: '127.0.0.1', port: 0, backlog: 1 }, () => {
+      require('node:worker_threads').parentPort.postMessage(server.address().port);
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+    });`;
+  const worker = new Worker(program, { eval: true });
+  const [port] = await once(worker, 'message');
+  const queued = [1, 2].map(() => connect(port, '127.0.0.1'));
+  onTestFinished(async () => {
+    for (const socket of queued) socket.destroy();
+    await worker.terminate();
+  });
+  await Promise.all(queued.map((socket) => once(socket, 'connect')));
+  return port;
+}
+
+test.runIf(process.platform === 'linux')('a timeout ends the attempt to connect', async () => {
+  const target = `localhost:${await droppingPort()}`;
+  const checks = [
+    { grpc: target },
+    { grpc: target, grpcUseTls: true },
+    { tcp: target },
+    { http: `https://${target}/` },
+  ];
+  const opinions = await Promise.all(checks.map((check) => probe({ timeoutMs: 50, ...check })));
+  expect(opinions.map(({ output }) => output)).toEqual(checks.map(() => 'No answer within 50ms'));
+  await expect.poll(() => process.getActiveResourcesInfo()).not.toContain('ConnectWrap');
 });

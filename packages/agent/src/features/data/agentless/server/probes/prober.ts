@@ -17,6 +17,8 @@ const TIMEOUT_MS_MAX = 60_000;
 const STEP_COUNT = 10;
 /** Each probe holds a socket. */
 const RUNNING_COUNT_MAX = 2048;
+/** Each probe may hold this much of an answer, and any service can choose the target. */
+const HEAD_BYTES_MAX = 65_536;
 
 /** The outcomes of failed probes by their error codes. Those of no kind are the server's own trouble. */
 const FAILURES: readonly (readonly [codes: RegExp, kind: Opinion['kind'], output: string])[] = [
@@ -85,6 +87,7 @@ export class Prober {
       const probe = createNetworkProbe(definition, {
         outputBytesMax: 1,
         hidesAnswer: true,
+        headBytesMax: HEAD_BYTES_MAX,
         trust: this.#trust,
         network: this.#context.probeNetwork,
         resolve: (target) => this.#resolve(target, attempt),
