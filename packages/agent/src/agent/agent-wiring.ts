@@ -12,6 +12,7 @@ import { Server, type ServerOptions } from '../cluster/server.js';
 import type { DataDirectory } from '../config/data-directory.js';
 import { agentTokenOf } from '../config/own-tokens.js';
 import { dialsWithTls } from '../config/tls-material.js';
+import { isServerOf } from '../features/data/agentless/server/servers-only.js';
 import { federationServer } from '../features/global/federation/server/federation-server.js';
 import { namesServer } from '../features/governance/datacenter-names/server/names-server.js';
 import { countTenants } from '../features/links/areas/table.js';
@@ -181,7 +182,7 @@ function datacenterRulesOf(
     endpoints: allEndpoints,
     byLink: linkedCalls({ links: server.use(consulLinkServer).links, role, authorizer, turns }),
     advise: adviserOf(server),
-    lanServers: () => server.lan.servers(),
+    isFromServer: isServerOf(config, () => server.lan.servers()),
     admissionWaitMs: server.use(namesServer).admissionWaitMs,
     conditions,
     metrics,

@@ -1,7 +1,9 @@
 import type { FederationRouter } from '@konsul/federation-router';
 import type { Clock, Metrics } from '@konsul/runtime';
-import type { ServerParts } from '../cluster/server-module.js';
-import { serversOnlyFilter } from '../features/data/agentless/server/servers-only.js';
+import {
+  type IsServer,
+  serversOnlyFilter,
+} from '../features/data/agentless/server/servers-only.js';
 import { FarCallMetrics } from '../features/links/reach/server/far-call-metrics.js';
 import { FarCalls, type FarCallsOptions } from '../features/links/reach/server/far-calls.js';
 import { relayFilter } from '../features/links/reach/server/relay-rule.js';
@@ -36,8 +38,8 @@ export interface DatacenterRuleParts {
   readonly conditions?: Conditions | undefined;
   /** If absent, the requests to other datacenters are not counted. */
   readonly metrics?: Metrics | undefined;
-  /** The servers of this datacenter. Default: none. */
-  readonly lanServers?: ServerParts['lanServers'];
+  /** Default: no caller is a server of this datacenter. */
+  readonly isFromServer?: IsServer;
   readonly clock: Clock;
 }
 
@@ -51,7 +53,7 @@ export function createDatacenterRules(parts: DatacenterRuleParts): DatacenterRul
   return {
     inbound: [
       new TenantFilter(datacenter, role, waitingCountMax, conditions),
-      serversOnlyFilter(parts.lanServers ?? (() => [])),
+      serversOnlyFilter(parts.isFromServer ?? (() => false)),
       relayFilter(datacenter, relays),
     ],
     outbound: (pathParts) => createOutbound(parts, pathParts, farMetrics),

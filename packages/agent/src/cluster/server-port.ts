@@ -1,5 +1,6 @@
 import {
   type AcceptedConnection,
+  type CallContext,
   createPortListener,
   createRpcServer,
   type PortListener,
@@ -14,6 +15,7 @@ import { listenHost } from '../kit/open-listener.js';
 import { CALL_LIMITS } from '../request/call-limits.js';
 import type { ServerFacts } from '../request/endpoint.js';
 import { answerEnvelopeCodec } from '../request/envelope-codec.js';
+import type { Caller } from '../request/inbound-calls.js';
 import { answerInParts, LONG_REQUEST_METHOD } from '../request/long-call.js';
 import { REQUEST_METHOD } from '../request/peer-calls.js';
 import { toMethodError } from '../request/remote-failure.js';
@@ -100,9 +102,7 @@ export function answerCalls(
         REQUEST_METHOD,
         guard.whole(async (context, body) => {
           try {
-            const signal = context.cancellation ?? context.signal;
-            const { peer, reportProgress, setTrafficClass } = context;
-            const caller = { peer, signal, reportProgress, setTrafficClass };
+            const caller = callerOf(context, context.cancellation ?? context.signal);
             return answerEnvelopeCodec.encode(await requests.answerEnvelope(body, caller));
           } catch (error) {
             throw toMethodError(error);
@@ -111,7 +111,9 @@ export function answerCalls(
       ],
       [
         LONG_REQUEST_METHOD,
-        guard.long((caller, body) => answerInParts(requests.answerLong(body, caller))),
+        guard.long((context, body) =>
+          answerInParts(requests.answerLong(body, callerOf(context, context.signal))),
+        ),
       ],
     ]),
     ...CALL_LIMITS,
@@ -133,6 +135,11 @@ export function answerCalls(
   };
   parts.listener.handle(route, accept);
   return server;
+}
+
+function callerOf(context: CallContext, signal: Caller['signal']): Caller {
+  const { peer, reportProgress, setTrafficClass } = context;
+  return { peer, connection: context, signal, reportProgress, setTrafficClass };
 }
 
 /** Facts about the server that callers need to know before they ask for something. */

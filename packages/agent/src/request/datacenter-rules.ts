@@ -1,3 +1,4 @@
+import type { X509Certificate } from 'node:crypto';
 import type { WatchSet } from '../store/watch-set.js';
 import type { Answer } from './answer.js';
 import type { Call } from './call.js';
@@ -14,6 +15,14 @@ export interface Peer {
   readonly nodeName?: string;
 }
 
+/** The agent at the other end of a connection, as identified by its hello message and its certificate. */
+export interface Sender {
+  /** All calls of one connection have the same object. */
+  readonly peer: Peer;
+  /** Each read of the certificate parses it. */
+  readonly connection?: { readonly peerCertificate?: X509Certificate | undefined };
+}
+
 /**
  * A feature's check of the calls that other agents send to a server. Each step runs for all filters
  * before the next one does. A step refuses a call by throwing a RequestError.
@@ -26,7 +35,7 @@ export interface InboundFilter {
    */
   checkEnvelope?(envelope: RequestEnvelope, neighbour: string): void;
   /** Runs for a call to a known endpoint, also at a server that cannot serve. */
-  checkCall?(call: Call, peer: Peer): void;
+  checkCall?(call: Call, sender: Sender): void;
   /**
    * Takes a call over, and has it answered by `next`. Later filters do not see it, and it is not
    * traced. Returns undefined to leave the call alone.

@@ -3,7 +3,7 @@ import { isMalformed } from '../store/codec.js';
 import type { Answer } from './answer.js';
 import { answerChanges } from './cache/changes-endpoint.js';
 import { Call, type LongAnswerUse } from './call.js';
-import type { InboundFilter, Peer, Send } from './datacenter-rules.js';
+import type { InboundFilter, Send, Sender } from './datacenter-rules.js';
 import type { Endpoint } from './endpoint.js';
 import type { AnswerEnvelope, RequestEnvelope } from './envelope.js';
 import { requestEnvelopeCodec } from './envelope-codec.js';
@@ -15,12 +15,8 @@ import { RequestError, unknownEndpoint } from './request-error.js';
 import type { ServerRole } from './server-role.js';
 import type { Tracer } from './tracer.js';
 
-/**
- * The agent at the other end of a connection, as identified by its hello message and its
- * certificate.
- */
-export interface Caller {
-  readonly peer: Peer;
+/** The agent that has sent a call, and waits for its answer. */
+export interface Caller extends Sender {
   /** Aborted when the caller no longer waits. */
   readonly signal: CancelSignal;
   readonly reportProgress?: Call['onProgress'];
@@ -65,11 +61,8 @@ export class InboundCalls {
   }
 
   /** @throws RequestError if this server does not take the call. */
-  #callOf(
-    bytes: Uint8Array,
-    { peer, signal, reportProgress, setTrafficClass }: Caller,
-    wanted?: LongAnswerUse,
-  ): Call {
+  #callOf(bytes: Uint8Array, caller: Caller, wanted?: LongAnswerUse): Call {
+    const { peer, signal, reportProgress, setTrafficClass } = caller;
     const { datacenter, endpoints, role, filters } = this.#options;
     const sent = requestEnvelopeCodec.decode(bytes);
     if (isMalformed(sent)) throw new RequestError('INVALID', `malformed request: ${sent.reason}`);
@@ -81,7 +74,7 @@ export class InboundCalls {
     const call = Call.ofEnvelope(endpoint, envelope, { signal, longAnswerUse });
     call.onProgress = reportProgress;
     setTrafficClass?.(trafficClassOf(call));
-    for (const filter of filters) filter.checkCall?.(call, peer);
+    for (const filter of filters) filter.checkCall?.(call, caller);
     if (role !== undefined && isForOtherServer(call, role)) throw NOT_SERVING;
     return call;
   }

@@ -37,11 +37,12 @@ export const mistakes = [
     PROBER_TEST,
   ),
   inFile('opinions', 'one server alone declares a target silent', 'Math.min(2, serverCount)', '1'),
-  inFile(
-    'probe-calls',
-    'a client agent requests probes',
-    'caller.peerCertificate?.checkHost(name) === undefined',
-    'false',
-  ),
+  {
+    name: 'a client agent passes for a server',
+    file: 'features/data/agentless/server/servers-only.ts',
+    text: 'connection?.peerCertificate?.checkHost(serverName) === undefined',
+    replacement: 'false',
+    test: `src/${FOLDER}/probe-calls.test.ts`,
+  },
   inFile('probe-queue', 'probes exceed their limit', 'this.#bucket.take(nowMs);', ''),
 ];

@@ -19,7 +19,10 @@ const HOLD_MS = 300_000;
 /** No instance is hidden sooner, whatever its `DeregisterCriticalServiceAfter` says. */
 const HIDE_MS = 60_000;
 /** For how long a heartbeat, or a probe, brings a hidden instance back. */
-const RETURN_MS = { heartbeat: 24 * 3_600_000, probe: 3_600_000 };
+export const RETURN_MS: Readonly<Record<'heartbeat' | 'probe', number>> = {
+  heartbeat: 24 * 3_600_000,
+  probe: 3_600_000,
+};
 const NEVER = Number.POSITIVE_INFINITY;
 const EXPIRED: CheckResult = { status: 'critical', output: 'TTL expired', isSilent: true };
 

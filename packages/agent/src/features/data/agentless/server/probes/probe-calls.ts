@@ -1,11 +1,12 @@
 import { allMembers } from '@konsul/raft/core';
-import { type CallContext, methodError, type Peer, serverNameOf } from '@konsul/rpc';
+import { type CallContext, methodError, type Peer } from '@konsul/rpc';
 import { otherServers } from '../../../../../cluster/other-servers.js';
 import type { ServerParts } from '../../../../../cluster/server-module.js';
 import { tableKey } from '../../../../../store/byte-string.js';
 import { isMalformed } from '../../../../../store/codec.js';
 import { count, flag, messageCodec, text } from '../../../../../store/message.js';
 import { statusField } from '../../../catalog/records.js';
+import { type IsServer, isServerOf } from '../servers-only.js';
 import { noOpinion, type Opinion, verdictOf } from './opinions.js';
 import { type ProbedCheck, probedCheckAt } from './probed-check.js';
 import { type Prober, timeoutMsOf } from './prober.js';
@@ -37,19 +38,19 @@ export interface Preference {
 export class ProbeCalls {
   readonly #server: ServerParts;
   readonly #prober: Prober;
-  /** The hellos of the connections that have shown a server's certificate. */
-  readonly #proven = new WeakSet<Caller['peer']>();
+  readonly #isServer: IsServer;
   #turn = 0;
 
   constructor(server: ServerParts, prober: Prober) {
     this.#server = server;
     this.#prober = prober;
+    this.#isServer = isServerOf(server.context.config, server.lanServers);
   }
 
   /** Answers {@link PROBE_METHOD}. */
   async answer(caller: Caller, body: Uint8Array): Promise<Uint8Array> {
     const { context, holder } = this.#server;
-    if (!this.#isServer(caller)) {
+    if (!this.#isServer({ peer: caller.peer, connection: caller })) {
       throw methodError(
         'DENIED',
         'Permission denied: only the servers of this datacenter may request probes',
@@ -90,22 +91,6 @@ export class ProbeCalls {
     preference.server =
       first && isByFollower ? servers[opinions.indexOf(verdict)]?.name : undefined;
     return verdict;
-  }
-
-  /** Where the server port verifies names, the certificate must be a server's, as for Raft. */
-  #isServer(caller: Caller): boolean {
-    const { datacenter, domain, tls } = this.#server.context.config;
-    const { peer } = caller;
-    const isListed = otherServers(this.#server).some(
-      ({ id, name }) => id === peer.nodeId && name === peer.nodeName,
-    );
-    if (peer.datacenter !== datacenter || !isListed) return false;
-    const { verifyIncoming, verifyServerHostname } = tls.internalRpc;
-    if (!verifyIncoming || !verifyServerHostname || this.#proven.has(peer)) return true;
-    const name = serverNameOf(datacenter, domain.replace(/\.$/, ''));
-    if (caller.peerCertificate?.checkHost(name) === undefined) return false;
-    this.#proven.add(peer);
-    return true;
   }
 
   async #ask(

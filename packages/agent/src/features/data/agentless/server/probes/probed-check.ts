@@ -6,11 +6,10 @@ import { isMarkedExternal } from '../../../catalog/agentless-nodes.js';
 import { hasAgent } from '../../../catalog/check-secrets.js';
 import type { CheckProbe } from '../../../catalog/model.js';
 import { checkTable, nodeTable, serviceTable } from '../../../catalog/table.js';
+import { RETURN_MS } from '../../instance-timers.js';
 import { type CheckResult, isTtl, type RegistrationKey, sendsHeartbeats } from '../../model.js';
 import { instanceTable } from '../../table.js';
 
-/** A hidden instance is probed for this long, so that it can come back. */
-const HIDDEN_PROBES_MS = 3_600_000;
 /** For an external check that names no interval. Source: consul-esm. */
 const EXTERNAL_INTERVAL_MS = 30_000;
 
@@ -53,7 +52,7 @@ function instanceCheckAt(state: State, key: ByteString, wallMs: number): ProbedC
   const check = instance?.checks.find(({ id }) => tableKey(id, instance.node) === key);
   if (instance === undefined || check === undefined || isTtl(check)) return undefined;
   const { node, id, registrationIndex, service, hidden } = instance;
-  const isOver = hidden && (hidden.isBySetting || wallMs >= hidden.atWallMs + HIDDEN_PROBES_MS);
+  const isOver = hidden && (hidden.isBySetting || wallMs >= hidden.atWallMs + RETURN_MS.probe);
   // Heartbeats bring an instance back only after the probe that removed it has passed.
   if (isOver && !sendsHeartbeats(instance)) return undefined;
   return {
