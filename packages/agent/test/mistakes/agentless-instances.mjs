@@ -6,7 +6,7 @@ export const mistakes = [
   {
     name: "a registration replaces another service's instance",
     file: `${FOLDER}/register.ts`,
-    text: 'holder.instance.service.service !== instance.service.service',
+    text: '!mayReplace(instance, holder.instance)',
     replacement: 'false',
     test: REGISTER_TEST,
   },

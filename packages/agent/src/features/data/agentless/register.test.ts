@@ -132,6 +132,19 @@ describe('equal ids', () => {
     expect(log.index).toBe(index);
   });
 
+  test('of a hidden instance of another service go to the next owner of its address alone', async () => {
+    for (const taker of [{ id: 'web' }, { checks: [{ id: 'service:web', ...TTL }] }]) {
+      const log = new InstanceLog();
+      await log.register({ address: A, caller: BALANCER });
+      await log.edit(A, MAINTAIN);
+      log.hide(log.at(A));
+      const wanted = { service: 'db', ...taker };
+      await expect(log.register({ address: B, ...wanted })).rejects.toMatchObject(conflict);
+      await log.register({ address: A, ...wanted });
+      expect(log.instances).toMatchObject([{ service: { service: 'db' }, maintenance: '' }]);
+    }
+  });
+
   test('of probed checks are shared, and their removal needs an address', async () => {
     const log = new InstanceLog();
     const checks = [{ id: 'up', ...PROBED }];

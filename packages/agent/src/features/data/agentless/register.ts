@@ -37,7 +37,7 @@ export function registerInstance(
   transaction: StateTransaction,
   registration: InstanceRegistration,
 ): CommandFailure | undefined {
-  const { node, id, service } = registration.instance;
+  const { node, id } = registration.instance;
   const ofNode = nodeFailure(transaction, registration.instance);
   if (ofNode !== undefined) return ofNode;
   const rows = transaction.table(instanceTable);
@@ -46,7 +46,7 @@ export function registerInstance(
     if (former !== undefined) removeInstance(transaction, former);
   }
   const known = rows.get(tableKey(node, id));
-  if (known !== undefined && known.service.service !== service.service) {
+  if (known !== undefined && !mayReplace(registration.instance, known)) {
     return takenFailure(`service ID ${JSON.stringify(id)}`);
   }
   return admit(transaction, registered(registration, known), registration);
@@ -57,7 +57,9 @@ export function registered(
   { instance, replacesChecks }: Pick<InstanceRegistration, 'instance' | 'replacesChecks'>,
   known: Instance | undefined,
 ): Instance {
-  if (known === undefined || known.hidden?.isBySetting) return instance;
+  if (known?.service.service !== instance.service.service || known.hidden?.isBySetting) {
+    return instance;
+  }
   // An agent would still have a silent instance, and would keep it in maintenance when it starts again.
   if (known.hidden !== undefined) return { ...instance, maintenance: known.maintenance };
   const given = instance.checks.map((check) => withKnownResult(check, known));
@@ -127,14 +129,20 @@ function admit(
   const ofSize = sizeFailure(instance);
   if (ofSize !== undefined) return ofSize;
   for (const holder of holdersAgainst(transaction, instance)) {
-    // The caller's permission covers only the instances of its own service.
-    if (holder.instance.service.service !== instance.service.service) {
-      return takenFailure(holder.shownId);
-    }
+    if (!mayReplace(instance, holder.instance)) return takenFailure(holder.shownId);
     removeInstance(transaction, holder.instance);
   }
   putInstance(transaction, { ...instance, registrationIndex: transaction.index }, facts.datacenter);
   return totalsFailure(transaction, facts);
+}
+
+/**
+ * The caller's permission covers only the instances of its own service. But ids are often made of address
+ * and port, and a hidden instance would keep the next owner of its address out for a day.
+ */
+function mayReplace(newcomer: Instance, holder: Instance): boolean {
+  if (holder.service.service === newcomer.service.service) return true;
+  return holder.hidden !== undefined && holder.node === newcomer.node;
 }
 
 /** Does not name the other service, which the caller may have no permission to read. */
