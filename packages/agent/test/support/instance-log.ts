@@ -37,13 +37,20 @@ export class InstanceLog extends StateLog {
   readonly phases: Record<string, ProbePhase> = {};
   /** Runs when the leader asks whether it still leads. */
   onVerify: () => void = () => undefined;
+  /** Runs before an entry of a caller is appended. */
+  onPropose: () => void = () => undefined;
+  /** Whether the timers have an expiry on its way. */
+  isExpiring = false;
   readonly #registrations: Registrations;
 
   constructor(limits: Partial<Limits> = {}) {
     super();
     const agentless = { instanceCountMax: 1000, probesPerSecondMax: 1000, ...limits };
     const consensus = {
-      propose: async (entry: Uint8Array) => this.#append(entry),
+      propose: async (entry: Uint8Array) => {
+        this.onPropose();
+        return this.#append(entry);
+      },
       verifyLeadership: async () => this.onVerify(),
     };
     const context = { config: { datacenter: 'dc1', agentless } };
@@ -51,7 +58,7 @@ export class InstanceLog extends StateLog {
       { context, holder: this, consensus } as never,
       () => undefined,
       {
-        isExpiring: () => false,
+        isExpiring: () => this.isExpiring,
         heard: () => undefined,
         phaseOf: ({ id }) => this.phases[id] ?? 'steady',
         isHeard: ({ checks }) => !checks.every(({ isSilent }) => isSilent),

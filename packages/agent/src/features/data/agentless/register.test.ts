@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { BALANCER, InstanceLog, PROBED, TTL } from '../../../../test/support/instance-log.js';
 import { countVisitedRows } from '../../../../test/support/visited-rows.js';
+import type { AclPermissions } from '../../../request/access-rule.js';
 import { allOf } from '../../../store/filtered.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
 import { findByCheck } from './holders.js';
@@ -35,6 +36,16 @@ describe('a registration', () => {
     log.onVerify = () => log.hide(log.at(A));
     await log.register({ address: A });
     expect(log.listed).toEqual([`web@${A}`]);
+  });
+
+  test('that looks unchanged voids an expiry that is on its way', async () => {
+    const log = new InstanceLog();
+    await log.register({ address: A });
+    const expiring = log.at(A);
+    log.isExpiring = true;
+    await log.register({ address: A });
+    log.silence(expiring);
+    expect(log.at(A).checks[0]?.status).toBe('passing');
   });
 
   test('keeps earlier checks unless it replaces them', async () => {
@@ -155,10 +166,23 @@ describe('equal ids', () => {
     expect(log.instances.map((one) => one.checks.length)).toEqual([1, 0]);
   });
 
+  test('keep a permitted edit from another service that takes the id before it is applied', async () => {
+    const log = new InstanceLog();
+    await log.register({ address: A });
+    log.onPropose = () => {
+      log.onPropose = () => undefined;
+      void log.edit(A, DEREGISTER);
+      void log.register({ service: 'db', id: 'web', address: A });
+    };
+    expect(await log.edit(A, DEREGISTER)).toBe(false);
+    expect(log.at(A).service.service).toBe('db');
+  });
+
   test('give no caller a change of a service that it may not write', async () => {
     const log = new InstanceLog();
     log.onVerify = () => void log.register({ address: A });
-    await expect(log.edit(A, DEREGISTER, () => false)).rejects.toThrow('Permission denied');
+    const mayRead: AclPermissions = ({ access }) => access === 'read';
+    await expect(log.edit(A, DEREGISTER, mayRead)).rejects.toThrow('Permission denied');
     expect(log.listed).toEqual([`web@${A}`]);
   });
 });

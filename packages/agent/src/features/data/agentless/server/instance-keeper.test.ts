@@ -175,6 +175,16 @@ describe('after a restore', () => {
     expect(leader.instances.map(({ id }) => id)).toEqual(['new']);
   });
 
+  test('a living instance stays beside a newer one on its port', async () => {
+    const older = instanceAt(1, PROBE);
+    const leader = new Leader(older);
+    const backup = leader.holder.state;
+    leader.register({ ...older, id: 'new', service: { ...older.service, id: 'new' }, checks: [] });
+    leader.restore(backup);
+    await pass(leader.clock, 100);
+    expect(leader.instances.map(({ id }) => id)).toEqual(['new', 'web']);
+  });
+
   test.each([
     [false, 'critical'],
     [true, 'passing'],
