@@ -44,5 +44,30 @@ export const mistakes = [
     replacement: 'false',
     test: `src/${FOLDER}/probe-calls.test.ts`,
   },
+  inFile(
+    'probe-calls',
+    "one follower's silence is the verdict",
+    "if (opinion?.kind === 'answer') return",
+    "if (opinion && opinion.kind !== 'none') return",
+  ),
+  inFile(
+    'probe-calls',
+    'a follower probes another registration',
+    'check?.index === index',
+    'check !== undefined',
+  ),
+  inFile(
+    'probed-check',
+    "servers run the checks of an agent's node",
+    ' || hasAgent(state, node)',
+    '',
+  ),
+  {
+    name: 'explain shows a hidden instance to any token',
+    file: 'features/operations/explain/explain-agentless.ts',
+    text: ' || !isVisible',
+    replacement: '',
+    test: 'src/features/operations/explain/explain-agentless.test.ts',
+  },
   inFile('probe-queue', 'probes exceed their limit', 'this.#bucket.take(nowMs);', ''),
 ];
