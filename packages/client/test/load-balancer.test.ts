@@ -100,3 +100,11 @@ test('an agent that is down delays no deregistration', async () => {
   const { client } = behindBalancer({ checks: Array(1000).fill('refused') });
   expect(await (await client.register({ name: 'orders' })).deregister()).toBe(false);
 });
+
+test('a local agent that knows no server delays no deregistration', async () => {
+  const alone: Reply = [500, 'No known Consul servers'];
+  const { client, pass, countOf } = behindBalancer({ deregister: Array(1000).fill(alone) });
+  const leaving = (await client.register({ name: 'orders' })).deregister();
+  await pass(10_000);
+  expect([await leaving, countOf('deregister')]).toEqual([false, 1]);
+});

@@ -108,10 +108,13 @@ export async function outlastElection(
   }
 }
 
-/** Consul answers 500 without a known reason for an id that it does not have, which does not pass. */
+/**
+ * Consul answers 500 without a known reason for an id that it does not have, which does not pass. Only a
+ * local agent knows no servers, and no election ends that.
+ */
 function isOutage(error: unknown): boolean {
   if (!isApiError(error) || error.status === undefined) return false;
-  if (error.status === 500) return error.code !== 'INTERNAL';
+  if (error.status === 500) return error.code !== 'INTERNAL' && error.code !== 'NO_SERVERS';
   return error.status > 500 || error.status === 429;
 }
 
