@@ -16,6 +16,7 @@ const ONLY_AS_DATA = [
   'packages/agent/src/cli/commands/demo/places.test.ts',
   'packages/agent/src/cli/program.test.ts',
   'packages/agent/src/cluster/server-rules.test.ts',
+  'packages/agent/src/features/data/agentless/server/probes/target-rule.test.ts',
   'packages/agent/src/features/operations/explain/agent/dial-instances.test.ts',
   'packages/agent/src/machine/loopback-listeners.test.ts',
   'packages/agent/src/outgoing/proxy-rule.test.ts',

@@ -27,7 +27,7 @@ const FIRST_SEEDS = 20;
 /** A busy machine does not change the results of these. */
 const VIRTUAL_TIME = [
   'SIM_SEEDS=12 npm run e2e -- simulations write-behind-faults quiet-faults hot-keys-load',
-  'SEEDS=1000 npm test -- agentless/liveness-core.property',
+  'SEEDS=1000 npx vitest run agentless/liveness-core.property',
   'SEEDS=48 npm run e2e -- simulations cluster/test/restore.test',
   ...CAMPAIGNS.map(([command]) => `${command} --seeds ${FIRST_SEEDS}`),
   'SIM_SEEDS=12 npx vitest run --project cluster test/copies.test test/deployments.test snapshot-forms start-signals',

@@ -4,7 +4,7 @@ import { AgentError } from '../errors.js';
 /** The API has Consul's words for this error, which blame the id alone. */
 const UNKNOWN_ID = /Unknown (service|check) ID ".*Ensure that/;
 const OWN_IDS =
-  'An agent knows only what was registered with it. If the id is right, ask the agent of its node with -http-addr; "konsul service get NAME" shows the nodes.';
+  'An agent knows only what was registered with it. If the id is right, ask the agent of its node with -http-addr; "konsul service get NAME" shows the nodes. For an instance without a local agent, ask the load balancer, and add -address.';
 
 /**
  * Awaits a call. If it fails with an `AgentError` other than `INVALID_USAGE`, the error text is

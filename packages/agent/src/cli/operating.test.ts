@@ -10,6 +10,7 @@ describe('maint', () => {
     'PUT /v1/agent/maintenance?enable=true&reason=disk': empty,
     'PUT /v1/agent/maintenance?enable=false': empty,
     'PUT /v1/agent/service/maintenance/web/1?enable=true': empty,
+    'PUT /v1/agent/service/maintenance/far?address=10.7.0.1&enable=false': empty,
     'PUT /v1/agent/service/maintenance/nope?enable=false': { status: 404, text: 'Unknown service' },
     'GET /v1/agent/checks': {
       'service:web': { Notes: 'not this one' },
@@ -22,6 +23,12 @@ describe('maint', () => {
     [['-enable', '-reason=disk'], 0, 'Node maintenance is now enabled\n', ''],
     [['-disable'], 0, 'Node maintenance is now disabled\n', ''],
     [['-enable', '-service=web/1'], 0, 'Service maintenance is now enabled for "web/1"\n', ''],
+    [
+      ['-disable', '-service=far', '-address=10.7.0.1'],
+      0,
+      'Service maintenance is now disabled for "far"\n',
+      '',
+    ],
     [
       ['-disable', '-service=nope'],
       1,
@@ -45,6 +52,7 @@ describe('maint', () => {
   test.each([
     [['-enable', '-disable'], /^Only one of -enable or -disable may be provided/],
     [['-disable', '-reason=x'], /^Reason may only be provided with -enable/],
+    [['-enable', '-address=10.7.0.1'], /^-address needs -service/],
     [['-service=web'], /^Service requires either -enable or -disable/],
   ])('%j is refused', async (argv, reason) => {
     const result = await new FakeHost(answers).run('maint', ...argv);
@@ -104,6 +112,14 @@ describe('services', () => {
     'PUT /v1/agent/service/deregister/web': empty,
     'PUT /v1/agent/service/deregister/db-1': empty,
   };
+
+  test('-address names an instance without an agent', async () => {
+    const host = new FakeHost({ 'PUT /v1/agent/service/deregister/web?address=10.7.0.1': empty });
+    expect(await host.run('services', 'deregister', '-id=web', '-address=10.7.0.1')).toMatchObject({
+      code: 0,
+      stdout: 'Deregistered service: web\n',
+    });
+  });
 
   test('services of a file are registered and deregistered one after another', async () => {
     const files = {

@@ -318,7 +318,7 @@ export const conditionKinds = {
     isRoutine: true,
   },
   'id-contested': {
-    text: 'was replaced while it was alive, because another instance without an agent has registered the same ID',
+    text: 'is an ID that two living instances without an agent have registered, so the later has replaced the earlier',
     cure: 'Give each instance and each TTL check an ID of its own. Instances can share one only if each registers from its own address, which a load balancer must pass on in X-Forwarded-For.',
     lifetimeMs: 600_000,
     isRoutine: true,

@@ -181,6 +181,17 @@ test('a check that may not run keeps its status, and raises a condition until it
   await scene.until(async () => !(await isRaised()));
 });
 
+test('explain does not blame a port for an instance that has sent no heartbeat yet', async () => {
+  const call = callsOf(scene.federation);
+  await succeed(call, 'PUT service/register', {
+    Name: 'mute',
+    Address: '10.7.2.9',
+    Check: { TTL: '1h' },
+  });
+  expect(await causesOf('mute')).toMatchObject([{ Cause: 'heartbeat-failing' }]);
+  await succeed(call, 'PUT service/deregister/mute?address=10.7.2.9');
+});
+
 test('explain names a missing heartbeat and maintenance, and notes hidden instances beside living ones', async () => {
   const call = callsOf(scene.federation);
   for (const [ID, Address, TTL] of [

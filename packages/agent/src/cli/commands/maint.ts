@@ -23,6 +23,7 @@ export const maint: CliCommand = {
     ...valueFlags({
       reason: 'Human-readable reason; becomes the notes of the check.',
       service: 'Id of a service instead of the whole node.',
+      address: 'With -service, the address of an instance without a local agent.',
     }),
   ],
   async run(context) {
@@ -34,6 +35,8 @@ export const maint: CliCommand = {
     if (!isEnabled && reason !== undefined) {
       throw misuse('Reason may only be provided with -enable');
     }
+    const address = flags.text('address');
+    if (address !== undefined && service === undefined) throw misuse('-address needs -service');
     if (!isEnabled && !isDisabled) {
       if (service !== undefined) throw misuse('Service requires either -enable or -disable');
       return await list(context);
@@ -48,7 +51,10 @@ export const maint: CliCommand = {
       words,
       service === undefined
         ? client.call('PUT /v1/agent/maintenance', { query })
-        : client.call('PUT /v1/agent/service/maintenance/*id', { params: { id: service }, query }),
+        : client.call('PUT /v1/agent/service/maintenance/*id', {
+            params: { id: service },
+            query: { address, ...query },
+          }),
     );
     const outcome = isEnabled ? 'enabled' : 'disabled';
     say(

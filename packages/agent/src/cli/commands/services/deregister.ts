@@ -10,7 +10,13 @@ import { servicesOfFiles } from './service-files.js';
 export const servicesDeregister: CliCommand = {
   usage: '[options] [FILE_OR_DIRECTORY...]',
   help: 'Removes services from the agent: those that the given files and directories define, or the one that -id names. A service that is defined in the configuration files of the agent is registered again at the next reload or restart.',
-  flags: [...serverFlags, ...valueFlags({ id: 'Id of the service.' })],
+  flags: [
+    ...serverFlags,
+    ...valueFlags({
+      id: 'Id of the service.',
+      address: 'The address of an instance without a local agent.',
+    }),
+  ],
   async run({ client, flags, host, positionals, suggestions, say }) {
     const id = flags.text('id');
     if ((id === undefined) === (positionals.length === 0)) {
@@ -25,7 +31,10 @@ export const servicesDeregister: CliCommand = {
         ? (await servicesOfFiles(positionals, host)).map((service) => service.id ?? service.name)
         : [id];
     for (const service of ids) {
-      const call = client.call('PUT /v1/agent/service/deregister/*id', { params: { id: service } });
+      const call = client.call('PUT /v1/agent/service/deregister/*id', {
+        params: { id: service },
+        query: { address: flags.text('address') },
+      });
       const words = `Error deregistering service ${JSON.stringify(service)}`;
       await attempt(words, call).catch((error: unknown) => {
         suggestions.notFound(serviceIds, service);

@@ -132,11 +132,15 @@ const stateCauses = {
   },
   'agentless-maintenance': {
     text: 'has no agent, and is in maintenance mode',
-    cure: 'End the maintenance from a network in agentless.callers: PUT /v1/agent/service/maintenance/ID?enable=false&address=ADDRESS.',
+    cure: 'End the maintenance through the load balancer, or from another network in agentless.callers: konsul maint -disable -service=ID -address=ADDRESS.',
   },
   'heartbeat-missing': {
     text: 'has no agent, and its heartbeats do not reach the servers',
     cure: 'If it still runs, read its log, and check its token and the load balancer. Its heartbeats must come from a network in agentless.callers, more often than its TTL.',
+  },
+  'heartbeat-failing': {
+    text: 'has no agent, and has not reported that it is healthy',
+    cure: 'Read its log, and the output of the check. Either its last heartbeat has reported a problem, or it has sent none since its registration.',
   },
   'probe-failing': {
     text: 'has no agent, and fails a check that the servers run',

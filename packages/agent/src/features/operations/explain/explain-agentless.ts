@@ -61,7 +61,7 @@ function causeOf(general: CauseName, instance: Instance, checkId: string): Cause
   const check = checkOfInstance(instance, checkId);
   if (check === undefined) return general;
   if (!isTtl(check)) return 'probe-failing';
-  return check.isSilent ? 'heartbeat-missing' : general;
+  return check.isSilent ? 'heartbeat-missing' : 'heartbeat-failing';
 }
 
 function subjectOf({ id, service }: Instance): string {
