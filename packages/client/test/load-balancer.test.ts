@@ -89,10 +89,10 @@ test('a deregistration outlasts a dead server and an election', async () => {
   expect([await leaving, countOf('checks'), countOf('deregister')]).toEqual([true, 5, 3]);
 });
 
-test('a deregistration gives up after 10 s without a leader', async () => {
+test('a deregistration gives up after 8 s without a leader', async () => {
   const { client, pass } = behindBalancer({ deregister: Array(1000).fill(NO_LEADER) });
   const leaving = (await client.register({ name: 'orders' })).deregister();
-  await pass(10_000);
+  await pass(8000);
   expect(await leaving).toBe(false);
 });
 

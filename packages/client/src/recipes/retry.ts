@@ -3,7 +3,7 @@ import type { Answer } from '../calls/answer.js';
 import { sleepUntil } from '../calls/timers.js';
 import { RETRY_MS_MIN } from '../core/query-pace.js';
 import { type ApiErrorCode, isApiError, isRefusal } from '../errors.js';
-import { CALL_MS_MAX, type Context, millisecondsOf } from './context.js';
+import { type Context, millisecondsOf } from './context.js';
 
 /** Longer than an election, or than the start of an agent. */
 const START_MS_MAX = 15_000;
@@ -14,6 +14,8 @@ const NEVER_REPEATED: readonly ApiErrorCode[] = ['INVALID_ARGUMENT', 'INVALID_VA
 const WRONG_REQUEST: readonly ApiErrorCode[] = ['INVALID', 'TOO_LARGE', 'UNEXPECTED_RESPONSE'];
 /** A load balancer gives the next connection to another server, so a few attempts are enough. */
 const UNANSWERED_COUNT_MAX = 3;
+/** Longer than a server holds a call without a leader, and shorter than the 10 s after which Docker kills. */
+const ELECTION_MS = 8000;
 
 /**
  * Decides whether a recipe gives up after a failure. Before its first success a failure may be a
@@ -82,7 +84,7 @@ export class RetryPolicy {
 }
 
 /**
- * Repeats an idempotent call for up to {@link CALL_MS_MAX}, while servers elect a leader or their
+ * Repeats an idempotent call for up to {@link ELECTION_MS}, while servers elect a leader or their
  * load balancer drops a dead one. An agent that is down causes no pause, so that it does not delay
  * the end of the process.
  *
@@ -92,7 +94,7 @@ export async function outlastElection(
   { clock, rng }: Context,
   call: () => Promise<void>,
 ): Promise<void> {
-  const untilMs = clock.nowMs() + CALL_MS_MAX;
+  const untilMs = clock.nowMs() + ELECTION_MS;
   for (let unansweredCount = 0; ; ) {
     try {
       return await call();

@@ -128,6 +128,17 @@ describe('equal ids', () => {
     expect([log.listed, log.contested]).toEqual([[`web@${A}`], [B, C]]);
   });
 
+  test('of several living instances are not taken by one that is not bound', async () => {
+    const log = new InstanceLog();
+    for (const address of [A, B]) await log.register({ address });
+    const taker = { address: C, caller: BALANCER };
+    await expect(log.register(taker)).rejects.toMatchObject({ reason: 'CONFLICT' });
+    expect(log.listed).toEqual([`web@${A}`, `web@${B}`]);
+    log.silence(log.at(A));
+    await log.register(taker);
+    expect([log.listed, log.contested]).toEqual([[`web@${C}`], [B]]);
+  });
+
   test('of another service are refused without a log entry', async () => {
     const log = new InstanceLog();
     await log.register({ address: A, caller: BALANCER });

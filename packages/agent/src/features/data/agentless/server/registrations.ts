@@ -129,9 +129,17 @@ export class Registrations {
   /** Runs a write that may replace the holders of the newcomer's ids, and reports the living ones. */
   async #replacing(newcomer: Instance, write: () => Promise<boolean>): Promise<boolean> {
     const holders = holdersAgainst(this.#draft(), newcomer);
-    const living = holders.find(({ instance }) => this.#life.isHeard(instance));
+    const living = holders.filter(({ instance }) => this.#life.isHeard(instance));
+    // One instance with a wrong address must not remove a whole service whose instances share an id.
+    const [, second] = living.filter(
+      ({ instance }) => instance.isBound && instance.node !== newcomer.node,
+    );
+    if (second !== undefined) {
+      const text = `Several living instances share the ${second.shownId}. Register from the instance's own address, or give it an ID of its own.`;
+      throw new RequestError('INVALID', text, { reason: 'CONFLICT' });
+    }
     const isDone = await write();
-    if (isDone && living !== undefined) this.#life.contested(living.instance, newcomer);
+    if (isDone && living[0] !== undefined) this.#life.contested(living[0].instance, newcomer);
     return isDone;
   }
 
