@@ -24,8 +24,6 @@ export class Steps {
   readonly #fleet: Fleet;
   #backup: Uint8Array = new Uint8Array();
   #saved: readonly App[] = [];
-  /** The applications whose address has a new owner. */
-  readonly #replaced = new Set<App>();
 
   constructor(fleet: Fleet) {
     this.#fleet = fleet;
@@ -94,7 +92,6 @@ export class Steps {
     if (event === 'die') return;
     await fleet.untilShown(app, 'critical', PROMISES.noticed);
     fleet.become(app, 'changing');
-    this.#replaced.add(app);
     await fleet.start(app.kind, app);
   }
 
@@ -109,14 +106,17 @@ export class Steps {
     if (after !== before) throw new BrokenPromise(PROMISES.quiet, `from ${before} to ${after}`);
   }
 
-  /** The backup brings back the instances that were deregistered since, and their checks remove them. */
+  /**
+   * The backup brings back the instances that were removed since, and their checks remove them again.
+   * A former owner of an address stays away while a later one is registered, which would answer its probes.
+   */
   async #restore(): Promise<void> {
     const fleet = this.#fleet;
     fleet.restoringUntilMs = Number.POSITIVE_INFINITY;
     await this.#must('PUT snapshot', this.#backup);
     fleet.restoringUntilMs = fleet.nowMs + 500;
-    for (const app of this.#saved)
-      if (app.state === 'removed' && !this.#replaced.has(app)) fleet.become(app, 'silent');
+    const owned = fleet.apps.filter(({ state }) => state !== 'removed').map((app) => app.address);
+    for (const app of this.#saved) if (!owned.includes(app.address)) fleet.become(app, 'silent');
   }
 
   #leader(): Promise<SimulatedAgent> {
