@@ -96,6 +96,18 @@ test('a deregistration gives up after 8 s without a leader', async () => {
   expect(await leaving).toBe(false);
 });
 
+test('a repeated call of a deregistration gets only the rest of the 8 s', async () => {
+  const { client, calls, pass } = behindBalancer({ deregister: Array(1000).fill(NO_LEADER) });
+  const leaving = (await client.register({ name: 'orders' })).deregister();
+  await pass(4000);
+  const earlyCount = calls.length;
+  await pass(4000);
+  await leaving;
+  const late = calls.slice(earlyCount).map(({ timeoutMs = Infinity }) => timeoutMs);
+  expect(late).not.toEqual([]);
+  expect(Math.max(...late)).toBeLessThanOrEqual(4000);
+});
+
 test('an agent that is down delays no deregistration', async () => {
   const { client } = behindBalancer({ checks: Array(1000).fill('refused') });
   expect(await (await client.register({ name: 'orders' })).deregister()).toBe(false);

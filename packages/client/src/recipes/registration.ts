@@ -228,10 +228,10 @@ class Heartbeat implements Registration {
     this.#ending.abort();
     await this.#beating;
     try {
-      await outlastElection(this.#context, async () => {
-        if (await this.#isTakenOver()) return;
+      await outlastElection(this.#context, async (restMs) => {
+        if (await this.#isTakenOver(restMs())) return;
         const call = { params: { id: this.id }, query: this.#caller, ...this.#limits };
-        await api.find('PUT /v1/agent/service/deregister/*id', call);
+        await api.find('PUT /v1/agent/service/deregister/*id', { ...call, timeoutMs: restMs() });
       });
       return true;
     } catch (error) {
@@ -243,11 +243,12 @@ class Heartbeat implements Registration {
   }
 
   /** A process that replaces this one on the same port has the same id. */
-  async #isTakenOver(): Promise<boolean> {
+  async #isTakenOver(timeoutMs: number): Promise<boolean> {
     const answer = await this.#context.api.request('GET /v1/agent/checks', {
       query: { filter: `CheckID == ${JSON.stringify(this.#checkId)}`, ...this.#caller },
       accepts: [400, 403, 404, 429, 500],
       ...this.#limits,
+      timeoutMs,
     });
     if (answer.status === 500 && answer.toError().code === 'NO_LEADER') throw answer.toError();
     const notes = answer.status === 200 ? answer.json()?.[this.#checkId]?.Notes : undefined;

@@ -88,16 +88,19 @@ export class RetryPolicy {
  * load balancer drops a dead one. An agent that is down causes no pause, so that it does not delay
  * the end of the process.
  *
+ * @param call - takes the timeouts of its requests from `restMs`, since a server may hold each one.
  * @throws the error of the last call.
  */
 export async function outlastElection(
   { clock, rng }: Context,
-  call: () => Promise<void>,
+  call: (restMs: () => number) => Promise<void>,
 ): Promise<void> {
   const untilMs = clock.nowMs() + ELECTION_MS;
+  // A timeout of 0 would mean none.
+  const restMs = (): number => Math.max(1, untilMs - clock.nowMs());
   for (let unansweredCount = 0; ; ) {
     try {
-      return await call();
+      return await call(restMs);
     } catch (error) {
       if (isApiError(error, 'UNREACHABLE')) {
         unansweredCount += 1;
@@ -127,6 +130,7 @@ export const OVERLOAD_STATUSES: readonly number[] = [429, 503];
  * Repeats a call that the agent refuses with `Retry-After`, unless the pause would end after
  * `untilMs`. Such a call has had no effect. `send` must accept {@link OVERLOAD_STATUSES}.
  *
+ * @param call - takes the timeouts of its requests from `restMs`, since a server may hold each one.
  * @throws the error of the last call.
  */
 export async function outlastOverload(

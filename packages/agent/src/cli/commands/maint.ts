@@ -23,7 +23,8 @@ export const maint: CliCommand = {
     ...valueFlags({
       reason: 'Human-readable reason; becomes the notes of the check.',
       service: 'Id of a service instead of the whole node.',
-      address: 'With -service, the address of an instance without a local agent.',
+      address:
+        'With -service, the address of an instance without a local agent. A local agent ignores it.',
     }),
   ],
   async run(context) {

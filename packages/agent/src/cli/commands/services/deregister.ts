@@ -14,7 +14,7 @@ export const servicesDeregister: CliCommand = {
     ...serverFlags,
     ...valueFlags({
       id: 'Id of the service.',
-      address: 'The address of an instance without a local agent.',
+      address: 'The address of an instance without a local agent. A local agent ignores it.',
     }),
   ],
   async run({ client, flags, host, positionals, suggestions, say }) {
