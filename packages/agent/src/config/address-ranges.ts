@@ -5,7 +5,9 @@ type Address = ipaddr.IPv4 | ipaddr.IPv6;
 /** Reads an IP address. An IPv4 address that is mapped into IPv6 becomes the former. */
 export function parseIp(text: string): Address | undefined {
   if (text.includes(':')) return ipaddr.IPv6.isValid(text) ? ipaddr.process(text) : undefined;
-  // The library would also read `1` and `010.0.0.1`, about which programs disagree.
+  // The library finds most other strings invalid by a thrown error, whose stack trace is slow.
+  if (!/^[\d.]+$/.test(text)) return undefined;
+  // It would also read `1` and `010.0.0.1`, about which programs disagree.
   return ipaddr.IPv4.isValidFourPartDecimal(text) ? ipaddr.IPv4.parse(text) : undefined;
 }
 
