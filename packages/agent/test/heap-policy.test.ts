@@ -80,7 +80,10 @@ test('the old generation is collected when it has grown by the given share', asy
 });
 
 test('a trim returns at once, and then gives the memory of a load back', async () => {
-  const result = await resultOf<unknown>(`
+  // Another thread could mark all while this one stalls, and the trim would then end at the next allocation.
+  const flags = ['--no-concurrent-marking'];
+  const result = await resultOf<unknown>(
+    `
     // V8 must not shrink the heap by itself.
     require('node:v8').setFlagsFromString('--no-memory-reducer-for-small-heaps');
     let garbage = Array.from({ length: 1e6 }, (_, index) => ({ index }));
@@ -96,7 +99,9 @@ test('a trim returns at once, and then gives the memory of a load back', async (
     while (process.memoryUsage.rss() > before - ${30 * MIB}) await sleep(10);
     while (heap.heapBytes() > ${20 * MIB}) await sleep(10);
     const hasGc = require('node:vm').runInNewContext('typeof gc') !== 'undefined';
-    return { isIncremental, hasGc, growsAgain: (await load()) > ${6 * MIB} };`);
+    return { isIncremental, hasGc, growsAgain: (await load()) > ${6 * MIB} };`,
+    flags,
+  );
   expect(result).toEqual({ isIncremental: true, hasGc: false, growsAgain: true });
 });
 
