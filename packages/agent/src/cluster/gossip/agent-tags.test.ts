@@ -17,3 +17,10 @@ test.each([
   ];
   expect(tags.map(({ acls }) => acls)).toEqual([said, said, said]);
 });
+
+test('a server that probes announces its open ports, the default one of xDS included', async () => {
+  const block = 'agentless { check_targets = ["10.7.0.0/16"] } xds { enabled = true }';
+  const hcl = [`data_dir = "/d" server = true ${block}`];
+  const config = await loadConfig({ hcl }, { host: new FakeConfigHost() });
+  expect(lanTags({ config, nodeId: 'a' }, 8302, undefined)['api_ports']).toBe('8500,8600,8502');
+});

@@ -87,9 +87,10 @@ export function lanTags(
 }
 
 /** The configured ports of the HTTP API, DNS and xDS. */
-export function apiPortsOf({ ports }: Pick<AgentConfig, 'ports'>): number[] {
-  const { http, https, dns, grpc, grpcTls } = ports;
-  return [http, https, dns, grpc ?? 0, grpcTls ?? 0].filter((port) => port > 0);
+export function apiPortsOf({ listeners }: Pick<AgentConfig, 'listeners'>): number[] {
+  const { http, https, dns, grpc = [], grpcTls = [] } = listeners;
+  const ports = [http, https, dns, grpc, grpcTls].flat().map(({ port }) => port);
+  return [...new Set(ports)].filter((port) => port > 0);
 }
 
 /** The tags by which a server describes itself in a pool with several datacenters. */
