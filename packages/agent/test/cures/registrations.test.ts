@@ -1,5 +1,6 @@
 import type * as api from '@konsul/client/api';
 import { expect, test } from 'vitest';
+import { behindBalancer, callsOf, succeed } from '../agentless/balanced-calls.js';
 import { inFederation, type Scenario } from '../federation/simulated-calls.js';
 import { hostAt } from '../support/agent-commands.js';
 import { cure } from './operator.js';
@@ -316,4 +317,20 @@ test("a failover block that has ended is replaced by a resolver's Failover", () 
       steps,
     });
     expect((await explain(scenario)).stdout).toMatch(/^web works by DNS/);
+  }));
+
+test('the maintenance of an instance without an agent is ended by its address', () =>
+  inFederation({ datacenters: ['dc1'], config: behindBalancer }, async (scenario) => {
+    const call = callsOf(scenario.federation, { forwardedFor: '10.7.0.1' });
+    await succeed(call, 'PUT service/register', { Name: 'web', ID: 'web-1', Check: PASSING });
+    await succeed(call, 'PUT service/maintenance/web-1?enable=true');
+    const server = scenario.federation.agent('dc1').name;
+    const command = 'konsul maint -disable -service=ID -address=ADDRESS';
+    const values = { ID: 'web-1', ADDRESS: '10.7.0.1' };
+    await cure(scenario, {
+      cause: 'agentless-maintenance',
+      at: server,
+      name: 'web',
+      steps: [{ command, at: server, values }],
+    });
   }));
