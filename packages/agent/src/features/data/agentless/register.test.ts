@@ -33,9 +33,11 @@ describe('a registration', () => {
   test('that looks unchanged is written if a later leader has removed the instance', async () => {
     const log = new InstanceLog();
     await log.register({ address: A });
+    const { registrationIndex } = log.at(A);
     log.onVerify = () => log.hide(log.at(A));
     await log.register({ address: A });
     expect(log.listed).toEqual([`web@${A}`]);
+    expect(log.at(A).registrationIndex).toBeGreaterThan(registrationIndex);
   });
 
   test('that looks unchanged voids an expiry that is on its way', async () => {
