@@ -105,7 +105,11 @@ const { token, settings } = WITH_ACCESS_CONTROL;
 const result = await withDirectory((directory) =>
   withCluster(
     {
-      ...{ command: ownAgentCommand(), directory, basePort: options.port, size: 3, token },
+      command: ownAgentCommand(),
+      directory,
+      basePort: options.port,
+      size: 3,
+      token,
       // The timeouts of Raft are longer than in other benches, since all servers share this machine.
       settings: {
         ...settings,

@@ -57,7 +57,9 @@ export class Instances {
 
   async #register(number) {
     const instance = {
-      ...{ ID: `instance-${number}`, Name: nameOf(number), Port: 8080 },
+      ID: `instance-${number}`,
+      Name: nameOf(number),
+      Port: 8080,
       Address: `10.${7 + (number >> 16)}.${(number >> 8) & 255}.${number & 255}`,
       Check: { TTL: `${TTL_MS}ms`, Status: 'passing' },
     };

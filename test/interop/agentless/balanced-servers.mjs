@@ -84,10 +84,19 @@ export class BalancedServers {
     this.access = { caFile, token: randomUUID() };
     const token = randomUUID();
     const config = {
-      ...{ server: true, bootstrap_expect: 3, retry_join: HOSTS, retry_interval: '1s' },
-      ...{ ca_file: caFile, cert_file: certFile, key_file: keyFile, ports: { https: 8501 } },
-      ...{ verify_incoming_rpc: true, verify_outgoing: true, verify_server_hostname: true },
-      ...{ encrypt: randomBytes(32).toString('base64'), disable_update_check: true },
+      server: true,
+      bootstrap_expect: 3,
+      retry_join: HOSTS,
+      retry_interval: '1s',
+      ca_file: caFile,
+      cert_file: certFile,
+      key_file: keyFile,
+      ports: { https: 8501 },
+      verify_incoming_rpc: true,
+      verify_outgoing: true,
+      verify_server_hostname: true,
+      encrypt: randomBytes(32).toString('base64'),
+      disable_update_check: true,
       primary_datacenter: 'dc1',
       acl: { enabled: true, default_policy: 'deny', tokens: { master: token, agent: token } },
       // Only the killed leader may cause an election, not the load of this machine.

@@ -32,9 +32,14 @@ export function springCommand(jar, { id, address, balancerPort, isProbed }, { ca
     execFileSync('keytool', ['-importcert', '-noprompt', ...words], { stdio: 'ignore' });
   }
   const consul = {
-    ...{ scheme: 'https', host: BALANCER, port: balancerPort, 'discovery.acl-token': token },
-    ...{ 'discovery.instance-id': id, 'discovery.heartbeat.enabled': !isProbed },
-    ...{ 'discovery.prefer-ip-address': true, 'discovery.ip-address': address },
+    scheme: 'https',
+    host: BALANCER,
+    port: balancerPort,
+    'discovery.acl-token': token,
+    'discovery.instance-id': id,
+    'discovery.heartbeat.enabled': !isProbed,
+    'discovery.prefer-ip-address': true,
+    'discovery.ip-address': address,
   };
   return [
     ...['java', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Xmx128m'],

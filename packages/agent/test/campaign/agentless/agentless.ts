@@ -52,7 +52,11 @@ export async function playAgentless(
 ): Promise<RunResult> {
   const { seed, serverCount, acl } = story;
   const federation = await simulateFederation({
-    ...{ seed, serverCount, acl, datacenters: ['dc1'], world: { tracesNetwork: false } },
+    seed,
+    serverCount,
+    acl,
+    datacenters: ['dc1'],
+    world: { tracesNetwork: false },
     topology: 'areas',
     config: () => CONFIG,
     onLog: ({ name }, line) => onLine?.(`${name} ${line}`),

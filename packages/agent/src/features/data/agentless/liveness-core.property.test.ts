@@ -56,8 +56,16 @@ class Fleet {
     const only = this.#below(8);
     this.apps = Array.from({ length: 1 + this.#below(14) }, (_, at) => ({
       ...(KINDS[only < 4 ? only : this.#below(4)] ?? KINDS[0]),
-      ...{ at, phase: this.#below(60), state: 'gone', since: 0, cutUntil: 0, excusedUntil: -1 },
-      ...{ losesOne: false, heardAt: 0, shown: 'gone', shownSince: 0 },
+      at,
+      phase: this.#below(60),
+      state: 'gone',
+      since: 0,
+      cutUntil: 0,
+      excusedUntil: -1,
+      losesOne: false,
+      heardAt: 0,
+      shown: 'gone',
+      shownSince: 0,
     }));
     for (const app of this.apps) this.#start(app);
   }

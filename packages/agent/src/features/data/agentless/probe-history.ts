@@ -6,7 +6,7 @@ const STARTING_MS = 30_000;
 const RETURNED_MS = 60_000;
 
 /**
- * What the probes of an instance say about the program at its address and port.
+ * The state of the program at the address and port of an instance, as its probes show it.
  *
  * - `starting`: it has just registered, and has not answered yet. Its silence is no sign that it has left.
  * - `after-silence`, `after-hiding`: answers have just begun again, and may be those of a new owner.

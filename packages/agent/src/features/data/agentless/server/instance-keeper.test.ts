@@ -215,7 +215,9 @@ test('an outage is a condition, and a former leader keeps no condition, gauge or
 test('a server hides a silent instance, brings it back, and reports a contested id', async () => {
   const contested: string[] = [];
   const federation = await simulateFederation({
-    ...{ seed: 1, datacenters: ['dc1'], acl: false },
+    seed: 1,
+    datacenters: ['dc1'],
+    acl: false,
     config: () => 'agentless { callers = ["10.0.0.1/32"] }',
     onLog: (_, line) => void (line.includes('id-contested') && contested.push(line)),
   });

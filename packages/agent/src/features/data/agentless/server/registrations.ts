@@ -31,7 +31,7 @@ export interface SignsOfLife {
   heard(instance: Instance): void;
   /** Whether an instance still sends heartbeats, or answers probes. */
   isHeard(instance: Instance): boolean;
-  /** What its probes say about the program at its address and port. */
+  /** The state of the program at its address and port, as its probes show it. */
   phaseOf(instance: Instance): ProbePhase;
   /** Called when a registration has replaced an instance that was still heard. */
   contested(holder: Instance, newcomer: Instance): void;
