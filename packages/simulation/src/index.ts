@@ -115,4 +115,4 @@ export type { Checker } from './world.js';
 export { World } from './world.js';
 export { createWorldCommands } from './world-commands.js';
 export type { CrashOptions, CrashType } from './world-node.js';
-export type { WorldOptions } from './world-options.js';
+export type { WorldDefaults, WorldOptions } from './world-options.js';

@@ -28,7 +28,7 @@ import { WorldLinks } from './world-links.js';
 import { createWorldNetwork } from './world-network.js';
 import { type CrashOptions, WorldNode } from './world-node.js';
 import { WorldNodes } from './world-nodes.js';
-import { checkWorldOptions, type WorldOptions } from './world-options.js';
+import { checkWorldOptions, type WorldDefaults, type WorldOptions } from './world-options.js';
 import { WorldVerdict } from './world-verdict.js';
 
 /**
@@ -49,6 +49,7 @@ const NODE_NAME = /^[^\s|>/*]+$/;
  */
 export class World {
   readonly seed: number;
+  readonly defaults: WorldDefaults;
   readonly clock: VirtualClock;
   readonly network: MemoryNetwork;
   readonly dns: SimulatedDns = new SimulatedDns((name) => this.#nodes.runningAt(name));
@@ -69,6 +70,7 @@ export class World {
     checkWorldOptions(options);
     this.#options = options;
     this.seed = options.seed;
+    this.defaults = options.defaults ?? '0.8';
     this.trace = new Trace(options.trace);
     this.#verdict = new WorldVerdict(this.trace, this.#where);
     this.#guards = new WorldGuards(options);
@@ -85,8 +87,9 @@ export class World {
       nameOfAddress,
       note: (text) => this.note('world', text),
     });
-    if (options.interceptsNodeApis) this.#interception = new Interception(this.#nodes, this.dns);
-    if (options.interceptsNodeApis) this.#programs = new Programs(this.#nodes);
+    if (!options.interceptsNodeApis) return;
+    this.#interception = new Interception(this.#nodes, this.dns, this.defaults);
+    this.#programs = new Programs(this.#nodes);
   }
 
   /** Creates a random generator for `concern` from the seed, independent of all other ones. */

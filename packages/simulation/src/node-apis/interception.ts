@@ -3,6 +3,7 @@ import type { SimulatedDns } from '../simulated-dns.js';
 import type { Boot, ResolvingHost } from '../simulated-node.js';
 import { refuseOption } from '../simulation-error.js';
 import type { WorldNodes } from '../world-nodes.js';
+import type { WorldDefaults } from '../world-options.js';
 import { boundHost } from './bound-host.js';
 import { patchCertificates } from './certificates.js';
 import { patchDefaults } from './defaults.js';
@@ -53,6 +54,7 @@ let uninstall: (() => void) | undefined;
  * two runs, a test can resume a node's code, which would then reach the real network.
  */
 export class Interception implements ProcessWorld {
+  readonly defaults: WorldDefaults;
   readonly turns: RealTurns = new RealTurns();
   readonly #nodes: WorldNodes;
   readonly #dns: SimulatedDns;
@@ -60,7 +62,8 @@ export class Interception implements ProcessWorld {
   readonly #processes = new Map<string, NodeProcess[]>();
   #isClosed = false;
 
-  constructor(nodes: WorldNodes, dns: SimulatedDns) {
+  constructor(nodes: WorldNodes, dns: SimulatedDns, defaults: WorldDefaults) {
+    this.defaults = defaults;
     this.#nodes = nodes;
     this.#dns = dns;
     if (openCount === 0) uninstall = install();
