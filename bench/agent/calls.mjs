@@ -9,12 +9,16 @@ import { withDirectory } from '../../test/support/load/paths.mjs';
 import { median, rounded } from '../../test/support/load/statistics.mjs';
 import { Datacenter, until } from './datacenter.mjs';
 
-const options = readOptions({
-  calls: 100,
-  /** The delay of each link, in each direction. */
-  delay: 25,
-  net: '127.0.33',
-});
+const options = readOptions(
+  {
+    calls: 100,
+    delay: 25,
+    net: '127.0.33',
+  },
+  {
+    delay: 'The delay of each link, in each direction.',
+  },
+);
 const ECHO_PORT = 7;
 const SERVICE = { Name: 'web', Port: 80 };
 

@@ -36,7 +36,10 @@ const options = readOptions(
     'in-own-network': false,
   },
   {
-    rows: 'The rows to measure. The others keep their figures on the page.',
+    rows: [
+      'The rows to measure; docs/measurements.md describes them. The others keep their figures',
+      'on the page.',
+    ],
     rounds: 'A rate is the median of this many rounds.',
     secs: 'The seconds of a round. The row tokens takes half as many, rounded up.',
     warm: [

@@ -14,23 +14,34 @@ import {
   writeSteadily,
 } from './global-load.mjs';
 
-const options = readOptions({
-  parts: ['lag', 'two', 'many'],
-  keys: 150_000,
-  bytes: 256,
-  rate: 500,
-  secs: 20,
-  /** The seconds of writes before the lag is measured. Node compiles their code meanwhile. */
-  warm: 40,
-  /** The number of keys that change while the link between the datacenters is cut. */
-  gap: 1_000,
-  secondaries: 12,
-  /** The writes per second with many secondaries. They all share one machine. */
-  trickle: 50,
-  /** The delay of the link to each datacenter, in each direction. */
-  delay: 25,
-  net: '127.0.32',
-});
+const options = readOptions(
+  {
+    parts: ['lag', 'two', 'many'],
+    keys: 150_000,
+    bytes: 256,
+    rate: 500,
+    secs: 20,
+    warm: 40,
+    gap: 1_000,
+    secondaries: 12,
+    trickle: 50,
+    delay: 25,
+    net: '127.0.32',
+  },
+  {
+    warm: 'The seconds of writes before the lag is measured. Node compiles their code meanwhile.',
+    gap: 'The number of keys that change while the link between the datacenters is cut.',
+    trickle: 'The writes per second with many secondaries. They all share one machine.',
+    delay: 'The delay of the link to each datacenter, in each direction.',
+    parts: [
+      'lag: The time of a first copy, and the replication lag under writes. With --keys 10000,',
+      '  it takes about a minute.',
+      'two: The traffic of that copy, and that after a link was down for so long that',
+      '  tombstones expired.',
+      "many: The CPU time that many secondaries add to the primary's leader.",
+    ],
+  },
+);
 /** How long a secondary is cut off: longer than tombstones are kept. */
 const GAP_MS = 15_000;
 /**

@@ -86,7 +86,7 @@ export function saveRow(key, name, row, result) {
   results[key] = { name, rows: { ...results[key]?.rows, [row]: result } };
   writeFileSync(DATA, `${JSON.stringify(results, undefined, 2)}\n`);
   const introduction =
-    '`npm run bench -- catalogue` writes this page; [its description](../README.md#a-large-catalog) has the method.\n' +
+    '`npm run bench -- catalogue` writes this page; its `--help` has the method.\n' +
     '[catalogue.json](catalogue.json) has the commit and the load of the machine for each row.';
   writeFileSync(PAGE, `# A large catalog\n\n${introduction}\n\n${tablesOf(results)}\n`);
 }

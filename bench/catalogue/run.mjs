@@ -39,23 +39,66 @@ const SIZES = {
   heap: 2_048,
 };
 
-const options = readOptions({
-  rows: ROWS,
-  sides: ['ours', 'consul'],
-  /** The built checkout of the side `before`. */
-  before: '',
-  ...SIZES,
-  /** The most changes of a measurement, and of its warm-up. */
-  changes: 60,
-  /** The seconds after which a measurement begins no further change. */
-  secs: 4,
-  /** A folder for CPU profiles of Konsul's agents during the measured changes. */
-  profile: '',
-  /** Only print the figures, and leave the report as it is. */
-  dry: false,
-  /** Set by `isInOwnNetwork`. */
-  'in-own-network': false,
-});
+const options = readOptions(
+  {
+    rows: ROWS,
+    sides: ['ours', 'consul'],
+    before: '',
+    ...SIZES,
+    changes: 60,
+    secs: 4,
+    profile: '',
+    dry: false,
+    /** Set by `isInOwnNetwork`. */
+    'in-own-network': false,
+  },
+  {
+    before: 'The built checkout of the side before.',
+    changes: 'The most changes of a measurement, and of its warm-up.',
+    secs: [
+      'The seconds after which a measurement begins no further change, once it has four. Its',
+      'warm-up gets half the time.',
+    ],
+    profile: [
+      "A folder for CPU profiles of Konsul's server (0) and client agent (1) for each watch.",
+      'The most expensive functions are printed. The profiler inflates the figures, so this',
+      'implies --dry.',
+    ],
+    dry: 'Only print the figures, and leave the report as it is.',
+    rows: [
+      'The report keeps the figures of all other rows and sides.',
+      'start: A restart from a snapshot, until the leader answers with the last node. Live',
+      '  bytes are those after a full collection, less those of an empty server. A turn is the',
+      '  CPU time of the main thread between two ticks of a timer, until 3 s after the load.',
+      'million: The same for --million instances in a heap of --heap MiB; 2,048 is the heap of',
+      '  a machine with 4 GiB. The server is below the heap guard if it reports room and',
+      '  accepts a new key. Konsul only.',
+      'write: A change without a watcher. The figures of the following rows include this cost.',
+      'services, services-meta, services-filter: A watch of /v1/catalog/services: whole, by',
+      '  node-meta and by filter. Consul 1.7.3 has no filter there.',
+      'checks-filter, checks: A watch of /v1/health/state: the passing checks of one service by',
+      '  filter, and all checks.',
+      'service: A watch of the passing instances of a service with 2,000.',
+      'many: One watch for each of 300 services.',
+      'keys: A watch of a prefix with --keys keys of 256 bytes.',
+      'The rows of watches give the cost of one change that leaves the answer unaltered, and of',
+      '  one that alters it. A change begins when both agents are quiet. CPU time counts all',
+      '  threads, and is the mean less the use of idle agents. The median leaves out rare work,',
+      '  such as a full collection, and includes the idle use. Sent bytes are those on the',
+      '  server port. Each altered answer must show its change, and the last answers must equal',
+      '  the written catalog, or the bench ends with 1.',
+    ],
+    sides: 'ours, consul or before. The sides run one after the other.',
+    instances: [
+      'The size of the catalog. Each size is filled through the API once, which takes minutes,',
+      'and is kept in ~/.cache/konsul/catalogues. All checkouts share that data, so let the',
+      'oldest one fill it. Other sizes than the default ones imply --dry.',
+    ],
+    keys: 'Row keys: the number of keys.',
+    million: 'Row million: the number of instances.',
+    heap: 'Row million: the heap in MiB.',
+  },
+);
 
 function checkOptions() {
   for (const [name, known] of Object.entries({ rows: ROWS, sides: SIDES })) {

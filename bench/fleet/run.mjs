@@ -36,6 +36,13 @@ const options = readOptions(
     rows: [
       "The files in bench/fleet/rows, and these rows of a fleet's steady load beside Consul:",
       ...Object.entries(LOADS).map(([name, { about }]) => `${name}: ${about}`),
+      'A row of load takes about two minutes, and 2,000 instances need about 9,000 open files.',
+      '  Failures are errors, answers with a wrong number of instances or keys, calls that are',
+      '  still open when the next is due, and changes that never reach a watcher. The bench',
+      '  counts them, prints the first, and ends with status 1. The figures of several client',
+      '  agents are the mean of one.',
+      'The rows herd, join, segments and idle start agents of their own. The row idle needs',
+      '  Consul.',
     ],
     runs: 'A figure is the median of this many runs.',
     agents: 'The stand-ins for client agents.',
@@ -55,7 +62,10 @@ const options = readOptions(
       "Rows of load: a folder for CPU profiles of Konsul's agents, the server first. The start of",
       'a profile blocks its agent for a moment, which raises the p99 delays.',
     ],
-    peer: 'The command of another agent, such as an earlier release. It replaces Consul.',
+    peer: [
+      'The command of another agent, such as an earlier release. It replaces Consul. Outside',
+      'the rows of load, it must be a release of Konsul.',
+    ],
   },
 );
 const { runs, agents, instances, changes, peer } = options;

@@ -12,20 +12,33 @@ import { FEDERATION, must } from './steps.mjs';
 
 const ROWS = { writes: simulatedWrites, services: simulatedServices, 'real-cpu': realCpu };
 
-const options = readOptions({
-  rows: Object.keys(ROWS),
-  /** Another built checkout, which is measured in the same run. */
-  before: '',
-  sides: ['ours', 'before'],
-  spokes: [10, 25],
-  /** Global writes per second. */
-  rate: 10,
-  secs: 20,
-  /** The delay of each simulated link in each direction, in milliseconds. */
-  delay: 25,
-  /** Set by `isInOwnNetwork`. */
-  'in-own-network': false,
-});
+const options = readOptions(
+  {
+    rows: Object.keys(ROWS),
+    before: '',
+    sides: ['ours', 'before'],
+    spokes: [10, 25],
+    rate: 10,
+    secs: 20,
+    delay: 25,
+    /** Set by `isInOwnNetwork`. */
+    'in-own-network': false,
+  },
+  {
+    before: [
+      'Another built checkout, which is measured in the same run. The real spokes then run it',
+      'on both sides.',
+    ],
+    rate: 'Global writes per second.',
+    delay: 'The delay of each simulated link in each direction, in milliseconds.',
+    rows: [
+      'writes: The bytes of steady global writes, on virtual time.',
+      'services: The same for changes of health.',
+      "real-cpu: The hub's CPU time under those writes, with real agents and TLS in network",
+      '  namespaces.',
+    ],
+  },
+);
 const SETTLE_MS = 10_000;
 const LAST_BATCH_MS = 1_000;
 const VALUE_BYTES = 100;

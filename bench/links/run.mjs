@@ -34,31 +34,45 @@ const ROWS = {
   'real-first-copy': firstCopies,
 };
 
-const options = readOptions({
-  rows: Object.keys(ROWS),
-  /** Another built checkout, which is measured in the same run. */
-  before: '',
-  sides: ['ours', 'before'],
-  paths: ['direct', 'relayed'],
-  kbits: [256, 1000],
-  values: [1000, 500_000],
-  bursts: Object.keys(BURSTS),
-  /** In `real-bursts` and `real-fall`, the hub runs the other side's checkout. */
-  mixed: false,
-  spokes: [10, 50, 99],
-  /** The sizes of the source in `mirror-changes`. */
-  keys: [1000, 100_000],
-  /** The delay of each link in each direction, in milliseconds. */
-  delay: 25,
-  /** The seconds for which an idle link is measured. */
-  secs: 30,
-  /** The congestion control in `real-download`. Cubic keeps a queue full, and BBR does not. */
-  tcp: 'cubic',
-  megabytes: 10,
-  rounds: 3,
-  /** Set by `isInOwnNetwork`. */
-  'in-own-network': false,
-});
+const options = readOptions(
+  {
+    rows: Object.keys(ROWS),
+    before: '',
+    sides: ['ours', 'before'],
+    paths: ['direct', 'relayed'],
+    kbits: [256, 1000],
+    values: [1000, 500_000],
+    bursts: Object.keys(BURSTS),
+    mixed: false,
+    spokes: [10, 50, 99],
+    keys: [1000, 100_000],
+    delay: 25,
+    secs: 30,
+    tcp: 'cubic',
+    megabytes: 10,
+    rounds: 3,
+    /** Set by `isInOwnNetwork`. */
+    'in-own-network': false,
+  },
+  {
+    before: 'Another built checkout, which is measured in the same run.',
+    mixed: "In real-bursts and real-fall, the hub runs the other side's checkout.",
+    keys: 'The sizes of the source in mirror-changes.',
+    delay: 'The delay of each link in each direction, in milliseconds.',
+    secs: 'The seconds for which an idle link is measured.',
+    tcp: 'The congestion control in real-download. Cubic keeps a queue full, and BBR does not.',
+    rows: [
+      'These rows run on virtual time:',
+      'transfer: Global data on thin links.',
+      'bursts: Many small calls at once.',
+      'fall: A bandwidth that falls.',
+      'mirror-changes, mirror-delays: The cost and the delay of mirrors.',
+      'hub: A hub that is idle, restarts or has a spoke that flaps.',
+      'The rows real-* run real agents with TLS in network namespaces. real-download runs',
+      "  beside another program's download.",
+    ],
+  },
+);
 const SETTLE_MS = 15_000;
 /** All calls of a burst come from one address. */
 const CONNECTION_COUNT_MAX = 10_000;

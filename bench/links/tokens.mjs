@@ -9,19 +9,24 @@ import { isInOwnNetwork } from '../../test/support/processes/separate-network.mj
 import { withSimulatedHub } from './simulated-hub.mjs';
 import { must, timeUntil } from './steps.mjs';
 
-const options = readOptions({
-  rows: ['simulated', 'real'],
-  /** Another built checkout, which is measured in the same run. */
-  before: '',
-  /** `mixed` is a real spoke of this checkout with a primary of the other. */
-  sides: ['ours', 'before'],
-  megabytes: [2, 10],
-  kbits: 256,
-  /** The delay of the link in each direction, in milliseconds. */
-  delay: 25,
-  /** Set by `isInOwnNetwork`. */
-  'in-own-network': false,
-});
+const options = readOptions(
+  {
+    rows: ['simulated', 'real'],
+    before: '',
+    sides: ['ours', 'before'],
+    megabytes: [2, 10],
+    kbits: 256,
+    delay: 25,
+    /** Set by `isInOwnNetwork`. */
+    'in-own-network': false,
+  },
+  {
+    before: 'Another built checkout, which is measured in the same run.',
+    sides: 'mixed is a real spoke of this checkout with a primary of the other.',
+    delay: 'The delay of the link in each direction, in milliseconds.',
+    rows: 'simulated runs on virtual time, and real runs agents with TLS in network namespaces.',
+  },
+);
 const VALUE_BYTES = 100_000;
 const before = options.before && resolve(options.before);
 /** The checkouts of the primary and of the spoke. */

@@ -13,15 +13,24 @@ import { writeSpeedTable } from '../harness/speed-table.mjs';
 import { Group } from './group.mjs';
 import { presentSides, raftVersions } from './peers.mjs';
 
-const options = readOptions({
-  kills: 100,
-  block: 10,
-  callers: 8,
-  pause: 2,
-  bytes: 256,
-  settle: 1_500,
-  port: 24_140,
-});
+const options = readOptions(
+  {
+    kills: 100,
+    block: 10,
+    callers: 8,
+    pause: 2,
+    bytes: 256,
+    settle: 1_500,
+    port: 24_140,
+  },
+  {
+    kills: 'The leaders to kill.',
+    peer: [
+      'The command of the implementation to compare with, in place of the default peers.',
+      'bench/raft/raft-node.mjs describes its protocol.',
+    ],
+  },
+);
 const REPORTS = fileURLToPath(new URL('../reports/', import.meta.url));
 const RECOVERY_TIMEOUT_MS = 60_000;
 

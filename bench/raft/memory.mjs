@@ -13,14 +13,23 @@ import { writeSpeedTable } from '../harness/speed-table.mjs';
 import { Group } from './group.mjs';
 import { presentSides, raftVersions } from './peers.mjs';
 
-const options = readOptions({
-  minutes: 10,
-  callers: 64,
-  pause: 10,
-  bytes: 256,
-  sample: 5,
-  port: 24_180,
-});
+const options = readOptions(
+  {
+    minutes: 10,
+    callers: 64,
+    pause: 10,
+    bytes: 256,
+    sample: 5,
+    port: 24_180,
+  },
+  {
+    minutes: 'The time for which the follower is away.',
+    peer: [
+      'The command of the implementation to compare with, in place of the default peers.',
+      'bench/raft/raft-node.mjs describes its protocol.',
+    ],
+  },
+);
 const REPORTS = fileURLToPath(new URL('../reports/', import.meta.url));
 const CATCH_UP_TIMEOUT_MS = 120_000;
 const POLL_MS = 50;

@@ -1,5 +1,26 @@
-// A server of a Raft group, controlled over stdin and stdout; see "The raft process" in
-// ../README.md.
+// A server of a Raft group, controlled over stdin and stdout. Its peers speak the same protocol.
+//
+// `<command> '{"id":0,"addrs":["127.0.0.1:24100",...],"dir":"...","store":"disk"}'` starts one
+// server of a Raft group. `store` is `disk` (an entry counts only once it is durable) or `mem`;
+// Konsul's program also accepts `loop`, which is `disk` with `waitsForSmallWrites`.
+// `"snapshots":true` enables snapshots with their default settings; otherwise the server takes
+// none. Server 0 bootstraps the group unless it already has a log. The bench and the process send
+// each other one JSON object per line:
+//
+// out: {"ev":"up","id":0} when it listens
+// out: {"ev":"leader","is":true,"id":0} when it leads, and false when it stops leading
+// in:  {"cmd":"load","conc":16,"secs":2,"size":256}
+// out: {"ev":"load","rate":..,"p50":..,"p99":..,"max":..,"errs":0}, latencies in ms
+// in:  {"cmd":"trickle","conc":8,"size":256,"pauseMs":2}
+// out: While the server leads, callers write with a pause after each write. It sends
+//      {"ev":"committed","id":0} for the first committed write of each term as leader, and then
+//      twice a second
+// in:  {"cmd":"applied"}
+// out: {"ev":"applied","index":123}
+// in:  {"cmd":"cpu"}
+// out: {"ev":"cpu","cpu":1.25,"rss":80}, seconds since the start, and MB
+// in:  {"cmd":"stop"}
+// out: nothing; it exits
 import { join } from 'node:path';
 import {
   createFileSnapshotStore,

@@ -10,15 +10,25 @@ import { Group } from './group.mjs';
 import { raftSides, raftVersions } from './peers.mjs';
 import { raftSections, writeRaftPictures } from './sections.mjs';
 
-const options = readOptions({
-  runs: 5,
-  secs: 2.5,
-  callers: [1, 4, 16, 64, 256],
-  bytes: 256,
-  store: ['disk', 'mem'],
-  warm: 3,
-  port: 24_100,
-});
+const options = readOptions(
+  {
+    runs: 5,
+    secs: 2.5,
+    callers: [1, 4, 16, 64, 256],
+    bytes: 256,
+    store: ['disk', 'mem'],
+    warm: 3,
+    port: 24_100,
+  },
+  {
+    callers: "The numbers of concurrent callers in the leader's process.",
+    store: 'The log is on disk, or in memory.',
+    peer: [
+      'The command of the implementation to compare with, in place of the default peers.',
+      'bench/raft/raft-node.mjs describes its protocol.',
+    ],
+  },
+);
 const PORTS_PER_GROUP = 3;
 
 /**

@@ -15,15 +15,22 @@ const RESTART = 'restart';
 const COLUMNS = ['write', 'list', 'find', 'snapshot', 'restore', 'delete'];
 const NAMES = [...Object.keys(TABLES), RESTART];
 
-const options = readOptions({
-  rows: 5000,
-  instances: 10_000,
-  rounds: 3,
-  tables: NAMES,
-  port: 27_800,
-  /** Only print the figures, and leave the page as it is. A run of some tables does so, too. */
-  dry: false,
-});
+const options = readOptions(
+  {
+    rows: 5000,
+    instances: 10_000,
+    rounds: 3,
+    tables: NAMES,
+    port: 27_800,
+    dry: false,
+  },
+  {
+    dry: 'Only print the figures, and leave the page as it is. A run of some tables does so, too.',
+    rows: 'The rows of a table, which is measured again with ten times as many.',
+    instances: 'The same for the instances of a server that restarts.',
+    tables: 'The tables to measure, or restart.',
+  },
+);
 const unknown = options.tables.find((name) => !NAMES.includes(name));
 if (unknown !== undefined)
   throw new Error(`--tables has no "${unknown}"; there are ${NAMES.join(', ')}`);

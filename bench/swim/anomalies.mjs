@@ -37,7 +37,16 @@ const file = fileURLToPath(
 );
 
 const run = promisify(execFile);
-const { jobs } = readOptions({ jobs: 3 });
+const { jobs } = readOptions(
+  { jobs: 3 },
+  {
+    jobs: [
+      'The runs at one time; each needs a third of a core. Only the settings that',
+      'bench/experiments/data/lifeguard-memberlist.csv lacks are run, and their results are',
+      'appended.',
+    ],
+  },
+);
 const program = goPeer(new URL('../peers/memberlist-anomaly', import.meta.url)) ?? process.exit(1);
 
 if (!existsSync(file)) writeFileSync(file, `${COLUMNS.join(',')}\n`);

@@ -1,5 +1,9 @@
-// Runs our codec the way members call it. Commands on stdin say which case to measure; see "The
-// codec process" in ../README.md.
+// Runs our codec the way members call it. Its peer takes the same commands on stdin.
+//
+// `{"cmd":"measure","case":"alive","op":"decode","ms":250}` is answered with
+// `{"ev":"measure","rate":..,"hex":".."}`: `rate` is the messages per second of the process's own
+// CPU time, measured over `ms` milliseconds of CPU time, and `hex` is the packet that was encoded
+// or decoded. Both compared implementations must produce the same bytes.
 import { createMemberlistCodec } from '@konsul/swim';
 import { emit, serveCommands } from '../../test/support/load/commands.mjs';
 

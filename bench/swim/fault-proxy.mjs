@@ -1,5 +1,8 @@
-// A proxy in front of every member of a cluster. It listens at the addresses that the members
-// announce; see "Faults" in ../README.md.
+// A proxy in front of every member of a cluster.
+//
+// To provoke false suspicions, it listens at the addresses that the members announce. It drops and
+// delays datagrams and stalls members, by the same seed for both implementations. A stall happens
+// in the proxy's process, so a member cannot detect it from late timers.
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';

@@ -61,13 +61,26 @@ const QUICK = {
 
 const PARTS = ['codec', 'life', 'joins', 'slow-joins', 'faults', 'events'];
 
-const options = readOptions({
-  quick: false,
-  parts: PARTS,
-  members: 100,
-  port: 21_000,
-  serfPort: 26_000,
-});
+const options = readOptions(
+  {
+    quick: false,
+    parts: PARTS,
+    members: 100,
+    port: 21_000,
+    serfPort: 26_000,
+  },
+  {
+    quick: [
+      'Takes five minutes. The report then goes to the temporary directory, as it does without',
+      'a peer.',
+    ],
+    parts: 'The parts to measure. Each replaces its section of the report.',
+    peer: [
+      'The command of the implementation to compare with, in place of the default peers.',
+      'bench/swim/swim-node.mjs describes its protocol.',
+    ],
+  },
+);
 const settings = {
   ...(options.quick ? QUICK : FULL),
   port: options.port,

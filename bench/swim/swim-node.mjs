@@ -1,5 +1,31 @@
-// A cluster of members in one process, controlled over stdin and stdout; see "The swim process" in
-// ../README.md.
+// A cluster of members in one process, controlled over stdin and stdout. Its peers speak the same
+// protocol, with one JSON object per line.
+//
+// `<command> '{"n":50,"profile":"lan","basePort":21000}'` runs n members of one cluster. Member i
+// is called `n<i>` and listens at 127.0.0.1:basePort+i. With `advertisePort`, member i announces
+// the port advertisePort+i instead of its own. The proxy that injects faults listens there, and
+// members join through the proxies. With `isWarm` Konsul's program first creates and stops a
+// cluster of the same size, so that Node has compiled the code before the measurement. A member
+// passes on a broadcast when it receives it for the first time. Every event has a time `t` in
+// milliseconds, counted from any fixed moment.
+//
+// in:  {"cmd":"create"}
+// out: {"ev":"created"}: all members listen, none has joined
+// in:  {"cmd":"join","par":16}
+// out: {"ev":"joining"}; members join member 0, par at a time
+// out: {"ev":"members","node":3,"count":50} whenever a join brings the number of live members that
+//      member 3 knows to n − 1 or more
+// in:  {"cmd":"broadcast","node":3,"id":"b1","size":100}
+// out: {"ev":"sent","id":"b1"}, then {"ev":"msg","node":..,"id":"b1"} from each member that
+//      receives it
+// in:  {"cmd":"kill","node":7}
+// out: {"ev":"killed","node":7}; its sockets are closed without a leave message
+// out: {"ev":"suspect","by":1,"node":7}, {"ev":"gone","by":1,"node":7}: member 1 suspects member 7,
+//      or lists it as failed or left
+// in:  {"cmd":"cpu"}
+// out: {"ev":"cpu","user":..,"sys":..,"rss":..,"packets":..}, seconds, MB, datagrams sent
+// in:  {"cmd":"stop"}
+// out: nothing; it exits
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createSwim } from '@konsul/swim';
 import {

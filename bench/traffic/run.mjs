@@ -33,10 +33,23 @@ const CONNECTING_COUNT = 8;
 /** Time for Node to compile the code of a case before it is measured, as a multiple of `secs`. */
 const WARM_UP = { get: 0.5, put: 0.5, connect: 6 };
 
-const options = readOptions({
-  ...{ runs: 5, secs: 0.8, connections: 50, cases: ALL_CASES, port: 24_700, profile: '' },
-  beside: 'haproxy',
-});
+const options = readOptions(
+  {
+    runs: 5,
+    secs: 0.8,
+    connections: 50,
+    cases: ALL_CASES,
+    port: 24_700,
+    profile: '',
+    beside: 'haproxy',
+  },
+  {
+    beside: [
+      'haproxy, with one thread, or envoy. The latter compares only the proxy, and writes',
+      'bench/reports/traffic-envoy.md.',
+    ],
+  },
+);
 if (!['haproxy', 'envoy'].includes(options.beside)) fail('--beside takes haproxy or envoy');
 if (options.cases.some((name) => !ALL_CASES.includes(name))) fail(`--cases takes ${ALL_CASES}`);
 const envoy = options.beside === 'envoy' ? envoyProgram() : undefined;

@@ -22,7 +22,13 @@ const ACL_FLAG = `-hcl=acl { enabled = true, default_policy = "deny", tokens { i
 /** The time after which a new agent's memory is read. */
 const SETTLE_MS = 5000;
 
-const options = readOptions({ count: 50, changes: 10, secs: 30, before: '' });
+const options = readOptions(
+  { count: 50, changes: 10, secs: 30, before: '' },
+  {
+    count: 'The number of Envoys.',
+    before: 'Another built checkout, whose agent is measured too.',
+  },
+);
 const envoy = envoyProgram();
 const numbers = Array.from({ length: options.count }, (_, at) => at);
 const children = [];

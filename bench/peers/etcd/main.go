@@ -1,5 +1,5 @@
 // A member of an etcd cluster that puts load on itself. It is controlled over stdin and stdout; see
-// "The raft process" in ../../README.md. Its state machine is the whole database, not a counter.
+// ../../raft/raft-node.mjs. Its state machine is the whole database, not a counter.
 package main
 
 import (

@@ -1,5 +1,5 @@
 // Package server runs one server of a hashicorp/raft group, controlled over stdin and stdout; see
-// "The raft process" in ../../README.md. The programs beside it choose the release and the durable
+// ../../raft/raft-node.mjs. The programs beside it choose the release and the durable
 // store.
 package server
 

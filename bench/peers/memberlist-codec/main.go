@@ -1,6 +1,6 @@
 // The codec of memberlist, called the way memberlist calls it: with the same handle, structures and
-// functions as in its util.go. Commands on stdin say which case to measure; see "The codec process"
-// in ../../README.md.
+// functions as in its util.go. Commands on stdin say which case to measure; see
+// ../../swim/codec-node.mjs.
 package main
 
 import (

@@ -1,5 +1,5 @@
-// A cluster of memberlist members in one process, controlled over stdin and stdout; see "The swim
-// process" in ../../README.md.
+// A cluster of memberlist members in one process, controlled over stdin and stdout; see
+// ../../swim/swim-node.mjs.
 package main
 
 import (

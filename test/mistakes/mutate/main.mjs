@@ -10,8 +10,13 @@ import { outcomeOf } from './outcome.mjs';
 import { importsOf, relatedTests, testsFor } from './related-tests.mjs';
 import { listTests, ROOT, runTests } from './run-tests.mjs';
 
-const USAGE =
-  'usage: npm run mutate -- BASE [PATH...] [--count 40] [--seed 1] [--only 3,17] [--files 30] [--seconds 15] [--jobs 2]';
+const USAGE = `usage: npm run mutate -- BASE [PATH...] [options]
+  --count 40     the number of mutations
+  --seed 1       chooses the sample, which stays the same while the sources and the arguments do
+  --only 3,17    the numbers of the mutations to repeat, for example after you have added a test
+  --files 30     the number of nearest test files for each source
+  --seconds 15   the most test time for one mutation, as measured without it
+  --jobs N       the runs at one time; default: one for each core`;
 const DEFAULTS = { count: 40, seed: 1, files: 30, seconds: 15, jobs: availableParallelism() };
 /** The time for Vitest to start and to load the sources, on a busy machine. */
 const START_MS = 60_000;
@@ -26,6 +31,10 @@ function fail(message) {
 }
 
 function readSettings() {
+  if (process.argv.includes('--help')) {
+    console.log(USAGE);
+    process.exit(0);
+  }
   const names = [...Object.keys(DEFAULTS), 'only'];
   const options = Object.fromEntries(names.map((name) => [name, { type: 'string' }]));
   const { values, positionals } = parseArgs({ options, allowPositionals: true });

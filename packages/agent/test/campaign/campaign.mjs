@@ -9,6 +9,7 @@ import { parseArgs } from 'node:util';
 import { build } from 'esbuild';
 import { plantedSources } from '../../../../test/mistakes/plant.mjs';
 import { mistakes } from './mistakes.mjs';
+import { SHAPE_HELP } from './shape-help.mjs';
 
 const COMMAND = 'npm run sim:federation --';
 const USAGE = `${COMMAND} [options]
@@ -31,7 +32,8 @@ const USAGE = `${COMMAND} [options]
   --no-shrink           do not shrink the script of the first seed that fails
   --mistakes            plant each mistake of mistakes.mjs, and search for it
   --mistake TEXT        the same for the mistakes whose names contain the text
-  --check-mistakes      only check that each mistake still fits the code`;
+  --check-mistakes      only check that each mistake still fits the code
+  --help                print this, and the faults, promises and excuses of the shape`;
 /** A planted mistake must be found within this many seeds. */
 const SEARCHED_SEEDS = 60;
 /** The same for a mistake that `needs` a certain fault. Seeds without that fault are skipped. */
@@ -63,6 +65,7 @@ function readOptions() {
     mistakes: flag,
     'check-mistakes': flag,
     mistake: text(),
+    help: flag,
   };
   try {
     return parseArgs({ options }).values;
@@ -92,6 +95,10 @@ const SHAPES = [
   'tokens',
 ];
 if (!SHAPES.includes(shape)) refuse(`--shape must be one of ${SHAPES.join(', ')}, not ${shape}`);
+if (values.help) {
+  console.log(`${USAGE}\n${SHAPE_HELP[shape]}`);
+  process.exit(0);
+}
 const hasOwnFolder = ['elections', 'discovery'].includes(shape);
 if (!SHAPES_WITH_WORKLOADS.includes(shape) && values.workloads)
   refuse(`--shape ${shape} has one workload only`);

@@ -4,11 +4,14 @@ import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { build } from 'esbuild';
+import { OWN_SCENE_HELP, SCENES_HELP } from './scene-help.mjs';
 
 const USAGE = `npm run sim -w packages/cluster -- [options]
   --seeds 100 --from 1   how many seeds, and the first; also SIM_SEEDS and SIM_FROM
   --seed N               run one seed, and print the log of its members and their signals
-  --scene NAME           run this scene with every seed`;
+  --scene NAME           run this scene with every seed
+  --help                 print this, and the scenes with their checks; the scenes zones, store,
+                         history and jobs have a text of their own, which --scene selects`;
 
 const pathOf = (relative) => fileURLToPath(new URL(relative, import.meta.url));
 
@@ -23,6 +26,7 @@ function readOptions() {
     from: { type: 'string', default: process.env.SIM_FROM ?? '1' },
     seed: { type: 'string' },
     scene: { type: 'string' },
+    help: { type: 'boolean' },
   };
   try {
     return parseArgs({ options }).values;
@@ -68,6 +72,10 @@ function printLog({ log }) {
 }
 
 const values = readOptions();
+if (values.help) {
+  console.log(`${USAGE}\n${OWN_SCENE_HELP[values.scene] ?? SCENES_HELP}`);
+  process.exit(0);
+}
 const isSingle = values.seed !== undefined;
 const [first, count] = isSingle ? [numberOf('seed'), 1] : [numberOf('from'), numberOf('seeds')];
 const { runSeed, SCENE_NAMES } = await loadCampaign();
