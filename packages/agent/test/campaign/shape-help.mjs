@@ -59,8 +59,9 @@ the primary on a new server: beside its original, isolated, after the original's
 site, on both sides of a cut, or in a test network that later reaches production. Old servers run
 without a leader, an unrelated staging joins, servers restart, and an operator chooses. With
 automatic failover, two clusters of a name must never both hold the lease. The totals count each
-situation that the runbook excuses
-(docs/guides/disasters.md#situations-that-konsul-cannot-tell-apart). This shape has no scripts; a
+situation that the reference excuses
+(docs/reference/federation.md#situations-that-konsul-cannot-tell-apart).
+This shape has no scripts; a
 seed that fails prints its choices.`,
   runbooks: `
 The shape runbooks follows the runbooks (docs/guides/disasters.md) for lost servers, datacenters and
