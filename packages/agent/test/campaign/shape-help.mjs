@@ -61,8 +61,7 @@ without a leader, an unrelated staging joins, servers restart, and an operator c
 automatic failover, two clusters of a name must never both hold the lease. The totals count each
 situation that the reference excuses
 (docs/reference/federation.md#situations-that-konsul-cannot-tell-apart).
-This shape has no scripts; a
-seed that fails prints its choices.`,
+This shape has no scripts; a seed that fails prints its choices.`,
   runbooks: `
 The shape runbooks follows the runbooks (docs/guides/disasters.md) for lost servers, datacenters and
 primaries with the real commands, and pauses for up to ten minutes between the steps. It also starts
@@ -75,7 +74,7 @@ The shape links sends a megabyte over links of 256 kbit/s to 1 Mbit/s, with roun
 ms: as global data, a list, remote writes or a backup. The bandwidth changes, and one link is cut or
 loses answers. The data must arrive without being sent twice, a deleted token must stop working, and
 no election may start. While no link fails, no route may drop, and small calls must stay quick. This
-shape has no scripts either; links/thin-links.test.ts keeps the choices that have failed.`,
+shape has no scripts; links/thin-links.test.ts keeps the choices that have failed.`,
   remote: `
 The shape remote reads a key and a service of another datacenter by HTTP and DNS, in every
 consistency mode, through a prepared query and by a global name. Links are cut, routes change,
