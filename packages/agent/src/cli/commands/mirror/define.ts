@@ -97,7 +97,7 @@ export const mirrorUpdate: CliCommand = {
 
 function nameOldAgent(error: unknown): never {
   if (!apiErrorOf(error)?.detail.includes('unknown field "Adopt"')) throw error;
-  const detail = '-adopt needs an agent and servers of a release after 0.8; upgrade them first';
+  const detail = '-adopt needs an agent and servers of release 0.9 or later; upgrade them first';
   throw new AgentError('UNEXPECTED_RESPONSE', detail, { cause: error });
 }
 

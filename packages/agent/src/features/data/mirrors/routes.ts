@@ -136,7 +136,7 @@ function nameUpgrade(endpoint: string, error: unknown): never {
   if (!hasReason(error, 'UNSUPPORTED')) throw error;
   const need =
     endpoint === mirrorAdopt.name
-      ? 'adoption needs servers of a release after 0.8'
+      ? 'adoption needs servers of release 0.9 or later'
       : 'mirrors need servers of release 0.8 or later';
   const detail = `${need}; upgrade the servers first`;
   throw new RequestError('INVALID', detail, { reason: 'UPGRADE_REQUIRED' });
