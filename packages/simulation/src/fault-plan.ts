@@ -2,6 +2,8 @@ import { requireClockRate } from './clock-view.js';
 import { beginDeploymentFault, type DeploymentFault } from './deployment/deployment-fault.js';
 import { isDeploymentFault } from './deployment/deployment-fault-text.js';
 import type { DiskFault } from './disk-faults.js';
+import { withBand } from './explain/fault-bands.js';
+import { timelineOf } from './explain/timeline.js';
 import type { Undo } from './network-faults.js';
 import { type LinkOptions, resolveLink } from './network-link.js';
 import { refuseUnknownName } from './simulated-dns.js';
@@ -92,6 +94,7 @@ export function applyFaultPlan(world: World, plan: AnyFaultPlan): number {
     if ('name' in fault && !world.dns.resolve(fault.name)) refuseUnknownName(fault.name);
   }
   const startMs = world.clock.nowMs();
+  timelineOf(world.trace).plans.push({ atMs: startMs, plan: [...plan] });
   for (const { atMs, durationMs, fault } of plan) {
     world.clock.schedule(startMs + atMs, () => {
       const end = beginFault(world, fault);
@@ -116,8 +119,9 @@ export function planEndMs(plan: AnyFaultPlan): number {
 
 /** Begins one fault now. @returns a function that ends it. */
 export function beginFault(world: World, fault: AnyFault): Undo {
-  if (isDeploymentFault(fault)) return beginDeploymentFault(world, fault);
-  return beginBasicFault(world, fault);
+  return withBand(world.trace, fault.type, nodesOf(fault), () =>
+    isDeploymentFault(fault) ? beginDeploymentFault(world, fault) : beginBasicFault(world, fault),
+  );
 }
 
 function beginBasicFault(world: World, fault: Fault | ResetFault): Undo {

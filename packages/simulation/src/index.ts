@@ -21,6 +21,8 @@ export { rollOut } from './deployment/roll-out.js';
 export type { DiskFault, DiskOperation } from './disk-faults.js';
 export type { DiskImage } from './disk-image.js';
 export type { VirtualDiskOptions } from './disk-state.js';
+export type { ExplainOptions, RunWorldOptions, WatchWorld } from './explain/explain-run.js';
+export { explainRun, runWorld } from './explain/explain-run.js';
 export type {
   AnyFault,
   AnyFaultPlan,
@@ -69,9 +71,12 @@ export type { Latency, LinkOptions } from './network-link.js';
 export type {
   DropReason,
   MemoryNetworkOptions,
+  MessageObserver,
   NetworkEvent,
   NetworkEventType,
 } from './network-options.js';
+export type { PageOptions } from './page/write-page.js';
+export { writePage } from './page/write-page.js';
 export type { ProgramOptions, SimulatedProgram } from './programs/program.js';
 export type { ScenarioBlock, ScenarioCommand, ScenarioHost, VerifyOptions } from './scenario.js';
 export {

@@ -51,15 +51,18 @@ export class MemoryDatagramTransport implements DatagramTransport {
     const fabric = this.#fabric;
     const to = fabric.resolve(this.#host, wanted) ?? wanted;
     fabric.note('datagram-sent', from, to, { bytes });
+    const onEnd = fabric.observeMessage?.('datagram', from, to, bytes);
     const target = fabric.findHost(to.host);
     const reason = this.#refusal(target, bytes);
     if (target === undefined || reason !== undefined) {
       fabric.note('datagram-dropped', from, to, { bytes, reason: reason ?? 'unknown-host' });
+      onEnd?.();
       return;
     }
     const { duplicateRatio } = fabric.linkOf(this.#host, target);
     const copyCount = happens(duplicateRatio, fabric.rng) ? 2 : 1;
-    for (let copy = 0; copy < copyCount; copy += 1) this.#launch({ target, from, to, bytes });
+    for (let copy = 0; copy < copyCount; copy += 1)
+      this.#launch({ target, from, to, bytes, onEnd });
   }
 
   close(): Promise<void> {
@@ -89,7 +92,7 @@ export class MemoryDatagramTransport implements DatagramTransport {
     return happens(lossRatio, fabric.rng) ? 'loss' : undefined;
   }
 
-  #launch({ target, from, to, bytes }: Flight): void {
+  #launch({ target, from, to, bytes, onEnd }: Flight): void {
     const fabric = this.#fabric;
     const { clock, rng } = fabric;
     const link = fabric.linkOf(this.#host, target);
@@ -105,28 +108,32 @@ export class MemoryDatagramTransport implements DatagramTransport {
       // tests catch the bug.
       const copy = new Uint8Array(bytes);
       if (isCorrupt) flipOneBit(copy, randomBelow(rng, copy.length * 8));
-      this.#arrive({ target, from, to, bytes: copy });
+      this.#arrive({ target, from, to, bytes: copy, onEnd });
     });
   }
 
-  #arrive({ target, from, to, bytes }: Flight): void {
+  #arrive({ target, from, to, bytes, onEnd }: Flight): void {
     const fabric = this.#fabric;
     if (!fabric.canPass(this.#host, target, to.port)) {
       fabric.note('datagram-dropped', from, to, { bytes, reason: blockedReason(target) });
+      onEnd?.();
       return;
     }
     const socket = target.datagramSockets.get(to.port);
     if (socket === undefined) {
       fabric.note('datagram-dropped', from, to, { bytes, reason: 'closed-port' });
+      onEnd?.();
       return;
     }
     const deliver = (): void => {
       if (target.datagramSockets.get(to.port) !== socket) return;
       fabric.note('datagram-delivered', from, to, { bytes });
+      onEnd?.();
       socket.receive(from, bytes);
     };
     if (!target.callWithDatagram(deliver, fabric.limits.waitingDatagramCountMax)) {
       fabric.note('datagram-dropped', from, to, { bytes, reason: 'queue-full' });
+      onEnd?.();
     }
   }
 }
@@ -137,6 +144,7 @@ interface Flight {
   readonly from: Endpoint;
   readonly to: Endpoint;
   readonly bytes: Uint8Array;
+  readonly onEnd: (() => void) | undefined;
 }
 
 function blockedReason(target: NetworkHost): DropReason {

@@ -4,7 +4,7 @@ import type { NetworkFabric } from './network-fabric.js';
 import type { HostedStream, NetworkHost } from './network-host.js';
 import { happens } from './network-link.js';
 import { type KeepAliveOptions, keepAlive, type ProbeResult } from './stream-keep-alive.js';
-import { type Segment, StreamSender } from './stream-sender.js';
+import { type DataSegment, type Segment, StreamSender } from './stream-sender.js';
 
 /** `write` returns false once this many bytes are queued, as Node's sockets do. */
 const HIGH_WATER_BYTES = 16 * 1024;
@@ -40,7 +40,7 @@ export class MemoryStream implements HostedStream {
   #peer: MemoryStream | undefined;
   #sender: StreamSender | undefined;
   #handlers: ByteStreamHandlers | undefined;
-  #unread: Uint8Array[] = [];
+  #unread: DataSegment[] = [];
   #unreadBytes = 0;
   #isPaused = false;
   #wantsDrain = false;
@@ -206,7 +206,7 @@ export class MemoryStream implements HostedStream {
           this.sever();
           return;
         }
-        this.#unread.push(segment.bytes);
+        this.#unread.push(segment);
         this.#unreadBytes += segment.bytes.length;
         break;
       case 'fin':
@@ -312,10 +312,12 @@ export class MemoryStream implements HostedStream {
 
   #deliverUnread(handlers: ByteStreamHandlers): void {
     while (!this.#isGone && !this.#isPaused) {
-      const bytes = this.#unread.shift();
-      if (bytes === undefined) return;
+      const segment = this.#unread.shift();
+      if (segment === undefined) return;
+      const { bytes } = segment;
       this.#unreadBytes -= bytes.length;
       this.#options.fabric.note('stream-delivered', this.remote, this.#options.local, { bytes });
+      segment.onEnd?.();
       handlers.data(bytes);
       // Reading has made room for more bytes from the peer.
       this.#peer?.onWindowOpened();

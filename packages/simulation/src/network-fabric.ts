@@ -36,6 +36,7 @@ export class NetworkFabric {
   readonly faultWatchers: Set<() => void> = new Set();
   /** Number of datagrams on their way. */
   underWayCount = 0;
+  readonly observeMessage: MemoryNetworkOptions['observeMessage'];
   readonly #hosts = new Map<string, NetworkHost>();
   readonly #counts = new Map<NetworkEventType, number>();
   readonly #observe: ((event: NetworkEvent) => void) | undefined;
@@ -47,6 +48,7 @@ export class NetworkFabric {
     this.faults = new NetworkFaults(options.link ?? {});
     this.resets = new NetworkResets(this.#hosts, this.rng);
     this.#observe = options.observe;
+    this.observeMessage = options.observeMessage;
     this.#resolve = options.resolve;
     this.limits = {
       datagramBytesMax: options.datagramBytesMax ?? 65_507,

@@ -35,6 +35,18 @@ export interface NetworkEvent {
   readonly reason?: DropReason;
 }
 
+/**
+ * Is called when a datagram or a segment of a stream leaves its sender.
+ *
+ * @returns a function that is called after each event that tells the delivery or drop of that message.
+ */
+export type MessageObserver = (
+  type: 'datagram' | 'segment',
+  from: Endpoint,
+  to: Endpoint,
+  bytes: Uint8Array,
+) => () => void;
+
 export interface MemoryNetworkOptions {
   readonly clock: VirtualClock;
   /** The only source of randomness: for latency, loss and all other faults. */
@@ -54,6 +66,8 @@ export interface MemoryNetworkOptions {
   readonly resolve?: (name: string, from: string) => readonly string[] | undefined;
   /** Is called for every event, in order. */
   readonly observe?: (event: NetworkEvent) => void;
+  /** Follows each message from its sender to its end. A world draws the arrows of its page with it. */
+  readonly observeMessage?: MessageObserver | undefined;
   /** Longer datagrams are dropped. Default 65,507, as for UDP over IPv4. */
   readonly datagramBytesMax?: number;
   /**

@@ -2,11 +2,15 @@ import type { Cancel } from '@konsul/runtime';
 import type { NetworkFabric } from './network-fabric.js';
 import type { NetworkHost } from './network-host.js';
 
+export interface DataSegment {
+  readonly type: 'data';
+  readonly bytes: Uint8Array;
+  /** To be called when the receiver's owner gets the bytes. */
+  readonly onEnd: (() => void) | undefined;
+}
+
 /** The units in which a stream's data crosses the network. */
-export type Segment =
-  | { readonly type: 'data'; readonly bytes: Uint8Array }
-  | { readonly type: 'fin' }
-  | { readonly type: 'reset' };
+export type Segment = DataSegment | { readonly type: 'fin' } | { readonly type: 'reset' };
 
 /** The receiver of segments. */
 export interface SegmentTarget {
@@ -129,13 +133,20 @@ export class StreamSender {
   #pump(): void {
     if (this.#hasSentLast || this.#isDiscarded) return;
     const hadQueued = this.#queuedBytes > 0;
-    const { fabric, from, to } = this.#options;
+    const { fabric, from, to, fromPort, toPort } = this.#options;
     const { bandwidthBytesPerMs } = fabric.linkOf(from, to);
     const segmentBytes = Math.max(PACKET_BYTES, Math.floor(bandwidthBytesPerMs * SEGMENT_MS));
     while (this.#queuedBytes > 0) {
       const roomBytes = WINDOW_BYTES - this.#underWayBytes - this.#options.target.unreadBytes;
       if (roomBytes <= 0) return;
-      this.#launch({ type: 'data', bytes: this.#takeQueued(Math.min(roomBytes, segmentBytes)) });
+      const bytes = this.#takeQueued(Math.min(roomBytes, segmentBytes));
+      const onEnd = fabric.observeMessage?.(
+        'segment',
+        { host: from.address, port: fromPort },
+        { host: to.address, port: toPort },
+        bytes,
+      );
+      this.#launch({ type: 'data', bytes, onEnd });
     }
     if (this.#isEnding) {
       this.#hasSentLast = true;

@@ -1,3 +1,4 @@
+import type { Timeline } from './explain/timeline.js';
 import type { MemoryNetwork } from './memory-network.js';
 import { type Cut, type LinkScope, oneWayCut, partitionCut, type Undo } from './network-faults.js';
 import type { LinkOptions } from './network-link.js';
@@ -9,6 +10,7 @@ export interface WorldLinksOptions {
   readonly addressOf: (name: string) => string;
   readonly nameOfAddress: ReadonlyMap<string, string>;
   readonly note: (text: string) => void;
+  readonly timeline: Timeline;
 }
 
 interface Degradation {
@@ -29,17 +31,26 @@ export class WorldLinks {
     requireGroups(groups);
     for (const names of groups) this.#addresses(names);
     const text = groups.map((names) => names.join(' ')).join(' | ');
-    return this.#cut(`partition ${text}`, partitionCut(groups));
+    return this.#cut(`partition ${text}`, groups.flat(), partitionCut(groups));
   }
 
   block(from: readonly string[], to: readonly string[]): Undo {
     for (const names of [from, to]) this.#addresses(names);
-    return this.#cut(`block ${from.join(' ')} > ${to.join(' ')}`, oneWayCut(from, to));
+    return this.#cut(
+      `block ${from.join(' ')} > ${to.join(' ')}`,
+      [...from, ...to],
+      oneWayCut(from, to),
+    );
   }
 
   mute(from: readonly string[], to: readonly string[]): Undo {
     for (const names of [from, to]) this.#addresses(names);
-    return this.#cut(`mute ${from.join(' ')} > ${to.join(' ')}`, oneWayCut(from, to), true);
+    return this.#cut(
+      `mute ${from.join(' ')} > ${to.join(' ')}`,
+      [...from, ...to],
+      oneWayCut(from, to),
+      true,
+    );
   }
 
   degrade(link: LinkOptions, scope: LinkScope): Undo {
@@ -54,7 +65,8 @@ export class WorldLinks {
     const degradation: Degradation = { apply, undo: apply() };
     this.#degradations.add(degradation);
     const sides = `${from?.join(' ') ?? '*'} > ${to?.join(' ') ?? '*'}`;
-    return this.#fault(`degrade ${sides} ${JSON.stringify(link)}`, () => {
+    const nodes = from === undefined || to === undefined ? (from ?? to ?? []) : [...from, ...to];
+    return this.#fault(`degrade ${sides} ${JSON.stringify(link)}`, nodes, () => {
       this.#degradations.delete(degradation);
       degradation.undo();
     });
@@ -68,20 +80,22 @@ export class WorldLinks {
     }
   }
 
-  #cut(text: string, betweenNames: Cut, isDataOnly = false): Undo {
+  #cut(text: string, nodes: readonly string[], betweenNames: Cut, isDataOnly = false): Undo {
     const { network, nameOfAddress } = this.#options;
     const nameOf = (address: string): string => nameOfAddress.get(address) ?? '';
     const cut: Cut = (from, to) => betweenNames(nameOf(from), nameOf(to));
-    return this.#fault(text, network.cut(cut, undefined, isDataOnly));
+    return this.#fault(text, nodes, network.cut(cut, undefined, isDataOnly));
   }
 
-  #fault(text: string, undo: Undo): Undo {
+  #fault(text: string, nodes: readonly string[], undo: Undo): Undo {
     this.#options.note(text);
+    const endBand = this.#options.timeline.beginBand('network', text, nodes);
     let isUndone = false;
     return () => {
       if (isUndone) return;
       isUndone = true;
       this.#options.note(`end of ${text}`);
+      endBand();
       undo();
     };
   }

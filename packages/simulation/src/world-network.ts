@@ -1,14 +1,16 @@
 import { type Endpoint, formatEndpoint, type Rng } from '@konsul/runtime';
+import { recordMessages } from './explain/message-recorder.js';
 import { MemoryNetwork } from './memory-network.js';
 import type { NetworkEvent } from './network-options.js';
 import type { SimulatedDns } from './simulated-dns.js';
-import { checksum } from './trace.js';
+import { checksum, type Trace } from './trace.js';
 import type { VirtualClock } from './virtual-clock.js';
 import type { WorldOptions } from './world-options.js';
 
 /** The parts of a world that its network uses. */
 interface NetworkOwner {
   readonly clock: VirtualClock;
+  readonly trace: Trace;
   readonly dns: SimulatedDns;
   rng(concern: string): Rng;
   note(who: string, text: string): void;
@@ -30,6 +32,7 @@ export function createWorldNetwork(
     rng: world.rng('network'),
     resolve: (name, from) => world.dns.resolve(name, nameOfAddress.get(from)),
     ...(options.link === undefined ? {} : { link: options.link }),
+    observeMessage: tracesNetwork ? recordMessages(world, nameOfAddress) : undefined,
     ...networkObserver(tracesNetwork ? traceEvent : undefined, options.observeNetwork),
   });
 }

@@ -2,7 +2,9 @@ import type { Rng } from '@konsul/runtime';
 import type { ClockView, ClockViewOptions } from './clock-view.js';
 import type { DiskImage } from './disk-image.js';
 import type { VirtualDiskOptions } from './disk-state.js';
+import type { BandKind, Timeline } from './explain/timeline.js';
 import type { MemoryNetwork } from './memory-network.js';
+import type { Undo } from './network-faults.js';
 import type { RealWork } from './real-work.js';
 import { type Boot, createSimulatedNode, type ResolvingHost } from './simulated-node.js';
 import type { VirtualClock } from './virtual-clock.js';
@@ -32,6 +34,7 @@ export interface WorldNodeOptions {
   readonly resolve: (host: string) => readonly string[] | undefined;
   readonly rng: (concern: string) => Rng;
   readonly trace: (text: string) => void;
+  readonly timeline: Timeline;
   readonly fail: (error: unknown) => void;
 }
 
@@ -43,6 +46,7 @@ export class WorldNode {
   #view: ClockView | undefined;
   #isPaused = false;
   #incarnation = 0;
+  #endBand: Undo | undefined;
 
   constructor(options: WorldNodeOptions) {
     this.#options = options;
@@ -65,6 +69,7 @@ export class WorldNode {
     const incarnation = this.#incarnation;
     this.#incarnation += 1;
     this.#options.trace(`start ${incarnation}`);
+    this.#endBand?.();
     network.bringUp(address);
     const view = clock.view(clockOptions);
     this.#view = view;
@@ -98,12 +103,14 @@ export class WorldNode {
   crash(type: CrashType): void {
     if (this.#view === undefined) return;
     this.#options.trace(`crash ${type}`);
+    this.#beginBand('down', type === 'power' ? 'power failure' : 'process killed');
     this.#end(type);
   }
 
   /** Ends the process of a running node. Unlike after a crash, peers get all that it has written. */
   exit(code: number): void {
     this.#options.trace(`exit ${code}`);
+    this.#beginBand('down', `exit ${code}`);
     this.#options.network.closeStreams(this.address);
     this.#end('process');
   }
@@ -148,6 +155,7 @@ export class WorldNode {
   pause(): void {
     if (this.#view === undefined || this.#isPaused) return;
     this.#options.trace('pause');
+    this.#beginBand('pause', 'paused');
     this.#isPaused = true;
     this.#view.hold();
     this.#options.network.hold(this.address);
@@ -156,6 +164,7 @@ export class WorldNode {
   resume(): void {
     if (this.#view === undefined || !this.#isPaused) return;
     this.#options.trace('resume');
+    this.#endBand?.();
     this.#isPaused = false;
     // Release the network first, so that waiting messages are handled before the node's deferred
     // callbacks. The timers that became due run before both, as in Node.js after SIGCONT.
@@ -173,6 +182,11 @@ export class WorldNode {
     if (this.#view === undefined) return;
     this.#options.trace(`wall clock jumps by ${byMs} ms`);
     this.#view.jumpWall(byMs);
+  }
+
+  #beginBand(kind: BandKind, label: string): void {
+    this.#endBand?.();
+    this.#endBand = this.#options.timeline.beginBand(kind, label, [this.#options.name]);
   }
 
   #createDisk(concern: string, image?: DiskImage): VirtualDisk {

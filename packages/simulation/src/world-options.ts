@@ -54,7 +54,7 @@ export interface WorldOptions {
 
 type WorldNetworkOptions = Omit<
   MemoryNetworkOptions,
-  'clock' | 'rng' | 'observe' | 'link' | 'resolve'
+  'clock' | 'rng' | 'observe' | 'observeMessage' | 'link' | 'resolve'
 >;
 type WorldDiskOptions = Omit<VirtualDiskOptions, 'rng' | 'clock'>;
 

@@ -1,4 +1,6 @@
 import { findLateness, requireCheckerResult } from './checker-result.js';
+import { printableLine } from './explain/printable.js';
+import { type Timeline, timelineOf } from './explain/timeline.js';
 import { SimulationError, type SimulationErrorCode } from './simulation-error.js';
 import type { Trace } from './trace.js';
 
@@ -9,11 +11,12 @@ export class WorldVerdict<Subject> {
   readonly #checkers: { readonly name: string; readonly check: (subject: Subject) => void }[] = [];
   readonly #trace: Trace;
   readonly #where: () => string;
-  #failure: SimulationError | undefined;
+  readonly #timeline: Timeline;
 
   constructor(trace: Trace, where: () => string) {
     this.#trace = trace;
     this.#where = where;
+    this.#timeline = timelineOf(trace);
   }
 
   addChecker(name: string, check: (subject: Subject) => void): void {
@@ -38,16 +41,22 @@ export class WorldVerdict<Subject> {
   }
 
   fail(code: SimulationErrorCode, what: string, cause: unknown): void {
-    this.#failure ??= this.error(code, what, cause);
+    this.#timeline.failure ??= this.error(code, what, cause);
   }
 
   throwFailure(): void {
-    if (this.#failure !== undefined) throw this.#failure;
+    const { failure } = this.#timeline;
+    if (failure === undefined) return;
+    this.#timeline.isFailureThrown = true;
+    throw failure;
   }
 
   error(code: SimulationErrorCode, what: string, cause: unknown): SimulationError {
     const reason = cause instanceof Error ? cause.message : String(cause ?? '');
-    const tail = this.#trace.lines(FAILURE_TRACE_LINES).join('\n');
+    const tail = this.#trace
+      .lines(FAILURE_TRACE_LINES)
+      .map((line) => printableLine(line, Number.POSITIVE_INFINITY))
+      .join('\n');
     const message = `${this.#where()}: ${what}: ${reason}\nlast events:\n${tail}`;
     return new SimulationError(code, message, { cause });
   }

@@ -1,34 +1,29 @@
 import { type ProtocolCore, type Rng, seededRng } from '@konsul/runtime';
 import type { DiskImage } from './disk-image.js';
+import { type Timeline, timelineOf } from './explain/timeline.js';
 import type { MemoryNetwork } from './memory-network.js';
 import type { LinkScope, Undo } from './network-faults.js';
 import type { LinkOptions } from './network-link.js';
 import { Interception } from './node-apis/interception.js';
-import { inTick, nextTurn } from './node-apis/real-turns.js';
+import { nextTurn } from './node-apis/real-turns.js';
 import type { ProgramOptions, SimulatedProgram } from './programs/program.js';
 import { Programs } from './programs/programs.js';
 import { RealWork } from './real-work.js';
 import { type CreateCore, createSimulatedCore, type SimulatedCore } from './simulated-core.js';
 import { SimulatedDns } from './simulated-dns.js';
 import type { Boot, NodeOptions, ResolvingHost } from './simulated-node.js';
-import { refuseOption, requireOption, SimulationError } from './simulation-error.js';
+import { refuseOption, requireOption } from './simulation-error.js';
 import { checksum, Trace } from './trace.js';
-import { watchUncaught } from './uncaught-watch.js';
 import { VirtualClock } from './virtual-clock.js';
 import type { VirtualDisk } from './virtual-disk.js';
-import {
-  requireCrash,
-  requireInstant,
-  requireJump,
-  requirePromise,
-  requireWait,
-} from './world-checks.js';
+import { requireCrash, requireJump } from './world-checks.js';
 import { WorldGuards } from './world-guards.js';
 import { WorldLinks } from './world-links.js';
 import { createWorldNetwork } from './world-network.js';
 import { type CrashOptions, WorldNode } from './world-node.js';
 import { WorldNodes } from './world-nodes.js';
 import { checkWorldOptions, type WorldDefaults, type WorldOptions } from './world-options.js';
+import { WorldRunner } from './world-runner.js';
 import { WorldVerdict } from './world-verdict.js';
 
 /**
@@ -61,7 +56,8 @@ export class World {
   readonly #guards: WorldGuards;
   readonly #interception: Interception | undefined;
   readonly #programs: Programs | undefined;
-  readonly #runNext = (): void => void this.clock.runNext();
+  readonly #runner: WorldRunner<World>;
+  readonly #timeline: Timeline;
   readonly #where = (): string => `seed ${this.seed} at ${this.clock.nowMs().toFixed(3)} ms`;
   readonly #verdict: WorldVerdict<World>;
 
@@ -72,6 +68,7 @@ export class World {
     this.seed = options.seed;
     this.defaults = options.defaults ?? '0.8';
     this.trace = new Trace(options.trace);
+    this.#timeline = timelineOf(this.trace);
     this.#verdict = new WorldVerdict(this.trace, this.#where);
     this.#guards = new WorldGuards(options);
     const { shufflesTies = true, wallStartMs } = options;
@@ -86,10 +83,22 @@ export class World {
       addressOf: (name) => this.addressOf(name),
       nameOfAddress,
       note: (text) => this.note('world', text),
+      timeline: this.#timeline,
     });
-    if (!options.interceptsNodeApis) return;
-    this.#interception = new Interception(this.#nodes, this.dns, this.defaults);
-    this.#programs = new Programs(this.#nodes);
+    if (options.interceptsNodeApis) {
+      this.#interception = new Interception(this.#nodes, this.dns, this.defaults);
+      this.#programs = new Programs(this.#nodes);
+    }
+    this.#runner = new WorldRunner<World>({
+      subject: this,
+      clock: this.clock,
+      guards: this.#guards,
+      verdict: this.#verdict,
+      realWork: this.#realWork,
+      interception: this.#interception,
+      programs: this.#programs,
+      where: this.#where,
+    });
   }
 
   /** Creates a random generator for `concern` from the seed, independent of all other ones. */
@@ -121,6 +130,7 @@ export class World {
       resolve: (host) => this.dns.resolve(host, name),
       rng: (concern) => this.rng(`node/${name}/${concern}`),
       trace: (text) => this.note(name, text),
+      timeline: this.#timeline,
       fail: (error) => this.#verdict.fail('NODE_FAULT', `node ${name} threw`, error),
     });
     this.#nodes.add(name, node);
@@ -251,7 +261,9 @@ export class World {
 
   /** Records a line in the trace. */
   note(who: string, text: string): void {
-    this.trace.add(`${this.clock.nowMs().toFixed(3)} ${who}: ${text}`);
+    const line = `${this.clock.nowMs().toFixed(3)} ${who}: ${text}`;
+    this.trace.add(line);
+    this.#timeline.onLine?.(line);
   }
 
   /** A hash of the whole trace so far. Compare it to check that two runs were identical. */
@@ -268,11 +280,7 @@ export class World {
    * for an instant that has passed.
    */
   run(untilMs: number): void {
-    this.#guards.allowSynchronous('run');
-    requireInstant(untilMs, this.clock.nowMs());
-    while (this.#isDue(untilMs)) this.#step();
-    this.clock.moveTo(untilMs);
-    this.#verdict.throwFailure();
+    this.#runner.run(untilMs);
   }
 
   /**
@@ -283,43 +291,17 @@ export class World {
    * @throws SimulationError as `run`; also `INVARIANT_VIOLATED` when the predicate returns a promise.
    */
   runUntil(predicate: () => boolean, withinMs: number): boolean {
-    this.#guards.allowSynchronous('runUntil');
-    requireWait(predicate, withinMs);
-    const untilMs = this.clock.nowMs() + withinMs;
-    while (!this.#verdict.holds(predicate)) {
-      if (!this.#isDue(untilMs)) {
-        if (untilMs < Number.POSITIVE_INFINITY) this.run(untilMs);
-        return this.#verdict.holds(predicate);
-      }
-      this.#step();
-    }
-    return true;
+    return this.#runner.runUntil(predicate, withinMs);
   }
 
   /** Like `run`, but lets all promise callbacks finish between two events. */
-  async runAsync(untilMs: number): Promise<void> {
-    requireInstant(untilMs, this.clock.nowMs());
-    await this.settle();
-    while (this.#isDue(untilMs)) await this.#stepAndSettle();
-    this.clock.moveTo(untilMs);
-    this.#verdict.throwFailure();
+  runAsync(untilMs: number): Promise<void> {
+    return this.#runner.runAsync(untilMs);
   }
 
   /** Like `runUntil`, but lets all promise callbacks finish between two events. */
-  async runUntilAsync(predicate: () => boolean, withinMs: number): Promise<boolean> {
-    requireWait(predicate, withinMs);
-    const untilMs = this.clock.nowMs() + withinMs;
-    await this.settle();
-    while (!this.#verdict.holds(predicate)) {
-      if (!this.#isDue(untilMs)) {
-        // Another caller may have moved the time further during the `await`.
-        const endMs = Math.max(untilMs, this.clock.nowMs());
-        if (endMs < Number.POSITIVE_INFINITY) await this.runAsync(endMs);
-        return this.#verdict.holds(predicate);
-      }
-      await this.#stepAndSettle();
-    }
-    return true;
+  runUntilAsync(predicate: () => boolean, withinMs: number): Promise<boolean> {
+    return this.#runner.runUntilAsync(predicate, withinMs);
   }
 
   /**
@@ -328,35 +310,13 @@ export class World {
    * @throws SimulationError `PROMISE_STUCK` when the promise does not settle within the given virtual time,
    * which is a minute by default.
    */
-  async complete<T>(
-    promise: Promise<T>,
-    withinMs: number = DEFAULT_COMPLETE_WITHIN_MS,
-  ): Promise<T> {
-    requirePromise(promise);
-    let isSettled = false;
-    const note = (): void => {
-      isSettled = true;
-    };
-    promise.then(note, note);
-    const isDone = await this.runUntilAsync(() => isSettled, withinMs);
-    if (!isDone)
-      throw this.#verdict.error('PROMISE_STUCK', `not settled after ${withinMs} ms`, undefined);
-    return await promise;
+  complete<T>(promise: Promise<T>, withinMs: number = DEFAULT_COMPLETE_WITHIN_MS): Promise<T> {
+    return this.#runner.complete(promise, withinMs);
   }
 
   /** Runs all promise callbacks that are ready, and any further ones that they make ready. */
-  async settle(): Promise<void> {
-    const unwatch = watchUncaught(this.#where);
-    try {
-      this.#guards.runPromises();
-      // Node empties its microtask queue before it runs an immediate.
-      await (this.#interception?.turns.finish() ?? nextTurn());
-      if (this.#realWork.isWaiting) await this.#realWork.finish();
-      this.#programs?.endIdle(this.clock);
-    } finally {
-      unwatch();
-    }
-    this.#verdict.throwFailure();
+  settle(): Promise<void> {
+    return this.#runner.settle();
   }
 
   /** Calls `work` as code of a running node, so that `interceptsNodeApis` applies to it. */
@@ -367,6 +327,7 @@ export class World {
 
   /** Crashes all nodes. Closing the last world with `interceptsNodeApis` restores the globals. */
   async close(): Promise<void> {
+    this.#timeline.close();
     for (const name of this.nodeNames()) this.crash(name);
     await nextTurn();
     await this.#interception?.close();
@@ -374,29 +335,5 @@ export class World {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close();
-  }
-
-  #isDue(untilMs: number): boolean {
-    this.#verdict.throwFailure();
-    const nextMs = this.clock.nextEventMs();
-    return nextMs !== undefined && nextMs <= untilMs;
-  }
-
-  #stepAndSettle(): Promise<void> {
-    if (this.#interception !== undefined)
-      return inTick(() => this.#step()).then(() => this.settle());
-    this.#step();
-    return this.settle();
-  }
-
-  #step(): void {
-    try {
-      this.#guards.run(this.#runNext);
-    } catch (error) {
-      const isLivelock = error instanceof SimulationError && error.code === 'LIVELOCK';
-      this.#verdict.fail(isLivelock ? 'LIVELOCK' : 'NODE_FAULT', 'an event threw', error);
-    }
-    this.#verdict.runCheckers(this);
-    this.#verdict.throwFailure();
   }
 }

@@ -1,11 +1,24 @@
+import process from 'node:process';
 import { checkOptions, type OptionRules, option } from '@konsul/runtime';
-import { type Fault, type PlannedFault, planEndMs } from '@konsul/simulation';
+import {
+  type ExplainOptions,
+  explainRun,
+  type Fault,
+  type PlannedFault,
+  planEndMs,
+  type WatchWorld,
+} from '@konsul/simulation';
 import { AgentError } from '../errors.js';
-import { type FaultScript, latencyOf, parseFaultScript } from './fault-script.js';
+import {
+  type FaultScript,
+  formatFaultScript,
+  latencyOf,
+  parseFaultScript,
+} from './fault-script.js';
 import { FEDERATION_RULES, type FederationOptions, requireArgument } from './federation-options.js';
 import { canHit, holdFault, withAgentNames } from './inflict.js';
 import { awaitRecovery } from './recovery.js';
-import { type SimulatedFederation, simulateFederation } from './simulated-federation.js';
+import { type SimulatedFederation, startFederation } from './simulated-federation.js';
 
 /** A federation in which the faults of a script are under way. Virtual time moves by itself. */
 export interface FederationUnderFaults extends Omit<SimulatedFederation, 'run'> {
@@ -20,7 +33,8 @@ export interface FederationUnderFaults extends Omit<SimulatedFederation, 'run'> 
 
 /** The settings of a run that its script does not hold. */
 export interface RunWithFaultsOptions
-  extends Pick<FederationOptions, 'acl' | 'config' | 'onLog' | 'heap' | 'world'> {
+  extends Pick<FederationOptions, 'acl' | 'config' | 'onLog' | 'heap' | 'world'>,
+    ExplainOptions {
   /** Prepares data, tokens and services on virtual time, before the first fault. */
   readonly setUp?: (federation: SimulatedFederation) => Promise<unknown>;
   /** Virtual time after the last fault by which the work must have ended. Default 5 minutes. */
@@ -33,7 +47,14 @@ const { acl, config, onLog, heap, world } = FEDERATION_RULES.optional;
 const RULES: OptionRules<RunWithFaultsOptions> = {
   required: {},
   optional: {
-    ...{ acl, config, onLog, heap, world },
+    acl,
+    config,
+    onLog,
+    heap,
+    world,
+    // `explainRun` checks these two.
+    pageFile: option.anything,
+    checksRepeat: option.anything,
     setUp: option.callback,
     graceMs: option.number(0, Number.MAX_SAFE_INTEGER),
   },
@@ -47,6 +68,9 @@ const SCRIPT = option.rule(
 /**
  * Starts the federation of a script, and runs `work` on virtual time while the script's faults hit
  * the agents. The same script and work give the same run.
+ *
+ * With `world: { defaults: '0.9' }`, `pageFile` or `checksRepeat`, an error gets the seed, the end of
+ * the trace and the script, as in `runWorld` of `@konsul/simulation`.
  *
  * @param script - a value of `faultScripts`, or the text that fast-check has printed for it.
  * @returns the result of `work`. The run ends with the work, even if faults are still to come.
@@ -63,12 +87,30 @@ export async function runWithFaults<Value>(
   checkOptions(options, RULES, (problem) => {
     throw new AgentError('INVALID_CONFIG', problem);
   });
-  const { seed, shape, datacenters, faults } =
-    typeof script === 'string' ? parseFaultScript(script) : script;
+  const parsed = typeof script === 'string' ? parseFaultScript(script) : script;
+  const { pageFile, checksRepeat, ...others } = options;
+  const run = (watch: WatchWorld): Promise<Value> => runScript(parsed, work, others, watch);
+  // A test of 0.8 may compare the whole message of an error.
+  const isExplained =
+    options.world?.defaults === '0.9' ||
+    (pageFile ?? checksRepeat ?? process.env['KONSUL_SIM_CHECK_REPEAT']) !== undefined;
+  return await (isExplained ? explainRun({ pageFile, checksRepeat }, run) : run(() => undefined));
+}
+
+async function runScript<Value>(
+  script: FaultScript,
+  work: (federation: FederationUnderFaults) => Promise<Value>,
+  options: Omit<RunWithFaultsOptions, keyof ExplainOptions>,
+  watch: WatchWorld,
+): Promise<Value> {
+  const { seed, shape, datacenters, faults } = script;
   const { setUp, graceMs = DEFAULT_GRACE_MS, ...given } = options;
   const { delayMs, ...size } = shape;
   const latency = latencyOf({ delayMs });
-  const federation = await simulateFederation({ ...given, ...size, seed, datacenters, latency });
+  const federation = await startFederation(
+    { ...given, ...size, seed, datacenters, latency },
+    (created) => watch(created, formatFaultScript(script)),
+  );
   // Check the names first, since the work may end before a misspelt fault begins.
   for (const { fault } of faults) {
     for (const name of namesOf(withAgentNames(federation, fault))) federation.world.addressOf(name);

@@ -45,13 +45,22 @@ const DISK = { syncLatency: { type: 'uniform', minMs: 0.5, maxMs: 3 } } as const
  *
  * @throws AgentError `INVALID_CONFIG` for a bad option or configuration, or `START_FAILED`.
  */
-export async function simulateFederation(options: FederationOptions): Promise<SimulatedFederation> {
+export function simulateFederation(options: FederationOptions): Promise<SimulatedFederation> {
+  return startFederation(options, () => undefined);
+}
+
+/** @param onWorld - gets the world before its first event. */
+export async function startFederation(
+  options: FederationOptions,
+  onWorld: (world: World) => void,
+): Promise<SimulatedFederation> {
   const plan = planFederation(options);
   const configured = await Promise.all(
     plan.places.map(async (place) => ({ place, config: await loadSimulatedConfig(plan, place) })),
   );
   // Agents load libraries from real files, and their clients set real time limits as a last resort.
   const world = new World({ disk: DISK, warnsOfRealIo: false, ...plan.world, seed: plan.seed });
+  onWorld(world);
   const time = new VirtualTime(world);
   const caller = await new Promise<SimulatedHost>((resolve) => {
     world.addNode(CALLER.name, resolve, { address: CALLER.address });

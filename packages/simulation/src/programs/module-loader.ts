@@ -90,7 +90,7 @@ export class ModuleLoader implements EsModules {
 
   #instantiate(url: string, { links, instantiate }: EsModuleFile): ModuleRecord {
     const { global } = this.#host;
-    const record = new ModuleRecord(() => {
+    const record: ModuleRecord = new ModuleRecord(() => {
       const step = body.next();
       return 'then' in step ? step : undefined;
     }, links);

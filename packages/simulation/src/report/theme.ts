@@ -1,5 +1,5 @@
 /** One set of colours for the pictures of reports. There is one for light and one for dark mode. */
-interface Theme {
+export interface Theme {
   readonly back: string;
   readonly ink: string;
   readonly dim: string;
@@ -13,7 +13,7 @@ interface Theme {
  *
  * Source: Okabe and Ito's palette, lightened for dark backgrounds.
  */
-const LIGHT: Theme = {
+export const LIGHT: Theme = {
   back: '#fff',
   ink: '#222',
   dim: '#666',
@@ -21,7 +21,7 @@ const LIGHT: Theme = {
   heat: '#0072b2',
   series: ['#0072b2', '#d55e00', '#009e73', '#cc79a7', '#b58900', '#5b4fa2', '#666666'],
 };
-const DARK: Theme = {
+export const DARK: Theme = {
   back: '#15181c',
   ink: '#e8e8e8',
   dim: '#a5a5a5',

@@ -1,0 +1,135 @@
+import { createHash } from 'node:crypto';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { checkOptions, type OptionRules, option } from '@konsul/runtime';
+import { messageOf } from '../explain/extend-error.js';
+import { printableLines } from '../explain/printable.js';
+import { planText } from '../explain/run-text.js';
+import { timelineOf } from '../explain/timeline.js';
+import { escapeText } from '../report/svg.js';
+import { refuseOption, requireOption } from '../simulation-error.js';
+import type { World } from '../world.js';
+import { collectRows } from './collect-rows.js';
+import type { PageData, RowKind } from './page-data.js';
+import { PAGE_STYLE } from './page-style.js';
+import { painterSource } from './script-draw.js';
+import { showPage } from './script-main.js';
+
+export interface PageOptions {
+  /** The error to show on top. Default: the failure of a node or a checker, if there was one. */
+  readonly failure?: unknown;
+  /** The line of the trace at which the page opens, counted from 0. Default: the end. */
+  readonly failureLine?: number | undefined;
+  /** The string that repeats the run's faults. Default: the plans of `applyFaultPlan`. */
+  readonly plan?: string | undefined;
+}
+
+/** Browsers limit the height of an element, Firefox to 17 million pixels. */
+const LINE_COUNT_MAX = 300_000;
+const CARD_LENGTH_MAX = 100_000;
+const KIND_LABELS: readonly (readonly [RowKind, string])[] = [
+  ['message', 'messages'],
+  ['connection', 'connections'],
+  ['output', 'output'],
+  ['file', 'files'],
+  ['fault', 'faults and starts'],
+  ['note', 'notes'],
+];
+const RULES: OptionRules<PageOptions> = {
+  required: {},
+  optional: {
+    failure: option.anything,
+    failureLine: option.integer(0, Number.MAX_SAFE_INTEGER),
+    plan: option.rule('a string', (plan) => typeof plan === 'string'),
+  },
+};
+
+/**
+ * Writes the run of a world so far as one HTML file that needs no network: a lane for each node,
+ * messages as arrows and faults as bands. The world may be closed. Missing folders are created.
+ *
+ * @returns the absolute path of the file.
+ * @throws SimulationError `OPTION_INVALID`, or the error of the file system.
+ */
+export function writePage(world: World, file: string | URL, options: PageOptions = {}): string {
+  requireOption('a world', ['the first argument of writePage', world], Boolean(world?.trace));
+  const name = String(file);
+  const isUrl = name.startsWith('file:');
+  requireOption('a path or a file: URL', ['file', file], isUrl || (file === name && name !== ''));
+  checkOptions(options, RULES, refuseOption);
+  const path = isUrl ? fileURLToPath(name) : resolve(name);
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, pageHtml(world, options));
+  return path;
+}
+
+function pageHtml(world: World, options: PageOptions): string {
+  const timeline = timelineOf(world.trace);
+  const thrown = options.failure ?? timeline.failure;
+  // The page shows the events that the simulator's own errors list.
+  const failure = thrown === undefined ? undefined : messageOf(thrown).split('\nlast events:\n')[0];
+  const { firstLine, lines } = timeline.keptLines(LINE_COUNT_MAX);
+  const atMs = world.clock.nowMs();
+  const headline = printableLines(failure ?? '', CARD_LENGTH_MAX).split('\n')[0];
+  const data = collectRows({
+    firstLine,
+    lines,
+    timeline,
+    nodes: world.nodeNames(),
+    focusLine: options.failureLine,
+    end:
+      failure === undefined
+        ? { atMs, tone: 'plain', text: 'end of the trace' }
+        : { atMs, tone: 'bad', text: `failure: ${headline}` },
+  });
+  const title = `${failure === undefined ? 'Run' : 'Failed run'} of seed ${world.seed}`;
+  // A compiler that keeps the names of functions, as tsx does, adds calls of `__name` to them.
+  const script = `const __name=(value)=>value;(${showPage})(window,${painterSource()})`;
+  const hash = createHash('sha256').update(script).digest('base64');
+  return `<!doctype html>
+<html lang="en"><head><meta charset="utf-8">
+<meta name="viewport" content="width=device-width,initial-scale=1">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none';style-src 'unsafe-inline';script-src 'sha256-${hash}'">
+<title>${title}</title><style>${PAGE_STYLE}</style></head><body>
+<header><h1>${title}<small>${Number(atMs.toFixed(3))} ms of virtual time</small></h1>
+<div id="cards">${card('failure', 'Failure', failure)}${card('plan', 'Fault plan', options.plan ?? planText(world.trace))}</div>
+${droppedNotice(firstLine, lines.length)}</header>
+${filters(data, failure === undefined ? 'Go to the end' : 'Go to the failure')}
+<main id="events" tabindex="0"><div id="sheet"><div id="heads"></div><div id="rows"><div id="view"></div></div></div></main>
+<footer id="detail"></footer>
+<script type="application/json" id="data">${JSON.stringify(data)}</script>
+<script>${script}</script></body></html>
+`;
+}
+
+function card(id: string, title: string, text: string | undefined): string {
+  if (text === undefined || text === '') return '';
+  const html = escapeText(printableLines(text.trimEnd(), CARD_LENGTH_MAX));
+  return `<section id="${id}"><h2>${title}</h2><pre>${html}</pre></section>`;
+}
+
+function droppedNotice(droppedCount: number, keptCount: number): string {
+  if (droppedCount === 0) return '';
+  const linesMax = Math.min(
+    LINE_COUNT_MAX,
+    10 ** Math.ceil(Math.log10(droppedCount + keptCount + 1)),
+  );
+  const advice =
+    keptCount < LINE_COUNT_MAX
+      ? `To see more, give the world the option trace: { linesMax: ${linesMax} }.`
+      : `A page holds ${LINE_COUNT_MAX} lines.`;
+  return `<p class="notice">The first ${droppedCount} lines of the trace were dropped. ${advice}</p>`;
+}
+
+function filters({ lanes, rows }: PageData, jump: string): string {
+  const box = (value: string | number, html: string, style = ''): string =>
+    `<label class="${style}"><input type="checkbox" value="${value}" checked>${html}</label>`;
+  const present = new Set(rows.map(([, , kind]) => kind));
+  const kinds = KIND_LABELS.filter(([kind]) => present.has(kind));
+  const nodes = lanes.map((name, lane) => box(lane, name, `c${lane % 6}`));
+  return `<nav id="filters"><div id="nodes"><button id="all">All or none</button>${nodes.join('')}</div>
+<div id="kinds">${kinds.map(([kind, label]) => box(kind, label)).join('')}</div>
+<input id="search" type="search" placeholder="Search" aria-label="Search">
+<span id="count"></span><button id="jump">${jump}</button></nav>`;
+}
