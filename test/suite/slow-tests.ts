@@ -129,6 +129,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/simulation/test/programs/cases-on-node.test.ts',
   'packages/simulation/test/programs/conformance.test.ts',
   'packages/simulation/test/programs/libraries.test.ts',
+  'packages/simulation/test/programs/tools.test.ts',
   'packages/swim/src/wire/lzw.property.test.ts',
   'packages/swim/src/wire/msgpack.property.test.ts',
   'packages/swim/test/broken-transports.test.ts',

@@ -6,6 +6,7 @@ import { withBand } from './explain/fault-bands.js';
 import { timelineOf } from './explain/timeline.js';
 import type { Undo } from './network-faults.js';
 import { type LinkOptions, resolveLink } from './network-link.js';
+import { restartAfterFault } from './restart-after-fault.js';
 import { refuseUnknownName } from './simulated-dns.js';
 import { requireOption, SimulationError } from './simulation-error.js';
 import type { World } from './world.js';
@@ -28,7 +29,10 @@ export type Fault =
       readonly link: LinkOptions;
     }
   | { readonly type: 'pause'; readonly node: string }
-  /** The node goes down, and starts again when the fault ends. */
+  /**
+   * The node goes down, and starts again when the fault ends. With `defaults: '0.9'`, no fault starts a
+   * program that has exited with 0.
+   */
   | { readonly type: 'crash'; readonly node: string; readonly how: CrashType }
   | { readonly type: 'clock-rate'; readonly node: string; readonly rate: number }
   /** The wall clock jumps, and jumps back when the fault ends. */
@@ -152,7 +156,7 @@ function beginBasicFault(world: World, fault: Fault | ResetFault): Undo {
       return () => world.resume(fault.node);
     case 'crash':
       world.crash(fault.node, { type: fault.how });
-      return () => world.restart(fault.node);
+      return () => restartAfterFault(world, fault.node);
     case 'clock-rate':
       world.setClockRate(fault.node, fault.rate);
       return () => world.setClockRate(fault.node, 1);

@@ -47,6 +47,7 @@ export class WorldNode {
   #isPaused = false;
   #incarnation = 0;
   #endBand: Undo | undefined;
+  #exitCode: number | undefined;
 
   constructor(options: WorldNodeOptions) {
     this.#options = options;
@@ -62,8 +63,13 @@ export class WorldNode {
     return this.#isPaused;
   }
 
+  get hasFinished(): boolean {
+    return this.#exitCode === 0;
+  }
+
   start(): void {
     if (this.#view !== undefined) return;
+    this.#exitCode = undefined;
     const { name, boot, clock, clockOptions, network, resolve, rng } = this.#options;
     const { address } = this;
     const incarnation = this.#incarnation;
@@ -111,6 +117,7 @@ export class WorldNode {
   exit(code: number): void {
     this.#options.trace(`exit ${code}`);
     this.#beginBand('down', `exit ${code}`);
+    this.#exitCode = code;
     this.#options.network.closeStreams(this.address);
     this.#end('process');
   }

@@ -170,6 +170,11 @@ export class World {
     return this.#nodes.get(name).isRunning;
   }
 
+  /** Whether a node is down because its program has exited with 0. */
+  hasFinished(name: string): boolean {
+    return this.#nodes.get(name).hasFinished;
+  }
+
   addressOf(name: string): string {
     return this.#nodes.get(name).address;
   }

@@ -1,5 +1,6 @@
 import type { Cancel } from '@konsul/runtime';
 import type { Undo } from '../network-faults.js';
+import { restartAfterFault } from '../restart-after-fault.js';
 import type { World } from '../world.js';
 
 type Groups = readonly (readonly string[])[];
@@ -35,17 +36,17 @@ export function beginDeploymentFault(world: World, fault: DeploymentFault): Undo
   switch (fault.type) {
     case 'move':
       world.move(fault.node);
-      return () => world.restart(fault.node);
+      return () => restartAfterFault(world, fault.node);
     case 'lose-disk':
       world.loseDisk(fault.node);
-      return () => world.restart(fault.node);
+      return () => restartAfterFault(world, fault.node);
     case 'reuse-address': {
       const address = world.addressOf(fault.node);
       const wasRunning = world.isRunning(fault.by);
       world.move(fault.node);
       world.move(fault.by, address);
       if (wasRunning) world.restart(fault.by);
-      return () => world.restart(fault.node);
+      return () => restartAfterFault(world, fault.node);
     }
     case 'dns-omit':
       world.note('dns', `${fault.name} omits ${fault.nodes.join(' ')}`);

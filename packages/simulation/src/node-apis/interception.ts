@@ -10,6 +10,8 @@ import { patchDefaults } from './defaults.js';
 import { patchFakeTimers } from './fake-timers.js';
 import { patchFetch } from './fetch.js';
 import { patchHttp } from './http.js';
+import { patchMachineLoad } from './machine-load.js';
+import { patchMeasuredTime } from './measured-time.js';
 import { patchNames } from './names.js';
 import { NodeProcess, type ProcessWorld, stopTracking } from './node-process.js';
 import { Patches } from './patches.js';
@@ -17,6 +19,7 @@ import { patchRandomness } from './randomness.js';
 import { nextTurn, RealTurns } from './real-turns.js';
 import { patchRefusals } from './refusals.js';
 import { watchResources } from './resources.js';
+import { patchStackTraces } from './stack-traces.js';
 import { patchStandardOutput } from './standard-output.js';
 import { patchTcp } from './tcp.js';
 import { patchThreadPool } from './thread-pool.js';
@@ -31,6 +34,9 @@ const PARTS = [
   patchFetch,
   patchTimers,
   patchTime,
+  patchMeasuredTime,
+  patchMachineLoad,
+  patchStackTraces,
   patchRandomness,
   patchNames,
   patchTcp,

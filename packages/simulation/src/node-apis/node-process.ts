@@ -9,6 +9,7 @@ const current = new AsyncLocalStorage<NodeProcess | undefined>();
 /** Above the ports that the network chooses for outgoing connections. */
 const CHOSEN_PORT_MIN = 61_000;
 const CHOSEN_PORT_COUNT = 65_536 - CHOSEN_PORT_MIN;
+const PID_MIN = 1000;
 
 export function currentProcess(): NodeProcess | undefined {
   return current.getStore();
@@ -98,6 +99,8 @@ export class NodeProcess {
   uncaught(error: unknown, origin: UncaughtOrigin): void {
     if (!this.isAlive()) return;
     try {
+      // V8 formats a stack at its first use, and only an open world corrects its places.
+      if (error instanceof Error) void error.stack;
       if (!this.run(() => this.onUncaught?.(error, origin))) this.host.fail(error);
     } catch (handlerError) {
       this.host.fail(handlerError);
@@ -116,6 +119,11 @@ export class NodeProcess {
     this.host.fail(error);
     throw error;
   }
+}
+
+/** Each start of a node has another process id. */
+export function pidOf({ host }: NodeProcess): number {
+  return PID_MIN + host.incarnation;
 }
 
 export function notSimulated(call: string): Error {

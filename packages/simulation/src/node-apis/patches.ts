@@ -44,6 +44,28 @@ export class Patches {
     this.set(owner, name, new Proxy(original, { apply }));
   }
 
+  /** As `inNodes`, except for the nodes of a world with the defaults of 0.8. */
+  since09<Self>(
+    owner: Self & object,
+    name: PropertyKey,
+    simulated: (call: Call<Self>, ...values: never[]) => unknown,
+  ): void {
+    this.inNodes<Self>(owner, name, (call, ...values) =>
+      call.node.world.defaults === '0.8' ? call.real(...values) : simulated(call, ...values),
+    );
+  }
+
+  /** Passes each result of a getter through `change`. */
+  wrapGetter(owner: object, name: string, change: (value: never) => unknown): void {
+    const original = Object.getOwnPropertyDescriptor(owner, name);
+    if (original?.get === undefined) return;
+    const get = new Proxy(original.get, {
+      apply: (real, self) => change(real.call(self) as never),
+    });
+    Object.defineProperty(owner, name, { get });
+    this.#undos.push(() => Object.defineProperty(owner, name, original));
+  }
+
   /** Gives each node its own value of a property. */
   perNode<Value>(
     owner: object,

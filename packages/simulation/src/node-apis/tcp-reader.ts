@@ -1,4 +1,5 @@
 import process from 'node:process';
+import { randomRatio } from '@konsul/runtime';
 import { emitReadError, type NativeStream } from './native-stream.js';
 import type { NodeProcess } from './node-process.js';
 
@@ -7,6 +8,9 @@ type Input = Uint8Array | null | string;
 
 /** The size of libuv's read buffer. */
 const READ_BYTES_MAX = 65_536;
+/** The bytes of one packet arrive together. */
+const PACKET_BYTES = 1460;
+const SPLIT_RATIO = 0.5;
 
 /** The receive buffer of a connection. Each read is an event of its own, so promise callbacks run between two. */
 export class TcpReader {
@@ -18,10 +22,12 @@ export class TcpReader {
   #isReading = false;
   #isBusy = false;
   #hasEnded = false;
+  #splitsReads: boolean;
 
   constructor(node: NodeProcess, native: NativeStream) {
     this.#node = node;
     this.#native = native;
+    this.#splitsReads = node.world.defaults !== '0.8';
     this.#readInContext = node.bind(() => this.#read());
     const useUserBuffer = Reflect.get(native, 'useUserBuffer') as (buffer: Uint8Array) => void;
     // The option `onread` can stop the reading after each buffer.
@@ -53,6 +59,7 @@ export class TcpReader {
   add(input: Input): void {
     if (this.#hasEnded) return;
     this.#hasEnded = input === null || typeof input === 'string';
+    if (input instanceof Uint8Array && beginsTlsHandshake(input)) this.#splitsReads = false;
     this.#inputs.push(input);
     this.#readInContext();
   }
@@ -78,9 +85,24 @@ export class TcpReader {
     if (input === null) this.#native.emitEOF();
     else if (typeof input === 'string') emitReadError(this.#native, input);
     else {
-      if (input.length > this.#readBytesMax)
-        this.#inputs.unshift(input.subarray(this.#readBytesMax));
-      this.#native.readBuffer(input.subarray(0, this.#readBytesMax));
+      const length = this.#drawLength(Math.min(input.length, this.#readBytesMax));
+      if (input.length > length) this.#inputs.unshift(input.subarray(length));
+      this.#native.readBuffer(input.subarray(0, length));
     }
   }
+
+  #drawLength(available: number): number {
+    if (!this.#splitsReads || available <= PACKET_BYTES) return available;
+    const { rng } = this.#node.host;
+    if (randomRatio(rng) >= SPLIT_RATIO) return available;
+    return PACKET_BYTES + Math.floor(randomRatio(rng) * (available - PACKET_BYTES));
+  }
+}
+
+/**
+ * No draw may depend on the size of a handshake, which differs from run to run. The bytes show one also
+ * to a proxy that only passes them on. TLS hands out whole records, so its reader would notice no split.
+ */
+function beginsTlsHandshake(bytes: Uint8Array): boolean {
+  return bytes[0] === 0x16 && bytes[1] === 3;
 }

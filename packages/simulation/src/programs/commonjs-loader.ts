@@ -1,18 +1,23 @@
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { initSync, parse } from 'cjs-module-lexer';
-import { type CommonJsFile, type CompiledFile, compileFile } from './compile.js';
+import type { CommonJsFile, CompiledFile } from './compile.js';
+import { moduleFile } from './module-format.js';
 import type { ModuleHooks } from './module-syntax.js';
+import { attempt } from './node-error.js';
 import { foldersFrom } from './package-files.js';
 import { undeclaredVariables } from './program-global.js';
 import { realModule } from './real-node.js';
+import { type ExtensionsHost, RequireExtensions } from './require-extensions.js';
 import { resolveRequire } from './resolve.js';
 
 /** The parts of one start of a program that its modules use. */
-export interface ModuleHost {
+export interface ModuleHost extends ExtensionsHost {
   readonly global: object;
   builtin(name: string): object;
-  refuse(call: string): never;
+  loadAddon(path: string): never;
+  /** Compiles a file that is about to run. */
+  compile(path: string): CompiledFile;
 }
 
 /** The way from CommonJS to ES modules. */
@@ -39,17 +44,15 @@ const lexed = new WeakMap<CommonJsFile, Set<string>>();
 /** `require` for one start of a program. */
 export class CommonJsLoader {
   main: CommonJsModule | undefined;
+  readonly extensions: RequireExtensions;
   readonly #host: ModuleHost;
   readonly #esModules: EsModules;
   readonly #cache: Record<string, CommonJsModule> = Object.create(null);
-  readonly #extensions: object;
 
   constructor(host: ModuleHost, esModules: EsModules) {
     this.#host = host;
     this.#esModules = esModules;
-    const unused = (): never => host.refuse('require.extensions');
-    const extensions = { '.js': unused, '.json': unused, '.node': unused };
-    this.#extensions = new Proxy(extensions, { defineProperty: unused });
+    this.extensions = new RequireExtensions(host);
   }
 
   runMain(path: string): void {
@@ -60,9 +63,10 @@ export class CommonJsLoader {
   /** Takes a result of `resolveRequire`, and returns its exports. */
   load(path: string, parent: CommonJsModule | null = null): unknown {
     if (path.startsWith('node:')) return this.#host.builtin(path);
-    if (path.endsWith('.node')) this.#host.refuse(`the native addon ${path}`);
     const known = this.#cache[path];
     if (known !== undefined) return known.exports;
+    this.extensions.check(path);
+    if (path.endsWith('.node')) this.#host.loadAddon(path);
     const module = this.#create(path, parent);
     parent?.children.push(module);
     this.#evaluate(module);
@@ -89,7 +93,7 @@ export class CommonJsLoader {
       children: [],
       exports: {},
       loaded: false,
-      require: (specifier) => this.load(resolveRequire(specifier, filename), module),
+      require: (specifier) => this.load(this.extensions.resolve(specifier, filename), module),
     };
     return module;
   }
@@ -97,7 +101,7 @@ export class CommonJsLoader {
   #evaluate(module: CommonJsModule): void {
     this.#cache[module.filename] = module;
     try {
-      this.#run(module, compileFile(module.filename));
+      this.#run(module, this.#host.compile(module.filename));
       module.loaded = true;
     } finally {
       if (!module.loaded) delete this.#cache[module.filename];
@@ -120,7 +124,7 @@ export class CommonJsLoader {
     const real = (): NodeJS.RequireResolve => realModule().createRequire(module.filename).resolve;
     const resolve = (specifier: string, options?: { paths?: string[] }): string => {
       if (options !== undefined) return real()(specifier, options);
-      const path = resolveRequire(specifier, module.filename);
+      const path = this.extensions.resolve(specifier, module.filename);
       return path.startsWith('node:') ? specifier : path;
     };
     resolve.paths = (specifier: string) => real().paths(specifier);
@@ -128,14 +132,14 @@ export class CommonJsLoader {
       resolve,
       main: this.main,
       cache: this.#cache,
-      extensions: this.#extensions,
+      extensions: this.extensions.handlers,
     });
   }
 }
 
 /** The names that an ES module can import from a CommonJS file. Node finds them with the same lexer. */
 export function exportNames(path: string): ReadonlySet<string> {
-  const file = /\.[cm]?[jt]sx?$/.test(path) ? compileFile(path) : undefined;
+  const file = /\.[cm]?[jt]sx?$/.test(path) ? moduleFile(path) : undefined;
   if (file?.format !== 'commonjs') return new Set();
   const known = lexed.get(file);
   if (known !== undefined) return known;
@@ -149,13 +153,4 @@ export function exportNames(path: string): ReadonlySet<string> {
       names.add(name);
   }
   return names;
-}
-
-/** Node, too, ignores errors here. They show when the file runs. */
-function attempt<Value>(work: () => Value): Value | undefined {
-  try {
-    return work();
-  } catch {
-    return undefined;
-  }
 }

@@ -3,8 +3,9 @@ import { statSync } from 'node:fs';
 import { extname } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { runInThisContext } from 'node:vm';
-import { realGlobal } from '../node-apis/internals.js';
+import { realGlobal, realProcess } from '../node-apis/internals.js';
 import { outsideNodes } from '../node-apis/node-process.js';
+import { type Position, scriptSources } from '../node-apis/stack-traces.js';
 import {
   HOOKS,
   type ModuleHooks,
@@ -13,7 +14,8 @@ import {
   rewriteEsModule,
 } from './module-syntax.js';
 import { packageOf, readText } from './package-files.js';
-import { compileTypeScript, isTypeScript } from './typescript.js';
+import type { PositionMap } from './position-map.js';
+import { compileTypeScript, isTypeScript, type TypeScriptFacts } from './typescript.js';
 
 /** The objects in which a file's free variables are looked up, the last one first. */
 export interface Scope {
@@ -27,12 +29,14 @@ type Instantiate<Body> = (this: Scope, hooks: ModuleHooks) => Body;
 export interface CommonJsFile {
   readonly format: 'commonjs';
   readonly source: string;
+  readonly typeScript: TypeScriptFacts | undefined;
   readonly instantiate: Instantiate<(...values: unknown[]) => void>;
 }
 
 export interface EsModuleFile {
   readonly format: 'module';
   readonly links: ModuleLinks;
+  readonly typeScript: TypeScriptFacts | undefined;
   readonly instantiate: Instantiate<() => Generator | AsyncGenerator>;
 }
 
@@ -40,6 +44,23 @@ export type CompiledFile =
   | CommonJsFile
   | EsModuleFile
   | { readonly format: 'json'; readonly source: string };
+
+interface Source {
+  readonly code: string;
+  readonly positions?: PositionMap;
+  readonly facts?: TypeScriptFacts;
+}
+
+interface Script {
+  readonly path: string;
+  /** The path, or the URL of an ES module, as Node names the file in a stack trace. */
+  readonly filename: string;
+  /** Opens the function whose body is `code`. */
+  readonly head: string;
+  readonly code: string;
+  /** They lead from `code` back to the file, in this order. */
+  readonly maps: readonly (PositionMap | undefined)[];
+}
 
 /** A lookup through `with` is slow, so the most used globals that no program replaces are variables. */
 const CONSTANTS =
@@ -49,7 +70,7 @@ const files = new Map<string, { readonly version: string; readonly file: Compile
 
 /** Compiles a file again if it has changed, unless it is part of an installed package. */
 export function compileFile(path: string): CompiledFile {
-  const stats = path.includes('node_modules') ? undefined : statSync(path);
+  const stats = path.includes('node_modules') ? undefined : outsideNodes(() => statSync(path));
   const version = `${stats?.mtimeMs} ${stats?.size}`;
   const known = files.get(path);
   if (known?.version === version) return known.file;
@@ -58,41 +79,51 @@ export function compileFile(path: string): CompiledFile {
   return file;
 }
 
+/** The format that a file's extension or its package prescribes. */
+export function declaredFormat(path: string): 'commonjs' | 'module' | undefined {
+  if (/\.c[jt]s$/.test(path)) return 'commonjs';
+  const type = /\.m[jt]s$/.test(path) ? 'module' : packageOf(path)?.type;
+  return type === 'commonjs' || type === 'module' ? type : undefined;
+}
+
 function compile(path: string): CompiledFile {
-  const extension = extname(path);
-  if (extension === '.json') return { format: 'json', source: readText(path) };
-  const type = /^\.c[jt]s$/.test(extension) ? 'commonjs' : packageOf(path)?.type;
-  if (type === 'module' || /^\.m[jt]s$/.test(extension)) return compileEsModule(path);
+  if (extname(path) === '.json') return { format: 'json', source: readText(path) };
+  const format = declaredFormat(path);
+  if (format === 'module') return compileEsModule(path);
   try {
     return compileCommonJs(path);
   } catch (error) {
     // As in Node, the syntax decides if neither the extension nor the package does.
-    if (type === 'commonjs') throw error;
+    if (format === 'commonjs') throw error;
     return compileEsModule(path);
   }
 }
 
 function compileCommonJs(path: string): CommonJsFile {
   const source = sourceOf(path, 'cjs');
-  const head = 'function(exports,require,module,__filename,__dirname)';
-  return naming(path, () => ({
-    format: 'commonjs',
-    source,
-    instantiate: evaluate(`return ${head}{${rewriteCommonJs(source)}\n}`, path),
-  }));
-}
-
-function compileEsModule(path: string): EsModuleFile {
-  const source = sourceOf(path, 'esm');
+  const head = 'return function(exports,require,module,__filename,__dirname){';
   return naming(path, () => {
-    const { body, links } = rewriteEsModule(source);
-    const code = `with(this.imports)return ${links.hasAwait ? 'async ' : ''}function*(){${body}\n}`;
-    return { format: 'module', links, instantiate: evaluate(code, pathToFileURL(path).href) };
+    const { code, positions } = rewriteCommonJs(source.code);
+    const script = { path, filename: path, head, code, maps: [positions, source.positions] };
+    const typeScript = source.facts;
+    return { format: 'commonjs', source: source.code, typeScript, instantiate: evaluate(script) };
   });
 }
 
-function sourceOf(path: string, format: 'esm' | 'cjs'): string {
-  return isTypeScript(path) ? compileTypeScript(path, format) : readText(path).replace(/^#!/, '//');
+export function compileEsModule(path: string): EsModuleFile {
+  const source = sourceOf(path, 'esm');
+  return naming(path, () => {
+    const { prologue, code, positions, links } = rewriteEsModule(source.code);
+    const head = `with(this.imports)return ${links.hasAwait ? 'async ' : ''}function*(){${prologue}`;
+    const filename = pathToFileURL(path).href;
+    const script = { path, filename, head, code, maps: [positions, source.positions] };
+    return { format: 'module', links, typeScript: source.facts, instantiate: evaluate(script) };
+  });
+}
+
+function sourceOf(path: string, format: 'esm' | 'cjs'): Source {
+  if (isTypeScript(path)) return compileTypeScript(path, format);
+  return { code: readText(path).replace(/^#!/, '//') };
 }
 
 function naming<File>(path: string, compileIt: () => File): File {
@@ -103,12 +134,33 @@ function naming<File>(path: string, compileIt: () => File): File {
   }
 }
 
-function evaluate<Body>(code: string, filename: string): Instantiate<Body> {
+function evaluate<Body>({ path, filename, head, code, maps }: Script): Instantiate<Body> {
   const scopes = 'with(this.undeclared)with(this.global)';
-  const head = `(function(${HOOKS}){${scopes}return((${CONSTANTS})=>{`;
-  const script = `${head}${code}})(${CONSTANTS})})`;
+  const before = `(function(${HOOKS}){${scopes}return((${CONSTANTS})=>{${head}`;
+  const name = scriptName(path);
+  const locate = ([line, column]: Position): Position =>
+    maps.reduce<Position>(
+      (position, map) => map?.locate(position) ?? position,
+      [line, line === 1 ? Math.max(1, column - before.length) : column],
+    );
+  // Node prints the name of the script, and Vitest that of the file.
+  for (const printed of [name, filename]) scriptSources.set(printed, { filename, locate });
+  const script = `${before}${code}\n}})(${CONSTANTS})})\n//# sourceURL=${name}`;
   if (realGlobal === globalThis) return runInThisContext(script, { filename });
   // Jest runs a test in a context of its own, and the world has replaced the globals of that one.
   // biome-ignore lint/security/noGlobalEval: only `eval` compiles in a context without a handle to it
-  return globalThis.eval(`${script}\n//# sourceURL=${filename.replaceAll(' ', '%20')}`);
+  return globalThis.eval(script);
+}
+
+/**
+ * The name under which debuggers and coverage tools see a script. The offsets of a script are not those
+ * of its file, so its coverage would name wrong lines. Vitest, Jest and Node count only `file:` URLs. c8
+ * also counts paths, and sets this variable.
+ */
+function scriptName(path: string): string {
+  const scheme = realProcess.env['NODE_V8_COVERAGE'] ? 'simulated:' : '';
+  return (
+    scheme +
+    path.replace(/[\s'"]/g, (character) => encodeURIComponent(character).replace("'", '%27'))
+  );
 }

@@ -2,7 +2,7 @@ import { isBuiltin } from 'node:module';
 import { dirname } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { CommonJsLoader, type EsModules, exportNames, type ModuleHost } from './commonjs-loader.js';
-import { compileFile, type EsModuleFile } from './compile.js';
+import type { EsModuleFile } from './compile.js';
 import { ModuleRecord } from './module-record.js';
 import type { ModuleHooks } from './module-syntax.js';
 import { nodeError } from './node-error.js';
@@ -27,7 +27,7 @@ export class ModuleLoader implements EsModules {
 
   /** As in Node, CommonJS runs at once, and an ES module in a promise callback. */
   async runMain(path: string): Promise<void> {
-    if (compileFile(path).format !== 'module') return this.commonJs.runMain(path);
+    if (this.#host.compile(path).format !== 'module') return this.commonJs.runMain(path);
     this.#mainUrl = pathToFileURL(path).href;
     await this.#evaluate(this.#load(this.#mainUrl));
   }
@@ -80,8 +80,10 @@ export class ModuleLoader implements EsModules {
     if (!/^(file|node):/.test(url)) this.#host.refuse(`the import of a ${url.split(':')[0]}: URL`);
     const path = url.startsWith('node:') ? url : fileURLToPath(url);
     if (path.endsWith('.wasm')) this.#host.refuse(`the import of ${path}`);
-    const file = path === url || path.endsWith('.node') ? undefined : compileFile(path);
-    const record = file?.format === 'module' ? this.#instantiate(url, file) : this.#wrap(path);
+    const file = path === url || path.endsWith('.node') ? undefined : this.#host.compile(path);
+    const hasEsExports = file?.format === 'commonjs' && file.typeScript?.hasEsExports === true;
+    const wrap = (): ModuleRecord => (hasEsExports ? this.#wrapTypeScript(path) : this.#wrap(path));
+    const record = file?.format === 'module' ? this.#instantiate(url, file) : wrap();
     added.set(url, record);
     for (const [specifier, type] of file?.format === 'module' ? file.links.requests : [])
       record.dependencies.set(specifier, this.#collect(resolve(specifier, type, path), added));
@@ -126,6 +128,20 @@ export class ModuleLoader implements EsModules {
       return values.set(name, name === 'default' ? exports : Reflect.get(exports, name)).get(name);
     };
     for (const name of [...names, 'default']) record.readers.set(name, () => read(name));
+    return record;
+  }
+
+  /** The record of a TypeScript file that runs as CommonJS. It has the live exports of its source. */
+  #wrapTypeScript(path: string): ModuleRecord {
+    let exports: unknown;
+    const record = new ModuleRecord(() => {
+      exports = this.commonJs.load(path);
+      return undefined;
+    });
+    for (const name of exportNames(path)) record.readers.set(name, () => readExport(exports, name));
+    record.readers.set('default', () =>
+      Object.hasOwn(Object(exports), 'default') ? readExport(exports, 'default') : exports,
+    );
     return record;
   }
 

@@ -10,6 +10,7 @@ import {
   type Pattern,
   parse,
 } from 'acorn';
+import { type MappedCode, PositionMap } from './position-map.js';
 
 /** The variable by which rewritten code reaches its `ModuleHooks`. */
 export const HOOKS = '$$module';
@@ -42,10 +43,16 @@ export interface ModuleLinks {
   hasAwait: boolean;
 }
 
+export interface RewrittenModule extends MappedCode {
+  /** Must precede the code on its first line. */
+  readonly prologue: string;
+  readonly links: ModuleLinks;
+}
+
 type Edit = readonly [start: number, end: number, text: string];
 
-export function rewriteCommonJs(source: string): string {
-  if (!/\bimport\s*\(/.test(source)) return source;
+export function rewriteCommonJs(source: string): MappedCode {
+  if (!/\bimport\s*\(/.test(source)) return applyEdits(source, []);
   const edits: Edit[] = [];
   walk(parse(source, { ecmaVersion: 'latest', sourceType: 'commonjs' }), (node) => {
     if (node.type === 'ImportExpression') edits.push([node.start, node.start, `${HOOKS}.`]);
@@ -57,7 +64,7 @@ export function rewriteCommonJs(source: string): string {
  * Returns the body of a generator. It hands out its exports and yields; the module's code runs
  * when it resumes. So modules in a cycle see each other's functions before any of them has run.
  */
-export function rewriteEsModule(source: string): { body: string; links: ModuleLinks } {
+export function rewriteEsModule(source: string): RewrittenModule {
   return new Rewriter(source).rewrite();
 }
 
@@ -78,7 +85,7 @@ class Rewriter {
     this.#source = source;
   }
 
-  rewrite(): { body: string; links: ModuleLinks } {
+  rewrite(): RewrittenModule {
     const links = this.#links;
     const program = parse(this.#source, { ecmaVersion: 'latest', sourceType: 'module' });
     for (const statement of program.body) this.#statement(statement);
@@ -89,8 +96,8 @@ class Rewriter {
       if (imported) links.reexports.set(name, imported);
       else readers.push(`[${JSON.stringify(name)},()=>${variable}]`);
     }
-    const code = applyEdits(this.#source, this.#edits);
-    return { body: `'use strict';${HOOKS}.export([${readers}]);yield;${code}`, links };
+    const prologue = `'use strict';${HOOKS}.export([${readers}]);yield;`;
+    return { prologue, links, ...applyEdits(this.#source, this.#edits) };
   }
 
   #statement(node: AnyNode): void {
@@ -151,8 +158,12 @@ class Rewriter {
     if (node.type === 'MetaProperty' && node.meta.name === 'import')
       this.#edits.push([start, end, `${HOOKS}.meta`]);
     const callee = node.type === 'CallExpression' ? node.callee : undefined;
-    if (callee?.type === 'Identifier' && this.#links.imports.has(callee.name))
-      this.#edits.push([callee.start, callee.end, `${HOOKS}.callee(${callee.name})`]);
+    if (callee?.type === 'Identifier' && this.#links.imports.has(callee.name)) {
+      // V8 places the new call at its parenthesis, so that must stand for the name, too.
+      const open = this.#source[callee.end] === '(' ? '(' : '';
+      const text = `${HOOKS}.callee(${callee.name})${open}`;
+      this.#edits.push([callee.start, callee.end + open.length, text]);
+    }
     if (!isInFunction && awaits(node)) this.#links.hasAwait = true;
   }
 
@@ -211,11 +222,23 @@ function walk(
 }
 
 /** Edits at the same place apply in the order in which they were made. */
-function applyEdits(source: string, edits: Edit[]): string {
-  let [result, done] = ['', 0];
+function applyEdits(source: string, edits: Edit[]): MappedCode {
+  const positions = new PositionMap();
+  let [code, done] = ['', 0];
+  let [line, lineStart, shift] = [1, 0, 0];
+  let lineEnd = source.indexOf('\n');
   for (const [start, end, text] of edits.sort(([a], [b]) => a - b)) {
-    result += source.slice(done, start) + text;
+    code += source.slice(done, start) + text;
     done = end;
+    if (text.length === end - start) continue;
+    while (lineEnd !== -1 && lineEnd < start) {
+      [line, lineStart, shift] = [line + 1, lineEnd + 1, 0];
+      lineEnd = source.indexOf('\n', lineStart);
+    }
+    const [from, to] = [start - lineStart + 1, end - lineStart + 1];
+    positions.add([line, from + shift], [line, from], false);
+    shift += text.length - (end - start);
+    positions.add([line, to + shift], [line, to], true);
   }
-  return result + source.slice(done);
+  return { code: code + source.slice(done), positions };
 }

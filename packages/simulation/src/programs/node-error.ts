@@ -6,3 +6,12 @@ export function nodeError(code: string, message: string): Error {
 export function hasCode(error: unknown, code: string): boolean {
   return (error as { code?: unknown } | undefined)?.code === code;
 }
+
+/** Returns undefined after an error, which shows again when the file runs. */
+export function attempt<Value>(work: () => Value): Value | undefined {
+  try {
+    return work();
+  } catch {
+    return undefined;
+  }
+}

@@ -34,6 +34,9 @@ export function createGlobal(standard: object, own: object): object {
   };
   for (const name of ['fetch', 'WebSocket'])
     if (name in global) replace(global, { [name]: new Proxy(global[name], handler) });
+  // The package reflect-metadata registers each of its copies under a symbol of `Reflect`, for good.
+  const reflect = ownCopy(Reflect, [...Object.getOwnPropertyNames(Reflect), Symbol.toStringTag]);
+  Object.defineProperty(global, 'Reflect', { value: reflect });
   return replace(replace(global, own), { global, globalThis: global });
 }
 

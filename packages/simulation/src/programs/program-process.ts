@@ -4,7 +4,7 @@ import realProcess from 'node:process';
 import { Readable } from 'node:stream';
 import { realTimers } from '@konsul/runtime';
 import { realGlobal } from '../node-apis/internals.js';
-import type { NodeProcess } from '../node-apis/node-process.js';
+import { type NodeProcess, pidOf } from '../node-apis/node-process.js';
 import { rejected } from '../node-apis/uncaught.js';
 import { createEnvironment, type Variables } from './environment.js';
 import { ownCopy, replace } from './own-copy.js';
@@ -27,11 +27,10 @@ class ProgramExit extends Error {
 
 /** These would change the test's own process. */
 const REFUSED =
-  /^(chdir|dlopen|execve|loadEnvFile|initgroups|set(e?[ug]id|groups|UncaughtExceptionCaptureCallback))$/;
+  /^(chdir|execve|loadEnvFile|initgroups|set(e?[ug]id|groups|UncaughtExceptionCaptureCallback))$/;
 /** The test's listeners, and the channel to the test runner. */
 const HIDDEN = /^(_events|_eventsCount|_?send|_?disconnect|connected|channel)$/;
 const IGNORED_SIGNALS = /^SIG(CHLD|CONT|PIPE|URG|USR1|WINCH)$/;
-const PID_MIN = 1000;
 
 /** The `process` of one start of a program, and the ways in which that start ends. */
 export class ProgramProcess {
@@ -57,7 +56,7 @@ export class ProgramProcess {
       execArgv: [],
       features: realGlobal.process.features,
       env: createEnvironment(env, node.host.fail),
-      pid: PID_MIN + node.host.incarnation,
+      pid: pidOf(node),
       ppid: 1,
       title: 'node',
       exitCode: undefined,

@@ -1,8 +1,12 @@
 import { Console } from 'node:console';
-import type { NodeProcess } from '../node-apis/node-process.js';
+import { warnOnce } from '@konsul/runtime';
+import { type NodeProcess, outsideNodes } from '../node-apis/node-process.js';
 import { createBroadcastChannel } from './broadcast-channel.js';
 import type { ModuleHost } from './commonjs-loader.js';
+import type { CompiledFile } from './compile.js';
+import { moduleFile } from './module-format.js';
 import { ModuleLoader } from './module-loader.js';
+import { nodeError } from './node-error.js';
 import { asyncHooksMembers, diagnosticsMembers } from './observers.js';
 import { ownCopy, replace } from './own-copy.js';
 import { createGlobal } from './program-global.js';
@@ -11,7 +15,7 @@ import { realModule } from './real-node.js';
 import { outputFileFunctions } from './standard-streams.js';
 
 /** The members of `node:module` that would load code past the program's own loader. */
-const LOADER_INTERNALS = /^(_load|_cache|_extensions|register|registerHooks|runMain|prototype)$/;
+const LOADER_INTERNALS = /^(_load|_cache|register|registerHooks|runMain|prototype)$/;
 
 /** Programs replace these in order to change Node's own sockets, which would not see the program's copy. */
 const READ_BY_NODE: Readonly<Record<string, readonly string[]>> = {
@@ -51,6 +55,7 @@ export class ProgramStart implements ModuleHost {
       get mainModule() {
         return commonJs.main;
       },
+      dlopen: (_: unknown, path: string) => this.loadAddon(path),
       getBuiltinModule: (name: string) =>
         realModule().isBuiltin(name) ? this.builtin(name.replace(/^(node:)?/, 'node:')) : undefined,
     });
@@ -81,11 +86,34 @@ export class ProgramStart implements ModuleHost {
     return exports;
   }
 
-  /** Fails the run even if the program catches the error, as libraries do for optional addons. */
-  refuse(call: string): never {
-    const error = new Error(`${call} is not simulated in a program file`);
+  /** Fails the run even if the program catches the error, as libraries do for optional features. */
+  refuse(call: string, advice = ''): never {
+    const error = new Error(`${call} is not simulated in a program file${advice}`);
     this.#node.host.fail(error);
     throw error;
+  }
+
+  requireDefaults(call: string): void {
+    if (this.#node.world.defaults === '0.8')
+      this.refuse(call, "; with defaults: '0.9', a program that does not need it can go on");
+  }
+
+  /** Fails as under `node --no-addons`, so that a library can fall back on JavaScript. */
+  loadAddon(path: string): never {
+    this.requireDefaults(`the native addon ${path}`);
+    const problem = `Cannot load native addon ${path} because loading addons is disabled`;
+    outsideNodes(() => warnOnce(`${problem} in a simulated program, as with node --no-addons.`));
+    throw nodeError('ERR_DLOPEN_DISABLED', `${problem}.`);
+  }
+
+  compile(path: string): CompiledFile {
+    const file = moduleFile(path);
+    if (file.format === 'json' || !file.typeScript?.lacksMetadata) return file;
+    const call = `emitDecoratorMetadata for ${path}`;
+    const advice = ' without a compiler API; install typescript 5 or 6, or run the compiled files';
+    if (this.#node.world.defaults !== '0.8') this.refuse(call, advice);
+    outsideNodes(() => warnOnce(`${call} has no effect${advice}.`));
+    return file;
   }
 
   #copyBuiltin(name: string): object {
@@ -135,10 +163,15 @@ export class ProgramStart implements ModuleHost {
   #moduleFunctions(): object {
     const refuse = (name: PropertyKey): never => this.refuse(`Module.${String(name)}`);
     const createRequire = (from: string): unknown => this.#loader.commonJs.createRequire(from);
+    const extensions = (): object => {
+      this.requireDefaults('Module._extensions');
+      return this.#loader.commonJs.extensions.handlers;
+    };
     const module: object = new Proxy(realModule(), {
       get(real, name) {
         if (name === 'createRequire') return createRequire;
         if (name === 'Module') return module;
+        if (name === '_extensions') return extensions();
         return LOADER_INTERNALS.test(String(name)) ? refuse(name) : Reflect.get(real, name);
       },
       set: (_, name) => refuse(name),

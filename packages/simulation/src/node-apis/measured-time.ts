@@ -1,0 +1,121 @@
+// These functions read the real clock in native code, past `Date` and `performance.now`.
+import hooks, { type EventLoopUtilization, performance } from 'node:perf_hooks';
+import { currentProcess } from './node-process.js';
+import type { Call, Patches } from './patches.js';
+
+interface MeasureOptions {
+  readonly start?: unknown;
+  readonly end?: unknown;
+  readonly duration?: unknown;
+}
+
+interface Instant {
+  toZonedDateTimeISO(zone: unknown): Record<string, () => unknown>;
+}
+
+interface Temporal {
+  readonly Now: { timeZoneId(): string };
+  readonly Instant: { fromEpochMilliseconds(ms: number): Instant };
+}
+
+/** Node measures the entries of these types on the real clock. */
+const TIMED_ENTRIES = /^(dns|function|http2?|net)$/;
+
+export function patchMeasuredTime(patches: Patches): void {
+  const prototype: object = Object.getPrototypeOf(performance);
+  patches.since09(prototype, 'mark', ({ real }, name: string, options?: { startTime?: number }) =>
+    real(name, { ...options, startTime: options?.startTime ?? performance.now() }),
+  );
+  patches.since09(prototype, 'measure', measure);
+  for (const owner of [prototype, hooks])
+    patches.since09(owner, 'eventLoopUtilization', utilization);
+  patches.since09(hooks, 'monitorEventLoopDelay', monitorDelay);
+  patches.since09(hooks.PerformanceObserver.prototype, 'observe', observe);
+  patchDateFormats(patches);
+  patchTemporal(patches);
+}
+
+function measure(
+  { real }: Call,
+  name: string,
+  from?: string | MeasureOptions,
+  to?: string,
+): unknown {
+  if (to !== undefined) return real(name, from, to);
+  const options: MeasureOptions = typeof from === 'string' ? { start: from } : (from ?? {});
+  const hasEnd = options.end !== undefined || options.duration !== undefined;
+  return real(name, hasEnd ? options : { ...options, end: performance.now() });
+}
+
+function utilization(
+  _: Call,
+  first?: EventLoopUtilization,
+  second?: EventLoopUtilization,
+): EventLoopUtilization {
+  const idle = first && second ? first.idle - second.idle : performance.now() - (first?.idle ?? 0);
+  return { idle, active: 0, utilization: 0 };
+}
+
+/** A histogram with one punctual sample. Libraries take an empty one for a blocked event loop. */
+function monitorDelay({ real }: Call, options?: { resolution?: number }): object {
+  real(options);
+  const histogram = hooks.createHistogram();
+  const clear = histogram.reset.bind(histogram);
+  let isEnabled = false;
+  const sample = (): void => {
+    if (isEnabled) histogram.record((options?.resolution ?? 10) * 1e6);
+  };
+  const turn = (isOn: boolean): boolean => {
+    if (isEnabled === isOn) return false;
+    isEnabled = isOn;
+    sample();
+    return true;
+  };
+  return Object.assign(histogram, {
+    enable: () => turn(true),
+    disable: () => turn(false),
+    [Symbol.dispose]: () => void turn(false),
+    reset(): void {
+      clear();
+      sample();
+    },
+  });
+}
+
+/** The simulated machine collects no garbage, so an observer of that is never called. */
+function observe(
+  { node, self, real }: Call<{ disconnect(): void }>,
+  options?: { type?: string; entryTypes?: string[] },
+): unknown {
+  const types = [options?.entryTypes ?? options?.type ?? []].flat();
+  const timed = types.find((type) => TIMED_ENTRIES.test(type));
+  if (timed !== undefined) node.refuse(`a PerformanceObserver of '${timed}'`);
+  node.cleanups.add(() => self.disconnect());
+  if (!types.includes('gc')) return real(options);
+  const entryTypes = types.filter((type) => type !== 'gc');
+  return entryTypes.length === 0 ? undefined : real({ entryTypes });
+}
+
+function patchDateFormats(patches: Patches): void {
+  const { prototype } = Intl.DateTimeFormat;
+  const orNow = (date: unknown): unknown =>
+    date === undefined && currentProcess()?.world.defaults === '0.9' ? Date.now() : date;
+  patches.since09(prototype, 'formatToParts', ({ real }, date: unknown) => real(orNow(date)));
+  patches.wrapGetter(prototype, 'format', (format: (date: unknown) => string) =>
+    currentProcess()?.world.defaults === '0.9' ? (date: unknown) => format(orNow(date)) : format,
+  );
+}
+
+function patchTemporal(patches: Patches): void {
+  const temporal: Temporal | undefined = Reflect.get(globalThis, 'Temporal');
+  if (temporal === undefined) return;
+  const { Now, Instant } = temporal;
+  const instant = (): Instant => Instant.fromEpochMilliseconds(Date.now());
+  const zoned = (zone: unknown = Now.timeZoneId()) => instant().toZonedDateTimeISO(zone);
+  patches.since09(Now, 'instant', instant);
+  patches.since09(Now, 'zonedDateTimeISO', (_, zone: unknown) => zoned(zone));
+  for (const part of ['DateTime', 'Date', 'Time'])
+    patches.since09(Now, `plain${part}ISO`, (_, zone: unknown) =>
+      zoned(zone)[`toPlain${part}`]?.(),
+    );
+}

@@ -1,0 +1,48 @@
+import os from 'node:os';
+import { expect, it } from 'vitest';
+import { outputOf } from '../programs/program-files.js';
+import { openWorld } from './open-world.js';
+
+const READINGS = `const os = require('os'), v8 = require('v8'), hooks = require('perf_hooks');
+  const delay = hooks.monitorEventLoopDelay(), usage = process.cpuUsage();
+  delay.enable();
+  performance.mark('start');
+  setTimeout(() => {
+    const format = new Intl.DateTimeFormat('en', { year: 'numeric', timeZone: 'UTC' });
+    console.log(JSON.stringify({
+      load: [os.cpus(), os.loadavg(), os.freemem(), os.totalmem(), os.availableParallelism()],
+      memory: [process.memoryUsage(), process.memoryUsage.rss(), process.availableMemory?.()],
+      usage: [process.cpuUsage(usage), process.resourceUsage(), process.getActiveResourcesInfo()],
+      heap: [v8.getHeapStatistics(), v8.getHeapSpaceStatistics(), v8.getHeapCodeStatistics()],
+      times: [performance.measure('all', 'start').duration, performance.eventLoopUtilization().idle, delay.min > 0],
+      years: [format.format(), format.formatToParts()[0].value, String(globalThis.Temporal?.Now.plainDateISO('UTC').year ?? 2020)],
+    }));
+    performance.clearMarks('start');
+    performance.clearMeasures('all');
+  }, 500);`;
+
+it('the readings of the machine repeat, and follow the clock of the node', async () => {
+  const output = await outputOf({ 'main.js': READINGS });
+  expect(await outputOf({ 'main.js': READINGS })).toBe(output);
+  const { load, times, years } = JSON.parse(output);
+  expect(load[0][0].times.idle).toBe(500);
+  expect(times).toEqual([500, 500, true]);
+  expect(years).toEqual(['2020', '2020', '2020']);
+});
+
+it('a node that is a function has them too, except with the defaults of 0.8', () => {
+  const read = () => [process.pid, os.cpus()[0]?.model, os.totalmem()];
+  const real = read();
+  expect(openWorld(1, { defaults: '0.9' }).runIn('a', read)).toEqual([
+    1000,
+    'Simulated CPU',
+    2 ** 33,
+  ]);
+  expect(openWorld().runIn('a', read)).toEqual(real);
+  expect(read()).toEqual(real);
+});
+
+it('an observer of real durations fails the run', async () => {
+  const main = "new PerformanceObserver(() => {}).observe({ entryTypes: ['gc', 'http'] })";
+  await expect(outputOf({ 'main.js': main })).rejects.toThrow("PerformanceObserver of 'http'");
+});

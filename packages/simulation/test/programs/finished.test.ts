@@ -1,0 +1,45 @@
+import { expect, it } from 'vitest';
+import { type AnyFault, applyFaultPlan, type WorldDefaults } from '../../src/index.js';
+import { emptyWorld, writeProgram } from './program-files.js';
+
+const CRASH: AnyFault = { type: 'crash', node: 'client', how: 'process' };
+
+/** The client ends 100 ms after its start. Each span is the beginning and the duration of a fault. */
+async function startCount(
+  fault: AnyFault,
+  spans: [number, number][],
+  { code = 0, defaults = '0.9' }: { code?: number; defaults?: WorldDefaults } = {},
+): Promise<number> {
+  const world = emptyWorld({ defaults });
+  const source = `console.log('start'); setTimeout(() => process.exit(${code}), 100)`;
+  const client = world.addProgram('client', writeProgram({ 'main.js': source }));
+  world.addNode('other', () => undefined);
+  const plan = spans.map(([atMs, durationMs]) => ({ atMs, durationMs, fault }));
+  await world.runAsync(applyFaultPlan(world, plan) + 1000);
+  return client.stdout.split('\n').length - 1;
+}
+
+it.each<AnyFault>([
+  CRASH,
+  { type: 'crash', node: 'client', how: 'power' },
+  { type: 'move', node: 'client' },
+  { type: 'lose-disk', node: 'client' },
+  { type: 'reuse-address', node: 'client', by: 'other' },
+  { type: 'reuse-address', node: 'other', by: 'client' },
+])('%j restarts a running program, but not one that has exited with 0', async (fault) => {
+  expect(await startCount(fault, [[50, 10]])).toBe(2);
+  expect(await startCount(fault, [[200, 10]])).toBe(1);
+});
+
+it('a long crash does not restart a program that has finished after a short one', async () => {
+  const spans: [number, number][] = [
+    [10, 500],
+    [20, 10],
+  ];
+  expect(await startCount(CRASH, spans)).toBe(2);
+});
+
+it('a crash restarts a program that has failed, and any program with the defaults of 0.8', async () => {
+  expect(await startCount(CRASH, [[200, 10]], { code: 1 })).toBe(2);
+  expect(await startCount(CRASH, [[200, 10]], { defaults: '0.8' })).toBe(2);
+});
