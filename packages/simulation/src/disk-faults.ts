@@ -60,11 +60,13 @@ export class DiskFaults {
 export function diskError(code: string, operation: string, path: string): Error {
   const texts: Record<string, string> = {
     ENOENT: 'no such file or directory',
+    EISDIR: 'illegal operation on a directory',
     EBADF: 'bad file descriptor',
     EIO: 'input/output error',
     ENOSPC: 'no space left on device',
   };
   return Object.assign(new Error(`${code}: ${texts[code] ?? 'failed'}, ${operation} '${path}'`), {
     code,
+    operation,
   });
 }

@@ -1,4 +1,4 @@
-import type { DiskNames } from './disk-names.js';
+import type { Names } from './disk-names.js';
 import { refuseOption } from './simulation-error.js';
 
 /** The files of a disk at one instant, from `VirtualDisk.save`. Any number of disks may begin with it. */
@@ -7,15 +7,15 @@ export interface DiskImage {
   readonly paths: readonly string[];
 }
 
-const contents = new WeakMap<DiskImage, DiskNames>();
+const contents = new WeakMap<DiskImage, Names>();
 
-export function imageOf(names: DiskNames): DiskImage {
+export function imageOf(names: Names): DiskImage {
   const image = { paths: names.paths() };
   contents.set(image, names.copy([]));
   return image;
 }
 
 /** @throws SimulationError `OPTION_INVALID`. */
-export function contentOf(image: DiskImage): DiskNames {
+export function contentOf(image: DiskImage): Names {
   return contents.get(image) ?? refuseOption('a disk image must come from save() of a disk');
 }

@@ -7,14 +7,27 @@ export type ContentChange =
   | { readonly type: 'write'; readonly position: number; readonly bytes: Uint8Array }
   | { readonly type: 'truncate'; readonly sizeBytes: number };
 
+/** The effect of a power failure on one file. */
+export interface ContentLoss {
+  /** The bytes of all writes that were not synced, and the part of them that is gone. */
+  readonly unsyncedBytes: number;
+  readonly lostBytes: number;
+  /** Compares the content with that before the failure. Call it before the next write. */
+  readonly hasChanged: () => boolean;
+}
+
 /** Disks write whole sectors, in any order. Only the last sector of a write can be torn. */
 const SECTOR_BYTES = 512;
 
 /** The content of one file: as its readers see it, and as a crash would leave it. */
 export class DiskInode {
+  /** Is called after each write and truncation. */
+  onChange: (() => void) | undefined;
   #seen = new SparseBytes();
   #durable = new SparseBytes();
   #pending: ContentChange[] = [];
+  /** The bytes of the writes that failed syncs have dropped. */
+  #droppedBytes = 0;
   /** The changes of `#pending` that are durable although an earlier change is not. */
   readonly #durableAhead = new WeakSet<ContentChange>();
   readonly #watchers: Iterable<(bytes: Uint8Array) => void>;
@@ -74,11 +87,16 @@ export class DiskInode {
 
   /** Models a failed sync: the pending changes are dropped, so no later sync makes them durable. */
   loseUnsynced(): void {
+    this.#droppedBytes = this.#unsyncedBytes();
     this.#pending = [];
   }
 
   /** Models a power failure: of the changes that were not synced, all, none, or torn parts survive. */
-  crash(rng: Rng): void {
+  crash(rng: Rng): ContentLoss {
+    const before = this.#seen;
+    const unsyncedBytes = this.#unsyncedBytes();
+    let lostBytes = unsyncedBytes;
+    this.#droppedBytes = 0;
     const pending = this.#pending;
     this.#pending = [];
     const keepRatio = [0, 1, 0.5][randomBelow(rng, 3)] ?? 0;
@@ -90,11 +108,13 @@ export class DiskInode {
       } else if (keepRatio === 1) {
         apply(this.#durable, change);
         this.#announce(change);
+        lostBytes -= change.bytes.length;
       } else if (keepRatio > 0) {
-        this.#keepSomeSectors(change.position, change.bytes, rng);
+        lostBytes -= this.#keepSomeSectors(change.position, change.bytes, rng);
       }
     }
     this.#seen = this.#durable.copy();
+    return { unsyncedBytes, lostBytes, hasChanged: () => !before.equals(this.#seen) };
   }
 
   /** A file of its own with the content that readers see, all of it durable. */
@@ -123,10 +143,20 @@ export class DiskInode {
   #change(change: ContentChange): ContentChange {
     apply(this.#seen, change);
     this.#pending.push(change);
+    this.onChange?.();
     return change;
   }
 
-  #keepSomeSectors(position: number, bytes: Uint8Array, rng: Rng): void {
+  #unsyncedBytes(): number {
+    let bytes = this.#droppedBytes;
+    for (const change of this.#pending)
+      if (change.type === 'write' && !this.#durableAhead.has(change)) bytes += change.bytes.length;
+    return bytes;
+  }
+
+  /** @returns the number of bytes that it has kept. */
+  #keepSomeSectors(position: number, bytes: Uint8Array, rng: Rng): number {
+    let keptBytes = 0;
     let start = 0;
     while (start < bytes.length) {
       const toBoundary = SECTOR_BYTES - ((position + start) % SECTOR_BYTES);
@@ -136,9 +166,11 @@ export class DiskInode {
         const keptEnd = isLast ? start + 1 + randomBelow(rng, end - start) : end;
         const kept = bytes.subarray(start, keptEnd);
         this.#durable.write(position + start, kept);
+        keptBytes += kept.length;
       }
       start = end;
     }
+    return keptBytes;
   }
 }
 

@@ -13,6 +13,10 @@ export function normalPath(path: string): string {
   return joined.replace(/^(\.\/)+(?=.)/, '') || '.';
 }
 
+export function nameOf(path: string): string {
+  return path.slice(path.lastIndexOf('/') + 1);
+}
+
 export function directoryOf(path: string): string {
   const slash = path.lastIndexOf('/');
   if (slash < 0) return '.';
@@ -20,7 +24,27 @@ export function directoryOf(path: string): string {
 }
 
 /** The names of all files: as processes see them, and as a crash would leave them. */
-export class DiskNames {
+export interface Names {
+  get(path: string): DiskInode | undefined;
+  hasDirectory(directory: string): boolean;
+  /** Makes a directory and its parents. Directories are durable at once. */
+  makeDirectory(directory: string): void;
+  list(directory: string): string[];
+  link(path: string, inode: DiskInode): void;
+  unlink(path: string): void;
+  rename(from: string, to: string, inode: DiskInode): void;
+  /** Starts a sync of a directory, or of one name in it. @returns a function that completes it. */
+  beginSync(directory: string, name?: string): () => void;
+  /** Models a power failure, for the names and the content of all files. */
+  crash(rng: Rng): void;
+  /** The paths of the files that take room on the disk. */
+  paths(): string[];
+  /** The directories and files that processes see, all durable. It shares nothing with this one. */
+  copy(watchers: Iterable<(bytes: Uint8Array) => void>): Names;
+}
+
+/** The names of a disk that only the `Disk` interface reaches: plain paths, without links or real files. */
+export class DiskNames implements Names {
   #seen = new Map<string, DiskInode>();
   #durable = new Map<string, DiskInode>();
   #pending: NameChange[] = [];
@@ -34,7 +58,10 @@ export class DiskNames {
     return this.#directories.has(directory);
   }
 
-  /** Makes a directory and its parents. Directories are durable at once. */
+  directories(): string[] {
+    return [...this.#directories];
+  }
+
   makeDirectory(directory: string): void {
     for (let path = directory; !this.#directories.has(path); path = directoryOf(path)) {
       this.#directories.add(path);
@@ -45,7 +72,7 @@ export class DiskNames {
     const names: string[] = [];
     for (const path of [...this.#seen.keys(), ...this.#directories]) {
       if (path !== directory && directoryOf(path) === directory && path !== '.') {
-        names.push(path.slice(path.lastIndexOf('/') + 1));
+        names.push(nameOf(path));
       }
     }
     return names.sort();
@@ -68,9 +95,11 @@ export class DiskNames {
     this.#change({ directories, links });
   }
 
-  /** Starts a sync of one directory. @returns a function that completes it. */
-  beginSync(directory: string): () => void {
-    const changes = this.#pending.filter(({ directories }) => directories.includes(directory));
+  beginSync(directory: string, name?: string): () => void {
+    const isSynced = ({ directories, links }: NameChange): boolean =>
+      directories.includes(directory) &&
+      (name === undefined || links.some(([path]) => nameOf(path) === name));
+    const changes = this.#pending.filter(isSynced);
     return () => {
       const synced = new Set(changes);
       for (const change of this.#pending) {
@@ -85,14 +114,16 @@ export class DiskNames {
    * system writes its journal in order.
    */
   crash(rng: Rng): void {
+    const inodes = this.#inodes();
     const keptCount = randomBelow(rng, this.#pending.length + 1);
     for (const change of this.#pending.slice(0, keptCount)) applyChange(this.#durable, change);
     this.#pending = [];
     this.#seen = new Map(this.#durable);
+    for (const inode of inodes) inode.crash(rng);
   }
 
   /** Every file that has a name, or may have one after a crash: each once, in a fixed order. */
-  inodes(): Set<DiskInode> {
+  #inodes(): Set<DiskInode> {
     const inodes = new Set([...this.#durable.values(), ...this.#seen.values()]);
     for (const { links } of this.#pending) {
       for (const [, inode] of links) if (inode !== undefined) inodes.add(inode);
@@ -104,7 +135,6 @@ export class DiskNames {
     return [...this.#seen.keys()].sort();
   }
 
-  /** The directories and files that processes see, all durable. It shares nothing with this one. */
   copy(watchers: Iterable<(bytes: Uint8Array) => void>): DiskNames {
     const copy = new DiskNames();
     for (const directory of this.#directories) copy.#directories.add(directory);

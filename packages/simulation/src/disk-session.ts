@@ -23,7 +23,7 @@ export class DiskSession implements Disk, FileSession {
     this.#clock = clock;
     this.#incarnation = state.incarnation;
     if (state.options.capacityBytes !== undefined)
-      this.freeBytes = () => this.perform('read', () => Math.max(0, this.#freeBytes()));
+      this.freeBytes = () => this.perform('read', () => Math.max(0, this.roomBytes()));
   }
 
   open(path: string, options: OpenOptions = {}): Promise<DiskFile> {
@@ -107,7 +107,7 @@ export class DiskSession implements Disk, FileSession {
 
   /** Whether the disk has no room for that many more bytes. */
   isFull(addedBytes: number): boolean {
-    return addedBytes > this.#freeBytes();
+    return addedBytes > this.roomBytes();
   }
 
   /** Throws if a fault was injected for this operation. */
@@ -161,7 +161,8 @@ export class DiskSession implements Disk, FileSession {
     return this.state.incarnation !== this.#incarnation;
   }
 
-  #freeBytes(): number {
+  /** Negative when a saved disk holds more than the capacity. */
+  roomBytes(): number {
     let bytes = this.state.options.capacityBytes;
     if (bytes === undefined) return Number.POSITIVE_INFINITY;
     // A removed file frees its room at once, although a crash may bring it back.

@@ -1,6 +1,6 @@
 import type { Clock, Rng } from '@konsul/runtime';
 import type { DiskFaults } from './disk-faults.js';
-import type { DiskNames } from './disk-names.js';
+import type { Names } from './disk-names.js';
 import type { Latency } from './network-link.js';
 
 export interface VirtualDiskOptions {
@@ -24,7 +24,7 @@ export interface VirtualDiskOptions {
 /** The state that all sessions of one disk share. */
 export interface DiskState {
   readonly options: VirtualDiskOptions;
-  readonly names: DiskNames;
+  readonly names: Names;
   readonly faults: DiskFaults;
   /** The locked paths, with the process id of each holder. */
   readonly locks: Map<string, number>;

@@ -74,6 +74,16 @@ export interface NodeOptions extends ClockViewOptions {
   readonly address?: string;
   /** The files that the node's disk begins with, from `world.disk(name).save()`. Default none. */
   readonly diskImage?: DiskImage | undefined;
+  /**
+   * Files that are durable on the node's disk before its first start, by their paths. A relative path starts
+   * at the working directory. A lost disk does not get them again. Default none.
+   */
+  readonly files?: Readonly<Record<string, string | Uint8Array>> | undefined;
+  /**
+   * The working directory at each start. It is made on the node's disk if it is missing. It needs
+   * `interceptsNodeApis` and `defaults: '0.9'`. Default: that of the test.
+   */
+  readonly cwd?: string | URL | undefined;
 }
 
 /** The parts of a node for one run. */

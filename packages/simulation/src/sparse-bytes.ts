@@ -68,6 +68,14 @@ export class SparseBytes {
     }
   }
 
+  equals(other: SparseBytes): boolean {
+    const zeros = ZEROS.subarray(0, PAGE_BYTES);
+    const isSame = (page: number): boolean =>
+      Buffer.compare(this.#pages.get(page) ?? zeros, other.#pages.get(page) ?? zeros) === 0;
+    const pages = new Set([...this.#pages.keys(), ...other.#pages.keys()]);
+    return this.#sizeBytes === other.#sizeBytes && [...pages].every(isSame);
+  }
+
   copy(): SparseBytes {
     const copy = new SparseBytes();
     copy.#sizeBytes = this.#sizeBytes;

@@ -1,9 +1,11 @@
 import type { Clock, Disk, DiskFile, DiskLock, OpenOptions } from '@konsul/runtime';
-import { type DiskFault, DiskFaults } from './disk-faults.js';
-import { contentOf, type DiskImage, imageOf } from './disk-image.js';
-import { DiskNames, normalPath } from './disk-names.js';
+import { firstNames, writeDurably } from './disk-content.js';
+import { type DiskFault, DiskFaults, diskError } from './disk-faults.js';
+import { type DiskImage, imageOf } from './disk-image.js';
+import { normalPath } from './disk-names.js';
 import { DiskSession } from './disk-session.js';
 import type { DiskState, VirtualDiskOptions } from './disk-state.js';
+import type { DiskOwner } from './files/file-tree.js';
 import type { Undo } from './network-faults.js';
 
 /**
@@ -20,12 +22,15 @@ export class VirtualDisk implements Disk {
   readonly #state: DiskState;
   #current: DiskSession;
 
-  /** @param image - the files that the disk begins with. Default none. */
-  constructor(options: VirtualDiskOptions, image?: DiskImage) {
+  /**
+   * @param image - the files that the disk begins with. Default none.
+   * @param owner - set by a world in which a node's `node:fs` uses this disk.
+   */
+  constructor(options: VirtualDiskOptions, image?: DiskImage, owner?: DiskOwner) {
     const watchers: DiskState['watchers'] = new Set();
     this.#state = {
       options,
-      names: image === undefined ? new DiskNames() : contentOf(image).copy(watchers),
+      names: firstNames(watchers, image, owner),
       faults: new DiskFaults(),
       locks: new Map(),
       stalls: new Set(),
@@ -46,10 +51,7 @@ export class VirtualDisk implements Disk {
    * bytes and names may be lost.
    */
   crash(): void {
-    const { names, options } = this.#state;
-    const inodes = names.inodes();
-    names.crash(options.rng);
-    for (const inode of inodes) inode.crash(options.rng);
+    this.#state.names.crash(this.#state.options.rng);
     this.killProcess();
   }
 
@@ -118,8 +120,40 @@ export class VirtualDisk implements Disk {
     return this.#current.open(path, options);
   }
 
-  readFile(path: string): Promise<Uint8Array> {
-    return this.#current.readFile(path);
+  readFile(path: string): Promise<Uint8Array>;
+  /**
+   * With an encoding, returns the text at once, for a test: no latency or injected fault applies, and the
+   * node may be down. A relative path starts at the node's first working directory.
+   *
+   * @throws an error with the code `ENOENT` if there is no such file.
+   */
+  readFile(path: string, encoding: 'utf8' | 'latin1' | 'base64' | 'hex'): string;
+  readFile(path: string, encoding?: BufferEncoding): Promise<Uint8Array> | string {
+    // `paths.map(disk.readFile, disk)` passes a number.
+    if (typeof encoding !== 'string') return this.#current.readFile(path);
+    const inode = this.#state.names.get(normalPath(path));
+    if (inode === undefined) throw diskError('ENOENT', 'open', path);
+    return Buffer.from(inode.read(0, inode.sizeBytes)).toString(encoding);
+  }
+
+  /**
+   * Writes a file and the directories above it at once and durably, for a test.
+   *
+   * @throws SimulationError `OPTION_INVALID`.
+   */
+  writeFile(path: string, data: string | Uint8Array): void {
+    writeDurably(this.#state, path, data);
+  }
+
+  /**
+   * Returns the sorted names in a directory at once, for a test.
+   *
+   * @throws an error with the code `ENOENT` if there is no such directory.
+   */
+  readdir(directory = '.'): string[] {
+    const { names } = this.#state;
+    if (!names.hasDirectory(normalPath(directory))) throw diskError('ENOENT', 'scandir', directory);
+    return names.list(normalPath(directory));
   }
 
   list(directory: string): Promise<string[]> {

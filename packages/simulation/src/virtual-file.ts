@@ -56,13 +56,7 @@ export class VirtualFile implements DiskFile {
   }
 
   truncate(sizeBytes: number): Promise<void> {
-    return this.#perform('write', () => {
-      this.#session.failIfInjected('truncate', this.#path);
-      const grownBytes = Math.max(0, sizeBytes - this.#inode.sizeBytes);
-      const code = this.#failureToGrow(grownBytes);
-      if (code !== undefined) throw diskError(code, 'truncate', this.#path);
-      this.#inode.truncate(sizeBytes);
-    });
+    return this.#perform('write', () => truncateInode(this.#target(), sizeBytes));
   }
 
   sync(): Promise<void> {
@@ -84,23 +78,11 @@ export class VirtualFile implements DiskFile {
   }
 
   #write(position: number, bytes: Uint8Array): Promise<ContentChange> {
-    return this.#perform('write', () => {
-      const grownBytes = Math.max(0, position + bytes.length - this.#inode.sizeBytes);
-      const growthCode = this.#failureToGrow(grownBytes);
-      const code = this.#session.state.faults.next('write', this.#path) ?? growthCode;
-      if (code === undefined) return this.#inode.write(position, bytes);
-      // Model a failed write: a random prefix of the bytes is still written, or none if the disk is
-      // full.
-      const { rng } = this.#session.state.options;
-      const doneBytes = growthCode === undefined ? randomBelow(rng, bytes.length + 1) : 0;
-      this.#inode.write(position, bytes.subarray(0, doneBytes));
-      throw diskError(code, 'write', this.#path);
-    });
+    return this.#perform('write', () => writeInode(this.#target(), position, bytes));
   }
 
-  #failureToGrow(grownBytes: number): string | undefined {
-    if (this.#session.isFull(grownBytes)) return 'ENOSPC';
-    return grownBytes > 0 ? this.#session.state.faults.next('grow', this.#path) : undefined;
+  #target(): FileTarget {
+    return { session: this.#session, inode: this.#inode, path: this.#path };
   }
 
   #sync(begin: () => () => void): Promise<void> {
@@ -119,4 +101,37 @@ export class VirtualFile implements DiskFile {
       return action();
     });
   }
+}
+
+/** A file to change, with the disk whose faults and capacity apply. */
+export interface FileTarget {
+  readonly session: FileSession;
+  readonly inode: DiskInode;
+  readonly path: string;
+}
+
+export function writeInode(file: FileTarget, position: number, bytes: Uint8Array): ContentChange {
+  const { session, inode, path } = file;
+  const growthCode = failureToGrow(file, position + bytes.length);
+  const code = session.state.faults.next('write', path) ?? growthCode;
+  if (code === undefined) return inode.write(position, bytes);
+  // Model a failed write: a random prefix of the bytes is still written, or none if the disk is
+  // full.
+  const { rng } = session.state.options;
+  const doneBytes = growthCode === undefined ? randomBelow(rng, bytes.length + 1) : 0;
+  inode.write(position, bytes.subarray(0, doneBytes));
+  throw diskError(code, 'write', path);
+}
+
+export function truncateInode(file: FileTarget, sizeBytes: number): void {
+  file.session.failIfInjected('truncate', file.path);
+  const code = failureToGrow(file, sizeBytes);
+  if (code !== undefined) throw diskError(code, 'truncate', file.path);
+  file.inode.truncate(sizeBytes);
+}
+
+function failureToGrow({ session, inode, path }: FileTarget, toBytes: number): string | undefined {
+  const grownBytes = Math.max(0, toBytes - inode.sizeBytes);
+  if (session.isFull(grownBytes)) return 'ENOSPC';
+  return grownBytes > 0 ? session.state.faults.next('grow', path) : undefined;
 }

@@ -3,6 +3,7 @@ import type { ClockView, ClockViewOptions } from './clock-view.js';
 import type { DiskImage } from './disk-image.js';
 import type { VirtualDiskOptions } from './disk-state.js';
 import type { BandKind, Timeline } from './explain/timeline.js';
+import type { NodeFiles } from './files/node-files.js';
 import type { MemoryNetwork } from './memory-network.js';
 import type { Undo } from './network-faults.js';
 import type { RealWork } from './real-work.js';
@@ -28,6 +29,7 @@ export interface WorldNodeOptions {
   readonly clockOptions: ClockViewOptions;
   readonly diskOptions: Omit<VirtualDiskOptions, 'rng' | 'clock'>;
   readonly diskImage: DiskImage | undefined;
+  readonly files: NodeFiles;
   readonly clock: VirtualClock;
   readonly network: MemoryNetwork;
   readonly realWork: RealWork;
@@ -53,6 +55,8 @@ export class WorldNode {
     this.#options = options;
     this.address = options.address;
     this.disk = this.#createDisk('disk', options.diskImage);
+    for (const [path, data] of Object.entries(options.files.prepared))
+      this.disk.writeFile(path, data);
   }
 
   get isRunning(): boolean {
@@ -197,7 +201,9 @@ export class WorldNode {
   }
 
   #createDisk(concern: string, image?: DiskImage): VirtualDisk {
-    const { diskOptions, clock, rng } = this.#options;
-    return new VirtualDisk({ ...diskOptions, rng: rng(concern), clock }, image);
+    const { diskOptions, clock, rng, files, trace } = this.#options;
+    const wallMs = (): number => (this.#view ?? clock).wallMs();
+    const owner = files.cwd === undefined ? undefined : { cwd: files.cwd, wallMs, trace };
+    return new VirtualDisk({ ...diskOptions, rng: rng(concern), clock }, image, owner);
   }
 }

@@ -1,6 +1,7 @@
 import { type ProtocolCore, type Rng, seededRng } from '@konsul/runtime';
 import type { DiskImage } from './disk-image.js';
 import { type Timeline, timelineOf } from './explain/timeline.js';
+import { nodeFiles } from './files/node-files.js';
 import type { MemoryNetwork } from './memory-network.js';
 import type { LinkScope, Undo } from './network-faults.js';
 import type { LinkOptions } from './network-link.js';
@@ -123,6 +124,7 @@ export class World {
       boot: this.#interception?.wrap(boot) ?? boot,
       clockOptions: options,
       diskImage: options.diskImage,
+      files: nodeFiles(options, this.#options),
       diskOptions: this.#options.disk ?? {},
       clock: this.clock,
       network: this.network,

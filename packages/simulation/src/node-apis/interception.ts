@@ -1,4 +1,5 @@
 import { syncBuiltinESMExports } from 'node:module';
+import { patchFiles } from '../files/patch-files.js';
 import type { SimulatedDns } from '../simulated-dns.js';
 import type { Boot, ResolvingHost } from '../simulated-node.js';
 import { refuseOption } from '../simulation-error.js';
@@ -47,12 +48,15 @@ const PARTS = [
   patchDefaults,
   patchThreadPool,
   patchUncaught,
+  patchFiles,
   patchRefusals,
   patchStandardOutput,
 ];
 
 /** All open worlds share one set of patches. */
 let openCount = 0;
+/** Once nodes have files of their own, a late callback of theirs must not pass for the test. */
+let keepsTracking = false;
 let uninstall: (() => void) | undefined;
 
 /**
@@ -74,6 +78,7 @@ export class Interception implements ProcessWorld {
     this.#dns = dns;
     if (openCount === 0) uninstall = install();
     openCount += 1;
+    keepsTracking ||= defaults !== '0.8';
   }
 
   get isClosed(): boolean {
@@ -139,6 +144,6 @@ function install(): () => void {
     hook.disable();
     patches.restore();
     syncBuiltinESMExports();
-    stopTracking();
+    if (!keepsTracking) stopTracking();
   };
 }

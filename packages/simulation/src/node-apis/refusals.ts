@@ -1,3 +1,4 @@
+import { hasOwnFiles } from '../files/process-files.js';
 import { longStack } from './internals.js';
 import { currentProcess, type NodeProcess, notSimulated } from './node-process.js';
 import type { Patches } from './patches.js';
@@ -15,8 +16,18 @@ const REFUSED: Readonly<Record<string, RegExp>> = {
 /** Makes the calls fail that need the real machine. */
 export function patchRefusals(patches: Patches): void {
   const listed = Object.entries(REFUSED).flatMap(([path, names]) => functionsOf(path, names));
-  for (const { owner, name, call } of [...asynchronousFileFunctions(), ...listed])
-    patches.inNodes(owner, name, ({ node }) => node.refuse(isLoadingModule() ? IMPORT : call));
+  for (const { owner, name, call } of listed)
+    patches.inNodes(owner, name, ({ node }) => node.refuse(call));
+  for (const { owner, name, call } of asynchronousFileFunctions()) {
+    patches.inNodes(owner, name, ({ node, real }, ...values: unknown[]) => {
+      const mayBeImport = name === 'readFile' && typeof values[0] === 'object';
+      if (mayBeImport && isLoadingModule()) node.refuse(IMPORT);
+      if (hasOwnFiles(node)) return real(...values);
+      const error = new Error(`${call} is not simulated unless the world has defaults: '0.9'`);
+      node.host.fail(error);
+      throw error;
+    });
+  }
   patches.inNodes(Atomics, 'waitAsync', ({ node }) => node.refuse('Atomics.waitAsync'));
   const threads = builtin('worker_threads');
   const worker = new Proxy(Reflect.get(threads, 'Worker'), {
@@ -46,8 +57,10 @@ function isLoadingModule(): boolean {
 }
 
 function describe(type: string, origin: Error): Error {
+  // The patch of the file binding lies between the hook and Node's own frames.
+  const stack = String(origin.stack).replace(/(emitInitNative.*)(\n +at (?!.*\bnode:).*)+/, '$1');
   // Of Node's own frames below the hook, the outermost with a name is the function that the program called.
-  const frames = /(?:\n +at (?:.*\bnode:|new Promise ).*)+/.exec(origin.stack ?? '')?.[0] ?? type;
+  const frames = /(?:\n +at (?:.*\bnode:|new Promise ).*)+/.exec(stack)?.[0] ?? type;
   if (frames.includes('modules/esm')) return notSimulated(IMPORT);
   const call =
     frames

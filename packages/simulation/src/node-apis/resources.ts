@@ -1,4 +1,5 @@
 import { type AsyncHook, createHook } from 'node:async_hooks';
+import { hasOwnFiles } from '../files/process-files.js';
 import { adoptHttp2Session } from './http2-session.js';
 import { adoptMessagePort } from './message-ports.js';
 import { currentProcess, type NodeProcess } from './node-process.js';
@@ -21,6 +22,12 @@ const ADOPTED: Readonly<Record<string, (node: NodeProcess, resource: never) => v
 const REFUSED = /^(FSREQ.*|FSEVENTWRAP|STATWATCHER|GET.*REQWRAP|QUERYWRAP|WORKER)$/;
 const CRYPTO_JOB = /^(?!HTTP).*REQUEST$/;
 
+/** With files of its own, a node's requests end in the patched binding, and a native handle is a real file. */
+function isRefused(node: NodeProcess, type: string): boolean {
+  if (!hasOwnFiles(node)) return REFUSED.test(type);
+  return type !== 'FSREQCALLBACK' && (REFUSED.test(type) || /^(DIR|FILE)HANDLE$/.test(type));
+}
+
 /**
  * Sees everything asynchronous that a node starts, by whichever function, and moves it to the world or fails the run.
  * Node calls the hook from the constructor of each resource.
@@ -32,7 +39,7 @@ export function watchResources(): AsyncHook {
     const adopt = ADOPTED[type];
     if (adopt !== undefined) adopt(node, resource as never);
     else if (CRYPTO_JOB.test(type)) adoptCryptoJob(node, resource);
-    else if (REFUSED.test(type)) refuseResource(node, type);
+    else if (isRefused(node, type)) refuseResource(node, type);
   };
   return createHook({ init }).enable();
 }

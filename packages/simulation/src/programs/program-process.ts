@@ -3,6 +3,7 @@ import { constants } from 'node:os';
 import realProcess from 'node:process';
 import { Readable } from 'node:stream';
 import { realTimers } from '@konsul/runtime';
+import { hasOwnFiles } from '../files/process-files.js';
 import { realGlobal } from '../node-apis/internals.js';
 import { type NodeProcess, pidOf } from '../node-apis/node-process.js';
 import { rejected } from '../node-apis/uncaught.js';
@@ -49,7 +50,8 @@ export class ProgramProcess {
     const process = ownCopy(realProcess, [...names, Symbol.toStringTag]);
     this.#events = Object.setPrototypeOf(process, EventEmitter.prototype);
     Reflect.apply(EventEmitter, process, []);
-    for (const name of names.filter((key) => REFUSED.test(key)))
+    const isSimulated = (name: string): boolean => name === 'chdir' && hasOwnFiles(node);
+    for (const name of names.filter((key) => REFUSED.test(key) && !isSimulated(key)))
       replace(process, { [name]: () => node.refuse(`process.${name}`) });
     this.process = replace(process as NodeJS.Process, {
       argv: [realProcess.execPath, path, ...args],

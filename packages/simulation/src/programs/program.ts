@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { fileURLToPath } from 'node:url';
 import { checkOptions, type OptionRules, option } from '@konsul/runtime';
+import { filesOf, hasOwnFiles } from '../files/process-files.js';
 import { currentProcess } from '../node-apis/node-process.js';
 import type { NodeOptions } from '../simulated-node.js';
 import { refuseOption, requireOption } from '../simulation-error.js';
@@ -61,6 +62,8 @@ const RULES: OptionRules<ProgramOptions> = {
     },
     address: option.anything,
     diskImage: option.anything,
+    files: option.anything,
+    cwd: option.anything,
     rate: option.anything,
     offsetMs: option.anything,
     wallOffsetMs: option.anything,
@@ -101,6 +104,11 @@ export class Program implements SimulatedProgram {
       this.exitCode = exitCode;
       this.#place.node().exit(exitCode);
     };
+    if (hasOwnFiles(node)) {
+      const files = filesOf(node);
+      files.output = output;
+      files.temporaryFolder = env['TMPDIR']?.replace(/(?<=.)\/$/, '') || files.temporaryFolder;
+    }
     this.exitCode = undefined;
     const options = { node, path: this.#path, args, env, output, end };
     this.#start = new ProgramStart(options, this.#place.globals);

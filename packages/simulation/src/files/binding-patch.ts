@@ -1,0 +1,152 @@
+import { fstatSync } from 'node:fs';
+import { warnOnce } from '@konsul/runtime';
+import { binding, realProcess } from '../node-apis/internals.js';
+import { type NodeProcess, outsideNodes } from '../node-apis/node-process.js';
+import { type Call, Patches } from '../node-apis/patches.js';
+import { BINDING_CALLS, type BindingCall } from './binding-calls.js';
+import { adoptReadFile, type ReadFileContext } from './file-handle.js';
+import { isForChange } from './open-file.js';
+import { type Done, type FileCall, performLater, performNow, performPromised } from './perform.js';
+import { DESCRIPTOR_RANGE, filesOf, hasOwnFiles, type Path } from './process-files.js';
+import { STATS_FIELD_COUNT } from './stats.js';
+
+/** The object by which Node passes a callback to the binding. */
+export interface FileRequest {
+  readonly context?: ReadFileContext;
+  oncomplete: Done;
+}
+
+interface FileBinding {
+  readonly FSReqCallback: new () => FileRequest;
+  readonly kUsePromises: symbol;
+  readonly kFsStatsFieldsNumber: number;
+}
+
+/** Only Node's module loader calls these, and they only read. */
+const OF_LOADER = /^(internalModuleReadJSON|legacyMainResolve|getFormatOfExtensionlessFile)$/;
+/** The hook for asynchronous resources sees their instances. */
+const CLASSES = /^(FSReqCallback|FileHandle|StatWatcher)$/;
+
+let native: FileBinding | undefined;
+
+/**
+ * Sends the file calls of nodes to their disks. All functions of `node:fs` end in this binding, also those that a
+ * module took before the world. The patch stays for the life of the process, since a callback of a node can outlive
+ * its world.
+ */
+export function patchFileBinding(): void {
+  if (native !== undefined) return;
+  const found = binding<FileBinding>('fs');
+  native = found;
+  const patches = new Patches();
+  for (const name of Object.getOwnPropertyNames(found)) {
+    if (OF_LOADER.test(name) || CLASSES.test(name)) continue;
+    patches.inNodes(found, name, (call, ...values: unknown[]) => route(found, name, call, values));
+  }
+}
+
+export function complete(request: FileRequest): Done {
+  return (error, value) =>
+    error || value === undefined ? request.oncomplete(error) : request.oncomplete(null, value);
+}
+
+function route(found: FileBinding, name: string, { node, real }: Call, values: unknown[]): unknown {
+  const known = Object.hasOwn(BINDING_CALLS, name) ? BINDING_CALLS[name] : undefined;
+  const isChange = known === undefined || isChanging(known, values);
+  const isOutput = (values[0] === 1 || values[0] === 2) && /^(write|f(data)?sync)/.test(name);
+  if (!hasOwnFiles(node)) {
+    if (isChange && !isOutput && name !== 'cpSyncCheckPaths') warnOfRealDisk(node);
+    return real(...values);
+  }
+  const request = values.find((value) => value instanceof found.FSReqCallback);
+  const isPromised = values.includes(found.kUsePromises);
+  if (!node.isAlive()) {
+    if (request !== undefined || isPromised) return new Promise(() => undefined);
+    // The test's runner may still load a module or read a source map in this context.
+    if (!isChange) return real(...values);
+    if (isOutput) return node.hasOwnModules ? byteCountOf(values[1]) : real(...values);
+    throw new Error(`node ${node.host.name} has ended, and cannot change files`);
+  }
+  const files = filesOf(node);
+  if (known === undefined || !fits(found, known, values))
+    return files.refuse(describeUnknown(name));
+  const call = describe(node, known, values, isChange);
+  if (!hasValidArguments(name, known, values))
+    return real(...values.map((value, at) => (known.shape[at] === 'p' ? '' : value)));
+  if (call.fd !== undefined && files.opened(call.fd) === undefined && isRealDescriptor(call.fd))
+    files.refuse(`${known.syscall} on a descriptor that was opened outside of the node`);
+  if (isPromised) return performPromised(files, call);
+  if (request === undefined) return performNow(files, call);
+  if (name === 'fstat' && request.context !== undefined) adoptReadFile(files, request.context);
+  return performLater(files, call, complete(request));
+}
+
+function describe(
+  node: NodeProcess,
+  { syscall, shape, kind, run }: BindingCall,
+  values: unknown[],
+  isChange: boolean,
+): FileCall {
+  const fd = shape[0] !== 'p' && typeof values[0] === 'number' ? values[0] : undefined;
+  const paths = values.filter(
+    (_, at) => shape[at] === 'p' || (shape[at] === 'e' && fd === undefined),
+  );
+  return {
+    syscall,
+    kind: kind === 'read' && isChange ? 'change' : kind,
+    paths: paths as Path[],
+    fd,
+    run: () => run(filesOf(node), ...(values as never[])),
+  };
+}
+
+function isChanging({ kind, shape }: BindingCall, values: unknown[]): boolean {
+  return kind !== 'read' || (shape[1] === 'f' && isForChange(Number(values[1])));
+}
+
+/** Whether this version of Node calls the function as the known ones do. */
+function fits(found: FileBinding, { shape }: BindingCall, values: unknown[]): boolean {
+  const fitsLetter = (value: unknown, at: number): boolean => {
+    if (shape[at] === 'p') return typeof value === 'string' || ArrayBuffer.isView(value);
+    if (shape[at] === 'f') return typeof value === 'number';
+    return at < shape.length || value === undefined;
+  };
+  const isKnown = found.kFsStatsFieldsNumber === STATS_FIELD_COUNT;
+  return isKnown && realProcess.platform !== 'win32' && values.every(fitsLetter);
+}
+
+/** Node leaves these checks to the binding, which then throws before it does anything. */
+function hasValidArguments(name: string, { shape }: BindingCall, values: unknown[]): boolean {
+  const isWithin = (value: unknown, max: number): boolean =>
+    Number.isInteger(value) && Number(value) >= 0 && Number(value) <= max;
+  if (shape[0] === 'd') return isWithin(values[0], 2 ** 31 - 1);
+  if (name !== 'access' && name !== 'copyFile') return true;
+  return isWithin(values[shape.indexOf('.')] ?? 0, 7);
+}
+
+function isRealDescriptor(fd: number): boolean {
+  if (fd <= 2 || fd >= DESCRIPTOR_RANGE) return false;
+  try {
+    return Boolean(outsideNodes(() => fstatSync(fd)));
+  } catch {
+    return false;
+  }
+}
+
+function byteCountOf(data: unknown): number {
+  return [data].flat().reduce((sum: number, part) => sum + Buffer.byteLength(part as string), 0);
+}
+
+function describeUnknown(name: string): string {
+  if (name === 'cpSyncCopyDir') return 'an fs.cpSync that a module took before the world';
+  return `the native file function ${name} of Node ${realProcess.version} on ${realProcess.platform}`;
+}
+
+function warnOfRealDisk(node: NodeProcess): void {
+  outsideNodes(() =>
+    warnOnce(
+      `node ${node.host.name} wrote to the real disk, which all nodes share and no fault reaches. ` +
+        "Create the world with defaults: '0.9', so that each node writes to its virtual disk.",
+    ),
+  );
+}

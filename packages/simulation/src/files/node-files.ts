@@ -1,0 +1,27 @@
+import { resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { option } from '@konsul/runtime';
+import { outsideNodes } from '../node-apis/node-process.js';
+import type { NodeOptions } from '../simulated-node.js';
+import { checkArgument, refuseOption, requireOption } from '../simulation-error.js';
+import type { WorldOptions } from '../world-options.js';
+
+export interface NodeFiles {
+  readonly prepared: NonNullable<NodeOptions['files']>;
+  /** Undefined unless the node's `node:fs` uses its disk. */
+  readonly cwd: string | undefined;
+}
+
+/** @throws SimulationError `OPTION_INVALID`. */
+export function nodeFiles({ files = {}, cwd }: NodeOptions, world: WorldOptions): NodeFiles {
+  checkArgument('files', files, option.group);
+  if (!world.interceptsNodeApis || (world.defaults ?? '0.8') === '0.8') {
+    if (cwd !== undefined) refuseOption("cwd needs interceptsNodeApis and defaults: '0.9'");
+    return { prepared: files, cwd };
+  }
+  const isUrl = String(cwd).startsWith('file:');
+  const isPath = cwd === undefined || typeof cwd === 'string';
+  requireOption('a path or a file: URL', ['cwd', cwd], isUrl || isPath);
+  const path = isUrl ? fileURLToPath(String(cwd)) : String(cwd ?? '.');
+  return { prepared: files, cwd: outsideNodes(() => resolve(path)) };
+}

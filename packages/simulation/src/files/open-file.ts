@@ -1,0 +1,146 @@
+import { constants } from 'node:fs';
+import { type SyncRequest, truncateInode, writeInode } from '../virtual-file.js';
+import { type Device, type Entry, fail, pathOf } from './entries.js';
+import type { Path, ProcessFiles } from './process-files.js';
+
+/** A negative or missing position means the descriptor's own. */
+export type Position = number | bigint | null | undefined;
+
+const { O_APPEND, O_CREAT, O_DIRECTORY, O_DSYNC, O_EXCL, O_NOFOLLOW, O_RDWR, O_TRUNC, O_WRONLY } =
+  constants;
+const DEVICE_READ_BYTES_MAX = 2 ** 25;
+
+/** The result of a call that ends only when a sync has ended. */
+export class AfterSync<Value = unknown> {
+  readonly request: SyncRequest;
+  readonly entry: Entry;
+  readonly value: Value;
+
+  constructor(request: SyncRequest, entry: Entry, value: Value) {
+    this.request = request;
+    this.entry = entry;
+    this.value = value;
+  }
+}
+
+export function isForChange(flags: number): boolean {
+  return (flags & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)) !== 0;
+}
+
+/** `open(2)`. The mode has passed the umask. */
+export function openFile(files: ProcessFiles, path: Path, flags: number, mode: number): OpenFile {
+  const { tree } = files;
+  const creates = (flags & O_CREAT) !== 0;
+  const isExclusive = creates && (flags & O_EXCL) !== 0;
+  const follows = !isExclusive && (flags & O_NOFOLLOW) === 0;
+  if (creates && files.locate(path).hasSlash) fail('EISDIR');
+  const found = creates ? files.locate(path, follows) : files.find(path, follows);
+  if (creates && found.hasSlash) fail('EISDIR');
+  let { entry } = found;
+  if (entry?.type !== 'device') files.failIfInjected('open', found);
+  if (entry === undefined) {
+    entry = tree.newFile(mode);
+    tree.link(found, entry);
+    files.trace(`create ${tree.nameOf(found)}`);
+    return new OpenFile(files, entry, flags);
+  }
+  if (isExclusive) fail('EEXIST');
+  if (flags & O_DIRECTORY && entry.type !== 'directory') fail('ENOTDIR');
+  if (entry.type === 'link') fail('ELOOP');
+  if (entry.type === 'directory' && isForChange(flags)) fail('EISDIR');
+  if (entry.type === 'device' && entry.device.startsWith('/'))
+    files.refuse(`opening the device, pipe or socket ${entry.device}`);
+  if (entry.type === 'file') entry.place = found;
+  if (entry.type === 'file' && flags & O_TRUNC) new OpenFile(files, entry, O_WRONLY).truncate(0);
+  return new OpenFile(files, entry, flags);
+}
+
+/** The state behind a descriptor. */
+export class OpenFile {
+  readonly entry: Entry;
+  readonly #files: ProcessFiles;
+  readonly #flags: number;
+  #position = 0;
+
+  constructor(files: ProcessFiles, entry: Entry, flags: number) {
+    this.#files = files;
+    this.entry = entry;
+    this.#flags = flags;
+  }
+
+  /** The result may share its memory with the file. */
+  read(lengthBytes: number, position?: Position): Uint8Array {
+    const { entry } = this;
+    if (this.#flags & O_WRONLY) fail('EBADF');
+    if (entry.type === 'device') return this.#readDevice(entry, lengthBytes);
+    if (entry.type !== 'file') fail('EISDIR');
+    this.#files.failIfInjected('read', entry.place);
+    if (isGiven(position)) return entry.content.read(Number(position), lengthBytes);
+    const bytes = entry.content.read(this.#position, lengthBytes);
+    this.#position += bytes.length;
+    return bytes;
+  }
+
+  write(bytes: Uint8Array, position?: Position): number | AfterSync<number> {
+    const { entry } = this;
+    const { disk, tree } = this.#files;
+    if (!this.#isWritable()) fail('EBADF');
+    if (entry.type === 'device' && /^std(out|err)$/.test(entry.device))
+      this.#files.output(entry.device === 'stdout' ? 1 : 2, bytes);
+    if (entry.type !== 'file' || bytes.length === 0) return bytes.length;
+    const inode = tree.inodeOf(entry);
+    const wanted = isGiven(position) ? Number(position) : this.#position;
+    const at = this.#flags & O_APPEND ? inode.sizeBytes : wanted;
+    const path = pathOf(entry.place);
+    const change = writeInode({ session: disk, inode, path }, at, bytes);
+    if (!isGiven(position)) this.#position = at + bytes.length;
+    this.#files.trace(`write ${tree.nameOf(entry.place)} ${bytes.length} bytes`);
+    if ((this.#flags & O_DSYNC) === 0) return bytes.length;
+    const request = { ...this.sync().request, begin: () => inode.beginSyncOf(change) };
+    return new AfterSync(request, entry, bytes.length);
+  }
+
+  truncate(sizeBytes: number): void {
+    const { entry } = this;
+    const { disk, tree } = this.#files;
+    if (entry.type !== 'file' || !this.#isWritable()) fail('EINVAL');
+    const file = { session: disk, inode: tree.inodeOf(entry), path: pathOf(entry.place) };
+    truncateInode(file, sizeBytes);
+    this.#files.trace(`truncate ${tree.nameOf(entry.place)} ${sizeBytes} bytes`);
+  }
+
+  sync(): AfterSync<undefined> {
+    const { entry } = this;
+    const { tree } = this.#files;
+    const path = pathOf(entry.place);
+    if (entry.type === 'directory') {
+      const begin = (): (() => void) => tree.journal.beginSync(entry);
+      return new AfterSync({ operation: 'syncDirectory', path, begin }, entry, undefined);
+    }
+    if (entry.type !== 'file') fail('EINVAL');
+    const inode = tree.inodeOf(entry);
+    const request: SyncRequest = {
+      operation: 'sync',
+      path,
+      begin: () => inode.beginSync(),
+      onFailure: () => inode.loseUnsynced(),
+    };
+    return new AfterSync(request, entry, undefined);
+  }
+
+  #isWritable(): boolean {
+    return (this.#flags & (O_WRONLY | O_RDWR)) !== 0;
+  }
+
+  #readDevice({ device }: Device, lengthBytes: number): Uint8Array {
+    if (!/^(zero|u?random)$/.test(device)) return new Uint8Array();
+    if (lengthBytes === Number.POSITIVE_INFINITY)
+      this.#files.refuse(`reading all of the endless /dev/${device}`);
+    const bytes = new Uint8Array(Math.min(lengthBytes, DEVICE_READ_BYTES_MAX));
+    return device === 'zero' ? bytes : bytes.map(() => this.#files.node.host.rng.uint32());
+  }
+}
+
+function isGiven(position: Position): boolean {
+  return (typeof position === 'number' || typeof position === 'bigint') && position >= 0;
+}
