@@ -1,8 +1,10 @@
 import { findLateness, requireCheckerResult } from './checker-result.js';
+import { lastEventsText } from './explain/last-events.js';
 import { printableLine } from './explain/printable.js';
 import { type Timeline, timelineOf } from './explain/timeline.js';
 import { SimulationError, type SimulationErrorCode } from './simulation-error.js';
 import type { Trace } from './trace.js';
+import type { WorldDefaults } from './world-options.js';
 
 const FAILURE_TRACE_LINES = 20;
 
@@ -11,11 +13,13 @@ export class WorldVerdict<Subject> {
   readonly #checkers: { readonly name: string; readonly check: (subject: Subject) => void }[] = [];
   readonly #trace: Trace;
   readonly #where: () => string;
+  readonly #defaults: WorldDefaults;
   readonly #timeline: Timeline;
 
-  constructor(trace: Trace, where: () => string) {
+  constructor(trace: Trace, where: () => string, defaults: WorldDefaults) {
     this.#trace = trace;
     this.#where = where;
+    this.#defaults = defaults;
     this.#timeline = timelineOf(trace);
   }
 
@@ -53,11 +57,14 @@ export class WorldVerdict<Subject> {
 
   error(code: SimulationErrorCode, what: string, cause: unknown): SimulationError {
     const reason = cause instanceof Error ? cause.message : String(cause ?? '');
-    const tail = this.#trace
-      .lines(FAILURE_TRACE_LINES)
-      .map((line) => printableLine(line, Number.POSITIVE_INFINITY))
-      .join('\n');
-    const message = `${this.#where()}: ${what}: ${reason}\nlast events:\n${tail}`;
+    const message = `${this.#where()}: ${what}: ${reason}\n${this.#lastEvents()}`;
     return new SimulationError(code, message, { cause });
+  }
+
+  /** Programs of 0.8 may expect exactly the last lines of the trace. */
+  #lastEvents(): string {
+    if (this.#defaults !== '0.8') return lastEventsText(this.#trace);
+    const lines = this.#trace.lines(FAILURE_TRACE_LINES);
+    return `last events:\n${lines.map((line) => printableLine(line, line.length)).join('\n')}`;
   }
 }

@@ -70,7 +70,7 @@ export class World {
     this.defaults = options.defaults ?? '0.8';
     this.trace = new Trace(options.trace);
     this.#timeline = timelineOf(this.trace);
-    this.#verdict = new WorldVerdict(this.trace, this.#where);
+    this.#verdict = new WorldVerdict(this.trace, this.#where, this.defaults);
     this.#guards = new WorldGuards(options);
     const { shufflesTies = true, wallStartMs } = options;
     this.clock = new VirtualClock({

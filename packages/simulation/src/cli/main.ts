@@ -11,6 +11,7 @@ import { runSimulation, type SimulationResult } from '../sim/run-simulation.js';
 import { simulationReport, summaryLines } from '../sim/simulation-report.js';
 import { integer } from '../sim/words.js';
 import type { SimulatedProtocol } from '../simulated-protocol.js';
+import type { WorldDefaults } from '../world-options.js';
 import { loadProtocol } from './load-protocol.js';
 import { progressLines } from './progress.js';
 
@@ -25,6 +26,7 @@ const HELP = `konsul-sim: runs a cluster that a text file describes, on virtual 
   --members N        replaces the number of members, in the same proportions
   --protocol MODULE  the protocol: a file or package with an export 'protocol' that starts members
                      (default @konsul/swim/simulated)
+  --defaults 0.9     simulates as a world with this option does (default 0.8)
   --out DIR          directory for the report (default FILE.report)
 
 A file has one statement per line; # begins a comment.
@@ -52,7 +54,7 @@ export interface Console {
   readonly isTerminal?: boolean;
 }
 
-const FLAG_NAMES = ['seed', 'seeds', 'members', 'protocol', 'out'] as const;
+const FLAG_NAMES = ['seed', 'seeds', 'members', 'protocol', 'defaults', 'out'] as const;
 
 type FlagName = (typeof FLAG_NAMES)[number];
 
@@ -116,13 +118,17 @@ interface Call {
   readonly seedCount: number;
   readonly memberCount: number | undefined;
   readonly protocol: string | undefined;
+  readonly defaults: WorldDefaults | undefined;
   readonly outFolder: string | undefined;
 }
 
 function readCall(args: readonly string[]): Call {
   const { flags, words, isHelpAsked } = readWords(args);
   const [command = 'help', file = '', ...others] = words;
-  const { seed, seeds, members, protocol, out } = flags;
+  const { seed, seeds, members, protocol, defaults, out } = flags;
+  if (defaults !== undefined && defaults !== '0.8' && defaults !== '0.9') {
+    throw new Error(`--defaults must be 0.8 or 0.9; it is ${defaults}`);
+  }
   const call: Omit<Call, 'command'> = {
     file,
     seed: seed === undefined ? undefined : integer('--seed', seed, [0, 2 ** 32 - 1]),
@@ -130,6 +136,7 @@ function readCall(args: readonly string[]): Call {
     memberCount:
       members === undefined ? undefined : integer('--members', members, [1, MEMBER_COUNT_MAX]),
     protocol,
+    defaults,
     outFolder: out,
   };
   if (isHelpAsked || command === 'help') return { ...call, command: 'help' };
@@ -265,6 +272,7 @@ async function run(
       { ...description, seed },
       {
         protocol,
+        defaults: call.defaults,
         ...(console.isTerminal === true
           ? { progress: progressLines({ seed, durationMs, tell: report }) }
           : {}),

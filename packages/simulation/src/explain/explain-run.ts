@@ -5,9 +5,10 @@ import { checkArgument, refuseOption, SimulationError } from '../simulation-erro
 import { World } from '../world.js';
 import type { WorldOptions } from '../world-options.js';
 import { extendError, isSkip, messageOf } from './extend-error.js';
+import { lastEventsText } from './last-events.js';
+import { planText } from './plan-text.js';
 import { printableLines } from './printable.js';
 import { RepeatCheck } from './repeat-check.js';
-import { lastEventsText, planText } from './run-text.js';
 import { timelineOf } from './timeline.js';
 
 export interface ExplainOptions {

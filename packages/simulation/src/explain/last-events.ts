@@ -1,5 +1,3 @@
-import type { AnyFaultPlan } from '../fault-plan.js';
-import { formatFaultPlan } from '../fault-plan-text.js';
 import type { Trace } from '../trace.js';
 import { printableLine } from './printable.js';
 import { timelineOf } from './timeline.js';
@@ -8,18 +6,6 @@ const TAIL_LINE_COUNT = 30;
 const LOSS_COUNT_MAX = 5;
 const LINE_LENGTH_MAX = 300;
 const FILE_LOST = /^\S+ \S+: file lost /;
-
-/** The applied fault plans as `parseAnyFaultPlan` reads them; empty if they have no fault. */
-export function planText(trace: Trace): string {
-  return timelineOf(trace)
-    .plans.filter(({ plan }) => plan.length > 0)
-    .map(({ atMs, plan }) => {
-      const note = atMs === 0 ? '' : `# applied at ${atMs} ms\n`;
-      return note + formatFaultPlan(plan as AnyFaultPlan);
-    })
-    .join('')
-    .trimEnd();
-}
 
 /** The end of the trace for a terminal, after the latest losses of files that came before it. */
 export function lastEventsText(trace: Trace): string {
