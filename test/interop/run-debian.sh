@@ -68,6 +68,7 @@ run_script test/interop/consul-clients.mjs
 run_script test/interop/go-connect.mjs
 run_script test/interop/web-interface.mjs
 run_script test/interop/bull-board.mjs
+run_script test/interop/simulation-page.mjs
 run_script test/interop/terminal.mjs
 step test/interop/deploy.mjs bash test/interop/deploy.sh
 run_script test/interop/monitoring.mjs

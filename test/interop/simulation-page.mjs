@@ -105,6 +105,8 @@ async function readFailure(page) {
   ]);
   await savePictures(page, 'failure');
 
+  await page.getByRole('button', { name: 'Previous fault' }).click();
+  assert.equal(await page.locator('.row.focus p').textContent(), 'auditpower failure');
   await page.getByLabel('shop').uncheck();
   assert.deepEqual(await page.locator('#heads b').allTextContents(), ['bank', 'audit']);
   assert.ok(!(await rows()).some((row) => row.startsWith('shop')));

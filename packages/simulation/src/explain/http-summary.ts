@@ -15,5 +15,7 @@ export function httpSummary(bytes: Uint8Array): string | undefined {
   const head = Buffer.from(bytes.buffer, bytes.byteOffset, length).toString('latin1');
   const [, method, path, query] = REQUEST.exec(head) ?? [];
   if (path === undefined) return RESPONSE.exec(head)?.[1];
-  return `${method} ${path.replace(LONG_SEGMENT, '…')}${query === undefined ? '' : '?…'}`;
+  // The last segment of a path that goes on may be the start of a long one.
+  const known = head.endsWith(path) ? path.replace(/[^/]*$/, '…') : path;
+  return `${method} ${known.replace(LONG_SEGMENT, '…')}${query === undefined ? '' : '?…'}`;
 }

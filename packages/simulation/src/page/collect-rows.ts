@@ -15,6 +15,11 @@ export interface RowSource extends KeptLines {
 const TEXT_LENGTH_MAX = 1000;
 const LINE = /^(\d+\.\d{3}) (\S+): (.*)$/s;
 const NETWORK_EVENT = /^(?:stream|datagram)-(\S+) (?:(\S+) )?((\S+):\d+) > ((\S+):\d+)/;
+const STARTS: readonly (readonly [RegExp, string])[] = [
+  [/^start 0$/, 'starts'],
+  [/^start \d+$/, 'starts again'],
+  [/^resume$/, 'resumes'],
+];
 const DROP_REASONS: Readonly<Record<string, string>> = {
   loss: 'packet loss',
   cut: 'the link is cut',
@@ -47,7 +52,7 @@ function classify(text: string): readonly [RowKind, Tone] {
   if (text.startsWith('file failed ')) return ['file', 'warning'];
   if (text.startsWith('file sync ')) return ['file', 'good'];
   if (text.startsWith('file ')) return ['file', 'plain'];
-  return /^(start \d+|resume)$/.test(text) ? ['fault', 'good'] : ['note', 'plain'];
+  return ['note', 'plain'];
 }
 
 class RowCollector {
@@ -146,6 +151,8 @@ class RowCollector {
       const isExit = text.startsWith('exit ');
       return [atMs, lane, 'fault', isExit ? 'plain' : 'warning', html(band.label)];
     }
+    const start = STARTS.find(([pattern]) => pattern.test(text))?.[1];
+    if (lane >= 0 && start !== undefined) return [atMs, lane, 'fault', 'good', start];
     if (lane >= 0) return [atMs, lane, ...classify(text), html(text)];
     if (who === 'world' && text.startsWith('end of ')) {
       return [atMs, lane, 'fault', 'good', html(text)];

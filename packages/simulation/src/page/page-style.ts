@@ -62,6 +62,8 @@ svg text{font-size:11px;text-anchor:middle;fill:var(--lane)}
 .band{--lane:var(--warning);pointer-events:auto}
 .band.down{--lane:var(--dim)}.band.pause{--lane:var(--c0)}.band.disk{--lane:var(--c3)}.band.clock{--lane:var(--c1)}
 .band rect{fill:var(--lane);fill-opacity:.16}
+.band text{paint-order:stroke;stroke-width:4;stroke:${tint('lane', 16)}}
+.band.network text{stroke:${tint('lane', 9)}}
 .band.network rect{fill-opacity:.09}
 .arrow text{paint-order:stroke;stroke:var(--back);stroke-width:3;stroke-linejoin:round}
 .course,.cross{fill:none;stroke:var(--lane);stroke-width:1.4}

@@ -26,6 +26,8 @@ export interface Layout {
 export interface View {
   readonly top: number;
   readonly height: number;
+  /** The row that is highlighted. */
+  readonly focusRow: number;
 }
 
 export interface Painter {
@@ -101,7 +103,7 @@ function drawRow(data: PageData, index: number, layout: Layout, view: View): str
   const top = rowY(index, layout, view) - layout.rowHeight / 2;
   const name = lane < 0 ? '' : `<b class="c${lane % 6}">${data.lanes[lane]}</b>`;
   const text = kind === 'output' ? html.replace(/^(\w+) /, '<i>$1</i> ') : html;
-  const focus = index === data.focusRow ? ' focus' : '';
+  const focus = index === view.focusRow ? ' focus' : '';
   return (
     `<div class="row ${kind} ${tone}${focus}" data-row="${index}" style="top:${top}px">` +
     `<time>${atMs.toFixed(3)}</time><p style="left:${layout.textX}px">${name}${text}</p></div>`
@@ -133,7 +135,8 @@ function drawBand(band: PageBand, layout: Layout, view: View): string {
     const word = /^[a-z ]*[a-z]/.exec(band.html)?.[0] ?? '';
     const label = band.kind === 'network' ? word.split(' ')[0] : word;
     const hasRoom = height >= 24 && width > (label ?? '').length * 6.5;
-    const text = hasRoom ? `<text x="${x}" y="${Math.max(top, 0) + 17}">${label}</text>` : '';
+    const y = Math.max(top, 0) + (height < 30 ? 16 : 20);
+    const text = hasRoom ? `<text x="${x}" y="${y}">${label}</text>` : '';
     return `<rect ${box} rx="${ratio < 1 ? 5 : 0}"/>${text}`;
   });
   return `<g class="band ${band.kind}"><title>${band.html}</title>${shapes.join('')}</g>`;

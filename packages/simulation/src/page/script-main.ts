@@ -1,6 +1,6 @@
 // This file runs in the browser. The page holds the source of `showPage`, so that function may use
 // only its arguments.
-import type { PageData } from './page-data.js';
+import type { PageData, Row } from './page-data.js';
 import type { Layout, Painter } from './script-draw.js';
 
 /** The used parts of the DOM, whose own declarations conflict with those of Node. */
@@ -35,9 +35,10 @@ export function showPage(window: PageWindow, painter: Painter): void {
   let layout: Layout;
   /** The row in the middle of the view, which stays there when the filter changes. */
   let anchorRow = data.focusRow;
+  let { focusRow } = data;
   let anchorTop = 0;
   const draw = (): void => {
-    const view = { top: events.scrollTop, height: events.clientHeight };
+    const view = { top: events.scrollTop, height: events.clientHeight, focusRow };
     const middle = layout.shown[Math.floor((view.top + view.height / 2) / layout.rowHeight)];
     if (view.top !== anchorTop) anchorRow = middle ?? anchorRow;
     byId('view').style.top = `${view.top}px`;
@@ -58,9 +59,18 @@ export function showPage(window: PageWindow, painter: Painter): void {
   events.addEventListener('scroll', draw);
   window.addEventListener('resize', update);
   byId('filters').addEventListener('input', update);
-  byId('jump').addEventListener('click', () => {
-    anchorRow = data.focusRow;
+  const goTo = (row: number): void => {
+    anchorRow = row;
+    focusRow = row;
     update();
+  };
+  byId('jump').addEventListener('click', () => goTo(data.focusRow));
+  byId('previous').addEventListener('click', () => {
+    const faults = layout.shown.filter((row) => {
+      const [, , kind, tone] = data.rows[row] as Row;
+      return kind === 'fault' ? tone === 'warning' : kind !== 'end' && tone === 'bad';
+    });
+    goTo(faults.filter((row) => row < focusRow).at(-1) ?? faults.at(-1) ?? focusRow);
   });
   byId('all').addEventListener('click', () => {
     const isOn = checked('nodes').length < data.lanes.length;

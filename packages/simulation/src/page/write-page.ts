@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { inspect } from 'node:util';
 import { checkOptions, type OptionRules, option } from '@konsul/runtime';
 import { messageOf } from '../explain/extend-error.js';
 import { planText } from '../explain/plan-text.js';
@@ -93,7 +94,7 @@ function pageHtml(world: World, options: PageOptions): string {
 <meta http-equiv="Content-Security-Policy" content="default-src 'none';style-src 'unsafe-inline';script-src 'sha256-${hash}'">
 <title>${title}</title><style>${PAGE_STYLE}</style></head><body>
 <header><h1>${title}<small>${Number(atMs.toFixed(3))} ms of virtual time</small></h1>
-<div id="cards">${card('failure', 'Failure', failure)}${card('plan', 'Fault plan', options.plan ?? planText(world.trace))}</div>
+<div id="cards">${card('failure', 'Failure', failure && failure + comparedValues(thrown))}${card('plan', 'Fault plan', options.plan ?? planText(world.trace))}</div>
 ${droppedNotice(firstLine, lines.length)}</header>
 ${filters(data, failure === undefined ? 'Go to the end' : 'Go to the failure')}
 <main id="events" tabindex="0"><div id="sheet"><div id="heads"></div><div id="rows"><div id="view"></div></div></div></main>
@@ -101,6 +102,13 @@ ${filters(data, failure === undefined ? 'Go to the end' : 'Go to the failure')}
 <script type="application/json" id="data">${JSON.stringify(data)}</script>
 <script>${script}</script></body></html>
 `;
+}
+
+/** Vitest shortens the values in its message, and prints them from the error's fields. */
+function comparedValues(thrown: unknown): string {
+  const { showDiff, actual, expected } = Object(thrown) as Record<string, unknown>;
+  if (showDiff !== true || !messageOf(thrown).includes('…')) return '';
+  return `\nexpected: ${inspect(expected, { depth: 4 })}\nactual: ${inspect(actual, { depth: 4 })}`;
 }
 
 function card(id: string, title: string, text: string | undefined): string {
@@ -131,5 +139,5 @@ function filters({ lanes, rows }: PageData, jump: string): string {
   return `<nav id="filters"><div id="nodes"><button id="all">All or none</button>${nodes.join('')}</div>
 <div id="kinds">${kinds.map(([kind, label]) => box(kind, label)).join('')}</div>
 <input id="search" type="search" placeholder="Search" aria-label="Search">
-<span id="count"></span><button id="jump">${jump}</button></nav>`;
+<span id="count"></span><button id="previous">Previous fault</button><button id="jump">${jump}</button></nav>`;
 }

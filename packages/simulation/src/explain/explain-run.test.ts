@@ -1,0 +1,179 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { afterAll, afterEach, describe, expect, test, vi } from 'vitest';
+import { applyFaultPlan } from '../fault-plan.js';
+import { parseAnyFaultPlan } from '../fault-plan-text.js';
+import { faultPlans } from '../fault-plans.js';
+import type { World } from '../world.js';
+import { explainRun, runWorld } from './explain-run.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'konsul-explain-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+afterEach(() => vi.unstubAllEnvs());
+
+function failureOf(run: Promise<unknown>): Promise<Error> {
+  return run.then(
+    () => Promise.reject(new Error('the run has passed')),
+    (error: Error) => error,
+  );
+}
+
+function addIdleNodes(world: World): void {
+  for (const name of ['a', 'b', 'c']) world.addNode(name, () => undefined);
+}
+
+describe('runWorld', () => {
+  test('returns the result, and closes the world', async () => {
+    const world = await runWorld({ seed: 1 }, (created) => {
+      addIdleNodes(created);
+      return created;
+    });
+    expect(world.isRunning('a')).toBe(false);
+  });
+
+  test('adds the seed, the trace and the plan to a failed expect, which keeps its diff', async () => {
+    let world: World | undefined;
+    const error = await failureOf(
+      runWorld({ seed: 7 }, (created) => {
+        world = created;
+        world.addNode('a', () => undefined);
+        world.run(applyFaultPlan(world, parseAnyFaultPlan('at 5ms for 10ms pause a')));
+        expect(1).toBe(2);
+      }),
+    );
+    const addition = `seed 7 at 15.000 ms
+last events:
+0.000 a: start 0
+5.000 a: pause
+15.000 a: resume
+fault plan:
+at 5ms for 10ms pause a
+`;
+    expect(error.message).toBe(`expected 1 to be 2 // Object.is equality\n\n${addition}`);
+    expect(error.stack).toContain(`${addition}\n    at `);
+    expect(error).toMatchObject({ name: 'AssertionError', actual: 1, expected: 2 });
+    expect(world?.isRunning('a')).toBe(false);
+  });
+
+  test('fails if a node has thrown, though nothing ran afterwards, and lists the events once', async () => {
+    const error = await failureOf(
+      runWorld({ seed: 1, defaults: '0.9' }, (world) => {
+        world.addNode('a', () => {
+          throw new Error('broken');
+        });
+      }),
+    );
+    expect(error).toMatchObject({ code: 'NODE_FAULT' });
+    expect(error.message.match(/last events/g)).toHaveLength(1);
+  });
+
+  test('explains a thrown string, a frozen error, and an error that is thrown again', async () => {
+    const fail = (seed: number, thrown: unknown) =>
+      failureOf(runWorld({ seed }, () => Promise.reject(thrown)));
+    for (const thrown of ['no', Object.freeze(new Error('no'))]) {
+      const error = await fail(1, thrown);
+      expect([error.message.slice(0, 10), error.cause]).toEqual(['no\n\nseed 1', thrown]);
+    }
+    const { message, stack } = await fail(2, await fail(1, new Error('no')));
+    expect(`${message}${stack}`.match(/seed \d/g)).toEqual(['seed 2', 'seed 2']);
+  });
+
+  test("prints a node's control characters as escapes, and an early loss of a file", async () => {
+    const { message } = await failureOf(
+      runWorld({ seed: 1 }, (world) => {
+        world.note('a', 'file lost /data: 3 bytes');
+        for (let count = 0; count < 100; count += 1) world.note('a', 'idle');
+        world.note('a', '\x1b[31mred\x1b[2J\n1.000 b: crash power\u202e');
+        throw new Error('no');
+      }),
+    );
+    expect(message).toContain('last events:\n0.000 a: file lost /data: 3 bytes\n…\n');
+    expect(message).toContain('\n0.000 a: red\\u001b[2J\\n1.000 b: crash power\\u202e\n');
+  });
+
+  test('leaves the page of the shrunk plan under fast-check, whose skips are no failures', async () => {
+    const pageFile = join(folder, 'new', 'shrunk.html');
+    const plans = faultPlans(fc, { nodes: ['a', 'b', 'c'], durationMs: 1000, types: ['pause'] });
+    const property = fc.asyncProperty(plans, (plan) =>
+      runWorld({ seed: 1, pageFile }, (world) => {
+        fc.pre(plan.length > 0);
+        addIdleNodes(world);
+        world.run(applyFaultPlan(world, plan));
+        expect(plan.some(({ atMs }) => atMs >= 100)).toBe(false);
+      }),
+    );
+    const { errorInstance, numShrinks } = await fc.check(property, { seed: 1 });
+    const [, plan, file] = /fault plan:\n(.*)\npage: (.*)/s.exec(String(errorInstance)) ?? [];
+    expect(numShrinks).toBeGreaterThan(1);
+    expect(plan).toMatch(/^at 100ms for \d+ms pause \w$/);
+    expect(readFileSync(file?.trim() ?? '', 'utf8')).toContain(`<pre>${plan}</pre>`);
+  });
+
+  test('keeps the failure if its page cannot be written', async () => {
+    const run = runWorld({ seed: 1, pageFile: folder }, () => Promise.reject(new Error('no')));
+    await expect(run).rejects.toThrow(/^no\n.*the page could not be written: /s);
+  });
+
+  test.each([
+    [{ seed: 1, pageFile: '' }, 'pageFile'],
+    [{ seed: 1, checksRepeat: 'yes' }, 'checksRepeat'],
+    [{ seed: 1, page: 'a.html' }, 'page'],
+  ])('refuses %j', async (options, name) => {
+    const error = await failureOf(runWorld(options as never, () => undefined));
+    expect(error).toMatchObject({ code: 'OPTION_INVALID', message: expect.stringContaining(name) });
+  });
+});
+
+describe('checksRepeat', () => {
+  test('passes a run that repeats, and is turned on by the environment', async () => {
+    vi.stubEnv('KONSUL_SIM_CHECK_REPEAT', '1');
+    const run = vi.fn(addIdleNodes);
+    await runWorld({ seed: 1 }, run);
+    expect(run).toHaveBeenCalledTimes(2);
+    vi.stubEnv('KONSUL_SIM_CHECK_REPEAT', 'twice');
+    await expect(runWorld({ seed: 1 }, run)).rejects.toThrow('must be 1 or 0');
+  });
+
+  test('names the first event that differs, though the trace has dropped it', async () => {
+    let runCount = 0;
+    const options = { seed: 3, checksRepeat: true, trace: { linesMax: 10 } };
+    const error = await failureOf(
+      runWorld(options, (world) => {
+        runCount += 1;
+        for (let step = 0; step < 100; step += 1) {
+          world.note('a', step < 20 ? `step ${step}` : `step ${step} of run ${runCount}`);
+        }
+      }),
+    );
+    expect(error.message).toContain('[NOT_REPEATED] seed 3 does not repeat: event 21 is the first');
+    expect(error.message).toContain(`both runs:  0.000 a: step 19
+first run:  0.000 a: step 20 of run 1
+second run: 0.000 a: step 20 of run 2`);
+  });
+
+  test.each([
+    [1, 'second run: (no further event)'],
+    [2, 'first run:  (no further event)'],
+  ])('finds a further event in run %d', async (longer, line) => {
+    let runCount = 0;
+    const run = runWorld({ seed: 1, checksRepeat: true }, (world) => {
+      runCount += 1;
+      if (runCount === longer) world.note('a', 'more');
+    });
+    await expect(run).rejects.toThrow(line);
+  });
+
+  test('finds a failure that does not repeat', async () => {
+    const run = vi.fn().mockRejectedValueOnce(new Error('once'));
+    const error = await failureOf(runWorld({ seed: 1, checksRepeat: true }, run));
+    expect(error.message).toContain('only one run has failed');
+    expect(error.cause).toMatchObject({ message: 'once' });
+  });
+
+  test('refuses a run without a world to compare', async () => {
+    const run = explainRun({ checksRepeat: true }, async () => undefined);
+    await expect(run).rejects.toThrow('calls watch(world)');
+  });
+});
