@@ -16,11 +16,13 @@ export class DiskSession implements Disk, FileSession {
   /** Only a disk with `capacityBytes` has it. */
   declare readonly freeBytes?: (directory: string) => Promise<number>;
   readonly #clock: Clock | undefined;
+  readonly #trace: ((text: string) => void) | undefined;
   readonly #incarnation: number;
 
-  constructor(state: DiskState, clock: Clock | undefined) {
+  constructor(state: DiskState, clock: Clock | undefined, trace?: (text: string) => void) {
     this.state = state;
     this.#clock = clock;
+    this.#trace = trace;
     this.#incarnation = state.incarnation;
     if (state.options.capacityBytes !== undefined)
       this.freeBytes = () => this.perform('read', () => Math.max(0, this.roomBytes()));
@@ -85,6 +87,7 @@ export class DiskSession implements Disk, FileSession {
     return this.performSync({
       operation: 'syncDirectory',
       path: directory,
+      isTraced: true,
       begin: () => this.state.names.beginSync(normalPath(directory)),
     });
   }
@@ -136,13 +139,17 @@ export class DiskSession implements Disk, FileSession {
    * Performs a sync. When it ends, the content that existed when it began becomes durable, unless
    * an injected fault makes the sync fail.
    */
-  performSync({ operation, path, begin, onFailure }: SyncRequest): Promise<void> {
+  performSync({ operation, path, begin, onFailure, isTraced }: SyncRequest): Promise<void> {
     if (this.isDead()) return neverSettled();
     const complete = begin();
     const code = this.state.faults.next(operation, path);
     return new Promise((resolve, reject) => {
       const finish = (): void => {
         if (this.isDead()) return;
+        if (isTraced)
+          this.#trace?.(
+            code === undefined ? `file sync ${path}` : `file failed sync ${path} ${code}`,
+          );
         if (code === undefined) {
           complete();
           resolve();

@@ -41,9 +41,13 @@ export class VirtualDisk implements Disk {
     this.#current = this.#createSession(options.clock);
   }
 
-  /** The disk as one process sees it. After the next `crash` or `killProcess` its promises never settle. */
-  session(clock?: Clock): Disk {
-    return this.#createSession(clock ?? this.#state.options.clock);
+  /**
+   * The disk as one process sees it. After the next `crash` or `killProcess` its promises never settle.
+   *
+   * @param trace - gets a line for each sync.
+   */
+  session(clock?: Clock, trace?: (text: string) => void): Disk {
+    return new DiskSession(this.#state, clock ?? this.#state.options.clock, trace);
   }
 
   /**

@@ -13,6 +13,8 @@ export interface SyncRequest {
    */
   readonly begin: () => () => void;
   readonly onFailure?: () => void;
+  /** Whether the session traces the result. Calls of `node:fs` trace their own. */
+  readonly isTraced?: boolean;
 }
 
 /** The parts of the process and its disk that an open file needs. */
@@ -91,6 +93,7 @@ export class VirtualFile implements DiskFile {
       operation: 'sync',
       path: this.#path,
       begin,
+      isTraced: true,
       onFailure: () => this.#inode.loseUnsynced(),
     });
   }

@@ -1,4 +1,4 @@
-import type { Timeline } from './explain/timeline.js';
+import type { BandKind, Timeline } from './explain/timeline.js';
 import type { MemoryNetwork } from './memory-network.js';
 import { type Cut, type LinkScope, oneWayCut, partitionCut, type Undo } from './network-faults.js';
 import type { LinkOptions } from './network-link.js';
@@ -66,7 +66,7 @@ export class WorldLinks {
     this.#degradations.add(degradation);
     const sides = `${from?.join(' ') ?? '*'} > ${to?.join(' ') ?? '*'}`;
     const nodes = from === undefined || to === undefined ? (from ?? to ?? []) : [...from, ...to];
-    return this.#fault(`degrade ${sides} ${JSON.stringify(link)}`, nodes, () => {
+    return this.#fault('link', `degrade ${sides} ${JSON.stringify(link)}`, nodes, () => {
       this.#degradations.delete(degradation);
       degradation.undo();
     });
@@ -84,12 +84,12 @@ export class WorldLinks {
     const { network, nameOfAddress } = this.#options;
     const nameOf = (address: string): string => nameOfAddress.get(address) ?? '';
     const cut: Cut = (from, to) => betweenNames(nameOf(from), nameOf(to));
-    return this.#fault(text, nodes, network.cut(cut, undefined, isDataOnly));
+    return this.#fault('network', text, nodes, network.cut(cut, undefined, isDataOnly));
   }
 
-  #fault(text: string, nodes: readonly string[], undo: Undo): Undo {
+  #fault(kind: BandKind, text: string, nodes: readonly string[], undo: Undo): Undo {
     this.#options.note(text);
-    const endBand = this.#options.timeline.beginBand('network', text, nodes);
+    const endBand = this.#options.timeline.beginBand(kind, text, nodes);
     let isUndone = false;
     return () => {
       if (isUndone) return;

@@ -36,6 +36,7 @@ export interface WorldNodeOptions {
   readonly resolve: (host: string) => readonly string[] | undefined;
   readonly rng: (concern: string) => Rng;
   readonly trace: (text: string) => void;
+  readonly tracesSyncs: boolean;
   readonly timeline: Timeline;
   readonly fail: (error: unknown) => void;
 }
@@ -97,7 +98,7 @@ export class WorldNode {
       resolve,
       realWork: this.#options.realWork,
       rng: rng(`${incarnation}`),
-      disk: this.disk.session(view),
+      disk: this.disk.session(view, this.#options.tracesSyncs ? this.#options.trace : undefined),
       trace: (text) => {
         if (isCurrent()) this.#options.trace(text);
       },

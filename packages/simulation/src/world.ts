@@ -132,6 +132,7 @@ export class World {
       resolve: (host) => this.dns.resolve(host, name),
       rng: (concern) => this.rng(`node/${name}/${concern}`),
       trace: (text) => this.note(name, text),
+      tracesSyncs: this.defaults !== '0.8',
       timeline: this.#timeline,
       fail: (error) => this.#verdict.fail('NODE_FAULT', `node ${name} threw`, error),
     });

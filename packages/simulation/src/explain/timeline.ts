@@ -18,7 +18,8 @@ export interface Message {
   endLine: number | undefined;
 }
 
-export type BandKind = 'down' | 'pause' | 'network' | 'disk' | 'clock';
+/** A band of the kind `link` changes the quality of links; one of the kind `network` breaks something. */
+export type BandKind = 'down' | 'pause' | 'network' | 'link' | 'disk' | 'clock';
 
 /** A fault that lasts. */
 export interface Band {
@@ -110,6 +111,6 @@ export class Timeline {
     const firstLine = this.#trace.lineCount - this.#trace.lines().length;
     this.messages = this.messages.filter((one) => (one.endLine ?? one.sentLine) >= firstLine);
     this.bands = this.bands.filter((band) => (band.lastLine ?? firstLine) >= firstLine);
-    this.#pruneAtCount = PRUNE_COUNT_MIN + 2 * (this.messages.length + this.bands.length);
+    this.#pruneAtCount = PRUNE_COUNT_MIN + 1.125 * (this.messages.length + this.bands.length);
   }
 }

@@ -19,6 +19,7 @@ ${[0, 1, 2, 3, 4, 5].map((lane) => `.c${lane}{--lane:var(--c${lane})}`).join('')
 body{height:100vh;display:flex;flex-direction:column;background:var(--back);color:var(--ink);
   font:13px Inter,system-ui,sans-serif}
 header{padding:16px 20px 0}
+#title{display:flex;flex-wrap:wrap;align-items:center;gap:8px}
 h1{font-size:18px;font-weight:650}
 h1 small{margin-left:10px;font-size:13px;font-weight:400;color:var(--dim)}
 h2{margin-bottom:4px;font-size:12px;font-weight:600;color:var(--dim)}
@@ -35,10 +36,12 @@ input{accent-color:var(--lane,var(--dim))}
 button,#search{padding:3px 9px;border:1px solid var(--grid);border-radius:6px;background:none;color:inherit;font:inherit}
 button{cursor:pointer}
 #search{width:130px}
-#count{margin-left:auto;color:var(--dim)}
+#count{margin:0 8px 0 auto;color:var(--dim)}
 #events{flex:1;min-height:120px;overflow:auto;overflow-anchor:none;border-top:1px solid var(--grid)}
 #heads{position:sticky;top:0;z-index:1;background:var(--back);border-bottom:1px solid var(--grid)}
-#heads div{display:flex;align-items:end;padding:7px 0}
+#ongoing p{position:absolute;right:0;bottom:7px;padding:0 12px;color:var(--warning);overflow:hidden;
+  text-overflow:ellipsis;white-space:nowrap}
+#names div{display:flex;align-items:end;padding:7px 0}
 #heads b{flex:none;display:flex;justify-content:center;color:var(--lane);white-space:nowrap}
 .narrow span{writing-mode:vertical-rl;rotate:180deg;max-height:120px;overflow:hidden}
 time{flex:none;display:block;width:104px;padding-right:10px;text-align:right;color:var(--dim);
@@ -49,7 +52,7 @@ svg{position:absolute;pointer-events:none}
 .row{height:24px;line-height:24px}
 .row:hover{background:${tint('ink', 6)}}
 .row p{position:absolute;top:0;right:0;padding:0 12px;overflow:hidden;text-overflow:ellipsis;white-space:pre}
-.row b{margin-right:10px;color:var(--lane);font:600 13px Inter,system-ui,sans-serif}
+.row b{display:inline-block;min-width:var(--name);margin-right:10px;color:var(--lane);font:600 13px Inter,system-ui,sans-serif}
 .row i{color:var(--dim);font-style:normal}
 .output p,.file p,.note p{font:var(--mono);line-height:24px}
 .fault p,.end p,.bad p{font-weight:600}
@@ -62,9 +65,8 @@ svg text{font-size:11px;text-anchor:middle;fill:var(--lane)}
 .band{--lane:var(--warning);pointer-events:auto}
 .band.down{--lane:var(--dim)}.band.pause{--lane:var(--c0)}.band.disk{--lane:var(--c3)}.band.clock{--lane:var(--c1)}
 .band rect{fill:var(--lane);fill-opacity:.16}
-.band text{paint-order:stroke;stroke-width:4;stroke:${tint('lane', 16)}}
-.band.network text{stroke:${tint('lane', 9)}}
-.band.network rect{fill-opacity:.09}
+.band text{text-anchor:start}
+.band.link rect{fill-opacity:.12}.band.network rect{fill-opacity:.09}
 .arrow text{paint-order:stroke;stroke:var(--back);stroke-width:3;stroke-linejoin:round}
 .course,.cross{fill:none;stroke:var(--lane);stroke-width:1.4}
 .cross{stroke-width:2.2}.tip{fill:var(--lane)}

@@ -10,7 +10,14 @@ import { parseAnyFaultPlan } from '../fault-plan-text.js';
 import { World } from '../world.js';
 import type { WorldOptions } from '../world-options.js';
 import type { PageData } from './page-data.js';
-import { drawHeads, drawView, layOut, type Painter, painterSource } from './script-draw.js';
+import {
+  drawHeads,
+  drawOngoing,
+  drawView,
+  layOut,
+  type Painter,
+  painterSource,
+} from './script-draw.js';
 import { type PageOptions, writePage } from './write-page.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'konsul-page-'));
@@ -104,8 +111,36 @@ describe('the data of a page', () => {
     const { html, data } = pageOf(world);
     expect(html).toContain('The first 5994 lines of the trace were dropped');
     expect(data.bands).toMatchObject([{ fromRow: -1, toRow: 9 }]);
+    const layout = layOut(
+      data,
+      { lanes: new Set([0, 1]), kinds: new Set(['message']), search: '' },
+      900,
+    );
+    expect(drawOngoing(data, layout, { top: 0, height: 99, focusRow: 0 })).toContain(
+      'Ongoing: block b &gt; a',
+    );
     expect(data.arrows.map(({ fromRow }) => fromRow)).toEqual([-1, 1, 3, 5, 7]);
   });
+
+  test.each([
+    ['0.8', []],
+    ['0.9', ['file sync /a', 'file sync /', 'file failed sync /a EIO']],
+  ] as const)(
+    'with the defaults of %s has these syncs of node.disk: %j',
+    async (defaults, syncs) => {
+      const world = new World({ seed: 1, defaults });
+      world.addNode('a', async ({ disk }) => {
+        const file = await disk.open('/a', { create: true });
+        await file.sync();
+        await disk.syncDirectory('/');
+        world.disk('a').inject({ operation: 'sync', code: 'EIO' });
+        await file.sync().catch(() => undefined);
+      });
+      await world.settle();
+      const files = pageOf(world).data.rows.filter(([, , kind]) => kind === 'file');
+      expect(files.map(([, , , , html]) => html)).toEqual(syncs);
+    },
+  );
 
   test('has no markup and no false event from a program', () => {
     const world = new World({ seed: 1 });
@@ -141,7 +176,7 @@ test('the script draws only the rows in view, and needs nothing outside its sour
     const view = { top: 0, height: 30 * layout.rowHeight, focusRow: 0 };
     return painter.drawHeads(data, layout) + painter.drawView(data, layout, view);
   };
-  const painter = { layOut, drawHeads, drawView };
+  const painter = { layOut, drawHeads, drawView, drawOngoing };
   const both = draw(painter, [0, 1]);
   expect(both.match(/class="row/g)).toHaveLength(31);
   expect(both).toMatch(/class="band network".*class="arrow lost/);

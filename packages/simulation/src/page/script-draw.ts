@@ -34,6 +34,7 @@ export interface Painter {
   readonly layOut: typeof layOut;
   readonly drawHeads: typeof drawHeads;
   readonly drawView: typeof drawView;
+  readonly drawOngoing: typeof drawOngoing;
 }
 
 export function layOut(data: PageData, filter: Filter, width: number): Layout {
@@ -125,21 +126,32 @@ function drawBand(band: PageBand, layout: Layout, view: View): string {
   const top = Math.max(-8, rowY(band.fromRow, layout, view));
   const end = Math.min(view.height + 8, rowY(band.toRow, layout, view));
   const height = Math.max(6, end - top);
-  // Each kind has another width, so that bands at the same time stay visible.
-  const ratio = { network: 1, clock: 0.9, disk: 0.8, pause: 0.7, down: 0.7 }[band.kind];
-  const width = laneWidth * ratio;
+  // The kinds differ in width, so that bands at the same time stay visible.
+  const ratio = { network: 1, clock: 0.9, disk: 0.8, pause: 0.7, down: 0.7, link: 0 }[band.kind];
+  const width = Math.max(8, laneWidth * ratio);
+  const word = band.kind === 'network' ? (/^[a-z]+/.exec(band.html)?.[0] ?? '') : band.kind;
+  const hasRoom = top >= 0 && height >= 24 && width / 2 > word.length * 6 + 12;
   const shapes = band.lanes.map((lane) => {
     const x = laneX[lane];
     if (x === undefined) return '';
     const box = `x="${x - width / 2}" y="${top}" width="${width}" height="${height}"`;
-    const word = /^[a-z ]*[a-z]/.exec(band.html)?.[0] ?? '';
-    const label = band.kind === 'network' ? word.split(' ')[0] : word;
-    const hasRoom = height >= 24 && width > (label ?? '').length * 6.5;
-    const y = Math.max(top, 0) + (height < 30 ? 16 : 20);
-    const text = hasRoom ? `<text x="${x}" y="${y}">${label}</text>` : '';
-    return `<rect ${box} rx="${ratio < 1 ? 5 : 0}"/>${text}`;
+    const text = hasRoom ? `<text x="${x - width / 2 + 7}" y="${top + 16}">${word}</text>` : '';
+    return `<rect ${box} rx="${ratio < 1 ? 4 : 0}"/>${text}`;
   });
   return `<g class="band ${band.kind}"><title>${band.html}</title>${shapes.join('')}</g>`;
+}
+
+/** Names the faults in view that have begun above it, the latest first. */
+export function drawOngoing({ bands, lanes }: PageData, layout: Layout, view: View): string {
+  const firstRow = layout.shown[Math.floor(view.top / layout.rowHeight)] ?? 0;
+  const names = bands
+    .filter((band) => band.fromRow < firstRow && band.toRow >= firstRow)
+    .map(({ kind, html, lanes: [lane = -1] }) =>
+      kind === 'network' || kind === 'link' ? html : `${lanes[lane]}: ${html}`,
+    );
+  if (names.length === 0) return '';
+  const text = names.reverse().join('; ');
+  return `<p style="left:${layout.textX}px" title="${text}">Ongoing: ${text}</p>`;
 }
 
 function drawArrow(arrow: Arrow, layout: Layout, view: View): string {
@@ -168,7 +180,9 @@ function drawArrow(arrow: Arrow, layout: Layout, view: View): string {
 
 /** The source of an expression whose value is a `Painter`. */
 export function painterSource(): string {
-  const all = [layOut, drawHeads, drawView, rowY, drawRow, drawMark, drawBand, drawArrow];
-  const painter = `{layOut:${layOut.name},drawHeads:${drawHeads.name},drawView:${drawView.name}}`;
-  return `(()=>{${all.join('\n')}\nreturn ${painter}})()`;
+  const exported = { layOut, drawHeads, drawView, drawOngoing } satisfies Painter;
+  const all = [...Object.values(exported), rowY, drawRow, drawMark, drawBand, drawArrow];
+  // A bundler may have renamed the functions.
+  const fields = Object.entries(exported).map(([key, { name }]) => `${key}:${name}`);
+  return `(()=>{${all.join('\n')}\nreturn {${fields.join()}}})()`;
 }

@@ -43,12 +43,13 @@ export function showPage(window: PageWindow, painter: Painter): void {
     if (view.top !== anchorTop) anchorRow = middle ?? anchorRow;
     byId('view').style.top = `${view.top}px`;
     byId('view').innerHTML = painter.drawView(data, layout, view);
+    byId('ongoing').innerHTML = painter.drawOngoing(data, layout, view);
   };
   const update = (): void => {
     const lanes = new Set(checked('nodes').map(Number));
     const filter = { lanes, kinds: new Set(checked('kinds')), search: byId('search').value };
     layout = painter.layOut(data, filter, events.clientWidth);
-    byId('heads').innerHTML = painter.drawHeads(data, layout);
+    byId('names').innerHTML = painter.drawHeads(data, layout);
     byId('count').textContent = `${layout.shown.length - 1} of ${data.rows.length - 1} events`;
     byId('rows').style.height = `${layout.shown.length * layout.rowHeight + 8}px`;
     byId('sheet').style.minWidth = `${layout.textX + 420}px`;

@@ -84,6 +84,7 @@ function pageHtml(world: World, options: PageOptions): string {
         ? { atMs, tone: 'plain', text: 'end of the trace' }
         : { atMs, tone: 'bad', text: `failure: ${headline}` },
   });
+  const nameWidth = data.lanes.reduce((max, name) => Math.max(max, Math.min(16, name.length)), 0);
   const title = `${failure === undefined ? 'Run' : 'Failed run'} of seed ${world.seed}`;
   // A compiler that keeps the names of functions, as tsx does, adds calls of `__name` to them.
   const script = `const __name=(value)=>value;(${showPage})(window,${painterSource()})`;
@@ -93,11 +94,13 @@ function pageHtml(world: World, options: PageOptions): string {
 <meta name="viewport" content="width=device-width,initial-scale=1">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none';style-src 'unsafe-inline';script-src 'sha256-${hash}'">
 <title>${title}</title><style>${PAGE_STYLE}</style></head><body>
-<header><h1>${title}<small>${Number(atMs.toFixed(3))} ms of virtual time</small></h1>
+<header><div id="title"><h1>${title}<small>${Number(atMs.toFixed(3))} ms of virtual time</small></h1>
+<span id="count"></span><button id="previous">Previous fault</button>
+<button id="jump">Go to the ${failure === undefined ? 'end' : 'failure'}</button></div>
 <div id="cards">${card('failure', 'Failure', failure && failure + comparedValues(thrown))}${card('plan', 'Fault plan', options.plan ?? planText(world.trace))}</div>
 ${droppedNotice(firstLine, lines.length)}</header>
-${filters(data, failure === undefined ? 'Go to the end' : 'Go to the failure')}
-<main id="events" tabindex="0"><div id="sheet"><div id="heads"></div><div id="rows"><div id="view"></div></div></div></main>
+${filters(data)}
+<main id="events" tabindex="0" style="--name:${nameWidth}ch"><div id="sheet"><div id="heads"><div id="names"></div><div id="ongoing"></div></div><div id="rows"><div id="view"></div></div></div></main>
 <footer id="detail"></footer>
 <script type="application/json" id="data">${JSON.stringify(data)}</script>
 <script>${script}</script></body></html>
@@ -130,7 +133,7 @@ function droppedNotice(droppedCount: number, keptCount: number): string {
   return `<p class="notice">The first ${droppedCount} lines of the trace were dropped. ${advice}</p>`;
 }
 
-function filters({ lanes, rows }: PageData, jump: string): string {
+function filters({ lanes, rows }: PageData): string {
   const box = (value: string | number, html: string, style = ''): string =>
     `<label class="${style}"><input type="checkbox" value="${value}" checked>${html}</label>`;
   const present = new Set(rows.map(([, , kind]) => kind));
@@ -138,6 +141,5 @@ function filters({ lanes, rows }: PageData, jump: string): string {
   const nodes = lanes.map((name, lane) => box(lane, name, `c${lane % 6}`));
   return `<nav id="filters"><div id="nodes"><button id="all">All or none</button>${nodes.join('')}</div>
 <div id="kinds">${kinds.map(([kind, label]) => box(kind, label)).join('')}</div>
-<input id="search" type="search" placeholder="Search" aria-label="Search">
-<span id="count"></span><button id="previous">Previous fault</button><button id="jump">${jump}</button></nav>`;
+<input id="search" type="search" placeholder="Search" aria-label="Search"></nav>`;
 }
