@@ -101,6 +101,11 @@ const TESTS = [
   ['secure-later', 1, 'secured datacenters that have run alone form a federation by the guide'],
   ['secure-move', 3, 'a federation of release 0.3 moves to new security files under writes'],
   ['serving', 3, 'one of three servers is cut off or its disk stalls, and its callers move'],
+  [
+    'simulated-apps',
+    5,
+    'Node-RED, NestJS, moleculer and pg with PGlite in the simulator, under faults',
+  ],
   ['soak', 12, 'thirty members, each in its own process, are killed, stopped and started'],
   ['store-clients', 6, 'copies, a client behind a balancer and killed scripts beside a store'],
   ['store-regions', 8, 'a store in three distant regions loses each of them, and then a link'],

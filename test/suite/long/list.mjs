@@ -42,6 +42,7 @@ const VIRTUAL_TIME = [
   'ALL_TRIES=1 npx vitest run test/rollouts/thirteen',
   'PROPERTY_SEED=random READY_RUNS=2000 npx vitest run .property.test',
   'PROPERTY_SEED=random INSTANCE_RUNS=2000 npx vitest run agentless/table.property',
+  'npm run e2e -- simulated-apps',
   'npm run sim -w packages/cluster',
   'npm run sim -w packages/replicator',
   'npm run sim -w packages/federation-router',
