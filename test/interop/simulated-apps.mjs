@@ -74,7 +74,10 @@ async function testHeap(app, place) {
   const heapAfter = async (count) => {
     for (let seed = 1; seed <= count; seed += 1)
       await run(seed, (world) => app.start(world, place));
-    for (let round = 0; round < 3; round += 1) collect(await setImmediate());
+    for (let round = 0; round < 3; round += 1) {
+      await setImmediate();
+      collect();
+    }
     return process.memoryUsage().heapUsed;
   };
   const warmUpCount = Math.floor(worldCount * WARM_UP_RATIO);

@@ -1,6 +1,12 @@
 import assert from 'node:assert/strict';
 import { killAndRestart, nextOutput, poller, runFaults } from './faults.mjs';
 
+/** Otherwise Node-RED starts npm, and a child process fails the run. */
+const WITHOUT_NPM = ['palette', 'modules'].flatMap((part) => [
+  '-D',
+  `externalModules.${part}.allowInstall=false`,
+]);
+
 function flowOf(text) {
   const func = `msg.payload = '${text}'; return msg;`;
   return [
@@ -24,7 +30,7 @@ export const nodeRed = {
   files: { 'client.mjs': poller('http://server:1880/hello') },
 
   async run(world, { project, modules, data }) {
-    const args = ['--userDir', data, '--no-telemetry'];
+    const args = ['--userDir', data, '--no-telemetry', ...WITHOUT_NPM];
     const server = world.addProgram('server', `${modules}/node-red/red.js`, { args });
     const client = world.addProgram('client', `${project}/client.mjs`);
     await nextOutput(world, server, /Started flows/);

@@ -1,6 +1,7 @@
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { initSync, parse } from 'cjs-module-lexer';
+import { outsideNodes } from '../node-apis/node-process.js';
 import type { CommonJsFile, CompiledFile } from './compile.js';
 import { moduleFile } from './module-format.js';
 import type { ModuleHooks } from './module-syntax.js';
@@ -123,7 +124,7 @@ export class CommonJsLoader {
   #requireOf(module: CommonJsModule): unknown {
     const real = (): NodeJS.RequireResolve => realModule().createRequire(module.filename).resolve;
     const resolve = (specifier: string, options?: { paths?: string[] }): string => {
-      if (options !== undefined) return real()(specifier, options);
+      if (options !== undefined) return outsideNodes(() => real()(specifier, options));
       const path = this.extensions.resolve(specifier, module.filename);
       return path.startsWith('node:') ? specifier : path;
     };

@@ -13,6 +13,7 @@ import {
   rewriteCommonJs,
   rewriteEsModule,
 } from './module-syntax.js';
+import { ownText, refuseOwn } from './own-modules.js';
 import { packageOf, readText } from './package-files.js';
 import type { PositionMap } from './position-map.js';
 import { compileTypeScript, isTypeScript, type TypeScriptFacts } from './typescript.js';
@@ -70,13 +71,19 @@ const files = new Map<string, { readonly version: string; readonly file: Compile
 
 /** Compiles a file again if it has changed, unless it is part of an installed package. */
 export function compileFile(path: string): CompiledFile {
-  const stats = path.includes('node_modules') ? undefined : outsideNodes(() => statSync(path));
-  const version = `${stats?.mtimeMs} ${stats?.size}`;
+  const own = ownText(path);
+  if (own !== undefined && isTypeScript(path)) refuseOwn(`the TypeScript file ${path}`);
+  const version = own === undefined ? realVersion(path) : `own ${own}`;
   const known = files.get(path);
   if (known?.version === version) return known.file;
-  const file = outsideNodes(() => compile(path));
+  const file = outsideNodes(() => compile(path, own ?? readText(path)));
   files.set(path, { version, file });
   return file;
+}
+
+function realVersion(path: string): string {
+  const stats = path.includes('node_modules') ? undefined : outsideNodes(() => statSync(path));
+  return `${stats?.mtimeMs} ${stats?.size}`;
 }
 
 /** The format that a file's extension or its package prescribes. */
@@ -86,21 +93,21 @@ export function declaredFormat(path: string): 'commonjs' | 'module' | undefined 
   return type === 'commonjs' || type === 'module' ? type : undefined;
 }
 
-function compile(path: string): CompiledFile {
-  if (extname(path) === '.json') return { format: 'json', source: readText(path) };
+function compile(path: string, text: string): CompiledFile {
+  if (extname(path) === '.json') return { format: 'json', source: text };
   const format = declaredFormat(path);
-  if (format === 'module') return compileEsModule(path);
+  if (format === 'module') return compileEsModule(path, text);
   try {
-    return compileCommonJs(path);
+    return compileCommonJs(path, text);
   } catch (error) {
     // As in Node, the syntax decides if neither the extension nor the package does.
     if (format === 'commonjs') throw error;
-    return compileEsModule(path);
+    return compileEsModule(path, text);
   }
 }
 
-function compileCommonJs(path: string): CommonJsFile {
-  const source = sourceOf(path, 'cjs');
+function compileCommonJs(path: string, text: string): CommonJsFile {
+  const source = sourceOf(path, text, 'cjs');
   const head = 'return function(exports,require,module,__filename,__dirname){';
   return naming(path, () => {
     const { code, positions } = rewriteCommonJs(source.code);
@@ -110,8 +117,8 @@ function compileCommonJs(path: string): CommonJsFile {
   });
 }
 
-export function compileEsModule(path: string): EsModuleFile {
-  const source = sourceOf(path, 'esm');
+export function compileEsModule(path: string, text: string): EsModuleFile {
+  const source = sourceOf(path, text, 'esm');
   return naming(path, () => {
     const { prologue, code, positions, links } = rewriteEsModule(source.code);
     const head = `with(this.imports)return ${links.hasAwait ? 'async ' : ''}function*(){${prologue}`;
@@ -121,9 +128,9 @@ export function compileEsModule(path: string): EsModuleFile {
   });
 }
 
-function sourceOf(path: string, format: 'esm' | 'cjs'): Source {
+function sourceOf(path: string, text: string, format: 'esm' | 'cjs'): Source {
   if (isTypeScript(path)) return compileTypeScript(path, format);
-  return { code: readText(path).replace(/^#!/, '//') };
+  return { code: text.replace(/^#!/, '//') };
 }
 
 function naming<File>(path: string, compileIt: () => File): File {

@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { outsideNodes } from '../node-apis/node-process.js';
 import { type CompiledFile, compileEsModule, compileFile, declaredFormat } from './compile.js';
 import { attempt } from './node-error.js';
+import { readText } from './package-files.js';
 import { requiresEsModules } from './real-node.js';
 import { resolveImport, resolveRequire } from './resolve.js';
 
@@ -19,7 +20,7 @@ export function moduleFile(path: string): CompiledFile {
 }
 
 function settle(path: string, file: CompiledFile): CompiledFile {
-  return cannotRequire(path, new Set()) ? compileEsModule(path) : file;
+  return cannotRequire(path, new Set()) ? compileEsModule(path, readText(path)) : file;
 }
 
 function cannotRequire(path: string, seen: Set<string>): boolean {

@@ -1,5 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { outsideNodes } from '../node-apis/node-process.js';
 
 /** The fields of a `package.json` that decide how its files are found and read. */
 export interface Package {
@@ -13,9 +14,10 @@ export interface Package {
 
 const packages = new Map<string, Package>();
 
+/** Like all functions here, it sees only the real disk. */
 export function isFile(path: string): boolean {
   try {
-    return statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+    return outsideNodes(() => statSync(path, { throwIfNoEntry: false }))?.isFile() === true;
   } catch {
     return false;
   }
@@ -23,7 +25,7 @@ export function isFile(path: string): boolean {
 
 /** A file's text without a byte order mark. */
 export function readText(path: string): string {
-  return readFileSync(path, 'utf8').replace(/^\uFEFF/, '');
+  return outsideNodes(() => readFileSync(path, 'utf8')).replace(/^\uFEFF/, '');
 }
 
 /** A folder and all folders above it, the nearest one first. */

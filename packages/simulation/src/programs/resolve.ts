@@ -4,23 +4,36 @@ import { existsSync, realpathSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { outsideNodes } from '../node-apis/node-process.js';
 import { hasCode, nodeError } from './node-error.js';
+import {
+  findOwnFile,
+  findOwnRequired,
+  isRemoved,
+  PATH_SPECIFIER,
+  refuseOwnPackage,
+} from './own-modules.js';
 import { foldersFrom, isFile, type Package, packageAt, packageOf } from './package-files.js';
 import { realModule, requiresEsModules } from './real-node.js';
 import { isTypeScript } from './typescript.js';
 
 const CONDITIONS = ['node', 'import', 'default'];
-const PATH = /^(\.\.?(\/|$)|\/)/;
 const found = new Map<string, string>();
 
 /** Returns a path, or a name that begins with `node:`. */
 export function resolveRequire(specifier: string, parent: string): string {
   if (isBuiltin(specifier)) return builtinName(specifier);
-  return remember(`require\0${parent}\0${specifier}`, () => {
+  const path = findOwnRequired(specifier, parent) ?? findRealRequired(specifier, parent);
+  if (isRemoved(path)) throw nodeError('MODULE_NOT_FOUND', `Cannot find module '${specifier}'`);
+  return path;
+}
+
+function findRealRequired(specifier: string, parent: string): string {
+  return remember('require', specifier, parent, () => {
     try {
       return realModule().createRequire(parent).resolve(specifier);
     } catch (error) {
-      const mayBeSource = hasCode(error, 'MODULE_NOT_FOUND') && PATH.test(specifier);
+      const mayBeSource = hasCode(error, 'MODULE_NOT_FOUND') && PATH_SPECIFIER.test(specifier);
       const source = mayBeSource && findSource(resolve(dirname(parent), specifier), parent);
       if (!source) throw error;
       return realpathSync(source);
@@ -31,7 +44,18 @@ export function resolveRequire(specifier: string, parent: string): string {
 /** Returns a URL; that of a file keeps its query. */
 export function resolveImport(specifier: string, parent: string): string {
   if (isBuiltin(specifier)) return builtinName(specifier);
-  return remember(`import\0${parent}\0${specifier}`, () => {
+  const isPath = PATH_SPECIFIER.test(specifier) || specifier.startsWith('file:');
+  const url = isPath ? locate(specifier, parent) : undefined;
+  const own = url && findOwnFile(fileURLToPath(url));
+  if (url && own) return `${pathToFileURL(own)}${url.search}${url.hash}`;
+  const real = findRealImported(specifier, parent);
+  if (!real.startsWith('file:') || !isRemoved(fileURLToPath(real))) return real;
+  const problem = `Cannot find module '${fileURLToPath(real)}' imported from ${parent}`;
+  throw Object.assign(nodeError('ERR_MODULE_NOT_FOUND', problem), { url: real });
+}
+
+function findRealImported(specifier: string, parent: string): string {
+  return remember('import', specifier, parent, () => {
     const url = locate(specifier, parent);
     if (url.protocol !== 'file:') return url.href;
     const path = fileURLToPath(url);
@@ -48,10 +72,16 @@ function builtinName(specifier: string): string {
   return specifier.startsWith('node:') ? specifier : `node:${specifier}`;
 }
 
-function remember(key: string, find: () => string): string {
-  const result = found.get(key) ?? find();
-  found.set(key, result);
-  return result;
+function remember(kind: string, specifier: string, parent: string, find: () => string): string {
+  const key = `${kind}\0${parent}\0${specifier}`;
+  try {
+    const result = found.get(key) ?? outsideNodes(find);
+    found.set(key, result);
+    return result;
+  } catch (error) {
+    refuseOwnPackage(specifier, parent);
+    throw error;
+  }
 }
 
 /** TypeScript names a source by the file that it compiles to, or without an extension. */
@@ -64,7 +94,7 @@ function findSource(path: string, parent: string): string | undefined {
 
 function locate(specifier: string, parent: string): URL {
   if (isBuiltin(specifier)) return new URL(builtinName(specifier));
-  if (PATH.test(specifier) || URL.canParse(specifier))
+  if (PATH_SPECIFIER.test(specifier) || URL.canParse(specifier))
     return new URL(specifier, pathToFileURL(parent));
   if (!specifier.startsWith('#')) return locateInPackage(specifier, parent);
   const own = packageOf(parent);

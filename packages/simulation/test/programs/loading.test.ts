@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { expectWarning } from '../../../../test/support/warnings.js';
-import { outputOf } from './program-files.js';
+import { emptyWorld, outputOf, writeProgram } from './program-files.js';
 
 describe('a native addon', () => {
   it.each(["require('./fast.node')", "process.dlopen(module, __dirname + '/fast.node')"])(
@@ -107,4 +107,44 @@ it.each([
   const lines = source.slice(0, source.lastIndexOf('where()')).split('\n');
   const column = (lines.at(-1)?.length ?? 0) + 1;
   expect(output).toBe(`${name.replace('a b/', '')}:${lines.length}:${column}\n`);
+});
+
+describe("a module on the node's disk", () => {
+  it('is loaded by that node alone, in place of the real file', async () => {
+    const file = writeProgram({
+      'main.js': `const fs = require('fs'), name = require('os').hostname();
+        const load = (specifier) => { try { return require(specifier) } catch (error) { return error.code } };
+        process.chdir(__dirname);
+        if (name === 'a') {
+          fs.writeFileSync('new.js', 'module.exports = require("./changed")');
+          fs.writeFileSync('changed.json', '"own"');
+          fs.writeFileSync('new.mjs', 'export default 1');
+          fs.rmSync('removed.js');
+        }
+        console.log(load('./new'), load('./changed'), load('./removed'));
+        import('./new.mjs').then((es) => console.log(es.default), (error) => console.log(error.code));`,
+      'changed.json': '"real"',
+      'removed.js': 'module.exports = "kept"',
+    });
+    const world = emptyWorld({ defaults: '0.9' });
+    const programs = ['b', 'a', 'c'].map((name) => world.addProgram(name, file));
+    await world.runAsync(10);
+    const real = 'MODULE_NOT_FOUND real kept\nERR_MODULE_NOT_FOUND\n';
+    expect(programs.map(({ stdout }) => stdout)).toEqual([
+      real,
+      'own own MODULE_NOT_FOUND\n1\n',
+      real,
+    ]);
+  });
+
+  it.each([
+    ['node_modules/plugin/index.js', 'plugin', /the package .*plugin from a node's disk/],
+    ['plugin.ts', './plugin.ts', /the TypeScript file .*plugin\.ts from a node's disk/],
+  ])('fails the run if it is %s', async (path, specifier, message) => {
+    const main = `const fs = require('fs');
+      fs.mkdirSync(__dirname + '/node_modules/plugin', { recursive: true });
+      fs.writeFileSync(__dirname + '/${path}', '');
+      try { require('${specifier}') } catch {}`;
+    await expect(outputOf({ 'main.js': main })).rejects.toThrow(message);
+  });
 });
