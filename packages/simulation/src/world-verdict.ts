@@ -1,6 +1,6 @@
 import { findLateness, requireCheckerResult } from './checker-result.js';
 import { lastEventsText } from './explain/last-events.js';
-import { printableLine } from './explain/printable.js';
+import { printableLine, printableLines } from './explain/printable.js';
 import { type Timeline, timelineOf } from './explain/timeline.js';
 import { SimulationError, type SimulationErrorCode } from './simulation-error.js';
 import type { Trace } from './trace.js';
@@ -56,7 +56,8 @@ export class WorldVerdict<Subject> {
   }
 
   error(code: SimulationErrorCode, what: string, cause: unknown): SimulationError {
-    const reason = cause instanceof Error ? cause.message : String(cause ?? '');
+    const text = String(cause instanceof Error ? cause.message : (cause ?? ''));
+    const reason = this.#defaults === '0.8' ? text : printableLines(text, text.length);
     const message = `${this.#where()}: ${what}: ${reason}\n${this.#lastEvents()}`;
     return new SimulationError(code, message, { cause });
   }

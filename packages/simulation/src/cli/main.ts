@@ -26,7 +26,7 @@ const HELP = `konsul-sim: runs a cluster that a text file describes, on virtual 
   --members N        replaces the number of members, in the same proportions
   --protocol MODULE  the protocol: a file or package with an export 'protocol' that starts members
                      (default @konsul/swim/simulated)
-  --defaults 0.9     simulates as a world with this option does (default 0.8)
+  --defaults 0.9     as the option of a world; members have no disk, so only error messages change
   --out DIR          directory for the report (default FILE.report)
 
 A file has one statement per line; # begins a comment.

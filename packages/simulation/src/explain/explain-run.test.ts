@@ -61,11 +61,12 @@ at 5ms for 10ms pause a
     const error = await failureOf(
       runWorld({ seed: 1, defaults: '0.9' }, (world) => {
         world.addNode('a', () => {
-          throw new Error('broken');
+          throw new Error('broken\b');
         });
       }),
     );
     expect(error).toMatchObject({ code: 'NODE_FAULT' });
+    expect(error.message).toContain('node a threw: broken\\u0008\n');
     expect(error.message.match(/last events/g)).toHaveLength(1);
   });
 

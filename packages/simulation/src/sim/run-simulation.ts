@@ -31,7 +31,7 @@ export interface SimulationResult {
 
 export interface RunOptions {
   readonly protocol: SimulatedProtocol;
-  /** As the option of a world. Default `'0.8'`. */
+  /** As the option of a world. Members have no disk, so only the messages of errors change. */
   readonly defaults?: WorldDefaults | undefined;
   /** Called after a sample of the views, at most once per virtual second. */
   readonly progress?: (atMs: number, sample: ViewSample) => void;
