@@ -14,7 +14,7 @@ test('the example runs with TLS, and prints what the guide shows', async () => {
 }, 120_000);
 
 test('the flags outlast a lost leader, a cut, a restored hub and an emptied one', async () => {
-  const world = new World({ seed: Number(process.env['SEED'] ?? 1) });
+  const world = new World({ seed: Number(process.env['SEED'] ?? 1), defaults: '0.9' });
   const HUB = ['10.0.0.1', '10.0.0.2', '10.0.0.3'];
   const [EAST, WEST, NORTH, GUEST] = ['10.0.1.1', '10.0.2.1', '10.0.3.1', '10.0.4.1'];
   const sites = new Map<string, Site>();

@@ -1,4 +1,4 @@
-import { applyFaultPlan, faultPlans, World } from '@konsul/simulation';
+import { applyFaultPlan, faultPlans, runWorld } from '@konsul/simulation';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 
@@ -9,13 +9,14 @@ const plans = faultPlans(fc, {
 });
 
 async function chargesOnce(plan) {
-  const world = new World({ seed: 1, interceptsNodeApis: true });
-  const server = world.addProgram('server', 'server.js');
-  const client = world.addProgram('client', 'client.js', { args: ['server'] });
-  applyFaultPlan(world, plan);
-  await world.runAsync(10_000).finally(() => world.close());
-  expect(server.stdout).toBe('charged order-1\n');
-  expect(client.exitCode).toBe(0);
+  await runWorld({ seed: 1, defaults: '0.9', interceptsNodeApis: true }, async (world) => {
+    const server = world.addProgram('server', 'server.js');
+    const client = world.addProgram('client', 'client.js', { args: ['server'] });
+    applyFaultPlan(world, plan);
+    await world.runAsync(10_000);
+    expect(server.stdout).toBe('charged order-1\n');
+    expect(client.exitCode).toBe(0);
+  });
 }
 
 test('an order is charged once', { timeout: 120_000 }, async () => {

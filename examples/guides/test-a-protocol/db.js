@@ -1,0 +1,3 @@
+import { JSONFileSyncPreset } from 'lowdb/node';
+
+export const db = JSONFileSyncPreset('db.json', { notes: [] });
