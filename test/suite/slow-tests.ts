@@ -126,6 +126,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/serf/test/snapshot.test.ts',
   'packages/simulation/src/fault-plan.test.ts',
   'packages/simulation/src/report/report.property.test.ts',
+  'packages/simulation/test/applications/applications.test.ts',
   'packages/simulation/test/programs/cases-on-node.test.ts',
   'packages/simulation/test/programs/conformance.test.ts',
   'packages/simulation/test/programs/libraries.test.ts',
