@@ -115,7 +115,10 @@ export class NodeProcess {
 
   /** Also fails the run, since a program that catches the error would pass without being tested. */
   refuse(call: string): never {
-    const error = notSimulated(call);
+    // A program cannot reach `node.offload`.
+    const error = this.hasOwnModules
+      ? new Error(`${call} is not simulated in a program file`)
+      : notSimulated(call);
     this.host.fail(error);
     throw error;
   }

@@ -220,6 +220,7 @@ describe('the run fails', () => {
     ["require('stream').setDefaultHighWaterMark(true, 16)", 'setDefaultHighWaterMark is not'],
     ['process.umask(process.umask())', 'process.umask is not simulated'],
     ["process.chdir('/')", 'process.chdir is not simulated'],
+    ["require('child_process').exec('true')", 'exec is not simulated in a program file'],
     ['process.kill(process.pid + 1, 0)', 'process.kill of another process'],
     ["require('module').register('x')", 'Module.register is not simulated'],
     ["require('module')._resolveFilename = 1", 'Module._resolveFilename is not simulated'],
