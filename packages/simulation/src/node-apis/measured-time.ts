@@ -2,6 +2,7 @@
 import hooks, { type EventLoopUtilization, performance } from 'node:perf_hooks';
 import { currentProcess } from './node-process.js';
 import type { Call, Patches } from './patches.js';
+import { wallMs } from './time.js';
 
 interface MeasureOptions {
   readonly start?: unknown;
@@ -23,8 +24,11 @@ const TIMED_ENTRIES = /^(dns|function|http2?|net)$/;
 
 export function patchMeasuredTime(patches: Patches): void {
   const prototype: object = Object.getPrototypeOf(performance);
-  patches.since09(prototype, 'mark', ({ real }, name: string, options?: { startTime?: number }) =>
-    real(name, { ...options, startTime: options?.startTime ?? performance.now() }),
+  patches.since09(
+    prototype,
+    'mark',
+    ({ node, real }, name: string, options?: { startTime?: number }) =>
+      real(name, { ...options, startTime: options?.startTime ?? node.host.clock.nowMs() }),
   );
   patches.since09(prototype, 'measure', measure);
   for (const owner of [prototype, hooks])
@@ -36,7 +40,7 @@ export function patchMeasuredTime(patches: Patches): void {
 }
 
 function measure(
-  { real }: Call,
+  { node, real }: Call,
   name: string,
   from?: string | MeasureOptions,
   to?: string,
@@ -44,15 +48,16 @@ function measure(
   if (to !== undefined) return real(name, from, to);
   const options: MeasureOptions = typeof from === 'string' ? { start: from } : (from ?? {});
   const hasEnd = options.end !== undefined || options.duration !== undefined;
-  return real(name, hasEnd ? options : { ...options, end: performance.now() });
+  return real(name, hasEnd ? options : { ...options, end: node.host.clock.nowMs() });
 }
 
 function utilization(
-  _: Call,
+  { node }: Call,
   first?: EventLoopUtilization,
   second?: EventLoopUtilization,
 ): EventLoopUtilization {
-  const idle = first && second ? first.idle - second.idle : performance.now() - (first?.idle ?? 0);
+  const idle =
+    first && second ? first.idle - second.idle : node.host.clock.nowMs() - (first?.idle ?? 0);
   return { idle, active: 0, utilization: 0 };
 }
 
@@ -98,24 +103,27 @@ function observe(
 
 function patchDateFormats(patches: Patches): void {
   const { prototype } = Intl.DateTimeFormat;
-  const orNow = (date: unknown): unknown =>
-    date === undefined && currentProcess()?.world.defaults === '0.9' ? Date.now() : date;
-  patches.since09(prototype, 'formatToParts', ({ real }, date: unknown) => real(orNow(date)));
-  patches.wrapGetter(prototype, 'format', (format: (date: unknown) => string) =>
-    currentProcess()?.world.defaults === '0.9' ? (date: unknown) => format(orNow(date)) : format,
+  patches.since09(prototype, 'formatToParts', ({ node, real }, date: unknown = wallMs(node)) =>
+    real(date),
   );
+  patches.wrapGetter(prototype, 'format', (format: (date: unknown) => string) => {
+    const node = currentProcess();
+    if (node === undefined || node.world.defaults === '0.8') return format;
+    return (date: unknown = wallMs(node)) => format(date);
+  });
 }
 
 function patchTemporal(patches: Patches): void {
   const temporal: Temporal | undefined = Reflect.get(globalThis, 'Temporal');
   if (temporal === undefined) return;
   const { Now, Instant } = temporal;
-  const instant = (): Instant => Instant.fromEpochMilliseconds(Date.now());
-  const zoned = (zone: unknown = Now.timeZoneId()) => instant().toZonedDateTimeISO(zone);
+  const instant = ({ node }: Call): Instant => Instant.fromEpochMilliseconds(wallMs(node));
+  const zoned = (call: Call, zone: unknown = Now.timeZoneId()) =>
+    instant(call).toZonedDateTimeISO(zone);
   patches.since09(Now, 'instant', instant);
-  patches.since09(Now, 'zonedDateTimeISO', (_, zone: unknown) => zoned(zone));
+  patches.since09(Now, 'zonedDateTimeISO', zoned);
   for (const part of ['DateTime', 'Date', 'Time'])
-    patches.since09(Now, `plain${part}ISO`, (_, zone: unknown) =>
-      zoned(zone)[`toPlain${part}`]?.(),
+    patches.since09(Now, `plain${part}ISO`, (call, zone: unknown) =>
+      zoned(call, zone)[`toPlain${part}`]?.(),
     );
 }

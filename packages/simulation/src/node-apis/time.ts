@@ -7,7 +7,7 @@ import type { Patches } from './patches.js';
 
 const NS_PER_SECOND = 1_000_000_000n;
 
-const wallMs = ({ host }: NodeProcess): number => Math.floor(host.clock.wallMs());
+export const wallMs = ({ host }: NodeProcess): number => Math.floor(host.clock.wallMs());
 const nowNs = ({ host }: NodeProcess): bigint => BigInt(Math.round(host.clock.nowMs() * 1e6));
 
 export function patchTime(patches: Patches): void {

@@ -7,8 +7,10 @@ const READINGS = `const os = require('os'), v8 = require('v8'), hooks = require(
   const delay = hooks.monitorEventLoopDelay(), usage = process.cpuUsage();
   delay.enable();
   performance.mark('start');
+  console.time();
   setTimeout(() => {
     const format = new Intl.DateTimeFormat('en', { year: 'numeric', timeZone: 'UTC' });
+    console.timeEnd();
     console.log(JSON.stringify({
       load: [os.cpus(), os.loadavg(), os.freemem(), os.totalmem(), os.availableParallelism()],
       memory: [process.memoryUsage(), process.memoryUsage.rss(), process.availableMemory?.()],
@@ -24,7 +26,9 @@ const READINGS = `const os = require('os'), v8 = require('v8'), hooks = require(
 it('the readings of the machine repeat, and follow the clock of the node', async () => {
   const output = await outputOf({ 'main.js': READINGS });
   expect(await outputOf({ 'main.js': READINGS })).toBe(output);
-  const { load, times, years } = JSON.parse(output);
+  const [timer, json = ''] = output.split('\n');
+  expect(timer).toBe('default: 500ms');
+  const { load, times, years } = JSON.parse(json);
   expect(load[0][0].times.idle).toBe(500);
   expect(times).toEqual([500, 500, true]);
   expect(years).toEqual(['2020', '2020', '2020']);

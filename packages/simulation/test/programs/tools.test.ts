@@ -44,8 +44,10 @@ it.each(['main.cjs', 'main.mjs', 'main.ts'])('a breakpoint stops in %s', async (
   const steps: unknown[] = [];
   session.on('Debugger.paused', ({ params }) => {
     const wanted = { callFrameId: params.callFrames[0]?.callFrameId ?? '', expression: 'step' };
-    session.post('Debugger.evaluateOnCallFrame', wanted, (_, { result }) =>
-      steps.push(result.value),
+    session.post(
+      'Debugger.evaluateOnCallFrame',
+      wanted,
+      (_, answer: { result?: { value?: unknown } } = {}) => steps.push(answer.result?.value),
     );
   });
   session.post('Debugger.setBreakpointByUrl', { url: file, lineNumber: 2 });
