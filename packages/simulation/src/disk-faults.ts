@@ -65,8 +65,6 @@ export function diskError(code: string, operation: string, path: string): Error 
     EIO: 'input/output error',
     ENOSPC: 'no space left on device',
   };
-  return Object.assign(new Error(`${code}: ${texts[code] ?? 'failed'}, ${operation} '${path}'`), {
-    code,
-    operation,
-  });
+  const error = new Error(`${code}: ${texts[code] ?? 'failed'}, ${operation} '${path}'`);
+  return Object.defineProperty(Object.assign(error, { code }), 'operation', { value: operation });
 }

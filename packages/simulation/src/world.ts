@@ -149,6 +149,8 @@ export class World {
    */
   addProgram(name: string, file: string | URL, options: ProgramOptions = {}): SimulatedProgram {
     const programs = this.#programs ?? refuseOption('addProgram needs interceptsNodeApis: true');
+    if (options?.files !== undefined && this.defaults === '0.8')
+      refuseOption("a program sees its files only in a world with defaults: '0.9'");
     return programs.add(name, file, options, (boot) => this.addNode(name, boot, options));
   }
 

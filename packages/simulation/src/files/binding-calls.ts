@@ -95,6 +95,31 @@ function rangeOf(bytes: ArrayBufferView, offset?: number, length?: number): Buff
     .subarray(0, length ?? ALL);
 }
 
+/** With types, the entries are grouped by their directories. Links to directories are followed. */
+function listRecursively(
+  files: ProcessFiles,
+  given: Path,
+  encoding: Encoding,
+  hasTypes: boolean,
+): unknown {
+  const base = files.textOf(given);
+  const folders = [''];
+  const found: (string | Buffer)[] = [];
+  const types: number[] = [];
+  const counts: number[] = [];
+  for (const folder of folders) {
+    const entries = files.tree.list(files.findDirectory(folder ? `${base}/${folder}` : base));
+    counts.push(entries.length);
+    for (const [name, { type }] of entries) {
+      const path = folder ? `${folder}/${name}` : name;
+      found.push(encode(hasTypes ? name : path, encoding));
+      types.push(DIRENT_TYPES[type]);
+      if (files.entryAt(`${base}/${path}`, true)?.type === 'directory') folders.push(path);
+    }
+  }
+  return hasTypes ? [found, types, counts, folders] : found;
+}
+
 const setMode: Change = (entry, mode: number) => {
   entry.mode = mode & 0o7777;
 };
@@ -206,15 +231,23 @@ export const BINDING_CALLS: Readonly<Record<string, BindingCall>> = {
     const texts = entries.map(([name]) => encode(name, encoding));
     return hasTypes ? [texts, entries.map(([, { type }]) => DIRENT_TYPES[type])] : texts;
   }),
+  readdirRecursive: reads('scandir', 'p...', listRecursively),
 
   mkdir: changes('mkdir', 'p...', (files, path: Path, mode: number, isRecursive: boolean) =>
     isRecursive
       ? names.makeDirectories(files, files.textOf(path), mode)
       : names.makeDirectory(files, path, mode),
   ),
-  mkdtemp: changes('mkdtemp', 'p..', (files, prefix: Path, encoding: Encoding) =>
-    encode(names.makeTemporaryDirectory(files, files.textOf(prefix)), encoding),
-  ),
+  mkdtemp: changes('mkdtemp', 'p..', (files, prefix: Path, encoding: Encoding) => {
+    const path = names.unusedPath(files, files.textOf(prefix));
+    names.makeDirectory(files, path, 0o700);
+    return encode(path, encoding);
+  }),
+  mkstemp: changes('mkstemp', 'p..', (files, prefix: Path, encoding: Encoding, style: unknown) => {
+    const path = names.unusedPath(files, files.textOf(prefix));
+    const fd = open(files, path, constants.O_RDWR | constants.O_CREAT, 0o600);
+    return [encode(path, encoding), typeof style === 'symbol' ? fileHandle(files, fd) : fd];
+  }),
   rename: changes('rename', 'pp.', names.rename),
   link: changes('link', 'pp.', names.link),
   symlink: changes('symlink', 'pp..', (files, target: Path, path: Path) =>

@@ -5,13 +5,15 @@ import { type NodeProcess, outsideNodes } from '../node-apis/node-process.js';
 import { type Call, Patches } from '../node-apis/patches.js';
 import { BINDING_CALLS, type BindingCall } from './binding-calls.js';
 import { adoptReadFile, type ReadFileContext } from './file-handle.js';
+import { patchFileJobs } from './file-jobs.js';
 import { isForChange } from './open-file.js';
 import { type Done, type FileCall, performLater, performNow, performPromised } from './perform.js';
 import { DESCRIPTOR_RANGE, filesOf, hasOwnFiles, type Path } from './process-files.js';
 import { STATS_FIELD_COUNT } from './stats.js';
+import { withFiles } from './with-files.js';
 
 /** The object by which Node passes a callback to the binding. */
-export interface FileRequest {
+interface FileRequest {
   readonly context?: ReadFileContext;
   oncomplete: Done;
 }
@@ -27,7 +29,15 @@ const OF_LOADER = /^(internalModuleReadJSON|legacyMainResolve|getFormatOfExtensi
 /** The hook for asynchronous resources sees their instances. */
 const CLASSES = /^(FSReqCallback|FileHandle|StatWatcher)$/;
 
-let native: FileBinding | undefined;
+/** These are reached only past the patch of a public function. */
+const KEPT_CALLS: Readonly<Record<string, string>> = {
+  cpSyncCopyDir: 'cpSync',
+  CpDirJob: 'cp',
+  ReadFileJob: 'readFile',
+  WriteFileJob: 'writeFile',
+};
+
+let isPatched = false;
 
 /**
  * Sends the file calls of nodes to their disks. All functions of `node:fs` end in this binding, also those that a
@@ -35,17 +45,27 @@ let native: FileBinding | undefined;
  * its world.
  */
 export function patchFileBinding(): void {
-  if (native !== undefined) return;
+  if (isPatched) return;
+  isPatched = true;
   const found = binding<FileBinding>('fs');
-  native = found;
   const patches = new Patches();
   for (const name of Object.getOwnPropertyNames(found)) {
     if (OF_LOADER.test(name) || CLASSES.test(name)) continue;
-    patches.inNodes(found, name, (call, ...values: unknown[]) => route(found, name, call, values));
+    if (/^[A-Z]/.test(name)) refuseClass(patches, name, Reflect.get(found, name));
+    else
+      patches.inNodes(found, name, (call, ...values: unknown[]) =>
+        route(found, name, call, values),
+      );
   }
+  patchFileJobs(patches, found);
 }
 
-export function complete(request: FileRequest): Done {
+function refuseClass(patches: Patches, name: string, { prototype = {} }): void {
+  for (const method of Object.getOwnPropertyNames(prototype).filter((key) => key !== 'constructor'))
+    withFiles(patches, prototype, method, ({ files }) => files.refuse(describeUnknown(name)));
+}
+
+function complete(request: FileRequest): Done {
   return (error, value) =>
     error || value === undefined ? request.oncomplete(error) : request.oncomplete(null, value);
 }
@@ -138,7 +158,8 @@ function byteCountOf(data: unknown): number {
 }
 
 function describeUnknown(name: string): string {
-  if (name === 'cpSyncCopyDir') return 'an fs.cpSync that a module took before the world';
+  const call = KEPT_CALLS[name];
+  if (call !== undefined) return `an fs.${call} that a module took before the world`;
   return `the native file function ${name} of Node ${realProcess.version} on ${realProcess.platform}`;
 }
 

@@ -1,6 +1,6 @@
 import { constants } from 'node:fs';
 import { posix } from 'node:path';
-import { type Entry, errorNumberOf, fail } from './entries.js';
+import { fail } from './entries.js';
 import { makeDirectories, unlink } from './name-calls.js';
 import { openFile } from './open-file.js';
 import type { Path, ProcessFiles } from './process-files.js';
@@ -46,7 +46,7 @@ export function checkCopy(
   isRecursive: boolean,
 ): void {
   const source = files.find(from, follows).entry;
-  const target = entryAt(files, to, follows);
+  const target = files.entryAt(to, follows);
   const isDirectory = source.type === 'directory';
   const [src, dest] = [files.textOf(from), files.textOf(to)];
   if (source === target) refuseCopy('CP_EINVAL', `src and dest cannot be the same ${dest}`);
@@ -59,15 +59,6 @@ export function checkCopy(
   if (isDirectory && !isRecursive)
     refuseCopy('EISDIR', `Recursive option not enabled, cannot copy a directory: ${src}/`);
   makeDirectories(files, posix.dirname(dest), 0o777);
-}
-
-export function entryAt(files: ProcessFiles, path: Path, follows: boolean): Entry | undefined {
-  try {
-    return files.find(path, follows).entry;
-  } catch (error) {
-    if (errorNumberOf(error) === undefined) throw error;
-    return undefined;
-  }
 }
 
 function refuseCopy(code: string, message: string): never {

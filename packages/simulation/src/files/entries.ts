@@ -53,6 +53,7 @@ export type Entry = Directory | RegularFile | SymbolicLink | Device;
 
 /** A real file, which is read at its first use. */
 export interface RealContent {
+  readonly path: string;
   readonly sizeBytes: number;
   read(): Uint8Array;
 }
@@ -113,8 +114,8 @@ export function isWithin(directory: Directory | undefined, ancestor: Entry | und
 }
 
 /** Fails a call with an error number of Linux. The caller adds the call's name and its paths. */
-export function fail(code: string): never {
-  throw Object.assign(new Error(code), { code });
+export function fail(code: string, operation?: 'read' | 'write'): never {
+  throw Object.assign(new Error(code), { code, operation });
 }
 
 /** The code of an error that stands for an error number. */

@@ -30,6 +30,7 @@ export interface Found extends Place {
   readonly hasSlash: boolean;
 }
 
+/** `entry` is the one that has changed, or that has lost its name. */
 export type ChangeListener = (event: 'rename' | 'change', place: Place, entry?: Entry) => void;
 type Watchers = Iterable<(bytes: Uint8Array) => void>;
 
@@ -208,11 +209,12 @@ export class FileTree {
 
   #change(change: NameChange): void {
     if (change.links.some(([{ directory }]) => directory.linkCount === 0)) fail('ENOENT');
+    const formers = change.links.map(([{ directory, name }]) => directory.seen.get(name));
     this.journal.add(change);
-    for (const [place] of change.links) {
+    for (const [at, [place]] of change.links.entries()) {
       place.directory.mtimeMs = this.owner.wallMs();
       place.directory.ctimeMs = place.directory.mtimeMs;
-      for (const listener of this.listeners) listener('rename', place);
+      for (const listener of this.listeners) listener('rename', place, formers[at]);
     }
   }
 

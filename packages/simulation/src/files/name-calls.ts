@@ -37,13 +37,11 @@ export function makeDirectories(
   return first;
 }
 
-export function makeTemporaryDirectory(files: ProcessFiles, prefix: string): string {
+export function unusedPath(files: ProcessFiles, prefix: string): string {
   const letter = (): string => LETTERS.charAt(randomBelow(files.node.host.rng, LETTERS.length));
   for (;;) {
     const path = prefix + Array.from({ length: 6 }, letter).join('');
-    if (files.locate(path).entry !== undefined) continue;
-    makeDirectory(files, path, 0o700);
-    return path;
+    if (files.locate(path).entry === undefined) return path;
   }
 }
 
@@ -77,8 +75,13 @@ export function removeDirectory(files: ProcessFiles, path: Path): void {
 
 /** `rm -rf`. */
 export function removeAll(files: ProcessFiles, path: string): void {
-  const { entry } = files.locate(path);
-  if (entry === undefined) return;
+  let entry: Entry;
+  try {
+    ({ entry } = files.find(path, false));
+  } catch (error) {
+    if (errorNumberOf(error) === 'ENOENT') return;
+    throw error;
+  }
   if (entry.type !== 'directory') unlink(files, path);
   else {
     for (const [name] of files.tree.list(entry)) removeAll(files, `${path}/${name}`);

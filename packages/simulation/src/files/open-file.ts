@@ -71,9 +71,9 @@ export class OpenFile {
   /** The result may share its memory with the file. */
   read(lengthBytes: number, position?: Position): Uint8Array {
     const { entry } = this;
-    if (this.#flags & O_WRONLY) fail('EBADF');
+    if (this.#flags & O_WRONLY) fail('EBADF', 'read');
     if (entry.type === 'device') return this.#readDevice(entry, lengthBytes);
-    if (entry.type !== 'file') fail('EISDIR');
+    if (entry.type !== 'file') fail('EISDIR', 'read');
     this.#files.failIfInjected('read', entry.place);
     if (isGiven(position)) return entry.content.read(Number(position), lengthBytes);
     const bytes = entry.content.read(this.#position, lengthBytes);
@@ -84,7 +84,7 @@ export class OpenFile {
   write(bytes: Uint8Array, position?: Position): number | AfterSync<number> {
     const { entry } = this;
     const { disk, tree } = this.#files;
-    if (!this.#isWritable()) fail('EBADF');
+    if (!this.#isWritable()) fail('EBADF', 'write');
     if (entry.type === 'device' && /^std(out|err)$/.test(entry.device))
       this.#files.output(entry.device === 'stdout' ? 1 : 2, bytes);
     if (entry.type !== 'file' || bytes.length === 0) return bytes.length;

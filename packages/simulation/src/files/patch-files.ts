@@ -1,30 +1,38 @@
+import fs from 'node:fs';
 import os from 'node:os';
 import process from 'node:process';
 import { realProcess } from '../node-apis/internals.js';
-import type { Call, Patches } from '../node-apis/patches.js';
+import type { Patches } from '../node-apis/patches.js';
 import { patchFileBinding } from './binding-patch.js';
+import { patchCopyTree } from './copy-tree.js';
 import { pathOf } from './entries.js';
+import { patchWholeFiles } from './file-jobs.js';
+import { patchModuleLoader } from './module-files.js';
+import { patchOpendir } from './opendir.js';
+import { patchOtherWriters } from './other-writers.js';
 import { performNow } from './perform.js';
-import { filesOf, hasOwnFiles, type ProcessFiles } from './process-files.js';
+import { patchWatchers } from './watchers.js';
+import { withFiles } from './with-files.js';
 
-/** Replaces a function for the nodes that have files of their own. */
-export function withFiles(
-  patches: Patches,
-  owner: object,
-  name: string,
-  simulated: (files: ProcessFiles, real: Call['real'], ...values: never[]) => unknown,
-): void {
-  patches.inNodes(owner, name, ({ node, real }, ...values) =>
-    hasOwnFiles(node) ? simulated(filesOf(node), real, ...values) : real(...values),
-  );
-}
-
+/** Patches the binding `fs`, and the functions that reach files by another way. */
 export function patchFiles(patches: Patches): void {
   patchFileBinding();
-  withFiles(patches, os, 'tmpdir', (files) => files.temporaryFolder);
+  patchWholeFiles(patches);
+  patchOpendir(patches);
+  patchCopyTree(patches);
+  patchWatchers(patches);
+  patchModuleLoader(patches);
+  patchOtherWriters(patches);
+  const readBlob = (_: unknown, path: string, { type = '' } = {}): Blob =>
+    new Blob([fs.readFileSync(path)], { type });
+  withFiles(patches, fs, 'openAsBlobSync', readBlob);
+  withFiles(patches, fs, 'openAsBlob', (...values: Parameters<typeof readBlob>) =>
+    Promise.resolve(readBlob(...values)),
+  );
+  withFiles(patches, os, 'tmpdir', ({ files }) => files.temporaryFolder);
   for (const owner of new Set([process, realProcess])) {
-    withFiles(patches, owner, 'cwd', ({ cwd }) => pathOf(cwd.place));
-    withFiles(patches, owner, 'chdir', (files, real, path: unknown) => {
+    withFiles(patches, owner, 'cwd', ({ files }) => pathOf(files.cwd.place));
+    withFiles(patches, owner, 'chdir', ({ files, real }, path: unknown) => {
       if (typeof path !== 'string') return real(path);
       const run = (): void => {
         files.cwd = files.findDirectory(path);

@@ -4,7 +4,7 @@ import type { DiskOperation } from '../disk-faults.js';
 import type { DiskSession } from '../disk-session.js';
 import { type NodeProcess, outsideNodes, perProcess } from '../node-apis/node-process.js';
 import { checksum } from '../trace.js';
-import { type Directory, type Entry, fail, type Place, pathOf } from './entries.js';
+import { type Directory, type Entry, errorNumberOf, fail, type Place, pathOf } from './entries.js';
 import { type FileTree, type Found, TEMPORARY_FOLDER } from './file-tree.js';
 import { OpenFile } from './open-file.js';
 import type { TreeNames } from './tree-names.js';
@@ -57,6 +57,16 @@ export class ProcessFiles {
     const entry = found.entry ?? fail('ENOENT');
     if (found.hasSlash && entry.type !== 'directory') fail('ENOTDIR');
     return { ...found, entry };
+  }
+
+  /** As `find`, but undefined where that fails. */
+  entryAt(path: Path, followsLast: boolean): Entry | undefined {
+    try {
+      return this.find(path, followsLast).entry;
+    } catch (error) {
+      if (errorNumberOf(error) === undefined) throw error;
+      return undefined;
+    }
   }
 
   findDirectory(path: Path): Directory {

@@ -33,6 +33,7 @@ function realStats(path: string): Stats | undefined {
 function realContent(path: string, sizeBytes: number): RealContent {
   let bytes: Uint8Array | undefined;
   return {
+    path,
     get sizeBytes() {
       return bytes?.length ?? sizeBytes;
     },

@@ -72,5 +72,5 @@ function nodeFile(path: string): NodeFile | undefined {
 }
 
 function isOwn({ path, entry }: NodeFile): boolean {
-  return entry.content.real === undefined || !isFile(path);
+  return entry.content.real?.path !== path;
 }

@@ -1,5 +1,6 @@
 import { Console } from 'node:console';
 import { warnOnce } from '@konsul/runtime';
+import { tieToNode } from '../files/program-files.js';
 import { type NodeProcess, outsideNodes } from '../node-apis/node-process.js';
 import { createBroadcastChannel } from './broadcast-channel.js';
 import type { ModuleHost } from './commonjs-loader.js';
@@ -121,6 +122,8 @@ export class ProgramStart implements ModuleHost {
     const real: object = realModule().createRequire(this.#options.path)(name);
     if (typeof real === 'function') return real;
     const copy = replace(ownCopy(real), this.#ownMembers(name, real));
+    if (name === 'node:fs') tieToNode(this.#node, copy, () => this.builtin('node:fs/promises'));
+    if (name === 'node:fs/promises') tieToNode(this.#node, copy);
     for (const key of READ_BY_NODE[name] ?? []) {
       const set = (): never => this.refuse(`replacing ${key} of ${name}`);
       Object.defineProperty(copy, key, { get: () => Reflect.get(real, key), set });

@@ -1,8 +1,18 @@
 import fs from 'node:fs';
 import { dirname } from 'node:path';
-import { expect, it } from 'vitest';
-import type { World } from '../../src/index.js';
+import { describe, expect, it } from 'vitest';
+import { type SimulatedNode, World, type WorldOptions } from '../../src/index.js';
 import { emptyWorld, writeProgram } from '../programs/program-files.js';
+import { inNode } from './open-world.js';
+
+/** A world whose node `a` works in `/app`, which only its own disk has. */
+function worldWith(files: Record<string, string> = {}, options: Partial<WorldOptions> = {}): World {
+  const world = emptyWorld({ defaults: '0.9', ...options });
+  world.addNode('a', () => undefined, { cwd: '/app', files });
+  return world;
+}
+
+const SEEDS = Array.from({ length: 16 }, (_, seed) => seed);
 
 const fileLines = (world: World): string[] =>
   world.trace.lines().flatMap((line) => /: file (.*)/.exec(line)?.[1] ?? []);
@@ -44,4 +54,198 @@ it('a program reads real files, and writes only to its own disk, in every style'
   const real = ['main.mjs', 'old.txt', 'package.json', 'real.txt'];
   expect([world.disk('b').readdir(), fs.readdirSync(cwd)]).toEqual([real, real]);
   expect(fs.readFileSync(`${cwd}/real.txt`, 'utf8')).toBe('real');
+});
+
+it('node.disk, node:fs and the test see the same files, also while the node is down', async () => {
+  const world = emptyWorld({ defaults: '0.9' });
+  let seen = '';
+  const boot = async ({ disk }: SimulatedNode) => {
+    fs.writeFileSync('shared', fs.readFileSync('in/given'));
+    const file = await disk.open('shared');
+    await file.write(await file.size(), Buffer.from('!'));
+    seen = fs.readFileSync('/app/shared', 'utf8');
+  };
+  world.addNode('a', boot, { cwd: '/app', files: { 'in/given': 'first' } });
+  await world.settle();
+  expect(seen).toBe('first!');
+  world.crash('a');
+  world.disk('a').writeFile('in/given', 'second');
+  world.disk('a').crash();
+  expect(world.disk('a').readdir('in')).toEqual(['given']);
+  world.restart('a');
+  await world.settle();
+  expect(world.disk('a').readFile('shared', 'utf8')).toBe('second!');
+});
+
+it('each start of a program begins in its cwd, and chdir stays inside it', async () => {
+  const main = writeProgram({
+    'main.cjs': `const fs = require('fs'), path = require('path'), os = require('os');
+      const first = process.cwd();
+      fs.mkdirSync('sub', { recursive: true });
+      process.chdir('sub');
+      fs.writeFileSync('/dev/null', 'gone');
+      fs.writeFileSync('/dev/stdout', [first, path.resolve('x'), fs.readdirSync(os.tmpdir()).length, ''].join(' '));
+      fs.mkdtempSync(os.tmpdir() + '/x');`,
+  });
+  const [world, before] = [emptyWorld({ defaults: '0.9' }), process.cwd()];
+  const program = world.addProgram('a', main, { cwd: '/app' });
+  await world.runAsync(10);
+  world.restart('a');
+  expect([program.stdout, process.cwd()]).toEqual(['/app /app/sub/x 0 /app /app/sub/x 1 ', before]);
+});
+
+describe('a power failure', () => {
+  /** Replaces `db`, and returns each content that a power failure can leave, with the lines about the loss. */
+  async function outcomes(syncs: { file?: boolean; directory?: boolean }) {
+    const found = new Map<string, string[]>();
+    const world = emptyWorld({ defaults: '0.9' });
+    for (const seed of SEEDS) {
+      const name = `n${seed}`;
+      world.addNode(name, () => undefined, { cwd: '/app', files: { db: 'old' } });
+      await inNode(world, name, async () => {
+        await fs.promises.writeFile('tmp', 'new', { flush: syncs.file === true });
+        await fs.promises.rename('tmp', 'db');
+        if (syncs.directory) await (await fs.promises.open('.')).sync();
+      });
+      const count = fileLines(world).length;
+      world.crash(name);
+      found.set(world.disk(name).readFile('db', 'utf8'), fileLines(world).slice(count));
+    }
+    return Object.fromEntries(found);
+  }
+
+  it('can empty a file that was renamed without a sync', async () => {
+    const found = await outcomes({ directory: true });
+    expect(found['']).toEqual(['lost db: 3 of 3 bytes that were not synced']);
+    expect(found['new']).toEqual([]);
+  });
+
+  it('can undo a rename until the directory is synced', async () => {
+    expect(await outcomes({ file: true })).toEqual({
+      old: expect.arrayContaining(['lost db: its rename, since the directory was not synced']),
+      new: [],
+    });
+  });
+
+  it('loses nothing after both syncs', async () => {
+    expect(await outcomes({ file: true, directory: true })).toEqual({ new: [] });
+  });
+
+  it('moves a directory as a whole or not at all, and can bring a removed real file back', async () => {
+    const cwd = dirname(writeProgram({ real: '', 'from/f': 'text' }));
+    const world = emptyWorld({ defaults: '0.9' });
+    const listings = SEEDS.map((seed) => {
+      const name = `n${seed}`;
+      const boot = (): void => {
+        fs.renameSync('from', 'to');
+        fs.unlinkSync('real');
+      };
+      world.addNode(name, boot, { cwd });
+      world.crash(name);
+      const names = world.disk(name).readdir();
+      expect(world.disk(name).readFile(names.includes('to') ? 'to/f' : 'from/f', 'utf8')).toBe(
+        'text',
+      );
+      return names.join();
+    });
+    expect(new Set(listings)).toEqual(
+      new Set(['from,package.json,real', 'package.json,real,to', 'package.json,to']),
+    );
+  });
+});
+
+it('a kill keeps all writes, a saved disk keeps its links, and a lost disk keeps nothing', () => {
+  const world = worldWith({ given: 'x' });
+  world.runIn('a', () => {
+    fs.writeFileSync('one', 'unsynced');
+    fs.linkSync('one', 'two');
+    fs.symlinkSync('two', 'three');
+  });
+  world.crash('a', { type: 'process' });
+  const image = world.disk('a').save();
+  expect(image.paths).toEqual(['/app/given', '/app/one', '/app/two']);
+  world.loseDisk('a');
+  expect(world.disk('a').readdir()).toEqual([]);
+  world.restoreDisk('a', image);
+  world.restart('a');
+  world.runIn('a', () => fs.appendFileSync('one', '!'));
+  expect(world.disk('a').readFile('three', 'utf8')).toBe('unsynced!');
+  expect(() => new World({ seed: 1 }).addNode('b', () => undefined, { diskImage: image })).toThrow(
+    "defaults: '0.9'",
+  );
+});
+
+it('a plain world prepares files, too, and its disk images fit a world with files', () => {
+  const plain = new World({ seed: 1 });
+  plain.addNode('a', () => undefined, { files: { 'data/db': 'x' } });
+  plain.crash('a');
+  const world = worldWith();
+  world.restoreDisk('a', plain.disk('a').save());
+  expect(world.disk('a').readFile('/app/data/db', 'utf8')).toBe('x');
+  expect(() => plain.addNode('b', () => undefined, { cwd: '/' })).toThrow("defaults: '0.9'");
+  expect(() => plain.disk('a').writeFile('data', 'x')).toThrow('data is a directory');
+});
+
+it.each([
+  ['open', 'open db', () => fs.promises.readFile('db')],
+  ['read', 'read db', () => fs.readFileSync('db', 'utf8')],
+  ['write', 'write db', () => fs.promises.appendFile('db', 'x')],
+  ['grow', 'write db', () => fs.appendFileSync('db', 'x')],
+  ['truncate', 'ftruncate db', () => fs.truncateSync('db')],
+  ['sync', 'fsync db', () => fs.promises.appendFile('db', 'x', { flush: true })],
+  ['syncDirectory', 'fsync ./', () => fs.fsyncSync(fs.openSync('.', 'r'))],
+  ['rename', 'rename db', () => fs.promises.rename('db', 'other')],
+  ['remove', 'unlink db', () => fs.unlinkSync('db')],
+] as const)(
+  'an injected error of %s reaches the caller and the trace',
+  async (operation, line, call) => {
+    const world = worldWith({ db: 'old' });
+    world.disk('a').inject({ operation, code: 'EIO' });
+    const result = inNode(world, 'a', async () => call());
+    await expect(result).rejects.toMatchObject({ code: 'EIO', errno: -5 });
+    expect(fileLines(world).at(-1)).toBe(`failed ${line} EIO`);
+  },
+);
+
+it('only the node’s own files fill its disk', () => {
+  const world = worldWith({}, { disk: { capacityBytes: 8192 } });
+  world.runIn('a', () => {
+    fs.readFileSync(new URL('../../DESIGN.md', import.meta.url));
+    fs.writeFileSync('half', Buffer.alloc(4096));
+    expect(fs.statfsSync('.')).toMatchObject({ bsize: 4096, blocks: 2, bavail: 1 });
+    expect(() => fs.writeFileSync('more', Buffer.alloc(4097))).toThrow('ENOSPC');
+  });
+});
+
+it('a stalled sync waits, and a synchronous one fails the run', async () => {
+  const world = worldWith();
+  const resume = world.disk('a').stallSyncs();
+  const written = world.runIn('a', () => fs.promises.writeFile('db', 'x', { flush: true }));
+  await world.runAsync(1000);
+  expect(fileLines(world)).not.toContain('sync db');
+  resume();
+  await world.complete(written);
+  expect(fileLines(world)).toContain('sync db');
+  world.disk('a').stallSyncs();
+  expect(() => world.runIn('a', () => fs.writeFileSync('db', 'x', { flush: true }))).toThrow();
+  await expect(world.settle()).rejects.toThrow('a synchronous fsync on a disk with stalled syncs');
+});
+
+it('watchers see the changes of the node’s disk', async () => {
+  const world = worldWith({ 'conf/a': 'old' });
+  const seen: string[] = [];
+  const watcher = world.runIn('a', () => {
+    fs.watchFile('conf/a', { interval: 100 }, (now, before) =>
+      seen.push(`${before.size} > ${now.size}`),
+    );
+    return fs.watch('.', { recursive: true }, (event, name) => seen.push(`${event} ${name}`));
+  });
+  world.runIn('a', () => fs.appendFileSync('conf/a', 'er'));
+  await world.runAsync(150);
+  world.runIn('a', () => fs.unlinkSync('conf/a'));
+  await world.runAsync(250);
+  watcher.close();
+  world.disk('a').writeFile('conf/a', 'x');
+  await world.runAsync(350);
+  expect(seen).toEqual(['change conf/a', '3 > 5', 'rename conf/a', '5 > 0', '0 > 1']);
 });

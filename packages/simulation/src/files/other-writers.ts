@@ -1,0 +1,61 @@
+// The parts of Node that write files without the binding `fs`.
+import process from 'node:process';
+import { realProcess } from '../node-apis/internals.js';
+import { outsideNodes } from '../node-apis/node-process.js';
+import type { Patches } from '../node-apis/patches.js';
+import { builtin } from '../node-apis/real-io.js';
+import { realModule } from '../programs/real-node.js';
+import { filesOf, hasOwnFiles } from './process-files.js';
+import { patchSqlite } from './sqlite.js';
+import { withFiles } from './with-files.js';
+
+const REFUSED: Readonly<Record<string, readonly string[]>> = {
+  v8: [
+    'writeHeapSnapshot',
+    'setHeapSnapshotNearHeapLimit',
+    'setHeapProfileNearHeapLimit',
+    'takeCoverage',
+  ],
+  'process.report': ['writeReport'],
+  trace_events: ['createTracing'],
+  'wasi.WASI.prototype': ['start', 'initialize', 'finalizeBindings'],
+};
+
+/** `module.constants.compileCacheStatus.DISABLED`. */
+const CACHE_DISABLED = 3;
+
+export function patchOtherWriters(patches: Patches): void {
+  for (const [path, names] of Object.entries(REFUSED)) {
+    const owner = loadQuietly(path) ?? {};
+    const prefix = path.replace('.prototype', '');
+    for (const name of names)
+      withFiles(patches, owner, name, ({ files }) => files.refuse(`${prefix}.${name}`));
+  }
+  const sqlite = loadQuietly('sqlite');
+  if (sqlite !== undefined) patchSqlite(patches, sqlite);
+  withFiles(patches, realModule(), 'enableCompileCache', () => ({
+    status: CACHE_DISABLED,
+    message: 'The compile cache is disabled in a simulated node',
+  }));
+  withFiles(patches, realModule(), 'flushCompileCache', () => undefined);
+  // Without this flag, `localStorage` has no file.
+  if (!`${realProcess.execArgv} ${process.env['NODE_OPTIONS']}`.includes('--localstorage-file'))
+    return;
+  patches.perNode(globalThis, 'localStorage', (node) => {
+    if (hasOwnFiles(node)) filesOf(node).refuse('localStorage');
+    return { value: outsideNodes(() => Reflect.get(globalThis, 'localStorage')) };
+  });
+}
+
+/** Undefined if this Node lacks the module. The test has not asked for it, so it gets no warning about it. */
+function loadQuietly(path: string): object | undefined {
+  const { emitWarning } = realProcess;
+  realProcess.emitWarning = () => undefined;
+  try {
+    return builtin(path);
+  } catch {
+    return undefined;
+  } finally {
+    realProcess.emitWarning = emitWarning;
+  }
+}

@@ -1,0 +1,163 @@
+import fs from 'node:fs';
+import Module, { createRequire } from 'node:module';
+import { dirname } from 'node:path';
+import v8 from 'node:v8';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { expectWarning } from '../../../../test/support/warnings.js';
+import type { World } from '../../src/index.js';
+import { emptyWorld, writeProgram } from '../programs/program-files.js';
+import { contentOf } from './files/calls.js';
+import { inNode, openWorld } from './open-world.js';
+
+const require = createRequire(import.meta.url);
+/** As a library takes them when it loads. */
+const early = { ...fs, promises: { ...fs.promises } };
+
+/** A real folder, which must be the same at the end of the test. */
+function guardedFolder(): string {
+  const folder = dirname(writeProgram({ real: 'real', 'lib/a.cjs': 'module.exports = 1' }));
+  const before = contentOf(folder);
+  onTestFinished(() => expect(contentOf(folder)).toEqual(before));
+  return folder;
+}
+
+const withFiles = (): World => openWorld(1, { defaults: '0.9' });
+
+async function expectRefusal(message: string | RegExp, call: () => unknown): Promise<void> {
+  const world = withFiles();
+  void world.runIn('a', async () => call()).catch(String);
+  await expect(world.runAsync(10)).rejects.toThrow(message);
+}
+
+it('functions that a module took before the world use the node’s disk', async () => {
+  const path = `${guardedFolder()}/real`;
+  const world = withFiles();
+  await inNode(world, 'a', async () => {
+    early.appendFileSync(path, ' sync');
+    await early.promises.appendFile(path, ' promise');
+  });
+  expect(world.disk('a').readFile(path, 'utf8')).toBe('real sync promise');
+});
+
+it('a descriptor of the test is refused', async () => {
+  const fd = fs.openSync(`${guardedFolder()}/real`, 'r+');
+  onTestFinished(() => fs.closeSync(fd));
+  await expectRefusal('write on a descriptor that was opened outside', () => fs.writeSync(fd, 'x'));
+});
+
+it('a kept function that would use native code is refused', async () => {
+  const folder = guardedFolder();
+  await expectRefusal(/took/, () => {
+    early.cpSync(`${folder}/lib`, `${folder}/copy`, { recursive: true });
+    early.opendirSync(folder).closeSync();
+  });
+});
+
+it.each(['crash', 'close'] as const)('a callback after a %s changes no file', async (end) => {
+  const path = `${guardedFolder()}/real`;
+  const world = withFiles();
+  let release = (): void => undefined;
+  const gate = new Promise<void>((resolve) => {
+    release = resolve;
+  });
+  const late = world.runIn('a', async () => {
+    await gate;
+    fs.unlink(path, String);
+    fs.writeFileSync(path, 'late');
+  });
+  await (end === 'crash' ? world.crash('a') : world.close());
+  release();
+  await expect(late).rejects.toThrow('node a has ended');
+  expect(world.disk('a').readFile(path, 'utf8')).toBe('real');
+});
+
+it('a program’s listener writes to the node’s disk, even if the test calls it', async () => {
+  const path = `${guardedFolder()}/real`;
+  const main = writeProgram({
+    'main.cjs': `require('node:events').forTest = () => require('fs').writeFileSync(process.argv[2], 'own');
+      setInterval(String, 1000);`,
+  });
+  const world = emptyWorld({ defaults: '0.9' });
+  world.addProgram('a', main, { args: [path] });
+  const events = require('node:events');
+  events.forTest();
+  delete events.forTest;
+  expect(world.disk('a').readFile(path, 'utf8')).toBe('own');
+});
+
+it('Node’s loader reads real modules past the faults of a disk, and refuses the node’s own', async () => {
+  const folder = guardedFolder();
+  const world = withFiles();
+  world.disk('a').inject({ operation: 'open', code: 'EIO' });
+  expect(world.runIn('a', () => require(`${folder}/lib/a.cjs`))).toBe(1);
+  await expectRefusal(/loading the node's own .*b\.cjs/, () => {
+    fs.writeFileSync(`${folder}/b.cjs`, '');
+    require(`${folder}/b.cjs`);
+  });
+});
+
+it.each<[string, (path: string) => unknown]>([
+  ['v8.writeHeapSnapshot', (path) => v8.writeHeapSnapshot(path)],
+  ['process.report.writeReport', (path) => process.report.writeReport(path)],
+  ['wasi.WASI.start', () => new (require('node:wasi').WASI)({ version: 'preview1' }).start({})],
+])('%s is refused', async (name, call) => {
+  const path = `${guardedFolder()}/new`;
+  await expectRefusal(`${name} is not simulated`, () => call(path));
+});
+
+it.runIf('enableCompileCache' in Module)('the compile cache says that it is disabled', () => {
+  const path = `${guardedFolder()}/cache`;
+  const world = withFiles();
+  const { enableCompileCache, constants } = require('node:module');
+  expect(world.runIn('a', () => enableCompileCache(path).status)).toBe(
+    constants.compileCacheStatus.DISABLED,
+  );
+});
+
+describe.runIf(Module.isBuiltin('node:sqlite'))('node:sqlite', () => {
+  const open = (path = ':memory:') => new (require('node:sqlite').DatabaseSync)(path);
+
+  it.each<[string, (path: string) => unknown]>([
+    ['node:sqlite on a file', (path) => open(path)],
+    ['ATTACH of', (path) => open().exec(`select 1; /* x */ attach '${path}' as other`)],
+    ['VACUUM INTO of', (path) => open().prepare('VACUUM main INTO ?').run(path)],
+    ['backup of', (path) => require('node:sqlite').backup(open(), path)],
+  ])('refuses: %s', async (message, call) => {
+    const path = `${guardedFolder()}/db`;
+    await expectRefusal(message, () => call(path));
+  });
+
+  it('in memory follows the node’s clock and seed', () => {
+    const query = () => {
+      const database = open();
+      database.exec(
+        "create table t (at default current_timestamp, x); insert into t (x) values ('attach')",
+      );
+      const sql =
+        "select at, date('now', '+1 day') as day, unixepoch() as s, hex(randomblob(8)) as r from t";
+      return { ...database.prepare(sql).get() };
+    };
+    const row = withFiles().runIn('a', query);
+    expect(row).toMatchObject({ at: '2020-01-01 00:00:00', day: '2020-01-02', s: 1_577_836_800 });
+    expect(withFiles().runIn('a', query)).toEqual(row);
+  });
+});
+
+describe('without the defaults of 0.9', () => {
+  it('a write reaches the real disk, with a warning that names the option', () => {
+    expectWarning(/node b wrote to the real disk.*defaults: '0\.9'/);
+    const path = writeProgram({ real: '' });
+    const world = openWorld();
+    world.runIn('a', () => fs.readFileSync(path));
+    world.runIn('b', () => fs.writeFileSync(path, 'changed'));
+    expect(fs.readFileSync(path, 'utf8')).toBe('changed');
+  });
+
+  it('the refusals name the option', async () => {
+    const main = writeProgram({ 'main.cjs': '' });
+    const world = openWorld();
+    expect(() => world.addProgram('c', main, { files: { a: '' } })).toThrow("defaults: '0.9'");
+    void world.runIn('a', async () => fs.promises.stat(main)).catch(String);
+    await expect(world.settle()).rejects.toThrow(/fs.promises.stat .*defaults: '0\.9'/);
+  });
+});
