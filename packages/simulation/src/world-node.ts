@@ -51,6 +51,7 @@ export class WorldNode {
   #incarnation = 0;
   #endBand: Undo | undefined;
   #exitCode: number | undefined;
+  #lastEnd: CrashType | undefined;
 
   constructor(options: WorldNodeOptions) {
     this.#options = options;
@@ -118,6 +119,15 @@ export class WorldNode {
     this.#end(type);
   }
 
+  /** A power failure that also reaches a machine whose process has ended, with its unsynced files. */
+  cutPower(): void {
+    if (this.#view !== undefined) this.crash('power');
+    else if (this.#lastEnd === 'process') {
+      this.#options.trace('crash power');
+      this.#end('power');
+    }
+  }
+
   /** Ends the process of a running node. Unlike after a crash, peers get all that it has written. */
   exit(code: number): void {
     this.#options.trace(`exit ${code}`);
@@ -128,6 +138,7 @@ export class WorldNode {
   }
 
   #end(type: CrashType): void {
+    this.#lastEnd = type;
     this.#view?.end();
     this.#view = undefined;
     this.#isPaused = false;

@@ -199,10 +199,15 @@ export class World {
     this.#nodes.get(name).resume();
   }
 
-  /** Ends a node's process without warning. Has no effect when the node is down. */
+  /**
+   * Ends a node's process without warning. Has no effect when the node is down, except that with
+   * `defaults: '0.9'` a power failure still reaches the disk after an exit or a kill.
+   */
   crash(name: string, options: CrashOptions = {}): void {
     requireCrash(options);
-    this.#nodes.get(name).crash(options.type ?? 'power');
+    const { type = 'power' } = options;
+    if (type === 'power' && this.defaults !== '0.8') this.#nodes.get(name).cutPower();
+    else this.#nodes.get(name).crash(type);
   }
 
   /** Starts a node that is down, with its former disk. Has no effect when the node is running. */
@@ -338,7 +343,7 @@ export class World {
   /** Crashes all nodes. Closing the last world with `interceptsNodeApis` restores the globals. */
   async close(): Promise<void> {
     this.#timeline.close();
-    for (const name of this.nodeNames()) this.crash(name);
+    for (const name of this.nodeNames()) this.#nodes.get(name).crash('power');
     await nextTurn();
     await this.#interception?.close();
   }

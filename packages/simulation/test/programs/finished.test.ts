@@ -1,3 +1,4 @@
+import { dirname } from 'node:path';
 import { expect, it } from 'vitest';
 import { type AnyFault, applyFaultPlan, type WorldDefaults } from '../../src/index.js';
 import { emptyWorld, writeProgram } from './program-files.js';
@@ -42,4 +43,20 @@ it('a long crash does not restart a program that has finished after a short one'
 it('a crash restarts a program that has failed, and any program with the defaults of 0.8', async () => {
   expect(await startCount(CRASH, [[200, 10]], { code: 1 })).toBe(2);
   expect(await startCount(CRASH, [[200, 10]], { defaults: '0.8' })).toBe(2);
+});
+
+it('a power failure after an exit can lose the files that the program has not synced', async () => {
+  const file = writeProgram({ 'main.js': "require('fs').writeFileSync('note', 'saved')" });
+  const outcomes = new Set<boolean>();
+  for (let seed = 1; seed <= 20; seed += 1) {
+    const world = emptyWorld({ seed, defaults: '0.9' });
+    world.addProgram('client', file, { cwd: dirname(file), files: { note: 'old' } });
+    await world.runAsync(10);
+    const isSaved = (): boolean => world.disk('client').readFile('note', 'utf8') === 'saved';
+    expect([world.hasFinished('client'), isSaved()]).toEqual([true, true]);
+    world.crash('client');
+    outcomes.add(isSaved());
+    await world.close();
+  }
+  expect([...outcomes].sort()).toEqual([false, true]);
 });
