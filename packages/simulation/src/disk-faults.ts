@@ -60,6 +60,7 @@ export class DiskFaults {
 export function diskError(code: string, operation: string, path: string): Error {
   const texts: Record<string, string> = {
     ENOENT: 'no such file or directory',
+    ENOTDIR: 'not a directory',
     EISDIR: 'illegal operation on a directory',
     EBADF: 'bad file descriptor',
     EIO: 'input/output error',

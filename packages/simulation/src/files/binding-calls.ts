@@ -5,7 +5,8 @@ import { checkCopy, copyFile, overwriteFile } from './copy.js';
 import { type Entry, errorNumberOf, fail, pathOf } from './entries.js';
 import { fileHandle } from './file-handle.js';
 import * as names from './name-calls.js';
-import { AfterSync, type OpenFile, openFile, type Position } from './open-file.js';
+import { openFile } from './open.js';
+import { AfterSync, type OpenFile, type Position } from './open-file.js';
 import { type Path, type ProcessFiles, UMASK } from './process-files.js';
 import { DIRENT_TYPES, statFsValues, statValues } from './stats.js';
 

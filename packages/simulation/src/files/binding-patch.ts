@@ -1,16 +1,15 @@
 import { fstatSync } from 'node:fs';
-import { warnOnce } from '@konsul/runtime';
 import { binding, realProcess } from '../node-apis/internals.js';
 import { type NodeProcess, outsideNodes } from '../node-apis/node-process.js';
 import { type Call, Patches } from '../node-apis/patches.js';
 import { BINDING_CALLS, type BindingCall } from './binding-calls.js';
 import { adoptReadFile, type ReadFileContext } from './file-handle.js';
 import { patchFileJobs } from './file-jobs.js';
-import { isForChange } from './open-file.js';
+import { isForChange } from './open.js';
 import { type Done, type FileCall, performLater, performNow, performPromised } from './perform.js';
 import { DESCRIPTOR_RANGE, filesOf, hasOwnFiles, type Path } from './process-files.js';
 import { STATS_FIELD_COUNT } from './stats.js';
-import { withFiles } from './with-files.js';
+import { warnOfRealDisk, withFiles } from './with-files.js';
 
 /** The object by which Node passes a callback to the binding. */
 interface FileRequest {
@@ -161,13 +160,4 @@ function describeUnknown(name: string): string {
   const call = KEPT_CALLS[name];
   if (call !== undefined) return `an fs.${call} that a module took before the world`;
   return `the native file function ${name} of Node ${realProcess.version} on ${realProcess.platform}`;
-}
-
-function warnOfRealDisk(node: NodeProcess): void {
-  outsideNodes(() =>
-    warnOnce(
-      `node ${node.host.name} wrote to the real disk, which all nodes share and no fault reaches. ` +
-        "Create the world with defaults: '0.9', so that each node writes to its virtual disk.",
-    ),
-  );
 }

@@ -2,7 +2,7 @@ import { constants } from 'node:fs';
 import { posix } from 'node:path';
 import { fail } from './entries.js';
 import { makeDirectories, unlink } from './name-calls.js';
-import { openFile } from './open-file.js';
+import { openFile } from './open.js';
 import type { Path, ProcessFiles } from './process-files.js';
 
 const { COPYFILE_EXCL, COPYFILE_FICLONE_FORCE, O_CREAT, O_EXCL, O_RDONLY, O_WRONLY } = constants;

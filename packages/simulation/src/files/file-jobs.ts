@@ -3,7 +3,8 @@ import fs from 'node:fs';
 import { binding } from '../node-apis/internals.js';
 import type { Patches } from '../node-apis/patches.js';
 import type { Done } from './perform.js';
-import { constructWithFiles, withFiles } from './with-files.js';
+import { hasOwnFiles } from './process-files.js';
+import { constructInNodes, withFiles } from './with-files.js';
 
 interface Job {
   run(): void;
@@ -20,15 +21,15 @@ const NO_DESCRIPTOR = -1;
 
 /** For the promises, which look the classes up at each call. */
 export function patchFileJobs(patches: Patches, native: object): void {
-  constructWithFiles(patches, native, 'ReadFileJob', (_, __, path: string, flag: number) =>
+  const replace = (name: string, create: (...values: never[]) => Job): void =>
+    constructInNodes(patches, native, name, (node, ...values) =>
+      hasOwnFiles(node) ? create(...values) : undefined,
+    );
+  replace('ReadFileJob', (path: string, flag: number) =>
     job(path, { flag }, (fd, done) => fs.readFile(fd, done)),
   );
-  constructWithFiles(
-    patches,
-    native,
-    'WriteFileJob',
-    (_, __, path: string, flag: number, mode: number, data: Uint8Array) =>
-      job(path, { flag, mode }, (fd, done) => fs.writeFile(fd, data, done)),
+  replace('WriteFileJob', (path: string, flag: number, mode: number, data: Uint8Array) =>
+    job(path, { flag, mode }, (fd, done) => fs.writeFile(fd, data, done)),
   );
 }
 

@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { option } from '@konsul/runtime';
 import { outsideNodes } from '../node-apis/node-process.js';
+import { isFile } from '../programs/package-files.js';
 import type { NodeOptions } from '../simulated-node.js';
 import { checkArgument, refuseOption, requireOption } from '../simulation-error.js';
 import type { WorldOptions } from '../world-options.js';
@@ -23,5 +24,6 @@ export function nodeFiles({ files = {}, cwd }: NodeOptions, world: WorldOptions)
   const isPath = cwd === undefined || typeof cwd === 'string';
   requireOption('a path or a file: URL', ['cwd', cwd], isUrl || isPath);
   const path = isUrl ? fileURLToPath(String(cwd)) : String(cwd ?? '.');
+  if (outsideNodes(() => isFile(path))) refuseOption(`cwd ${path} is no directory`);
   return { prepared: files, cwd: outsideNodes(() => resolve(path)) };
 }

@@ -1,13 +1,15 @@
 import { constants } from 'node:fs';
+import type { DiskOperation } from '../disk-faults.js';
+import type { DiskSession } from '../disk-session.js';
+import type { NodeProcess } from '../node-apis/node-process.js';
 import { type SyncRequest, truncateInode, writeInode } from '../virtual-file.js';
-import { type Device, type Entry, fail, pathOf } from './entries.js';
-import type { Path, ProcessFiles } from './process-files.js';
+import { type Device, type Entry, fail, type Place, pathOf } from './entries.js';
+import type { FileTree } from './file-tree.js';
 
 /** A negative or missing position means the descriptor's own. */
 export type Position = number | bigint | null | undefined;
 
-const { O_APPEND, O_CREAT, O_DIRECTORY, O_DSYNC, O_EXCL, O_NOFOLLOW, O_RDWR, O_TRUNC, O_WRONLY } =
-  constants;
+const { O_APPEND, O_DSYNC, O_RDWR, O_WRONLY } = constants;
 const DEVICE_READ_BYTES_MAX = 2 ** 25;
 
 /** The result of a call that ends only when a sync has ended. */
@@ -23,46 +25,25 @@ export class AfterSync<Value = unknown> {
   }
 }
 
-export function isForChange(flags: number): boolean {
-  return (flags & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)) !== 0;
-}
-
-/** `open(2)`. The mode has passed the umask. */
-export function openFile(files: ProcessFiles, path: Path, flags: number, mode: number): OpenFile {
-  const { tree } = files;
-  const creates = (flags & O_CREAT) !== 0;
-  const isExclusive = creates && (flags & O_EXCL) !== 0;
-  const follows = !isExclusive && (flags & O_NOFOLLOW) === 0;
-  if (creates && files.locate(path).hasSlash) fail('EISDIR');
-  const found = creates ? files.locate(path, follows) : files.find(path, follows);
-  if (creates && found.hasSlash) fail('EISDIR');
-  let { entry } = found;
-  if (entry?.type !== 'device') files.failIfInjected('open', found);
-  if (entry === undefined) {
-    entry = tree.newFile(mode);
-    tree.link(found, entry);
-    files.trace(`create ${tree.nameOf(found)}`);
-    return new OpenFile(files, entry, flags);
-  }
-  if (isExclusive) fail('EEXIST');
-  if (flags & O_DIRECTORY && entry.type !== 'directory') fail('ENOTDIR');
-  if (entry.type === 'link') fail('ELOOP');
-  if (entry.type === 'directory' && isForChange(flags)) fail('EISDIR');
-  if (entry.type === 'device' && entry.device.startsWith('/'))
-    files.refuse(`opening the device, pipe or socket ${entry.device}`);
-  if (entry.type === 'file') entry.place = found;
-  if (entry.type === 'file' && flags & O_TRUNC) new OpenFile(files, entry, O_WRONLY).truncate(0);
-  return new OpenFile(files, entry, flags);
+/** The parts of its process that an open file needs. */
+export interface FileHolder {
+  readonly node: NodeProcess;
+  readonly disk: DiskSession;
+  readonly tree: FileTree;
+  output(fd: number, bytes: Uint8Array): void;
+  failIfInjected(operation: DiskOperation, place: Place | undefined): void;
+  trace(text: string): void;
+  refuse(call: string): never;
 }
 
 /** The state behind a descriptor. */
 export class OpenFile {
   readonly entry: Entry;
-  readonly #files: ProcessFiles;
+  readonly #files: FileHolder;
   readonly #flags: number;
   #position = 0;
 
-  constructor(files: ProcessFiles, entry: Entry, flags: number) {
+  constructor(files: FileHolder, entry: Entry, flags: number) {
     this.#files = files;
     this.entry = entry;
     this.#flags = flags;

@@ -10,6 +10,11 @@ import { toCallback, withFiles } from './with-files.js';
 type Options = fs.OpenDirOptions | BufferEncoding | undefined;
 
 export function patchOpendir(patches: Patches): void {
+  for (const name of ['read', 'readSync', 'entries', Symbol.asyncIterator]) {
+    withFiles(patches, fs.Dir.prototype, name, ({ files }) =>
+      files.refuse('an fs.opendir that a module took before the world'),
+    );
+  }
   withFiles(patches, fs, 'opendirSync', ({ files }, path: fs.PathLike, options: Options) =>
     performNow(files, opening(files, path, options)),
   );

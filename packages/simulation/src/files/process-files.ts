@@ -20,6 +20,13 @@ export function hasOwnFiles(node: NodeProcess): boolean {
   return node.world.defaults !== '0.8';
 }
 
+/** Fails the run for a call that only a node with files of its own can make. */
+export function refuseWithoutFiles(node: NodeProcess, call: string): never {
+  const error = new Error(`${call} is not simulated unless the world has defaults: '0.9'`);
+  node.host.fail(error);
+  throw error;
+}
+
 /** The state that Linux keeps about the files of one process. */
 export class ProcessFiles {
   readonly node: NodeProcess;

@@ -1,7 +1,7 @@
 // SQLite reaches files, the clock and random numbers from native code. A node may use it only in memory.
 import type { Patches } from '../node-apis/patches.js';
-import type { ProcessFiles } from './process-files.js';
-import { constructWithFiles, withFiles } from './with-files.js';
+import { filesOf, hasOwnFiles, type ProcessFiles } from './process-files.js';
+import { constructInNodes, warnOfRealDisk, withFiles } from './with-files.js';
 
 interface Database {
   location?(): string | null;
@@ -33,9 +33,12 @@ export function patchSqlite(patches: Patches, sqlite: object): void {
   const Real: DatabaseClass = Reflect.get(sqlite, 'DatabaseSync');
   const { prototype } = Real;
   for (const name of ['DatabaseSync', 'Database']) {
-    constructWithFiles(patches, sqlite, name, (files, real, path: unknown) =>
-      path === ':memory:' ? real() : files.refuse('node:sqlite on a file'),
-    );
+    constructInNodes(patches, sqlite, name, (node, path: unknown) => {
+      if (path === ':memory:') return undefined;
+      if (hasOwnFiles(node)) filesOf(node).refuse('node:sqlite on a file');
+      warnOfRealDisk(node);
+      return undefined;
+    });
   }
   withFiles(patches, sqlite, 'backup', ({ files }) => files.refuse('backup of node:sqlite'));
   for (const name of ['loadExtension', 'createTagStore'])

@@ -23,7 +23,12 @@ export class TreeNames implements Names {
   }
 
   makeDirectory(directory: string): void {
-    this.tree.makeDirectories(this.#absolute(directory));
+    try {
+      this.tree.makeDirectories(this.#absolute(directory));
+    } catch (error) {
+      const code = errorNumberOf(error);
+      throw code === undefined ? error : diskError(code, 'mkdir', directory);
+    }
   }
 
   list(path: string): string[] {

@@ -1,4 +1,5 @@
-import { currentProcess } from '../node-apis/node-process.js';
+import { warnOnce } from '@konsul/runtime';
+import { currentProcess, type NodeProcess, outsideNodes } from '../node-apis/node-process.js';
 import type { Call, Patches } from '../node-apis/patches.js';
 import { filesOf, hasOwnFiles, type ProcessFiles } from './process-files.js';
 
@@ -6,7 +7,7 @@ import { filesOf, hasOwnFiles, type ProcessFiles } from './process-files.js';
 export function withFiles(
   patches: Patches,
   owner: object,
-  name: string,
+  name: PropertyKey,
   simulated: (call: Call & { readonly files: ProcessFiles }, ...values: never[]) => unknown,
 ): void {
   patches.inNodes(owner, name, (call, ...values) =>
@@ -16,21 +17,29 @@ export function withFiles(
   );
 }
 
-/** As `withFiles`, for a class. */
-export function constructWithFiles(
+/** Replaces a class for callers inside a node. If `simulated` returns nothing, the class is called. */
+export function constructInNodes(
   patches: Patches,
   owner: object,
   name: string,
-  simulated: (files: ProcessFiles, real: () => object, ...values: never[]) => object,
+  simulated: (node: NodeProcess, ...values: never[]) => object | undefined,
 ): void {
   const original: unknown = Reflect.get(owner, name);
   if (typeof original !== 'function') return;
   const construct = (_: unknown, values: never[], target: typeof original): object => {
     const node = currentProcess();
-    const real = (): object => Reflect.construct(original, values, target);
-    return node && hasOwnFiles(node) ? simulated(filesOf(node), real, ...values) : real();
+    return (node && simulated(node, ...values)) ?? Reflect.construct(original, values, target);
   };
   patches.set(owner, name, new Proxy(original, { construct }));
+}
+
+export function warnOfRealDisk(node: NodeProcess): void {
+  outsideNodes(() =>
+    warnOnce(
+      `node ${node.host.name} wrote to the real disk, which all nodes share and no fault reaches. ` +
+        "Create the world with defaults: '0.9', so that each node writes to its virtual disk.",
+    ),
+  );
 }
 
 /** Passes the outcome of a promise to a callback. */

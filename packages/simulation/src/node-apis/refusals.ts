@@ -1,4 +1,4 @@
-import { hasOwnFiles } from '../files/process-files.js';
+import { hasOwnFiles, refuseWithoutFiles } from '../files/process-files.js';
 import { longStack } from './internals.js';
 import { currentProcess, type NodeProcess, notSimulated } from './node-process.js';
 import type { Patches } from './patches.js';
@@ -22,10 +22,7 @@ export function patchRefusals(patches: Patches): void {
     patches.inNodes(owner, name, ({ node, real }, ...values: unknown[]) => {
       const mayBeImport = name === 'readFile' && typeof values[0] === 'object';
       if (mayBeImport && isLoadingModule()) node.refuse(IMPORT);
-      if (hasOwnFiles(node)) return real(...values);
-      const error = new Error(`${call} is not simulated unless the world has defaults: '0.9'`);
-      node.host.fail(error);
-      throw error;
+      return hasOwnFiles(node) ? real(...values) : refuseWithoutFiles(node, call);
     });
   }
   patches.inNodes(Atomics, 'waitAsync', ({ node }) => node.refuse('Atomics.waitAsync'));

@@ -25,7 +25,7 @@ const CRYPTO_JOB = /^(?!HTTP).*REQUEST$/;
 /** With files of its own, a node's requests end in the patched binding, and a native handle is a real file. */
 function isRefused(node: NodeProcess, type: string): boolean {
   if (!hasOwnFiles(node)) return REFUSED.test(type);
-  return type !== 'FSREQCALLBACK' && (REFUSED.test(type) || /^(DIR|FILE)HANDLE$/.test(type));
+  return type !== 'FSREQCALLBACK' && (REFUSED.test(type) || type === 'DIRHANDLE');
 }
 
 /**
@@ -39,6 +39,8 @@ export function watchResources(): AsyncHook {
     const adopt = ADOPTED[type];
     if (adopt !== undefined) adopt(node, resource as never);
     else if (CRYPTO_JOB.test(type)) adoptCryptoJob(node, resource);
+    else if (type === 'FILEHANDLE' && hasOwnFiles(node))
+      node.host.fail(new Error('respondWithFile and respondWithFD of HTTP/2 are not simulated'));
     else if (isRefused(node, type)) refuseResource(node, type);
   };
   return createHook({ init }).enable();

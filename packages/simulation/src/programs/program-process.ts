@@ -3,7 +3,7 @@ import { constants } from 'node:os';
 import realProcess from 'node:process';
 import { Readable } from 'node:stream';
 import { realTimers } from '@konsul/runtime';
-import { hasOwnFiles } from '../files/process-files.js';
+import { hasOwnFiles, refuseWithoutFiles } from '../files/process-files.js';
 import { realGlobal } from '../node-apis/internals.js';
 import { type NodeProcess, pidOf } from '../node-apis/node-process.js';
 import { rejected } from '../node-apis/uncaught.js';
@@ -28,7 +28,7 @@ class ProgramExit extends Error {
 
 /** These would change the test's own process. */
 const REFUSED =
-  /^(chdir|execve|loadEnvFile|initgroups|set(e?[ug]id|groups|UncaughtExceptionCaptureCallback))$/;
+  /^(execve|loadEnvFile|initgroups|set(e?[ug]id|groups|UncaughtExceptionCaptureCallback))$/;
 /** The test's listeners, and the channel to the test runner. */
 const HIDDEN = /^(_events|_eventsCount|_?send|_?disconnect|connected|channel)$/;
 const IGNORED_SIGNALS = /^SIG(CHLD|CONT|PIPE|URG|USR1|WINCH)$/;
@@ -50,9 +50,10 @@ export class ProgramProcess {
     const process = ownCopy(realProcess, [...names, Symbol.toStringTag]);
     this.#events = Object.setPrototypeOf(process, EventEmitter.prototype);
     Reflect.apply(EventEmitter, process, []);
-    const isSimulated = (name: string): boolean => name === 'chdir' && hasOwnFiles(node);
-    for (const name of names.filter((key) => REFUSED.test(key) && !isSimulated(key)))
+    for (const name of names.filter((key) => REFUSED.test(key)))
       replace(process, { [name]: () => node.refuse(`process.${name}`) });
+    if (!hasOwnFiles(node))
+      replace(process, { chdir: () => refuseWithoutFiles(node, 'process.chdir') });
     this.process = replace(process as NodeJS.Process, {
       argv: [realProcess.execPath, path, ...args],
       execArgv: [],

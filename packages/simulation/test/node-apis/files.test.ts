@@ -12,6 +12,9 @@ function worldWith(files: Record<string, string> = {}, options: Partial<WorldOpt
   return world;
 }
 
+/** The wrappers of the warning would stay on top of those of an open world. */
+const plainWorld = (): World => new World({ seed: 1, warnsOfRealIo: false });
+
 const SEEDS = Array.from({ length: 16 }, (_, seed) => seed);
 
 const fileLines = (world: World): string[] =>
@@ -170,13 +173,13 @@ it('a kill keeps all writes, a saved disk keeps its links, and a lost disk keeps
   world.restart('a');
   world.runIn('a', () => fs.appendFileSync('one', '!'));
   expect(world.disk('a').readFile('three', 'utf8')).toBe('unsynced!');
-  expect(() => new World({ seed: 1 }).addNode('b', () => undefined, { diskImage: image })).toThrow(
+  expect(() => plainWorld().addNode('b', () => undefined, { diskImage: image })).toThrow(
     "defaults: '0.9'",
   );
 });
 
 it('a plain world prepares files, too, and its disk images fit a world with files', () => {
-  const plain = new World({ seed: 1 });
+  const plain = plainWorld();
   plain.addNode('a', () => undefined, { files: { 'data/db': 'x' } });
   plain.crash('a');
   const world = worldWith();
@@ -248,4 +251,12 @@ it('watchers see the changes of the node’s disk', async () => {
   world.disk('a').writeFile('conf/a', 'x');
   await world.runAsync(350);
   expect(seen).toEqual(['change conf/a', '3 > 5', 'rename conf/a', '5 > 0', '0 > 1']);
+});
+
+it('a file in the place of a directory is refused by name', () => {
+  const world = worldWith({ file: '' });
+  const add = (options: object) => () => world.addNode('b', () => undefined, options);
+  expect(add({ cwd: new URL('../../package.json', import.meta.url) })).toThrow('is no directory');
+  expect(add({ files: { a: 1 } })).toThrow('must be a string or a Uint8Array');
+  expect(() => world.disk('a').writeFile('file/below', '')).toThrow(/ENOTDIR.*mkdir 'file'/);
 });

@@ -5,6 +5,7 @@ import v8 from 'node:v8';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { expectWarning } from '../../../../test/support/warnings.js';
 import type { World } from '../../src/index.js';
+import { binding } from '../../src/node-apis/internals.js';
 import { emptyWorld, writeProgram } from '../programs/program-files.js';
 import { contentOf } from './files/calls.js';
 import { inNode, openWorld } from './open-world.js';
@@ -51,6 +52,23 @@ it('a kept function that would use native code is refused', async () => {
     early.cpSync(`${folder}/lib`, `${folder}/copy`, { recursive: true });
     early.opendirSync(folder).closeSync();
   });
+});
+
+it('a call of the binding with an argument that no known Node passes is refused', async () => {
+  const path = `${guardedFolder()}/real`;
+  const native = binding<{ unlink(...values: unknown[]): void }>('fs');
+  await expectRefusal('the native file function unlink', () =>
+    native.unlink(path, undefined, 'new'),
+  );
+});
+
+it('a kept opendir does not list the real folder', async () => {
+  const folder = guardedFolder();
+  const world = withFiles();
+  const opened = await world.runIn('a', () => early.promises.opendir(folder));
+  onTestFinished(() => opened.close());
+  expect(() => world.runIn('a', () => opened.readSync())).toThrow('that a module took');
+  await expect(world.settle()).rejects.toThrow('an fs.opendir that a module took');
 });
 
 it.each(['crash', 'close'] as const)('a callback after a %s changes no file', async (end) => {
