@@ -234,10 +234,13 @@ export const BINDING_CALLS: Readonly<Record<string, BindingCall>> = {
   }),
   readdirRecursive: reads('scandir', 'p...', listRecursively),
 
-  mkdir: changes('mkdir', 'p...', (files, path: Path, mode: number, isRecursive: boolean) =>
-    isRecursive
-      ? names.makeDirectories(files, files.textOf(path), mode)
-      : names.makeDirectory(files, path, mode),
+  mkdir: changes(
+    'mkdir',
+    'p...',
+    (files, path: Path, mode: number, isRecursive: boolean, style: unknown) =>
+      isRecursive
+        ? names.makeDirectories(files, files.textOf(path), mode, style !== undefined)
+        : names.makeDirectory(files, path, mode),
   ),
   mkdtemp: changes('mkdtemp', 'p..', (files, prefix: Path, encoding: Encoding) => {
     const path = names.unusedPath(files, files.textOf(prefix));

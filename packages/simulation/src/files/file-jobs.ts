@@ -14,6 +14,7 @@ interface Job {
 interface Options {
   readonly flag?: fs.OpenMode;
   readonly mode?: fs.Mode;
+  readonly flush?: boolean;
   readonly signal?: AbortSignal;
 }
 
@@ -29,7 +30,9 @@ export function patchFileJobs(patches: Patches, native: object): void {
     job(path, { flag }, (fd, done) => fs.readFile(fd, done)),
   );
   replace('WriteFileJob', (path: string, flag: number, mode: number, data: Uint8Array) =>
-    job(path, { flag, mode }, (fd, done) => fs.writeFile(fd, data, done)),
+    job(path, { flag, mode }, (fd, done) =>
+      isEmpty(data) ? done(null) : fs.writeFile(fd, data, done),
+    ),
   );
 }
 
@@ -45,9 +48,9 @@ export function patchWholeFiles(patches: Patches): void {
       const options: Options = Object(given);
       const hasData = data.every((part) => typeof part === 'string' || ArrayBuffer.isView(part));
       const startsJob = typeof callback === 'function' && hasData && !options.signal?.aborted;
-      if (typeof path === 'number' || !startsJob) return real(path, ...rest);
+      if (typeof path === 'number' || !startsJob || options.flush) return real(path, ...rest);
       const use = (fd: number, done: Done): unknown =>
-        real(fd, ...data, given === callback ? {} : given, done);
+        data.some(isEmpty) ? done(null) : real(fd, ...data, given === callback ? {} : given, done);
       return withDescriptor(
         path,
         { ...options, flag: options.flag || flag },
@@ -56,6 +59,11 @@ export function patchWholeFiles(patches: Patches): void {
       );
     });
   }
+}
+
+/** A job makes no system call to write nothing. */
+function isEmpty(data: unknown): boolean {
+  return Buffer.byteLength(data as string) === 0;
 }
 
 function job(path: string, options: Options, use: (fd: number, done: Done) => void): Job {

@@ -18,6 +18,7 @@ export function makeDirectories(
   files: ProcessFiles,
   path: string,
   mode: number,
+  isAsync = false,
 ): string | undefined {
   const missing = [path];
   let first: string | undefined;
@@ -30,6 +31,8 @@ export function makeDirectories(
       const slash = next.lastIndexOf('/');
       if (code === 'ENOENT' && slash > 0) missing.push(next, next.slice(0, slash));
       else if (code !== 'EEXIST') throw error;
+      // Node's two implementations differ about a broken link above the new directory.
+      else if (isAsync && missing.length > 0 && !files.entryAt(next, true)) fail('ENOTDIR');
       else if (files.find(next).entry.type !== 'directory')
         fail(missing.length > 0 ? 'ENOTDIR' : 'EEXIST');
     }

@@ -73,6 +73,17 @@ const PROGRAMS: Record<string, Program> = {
     fs.writeFileSync(`${at}/f`, '+', { flag: 'as' });
     return (await fs.openAsBlob(`${at}/f`)).text();
   },
+  'an empty write to a file that is open for reading': async (at) => [
+    await codeOf(() => promisify(fs.writeFile)(`${at}/f`, '', { flag: 'r' })),
+    await codeOf(() => fs.promises.writeFile(`${at}/f`, '', { flag: 'r' })),
+  ],
+  'a directory below a broken link': async (at) => {
+    fs.symlinkSync('missing', `${at}/l`);
+    return [
+      await codeOf(() => fs.mkdirSync(`${at}/l/d`, { recursive: true })),
+      await codeOf(() => fs.promises.mkdir(`${at}/l/d`, { recursive: true })),
+    ];
+  },
   'the fields of errors': async (at) => {
     const calls = [
       () => fs.readFileSync(`${at}/missing`),
