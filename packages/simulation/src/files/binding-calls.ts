@@ -259,7 +259,9 @@ export const BINDING_CALLS: Readonly<Record<string, BindingCall>> = {
   ),
   unlink: changes('unlink', 'p.', names.unlink),
   rmdir: changes('rmdir', 'p.', names.removeDirectory),
-  rmSync: changes('rm', 'p...', (files, path: Path) => names.removeAll(files, files.textOf(path))),
+  rmSync: changes('rm', 'p...', (files, path: Path, _: unknown, isRecursive: boolean) =>
+    names.removeAll(files, files.textOf(path), isRecursive),
+  ),
   copyFile: changes('copyfile', 'pp..', copyFile),
   cpSyncCheckPaths: changes('cp', 'pp..', checkCopy),
   cpSyncOverrideFile: changes('cp', 'pp..', overwriteFile),

@@ -77,12 +77,13 @@ export function removeDirectory(files: ProcessFiles, path: Path): void {
 }
 
 /** `rm -rf`. */
-export function removeAll(files: ProcessFiles, path: string): void {
+export function removeAll(files: ProcessFiles, path: string, isRecursive = true): void {
   let entry: Entry;
   try {
     ({ entry } = files.find(path, false));
   } catch (error) {
-    if (errorNumberOf(error) === 'ENOENT') return;
+    const code = errorNumberOf(error);
+    if (code === 'ENOENT' || (isRecursive && code === 'ENOTDIR')) return;
     throw error;
   }
   if (entry.type !== 'directory') unlink(files, path);

@@ -84,6 +84,14 @@ const PROGRAMS: Record<string, Program> = {
       await codeOf(() => fs.promises.mkdir(`${at}/l/d`, { recursive: true })),
     ];
   },
+  'the time of an empty copy': (at) => {
+    fs.utimesSync(`${at}/d/e/f`, 1000, 2000);
+    fs.copyFileSync(`${at}/d/e/f`, `${at}/f`);
+  },
+  'a forced removal below a file': async (at) => [
+    await codeOf(() => fs.rmSync(`${at}/f/x`, { force: true })),
+    await codeOf(() => fs.rmSync(`${at}/f/x`, { force: true, recursive: true })),
+  ],
   'the fields of errors': async (at) => {
     const calls = [
       () => fs.readFileSync(`${at}/missing`),
