@@ -23,6 +23,7 @@ const withOtherPrograms = [
   'publish',
   'resolver-outages',
   'runtimes',
+  'simulated-apps',
 ];
 const names = [
   'slow',
