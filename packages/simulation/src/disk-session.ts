@@ -16,14 +16,16 @@ export class DiskSession implements Disk, FileSession {
   /** Only a disk with `capacityBytes` has it. */
   declare readonly freeBytes?: (directory: string) => Promise<number>;
   readonly #clock: Clock | undefined;
+  readonly #trace: ((text: string) => void) | undefined;
   readonly #incarnation: number;
 
-  constructor(state: DiskState, clock: Clock | undefined) {
+  constructor(state: DiskState, clock: Clock | undefined, trace?: (text: string) => void) {
     this.state = state;
     this.#clock = clock;
+    this.#trace = trace;
     this.#incarnation = state.incarnation;
     if (state.options.capacityBytes !== undefined)
-      this.freeBytes = () => this.perform('read', () => Math.max(0, this.#freeBytes()));
+      this.freeBytes = () => this.perform('read', () => Math.max(0, this.roomBytes()));
   }
 
   open(path: string, options: OpenOptions = {}): Promise<DiskFile> {
@@ -85,6 +87,7 @@ export class DiskSession implements Disk, FileSession {
     return this.performSync({
       operation: 'syncDirectory',
       path: directory,
+      isTraced: true,
       begin: () => this.state.names.beginSync(normalPath(directory)),
     });
   }
@@ -107,7 +110,7 @@ export class DiskSession implements Disk, FileSession {
 
   /** Whether the disk has no room for that many more bytes. */
   isFull(addedBytes: number): boolean {
-    return addedBytes > this.#freeBytes();
+    return addedBytes > this.roomBytes();
   }
 
   /** Throws if a fault was injected for this operation. */
@@ -136,13 +139,17 @@ export class DiskSession implements Disk, FileSession {
    * Performs a sync. When it ends, the content that existed when it began becomes durable, unless
    * an injected fault makes the sync fail.
    */
-  performSync({ operation, path, begin, onFailure }: SyncRequest): Promise<void> {
+  performSync({ operation, path, begin, onFailure, isTraced }: SyncRequest): Promise<void> {
     if (this.isDead()) return neverSettled();
     const complete = begin();
     const code = this.state.faults.next(operation, path);
     return new Promise((resolve, reject) => {
       const finish = (): void => {
         if (this.isDead()) return;
+        if (isTraced)
+          this.#trace?.(
+            code === undefined ? `file sync ${path}` : `file failed sync ${path} ${code}`,
+          );
         if (code === undefined) {
           complete();
           resolve();
@@ -161,7 +168,8 @@ export class DiskSession implements Disk, FileSession {
     return this.state.incarnation !== this.#incarnation;
   }
 
-  #freeBytes(): number {
+  /** Negative when a saved disk holds more than the capacity. */
+  roomBytes(): number {
     let bytes = this.state.options.capacityBytes;
     if (bytes === undefined) return Number.POSITIVE_INFINITY;
     // A removed file frees its room at once, although a crash may bring it back.

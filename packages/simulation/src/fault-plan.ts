@@ -2,8 +2,11 @@ import { requireClockRate } from './clock-view.js';
 import { beginDeploymentFault, type DeploymentFault } from './deployment/deployment-fault.js';
 import { isDeploymentFault } from './deployment/deployment-fault-text.js';
 import type { DiskFault } from './disk-faults.js';
+import { withBand } from './explain/fault-bands.js';
+import { timelineOf } from './explain/timeline.js';
 import type { Undo } from './network-faults.js';
 import { type LinkOptions, resolveLink } from './network-link.js';
+import { restartAfterFault } from './restart-after-fault.js';
 import { refuseUnknownName } from './simulated-dns.js';
 import { requireOption, SimulationError } from './simulation-error.js';
 import type { World } from './world.js';
@@ -26,7 +29,10 @@ export type Fault =
       readonly link: LinkOptions;
     }
   | { readonly type: 'pause'; readonly node: string }
-  /** The node goes down, and starts again when the fault ends. */
+  /**
+   * The node goes down, and starts again when the fault ends. With `defaults: '0.9'`, no fault starts a
+   * program that has exited with 0.
+   */
   | { readonly type: 'crash'; readonly node: string; readonly how: CrashType }
   | { readonly type: 'clock-rate'; readonly node: string; readonly rate: number }
   /** The wall clock jumps, and jumps back when the fault ends. */
@@ -92,6 +98,7 @@ export function applyFaultPlan(world: World, plan: AnyFaultPlan): number {
     if ('name' in fault && !world.dns.resolve(fault.name)) refuseUnknownName(fault.name);
   }
   const startMs = world.clock.nowMs();
+  timelineOf(world.trace).plans.push({ atMs: startMs, plan: [...plan] });
   for (const { atMs, durationMs, fault } of plan) {
     world.clock.schedule(startMs + atMs, () => {
       const end = beginFault(world, fault);
@@ -116,8 +123,9 @@ export function planEndMs(plan: AnyFaultPlan): number {
 
 /** Begins one fault now. @returns a function that ends it. */
 export function beginFault(world: World, fault: AnyFault): Undo {
-  if (isDeploymentFault(fault)) return beginDeploymentFault(world, fault);
-  return beginBasicFault(world, fault);
+  return withBand(world.trace, fault.type, nodesOf(fault), () =>
+    isDeploymentFault(fault) ? beginDeploymentFault(world, fault) : beginBasicFault(world, fault),
+  );
 }
 
 function beginBasicFault(world: World, fault: Fault | ResetFault): Undo {
@@ -148,7 +156,7 @@ function beginBasicFault(world: World, fault: Fault | ResetFault): Undo {
       return () => world.resume(fault.node);
     case 'crash':
       world.crash(fault.node, { type: fault.how });
-      return () => world.restart(fault.node);
+      return () => restartAfterFault(world, fault.node);
     case 'clock-rate':
       world.setClockRate(fault.node, fault.rate);
       return () => world.setClockRate(fault.node, 1);

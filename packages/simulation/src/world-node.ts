@@ -2,7 +2,10 @@ import type { Rng } from '@konsul/runtime';
 import type { ClockView, ClockViewOptions } from './clock-view.js';
 import type { DiskImage } from './disk-image.js';
 import type { VirtualDiskOptions } from './disk-state.js';
+import type { BandKind, Timeline } from './explain/timeline.js';
+import type { NodeFiles } from './files/node-files.js';
 import type { MemoryNetwork } from './memory-network.js';
+import type { Undo } from './network-faults.js';
 import type { RealWork } from './real-work.js';
 import { type Boot, createSimulatedNode, type ResolvingHost } from './simulated-node.js';
 import type { VirtualClock } from './virtual-clock.js';
@@ -26,12 +29,15 @@ export interface WorldNodeOptions {
   readonly clockOptions: ClockViewOptions;
   readonly diskOptions: Omit<VirtualDiskOptions, 'rng' | 'clock'>;
   readonly diskImage: DiskImage | undefined;
+  readonly files: NodeFiles;
   readonly clock: VirtualClock;
   readonly network: MemoryNetwork;
   readonly realWork: RealWork;
   readonly resolve: (host: string) => readonly string[] | undefined;
   readonly rng: (concern: string) => Rng;
   readonly trace: (text: string) => void;
+  readonly tracesSyncs: boolean;
+  readonly timeline: Timeline;
   readonly fail: (error: unknown) => void;
 }
 
@@ -43,11 +49,16 @@ export class WorldNode {
   #view: ClockView | undefined;
   #isPaused = false;
   #incarnation = 0;
+  #endBand: Undo | undefined;
+  #exitCode: number | undefined;
+  #lastEnd: CrashType | undefined;
 
   constructor(options: WorldNodeOptions) {
     this.#options = options;
     this.address = options.address;
     this.disk = this.#createDisk('disk', options.diskImage);
+    for (const [path, data] of Object.entries(options.files.prepared))
+      this.disk.writeFile(path, data);
   }
 
   get isRunning(): boolean {
@@ -58,13 +69,19 @@ export class WorldNode {
     return this.#isPaused;
   }
 
+  get hasFinished(): boolean {
+    return this.#exitCode === 0;
+  }
+
   start(): void {
     if (this.#view !== undefined) return;
+    this.#exitCode = undefined;
     const { name, boot, clock, clockOptions, network, resolve, rng } = this.#options;
     const { address } = this;
     const incarnation = this.#incarnation;
     this.#incarnation += 1;
     this.#options.trace(`start ${incarnation}`);
+    this.#endBand?.();
     network.bringUp(address);
     const view = clock.view(clockOptions);
     this.#view = view;
@@ -82,7 +99,7 @@ export class WorldNode {
       resolve,
       realWork: this.#options.realWork,
       rng: rng(`${incarnation}`),
-      disk: this.disk.session(view),
+      disk: this.disk.session(view, this.#options.tracesSyncs ? this.#options.trace : undefined),
       trace: (text) => {
         if (isCurrent()) this.#options.trace(text);
       },
@@ -98,17 +115,30 @@ export class WorldNode {
   crash(type: CrashType): void {
     if (this.#view === undefined) return;
     this.#options.trace(`crash ${type}`);
+    this.#beginBand('down', type === 'power' ? 'power failure' : 'process killed');
     this.#end(type);
+  }
+
+  /** A power failure that also reaches a machine whose process has ended, with its unsynced files. */
+  cutPower(): void {
+    if (this.#view !== undefined) this.crash('power');
+    else if (this.#lastEnd === 'process') {
+      this.#options.trace('crash power');
+      this.#end('power');
+    }
   }
 
   /** Ends the process of a running node. Unlike after a crash, peers get all that it has written. */
   exit(code: number): void {
     this.#options.trace(`exit ${code}`);
+    this.#beginBand('down', `exit ${code}`);
+    this.#exitCode = code;
     this.#options.network.closeStreams(this.address);
     this.#end('process');
   }
 
   #end(type: CrashType): void {
+    this.#lastEnd = type;
     this.#view?.end();
     this.#view = undefined;
     this.#isPaused = false;
@@ -148,6 +178,7 @@ export class WorldNode {
   pause(): void {
     if (this.#view === undefined || this.#isPaused) return;
     this.#options.trace('pause');
+    this.#beginBand('pause', 'paused');
     this.#isPaused = true;
     this.#view.hold();
     this.#options.network.hold(this.address);
@@ -156,6 +187,7 @@ export class WorldNode {
   resume(): void {
     if (this.#view === undefined || !this.#isPaused) return;
     this.#options.trace('resume');
+    this.#endBand?.();
     this.#isPaused = false;
     // Release the network first, so that waiting messages are handled before the node's deferred
     // callbacks. The timers that became due run before both, as in Node.js after SIGCONT.
@@ -175,8 +207,15 @@ export class WorldNode {
     this.#view.jumpWall(byMs);
   }
 
+  #beginBand(kind: BandKind, label: string): void {
+    this.#endBand?.();
+    this.#endBand = this.#options.timeline.beginBand(kind, label, [this.#options.name]);
+  }
+
   #createDisk(concern: string, image?: DiskImage): VirtualDisk {
-    const { diskOptions, clock, rng } = this.#options;
-    return new VirtualDisk({ ...diskOptions, rng: rng(concern), clock }, image);
+    const { diskOptions, clock, rng, files, trace } = this.#options;
+    const wallMs = (): number => (this.#view ?? clock).wallMs();
+    const owner = files.cwd === undefined ? undefined : { cwd: files.cwd, wallMs, trace };
+    return new VirtualDisk({ ...diskOptions, rng: rng(concern), clock }, image, owner);
   }
 }

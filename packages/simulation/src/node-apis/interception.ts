@@ -1,4 +1,5 @@
 import { syncBuiltinESMExports } from 'node:module';
+import { patchFiles } from '../files/patch-files.js';
 import type { SimulatedDns } from '../simulated-dns.js';
 import type { Boot, ResolvingHost } from '../simulated-node.js';
 import { refuseOption } from '../simulation-error.js';
@@ -10,6 +11,8 @@ import { patchDefaults } from './defaults.js';
 import { patchFakeTimers } from './fake-timers.js';
 import { patchFetch } from './fetch.js';
 import { patchHttp } from './http.js';
+import { patchMachineLoad } from './machine-load.js';
+import { patchMeasuredTime } from './measured-time.js';
 import { patchNames } from './names.js';
 import { NodeProcess, type ProcessWorld, stopTracking } from './node-process.js';
 import { Patches } from './patches.js';
@@ -17,6 +20,7 @@ import { patchRandomness } from './randomness.js';
 import { nextTurn, RealTurns } from './real-turns.js';
 import { patchRefusals } from './refusals.js';
 import { watchResources } from './resources.js';
+import { patchStackTraces } from './stack-traces.js';
 import { patchStandardOutput } from './standard-output.js';
 import { patchTcp } from './tcp.js';
 import { patchThreadPool } from './thread-pool.js';
@@ -31,6 +35,9 @@ const PARTS = [
   patchFetch,
   patchTimers,
   patchTime,
+  patchMeasuredTime,
+  patchMachineLoad,
+  patchStackTraces,
   patchRandomness,
   patchNames,
   patchTcp,
@@ -41,12 +48,15 @@ const PARTS = [
   patchDefaults,
   patchThreadPool,
   patchUncaught,
+  patchFiles,
   patchRefusals,
   patchStandardOutput,
 ];
 
 /** All open worlds share one set of patches. */
 let openCount = 0;
+/** Once nodes have files of their own, a late callback of theirs must not pass for the test. */
+let keepsTracking = false;
 let uninstall: (() => void) | undefined;
 
 /**
@@ -68,6 +78,7 @@ export class Interception implements ProcessWorld {
     this.#dns = dns;
     if (openCount === 0) uninstall = install();
     openCount += 1;
+    keepsTracking ||= defaults !== '0.8';
   }
 
   get isClosed(): boolean {
@@ -133,6 +144,6 @@ function install(): () => void {
     hook.disable();
     patches.restore();
     syncBuiltinESMExports();
-    stopTracking();
+    if (!keepsTracking) stopTracking();
   };
 }
