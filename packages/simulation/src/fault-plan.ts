@@ -3,7 +3,7 @@ import { beginDeploymentFault, type DeploymentFault } from './deployment/deploym
 import { isDeploymentFault } from './deployment/deployment-fault-text.js';
 import type { DiskFault } from './disk-faults.js';
 import { withBand } from './explain/fault-bands.js';
-import { timelineOf } from './explain/timeline.js';
+import { findTimeline } from './explain/timeline.js';
 import type { Undo } from './network-faults.js';
 import { type LinkOptions, resolveLink } from './network-link.js';
 import { restartAfterFault } from './restart-after-fault.js';
@@ -98,7 +98,7 @@ export function applyFaultPlan(world: World, plan: AnyFaultPlan): number {
     if ('name' in fault && !world.dns.resolve(fault.name)) refuseUnknownName(fault.name);
   }
   const startMs = world.clock.nowMs();
-  timelineOf(world.trace).plans.push({ atMs: startMs, plan: [...plan] });
+  findTimeline(world.trace)?.plans.push({ atMs: startMs, plan: [...plan] });
   for (const { atMs, durationMs, fault } of plan) {
     world.clock.schedule(startMs + atMs, () => {
       const end = beginFault(world, fault);

@@ -4,11 +4,10 @@ import { type OptionRule, option } from '@konsul/runtime';
  * The reason why a run stopped or a call was refused.
  *
  * - `INVARIANT_VIOLATED`: a checker failed after an event, and the run is over; or the predicate of
- *   `runUntil` returned a promise.
+ *   `runUntil` returned a promise; or two runs of one seed differed under `checksRepeat`.
  * - `NODE_FAULT`: a node's core, effect or boot threw. The run is over.
  * - `LIVELOCK`: events kept coming without time moving on. The run is over.
  * - `PROMISE_STUCK`: a promise did not settle within the given virtual time.
- * - `NOT_REPEATED`: two runs of one seed differed; the message names the first event that differs.
  * - `NODE_UNKNOWN`, `NODE_EXISTS`: the named node does not exist, or exists already. Nothing changed.
  * - `OPTION_INVALID`: an option is wrong or outside its bounds. Nothing changed.
  * - `PLAN_SYNTAX`, `SCENARIO_SYNTAX`: a text could not be read; the message names the line.
@@ -23,7 +22,6 @@ export type SimulationErrorCode =
   | 'NODE_FAULT'
   | 'LIVELOCK'
   | 'PROMISE_STUCK'
-  | 'NOT_REPEATED'
   | 'NODE_UNKNOWN'
   | 'NODE_EXISTS'
   | 'OPTION_INVALID'

@@ -9,9 +9,12 @@ import { requireInstant, requirePromise, requireWait } from './world-checks.js';
 import type { WorldGuards } from './world-guards.js';
 import type { WorldVerdict } from './world-verdict.js';
 
+/** A subclass of `World` or a spy may replace these methods, so they call each other through the world. */
+type RunMethods = Pick<WorldRunner<never>, 'run' | 'runAsync' | 'runUntilAsync' | 'settle'>;
+
 interface WorldRunnerParts<Subject> {
-  /** The argument of the checkers. */
-  readonly subject: Subject;
+  /** The world, which is also the argument of the checkers. */
+  readonly subject: Subject & RunMethods;
   readonly clock: VirtualClock;
   readonly guards: WorldGuards;
   readonly verdict: WorldVerdict<Subject>;
@@ -46,7 +49,7 @@ export class WorldRunner<Subject> {
     const untilMs = clock.nowMs() + withinMs;
     while (!verdict.holds(predicate)) {
       if (!this.#isDue(untilMs)) {
-        if (untilMs < Number.POSITIVE_INFINITY) this.run(untilMs);
+        if (untilMs < Number.POSITIVE_INFINITY) this.#parts.subject.run(untilMs);
         return verdict.holds(predicate);
       }
       this.#step();
@@ -57,7 +60,7 @@ export class WorldRunner<Subject> {
   async runAsync(untilMs: number): Promise<void> {
     const { clock, verdict } = this.#parts;
     requireInstant(untilMs, clock.nowMs());
-    await this.settle();
+    await this.#parts.subject.settle();
     while (this.#isDue(untilMs)) await this.#stepAndSettle();
     clock.moveTo(untilMs);
     verdict.throwFailure();
@@ -67,12 +70,12 @@ export class WorldRunner<Subject> {
     const { clock, verdict } = this.#parts;
     requireWait(predicate, withinMs);
     const untilMs = clock.nowMs() + withinMs;
-    await this.settle();
+    await this.#parts.subject.settle();
     while (!verdict.holds(predicate)) {
       if (!this.#isDue(untilMs)) {
         // Another caller may have moved the time further during the `await`.
         const endMs = Math.max(untilMs, clock.nowMs());
-        if (endMs < Number.POSITIVE_INFINITY) await this.runAsync(endMs);
+        if (endMs < Number.POSITIVE_INFINITY) await this.#parts.subject.runAsync(endMs);
         return verdict.holds(predicate);
       }
       await this.#stepAndSettle();
@@ -88,7 +91,7 @@ export class WorldRunner<Subject> {
       isSettled = true;
     };
     promise.then(note, note);
-    const isDone = await this.runUntilAsync(() => isSettled, withinMs);
+    const isDone = await this.#parts.subject.runUntilAsync(() => isSettled, withinMs);
     if (!isDone)
       throw verdict.error('PROMISE_STUCK', `not settled after ${withinMs} ms`, undefined);
     return await promise;
@@ -117,9 +120,9 @@ export class WorldRunner<Subject> {
 
   #stepAndSettle(): Promise<void> {
     if (this.#parts.interception !== undefined)
-      return inTick(() => this.#step()).then(() => this.settle());
+      return inTick(() => this.#step()).then(() => this.#parts.subject.settle());
     this.#step();
-    return this.settle();
+    return this.#parts.subject.settle();
   }
 
   #step(): void {

@@ -1,6 +1,6 @@
 import { findLateness, requireCheckerResult } from './checker-result.js';
 import { lastEventsText } from './explain/last-events.js';
-import { printableLine, printableLines } from './explain/printable.js';
+import { printableLines } from './explain/printable.js';
 import { type Timeline, timelineOf } from './explain/timeline.js';
 import { SimulationError, type SimulationErrorCode } from './simulation-error.js';
 import type { Trace } from './trace.js';
@@ -65,7 +65,6 @@ export class WorldVerdict<Subject> {
   /** Programs of 0.8 may expect exactly the last lines of the trace. */
   #lastEvents(): string {
     if (this.#defaults !== '0.8') return lastEventsText(this.#trace);
-    const lines = this.#trace.lines(FAILURE_TRACE_LINES);
-    return `last events:\n${lines.map((line) => printableLine(line, line.length)).join('\n')}`;
+    return `last events:\n${this.#trace.lines(FAILURE_TRACE_LINES).join('\n')}`;
   }
 }

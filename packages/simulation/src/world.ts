@@ -132,7 +132,7 @@ export class World {
       resolve: (host) => this.dns.resolve(host, name),
       rng: (concern) => this.rng(`node/${name}/${concern}`),
       trace: (text) => this.note(name, text),
-      tracesSyncs: this.defaults !== '0.8',
+      tracesSyncs: this.defaults === '0.9',
       timeline: this.#timeline,
       fail: (error) => this.#verdict.fail('NODE_FAULT', `node ${name} threw`, error),
     });
@@ -149,7 +149,7 @@ export class World {
    */
   addProgram(name: string, file: string | URL, options: ProgramOptions = {}): SimulatedProgram {
     const programs = this.#programs ?? refuseOption('addProgram needs interceptsNodeApis: true');
-    if (options?.files !== undefined && this.defaults === '0.8')
+    if (options?.files !== undefined && this.defaults !== '0.9')
       refuseOption("a program sees its files only in a world with defaults: '0.9'");
     return programs.add(name, file, options, (boot) => this.addNode(name, boot, options));
   }
@@ -206,7 +206,7 @@ export class World {
   crash(name: string, options: CrashOptions = {}): void {
     requireCrash(options);
     const { type = 'power' } = options;
-    if (type === 'power' && this.defaults !== '0.8') this.#nodes.get(name).cutPower();
+    if (type === 'power' && this.defaults === '0.9') this.#nodes.get(name).cutPower();
     else this.#nodes.get(name).crash(type);
   }
 
@@ -343,7 +343,9 @@ export class World {
   /** Crashes all nodes. Closing the last world with `interceptsNodeApis` restores the globals. */
   async close(): Promise<void> {
     this.#timeline.close();
-    for (const name of this.nodeNames()) this.#nodes.get(name).crash('power');
+    // The disk of a program that has ended stays as it is, so that the test can read it.
+    for (const name of this.nodeNames())
+      if (this.defaults !== '0.9' || this.isRunning(name)) this.crash(name);
     await nextTurn();
     await this.#interception?.close();
   }

@@ -148,7 +148,7 @@ describe('checksRepeat', () => {
         }
       }),
     );
-    expect(error.message).toContain('[NOT_REPEATED] seed 3 does not repeat: event 21 is the first');
+    expect(error.message).toContain('[INVARIANT_VIOLATED] seed 3 does not repeat: event 21 is the first');
     expect(error.message).toContain(`both runs:  0.000 a: step 19
 first run:  0.000 a: step 20 of run 1
 second run: 0.000 a: step 20 of run 2`);

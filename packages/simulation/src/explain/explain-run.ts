@@ -18,7 +18,7 @@ export interface ExplainOptions {
    */
   readonly pageFile?: string | URL | undefined;
   /**
-   * Whether to run twice, and to fail with `NOT_REPEATED` and the first event that differs. Default
+   * Whether to run twice, and to fail with `INVARIANT_VIOLATED` and the first event that differs. Default
    * false, or true if the environment has `KONSUL_SIM_CHECK_REPEAT=1`.
    */
   readonly checksRepeat?: boolean | undefined;
@@ -57,7 +57,7 @@ const RULES: OptionRules<ExplainOptions> = {
  * end of the trace and the applied fault plan.
  *
  * @returns the result of `test`.
- * @throws the error of `test`; SimulationError `NOT_REPEATED` or `OPTION_INVALID`.
+ * @throws the error of `test`; SimulationError `INVARIANT_VIOLATED` or `OPTION_INVALID`.
  */
 export async function runWorld<Value>(
   options: RunWorldOptions,
@@ -87,7 +87,7 @@ export async function runWorld<Value>(
 /**
  * Like `runWorld`, for a function that creates its world in another way, and closes it if needed.
  *
- * @throws the error of `run`; SimulationError `NOT_REPEATED` or `OPTION_INVALID`.
+ * @throws the error of `run`; SimulationError `INVARIANT_VIOLATED` or `OPTION_INVALID`.
  */
 export async function explainRun<Value>(
   options: ExplainOptions,
@@ -110,7 +110,7 @@ export async function explainRun<Value>(
       const failed = [outcome, second.outcome].find((one) => one.status === 'rejected');
       const message = `seed ${first.world.seed} does not repeat: ${reason}`;
       const error = new SimulationError(
-        'NOT_REPEATED',
+        'INVARIANT_VIOLATED',
         message,
         failed && { cause: failed.reason },
       );

@@ -1,6 +1,6 @@
 import type { Undo } from '../network-faults.js';
 import type { Trace } from '../trace.js';
-import { type BandKind, timelineOf } from './timeline.js';
+import { type BandKind, findTimeline } from './timeline.js';
 
 /** The faults whose end the trace does not tell. Nodes and links make the bands of all others. */
 const KINDS: Readonly<Record<string, BandKind>> = {
@@ -21,13 +21,15 @@ export function withBand(
   nodes: readonly string[],
   begin: () => Undo,
 ): Undo {
+  const kind = KINDS[type];
+  const timeline = findTimeline(trace);
+  if (kind === undefined || timeline === undefined) return begin();
   const { lineCount } = trace;
   const undo = begin();
-  const kind = KINDS[type];
   // A fault of a clock has no effect and no line while its node is down.
-  if (kind === undefined || trace.lineCount === lineCount) return undo;
+  if (trace.lineCount === lineCount) return undo;
   const label = (trace.lines(1)[0] ?? '').replace(/^\S+ \S+ /, '');
-  const endBand = timelineOf(trace).beginBand(kind, label, nodes);
+  const endBand = timeline.beginBand(kind, label, nodes);
   return () => {
     undo();
     endBand();

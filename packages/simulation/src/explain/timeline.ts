@@ -52,6 +52,11 @@ export function timelineOf(trace: Trace): Timeline {
   return timeline;
 }
 
+/** Undefined for a test's stand-in for a world, which may have no trace. */
+export function findTimeline(trace: Trace): Timeline | undefined {
+  return timelines.get(trace);
+}
+
 /**
  * The facts that explain a run and that its trace lacks. They do not count in the trace's hash, and
  * are forgotten with the lines that they refer to.
