@@ -12,6 +12,14 @@ export interface DataSegment {
 /** The units in which a stream's data crosses the network. */
 export type Segment = DataSegment | { readonly type: 'fin' } | { readonly type: 'reset' };
 
+const writeStarts = new WeakMap<Uint8Array, readonly number[]>();
+
+/** Divides the bytes of a segment into the writes that they come from. */
+export function writesOf(bytes: Uint8Array): Uint8Array[] {
+  const starts = writeStarts.get(bytes);
+  return starts?.map((start, index) => bytes.subarray(start, starts[index + 1])) ?? [bytes];
+}
+
 /** The receiver of segments. */
 export interface SegmentTarget {
   readonly unreadBytes: number;
@@ -160,7 +168,9 @@ export class StreamSender {
     const taken = new Uint8Array(Math.min(lengthBytes, this.#queuedBytes));
     let filled = 0;
     let index = 0;
+    const starts: number[] = [];
     for (; filled < taken.length; index += 1) {
+      starts.push(filled);
       const chunk = this.#queue[index] as Uint8Array;
       const room = taken.length - filled;
       if (chunk.length > room) {
@@ -174,6 +184,7 @@ export class StreamSender {
     }
     this.#queue.splice(0, index);
     this.#queuedBytes -= taken.length;
+    if (starts.length > 1) writeStarts.set(taken, starts);
     return taken;
   }
 

@@ -74,7 +74,8 @@ export class TcpHandle implements StreamEnd {
     if (!this.#reader.isReading) stream.pause();
     stream.setHandlers({
       // The kernel answers bytes for a closed socket with a reset.
-      data: (bytes) => (this.#isClosed ? stream.reset() : this.#reader.add(bytes)),
+      data: (bytes) =>
+        this.#isClosed ? stream.reset() : this.#reader.add(bytes, stream.unreadBytes > 0),
       end: () => this.#reader.add(null),
       drain: () => this.#unblockWrite(0),
       close: (error) => error && this.#fail(String(Reflect.get(error, 'code'))),

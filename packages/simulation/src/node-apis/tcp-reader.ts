@@ -1,5 +1,6 @@
 import process from 'node:process';
-import { randomRatio } from '@konsul/runtime';
+import { type Rng, randomBelow, randomRatio } from '@konsul/runtime';
+import { writesOf } from '../stream-sender.js';
 import { emitReadError, type NativeStream } from './native-stream.js';
 import type { NodeProcess } from './node-process.js';
 
@@ -22,12 +23,14 @@ export class TcpReader {
   #isReading = false;
   #isBusy = false;
   #hasEnded = false;
-  #splitsReads: boolean;
+  #variesReads: boolean;
+  /** The number of segments that have arrived since the last read. */
+  #newSegmentCount = 0;
 
   constructor(node: NodeProcess, native: NativeStream) {
     this.#node = node;
     this.#native = native;
-    this.#splitsReads = node.world.defaults !== '0.8';
+    this.#variesReads = node.world.defaults !== '0.8';
     this.#readInContext = node.bind(() => this.#read());
     const useUserBuffer = Reflect.get(native, 'useUserBuffer') as (buffer: Uint8Array) => void;
     // The option `onread` can stop the reading after each buffer.
@@ -55,12 +58,20 @@ export class TcpReader {
     this.#readLater();
   }
 
-  /** Nothing is read after the end or an error. */
-  add(input: Input): void {
+  /**
+   * Nothing is read after the end or an error.
+   *
+   * @param hasMore - whether further bytes have arrived, and are added next.
+   */
+  add(input: Input, hasMore = false): void {
     if (this.#hasEnded) return;
     this.#hasEnded = input === null || typeof input === 'string';
-    if (input instanceof Uint8Array && beginsTlsHandshake(input)) this.#splitsReads = false;
-    this.#inputs.push(input);
+    if (input instanceof Uint8Array && beginsTlsHandshake(input)) this.#variesReads = false;
+    if (input instanceof Uint8Array && this.#variesReads) {
+      for (const write of writesOf(input)) this.#inputs.push(write);
+      this.#newSegmentCount += 1;
+      if (hasMore) return;
+    } else this.#inputs.push(input);
     this.#readInContext();
   }
 
@@ -75,28 +86,61 @@ export class TcpReader {
   }
 
   #read(): void {
-    const input = this.#isReading && !this.#isBusy ? this.#inputs.shift() : undefined;
+    const input = this.#isReading && !this.#isBusy ? this.#inputs[0] : undefined;
     if (input === undefined) return;
     this.#isBusy = true;
     process.nextTick(() => {
       this.#isBusy = false;
       this.#readLater();
     });
-    if (input === null) this.#native.emitEOF();
-    else if (typeof input === 'string') emitReadError(this.#native, input);
-    else {
-      const length = this.#drawLength(Math.min(input.length, this.#readBytesMax));
-      if (input.length > length) this.#inputs.unshift(input.subarray(length));
-      this.#native.readBuffer(input.subarray(0, length));
+    if (input instanceof Uint8Array) {
+      const length = this.#variesReads ? this.#drawLength() : input.length;
+      this.#native.readBuffer(this.#take(Math.min(length, this.#readBytesMax)));
+      return;
     }
+    this.#inputs.shift();
+    if (input === null) this.#native.emitEOF();
+    else emitReadError(this.#native, input);
   }
 
-  #drawLength(available: number): number {
-    if (!this.#splitsReads || available <= PACKET_BYTES) return available;
-    const { rng } = this.#node.host;
-    if (randomRatio(rng) >= SPLIT_RATIO) return available;
-    return PACKET_BYTES + Math.floor(randomRatio(rng) * (available - PACKET_BYTES));
+  /** Chooses the length of the next read, and traces it unless the trace shows it as a delivery. */
+  #drawLength(): number {
+    const { host } = this.#node;
+    const writeEnds: number[] = [];
+    let available = 0;
+    for (const input of this.#inputs) {
+      if (!(input instanceof Uint8Array) || available === this.#readBytesMax) break;
+      if (available > 0) writeEnds.push(available);
+      available = Math.min(available + input.length, this.#readBytesMax);
+    }
+    const length = drawSplit(host.rng, available, writeEnds);
+    if (length < available) host.trace(`reads ${length} of ${available} B, and the rest later`);
+    else if (this.#newSegmentCount > 1) host.trace(`reads ${length} B of several segments at once`);
+    this.#newSegmentCount = 0;
+    return length;
   }
+
+  #take(length: number): Uint8Array {
+    const parts: Uint8Array[] = [];
+    let missing = length;
+    while (missing > 0) {
+      const input = this.#inputs[parts.length] as Uint8Array;
+      parts.push(input);
+      missing -= input.length;
+    }
+    const last = parts.at(-1) as Uint8Array;
+    this.#inputs.splice(0, parts.length, ...(missing < 0 ? [last.subarray(missing)] : []));
+    return parts.length === 1 ? last.subarray(0, length) : Buffer.concat(parts, length);
+  }
+}
+
+/** A real read ends with a packet. Each write can begin one, and a write that fits into one stays whole. */
+function drawSplit(rng: Rng, available: number, writeEnds: readonly number[]): number {
+  const isLong = available > PACKET_BYTES;
+  if ((!isLong && writeEnds.length === 0) || randomRatio(rng) >= SPLIT_RATIO) return available;
+  if (writeEnds.length > 0 && (!isLong || randomRatio(rng) < 0.5))
+    return writeEnds[randomBelow(rng, writeEnds.length)] as number;
+  return PACKET_BYTES + Math.floor(randomRatio(rng) * (available - PACKET_BYTES));
 }
 
 /**
