@@ -105,7 +105,12 @@ async function readFailure(page) {
   ]);
   await savePictures(page, 'failure');
 
-  await page.getByRole('button', { name: 'Previous fault' }).click();
+  const previous = page.getByRole('button', { name: 'Previous fault' });
+  const next = page.getByRole('button', { name: 'Next fault' });
+  assert.ok(await next.isDisabled());
+  for (let count = 0; count < 3; count += 1) await previous.click();
+  assert.ok(await previous.isDisabled());
+  for (let count = 0; count < 2; count += 1) await next.click();
   assert.equal(await page.locator('.row.focus p').textContent(), 'auditpower failure');
   await page.getByLabel('shop').uncheck();
   assert.deepEqual(await page.locator('#heads b').allTextContents(), ['bank', 'audit']);

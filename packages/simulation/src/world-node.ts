@@ -124,6 +124,7 @@ export class WorldNode {
     if (this.#view !== undefined) this.crash('power');
     else if (this.#lastEnd === 'process') {
       this.#options.trace('crash power');
+      this.#beginBand('down', 'power failure');
       this.#end('power');
     }
   }
@@ -131,7 +132,7 @@ export class WorldNode {
   /** Ends the process of a running node. Unlike after a crash, peers get all that it has written. */
   exit(code: number): void {
     this.#options.trace(`exit ${code}`);
-    this.#beginBand('down', `exit ${code}`);
+    this.#beginBand(code === 0 ? 'finished' : 'down', `exit ${code}`);
     this.#exitCode = code;
     this.#options.network.closeStreams(this.address);
     this.#end('process');

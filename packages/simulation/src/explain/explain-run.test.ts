@@ -94,6 +94,46 @@ at 5ms for 10ms pause a
     expect(message).toContain('\n0.000 a: red\\u001b[2J\\n1.000 b: crash power\\u202e\n');
   });
 
+  test('lists the latest faults and split reads that came before the last events', async () => {
+    const { message } = await failureOf(
+      runWorld({ seed: 1 }, (world) => {
+        addIdleNodes(world);
+        world.note('a', 'reads 4 of 9 B, and the rest later');
+        const plan = `at 1ms for 1ms pause c\nat 3ms for 1ms pause a\nat 5ms for 1ms crash b process
+          at 7ms for 1ms block a > b\nat 9ms for 1s slow-disk c\nat 10ms for 1s pause b`;
+        applyFaultPlan(world, parseAnyFaultPlan(plan));
+        world.run(20);
+        for (let count = 0; count < 100; count += 1) world.note('a', 'idle');
+        throw new Error('no');
+      }),
+    );
+    expect(message).toContain(`last events:
+0.000 a: reads 4 of 9 B, and the rest later
+3.000 a: pause
+4.000 a: resume
+5.000 b: crash process
+6.000 b: start 1
+7.000 world: block a > b
+8.000 world: end of block a > b
+9.000 c: syncs stall
+10.000 b: pause
+…
+`);
+  });
+
+  test('prints a plan that can be replayed, and that has no line like a stack frame', async () => {
+    const plan = parseAnyFaultPlan('at 1ms for 1ms links a > b latency=uniform:5:80');
+    const { message } = await failureOf(
+      runWorld({ seed: 1 }, (world) => {
+        addIdleNodes(world);
+        applyFaultPlan(world, plan);
+        throw new Error('no');
+      }),
+    );
+    expect(message).not.toMatch(/^at .*:\d*:\d*/m);
+    expect(parseAnyFaultPlan(message.split('fault plan:')[1] ?? '')).toEqual(plan);
+  });
+
   test('leaves the page of the shrunk plan under fast-check, whose skips are no failures', async () => {
     const pageFile = join(folder, 'new', 'shrunk.html');
     const plans = faultPlans(fc, { nodes: ['a', 'b', 'c'], durationMs: 1000, types: ['pause'] });
@@ -148,7 +188,9 @@ describe('checksRepeat', () => {
         }
       }),
     );
-    expect(error.message).toContain('[INVARIANT_VIOLATED] seed 3 does not repeat: event 21 is the first');
+    expect(error.message).toContain(
+      '[INVARIANT_VIOLATED] seed 3 does not repeat: event 21 is the first',
+    );
     expect(error.message).toContain(`both runs:  0.000 a: step 19
 first run:  0.000 a: step 20 of run 1
 second run: 0.000 a: step 20 of run 2`);

@@ -6,7 +6,7 @@ import { World } from '../world.js';
 import type { WorldOptions } from '../world-options.js';
 import { extendError, isSkip, messageOf } from './extend-error.js';
 import { lastEventsText } from './last-events.js';
-import { planText } from './plan-text.js';
+import { planText, unlikeFrames } from './plan-text.js';
 import { printableLines } from './printable.js';
 import { RepeatCheck } from './repeat-check.js';
 import { timelineOf } from './timeline.js';
@@ -159,7 +159,7 @@ function explain(
   const hasEvents =
     failureLine !== undefined || (message.includes(where) && message.includes('\nlast events:\n'));
   const parts = hasEvents ? [] : [where, lastEventsText(world.trace)];
-  const faults = printableLines(plan ?? planText(world.trace), PLAN_LENGTH_MAX);
+  const faults = unlikeFrames(printableLines(plan ?? planText(world.trace), PLAN_LENGTH_MAX));
   parts.push(faults === '' ? 'fault plan: none' : `fault plan:\n${faults}`);
   if (pageFile !== undefined) {
     try {

@@ -14,3 +14,8 @@ export function planText(trace: Trace): string {
     .join('')
     .trimEnd();
 }
+
+/** Vitest and Jest take the line `at … latency=uniform:5:80` for a stack frame, but not with `5.0:80`. */
+export function unlikeFrames(plan: string): string {
+  return plan.replace(/(\blatency=\w+:\d+):/g, '$1.0:');
+}

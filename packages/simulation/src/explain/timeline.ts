@@ -18,8 +18,11 @@ export interface Message {
   endLine: number | undefined;
 }
 
-/** A band of the kind `link` changes the quality of links; one of the kind `network` breaks something. */
-export type BandKind = 'down' | 'pause' | 'network' | 'link' | 'disk' | 'clock';
+/**
+ * A band of the kind `link` changes the quality of links; one of the kind `network` breaks something.
+ * The kind `finished` is no fault: it follows an exit with 0.
+ */
+export type BandKind = 'down' | 'finished' | 'pause' | 'network' | 'link' | 'disk' | 'clock';
 
 /** A fault that lasts. */
 export interface Band {

@@ -52,6 +52,7 @@ function classify(text: string): readonly [RowKind, Tone] {
   if (text.startsWith('file failed ')) return ['file', 'warning'];
   if (text.startsWith('file sync ')) return ['file', 'good'];
   if (text.startsWith('file ')) return ['file', 'plain'];
+  if (/^reads \d+ (of \d+ )?B/.test(text)) return ['message', 'warning'];
   return ['note', 'plain'];
 }
 
@@ -147,10 +148,14 @@ class RowCollector {
     if (networkRow !== undefined) return networkRow;
     const lane = this.#lane(who);
     const band = this.#bandOfLine.get(number);
-    if (band !== undefined) {
-      const isExit = text.startsWith('exit ');
-      return [atMs, lane, 'fault', isExit ? 'plain' : 'warning', html(band.label)];
-    }
+    if (band !== undefined)
+      return [
+        atMs,
+        lane,
+        'fault',
+        band.kind === 'finished' ? 'plain' : 'warning',
+        html(band.label),
+      ];
     const start = STARTS.find(([pattern]) => pattern.test(text))?.[1];
     if (lane >= 0 && start !== undefined) return [atMs, lane, 'fault', 'good', start];
     if (lane >= 0) return [atMs, lane, ...classify(text), html(text)];

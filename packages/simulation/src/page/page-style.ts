@@ -34,7 +34,7 @@ pre,#detail{max-height:18vh;overflow:auto;font:var(--mono);line-height:1.45;whit
 label{display:flex;align-items:center;gap:4px;cursor:pointer;white-space:nowrap}
 input{accent-color:var(--lane,var(--dim))}
 button,#search{padding:3px 9px;border:1px solid var(--grid);border-radius:6px;background:none;color:inherit;font:inherit}
-button{cursor:pointer}
+button{cursor:pointer}button:disabled{cursor:default;opacity:.4}
 #search{width:130px}
 #count{margin:0 8px 0 auto;color:var(--dim)}
 #events{flex:1;min-height:120px;overflow:auto;overflow-anchor:none;border-top:1px solid var(--grid)}
@@ -65,6 +65,7 @@ svg text{font-size:11px;text-anchor:middle;fill:var(--lane)}
 .band{--lane:var(--warning);pointer-events:auto}
 .band.down{--lane:var(--dim)}.band.pause{--lane:var(--c0)}.band.disk{--lane:var(--c3)}.band.clock{--lane:var(--c1)}
 .band rect{fill:var(--lane);fill-opacity:.16}
+.band.finished{--lane:var(--dim)}.band.finished rect{fill:var(--back);fill-opacity:.7}
 .band text{text-anchor:start}
 .band.link rect{fill-opacity:.12}.band.network rect{fill-opacity:.09}
 .arrow text{paint-order:stroke;stroke:var(--back);stroke-width:3;stroke-linejoin:round}

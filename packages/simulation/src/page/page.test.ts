@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -102,6 +102,22 @@ describe('the data of a page', () => {
       ['process killed', [0], 20, 30],
       ['syncs stall', [1], 100.5, 110],
       ['block b &gt; a', [0, 1], 150, 190],
+    ]);
+  });
+
+  test('tells an exit with 0 from a fault, and shows a power failure after it', async () => {
+    const world = new World({ seed: 1, defaults: '0.9', interceptsNodeApis: true });
+    const file = join(folder, 'exit.cjs');
+    writeFileSync(file, 'process.exitCode = Number(process.argv[2]);');
+    for (const code of ['0', '1']) world.addProgram(`exits-${code}`, file, { args: [code] });
+    await world.runAsync(10);
+    world.crash('exits-0');
+    await world.close();
+    const { bands, rows } = pageOf(world).data;
+    expect(bands.map(({ kind, html, fromRow }) => [kind, html, rows[fromRow]?.[3]])).toEqual([
+      ['finished', 'exit 0', 'plain'],
+      ['down', 'exit 1', 'warning'],
+      ['down', 'power failure', 'warning'],
     ]);
   });
 

@@ -127,7 +127,16 @@ function drawBand(band: PageBand, layout: Layout, view: View): string {
   const end = Math.min(view.height + 8, rowY(band.toRow, layout, view));
   const height = Math.max(6, end - top);
   // The kinds differ in width, so that bands at the same time stay visible.
-  const ratio = { network: 1, clock: 0.9, disk: 0.8, pause: 0.7, down: 0.7, link: 0 }[band.kind];
+  const ratios = {
+    network: 1,
+    clock: 0.9,
+    disk: 0.8,
+    pause: 0.7,
+    down: 0.7,
+    finished: 0.7,
+    link: 0,
+  };
+  const ratio = ratios[band.kind];
   const width = Math.max(8, laneWidth * ratio);
   const word = band.kind === 'network' ? (/^[a-z]+/.exec(band.html)?.[0] ?? '') : band.kind;
   const hasRoom = top >= 0 && height >= 24 && width / 2 > word.length * 6 + 12;
@@ -145,7 +154,7 @@ function drawBand(band: PageBand, layout: Layout, view: View): string {
 export function drawOngoing({ bands, lanes }: PageData, layout: Layout, view: View): string {
   const firstRow = layout.shown[Math.floor(view.top / layout.rowHeight)] ?? 0;
   const names = bands
-    .filter((band) => band.fromRow < firstRow && band.toRow >= firstRow)
+    .filter((band) => band.kind !== 'finished' && band.fromRow < firstRow && band.toRow >= firstRow)
     .map(({ kind, html, lanes: [lane = -1] }) =>
       kind === 'network' || kind === 'link' ? html : `${lanes[lane]}: ${html}`,
     );

@@ -9,6 +9,7 @@ interface PageElement {
   textContent: string;
   scrollTop: number;
   checked: boolean;
+  disabled: boolean;
   readonly value: string;
   readonly clientWidth: number;
   readonly clientHeight: number;
@@ -37,6 +38,7 @@ export function showPage(window: PageWindow, painter: Painter): void {
   let anchorRow = data.focusRow;
   let { focusRow } = data;
   let anchorTop = 0;
+  const faultRows: Partial<Record<'previous' | 'next', number | undefined>> = {};
   const draw = (): void => {
     const view = { top: events.scrollTop, height: events.clientHeight, focusRow };
     const middle = layout.shown[Math.floor((view.top + view.height / 2) / layout.rowHeight)];
@@ -55,6 +57,13 @@ export function showPage(window: PageWindow, painter: Painter): void {
     byId('sheet').style.minWidth = `${layout.textX + 420}px`;
     events.scrollTop = (layout.places[anchorRow] ?? 0) * layout.rowHeight - events.clientHeight / 2;
     anchorTop = events.scrollTop;
+    const faults = layout.shown.filter((row) => {
+      const [, , kind, tone] = data.rows[row] as Row;
+      return kind === 'fault' ? tone === 'warning' : kind !== 'end' && tone === 'bad';
+    });
+    faultRows.previous = faults.filter((row) => row < focusRow).at(-1);
+    faultRows.next = faults.find((row) => row > focusRow);
+    for (const id of ['previous', 'next'] as const) byId(id).disabled = faultRows[id] === undefined;
     draw();
   };
   events.addEventListener('scroll', draw);
@@ -66,13 +75,8 @@ export function showPage(window: PageWindow, painter: Painter): void {
     update();
   };
   byId('jump').addEventListener('click', () => goTo(data.focusRow));
-  byId('previous').addEventListener('click', () => {
-    const faults = layout.shown.filter((row) => {
-      const [, , kind, tone] = data.rows[row] as Row;
-      return kind === 'fault' ? tone === 'warning' : kind !== 'end' && tone === 'bad';
-    });
-    goTo(faults.filter((row) => row < focusRow).at(-1) ?? faults.at(-1) ?? focusRow);
-  });
+  for (const id of ['previous', 'next'] as const)
+    byId(id).addEventListener('click', () => goTo(faultRows[id] ?? focusRow));
   byId('all').addEventListener('click', () => {
     const isOn = checked('nodes').length < data.lanes.length;
     for (const box of all('#nodes input')) box.checked = isOn;

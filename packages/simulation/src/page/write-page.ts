@@ -95,7 +95,7 @@ function pageHtml(world: World, options: PageOptions): string {
 <meta http-equiv="Content-Security-Policy" content="default-src 'none';style-src 'unsafe-inline';script-src 'sha256-${hash}'">
 <title>${title}</title><style>${PAGE_STYLE}</style></head><body>
 <header><div id="title"><h1>${title}<small>${Number(atMs.toFixed(3))} ms of virtual time</small></h1>
-<span id="count"></span><button id="previous">Previous fault</button>
+<span id="count"></span><button id="previous">Previous fault</button><button id="next">Next fault</button>
 <button id="jump">Go to the ${failure === undefined ? 'end' : 'failure'}</button></div>
 <div id="cards">${card('failure', 'Failure', failure && failure + comparedValues(thrown))}${card('plan', 'Fault plan', options.plan ?? planText(world.trace))}</div>
 ${droppedNotice(firstLine, lines.length)}</header>
