@@ -184,7 +184,9 @@ export class FileTree {
     const lines = new Set<string>();
     for (const { kind, links } of this.journal.crash(rng)) {
       const [place, entry] = links.at(-1) ?? [];
-      lines.add(`${this.nameOf(place, entry)}: its ${kind}, since the directory was not synced`);
+      lines.add(
+        `${this.nameOf(place, entry)}: the ${kind} was undone, as its directory was not synced`,
+      );
     }
     for (const [place, file] of this.ownFiles()) {
       const loss = crashContent(this.inodeOf(file), rng);

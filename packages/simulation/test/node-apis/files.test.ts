@@ -125,7 +125,9 @@ describe('a power failure', () => {
 
   it('can undo a rename until the directory is synced', async () => {
     expect(await outcomes({ file: true })).toEqual({
-      old: expect.arrayContaining(['lost db: its rename, since the directory was not synced']),
+      old: expect.arrayContaining([
+        'lost db: the rename was undone, as its directory was not synced',
+      ]),
       new: [],
     });
   });
