@@ -39,7 +39,10 @@ const { datacenters, serverCount, clientCount, topology } = FEDERATION_RULES.opt
 const RULES: OptionRules<FaultScriptOptions> = {
   required: {},
   optional: {
-    ...{ datacenters, serverCount, clientCount, topology },
+    datacenters,
+    serverCount,
+    clientCount,
+    topology,
     delayMs: option.integer(0, 1000),
     kinds: option.rule(
       `a list of one or more of ${KINDS.join(', ')}`,

@@ -98,7 +98,11 @@ export function planFederation(options: FederationOptions): FederationPlan {
     return [...group(serverCount, true), ...group(clientCount, false)];
   });
   return {
-    ...{ seed: options.seed, datacenters, serverCount, clientCount, places },
+    seed: options.seed,
+    datacenters,
+    serverCount,
+    clientCount,
+    places,
     topology: options.topology ?? 'wan',
     acl: options.acl ?? true,
     latency: options.latency ?? { type: 'uniform', minMs: 10, maxMs: 40 },

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,7 +7,7 @@ import { afterAll, afterEach, describe, expect, test, vi } from 'vitest';
 import { applyFaultPlan } from '../fault-plan.js';
 import { parseAnyFaultPlan } from '../fault-plan-text.js';
 import { faultPlans } from '../fault-plans.js';
-import type { World } from '../world.js';
+import { World } from '../world.js';
 import { explainRun, runWorld } from './explain-run.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'konsul-explain-'));
@@ -68,6 +69,40 @@ at 5ms for 10ms pause a
     expect(error).toMatchObject({ code: 'NODE_FAULT' });
     expect(error.message).toContain('node a threw: broken\\u0008\n');
     expect(error.message.match(/last events/g)).toHaveLength(1);
+  });
+
+  test('passes if the test has expected the failure of a node', async () => {
+    const run = runWorld({ seed: 1 }, (world) => {
+      world.addNode('a', () => assert.fail('broken'));
+      expect(() => world.run(1)).toThrow('broken');
+    });
+    await expect(run).resolves.toBeUndefined();
+  });
+
+  test('names the requests of HTTP and the time of a late plan, also in an error of node:assert', async () => {
+    const error = await failureOf(
+      runWorld({ seed: 1 }, async (world) => {
+        world.addNode('a', async (node) => {
+          await node.stream(80).listen((stream) => stream.setHandlers({ data: () => undefined }));
+          const to = { host: world.addressOf('a'), port: 80 };
+          const stream = await node.stream(0).connect(to, { timeoutMs: 100 });
+          stream.write(Buffer.from('GET /a?secret HTTP/1.1\r\n'));
+        });
+        await world.runAsync(50);
+        applyFaultPlan(world, parseAnyFaultPlan('at 1ms for 1ms pause a'));
+        assert.equal(1, 2);
+      }),
+    );
+    expect(error.message).toContain('(GET /a?…)\nfault plan:\n# applied at 50 ms\nat 1ms');
+    expect(error).toMatchObject({ generatedMessage: false });
+  });
+
+  test('prints the control characters of a given plan as escapes', async () => {
+    const run = explainRun({}, async (watch) => {
+      watch(new World({ seed: 1 }), 'a\bb');
+      throw new Error('no');
+    });
+    await expect(run).rejects.toThrow('fault plan:\na\\u0008b\n');
   });
 
   test('explains a thrown string, a frozen error, and an error that is thrown again', async () => {
@@ -206,6 +241,17 @@ second run: 0.000 a: step 20 of run 2`);
       if (runCount === longer) world.note('a', 'more');
     });
     await expect(run).rejects.toThrow(line);
+  });
+
+  test('compares the events that came before the call of watch', async () => {
+    let runCount = 0;
+    const run = explainRun({ checksRepeat: true }, async (watch) => {
+      const world = new World({ seed: 1 });
+      runCount += 1;
+      world.note('a', `run ${runCount}`);
+      watch(world);
+    });
+    await expect(run).rejects.toThrow('event 1 is the first that differs');
   });
 
   test('finds a failure that does not repeat', async () => {

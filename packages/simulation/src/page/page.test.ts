@@ -5,6 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { runInNewContext } from 'node:vm';
 import { afterAll, describe, expect, test } from 'vitest';
 import { httpSummary } from '../explain/http-summary.js';
+import { timelineOf } from '../explain/timeline.js';
 import { applyFaultPlan } from '../fault-plan.js';
 import { parseAnyFaultPlan } from '../fault-plan-text.js';
 import { World } from '../world.js';
@@ -76,15 +77,15 @@ describe('the data of a page', () => {
     world.addNode('a', async ({ stream, clock }) => {
       const to = { host: world.addressOf('b'), port: 80 };
       const connection = await stream(0).connect(to, { timeoutMs: 100 });
-      const request = Buffer.from('PUT /a?token=secret HTTP/1.1\r\n');
+      const request = Buffer.from('PUT /<a?token=secret HTTP/1.1\r\n');
       for (const atMs of [50, 100]) clock.schedule(atMs, () => connection.write(request));
     });
     applyFaultPlan(world, parseAnyFaultPlan('at 105ms for 20ms crash b power'));
     await world.runAsync(300);
     const { html, data } = pageOf(world);
     expect(arrowsOf(data)).toEqual(['50-60 arrived', '100-100 lost']);
-    expect(html).toContain('sends PUT /a?… (30 B) to b:80, which never arrives');
-    expect(html).not.toContain('secret');
+    expect(html).toContain('sends PUT /&lt;a?… (31 B) to b:80, which never arrives');
+    expect(html).not.toMatch(/secret|PUT \/<a/);
   });
 
   test('has a band for each fault, and none for the closing of the world', async () => {
@@ -136,6 +137,8 @@ describe('the data of a page', () => {
       'Ongoing: block b &gt; a',
     );
     expect(data.arrows.map(({ fromRow }) => fromRow)).toEqual([-1, 1, 3, 5, 7]);
+    // The run has sent 3,000 messages.
+    expect(timelineOf(world.trace).messages.length).toBeLessThan(1100);
   });
 
   test.each([
@@ -157,6 +160,33 @@ describe('the data of a page', () => {
       expect(files.map(([, , , , html]) => html)).toEqual(syncs);
     },
   );
+
+  test('names a crash before the slow links that have begun after it', async () => {
+    const world = await pingingWorld(`at 1ms for 1s crash b power
+      at 2ms for 1s links a > b latency=fixed:50`);
+    world.run(300);
+    const { data } = pageOf(world);
+    const layout = layOut(data, { lanes: new Set([0]), kinds: new Set(), search: '' }, 900);
+    const html = drawOngoing(data, layout, { top: 0, height: 99, focusRow: 0 });
+    expect(html).toContain('Ongoing: b: power failure; degrade');
+  });
+
+  test('opens at the given line, marks a split read, and shows a change of direction as an escape', () => {
+    const world = new World({ seed: 1 });
+    world.addNode('a', (node) => {
+      node.trace('reads 4 of 9 B, and the rest later');
+      node.trace('stdout \u202e');
+    });
+    const { rows, focusRow } = pageOf(world, { failureLine: 1 }).data;
+    expect(rows[focusRow]).toEqual([
+      0,
+      0,
+      'message',
+      'warning',
+      'reads 4 of 9 B, and the rest later',
+    ]);
+    expect(rows[2]?.[4]).toBe('stdout \\u202e');
+  });
 
   test('has no markup and no false event from a program', () => {
     const world = new World({ seed: 1 });
@@ -205,6 +235,7 @@ test.each([
   ['GET /v1/kv/a HTTP/1.1', 'GET /v1/kv/a'],
   ['DELETE /token/5b1d4b5c-6a06-4d1e-9c0a-0b2b6e3b8f11?dc=a HTTP/1.1', 'DELETE /token/…?…'],
   [`GET /${'a/'.repeat(75)}5b1d4b5c-6a06-4d1e-9c0a HTTP/1.1`, `GET /${'a/'.repeat(75)}…`],
+  ['GET /cart;jsessionid=secret HTTP/1.1', 'GET /cart'],
   ['HTTP/1.1 404 Not Found\r\nSet-Cookie: a', '404 Not Found'],
   ['GET http://user:password@host/ HTTP/1.1', undefined],
   ['PASS secret', undefined],

@@ -150,11 +150,12 @@ function drawBand(band: PageBand, layout: Layout, view: View): string {
   return `<g class="band ${band.kind}"><title>${band.html}</title>${shapes.join('')}</g>`;
 }
 
-/** Names the faults in view that have begun above it, the latest first. */
+/** Names the faults in view that have begun above it, the latest first, and slow links after all others. */
 export function drawOngoing({ bands, lanes }: PageData, layout: Layout, view: View): string {
   const firstRow = layout.shown[Math.floor(view.top / layout.rowHeight)] ?? 0;
   const names = bands
     .filter((band) => band.kind !== 'finished' && band.fromRow < firstRow && band.toRow >= firstRow)
+    .sort((one, other) => Number(other.kind === 'link') - Number(one.kind === 'link'))
     .map(({ kind, html, lanes: [lane = -1] }) =>
       kind === 'network' || kind === 'link' ? html : `${lanes[lane]}: ${html}`,
     );
