@@ -40,6 +40,10 @@ export class DiskInode {
     return this.#seen.sizeBytes;
   }
 
+  get hasUnsyncedTruncation(): boolean {
+    return this.#pending.some(({ type }) => type === 'truncate');
+  }
+
   read(position: number, lengthBytes: number): Uint8Array {
     return this.#seen.read(position, lengthBytes);
   }

@@ -1,10 +1,12 @@
 import { fstatSync } from 'node:fs';
 import { binding, realProcess } from '../node-apis/internals.js';
 import { type NodeProcess, outsideNodes } from '../node-apis/node-process.js';
-import { type Call, Patches } from '../node-apis/patches.js';
+import type { Call, Patches } from '../node-apis/patches.js';
 import { BINDING_CALLS, type BindingCall } from './binding-calls.js';
 import { adoptReadFile, type ReadFileContext } from './file-handle.js';
 import { patchFileJobs } from './file-jobs.js';
+import { isCalledByJest } from './jest-calls.js';
+import { refuseOwnModule } from './module-files.js';
 import { isForChange } from './open.js';
 import { type Done, type FileCall, performLater, performNow, performPromised } from './perform.js';
 import { DESCRIPTOR_RANGE, filesOf, hasOwnFiles, type Path } from './process-files.js';
@@ -36,18 +38,12 @@ const KEPT_CALLS: Readonly<Record<string, string>> = {
   WriteFileJob: 'writeFile',
 };
 
-let isPatched = false;
-
 /**
  * Sends the file calls of nodes to their disks. All functions of `node:fs` end in this binding, also those that a
- * module took before the world. The patch stays for the life of the process, since a callback of a node can outlive
- * its world.
+ * module took before the world.
  */
-export function patchFileBinding(): void {
-  if (isPatched) return;
-  isPatched = true;
+export function patchFileBinding(patches: Patches): void {
   const found = binding<FileBinding>('fs');
-  const patches = new Patches();
   for (const name of Object.getOwnPropertyNames(found)) {
     if (OF_LOADER.test(name) || CLASSES.test(name)) continue;
     if (/^[A-Z]/.test(name)) refuseClass(patches, name, Reflect.get(found, name));
@@ -59,9 +55,13 @@ export function patchFileBinding(): void {
   patchFileJobs(patches, found);
 }
 
-function refuseClass(patches: Patches, name: string, { prototype = {} }): void {
-  for (const method of Object.getOwnPropertyNames(prototype).filter((key) => key !== 'constructor'))
-    withFiles(patches, prototype, method, ({ files }) => files.refuse(describeUnknown(name)));
+function refuseClass(patches: Patches, name: string, found: unknown): void {
+  const prototype: object = Object(found).prototype ?? {};
+  // A native getter throws when it is read from the prototype.
+  for (const [method, { value }] of Object.entries(Object.getOwnPropertyDescriptors(prototype))) {
+    if (method !== 'constructor' && typeof value === 'function')
+      withFiles(patches, prototype, method, ({ files }) => files.refuse(describeUnknown(name)));
+  }
 }
 
 function complete(request: FileRequest): Done {
@@ -74,11 +74,16 @@ function route(found: FileBinding, name: string, { node, real }: Call, values: u
   const isChange = known === undefined || isChanging(known, values);
   const isOutput = (values[0] === 1 || values[0] === 2) && /^(write|f(data)?sync)/.test(name);
   if (!hasOwnFiles(node)) {
-    if (isChange && !isOutput && name !== 'cpSyncCheckPaths') warnOfRealDisk(node);
+    const isWrite = isChange && !isOutput && name !== 'cpSyncCheckPaths';
+    if (isWrite && !isCalledByJest()) warnOfRealDisk(node);
     return real(...values);
   }
   const request = values.find((value) => value instanceof found.FSReqCallback);
   const isPromised = values.includes(found.kUsePromises);
+  if (request === undefined && !isPromised && isCalledByJest()) {
+    refuseOwnModule(node, values[0]);
+    return real(...values);
+  }
   if (!node.isAlive()) {
     if (request !== undefined || isPromised) return new Promise(() => undefined);
     // The test's runner may still load a module or read a source map in this context.

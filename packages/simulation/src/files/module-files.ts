@@ -1,11 +1,11 @@
 import fs from 'node:fs';
 import { longStack } from '../node-apis/internals.js';
-import { outsideNodes } from '../node-apis/node-process.js';
+import { type NodeProcess, outsideNodes } from '../node-apis/node-process.js';
 import type { Patches } from '../node-apis/patches.js';
 import { findOwnRequired, ownText } from '../programs/own-modules.js';
 import { realModule } from '../programs/real-node.js';
 import { pathText } from './opendir.js';
-import type { ProcessFiles } from './process-files.js';
+import { filesOf, type ProcessFiles } from './process-files.js';
 import { withFiles } from './with-files.js';
 
 const MODULE_FILE = /\.([cm]?[jt]s|json)$/;
@@ -28,9 +28,15 @@ export function patchModuleLoader(patches: Patches): void {
   withFiles(patches, fs, 'readFileSync', ({ files, real }, path: string, ...rest: unknown[]) => {
     const mayBeModule = !files.node.hasOwnModules && MODULE_FILE.test(String(path));
     if (!mayBeModule || !isCalledByLoader()) return real(path, ...rest);
-    if (ownText(pathText(path)) !== undefined) refuseLoading(files, pathText(path));
+    refuseOwnModule(files.node, pathText(path));
     return outsideNodes(() => real(path, ...rest));
   });
+}
+
+/** For a loader that all nodes share. Such a loader also reads each `package.json` on its way. */
+export function refuseOwnModule(node: NodeProcess, path: unknown): void {
+  if (node.hasOwnModules || typeof path !== 'string' || path.endsWith('/package.json')) return;
+  if (MODULE_FILE.test(path) && ownText(path) !== undefined) refuseLoading(filesOf(node), path);
 }
 
 /** The frames of the patch come first. The code of a module has the loader's `_compile` below it instead. */

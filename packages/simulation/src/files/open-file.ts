@@ -77,7 +77,10 @@ export class OpenFile {
     if (!isGiven(position)) this.#position = at + bytes.length;
     this.#files.trace(`write ${tree.nameOf(entry.place)} ${bytes.length} bytes`);
     if ((this.#flags & O_DSYNC) === 0) return bytes.length;
-    const request = { ...this.sync().request, begin: () => inode.beginSyncOf(change) };
+    // Linux also syncs the size of the file, so the old end of a truncated file cannot come back.
+    const begin = (): (() => void) =>
+      inode.hasUnsyncedTruncation ? inode.beginSync() : inode.beginSyncOf(change);
+    const request = { ...this.sync().request, begin };
     return new AfterSync(request, entry, bytes.length);
   }
 

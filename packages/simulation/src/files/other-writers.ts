@@ -1,7 +1,7 @@
 // The parts of Node that write files without the binding `fs`.
 import process from 'node:process';
-import { realProcess } from '../node-apis/internals.js';
-import { outsideNodes } from '../node-apis/node-process.js';
+import { binding, realProcess } from '../node-apis/internals.js';
+import { type NodeProcess, outsideNodes } from '../node-apis/node-process.js';
 import type { Patches } from '../node-apis/patches.js';
 import { builtin } from '../node-apis/real-io.js';
 import { realModule } from '../programs/real-node.js';
@@ -31,6 +31,11 @@ export function patchOtherWriters(patches: Patches): void {
     for (const name of names)
       withFiles(patches, owner, name, ({ files }) => files.refuse(`${prefix}.${name}`));
   }
+  // The public functions are refused anyway, but a module can have taken them before the world.
+  patches.since09(binding<object>('spawn_sync'), 'spawn', ({ node }) =>
+    node.refuse('child_process.spawnSync'),
+  );
+  patches.listen(realProcess, 'newListener', dropAtClose);
   const sqlite = loadQuietly('sqlite');
   if (sqlite !== undefined) patchSqlite(patches, sqlite);
   withFiles(patches, realModule(), 'enableCompileCache', () => ({
@@ -45,6 +50,12 @@ export function patchOtherWriters(patches: Patches): void {
     if (hasOwnFiles(node)) filesOf(node).refuse('localStorage');
     return { value: outsideNodes(() => Reflect.get(globalThis, 'localStorage')) };
   });
+}
+
+/** Node calls the listeners of the process's end outside of all nodes, where they would save to the real disk. */
+function dropAtClose(node: NodeProcess, event: string | symbol, listener: () => void): void {
+  if (hasOwnFiles(node) && /^(exit$|beforeExit$|SIG)/.test(String(event)))
+    node.cleanups.add(() => realProcess.off(event, listener));
 }
 
 /** Undefined if this Node lacks the module. The test has not asked for it, so it gets no warning about it. */

@@ -3,26 +3,22 @@ import os from 'node:os';
 import process from 'node:process';
 import { realProcess } from '../node-apis/internals.js';
 import type { Patches } from '../node-apis/patches.js';
-import { patchFileBinding } from './binding-patch.js';
 import { patchCopyTree } from './copy-tree.js';
 import { pathOf } from './entries.js';
 import { patchWholeFiles } from './file-jobs.js';
 import { patchModuleLoader } from './module-files.js';
 import { patchOpendir } from './opendir.js';
-import { patchOtherWriters } from './other-writers.js';
 import { performNow } from './perform.js';
 import { patchWatchers } from './watchers.js';
 import { withFiles } from './with-files.js';
 
-/** Patches the binding `fs`, and the functions that reach files by another way. */
+/** Patches the public functions that do not reach files through the binding `fs`. */
 export function patchFiles(patches: Patches): void {
-  patchFileBinding();
   patchWholeFiles(patches);
   patchOpendir(patches);
   patchCopyTree(patches);
   patchWatchers(patches);
   patchModuleLoader(patches);
-  patchOtherWriters(patches);
   const readBlob = (_: unknown, path: string, { type = '' } = {}): Blob =>
     new Blob([fs.readFileSync(path)], { type });
   withFiles(patches, fs, 'openAsBlobSync', readBlob);

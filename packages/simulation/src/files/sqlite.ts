@@ -1,4 +1,5 @@
 // SQLite reaches files, the clock and random numbers from native code. A node may use it only in memory.
+import { outsideNodes } from '../node-apis/node-process.js';
 import type { Patches } from '../node-apis/patches.js';
 import { filesOf, hasOwnFiles, type ProcessFiles } from './process-files.js';
 import { constructInNodes, warnOfRealDisk, withFiles } from './with-files.js';
@@ -26,6 +27,8 @@ const TIME_FUNCTIONS = {
 const KEYWORDS = { current_date: 'date', current_time: 'time', current_timestamp: 'datetime' };
 
 const prepared = new WeakSet<Database>();
+/** A statement does not tell its database, so only those that nodes have prepared are known to stay in memory. */
+const statements = new WeakSet<object>();
 /** Computes the functions of time, with the node's time in place of `now`. */
 let calculator: Database | undefined;
 
@@ -52,8 +55,12 @@ export function patchSqlite(patches: Patches, sqlite: object): void {
     calculator ??= new Real(':memory:');
     const statement = prepare.call(calculator, `select ${name}(${values.map(() => '?')}) as value`);
     statement.setReadBigInts(true);
-    return Object(statement.get(...values)).value;
+    return Object(outsideNodes(() => statement.get(...values))).value;
   };
+  refuseForeignStatements(patches, Reflect.get(sqlite, 'StatementSync').prototype);
+  withFiles(patches, prototype, 'applyChangeset', ({ files, self, real }, ...values) =>
+    (self as Database).location?.() ? files.refuse('node:sqlite on a file') : real(...values),
+  );
   for (const name of ['exec', 'prepare']) {
     withFiles(
       patches,
@@ -66,8 +73,20 @@ export function patchSqlite(patches: Patches, sqlite: object): void {
         if (word) files.refuse(`${/^a/i.test(word) ? 'ATTACH' : 'VACUUM INTO'} of node:sqlite`);
         if (!prepared.has(database)) followNode(database, files, compute);
         prepared.add(database);
-        return real(sql, ...rest);
+        const result = real(sql, ...rest);
+        if (name === 'prepare') statements.add(result as object);
+        return result;
       },
+    );
+  }
+}
+
+function refuseForeignStatements(patches: Patches, prototype: object): void {
+  for (const name of ['run', 'get', 'all', 'iterate']) {
+    withFiles(patches, prototype, name, ({ files, self, real }, ...values) =>
+      statements.has(self as object)
+        ? real(...values)
+        : files.refuse('a statement of node:sqlite that was prepared outside of the node'),
     );
   }
 }

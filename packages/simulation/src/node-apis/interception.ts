@@ -1,4 +1,5 @@
 import { syncBuiltinESMExports } from 'node:module';
+import { guardRealDisk } from '../files/lasting-patches.js';
 import { patchFiles } from '../files/patch-files.js';
 import type { SimulatedDns } from '../simulated-dns.js';
 import type { Boot, ResolvingHost } from '../simulated-node.js';
@@ -14,7 +15,7 @@ import { patchHttp } from './http.js';
 import { patchMachineLoad } from './machine-load.js';
 import { patchMeasuredTime } from './measured-time.js';
 import { patchNames } from './names.js';
-import { NodeProcess, type ProcessWorld, stopTracking } from './node-process.js';
+import { NodeProcess, type ProcessWorld } from './node-process.js';
 import { Patches } from './patches.js';
 import { patchRandomness } from './randomness.js';
 import { nextTurn, RealTurns } from './real-turns.js';
@@ -55,8 +56,6 @@ const PARTS = [
 
 /** All open worlds share one set of patches. */
 let openCount = 0;
-/** Once nodes have files of their own, a late callback of theirs must not pass for the test. */
-let keepsTracking = false;
 let uninstall: (() => void) | undefined;
 
 /**
@@ -70,15 +69,16 @@ export class Interception implements ProcessWorld {
   readonly #dns: SimulatedDns;
   /** Each node's processes, the latest one last. */
   readonly #processes = new Map<string, NodeProcess[]>();
+  readonly #endGuard: () => void;
   #isClosed = false;
 
   constructor(nodes: WorldNodes, dns: SimulatedDns, defaults: WorldDefaults) {
     this.defaults = defaults;
     this.#nodes = nodes;
     this.#dns = dns;
+    this.#endGuard = guardRealDisk(this);
     if (openCount === 0) uninstall = install();
     openCount += 1;
-    keepsTracking ||= defaults !== '0.8';
   }
 
   get isClosed(): boolean {
@@ -118,6 +118,7 @@ export class Interception implements ProcessWorld {
     await nextTurn();
     openCount -= 1;
     if (openCount === 0) uninstall?.();
+    this.#endGuard();
   }
 
   /** A name of the world's DNS, or else of a node. URLs give their hosts in lower case. */
@@ -144,6 +145,5 @@ function install(): () => void {
     hook.disable();
     patches.restore();
     syncBuiltinESMExports();
-    if (!keepsTracking) stopTracking();
   };
 }

@@ -1,3 +1,4 @@
+import { realGlobal } from './internals.js';
 import type { Patches } from './patches.js';
 
 /** Both numbers begin at 1, as in a stack trace. */
@@ -16,7 +17,8 @@ const PLACE = /(?<= \(?)([^\s(]\S*):(\d+):(\d+)/;
 
 /** Makes the frames of program files name their places in the source. */
 export function patchStackTraces(patches: Patches): void {
-  const format = Error.prepareStackTrace ?? formatPlainly;
+  // Jest 30 applies its source maps through the `Error` outside of the test's context.
+  const format = Error.prepareStackTrace ?? realGlobal.Error.prepareStackTrace ?? formatPlainly;
   patches.set(Error, 'prepareStackTrace', (error: Error, sites: NodeJS.CallSite[]): unknown => {
     const stack: unknown = format(error, sites);
     if (typeof stack !== 'string') return stack;

@@ -136,6 +136,48 @@ describe('a power failure', () => {
     expect(await outcomes({ file: true, directory: true })).toEqual({ new: [] });
   });
 
+  const { O_WRONLY, O_SYNC, O_TRUNC } = fs.constants;
+  const appendWith = (flag: string, end: (fd: number) => void = String): void => {
+    const fd = fs.openSync('db', flag);
+    fs.writeSync(fd, '!');
+    end(fd);
+  };
+  const moveToNewDirectory = (): void => {
+    fs.mkdirSync('a/b', { recursive: true });
+    fs.writeFileSync('tmp', 'new', { flush: true });
+    fs.renameSync('tmp', 'a/b/db');
+    fs.fsyncSync(fs.openSync('a/b', 'r'));
+  };
+
+  it.each<[string, () => void, string, string[]]>([
+    ['an append with fdatasync', () => appendWith('a', fs.fdatasyncSync), 'db', ['older!']],
+    ['an append with O_SYNC', () => appendWith('as'), 'db', ['older!']],
+    ['an append without a sync', () => appendWith('a'), 'db', ['older', 'older!']],
+    [
+      'a replacement with O_SYNC',
+      () => fs.writeSync(fs.openSync('db', O_WRONLY | O_TRUNC | O_SYNC), 'new'),
+      'db',
+      ['new'],
+    ],
+    ['a synced move to a new directory', moveToNewDirectory, 'a/b/db', ['new']],
+    [
+      'a new file whose directory was not synced',
+      () => fs.writeFileSync('other', 'new', { flush: true }),
+      'other',
+      ['missing', 'new'],
+    ],
+  ])('after %s', (_, boot, path, contents) => {
+    const world = emptyWorld({ defaults: '0.9' });
+    const found = SEEDS.map((seed) => {
+      const name = `n${seed}`;
+      world.addNode(name, () => void boot(), { cwd: '/app', files: { db: 'older' } });
+      world.crash(name);
+      const disk = world.disk(name);
+      return disk.save().paths.includes(`/app/${path}`) ? disk.readFile(path, 'utf8') : 'missing';
+    });
+    expect(new Set(found)).toEqual(new Set(contents));
+  });
+
   it('moves a directory as a whole or not at all, and can bring a removed real file back', async () => {
     const cwd = dirname(writeProgram({ real: '', 'from/f': 'text' }));
     const world = emptyWorld({ defaults: '0.9' });

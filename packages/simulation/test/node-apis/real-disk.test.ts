@@ -1,8 +1,9 @@
+import childProcess from 'node:child_process';
 import fs from 'node:fs';
 import Module, { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import v8 from 'node:v8';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { expectWarning } from '../../../../test/support/warnings.js';
 import type { World } from '../../src/index.js';
 import { binding } from '../../src/node-apis/internals.js';
@@ -12,7 +13,7 @@ import { inNode, openWorld } from './open-world.js';
 
 const require = createRequire(import.meta.url);
 /** As a library takes them when it loads. */
-const early = { ...fs, promises: { ...fs.promises } };
+const early = { ...fs, promises: { ...fs.promises }, execSync: childProcess.execSync };
 
 /** A real folder, which must be the same at the end of the test. */
 function guardedFolder(): string {
@@ -52,6 +53,22 @@ it('a kept function that would use native code is refused', async () => {
     early.cpSync(`${folder}/lib`, `${folder}/copy`, { recursive: true });
     early.opendirSync(folder).closeSync();
   });
+});
+
+it('a kept execSync is refused', async () => {
+  const cwd = guardedFolder();
+  await expectRefusal('child_process.spawnSync is not', () =>
+    early.execSync('echo > new', { cwd }),
+  );
+});
+
+it('a node’s listeners for the end of the process do not outlive its world', async () => {
+  const events = ['exit', 'beforeExit', 'SIGTERM'];
+  const counts = (): number[] => events.map((event) => process.listenerCount(event));
+  const [before, world] = [counts(), withFiles()];
+  world.runIn('a', () => events.map((event) => process.once(event, () => undefined)));
+  await world.close();
+  expect(counts()).toEqual(before);
 });
 
 it('a call of the binding with an argument that no known Node passes is refused', async () => {
@@ -114,6 +131,43 @@ it('Node’s loader reads real modules past the faults of a disk, and refuses th
   });
 });
 
+it('Jest’s loader and cache use real files past the faults of a disk, but its modules do not', async () => {
+  vi.stubEnv('JEST_WORKER_ID', '1');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const loader = writeProgram({
+    'node_modules/jest-runtime/index.js': `const { copyFileSync } = require('fs'), save = require('@jest/transform');
+      module.exports = (path, run) => { copyFileSync(path, path + '.copy'); save(path + '.cache', 'code'); run(); };`,
+    'node_modules/@jest/transform/index.js': `module.exports = (...values) => require('fs').writeFileSync(...values);`,
+  });
+  const [load, path, world] = [require(loader), writeProgram({ 'a.js': 'code' }), withFiles()];
+  const undo = world.disk('a').inject({ operation: 'open', code: 'EIO' });
+  world.runIn('a', () => load(path, undo));
+  world.runIn('a', () => load(path, () => fs.writeFileSync(path, 'own')));
+  expect([path, `${path}.cache`].map((at) => fs.readFileSync(at, 'utf8'))).toEqual([
+    'code',
+    'code',
+  ]);
+  expect(world.trace.lines().join()).not.toContain('.cache');
+  expect(() => world.runIn('a', () => load(path, String))).toThrow("loading the node's own");
+});
+
+it('a program loads a real file that its node has renamed over a module', async () => {
+  const main = writeProgram({
+    'main.cjs': `if (process.argv[2]) for (const end of ['cjs', 'mjs']) require('fs').renameSync('new.' + end, 'lib.' + end);
+      import('./lib.mjs').then((lib) => console.log(require('./lib.cjs'), lib.default));`,
+    'lib.cjs': 'module.exports = "old"',
+    'new.cjs': 'module.exports = "new"',
+    'lib.mjs': 'export default "old"',
+    'new.mjs': 'export default "new"',
+  });
+  const world = emptyWorld({ defaults: '0.9' });
+  const programs = [[], ['rename'], []].map((args, at) =>
+    world.addProgram(`n${at}`, main, { args, cwd: dirname(main) }),
+  );
+  await world.runAsync(10);
+  expect(programs.map(({ stdout }) => stdout)).toEqual(['old old\n', 'new new\n', 'old old\n']);
+});
+
 it.each<[string, (path: string) => unknown]>([
   ['v8.writeHeapSnapshot', (path) => v8.writeHeapSnapshot(path)],
   ['process.report.writeReport', (path) => process.report.writeReport(path)],
@@ -143,6 +197,16 @@ describe.runIf(Module.isBuiltin('node:sqlite'))('node:sqlite', () => {
   ])('refuses: %s', async (message, call) => {
     const path = `${guardedFolder()}/db`;
     await expectRefusal(message, () => call(path));
+  });
+
+  it('refuses a statement that the test has prepared on a file', async () => {
+    const database = open(`${dirname(writeProgram({ real: '' }))}/db`);
+    onTestFinished(() => database.close());
+    database.exec('create table t (x)');
+    const insert = database.prepare('insert into t values (1)');
+    await expectRefusal('prepared outside of the node', () => insert.run());
+    await expectRefusal('node:sqlite on a file', () => database.exec('insert into t values (1)'));
+    expect(database.prepare('select x from t').all()).toEqual([]);
   });
 
   it('in memory follows the node’s clock and seed', () => {

@@ -1,0 +1,27 @@
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { expect, it } from 'vitest';
+import { writeProgram } from '../programs/program-files.js';
+
+const SCRIPT = fileURLToPath(new URL('files/closed-worlds.mjs', import.meta.url));
+
+it('the guards of the real disk last as long as a node’s callback can run, and fit a later Node', () => {
+  const path = writeProgram({ real: 'real' });
+  const hasStorage = process.allowedNodeEnvironmentFlags.has('--localstorage-file');
+  const flags = hasStorage ? ['--experimental-webstorage', `--localstorage-file=${path}.db`] : [];
+  const values = ['--expose-gc', '--no-warnings', ...flags, SCRIPT, path];
+  expect(JSON.parse(execFileSync(process.execPath, values, { encoding: 'utf8' }))).toEqual({
+    storageOf08: 'no error',
+    isRestoredBy08: true,
+    storage: hasStorage ? 'localStorage is not simulated' : 'no error',
+    knownCall: 'no error',
+    laterClass: expect.stringContaining('the native file function LaterJob'),
+    laterFunction: expect.stringContaining('the native file function later'),
+    isRestoredBeforeCallback: false,
+    lateWrite: 'node a has ended, and cannot change files',
+    lateSnapshot: 'v8.writeHeapSnapshot is not simulated',
+    isRestoredAfterCallback: true,
+  });
+  expect(readFileSync(path, 'utf8')).toBe('real');
+});
