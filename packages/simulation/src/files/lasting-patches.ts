@@ -1,4 +1,3 @@
-import { syncBuiltinESMExports } from 'node:module';
 import { type ProcessWorld, stopTracking } from '../node-apis/node-process.js';
 import { Patches } from '../node-apis/patches.js';
 import { patchFileBinding } from './binding-patch.js';
@@ -22,10 +21,10 @@ export function guardRealDisk(world: ProcessWorld): () => void {
   return () => (world.defaults === '0.8' ? release() : closedWorlds.register(world, undefined));
 }
 
+/** Named imports stay as they are: at the time of a collection, an update would pick up the mocks of some test. */
 function release(): void {
   worldCount -= 1;
   if (worldCount > 0) return;
   patches.restore();
-  syncBuiltinESMExports();
   stopTracking();
 }

@@ -117,8 +117,8 @@ export class Interception implements ProcessWorld {
     // Native code reports cancelled writes in the next turn, and the nodes' callbacks must not reach the real machine.
     await nextTurn();
     openCount -= 1;
-    if (openCount === 0) uninstall?.();
     this.#endGuard();
+    if (openCount === 0) uninstall?.();
   }
 
   /** A name of the world's DNS, or else of a node. URLs give their hosts in lower case. */

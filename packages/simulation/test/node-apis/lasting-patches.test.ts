@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { buildSync } from 'esbuild';
 import { expect, it } from 'vitest';
 import { writeProgram } from '../programs/program-files.js';
 
@@ -8,9 +9,12 @@ const SCRIPT = fileURLToPath(new URL('files/closed-worlds.mjs', import.meta.url)
 
 it('the guards of the real disk last as long as a node’s callback can run, and fit a later Node', () => {
   const path = writeProgram({ real: 'real' });
+  const outfile = `${path}.mjs`;
+  const entryPoints = [SCRIPT];
+  buildSync({ entryPoints, outfile, bundle: true, platform: 'node', format: 'esm' });
   const hasStorage = process.allowedNodeEnvironmentFlags.has('--localstorage-file');
   const flags = hasStorage ? ['--experimental-webstorage', `--localstorage-file=${path}.db`] : [];
-  const values = ['--expose-gc', '--no-warnings', ...flags, SCRIPT, path];
+  const values = ['--expose-gc', '--no-warnings', ...flags, outfile, path];
   expect(JSON.parse(execFileSync(process.execPath, values, { encoding: 'utf8' }))).toEqual({
     storageOf08: 'no error',
     isRestoredBy08: true,

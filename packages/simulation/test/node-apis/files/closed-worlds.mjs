@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
 import v8 from 'node:v8';
-import { World } from '@konsul/simulation';
+import { World } from '../../../src/world.js';
 
 const [, , path] = process.argv;
 const native = process.binding('fs');
