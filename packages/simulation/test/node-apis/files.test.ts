@@ -1,5 +1,6 @@
 import fs from 'node:fs';
 import { dirname } from 'node:path';
+import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { type SimulatedNode, World, type WorldOptions } from '../../src/index.js';
 import { emptyWorld, writeProgram } from '../programs/program-files.js';
@@ -148,8 +149,33 @@ describe('a power failure', () => {
     fs.renameSync('tmp', 'a/b/db');
     fs.fsyncSync(fs.openSync('a/b', 'r'));
   };
+  const syncAnotherDirectory = (): void => {
+    fs.mkdirSync('a');
+    fs.writeFileSync('a/db', 'new', { flush: true });
+    fs.fsyncSync(fs.openSync('.', 'r'));
+  };
+  const makeSibling = (): void => {
+    fs.writeFileSync('other', 'new', { flush: true });
+    fs.mkdirSync('a');
+  };
+  const swapDirectories = (): void => {
+    moveToNewDirectory();
+    fs.mkdirSync('c');
+    fs.renameSync('a/b', 'c/b');
+    fs.renameSync('a', 'c/b/a');
+    fs.fsyncSync(fs.openSync('c/b', 'r'));
+  };
+  const syncOnlySecondWrite = (): void => {
+    fs.writeFileSync('db', 'O', { flag: 'r+' });
+    fs.writeFileSync('db', '!', { flag: 'as' });
+  };
 
   it.each<[string, () => void, string, string[]]>([
+    ['a synced move, at the old name', moveToNewDirectory, 'tmp', ['missing']],
+    ['a sync of another directory', syncAnotherDirectory, 'a/db', ['missing', 'new']],
+    ['a new directory beside a new file', makeSibling, 'other', ['missing', 'new']],
+    ['a synced move of a directory into its former child', swapDirectories, 'c/b/db', ['new']],
+    ['O_SYNC behind a write without it', syncOnlySecondWrite, 'db', ['older!', 'Older!']],
     ['an append with fdatasync', () => appendWith('a', fs.fdatasyncSync), 'db', ['older!']],
     ['an append with O_SYNC', () => appendWith('as'), 'db', ['older!']],
     ['an append without a sync', () => appendWith('a'), 'db', ['older', 'older!']],
@@ -176,6 +202,42 @@ describe('a power failure', () => {
       return disk.save().paths.includes(`/app/${path}`) ? disk.readFile(path, 'utf8') : 'missing';
     });
     expect(new Set(found)).toEqual(new Set(contents));
+  });
+
+  it.each([
+    ['fsyncSync', async (fd: number) => fs.fsyncSync(fd)],
+    ['fsync', promisify((fd: number, done: fs.NoParamCallback) => fs.fsync(fd, done))],
+  ])('loses the data of a failed %s, although a later one succeeds', async (_, sync) => {
+    const world = worldWith({ db: 'old' });
+    const fd = world.runIn('a', () => fs.openSync('db', 'a'));
+    world.runIn('a', () => fs.writeSync(fd, '!'));
+    const undo = world.disk('a').inject({ operation: 'sync', code: 'EIO' });
+    await expect(inNode(world, 'a', () => sync(fd))).rejects.toThrow('EIO');
+    undo();
+    await inNode(world, 'a', () => sync(fd));
+    world.crash('a');
+    expect(world.disk('a').readFile('db', 'utf8')).toBe('old');
+  });
+
+  it('keeps the real content of a file that the node has appended to', () => {
+    const path = writeProgram({ real: 'real' });
+    const world = emptyWorld({ defaults: '0.9' });
+    const found = SEEDS.map((seed) => {
+      world.addNode(`n${seed}`, () => fs.appendFileSync(path, '!'));
+      world.crash(`n${seed}`);
+      return world.disk(`n${seed}`).readFile(path, 'utf8');
+    });
+    expect(new Set(found)).toEqual(new Set(['real', 'real!']));
+  });
+
+  it('can fall between two asynchronous calls', async () => {
+    const world = worldWith();
+    world.runIn('a', () => void fs.promises.mkdir('a').then(() => fs.promises.mkdir('b')));
+    for (let ms = 0; ms < 2 && world.disk('a').readdir().length === 0; ms += 0.04)
+      await world.runAsync(ms);
+    world.crash('a');
+    await world.runAsync(10);
+    expect(world.disk('a').readdir()).toEqual(['a']);
   });
 
   it('moves a directory as a whole or not at all, and can bring a removed real file back', async () => {

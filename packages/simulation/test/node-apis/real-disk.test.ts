@@ -98,6 +98,7 @@ it.each(['crash', 'close'] as const)('a callback after a %s changes no file', as
   const late = world.runIn('a', async () => {
     await gate;
     fs.unlink(path, String);
+    expect(() => fs.openSync(path, 'w')).toThrow('cannot change files');
     fs.writeFileSync(path, 'late');
   });
   await (end === 'crash' ? world.crash('a') : world.close());
