@@ -21,11 +21,13 @@ import { patchRandomness } from './randomness.js';
 import { nextTurn, RealTurns } from './real-turns.js';
 import { patchRefusals } from './refusals.js';
 import { watchResources } from './resources.js';
+import { saveSharedSettings } from './shared-settings.js';
 import { patchStackTraces } from './stack-traces.js';
 import { patchStandardOutput } from './standard-output.js';
 import { patchTcp } from './tcp.js';
 import { patchThreadPool } from './thread-pool.js';
 import { patchTime } from './time.js';
+import { patchTimeline } from './timeline.js';
 import { patchTimers } from './timers.js';
 import { patchTlsSessions } from './tls-sessions.js';
 import { patchUdp } from './udp.js';
@@ -37,6 +39,7 @@ const PARTS = [
   patchTimers,
   patchTime,
   patchMeasuredTime,
+  patchTimeline,
   patchMachineLoad,
   patchStackTraces,
   patchRandomness,
@@ -57,6 +60,8 @@ const PARTS = [
 /** All open worlds share one set of patches. */
 let openCount = 0;
 let uninstall: (() => void) | undefined;
+/** Open worlds share Node's settings, so these are put back when the last one closes. */
+let restoreSettings: (() => void) | undefined;
 
 /**
  * Makes Node's own functions follow the nodes of one world until `close`. It cannot end with a run: between
@@ -79,6 +84,7 @@ export class Interception implements ProcessWorld {
     this.#endGuard = guardRealDisk(this);
     if (openCount === 0) uninstall = install();
     openCount += 1;
+    if (defaults !== '0.8') restoreSettings ??= saveSharedSettings();
   }
 
   get isClosed(): boolean {
@@ -144,6 +150,8 @@ function install(): () => void {
   return () => {
     hook.disable();
     patches.restore();
+    restoreSettings?.();
+    restoreSettings = undefined;
     syncBuiltinESMExports();
   };
 }

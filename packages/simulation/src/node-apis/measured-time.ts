@@ -4,12 +4,6 @@ import { currentProcess } from './node-process.js';
 import type { Call, Patches } from './patches.js';
 import { wallMs } from './time.js';
 
-interface MeasureOptions {
-  readonly start?: unknown;
-  readonly end?: unknown;
-  readonly duration?: unknown;
-}
-
 interface Instant {
   toZonedDateTimeISO(zone: unknown): Record<string, () => unknown>;
 }
@@ -24,31 +18,12 @@ const TIMED_ENTRIES = /^(dns|function|http2?|net)$/;
 
 export function patchMeasuredTime(patches: Patches): void {
   const prototype: object = Object.getPrototypeOf(performance);
-  patches.since09(
-    prototype,
-    'mark',
-    ({ node, real }, name: string, options?: { startTime?: number }) =>
-      real(name, { ...options, startTime: options?.startTime ?? node.host.clock.nowMs() }),
-  );
-  patches.since09(prototype, 'measure', measure);
   for (const owner of [prototype, hooks])
     patches.since09(owner, 'eventLoopUtilization', utilization);
   patches.since09(hooks, 'monitorEventLoopDelay', monitorDelay);
   patches.since09(hooks.PerformanceObserver.prototype, 'observe', observe);
   patchDateFormats(patches);
   patchTemporal(patches);
-}
-
-function measure(
-  { node, real }: Call,
-  name: string,
-  from?: string | MeasureOptions,
-  to?: string,
-): unknown {
-  if (to !== undefined) return real(name, from, to);
-  const options: MeasureOptions = typeof from === 'string' ? { start: from } : (from ?? {});
-  const hasEnd = options.end !== undefined || options.duration !== undefined;
-  return real(name, hasEnd ? options : { ...options, end: node.host.clock.nowMs() });
 }
 
 function utilization(

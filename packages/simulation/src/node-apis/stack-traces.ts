@@ -1,4 +1,5 @@
 import { realGlobal } from './internals.js';
+import { outsideNodes, perProcess } from './node-process.js';
 import type { Patches } from './patches.js';
 
 /** Both numbers begin at 1, as in a stack trace. */
@@ -15,7 +16,7 @@ export const scriptSources: Map<string, ScriptSource> = new Map();
 
 const PLACE = /(?<= \(?)([^\s(]\S*):(\d+):(\d+)/;
 
-/** Makes the frames of program files name their places in the source. */
+/** Makes the frames of program files name their places in the source, unless a node sets its own format. */
 export function patchStackTraces(patches: Patches): void {
   // Jest 30 applies its source maps through the `Error` outside of the test's context.
   const format = Error.prepareStackTrace ?? realGlobal.Error.prepareStackTrace ?? formatPlainly;
@@ -27,6 +28,18 @@ export function patchStackTraces(patches: Patches): void {
     const frames = lines.splice(lines.length - sites.length);
     return [...lines, ...frames.map((frame) => frame.replace(PLACE, placeInSource))].join('\n');
   });
+  const shared = {
+    get value(): unknown {
+      return outsideNodes(() => Error.prepareStackTrace);
+    },
+    set value(value: unknown) {
+      outsideNodes(() => Reflect.set(Error, 'prepareStackTrace', value));
+    },
+  };
+  const cellOf = perProcess(({ world }) =>
+    world.defaults === '0.8' ? shared : { value: shared.value },
+  );
+  patches.perNode(Error, 'prepareStackTrace', cellOf);
 }
 
 function placeInSource(place: string, script: string, line: string, column: string): string {

@@ -1,7 +1,9 @@
 import { EventEmitter } from 'node:events';
+import fs from 'node:fs';
 import { constants } from 'node:os';
 import realProcess from 'node:process';
 import { Readable } from 'node:stream';
+import util from 'node:util';
 import { realTimers } from '@konsul/runtime';
 import { hasOwnFiles, refuseWithoutFiles } from '../files/process-files.js';
 import { realGlobal } from '../node-apis/internals.js';
@@ -27,8 +29,7 @@ class ProgramExit extends Error {
 }
 
 /** These would change the test's own process. */
-const REFUSED =
-  /^(execve|loadEnvFile|initgroups|set(e?[ug]id|groups|UncaughtExceptionCaptureCallback))$/;
+const REFUSED = /^(execve|initgroups|set(e?[ug]id|groups|UncaughtExceptionCaptureCallback))$/;
 /** The test's listeners, and the channel to the test runner. */
 const HIDDEN = /^(_events|_eventsCount|_?send|_?disconnect|connected|channel)$/;
 const IGNORED_SIGNALS = /^SIG(CHLD|CONT|PIPE|URG|USR1|WINCH)$/;
@@ -54,6 +55,8 @@ export class ProgramProcess {
       replace(process, { [name]: () => node.refuse(`process.${name}`) });
     if (!hasOwnFiles(node))
       replace(process, { chdir: () => refuseWithoutFiles(node, 'process.chdir') });
+    if ('loadEnvFile' in process)
+      replace(process, { loadEnvFile: (file?: fs.PathLike) => this.#loadEnvFile(file) });
     this.process = replace(process as NodeJS.Process, {
       argv: [realProcess.execPath, path, ...args],
       execArgv: [],
@@ -116,6 +119,14 @@ export class ProgramProcess {
     if (origin === 'unhandledRejection' && events.emit(origin, error, rejected(error))) return true;
     events.emit('uncaughtExceptionMonitor', error, origin);
     return events.emit('uncaughtException', error, origin);
+  }
+
+  /** As in Node, a variable that is set keeps its value. */
+  #loadEnvFile(file?: fs.PathLike): void {
+    const { node } = this.#options;
+    if (!hasOwnFiles(node)) refuseWithoutFiles(node, 'process.loadEnvFile');
+    const variables = util.parseEnv(fs.readFileSync(file ?? '.env', 'utf8'));
+    for (const [name, value] of Object.entries(variables)) this.process.env[name] ??= value;
   }
 
   #end(code: number): void {

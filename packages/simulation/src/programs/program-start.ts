@@ -1,4 +1,5 @@
 import { Console } from 'node:console';
+import { homedir } from 'node:os';
 import { warnOnce } from '@konsul/runtime';
 import { tieToNode } from '../files/program-files.js';
 import { type NodeProcess, outsideNodes } from '../node-apis/node-process.js';
@@ -140,6 +141,9 @@ export class ProgramStart implements ModuleHost {
         return diagnosticsMembers(node);
       case 'node:fs':
         return outputFileFunctions(real, node, output);
+      case 'node:os':
+        if (node.world.defaults === '0.8') return {};
+        return { homedir: () => this.process.process.env['HOME'] ?? homedir() };
       case 'node:tty':
         return { isatty: () => false };
       case 'node:util':
