@@ -167,7 +167,7 @@ describe('a power failure', () => {
   };
   const syncOnlySecondWrite = (): void => {
     fs.writeFileSync('db', 'O', { flag: 'r+' });
-    fs.writeFileSync('db', '!', { flag: 'as' });
+    fs.writeFileSync('db', '!', { flag: 'as', encoding: 'utf8' });
   };
 
   it.each<[string, () => void, string, string[]]>([
