@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,7 +7,7 @@ import { afterAll, afterEach, describe, expect, test, vi } from 'vitest';
 import { applyFaultPlan } from '../fault-plan.js';
 import { parseAnyFaultPlan } from '../fault-plan-text.js';
 import { faultPlans } from '../fault-plans.js';
-import type { World } from '../world.js';
+import { World } from '../world.js';
 import { explainRun, runWorld } from './explain-run.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'konsul-explain-'));
@@ -70,6 +71,40 @@ at 5ms for 10ms pause a
     expect(error.message.match(/last events/g)).toHaveLength(1);
   });
 
+  test('passes if the test has expected the failure of a node', async () => {
+    const run = runWorld({ seed: 1 }, (world) => {
+      world.addNode('a', () => assert.fail('broken'));
+      expect(() => world.run(1)).toThrow('broken');
+    });
+    await expect(run).resolves.toBeUndefined();
+  });
+
+  test('names the requests of HTTP and the time of a late plan, also in an error of node:assert', async () => {
+    const error = await failureOf(
+      runWorld({ seed: 1 }, async (world) => {
+        world.addNode('a', async (node) => {
+          await node.stream(80).listen((stream) => stream.setHandlers({ data: () => undefined }));
+          const to = { host: world.addressOf('a'), port: 80 };
+          const stream = await node.stream(0).connect(to, { timeoutMs: 100 });
+          stream.write(Buffer.from('GET /a?secret HTTP/1.1\r\n'));
+        });
+        await world.runAsync(50);
+        applyFaultPlan(world, parseAnyFaultPlan('at 1ms for 1ms pause a'));
+        assert.equal(1, 2);
+      }),
+    );
+    expect(error.message).toContain('(GET /a?…)\nfault plan:\n# applied at 50 ms\nat 1ms');
+    expect(error).toMatchObject({ generatedMessage: false });
+  });
+
+  test('prints the control characters of a given plan as escapes', async () => {
+    const run = explainRun({}, async (watch) => {
+      watch(new World({ seed: 1 }), 'a\bb');
+      throw new Error('no');
+    });
+    await expect(run).rejects.toThrow('fault plan:\na\\u0008b\n');
+  });
+
   test('explains a thrown string, a frozen error, and an error that is thrown again', async () => {
     const fail = (seed: number, thrown: unknown) =>
       failureOf(runWorld({ seed }, () => Promise.reject(thrown)));
@@ -92,6 +127,46 @@ at 5ms for 10ms pause a
     );
     expect(message).toContain('last events:\n0.000 a: file lost /data: 3 bytes\n…\n');
     expect(message).toContain('\n0.000 a: red\\u001b[2J\\n1.000 b: crash power\\u202e\n');
+  });
+
+  test('lists the latest faults and split reads that came before the last events', async () => {
+    const { message } = await failureOf(
+      runWorld({ seed: 1 }, (world) => {
+        addIdleNodes(world);
+        world.note('a', 'reads 4 of 9 B, and the rest later');
+        const plan = `at 1ms for 1ms pause c\nat 3ms for 1ms pause a\nat 5ms for 1ms crash b process
+          at 7ms for 1ms block a > b\nat 9ms for 1s slow-disk c\nat 10ms for 1s pause b`;
+        applyFaultPlan(world, parseAnyFaultPlan(plan));
+        world.run(20);
+        for (let count = 0; count < 100; count += 1) world.note('a', 'idle');
+        throw new Error('no');
+      }),
+    );
+    expect(message).toContain(`last events:
+0.000 a: reads 4 of 9 B, and the rest later
+3.000 a: pause
+4.000 a: resume
+5.000 b: crash process
+6.000 b: start 1
+7.000 world: block a > b
+8.000 world: end of block a > b
+9.000 c: syncs stall
+10.000 b: pause
+…
+`);
+  });
+
+  test('prints a plan that can be replayed, and that has no line like a stack frame', async () => {
+    const plan = parseAnyFaultPlan('at 1ms for 1ms links a > b latency=uniform:5:80');
+    const { message } = await failureOf(
+      runWorld({ seed: 1 }, (world) => {
+        addIdleNodes(world);
+        applyFaultPlan(world, plan);
+        throw new Error('no');
+      }),
+    );
+    expect(message).not.toMatch(/^at .*:\d*:\d*/m);
+    expect(parseAnyFaultPlan(message.split('fault plan:')[1] ?? '')).toEqual(plan);
   });
 
   test('leaves the page of the shrunk plan under fast-check, whose skips are no failures', async () => {
@@ -148,7 +223,9 @@ describe('checksRepeat', () => {
         }
       }),
     );
-    expect(error.message).toContain('[NOT_REPEATED] seed 3 does not repeat: event 21 is the first');
+    expect(error.message).toContain(
+      '[INVARIANT_VIOLATED] seed 3 does not repeat: event 21 is the first',
+    );
     expect(error.message).toContain(`both runs:  0.000 a: step 19
 first run:  0.000 a: step 20 of run 1
 second run: 0.000 a: step 20 of run 2`);
@@ -164,6 +241,17 @@ second run: 0.000 a: step 20 of run 2`);
       if (runCount === longer) world.note('a', 'more');
     });
     await expect(run).rejects.toThrow(line);
+  });
+
+  test('compares the events that came before the call of watch', async () => {
+    let runCount = 0;
+    const run = explainRun({ checksRepeat: true }, async (watch) => {
+      const world = new World({ seed: 1 });
+      runCount += 1;
+      world.note('a', `run ${runCount}`);
+      watch(world);
+    });
+    await expect(run).rejects.toThrow('event 1 is the first that differs');
   });
 
   test('finds a failure that does not repeat', async () => {

@@ -18,8 +18,11 @@ export interface Message {
   endLine: number | undefined;
 }
 
-/** A band of the kind `link` changes the quality of links; one of the kind `network` breaks something. */
-export type BandKind = 'down' | 'pause' | 'network' | 'link' | 'disk' | 'clock';
+/**
+ * A band of the kind `link` changes the quality of links; one of the kind `network` breaks something.
+ * The kind `finished` is no fault: it follows an exit with 0.
+ */
+export type BandKind = 'down' | 'finished' | 'pause' | 'network' | 'link' | 'disk' | 'clock';
 
 /** A fault that lasts. */
 export interface Band {
@@ -50,6 +53,11 @@ export function timelineOf(trace: Trace): Timeline {
     timelines.set(trace, timeline);
   }
   return timeline;
+}
+
+/** Undefined for a test's stand-in for a world, which may have no trace. */
+export function findTimeline(trace: Trace): Timeline | undefined {
+  return timelines.get(trace);
 }
 
 /**

@@ -1,4 +1,5 @@
 import { syncBuiltinESMExports } from 'node:module';
+import { guardRealDisk } from '../files/lasting-patches.js';
 import { patchFiles } from '../files/patch-files.js';
 import type { SimulatedDns } from '../simulated-dns.js';
 import type { Boot, ResolvingHost } from '../simulated-node.js';
@@ -14,17 +15,19 @@ import { patchHttp } from './http.js';
 import { patchMachineLoad } from './machine-load.js';
 import { patchMeasuredTime } from './measured-time.js';
 import { patchNames } from './names.js';
-import { NodeProcess, type ProcessWorld, stopTracking } from './node-process.js';
+import { NodeProcess, type ProcessWorld } from './node-process.js';
 import { Patches } from './patches.js';
 import { patchRandomness } from './randomness.js';
 import { nextTurn, RealTurns } from './real-turns.js';
 import { patchRefusals } from './refusals.js';
 import { watchResources } from './resources.js';
+import { saveSharedSettings } from './shared-settings.js';
 import { patchStackTraces } from './stack-traces.js';
 import { patchStandardOutput } from './standard-output.js';
 import { patchTcp } from './tcp.js';
 import { patchThreadPool } from './thread-pool.js';
 import { patchTime } from './time.js';
+import { patchTimeline } from './timeline.js';
 import { patchTimers } from './timers.js';
 import { patchTlsSessions } from './tls-sessions.js';
 import { patchUdp } from './udp.js';
@@ -36,6 +39,7 @@ const PARTS = [
   patchTimers,
   patchTime,
   patchMeasuredTime,
+  patchTimeline,
   patchMachineLoad,
   patchStackTraces,
   patchRandomness,
@@ -55,9 +59,9 @@ const PARTS = [
 
 /** All open worlds share one set of patches. */
 let openCount = 0;
-/** Once nodes have files of their own, a late callback of theirs must not pass for the test. */
-let keepsTracking = false;
 let uninstall: (() => void) | undefined;
+/** Open worlds share Node's settings, so these are put back when the last one closes. */
+let restoreSettings: (() => void) | undefined;
 
 /**
  * Makes Node's own functions follow the nodes of one world until `close`. It cannot end with a run: between
@@ -70,15 +74,17 @@ export class Interception implements ProcessWorld {
   readonly #dns: SimulatedDns;
   /** Each node's processes, the latest one last. */
   readonly #processes = new Map<string, NodeProcess[]>();
+  readonly #endGuard: () => void;
   #isClosed = false;
 
   constructor(nodes: WorldNodes, dns: SimulatedDns, defaults: WorldDefaults) {
     this.defaults = defaults;
     this.#nodes = nodes;
     this.#dns = dns;
+    this.#endGuard = guardRealDisk(this);
     if (openCount === 0) uninstall = install();
     openCount += 1;
-    keepsTracking ||= defaults !== '0.8';
+    if (defaults !== '0.8') restoreSettings ??= saveSharedSettings();
   }
 
   get isClosed(): boolean {
@@ -117,6 +123,7 @@ export class Interception implements ProcessWorld {
     // Native code reports cancelled writes in the next turn, and the nodes' callbacks must not reach the real machine.
     await nextTurn();
     openCount -= 1;
+    this.#endGuard();
     if (openCount === 0) uninstall?.();
   }
 
@@ -143,7 +150,8 @@ function install(): () => void {
   return () => {
     hook.disable();
     patches.restore();
+    restoreSettings?.();
+    restoreSettings = undefined;
     syncBuiltinESMExports();
-    if (!keepsTracking) stopTracking();
   };
 }

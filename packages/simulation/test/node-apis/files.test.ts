@@ -1,5 +1,6 @@
 import fs from 'node:fs';
 import { dirname } from 'node:path';
+import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { type SimulatedNode, World, type WorldOptions } from '../../src/index.js';
 import { emptyWorld, writeProgram } from '../programs/program-files.js';
@@ -125,13 +126,118 @@ describe('a power failure', () => {
 
   it('can undo a rename until the directory is synced', async () => {
     expect(await outcomes({ file: true })).toEqual({
-      old: expect.arrayContaining(['lost db: its rename, since the directory was not synced']),
+      old: expect.arrayContaining([
+        'lost db: the rename was undone, as its directory was not synced',
+      ]),
       new: [],
     });
   });
 
   it('loses nothing after both syncs', async () => {
     expect(await outcomes({ file: true, directory: true })).toEqual({ new: [] });
+  });
+
+  const { O_WRONLY, O_SYNC, O_TRUNC } = fs.constants;
+  const appendWith = (flag: string, end: (fd: number) => void = String): void => {
+    const fd = fs.openSync('db', flag);
+    fs.writeSync(fd, '!');
+    end(fd);
+  };
+  const moveToNewDirectory = (): void => {
+    fs.mkdirSync('a/b', { recursive: true });
+    fs.writeFileSync('tmp', 'new', { flush: true });
+    fs.renameSync('tmp', 'a/b/db');
+    fs.fsyncSync(fs.openSync('a/b', 'r'));
+  };
+  const syncAnotherDirectory = (): void => {
+    fs.mkdirSync('a');
+    fs.writeFileSync('a/db', 'new', { flush: true });
+    fs.fsyncSync(fs.openSync('.', 'r'));
+  };
+  const makeSibling = (): void => {
+    fs.writeFileSync('other', 'new', { flush: true });
+    fs.mkdirSync('a');
+  };
+  const swapDirectories = (): void => {
+    moveToNewDirectory();
+    fs.mkdirSync('c');
+    fs.renameSync('a/b', 'c/b');
+    fs.renameSync('a', 'c/b/a');
+    fs.fsyncSync(fs.openSync('c/b', 'r'));
+  };
+  const syncOnlySecondWrite = (): void => {
+    fs.writeFileSync('db', 'O', { flag: 'r+' });
+    fs.writeFileSync('db', '!', { flag: 'as', encoding: 'utf8' });
+  };
+
+  it.each<[string, () => void, string, string[]]>([
+    ['a synced move, at the old name', moveToNewDirectory, 'tmp', ['missing']],
+    ['a sync of another directory', syncAnotherDirectory, 'a/db', ['missing', 'new']],
+    ['a new directory beside a new file', makeSibling, 'other', ['missing', 'new']],
+    ['a synced move of a directory into its former child', swapDirectories, 'c/b/db', ['new']],
+    ['O_SYNC behind a write without it', syncOnlySecondWrite, 'db', ['older!', 'Older!']],
+    ['an append with fdatasync', () => appendWith('a', fs.fdatasyncSync), 'db', ['older!']],
+    ['an append with O_SYNC', () => appendWith('as'), 'db', ['older!']],
+    ['an append without a sync', () => appendWith('a'), 'db', ['older', 'older!']],
+    [
+      'a replacement with O_SYNC',
+      () => fs.writeSync(fs.openSync('db', O_WRONLY | O_TRUNC | O_SYNC), 'new'),
+      'db',
+      ['new'],
+    ],
+    ['a synced move to a new directory', moveToNewDirectory, 'a/b/db', ['new']],
+    [
+      'a new file whose directory was not synced',
+      () => fs.writeFileSync('other', 'new', { flush: true }),
+      'other',
+      ['missing', 'new'],
+    ],
+  ])('after %s', (_, boot, path, contents) => {
+    const world = emptyWorld({ defaults: '0.9' });
+    const found = SEEDS.map((seed) => {
+      const name = `n${seed}`;
+      world.addNode(name, () => void boot(), { cwd: '/app', files: { db: 'older' } });
+      world.crash(name);
+      const disk = world.disk(name);
+      return disk.save().paths.includes(`/app/${path}`) ? disk.readFile(path, 'utf8') : 'missing';
+    });
+    expect(new Set(found)).toEqual(new Set(contents));
+  });
+
+  it.each([
+    ['fsyncSync', async (fd: number) => fs.fsyncSync(fd)],
+    ['fsync', promisify((fd: number, done: fs.NoParamCallback) => fs.fsync(fd, done))],
+  ])('loses the data of a failed %s, although a later one succeeds', async (_, sync) => {
+    const world = worldWith({ db: 'old' });
+    const fd = world.runIn('a', () => fs.openSync('db', 'a'));
+    world.runIn('a', () => fs.writeSync(fd, '!'));
+    const undo = world.disk('a').inject({ operation: 'sync', code: 'EIO' });
+    await expect(inNode(world, 'a', () => sync(fd))).rejects.toThrow('EIO');
+    undo();
+    await inNode(world, 'a', () => sync(fd));
+    world.crash('a');
+    expect(world.disk('a').readFile('db', 'utf8')).toBe('old');
+  });
+
+  it('keeps the real content of a file that the node has appended to', () => {
+    const path = writeProgram({ real: 'real' });
+    const world = emptyWorld({ defaults: '0.9' });
+    const found = SEEDS.map((seed) => {
+      world.addNode(`n${seed}`, () => fs.appendFileSync(path, '!'));
+      world.crash(`n${seed}`);
+      return world.disk(`n${seed}`).readFile(path, 'utf8');
+    });
+    expect(new Set(found)).toEqual(new Set(['real', 'real!']));
+  });
+
+  it('can fall between two asynchronous calls', async () => {
+    const world = worldWith();
+    world.runIn('a', () => void fs.promises.mkdir('a').then(() => fs.promises.mkdir('b')));
+    for (let ms = 0; ms < 2 && world.disk('a').readdir().length === 0; ms += 0.04)
+      await world.runAsync(ms);
+    world.crash('a');
+    await world.runAsync(10);
+    expect(world.disk('a').readdir()).toEqual(['a']);
   });
 
   it('moves a directory as a whole or not at all, and can bring a removed real file back', async () => {
