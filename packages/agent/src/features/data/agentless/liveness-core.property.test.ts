@@ -37,6 +37,9 @@ interface App {
   shownSince: number;
 }
 
+/** The time at which the last heartbeat of an instance runs out, if nothing delays that. */
+const expiryOf = ({ heardAt, ttl }: App): number => heardAt + 2 * ttl + 1;
+
 class Fleet {
   readonly leader = new InstanceLeader();
   readonly apps: readonly App[];
@@ -85,6 +88,15 @@ class Fleet {
     this.leadsFrom = this.now + length;
     this.leader.nowMs = 1000 * this.leadsFrom;
     if (isElecting) this.leader.elect();
+    else this.#postponeExpiries();
+  }
+
+  /** A pause stops the timers. If a cut alone is long enough for an expiry, that may come after the pause. */
+  #postponeExpiries(): void {
+    for (const app of this.apps) {
+      const expiresByCut = app.ttl > 0 && app.cutUntil > expiryOf(app);
+      if (expiresByCut && this.now <= app.excusedUntil) this.#excuse(app, this.leadsFrom);
+    }
   }
 
   #report(app: App): void {
@@ -113,6 +125,10 @@ class Fleet {
       for (const app of apps) {
         const isHeld = length <= HOLD - 30 && (shared?.ttl || Infinity) <= app.ttl;
         if (app.ttl > 0 && !isHeld) this.#excuse(app, this.balancerFrom);
+        // The hold begins after the shared TTL. An instance that was cut off before may expire sooner.
+        const holdFrom = now + (shared?.ttl ?? 0);
+        const wasCut = app.cutUntil > app.heardAt && now <= app.excusedUntil;
+        if (isHeld && wasCut && expiryOf(app) <= holdFrom) this.#excuse(app, holdFrom);
       }
     }
     this.#nextFault = Math.max(now, this.balancerFrom, this.leadsFrom) + 100 + this.#below(500);
