@@ -19,6 +19,14 @@ export function outsideNodes<Value>(work: () => Value): Value {
   return current.run(undefined, work);
 }
 
+/**
+ * Must be called after an uncaught exception. Node 24 does not restore the context of a callback that has thrown,
+ * and connections that the test accepts later would inherit it. Earlier versions keep the context on a resource, and need no help.
+ */
+export function leaveAfterThrow(): void {
+  if (!('kResourceStore' in current)) current.enterWith(undefined);
+}
+
 /** On Node 20, tracking the current node slows down every promise of the program. */
 export function stopTracking(): void {
   current.disable();

@@ -2,6 +2,7 @@ import type { EventEmitter } from 'node:events';
 import { realProcess } from './internals.js';
 import {
   currentProcess,
+  leaveAfterThrow,
   type NodeProcess,
   perProcess,
   type UncaughtOrigin,
@@ -22,11 +23,16 @@ export function notePromise(node: NodeProcess, promise: Tagged): void {
 /** Gives the uncaught errors and unhandled rejections of a node to that node. No listener of the test sees them. */
 export function patchUncaught(patches: Patches): void {
   const emit = realProcess.emit as (this: unknown, ...values: unknown[]) => boolean;
+  // Only a real throw is announced to monitors first. A program that emits the event itself goes on.
+  let hasThrown = false;
   patches.set(realProcess, 'emit', function (this: unknown, ...values: unknown[]): boolean {
     const [event, error, detail] = values;
     const node = findCulprit(event, detail);
     if (node === undefined) return emit.apply(this, values);
-    if (event !== 'uncaughtExceptionMonitor') node.uncaught(error, event as UncaughtOrigin);
+    const wasThrown = hasThrown;
+    hasThrown = event === 'uncaughtExceptionMonitor';
+    if (!hasThrown) node.uncaught(error, event as UncaughtOrigin);
+    if (wasThrown) leaveAfterThrow();
     return true;
   });
   patches.listen(realProcess, 'newListener', (node, event: string, listener: object) => {

@@ -1,5 +1,6 @@
-import { EventEmitter } from 'node:events';
-import net from 'node:net';
+import { EventEmitter, once } from 'node:events';
+import net, { type AddressInfo } from 'node:net';
+import os from 'node:os';
 import { expect, it, onTestFinished } from 'vitest';
 import type { ResolvingHost } from '../../src/index.js';
 import { openWorld } from './open-world.js';
@@ -78,4 +79,28 @@ it('a fault of the simulator in fetch does not pass for a network error', async 
     .runIn('a', async () => dispatcher.dispatch(request, { onFuture: String }))
     .catch(String);
   await expect(world.runAsync(100)).rejects.toThrow('the fetch of this version of Node is not');
+});
+
+it('a throw in nextTick leaves no later connection of the test inside the node', async () => {
+  const failed = openWorld();
+  failed.addNode('c', () => process.nextTick(fail));
+  await expect(failed.runAsync(1)).rejects.toThrow('forgotten');
+
+  const server = net.createServer().listen(0, '127.0.0.1');
+  onTestFinished(() => void server.close());
+  await once(server, 'listening');
+  net.connect((server.address() as AddressInfo).port, '127.0.0.1').end('x');
+  const [socket] = await once(server, 'connection');
+  const name = await new Promise((resolve) => socket.on('data', () => resolve(os.hostname())));
+  expect(name).toBe(os.hostname());
+});
+
+it('a node that emits uncaughtException itself goes on inside its node', async () => {
+  const world = openWorld();
+  const name = world.runIn('a', () => {
+    process.once('uncaughtException', String);
+    process.emit('uncaughtException', new Error('reported'));
+    return os.hostname();
+  });
+  expect(name).toBe('a');
 });
