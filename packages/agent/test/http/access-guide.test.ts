@@ -52,14 +52,19 @@ test('the commands of the guide work as described, in its order', async () => {
   const { host: address, port } = acl.api.endpoint;
   const commands = commandsOf(page);
   expect(commands.length).toBeGreaterThan(10);
-  for (const [program, ...words] of commands) {
+  let accessorId = '';
+  for (const [program, ...typed] of commands) {
     expect(program).toBe('konsul');
+    const words = typed.map((word) => word.replace('ACCESSOR_ID', accessorId));
     const host = Object.assign(new FakeHost(), { files, http: nodeHttpTransport });
     host.env = { CONSUL_HTTP_ADDR: `${address}:${port}` };
     if (files['manager'] !== undefined) host.env['CONSUL_HTTP_TOKEN_FILE'] = 'manager';
     const result = await host.run(...words);
     expect([words.join(' '), result]).toMatchObject([expect.any(String), { code: 0, stderr: '' }]);
-    files['manager'] ??= /^SecretID: +(\S+)$/m.exec(result.stdout)?.[1] ?? '';
+    const secret = /^SecretID: +(\S+)$/m.exec(result.stdout)?.[1] ?? '';
+    files['manager'] ??= secret;
+    if (words.includes('-description=web')) files['leaked.txt'] = secret;
+    accessorId = /^AccessorID: +(\S+)$/m.exec(result.stdout)?.[1] ?? '';
   }
   await acl.stop();
 });
