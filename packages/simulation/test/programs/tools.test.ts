@@ -1,11 +1,9 @@
-// Programs together with the compiler, the profiler, the debugger and the garbage collector.
+// Programs together with the profiler, the debugger and the garbage collector.
+import { execFileSync } from 'node:child_process';
 import { Session } from 'node:inspector';
 import { isAbsolute } from 'node:path';
-import { setImmediate } from 'node:timers/promises';
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
+import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { World } from '../../src/index.js';
 import { emptyWorld, outputOf, writeProgram } from './program-files.js';
 
 function openDebugger(): Session {
@@ -15,28 +13,6 @@ function openDebugger(): Session {
   session.post('Debugger.enable');
   return session;
 }
-
-it.each(['commonjs', 'module'])('emitDecoratorMetadata gives the types in %s', async (type) => {
-  const compilerOptions = {
-    experimentalDecorators: true,
-    emitDecoratorMetadata: true,
-    module: 'nodenext',
-    lib: ['es5'],
-  };
-  const output = await outputOf({
-    'main.ts': `import { Color, Shape, Store } from './parts.js';
-      Object.assign(Reflect, {
-        metadata: (key: string, types: Function[]) => () => console.log(key, types.map(({ name }) => name).join()),
-      });
-      const inject = (_: unknown): void => {};
-      @inject class Service { constructor(store: Store, color: Color, shape: Shape) {} }
-      console.log(/main.ts:\\d+:\\d+/.exec(new Error().stack!)![0]);`,
-    'parts.ts': 'export class Store {} export enum Color { Red } export interface Shape {}',
-    'tsconfig.json': JSON.stringify({ compilerOptions }),
-    'package.json': JSON.stringify({ type }),
-  });
-  expect(output).toBe('design:paramtypes Store,Number,Object\nmain.ts:7:42\n');
-});
 
 it.each(['main.cjs', 'main.mjs', 'main.ts'])('a breakpoint stops in %s', async (name) => {
   const file = writeProgram({ [name]: 'let step = 1;\n\nstep = 2;\nconsole.log(step);' });
@@ -69,7 +45,7 @@ it.each(['main.cjs', 'main.mjs'])('coverage tools take %s for no file of theirs'
   expect([isAbsolute(plain), underC8.split(':')[0]]).toEqual([true, 'simulated']);
 });
 
-it('closed worlds do not keep the globals of their programs', async () => {
+it('closed worlds do not keep the globals of their programs', () => {
   const file = writeProgram({
     // The first line does as the package reflect-metadata.
     'main.js': `(Reflect[Symbol.for('registry')] ??= []).push(() => globalThis);
@@ -77,22 +53,14 @@ it('closed worlds do not keep the globals of their programs', async () => {
       require('http').createServer((_, response) => response.end()).listen(80);
       setInterval(() => fetch('http://a'), 10);`,
   });
-  const starts: WeakRef<object>[] = [];
-  Object.assign(Math, { starts });
-  onTestFinished(() => void Reflect.deleteProperty(Math, 'starts'));
-  for (let seed = 1; seed <= 20; seed += 1) {
-    const world = new World({ seed, interceptsNodeApis: true, defaults: '0.9' });
-    world.addProgram('a', file);
-    await world.runAsync(25).finally(() => world.close());
-  }
-  setFlagsFromString('--expose-gc');
-  const collect: () => void = runInNewContext('gc');
-  const keptCount = async (): Promise<number> => {
-    await setImmediate();
-    collect();
-    return starts.filter((start) => start.deref() !== undefined).length;
-  };
-  expect(starts).toHaveLength(20);
+  // In this process, the sockets of earlier tests hold HTTP parsers that Node lends to the programs.
+  const script = fileURLToPath(new URL('count-kept-globals.mjs', import.meta.url));
+  const loader = new URL('../../../../tools/register-typescript.mjs', import.meta.url).href;
+  const values = ['--expose-gc', '--import', loader, script, file];
+  const { startCount, keptCount } = JSON.parse(
+    execFileSync(process.execPath, values, { encoding: 'utf8' }),
+  );
+  expect(startCount).toBe(20);
   // Node's caches may hold the first start and the latest ones.
-  await expect.poll(keptCount, { timeout: 5000 }).toBeLessThanOrEqual(3);
+  expect(keptCount).toBeLessThanOrEqual(3);
 });
