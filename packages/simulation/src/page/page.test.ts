@@ -242,3 +242,26 @@ test.each([
 ])('the summary of %j', (head, summary) => {
   expect(httpSummary(Buffer.from(head))).toBe(summary);
 });
+
+test('the page shows the end of a connection and the notes of a test', async () => {
+  const world = new World({ seed: 1, link: LINK });
+  world.addNode('b', ({ stream }) =>
+    stream(7).listen((accepted) => accepted.setHandlers({ data() {} })),
+  );
+  world.addNode('a', async ({ stream }) => {
+    const connection = await stream(8).connect(
+      { host: world.addressOf('b'), port: 7 },
+      { timeoutMs: 50 },
+    );
+    connection.end();
+  });
+  await world.runAsync(100);
+  world.note('a', 'has sent all');
+  world.note('test', 'checks the result');
+  const texts = pageOf(world).data.rows.map(([, lane, kind, , html]) => `${lane} ${kind} ${html}`);
+  expect(texts.slice(-4, -1)).toEqual([
+    expect.stringMatching(/^0 connection a:\d+ has closed its connection to b:7$/),
+    '1 note has sent all',
+    '-1 note test: checks the result',
+  ]);
+});

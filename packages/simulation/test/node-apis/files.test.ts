@@ -2,16 +2,9 @@ import fs from 'node:fs';
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import { type SimulatedNode, World, type WorldOptions } from '../../src/index.js';
+import { type SimulatedNode, World } from '../../src/index.js';
 import { emptyWorld, writeProgram } from '../programs/program-files.js';
-import { inNode } from './open-world.js';
-
-/** A world whose node `a` works in `/app`, which only its own disk has. */
-function worldWith(files: Record<string, string> = {}, options: Partial<WorldOptions> = {}): World {
-  const world = emptyWorld({ defaults: '0.9', ...options });
-  world.addNode('a', () => undefined, { cwd: '/app', files });
-  return world;
-}
+import { inNode, worldWith } from './open-world.js';
 
 /** The wrappers of the warning would stay on top of those of an open world. */
 const plainWorld = (): World => new World({ seed: 1, warnsOfRealIo: false });
@@ -340,29 +333,43 @@ it('a stalled sync waits, and a synchronous one fails the run', async () => {
   await expect(world.settle()).rejects.toThrow('a synchronous fsync on a disk with stalled syncs');
 });
 
-it('watchers see the changes of the node’s disk', async () => {
-  const world = worldWith({ 'conf/a': 'old' });
-  const seen: string[] = [];
-  const watcher = world.runIn('a', () => {
-    fs.watchFile('conf/a', { interval: 100 }, (now, before) =>
-      seen.push(`${before.size} > ${now.size}`),
-    );
-    return fs.watch('.', { recursive: true }, (event, name) => seen.push(`${event} ${name}`));
-  });
-  world.runIn('a', () => fs.appendFileSync('conf/a', 'er'));
-  await world.runAsync(150);
-  world.runIn('a', () => fs.unlinkSync('conf/a'));
-  await world.runAsync(250);
-  watcher.close();
-  world.disk('a').writeFile('conf/a', 'x');
-  await world.runAsync(350);
-  expect(seen).toEqual(['change conf/a', '3 > 5', 'rename conf/a', '5 > 0', '0 > 1']);
-});
-
 it('a file in the place of a directory is refused by name', () => {
   const world = worldWith({ file: '' });
   const add = (options: object) => () => world.addNode('b', () => undefined, options);
   expect(add({ cwd: new URL('../../package.json', import.meta.url) })).toThrow('is no directory');
   expect(add({ files: { a: 1 } })).toThrow('must be a string or a Uint8Array');
   expect(() => world.disk('a').writeFile('file/below', '')).toThrow(/ENOTDIR.*mkdir 'file'/);
+});
+
+it('node.disk renames and removes the files that node:fs sees', async () => {
+  const world = emptyWorld({ defaults: '0.9' });
+  const files = { 'data/new': 'text', 'data/old': '' };
+  let disk!: SimulatedNode['disk'];
+  world.addNode(
+    'a',
+    (node) => {
+      disk = node.disk;
+    },
+    { cwd: '/app', files },
+  );
+  await world.complete(disk.rename('data/new', 'data/db'));
+  await world.complete(disk.remove('data/old'));
+  expect(
+    world.runIn('a', () => [fs.readdirSync('data'), fs.readFileSync('data/db', 'utf8')]),
+  ).toEqual([['db'], 'text']);
+});
+
+it('node.disk neither renames into a missing directory nor syncs one', async () => {
+  const world = emptyWorld({ defaults: '0.9' });
+  let disk!: SimulatedNode['disk'];
+  world.addNode(
+    'a',
+    (node) => {
+      disk = node.disk;
+    },
+    { cwd: '/app', files: { db: '' } },
+  );
+  const missing = { code: 'ENOENT' };
+  await expect(world.complete(disk.rename('db', 'gone/db'))).rejects.toMatchObject(missing);
+  await expect(world.complete(disk.syncDirectory('gone'))).rejects.toMatchObject(missing);
 });

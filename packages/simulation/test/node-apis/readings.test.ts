@@ -50,3 +50,24 @@ it('an observer of real durations fails the run', async () => {
   const main = "new PerformanceObserver(() => {}).observe({ entryTypes: ['gc', 'http'] })";
   await expect(outputOf({ 'main.js': main })).rejects.toThrow("PerformanceObserver of 'http'");
 });
+
+it('an observer gets its marks, and no garbage collection', async () => {
+  const main = `const print = (list) => console.log(list.getEntries().map(({ name }) => name).join());
+    new PerformanceObserver(print).observe({ entryTypes: ['gc', 'mark'] });
+    new PerformanceObserver(print).observe({ type: 'gc' });
+    performance.mark('ready');`;
+  expect(await outputOf({ 'main.js': main })).toBe('ready\n');
+});
+
+it('the histogram of the event loop has a sample only while it is enabled', async () => {
+  const main = `const delay = require('perf_hooks').monitorEventLoopDelay();
+    const countAfterReset = () => (delay.reset(), delay.count);
+    console.log(delay.enable(), delay.enable(), countAfterReset(), delay.disable(), countAfterReset());`;
+  expect(await outputOf({ 'main.js': main })).toBe('true false 1 true 0\n');
+});
+
+it('a node sees no priority, memory limit or handles of the real process', async () => {
+  const main = `console.log(require('os').getPriority(), process.constrainedMemory(),
+    process._getActiveHandles(), process._getActiveRequests())`;
+  expect(await outputOf({ 'main.js': main })).toBe('0 0 [] []\n');
+});

@@ -77,3 +77,19 @@ test.each([
     }
   },
 );
+
+test('an upgrade hands over the socket, with the bytes that came with the response', async () => {
+  const world = openWorld(() => undefined);
+  const answer = 'HTTP/1.1 101 Yes\r\nConnection: upgrade\r\nUpgrade: chat\r\n\r\nhello';
+  world.runIn('server', () =>
+    http
+      .createServer()
+      .on('upgrade', (_, socket) => socket.end(answer))
+      .listen(81),
+  );
+  const received = await call(world, 'a', async () => {
+    const { headers, socket } = await undici.upgrade('http://server:81', { protocol: 'chat' });
+    return [headers['upgrade'], await text(socket)];
+  });
+  expect(received).toEqual(['chat', 'hello']);
+});

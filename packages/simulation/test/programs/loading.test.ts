@@ -71,6 +71,28 @@ describe('TypeScript in a package without a type', () => {
   });
 });
 
+it.each(['commonjs', 'module'])('emitDecoratorMetadata gives the types in %s', async (type) => {
+  const compilerOptions = {
+    experimentalDecorators: true,
+    emitDecoratorMetadata: true,
+    module: 'nodenext',
+    lib: ['es5'],
+  };
+  const output = await outputOf({
+    'main.ts': `import { Color, Shape, Store } from './parts.js';
+      Object.assign(Reflect, {
+        metadata: (key: string, types: Function[]) => () => console.log(key, types.map(({ name }) => name).join()),
+      });
+      const inject = (_: unknown): void => {};
+      @inject class Service { constructor(store: Store, color: Color, shape: Shape) {} }
+      console.log(/main.ts:\\d+:\\d+/.exec(new Error().stack!)![0]);`,
+    'parts.ts': 'export class Store {} export enum Color { Red } export interface Shape {}',
+    'tsconfig.json': JSON.stringify({ compilerOptions }),
+    'package.json': JSON.stringify({ type }),
+  });
+  expect(output).toBe('design:paramtypes Store,Number,Object\nmain.ts:7:42\n');
+});
+
 describe('emitDecoratorMetadata without a compiler API', () => {
   const files = {
     'main.ts': 'const mark = (_: unknown) => {}; @mark class A {} console.log(A.name);',
@@ -147,4 +169,51 @@ describe("a module on the node's disk", () => {
       try { require('${specifier}') } catch {}`;
     await expect(outputOf({ 'main.js': main })).rejects.toThrow(message);
   });
+});
+
+it('a program cannot import a real file that it has removed', async () => {
+  const output = await outputOf({
+    'main.mjs': `import { rmSync } from 'node:fs';
+      rmSync(new URL('old.mjs', import.meta.url));
+      await import('./old.mjs').catch(({ code }) => console.log(code));`,
+    'old.mjs': "console.log('loaded')",
+  });
+  expect(output).toBe('ERR_MODULE_NOT_FOUND\n');
+});
+
+it('the process of a program gives its own main module and built-in modules', async () => {
+  const main = `const { getBuiltinModule } = process;
+    console.log(process.mainModule === module, getBuiltinModule('process') === process,
+      getBuiltinModule('tty').isatty(1), getBuiltinModule('missing'));`;
+  expect(await outputOf({ 'main.js': main })).toBe('true true false undefined\n');
+});
+
+it.each([
+  ['new Module()', 'new Module'],
+  ["Object.defineProperty(Module, '_load', {})", '_load'],
+])('%s fails the run by name', async (code, name) => {
+  const main = `const Module = require('module'); try { ${code} } catch {}`;
+  await expect(outputOf({ 'main.js': main })).rejects.toThrow(name);
+});
+
+it.each([
+  ['abort()', 134],
+  ['reallyExit(3)', 3],
+])('process.%s ends a program at once, without its exit listeners', async (call, exitCode) => {
+  const main = `process.on('exit', () => console.log('listener')); process.${call}; console.log('after')`;
+  const world = emptyWorld({ defaults: '0.9' });
+  const program = world.addProgram('a', writeProgram({ 'main.js': main }));
+  await world.runAsync(10);
+  expect([program.stdout, program.exitCode]).toEqual(['', exitCode]);
+});
+
+it('of several patterns in exports, the longest prefix with a fitting condition wins', async () => {
+  const exports = { './*': './any.mjs', './parts/*': [{ browser: './any.mjs' }, './part.mjs'] };
+  const output = await outputOf({
+    'main.mjs': "import 'lib/parts/a'; import 'lib/other';",
+    'node_modules/lib/package.json': JSON.stringify({ exports }),
+    'node_modules/lib/any.mjs': "console.log('any')",
+    'node_modules/lib/part.mjs': "console.log('part')",
+  });
+  expect(output).toBe('part\nany\n');
 });

@@ -1,0 +1,90 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type Element, type HTMLInputElement, Window } from 'happy-dom';
+import { expect, onTestFinished, test } from 'vitest';
+import { World } from '../world.js';
+import * as painter from './script-draw.js';
+import { showPage } from './script-main.js';
+import { writePage } from './write-page.js';
+
+/** The page of a run in which `a` crashes at 10 ms, `b` crashes at 20 ms, and the test fails. */
+function openPage() {
+  const world = new World({ seed: 1 });
+  for (const name of ['a', 'b']) world.addNode(name, () => undefined);
+  for (const [name, atMs] of [
+    ['a', 10],
+    ['b', 20],
+  ] as const) {
+    world.run(atMs);
+    world.note(name, `<b>${name}</b> is ready`);
+    world.crash(name);
+  }
+  const folder = mkdtempSync(join(tmpdir(), 'konsul-page-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = writePage(world, join(folder, 'run.html'), { failure: new Error('no answer') });
+
+  const window = new Window();
+  onTestFinished(() => window.happyDOM.close());
+  const { document } = window;
+  document.write(readFileSync(file, 'utf8'));
+  const find = (selector: string) => document.querySelector(selector) as HTMLInputElement;
+  // This DOM computes no layout.
+  Object.defineProperties(find('#events'), {
+    clientWidth: { value: 1000 },
+    clientHeight: { value: 600 },
+  });
+  showPage(window as never, painter);
+  const textOf = (row: Element): string =>
+    [row.firstChild, ...(row.lastChild?.childNodes ?? [])]
+      .map((part) => part?.textContent)
+      .join(' ');
+  return {
+    find,
+    rows: () => [...document.querySelectorAll('.row')].map(textOf),
+    focus: () => textOf(find('.row.focus')),
+    search(text: string): void {
+      find('#search').value = text;
+      find('#search').dispatchEvent(new window.Event('input', { bubbles: true }));
+    },
+  };
+}
+
+test('the page opens at the failure, and its buttons step through the faults', () => {
+  const { find, focus } = openPage();
+  const after = (button: string): string => {
+    find(button).click();
+    return focus();
+  };
+  expect(focus()).toMatch(/failure: no answer/);
+  expect(find('#next').disabled).toBe(true);
+  expect(after('#previous')).toMatch(/^20\.000 b /);
+  expect(after('#previous')).toMatch(/^10\.000 a /);
+  expect(find('#previous').disabled).toBe(true);
+  expect(after('#next')).toMatch(/^20\.000 b /);
+  expect(after('#jump')).toMatch(/failure: no answer/);
+});
+
+test('filters hide events, but never the failure', () => {
+  const { find, rows, search } = openPage();
+  const all = rows();
+  const failure = all.at(-1);
+  find('#nodes input').click();
+  expect(rows()).toEqual(all.filter((row) => !/^\S+ a /.test(row)));
+  find('#all').click();
+  expect(rows()).toEqual(all);
+  search('is ready');
+  expect(rows()).toEqual(['10.000 a <b>a</b> is ready', '20.000 b <b>b</b> is ready', failure]);
+  expect(find('#count').textContent).toBe(`2 of ${all.length - 1} events`);
+  find('#all').click();
+  expect(rows()).toEqual([failure]);
+});
+
+test('a click shows the whole event, as text', () => {
+  const { find, search } = openPage();
+  search('is ready');
+  find('.row').click();
+  expect(find('#detail').textContent).toBe('10 ms a <b>a</b> is ready');
+  find('#events').click();
+  expect(find('#detail').textContent).toBe('');
+});
