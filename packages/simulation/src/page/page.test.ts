@@ -245,9 +245,9 @@ test.each([
 
 test('the page shows the end of a connection and the notes of a test', async () => {
   const world = new World({ seed: 1, link: LINK });
-  world.addNode('b', ({ stream }) =>
-    stream(7).listen((accepted) => accepted.setHandlers({ data() {} })),
-  );
+  world.addNode('b', async ({ stream }) => {
+    await stream(7).listen((accepted) => accepted.setHandlers({ data() {} }));
+  });
   world.addNode('a', async ({ stream }) => {
     const connection = await stream(8).connect(
       { host: world.addressOf('b'), port: 7 },

@@ -17,7 +17,8 @@ test('a matrix gives each direction its latency, and the options of sites overri
   ];
   const sites = ['east', 'east', 'east', 'west'];
   const placeOf = new Map(sites.map((site, index) => [`m-${index}`, { site, index }]));
-  const between = createLinkBetween({ matrix, siteLinks } as SimulationDescription, placeOf);
+  const description = { matrix, siteLinks } as unknown as SimulationDescription;
+  const between = createLinkBetween(description, placeOf);
   const fixed = (ms: number) => ({ latency: { type: 'fixed', ms } });
   expect(between?.('m-0', 'm-1')).toEqual(fixed(4));
   expect(between?.('m-1', 'm-0')).toEqual(fixed(6));

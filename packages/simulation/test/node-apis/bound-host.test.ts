@@ -6,15 +6,15 @@ it('the callbacks of a node’s clock and streams run inside that node', async (
   const world = emptyWorld({ defaults: '0.9' });
   const seen = new Set<string>();
   const note = (event: string) => (): void => void seen.add(`${event} in ${os.hostname()}`);
-  world.addNode('server', ({ stream }) =>
-    stream(7).listen((accepted) => {
+  world.addNode('server', async ({ stream }) => {
+    await stream(7).listen((accepted) => {
       const end = (): void => {
         note('end')();
         accepted.end();
       };
       accepted.setHandlers({ data: note('data'), end, close: note('close') });
-    }),
-  );
+    });
+  });
   world.addNode('client', async ({ clock, stream }) => {
     clock.defer(note('defer'));
     clock.schedule(clock.nowMs() + 10, note('timer'));

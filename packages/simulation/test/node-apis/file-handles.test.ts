@@ -17,7 +17,7 @@ it('a Dir reads with callbacks, and refuses to read once it is closed', async ()
 it('disposing of a Dir closes it, also twice', async () => {
   await inNode(worldWith({ a: '' }), 'a', async () => {
     for (const dispose of [Symbol.dispose, Symbol.asyncDispose] as const) {
-      const dir = fs.opendirSync('.');
+      const dir = fs.opendirSync('.') as fs.Dir & Disposable & AsyncDisposable;
       await dir[dispose]();
       await dir[dispose]();
       expect(() => dir.readSync()).toThrow('Directory handle was closed');
