@@ -64,7 +64,7 @@ export async function chunkerAfter(options: ChunkOptions): Promise<Chunker> {
   return chunker;
 }
 
-/** @returns `former` itself if nothing has changed. */
+/** @returns `former` itself if the parts are the same, and a list with its content ID if the items are. */
 export function finishList(
   chunker: Chunker,
   former: ChunkedList | undefined,
@@ -74,8 +74,10 @@ export function finishList(
   const isSame =
     former?.parts.length === parts.length &&
     former.hidden === hidden &&
-    former.parts.every((part, at) => part === parts[at]);
-  if (isSame) return former;
+    parts.every((part, at) => chunker.isUnchanged(part, former.parts[at]));
+  if (isSame) {
+    return parts.every((part, at) => part === former.parts[at]) ? former : { ...former, parts };
+  }
   const { weight, itemCount, isShort } = chunker;
   lastContentId += 1;
   const contentId = isShort ? contentHashOf(parts, hidden) : lastContentId;

@@ -27,6 +27,8 @@ export class Chunker {
   readonly #parts: Part[] = [];
   /** Former parts, by the name of their first item. */
   readonly #offered = new Map<string, Part>();
+  /** For a part that was added whole, the former part with equal items whose place it takes. */
+  readonly #replaced = new Map<Part, Part>();
   /** The former part that begins with the items since the last boundary. */
   #same: Part | undefined;
   #items: unknown[] = [];
@@ -64,7 +66,7 @@ export class Chunker {
       ? same.isClosed && at + 1 === same.items.length
       : this.#isBoundary(item, weight);
     if (isLast) this.#endPart(true);
-    return item === former ? REUSE_WORK : PASSED_OVER_WEIGHT + Math.min(weight / 4, ITEM_WORK_MAX);
+    return workOf(item, former, weight);
   }
 
   /** Adds all items of a part. @returns the work that it took. */
@@ -73,7 +75,7 @@ export class Chunker {
     this.#parts.push(part);
     this.weight += part.weight;
     this.itemCount += part.items.length;
-    return REUSE_WORK;
+    return REUSE_WORK + this.#compareWithFormer(part);
   }
 
   /** Adds the items of a part from `start` to before `end`. @returns the work that it took. */
@@ -87,6 +89,28 @@ export class Chunker {
   finish(): readonly Part[] {
     if (this.#items.length > 0) this.#endPart(false);
     return this.#parts;
+  }
+
+  /** Whether a part of this list is a former part, or has taken its place with equal items. */
+  isUnchanged(part: Part, former: Part | undefined): boolean {
+    return (this.#replaced.get(part) ?? part) === former;
+  }
+
+  /**
+   * A selection can get the same items in another part, when the items that it leaves out change. It
+   * takes the new part, to share its bytes with the whole list. @returns the work that it took.
+   */
+  #compareWithFormer(part: Part): number {
+    const { items, weights } = part;
+    const former = this.#offered.get(this.#nameOf(items[0]));
+    if (former === part || former?.items.length !== items.length) return 0;
+    let work = 0;
+    for (const [at, item] of items.entries()) {
+      work += workOf(item, former.items[at], weights[at] as number);
+      if (!isSame(item, former.items[at])) return work;
+    }
+    this.#replaced.set(part, former);
+    return work;
   }
 
   #isBoundary(item: unknown, weight: number): boolean {
@@ -113,6 +137,11 @@ export class Chunker {
   #nameOf(item: unknown): string {
     return this.#kind.endpoint.sharing.nameOf(item);
   }
+}
+
+/** The work for an item that is compared with the one that was in its place. */
+function workOf(item: unknown, former: unknown, weight: number): number {
+  return item === former ? REUSE_WORK : PASSED_OVER_WEIGHT + Math.min(weight / 4, ITEM_WORK_MAX);
 }
 
 /** Spreads names evenly from 0 to 1: FNV-1a, mixed again since names often differ only at the end. */
