@@ -4,6 +4,7 @@ import { kvApply } from '../../src/features/data/kv/endpoints.js';
 import { STALE_LEASE_MS } from '../../src/request/cache/remote-validator.js';
 import { type Command, encodeCommand } from '../support/commands.js';
 import { firstCommands, put, SECRETS } from './commands.js';
+import { Compressions } from './compressions.js';
 import { type AgentName, type ClusterChanges, SmallCluster, settle } from './small-cluster.js';
 import { type HttpResult, type Reloadable, Surfaces } from './surfaces.js';
 
@@ -86,13 +87,18 @@ export class Comparison {
   }
 
   async run(events: readonly Event[]): Promise<void> {
-    await this.#compareAll();
-    for (const event of events) {
+    const compressions = new Compressions();
+    try {
       await this.#compareAll();
-      await this.#happen(event);
-      await settle();
-      this.#compareWatches();
-      await this.#compareAll();
+      for (const event of events) {
+        await this.#compareAll();
+        await this.#happen(event);
+        await compressions.settle();
+        this.#compareWatches();
+        await this.#compareAll();
+      }
+    } finally {
+      compressions.stop();
     }
   }
 
