@@ -17,6 +17,8 @@ export interface FaultMix extends Conditions {
   readonly crashOnElectionRatio: number;
   readonly changeOnElectionRatio: number;
   readonly splitOnElectionRatio: number;
+  /** The probability that a new leader is cut off from all others, and then crashes. */
+  readonly isolateOnElectionRatio: number;
   readonly pauseRate: number;
   readonly partitionRate: number;
   readonly partitionMaxMs: number;
@@ -58,6 +60,7 @@ export function drawFaultMix(rng: Rng): FaultMix {
     crashOnElectionRatio: maybe(0.3, 0.5),
     changeOnElectionRatio: maybe(0.3, 0.5),
     splitOnElectionRatio: maybe(0.3, 0.5),
+    isolateOnElectionRatio: 0,
     pauseRate: maybe(0.4, 0.8),
     partitionRate: maybe(0.6, 1),
     partitionMaxMs: 2_500,

@@ -100,9 +100,35 @@ export class GroupFaults {
     const isCrashed = randomRatio(this.#rng) < mix.crashOnElectionRatio;
     if (isSplit) this.#after(0, () => this.#partition());
     if (isChanged) this.#after(0, () => this.#changeMembership(server));
+    // Draw nothing if this fault is off, so that it does not change the runs of other mixes.
+    const isIsolated =
+      mix.isolateOnElectionRatio > 0 && randomRatio(this.#rng) < mix.isolateOnElectionRatio;
+    if (isIsolated) this.#isolateSoon(server);
     if (!isCrashed) return;
     this.#after(randomBetween(this.#rng, 0, 80), () => {
       if (!this.#group.isHealed && server.isUp) this.#crashOne(server, 300);
+    });
+  }
+
+  /**
+   * Cuts a new leader off: at once, so that its entries stay in its own log, or within a few round
+   * trips, so that its followers get only some of the entries that they lack. It crashes once its
+   * disk has had time to write. A long cut would not keep it away: the end of another server's cut
+   * also restores the links between the two.
+   */
+  #isolateSoon(server: SimulatedServer): void {
+    const { id } = server;
+    const { delayMaxMs, syncMaxMs, partitionMaxMs } = this.#mix;
+    const roundTripMs = 2 * delayMaxMs + syncMaxMs;
+    const isAtOnce = randomRatio(this.#rng) < 0.5;
+    this.#after(isAtOnce ? 0 : randomBetween(this.#rng, 0, 4 * roundTripMs), () => {
+      const others = [...this.#group.servers.keys()].filter((other) => other !== id);
+      if (this.#group.isHealed || others.length === 0) return;
+      const pairs = others.flatMap((other) => [`${id}>${other}`, `${other}>${id}`]);
+      this.#group.perform({ type: 'cut', pairs }, 3 * syncMaxMs);
+      this.#after(2 * syncMaxMs, () => {
+        if (!this.#group.isHealed && server.isUp) this.#crashOne(server, partitionMaxMs);
+      });
     });
   }
 

@@ -66,6 +66,25 @@ const splits: Partial<FaultMix> = {
   proposalRate: 30,
 };
 
+/**
+ * Every new leader is cut off and crashes, and nothing else separates the servers. Leaders then
+ * take turns with entries that only they hold, as in figure 8 of the Raft paper. Random splits
+ * bring about that order of events in fewer than one run of a hundred.
+ */
+const isolations: Partial<FaultMix> = {
+  ...splits,
+  serverCount: 3,
+  isolateOnElectionRatio: 1,
+  splitOnElectionRatio: 0,
+  crashOnElectionRatio: 0,
+  crashRate: 0,
+  partitionRate: 0,
+  partitionMaxMs: 1_200,
+  delayMinMs: 2,
+  delayMaxMs: 15,
+  syncMaxMs: 10,
+};
+
 /** Constant membership changes. */
 const churn: Partial<FaultMix> = {
   serverCount: 4,
@@ -234,7 +253,7 @@ export const bugHunts: readonly BugHunt[] = [
   { bug: 'stale-write-marked-durable', rule: 'R63', seedsMax: 600, focus: turmoil, isFast: false },
   { bug: 'leave-joint-by-starter-only', rule: 'R36', seedsMax: 60, focus: churn, isFast: false },
   { bug: 'change-before-own-commit', rule: 'R34', seedsMax: 60, focus: quietCoups, isFast: true },
-  { bug: 'old-term-commit', rule: 'R23', seedsMax: 300, focus: splits, isFast: false },
+  { bug: 'old-term-commit', rule: 'R23', seedsMax: 300, focus: isolations, isFast: true },
   { bug: 'vote-compare-index-first', rule: 'R3', seedsMax: 500, focus: turmoil, isFast: false },
   { bug: 'single-quorum-in-joint', rule: 'R35', seedsMax: 30, focus: churn, isFast: true },
   { bug: 'session-not-renewed', rule: 'R30', seedsMax: 40, isFast: false },
@@ -276,6 +295,7 @@ export const focuses: Readonly<Record<string, Partial<FaultMix>>> = {
   turmoil,
   successions,
   splits,
+  isolations,
   churn,
   coups,
   quietCoups,
