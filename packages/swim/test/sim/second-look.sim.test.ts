@@ -165,7 +165,9 @@ describe('a second probe before an accusation', () => {
   test('declares silent members dead within a second of a single probe, with a packet loss of 30 %', async () => {
     let onceMs = 0;
     let twiceMs = 0;
-    const seeds = Array.from({ length: isSweep ? 24 : 12 }, (_, at) => at + 1);
+    // Over 1,000 seeds the second probe adds 540 ms on average, with a standard deviation of 860 ms
+    // between seeds. With 100 seeds the limit is five standard errors above that mean.
+    const seeds = Array.from({ length: isSweep ? 400 : 100 }, (_, at) => at + 1);
     for (const seed of seeds) {
       onceMs += (await silence(seed, 1, 10, 0.3)).deadMs / seeds.length;
       twiceMs += (await silence(seed, 2, 10, 0.3)).deadMs / seeds.length;
