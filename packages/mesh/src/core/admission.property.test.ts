@@ -59,10 +59,25 @@ test('the group of a caller has the decision of the plan', () => {
     fc.property(accessOf(names), names, made(['a', 'b', 'A']), (plan, service, datacenter) => {
       const uri = identityUri({ type: 'service', trustDomain: 'x.consul', datacenter, service });
       const decision = decideAccess(plan, uri);
-      expect(decisionsIn(plan, uri)).toEqual(decision === false ? [] : [decision]);
+      // A further group adds nothing to a caller that may do everything.
+      if (decision === true) expect(decisionsIn(plan, uri)).toContain(true);
+      else expect(decisionsIn(plan, uri)).toEqual(decision === false ? [] : [decision]);
     }),
     { numRuns: 1500 },
   );
+});
+
+test('an allowed name keeps all rights beside a limited wildcard, and gives them to no other name', () => {
+  const limited = { permissions: [], isAllowedByDefault: true };
+  const rules = [
+    { source: 'web', decision: true, ignoresCase: false },
+    { source: '*', decision: limited, ignoresCase: false },
+  ];
+  const plan = { regions: [], rules, isAllowedByDefault: false, isExact: true, refusal: undefined };
+  const decisionsOf = (name: string) =>
+    decisionsIn(plan, `spiffe://x.consul/ns/default/dc/a/svc/${name}`);
+  expect(decisionsOf('web')).toContain(true);
+  expect([decisionsOf('WEB'), decisionsOf('db')]).toEqual([[limited], [limited]]);
 });
 
 test('no letter case or spelling of a name gets a caller into a wrong group', () => {

@@ -22,8 +22,9 @@ const NAME_LENGTH_MAX = 512;
 const ANY_UNIT = `(?:${classOf(CHARACTERS)}|${ESCAPE})`;
 
 /**
- * Groups the callers that a plan admits. {@link decideAccess} gives every URI of a group the group's
- * decision. A caller may be in no group although it is allowed, if its name differs from that of a
+ * Groups the callers that a plan admits, for a proxy that allows what any group of a caller allows.
+ * {@link decideAccess} gives every URI of a group the group's decision, or allows it everything.
+ * A caller may be in no group although it is allowed, if its name differs from that of a
  * restricted caller only in letter case, if its URI is spelled oddly, or if its name begins like a
  * restricted one of more than 512 characters.
  */
