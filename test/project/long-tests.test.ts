@@ -28,9 +28,9 @@ describe('test/suite/long/list.mjs has', () => {
   test('each script of a package that runs simulations', () => {
     const scripts = packageNames().flatMap((name) => {
       const own = readText(`packages/${name}/package.json`).match(/(?<=")sim(:\S+)?(?=":)/g) ?? [];
-      return own.map((script) => `npm run ${script} -w packages/${name}`);
+      return own.map((script) => `npm run ${script} -w @konsul/${name}`);
     });
-    expect(scripts).toContain('npm run sim:deep -w packages/raft');
+    expect(scripts).toContain('npm run sim:deep -w @konsul/raft');
     expect(scripts.filter((script) => !commands.includes(script))).toEqual([]);
   });
 
@@ -53,8 +53,8 @@ describe('test/suite/long/list.mjs has', () => {
 });
 
 function getsSeeds(path: string, variable: string): boolean {
-  const folder = /^(packages\/[^/]+)\/test\/sim\//.exec(path)?.[1];
-  if (variable === 'SIM_SEEDS' && commands.includes(`npm run sim -w ${folder}`)) return true;
+  const name = /^packages\/([^/]+)\/test\/sim\//.exec(path)?.[1];
+  if (variable === 'SIM_SEEDS' && commands.includes(`npm run sim -w @konsul/${name}`)) return true;
   return commands
     .filter((command) => ` ${command}`.includes(` ${variable}=`))
     .flatMap(
