@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { gunzipSync } from 'node:zlib';
+import { brotliDecompressSync, gunzipSync } from 'node:zlib';
 
 type PackedFiles = Readonly<Record<string, { readonly length: number; readonly content: string }>>;
 
@@ -10,6 +10,11 @@ type PackedFiles = Readonly<Record<string, { readonly length: number; readonly c
 export const RELEASES: readonly string[] = readdirSync(
   new URL('../../examples/fixtures', import.meta.url),
 ).filter((name) => name.startsWith('release-'));
+
+function decompress(name: string, bytes: Buffer): Buffer {
+  if (name.endsWith('.br')) return brotliDecompressSync(bytes);
+  return name.endsWith('.gz') ? gunzipSync(bytes) : bytes;
+}
 
 /** The recordings that `test/e2e/releases/record-release.mjs` made of one release for one package. */
 export class ReleaseRecordings {
@@ -29,7 +34,7 @@ export class ReleaseRecordings {
 
   async readJson<T>(name: string): Promise<T> {
     const bytes = await readFile(this.pathOf(name));
-    return JSON.parse(String(name.endsWith('.gz') ? gunzipSync(bytes) : bytes)) as T;
+    return JSON.parse(String(decompress(name, bytes))) as T;
   }
 
   /** The files of a recorded directory. */

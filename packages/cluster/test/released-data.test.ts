@@ -78,7 +78,7 @@ describe.each(releasesWith('memory-ids.json', 'cluster'))('the directories of %s
   ])('keep the group, the state in %s and the answers to ids', async (kind, createState, state) => {
     const folder = await mkdtemp(join(tmpdir(), 'cluster-released-'));
     onTestFinished(() => rm(folder, { recursive: true, force: true }));
-    await recordings.unpack(`${kind}-data.json.gz`, folder);
+    await recordings.unpack(`${kind}-data.json.br`, folder);
     // Without its database, this member must load the recorded snapshot.
     for (const ending of kind === 'sqlite' ? ['', '-wal', '-shm'] : [])
       await rm(join(folder, 'c', `state-1.sqlite${ending}`), { force: ending !== '' });

@@ -1,19 +1,27 @@
 // Reads and writes the files of recordings.
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { gzipSync } from 'node:zlib';
+import { brotliCompressSync, constants, gzipSync } from 'node:zlib';
 import { ownCheckout } from '../../support/processes/agent-process.mjs';
+
+/** Members hold nearly the same files. Brotli's window of 16 MiB sees that, and gzip's 32 KiB does not. */
+const BROTLI = { [constants.BROTLI_PARAM_QUALITY]: 9, [constants.BROTLI_PARAM_LGWIN]: 24 };
+
+function compress(path, content) {
+  if (path.endsWith('.br')) return brotliCompressSync(content, { params: BROTLI });
+  return path.endsWith('.gz') ? gzipSync(content, { level: 9 }) : content;
+}
 
 /**
  * Writes a fixture of a package: text and bytes unchanged, any other value as JSON. The file is
- * compressed if its name ends in `.gz`.
+ * compressed if its name ends in `.gz` or `.br`.
  */
 export async function writeFixture(path, value) {
   const file = join(ownCheckout, 'packages', path);
   await mkdir(dirname(file), { recursive: true });
   const isReady = typeof value === 'string' || value instanceof Uint8Array;
   const content = isReady ? value : `${JSON.stringify(value, undefined, 2)}\n`;
-  await writeFile(file, path.endsWith('.gz') ? gzipSync(content, { level: 9 }) : content);
+  await writeFile(file, compress(path, content));
 }
 
 /**

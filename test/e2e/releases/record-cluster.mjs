@@ -86,7 +86,7 @@ export async function recordCluster({ checkout, name, directory }) {
   for (const [kind, createMachine] of Object.entries({ memory: inMemory, sqlite: inSqlite })) {
     const ids = await fill(library, createMachine, join(directory, kind));
     const prefix = `cluster/test/fixtures/${name}/${kind}`;
-    await writeFixture(`${prefix}-data.json.gz`, await filesOf(join(directory, kind)));
+    await writeFixture(`${prefix}-data.json.br`, await filesOf(join(directory, kind)));
     await writeFixture(`${prefix}-ids.json`, ids);
   }
 }
