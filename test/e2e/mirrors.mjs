@@ -6,7 +6,7 @@ import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { eventually } from '../support/processes/agent-process.mjs';
-import { builtRelease, LAST_RELEASE } from '../support/processes/build-release.mjs';
+import { builtRelease } from '../support/processes/build-release.mjs';
 import { ip } from '../support/processes/separate-network.mjs';
 import { playInOwnNetwork } from './production/own-fleet.mjs';
 import { commandsOf, shellIn } from './secure-files/guide.mjs';
@@ -14,7 +14,7 @@ import { commandsOf, shellIn } from './secure-files/guide.mjs';
 const KEY_COUNT = 100;
 const SLOW_MS = 200_000;
 const olderRelease = await builtRelease('b2f7e1072', console.log);
-const lastRelease = await builtRelease(LAST_RELEASE, console.log);
+const firstWithMirrors = await builtRelease('5472c7df8', console.log);
 
 const tc = (line) => execFileSync('tc', line.split(' '));
 const networkOf = (datacenter) => `${datacenter.hostOf(0)}/24`;
@@ -175,7 +175,7 @@ await playInOwnNetwork('mirrors', {}, async (fleet) => {
   console.log(await repeat(confirmed));
   assert.deepEqual(await valuesAt(first, 'out/'), { ...newest, order: btoa('not in the backup') });
   await first.servers[0].stop('SIGTERM');
-  await first.servers[0].start(lastRelease);
+  await first.servers[0].start(firstWithMirrors);
   fleet.reconnect();
   await eventually('the restored shop writes with 0.8', () =>
     first.server.ok('PUT kv/out/total', '951'),

@@ -1,5 +1,6 @@
 // Records a federation with the features of log format 4: an elected primary, a witness, regions,
-// global locks, an import from Consul and the zones of autopilot. From format 9 on, it has mirrors.
+// global locks, an import from Consul and the zones of autopilot. From format 9 on, it has mirrors,
+// and from format 10 on also adopted folders and services without a local agent.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import {
@@ -10,14 +11,16 @@ import {
 } from '../../support/processes/agent-process.mjs';
 import { logFormatOf } from '../../support/processes/build-release.mjs';
 import { pathsOfAccess, writeAccess } from './access-filling.mjs';
+import { AGENTLESS } from './first-instance.mjs';
 import { reachSnapshot, SNAPSHOT_AFTER } from './record-agents.mjs';
 import { getInSync, recordServers, runCommand, TOKEN } from './record-federation.mjs';
 
 const FEDERATION = '/v1/operator/federation';
 const HOSTS = { dc1: '127.0.8.31', dc2: '127.0.8.32', dc3: '127.0.8.33' };
 
-function serverOf(datacenter, directory) {
+function serverOf(datacenter, directory, format) {
   const tokens = { initial_management: TOKEN, agent: TOKEN, replication: TOKEN };
+  const agentless = { ...AGENTLESS.agentless, check_targets: ['10.1.0.0/16'] };
   return new AgentProcess({
     name: `${datacenter}-server`,
     host: HOSTS[datacenter],
@@ -32,6 +35,7 @@ function serverOf(datacenter, directory) {
       raft_trailing_logs: 10,
       retry_join_wan: Object.values(HOSTS),
       retry_interval_wan: '1s',
+      ...(format >= 10 ? { agentless } : {}),
     },
   });
 }
@@ -79,8 +83,50 @@ async function mirror(round, dc1, holder) {
   });
 }
 
+/** Makes `holder` adopt two folders: one equals its source, and one waits for an operator. */
+async function adopt(round, dc1, holder) {
+  for (const [folder, value] of Object.entries({ equal: 'same', differs: 'newer' })) {
+    const Prefix = `${folder}-${round}/`;
+    await dc1.put(`/v1/kv/${Prefix}key`, 'same');
+    await holder.put(`/v1/kv/${Prefix}key`, value);
+    const body = JSON.stringify({ From: 'dc1', Prefix, To: Prefix, Token: TOKEN, Adopt: true });
+    assert.equal((await holder.http('/v1/mirror', { method: 'POST', body })).status, 200);
+  }
+  await dc1.put(`/v1/kv/equal-${round}/later`, 'copied');
+  await eventually('the adopted folder follows', () => holder.get(`/v1/kv/equal-${round}/later`));
+}
+
+/** Registers instances without an agent: with a heartbeat, with a probe, and one that leaves. */
+async function registerInstances(round, server) {
+  const checks = {
+    beating: { TTL: '24h' },
+    probed: { TCP: '10.1.0.20:80', Interval: '10s', Status: 'passing' },
+    gone: { TTL: '24h' },
+  };
+  for (const [at, [kind, Check]] of Object.entries(checks).entries()) {
+    const Name = `${kind}-${round}`;
+    const place = { Address: '10.1.0.20', Port: (round === 'before' ? 80 : 90) + at };
+    await server.put('/v1/agent/service/register', { Name, ...place, Tags: ['größte'], Check });
+  }
+  await server.put(`/v1/agent/check/warn/service:beating-${round}?note=tired`);
+  await server.put(`/v1/agent/service/deregister/gone-${round}`);
+  await eventually('the probe has failed', async () => {
+    const [{ Status }] = await server.get(`/v1/health/checks/probed-${round}`);
+    assert.equal(Status, 'critical');
+  });
+}
+
+/** Uses the features that came after log format 8, as far as the release has them. */
+async function writeNewer(round, format, { dc1, dc2 }) {
+  if (format >= 9) await mirror(round, dc1, dc2);
+  if (format < 10) return;
+  await adopt(round, dc1, dc2);
+  await registerInstances(round, dc2);
+}
+
 export async function recordFailover({ checkout, name, directory }) {
-  const [dc1, dc2, dc3] = Object.keys(HOSTS).map((each) => serverOf(each, directory));
+  const format = logFormatOf(checkout);
+  const [dc1, dc2, dc3] = Object.keys(HOSTS).map((each) => serverOf(each, directory, format));
   const servers = { dc1, dc2, dc3 };
   const importAt = (server, version) => {
     const file = join(ownCheckout, `packages/agent/test/fixtures/consul-${version}.snap`);
@@ -91,8 +137,7 @@ export async function recordFailover({ checkout, name, directory }) {
   await federate(servers);
   await importAt(dc1, '1.16.1');
   await write('before', dc1, dc2);
-  const hasMirrors = logFormatOf(checkout) >= 9;
-  if (hasMirrors) await mirror('before', dc1, dc2);
+  await writeNewer('before', format, servers);
   await Promise.all(Object.values(servers).map(reachSnapshot));
   // The following data is only in the logs, not in the snapshots.
   await dc1.stop('SIGKILL');
@@ -101,7 +146,7 @@ export async function recordFailover({ checkout, name, directory }) {
   await getInSync(dc2, dc1);
   await importAt(dc2, '1.7.3');
   await write('after', dc2, dc1);
-  if (hasMirrors) await mirror('after', dc1, dc2);
+  await writeNewer('after', format, servers);
   for (const secondary of [dc1, dc3]) await getInSync(dc2, secondary);
   await recordServers(servers, {
     checkout,
