@@ -1,5 +1,5 @@
 // Builds dist/konsul, a single file that runs without Node, and dist/LICENSES beside it:
-//   npm run executable -- [--node PATH] [--out FOLDER]
+//   npm run executable -- [--node PATH] [--allow-older-node] [--out FOLDER]
 import { execFileSync, spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,12 +14,18 @@ const FUSE = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const isMac = process.platform === 'darwin';
 
-const { values } = parseArgs({ options: { node: { type: 'string' }, out: { type: 'string' } } });
+const { values } = parseArgs({
+  options: {
+    node: { type: 'string' },
+    'allow-older-node': { type: 'boolean' },
+    out: { type: 'string' },
+  },
+});
 const folder = resolve(values.out ?? `${root}dist`);
 const name = process.platform === 'win32' ? 'konsul.exe' : 'konsul';
 const work = fs.mkdtempSync(join(tmpdir(), 'konsul-executable-'));
 try {
-  const node = findNode(values.node);
+  const node = findNode(values.node, { refusesOlder: !values['allow-older-node'] });
   const licences = await writeChunks(join(work, 'chunks'));
   await writeLoader(join(work, 'konsul.cjs'));
   embed(node, join(work, name));

@@ -1,2 +1,2 @@
-export function findNode(given: string | undefined): string;
+export function findNode(given: string | undefined, options?: { refusesOlder?: boolean }): string;
 export function fetchNode(major: 20 | 22 | 24 | 26): string;

@@ -5,27 +5,49 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 const MAJOR = 24;
-/** By major version: the release of Node's npm package for Linux on x64, and the SHA-256 of its binary. */
+/**
+ * By major version: the release of Node's npm package for Linux on x64, and the SHA-256 of its binary.
+ * Renovate proposes new releases, but cannot compute their checksums.
+ */
 const RELEASES = {
   20: ['20.20.2', '6295488653f0d93b0a157841746fef7e72cc4328cfb60c4bbe0ca2668a836ffd'],
   22: ['22.24.0', '72e21d4997cdf1d1b4046a02d2d8556a5efae6d1d734d077674bc6b1e83a117e'],
-  24: ['24.21.0', '7fde7b8afa198da66257f42ee2001d874c7355631e6d1579a5fb5ef1f246df4c'],
+  24: ['24.24.0', '33a44002e9325102d5c6b62ded489d780fa5de598991538bc3c83187718ce48f'],
   26: ['26.15.1', '6ed25b3b5f44fc7cc4802bd4e71535b0a55a0b693f4d60c7f134b0ee06042a33'],
 };
 
 /**
  * @param {string | undefined} given - the path that the user has named.
+ * @param {{ refusesOlder?: boolean }} options - whether it must be the pinned release or a later one.
  * @returns {string} the path of a Node 24: the given one, the running one, or one from npm.
  */
-export function findNode(given) {
+export function findNode(given, { refusesOlder = false } = {}) {
+  const path = given ?? process.execPath;
+  const version =
+    given === undefined
+      ? process.version
+      : execFileSync(given, ['--version'], { encoding: 'utf8' }).trim();
+  const isMajor = version.startsWith(`v${MAJOR}.`);
+  const [pinned] = RELEASES[MAJOR];
+  if (isMajor && !(refusesOlder && isOlder(version.slice(1), pinned))) return path;
+  const canFetch = process.platform === 'linux' && process.arch === 'x64';
+  if (given === undefined && canFetch) return fetchNode(MAJOR);
+  if (isMajor) {
+    throw new Error(
+      `${path} is Node ${version}, and may lack security fixes of v${pinned}. Name that release or a later one with --node PATH, or add --allow-older-node`,
+    );
+  }
   if (given !== undefined) {
-    const version = execFileSync(given, ['--version'], { encoding: 'utf8' }).trim();
-    if (version.startsWith(`v${MAJOR}.`)) return given;
     throw new Error(`--node must name Node ${MAJOR}, but ${given} is ${version}`);
   }
-  if (process.version.startsWith(`v${MAJOR}.`)) return process.execPath;
-  if (process.platform === 'linux' && process.arch === 'x64') return fetchNode(MAJOR);
   throw new Error(`run this command with Node ${MAJOR}, or name one: --node PATH`);
+}
+
+/** A prerelease, such as `24.1.0-rc.1`, is older than its release. */
+function isOlder(version, release) {
+  const [numbers, prerelease] = version.split('-');
+  const order = numbers.localeCompare(release, 'en', { numeric: true });
+  return order < 0 || (order === 0 && prerelease !== undefined);
 }
 
 /**
@@ -43,6 +65,9 @@ export function fetchNode(major) {
     const options = ['--ignore-scripts', '--no-audit', '--no-fund', '--no-save', '--silent'];
     execFileSync('npm', ['install', '--prefix', folder, ...options, name], { stdio: 'inherit' });
   }
-  if (createHash('sha256').update(readFileSync(path)).digest('hex') === checksum) return path;
-  throw new Error(`${path} has the wrong checksum; remove ${folder} and try again`);
+  const found = createHash('sha256').update(readFileSync(path)).digest('hex');
+  if (found === checksum) return path;
+  throw new Error(
+    `${path} has the checksum ${found}, not ${checksum}; remove ${folder} and try again`,
+  );
 }

@@ -583,6 +583,13 @@ describe('other commands', () => {
     expect(json).toMatchObject({ Revision: '', RPC: { Default: 2, Min: 2, Max: 3 } });
   });
 
+  test('version names the Node after its other lines and fields', async () => {
+    const lines = (await run({}, 'version')).stdout.split('\n');
+    expect(lines.slice(2)).toEqual([`Node ${process.versions.node}`, '']);
+    const json = JSON.parse((await run({}, 'version', '-format=json')).stdout);
+    expect(Object.entries(json).at(-1)).toEqual(['NodeVersion', process.versions.node]);
+  });
+
   test('keygen prints base64 of 32 bytes', async () => {
     const { stdout } = await run({}, 'keygen');
     expect(Buffer.from(stdout, 'base64')).toHaveLength(32);
