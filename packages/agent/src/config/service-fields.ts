@@ -18,5 +18,13 @@ export const serviceFields = {
 /** The part of a service that {@link serviceFields} describes. */
 export type ServiceFields = PlainPart<typeof serviceFields>;
 
+/**
+ * Whether DNS and proxies may send callers to the tagged address of this name. Konsul only stores
+ * the others, in which clients keep any string, such as a URL.
+ */
+export function isUsedAddressTag(tag: string): boolean {
+  return /^(?:lan|wan)(?:_ipv[46])?$/.test(tag);
+}
+
 /** The one key of metadata with the prefix `consul-` that a mesh gateway may have. Source: Consul. */
 export const WAN_FEDERATION_KEY = 'consul-wan-federation';

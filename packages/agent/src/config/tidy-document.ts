@@ -76,7 +76,7 @@ class Tidier {
     if (idle !== undefined && isMeant) {
       this.warnings.push(`${at} has no effect here, because ${idle}`);
     }
-    const nearest = key.nearest?.(value);
+    const nearest = key.nearest?.(value, path);
     if (nearest !== undefined) {
       const text = `${at} acts as ${nearest}, because it must be ${kind?.expected}; got ${value}`;
       if (idle === undefined) this.warnings.push(text);

@@ -45,7 +45,7 @@ function isServersOwn({ id, name }: Pick<ConfiguredService, 'id' | 'name'>): boo
 export function reasonToLeaveOut(service: ConfiguredService): string | undefined {
   if (isServersOwn(service)) return 'servers register it themselves';
   if (addressProblem(serviceOf(service)) === undefined) return undefined;
-  return 'each of its addresses must be a host name, or an IP address other than 0.0.0.0 and ::; without an address, it has that of the node';
+  return 'its address, and each tagged one for lan or wan, must be a host name, or an IP address other than 0.0.0.0 and ::; without an address, it has that of the node';
 }
 
 /** The registrations made from the configuration's `service` blocks. */

@@ -29,7 +29,8 @@ const TO_DC2 = { datacenters: ['dc2'] };
 
 test('a target has its server name, its identity, its timeout and its WAN addresses', () => {
   const wan = { Address: 'wan', Port: 443 };
-  const Service = { Address: 'lan', Port: 1, TaggedAddresses: { wan }, Weights: { Passing: 7 } };
+  const TaggedAddresses = { grpc: { Address: 'grpc://10.7.0.1:9000', Port: 9000 }, wan };
+  const Service = { Address: 'lan', Port: 1, TaggedAddresses, Weights: { Passing: 7 } };
   const resolver = { Name: 'DB', ConnectTimeout: '2s', Subsets: { v2: { Filter: 'two' } } };
   const answers = {
     'config/service-resolver': [resolver],

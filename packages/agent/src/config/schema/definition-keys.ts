@@ -6,7 +6,7 @@ import type {
   ConfiguredService,
   ConfiguredServiceAddress,
 } from '../definitions.js';
-import { serviceFields, WAN_FEDERATION_KEY } from '../service-fields.js';
+import { isUsedAddressTag, serviceFields, WAN_FEDERATION_KEY } from '../service-fields.js';
 import { check } from './check-keys.js';
 import { datacenterName } from './name-values.js';
 import { plainKeys } from './plain-keys.js';
@@ -23,6 +23,7 @@ import {
   textMap,
   texts,
   type ValueKind,
+  value,
   whole,
 } from './values.js';
 
@@ -35,6 +36,23 @@ function nearestPort(input: unknown): number | undefined {
   return port === input ? undefined : port;
 }
 
+const isCount = (input: unknown): input is number =>
+  Number.isSafeInteger(input) && Number(input) >= 0;
+
+/** The port of an address that Konsul only stores may be above 65535. */
+function nearestTaggedPort(input: unknown, blockPath: string): number | undefined {
+  const tag = blockPath.replace(/^.*?\.tagged_addresses\./s, '');
+  return isCount(input) && !isUsedAddressTag(tag) ? undefined : nearestPort(input);
+}
+
+const port: ValueKind<number> = whole(0, 65_535);
+
+/** A number has passed {@link nearestTaggedPort}, which knows the name of the address. */
+const taggedPort: ValueKind<number> = value({
+  expected: port.expected,
+  read: (input) => (isCount(input) ? input : port.schema.safeParse(input).data),
+});
+
 /** Templates write null for an unset tag, which counts as an empty one. */
 const tags: ValueKind<readonly string[]> = refined(texts(), (schema) =>
   z.preprocess((input) => (Array.isArray(input) ? input.map((tag) => tag ?? '') : input), schema),
@@ -42,8 +60,12 @@ const tags: ValueKind<readonly string[]> = refined(texts(), (schema) =>
 
 const taggedAddress: ValueKind<ConfiguredServiceAddress> = refined(
   section<ConfiguredServiceAddress>({
-    address: ['address', text(), 'An address under this name.'],
-    port: ['port', whole(0, 65_535), 'The port at that address.', { nearest: nearestPort }],
+    address: [
+      'address',
+      text(),
+      'A host name or an IP address under `lan`, `wan` and their forms such as `wan_ipv4`; any string under another name.',
+    ],
+    port: ['port', taggedPort, 'The port at that address.', { nearest: nearestTaggedPort }],
   }),
   (schema) => schema.transform((parts) => ({ address: '', ...parts })),
 );
@@ -124,7 +146,7 @@ const commonKeys: KeyTable<Omit<ConfiguredService, 'connect'>> = {
   ],
   tags: ['tags', tags, 'Labels to select instances by.'],
   address: ['address', text(), 'Address of the service.', { otherwise: 'the address of the node' }],
-  port: ['port', whole(0, 65_535), 'Port of the service.', { nearest: nearestPort }],
+  port: ['port', port, 'Port of the service.', { nearest: nearestPort }],
   tagged_addresses: ['taggedAddresses', mapOf(taggedAddress), 'Further addresses, such as `wan`.'],
   meta: [
     'meta',

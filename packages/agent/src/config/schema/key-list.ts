@@ -41,7 +41,7 @@ export interface KeyNotes {
    */
   readonly same?: unknown;
   /** Gives the value that acts in place of one beyond the key's bounds; otherwise undefined. */
-  readonly nearest?: (input: unknown) => unknown;
+  readonly nearest?: (input: unknown, blockPath: string) => unknown;
   /** The default value in words, for a key whose default depends on another setting. */
   readonly otherwise?: string;
   /** Path of another setting that is turned on when this key is given. */

@@ -272,9 +272,15 @@ export function list<T>(item: JsonReader<T>): JsonReader<readonly T[]> {
 
 /** Reads an object that may have any keys, such as tags. `item` reads each value. */
 export function mapOf<T>(item: JsonReader<T>): JsonReader<Readonly<Record<string, T>>> {
+  return { ...mapByName(() => item), fields: item.fields };
+}
+
+/** Like {@link mapOf}, for values whose reader depends on their key. */
+export function mapByName<T>(
+  itemOf: (name: string) => JsonReader<T>,
+): JsonReader<Readonly<Record<string, T>>> {
   return {
     zero: {},
-    fields: item.fields,
     read(value, field) {
       if (typeof value !== 'object' || value === null || Array.isArray(value)) {
         throw mismatch(value, field, 'map');
@@ -282,7 +288,10 @@ export function mapOf<T>(item: JsonReader<T>): JsonReader<Readonly<Record<string
       const entries = Object.entries(value);
       // Use `fromEntries`, which safely treats a key named `__proto__` like any other.
       return Object.fromEntries(
-        entries.map(([name, element]) => [name, readField(item, element, `${field}.${name}`)]),
+        entries.map(([name, element]) => [
+          name,
+          readField(itemOf(name), element, `${field}.${name}`),
+        ]),
       );
     },
   };

@@ -1,7 +1,18 @@
 import { isIP } from 'node:net';
+import type * as api from '@konsul/client/api';
+import { isUsedAddressTag } from '../../../config/service-fields.js';
 import { HttpError } from '../../../kit/http/http-error.js';
-import type { JsonReader } from '../../../kit/http/json-decode.js';
-import { text } from '../../../kit/http/json-decode.js';
+import {
+  converted,
+  type JsonReader,
+  mapByName,
+  port,
+  type ReadersOf,
+  record,
+  text,
+  whole,
+} from '../../../kit/http/json-decode.js';
+import type { ServiceAddress, TextMap } from './model.js';
 
 const HOST_NAME = /^[\w.-]*$/;
 
@@ -21,3 +32,35 @@ export function addressBody(of: 'node' | 'service'): JsonReader<string> {
     },
   };
 }
+
+const nodeAddress = addressBody('node');
+
+/** Reads the tagged addresses of a node. */
+export const nodeAddressesBody: JsonReader<TextMap> = mapByName((tag) =>
+  isUsedAddressTag(tag) ? nodeAddress : text,
+);
+
+/** The log has no form for a negative port. */
+const storedPort: JsonReader<number> = converted(whole, (number) => {
+  if (number >= 0) return number;
+  throw new HttpError(400, `Invalid Port: must not be negative, got ${number}`);
+});
+
+function placeBody(
+  Address: JsonReader<string>,
+  Port: JsonReader<number>,
+): JsonReader<ServiceAddress> {
+  return converted(record({ Address, Port } satisfies ReadersOf<api.ServiceAddress>), (body) => ({
+    address: body.Address,
+    port: body.Port,
+  }));
+}
+
+const usedPlace = placeBody(addressBody('service'), port);
+const storedPlace = placeBody(text, storedPort);
+
+/** Reads the tagged addresses of a service. */
+export const serviceAddressesBody: JsonReader<Readonly<Record<string, ServiceAddress>>> = {
+  ...mapByName((tag) => (isUsedAddressTag(tag) ? usedPlace : storedPlace)),
+  fields: usedPlace.fields,
+};

@@ -13,7 +13,7 @@ import {
   text,
 } from '../../../kit/http/json-decode.js';
 import { plainOf, plainReaders } from '../../../kit/http/plain-body.js';
-import { addressBody } from './address-body.js';
+import { addressBody, nodeAddressesBody } from './address-body.js';
 import { catalogCheckBody } from './catalog-check-body.js';
 import type { DeregisterCommand, RegisterCommand } from './commands.js';
 import { catalogRegister } from './endpoints.js';
@@ -26,7 +26,7 @@ const registration = record({
   ...plainReaders(nodeFields),
   Node: text,
   Address: addressBody('node'),
-  TaggedAddresses: mapOf(addressBody('node')),
+  TaggedAddresses: nodeAddressesBody,
   NodeMeta: mapOf(text),
   Service: catalogServiceBody,
   Check: catalogCheckBody,

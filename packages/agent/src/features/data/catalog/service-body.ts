@@ -20,7 +20,7 @@ import {
   whole,
 } from '../../../kit/http/json-decode.js';
 import { plainOf, plainReaders } from '../../../kit/http/plain-body.js';
-import { addressBody } from './address-body.js';
+import { addressBody, serviceAddressesBody } from './address-body.js';
 import { serviceCheckBody } from './check-body.js';
 import { failoverOf } from './failover-targets.js';
 import type { ServiceDefinition } from './model.js';
@@ -35,9 +35,7 @@ const commonFields = {
   Kind: text,
   Tags: list(text),
   Address: addressBody('service'),
-  TaggedAddresses: mapOf(
-    record({ Address: addressBody('service'), Port: port } satisfies ReadersOf<api.ServiceAddress>),
-  ),
+  TaggedAddresses: serviceAddressesBody,
   Meta: mapOf(text),
   Port: port,
   Weights: optional(
@@ -139,16 +137,13 @@ export const catalogServiceBody: JsonReader<ServiceDefinition | undefined> = opt
 
 function definitionOf(body: ServiceBody, name: string): ServiceDefinition {
   const { Weights: weights, Locality: locality } = body;
-  const addresses = Object.entries(body.TaggedAddresses);
   return {
     id: body.ID,
     service: name,
     kind: body.Kind,
     tags: body.Tags,
     address: body.Address,
-    taggedAddresses: Object.fromEntries(
-      addresses.map(([key, { Address: address, Port: port }]) => [key, { address, port }]),
-    ),
+    taggedAddresses: body.TaggedAddresses,
     meta: body.Meta,
     ...portsOf(
       body.Port,

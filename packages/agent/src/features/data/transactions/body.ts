@@ -15,7 +15,7 @@ import {
 } from '../../../kit/http/json-decode.js';
 import { plainOf, plainReaders } from '../../../kit/http/plain-body.js';
 import { toByteString } from '../../../store/byte-string.js';
-import { addressBody } from '../catalog/address-body.js';
+import { addressBody, nodeAddressesBody } from '../catalog/address-body.js';
 import { catalogCheckBody } from '../catalog/catalog-check-body.js';
 import { type CheckDefinition, nodeFields, type ServiceDefinition } from '../catalog/model.js';
 import { catalogServiceBody } from '../catalog/service-body.js';
@@ -83,7 +83,7 @@ const node = record({
   Node: text,
   Address: addressBody('node'),
   Datacenter: text,
-  TaggedAddresses: mapOf(addressBody('node')),
+  TaggedAddresses: nodeAddressesBody,
   Meta: mapOf(text),
   ModifyIndex: index,
   CreateIndex: ignored,

@@ -77,8 +77,10 @@ function holds(
   return texts.some(hasPart) || tags.some(hasPart) || pairs.some(hasPart);
 }
 
-/** An address with its port, if it has one. */
+/** An address with its port, if it has one. A tagged address may be any string, such as a URL. */
 export function addressText(address: string, port: number): string {
   if (port === 0) return address;
-  return address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`;
+  if (/^[\w.-]*$/.test(address)) return `${address}:${port}`;
+  if (/^(?:[\da-f]*:){2,}[\da-f.]*(?:%[\w.-]+)?$/i.test(address)) return `[${address}]:${port}`;
+  return address.endsWith(`:${port}`) ? address : `${address} (port ${port})`;
 }

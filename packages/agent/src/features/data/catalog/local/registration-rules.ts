@@ -1,5 +1,5 @@
 import { type CheckRegistration, checkDefinitionProblem } from '../../../../config/definitions.js';
-import { WAN_FEDERATION_KEY } from '../../../../config/service-fields.js';
+import { isUsedAddressTag, WAN_FEDERATION_KEY } from '../../../../config/service-fields.js';
 import { targetProblem } from '../../../../probes/probe-target.js';
 import { tableKey } from '../../../../store/byte-string.js';
 import { failoverProblem } from '../failover-targets.js';
@@ -58,15 +58,14 @@ export function serviceProblem(service: ServiceDefinition): string | undefined {
   );
 }
 
-/** Returns why nobody could call an address of a service, or undefined. */
+/** Returns why nobody could call an address that Konsul gives out for a service, or undefined. */
 export function addressProblem(service: ServiceDefinition): string | undefined {
-  if (isWildcard(service.address) || Object.values(service.taggedAddresses).some(isWildcardTag)) {
-    return WILDCARD_ADDRESS;
-  }
-  const addresses = [service, ...Object.values(service.taggedAddresses)];
-  const odd = addresses.find(({ address }) => !ADDRESS.test(address));
+  const tagged = Object.entries(service.taggedAddresses).filter(([tag]) => isUsedAddressTag(tag));
+  const addresses = [service.address, ...tagged.map(([, { address }]) => address)];
+  if (addresses.some(isWildcard)) return WILDCARD_ADDRESS;
+  const odd = addresses.find((address) => !ADDRESS.test(address));
   if (odd !== undefined) {
-    return `Invalid service address: ${JSON.stringify(odd.address)} is neither an IP address nor a host name`;
+    return `Invalid service address: ${JSON.stringify(odd)} is neither an IP address nor a host name`;
   }
   return undefined;
 }
@@ -176,8 +175,4 @@ function hasNul(name: string): boolean {
 
 function isWildcard(address: string): boolean {
   return address === '0.0.0.0' || address === '::' || address === '[::]';
-}
-
-function isWildcardTag({ address }: { readonly address: string }): boolean {
-  return isWildcard(address);
 }
