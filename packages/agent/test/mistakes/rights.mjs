@@ -1,5 +1,12 @@
 export const mistakes = [
   {
+    name: 'parts of a cached list stay allowed after a second loss of rights',
+    file: 'kit/http/cached-rights.ts',
+    text: '        watched.entries.set(entry, new WeakSet());\n',
+    replacement: '',
+    test: 'src/features/access/acl/agent/rights-watch.test.ts',
+  },
+  {
     name: 'any member can vouch for a write',
     file: 'features/global/federation/write-rights.ts',
     text: ' && from === homeIn(state)',

@@ -66,3 +66,28 @@ test('the servers say nothing of the rights at a tenant', () => {
   const { value } = remoteRights.read(holder.state, request, ignoredWatches);
   expect(value.map(({ datacenters }) => datacenters)).toEqual([['dc1', 'dc2']]);
 });
+
+test('a part of a cached list that was allowed after one loss of rights is judged again at the next', async () => {
+  const clock = new VirtualClock();
+  const replies = [[A, B, C], [A, B], [A]];
+  const read = async (): Promise<unknown> => {
+    const rights = { datacenters: ['dc2'], rules: replies.shift(), allowsByDefault: false };
+    return { index: 1, value: [rights] };
+  };
+  const rights = new CachedRights(
+    rightsSource({ requester: { read } as never, clock, datacenter: 'dc1' }),
+  );
+  const entry = {
+    token: { caller: { token: 'secret', datacenter: 'dc2' }, rule: catalogListNodes.rule },
+    answer: { value: [{ node: 'a' }], rest: [[{ node: 'b' }]] },
+  } as never;
+  rights.watch(entry);
+  const revoked: boolean[] = [];
+  while (revoked.length < 3) {
+    clock.advanceBy(30_000);
+    await new Promise((resolve) => setImmediate(resolve));
+    revoked.push(rights.isRevoked(entry));
+  }
+  rights.forget(entry);
+  expect(revoked).toEqual([false, false, true]);
+});
