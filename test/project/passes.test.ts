@@ -1,14 +1,16 @@
-import { mkdtempSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { readCheckout } from '../suite/passes/checkout-state.js';
 import { Inputs } from '../suite/passes/inputs.js';
+import { installedVersion } from '../suite/passes/installed-packages.js';
 import { PassStore } from '../suite/passes/pass-store.js';
 
 const importOf = (path: string) => `import {\n  one,\n} from '${path}';`;
 const FILES: Record<string, string> = {
   'docs/guide.md': '',
+  node_modules: '',
   'packages/a/src/index.ts': importOf('./core.js'),
   'packages/a/src/core.ts': importOf('node:fs'),
   'packages/a/src/page.tsx': '',
@@ -51,6 +53,7 @@ test.each([
   ['docs/guide.md', WITH_FILES],
   ['packages/b/test/fixture.json', ALL],
   ['test/support/warnings.ts', ALL],
+  ['node_modules', ALL],
 ])('a change of %s runs the test files %j', (changed, names) => {
   const [before, after] = [inputsWith(), inputsWith(changed)];
   const due = Object.keys(FILES).filter((path) => before.ofTest(path) !== after.ofTest(path));
@@ -72,6 +75,25 @@ test.each([
 test('a file that has changed since the build matches no earlier state', () => {
   const earlier = readCheckout(0);
   expect(readCheckout(0, earlier).get('LICENSE')).not.toEqual(earlier.get('LICENSE'));
+  expect(earlier.get('node_modules')?.version).toMatch(/^[0-9a-f]{40}$/);
+});
+
+test('an edit of an installed package counts, and a cache or a linked workspace does not', () => {
+  const root = mkdtempSync(join(tmpdir(), 'installed-'));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  const modules = join(root, 'node_modules');
+  for (const name of ['a/lib', '.cache']) mkdirSync(join(modules, name), { recursive: true });
+  symlinkSync(root, join(modules, 'workspace'), 'junction');
+  const file = join(modules, 'a/lib/index.js');
+  writeFileSync(file, 'one');
+  utimesSync(file, 1, 1);
+  const version = () => installedVersion([modules, join(root, 'missing')]);
+  const before = version();
+  writeFileSync(join(modules, '.cache/pass'), '');
+  writeFileSync(join(root, 'source.ts'), '');
+  expect(version()).toBe(before);
+  writeFileSync(file, 'two');
+  expect(version()).not.toBe(before);
 });
 
 function stores(): (env?: NodeJS.ProcessEnv) => PassStore {

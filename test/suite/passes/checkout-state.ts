@@ -2,10 +2,10 @@ import { randomUUID } from 'node:crypto';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { listFiles, rootDirectory } from '../../support/checkout.js';
 import { CODE, hashOf, type InputFile } from './inputs.js';
+import { installedVersion } from './installed-packages.js';
 
 /** Each build begins by writing this file. */
 const BUILT_PAGES = 'packages/agent/src/features/operations/ui/built/pages.js';
-const INSTALLED_PACKAGES = 'node_modules/.package-lock.json';
 
 const statOf = (path: string) => statSync(rootDirectory + path, { throwIfNoEntry: false });
 
@@ -35,7 +35,11 @@ export function readCheckout(
       isSettled ? (earlier?.get(path) ?? read(path)) : { version: randomUUID(), text: '' },
     );
   }
-  for (const path of [BUILT_PAGES, INSTALLED_PACKAGES].filter(statOf)) files.set(path, read(path));
+  if (statOf(BUILT_PAGES)) files.set(BUILT_PAGES, read(BUILT_PAGES));
+  const installed = [...files.keys()]
+    .filter((path) => /^(packages\/[^/]+\/)?package\.json$/.test(path))
+    .map((path) => rootDirectory + path.replace(/package\.json$/, 'node_modules'));
+  files.set('node_modules', { version: installedVersion(installed), text: '' });
   return files;
 }
 
