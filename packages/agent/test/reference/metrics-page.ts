@@ -28,7 +28,7 @@ Client agents do not measure the metrics of servers, such as those of Raft.
 \`konsul connect proxy\` emits the metrics that begin with \`connect.\`, and \`konsul gateway\` those that begin with
 \`mesh_gateway.\`. Start these programs with \`-metrics=ADDRESS\`, and Prometheus can scrape them at that address, under the
 names in the column "in Prometheus". Proxies that run inside an agent (\`connect.run_proxies\`) add their metrics to
-those of the agent instead.
+those of the agent instead. Both programs begin with zeros, except for \`connect.requests\` and a gateway's traffic with a named other datacenter.
 
 ## Sent to statsd, statsite or DogStatsD
 

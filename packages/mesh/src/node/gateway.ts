@@ -61,6 +61,7 @@ export class Gateway {
   /** Resolves with the port once the gateway accepts connections. */
   start(): Promise<number> {
     return stopIfFailed(this, async () => {
+      this.#reportZeros();
       await this.#services.start();
       return await this.#port.listen(this.#options.listen);
     });
@@ -120,6 +121,17 @@ export class Gateway {
     // caller's identity.
     const source = passage.datacenter === own ? 'unknown' : own;
     return { target, labels: { source_dc: source, target_dc: passage.datacenter } };
+  }
+
+  /** Lets a dashboard tell an idle gateway from a missing one. Other labels are unknown before a call. */
+  #reportZeros(): void {
+    const { world, datacenter } = this.#options;
+    const inbound = { source_dc: 'unknown', target_dc: datacenter };
+    this.#countOpen(0);
+    world.metrics.increment('mesh_gateway.refused', 0);
+    world.metrics.increment('mesh_gateway.connections_total', 0, inbound);
+    world.metrics.increment('mesh_gateway.bytes_sent', 0, inbound);
+    world.metrics.increment('mesh_gateway.bytes_received', 0, inbound);
   }
 
   #countOpen(change: number): void {

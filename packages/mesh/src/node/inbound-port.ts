@@ -30,6 +30,8 @@ export function inboundPort(options: InboundPortOptions): ServiceListener {
       world.metrics.increment('connect.bytes_received', sent, labels);
       world.metrics.increment('connect.bytes_sent', received, labels);
     });
+  world.metrics.increment('connect.bytes_received', 0, labels);
+  world.metrics.increment('connect.bytes_sent', 0, labels);
   return new ServiceListener({
     ...{ world, identity, listen, allowHalfOpen: true },
     onConnection(caller) {

@@ -85,7 +85,14 @@ export class ServiceListener {
   /** Resolves with the port when callers can connect. */
   async start(): Promise<number> {
     await this.#gate.start();
-    return await this.#port.listen(this.#options.listen);
+    const { world, identity, listen } = this.#options;
+    const { service } = identity;
+    const port = await this.#port.listen(listen);
+    world.metrics.gauge('connect.open', this.#inside.size, { service });
+    for (const result of ['accepted', 'refused']) {
+      world.metrics.increment('connect.connections', 0, { service, result });
+    }
+    return port;
   }
 
   /**

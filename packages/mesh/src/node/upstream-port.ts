@@ -34,7 +34,9 @@ export class UpstreamPort {
 
   async start(): Promise<number> {
     await this.#dialer.start();
-    return await this.#port.listen(this.#options.listen);
+    const port = await this.#port.listen(this.#options.listen);
+    this.#reportZeros();
+    return port;
   }
 
   /** Takes no new connections. Resolves when the open ones have ended. */
@@ -45,6 +47,18 @@ export class UpstreamPort {
   stop(): void {
     this.#dialer.stop();
     this.#port.stop();
+  }
+
+  #reportZeros(): void {
+    const { caller, service } = this.#options;
+    const { metrics } = caller.world;
+    const labels = { service: caller.identity.service, upstream: service };
+    metrics.gauge('connect.upstream.open', this.#openCount, labels);
+    for (const result of ['connected', 'failed']) {
+      metrics.increment('connect.upstream.connections', 0, { ...labels, result });
+    }
+    metrics.increment('connect.upstream.bytes_sent', 0, labels);
+    metrics.increment('connect.upstream.bytes_received', 0, labels);
   }
 
   async #pass(socket: Socket): Promise<void> {
