@@ -1,4 +1,5 @@
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { aclAuthorize } from '../../src/features/access/acl/expansion.js';
 import { AclHarness } from './acl-harness.js';
 import { HttpHarness, parse } from './http-harness.js';
 
@@ -86,7 +87,45 @@ describe("a request about the caller's own rights", () => {
     expect(all.map((one) => one['Allow'])).toEqual([true, true, true]);
   });
 
+  test.each([
+    ['a/', 'write', true],
+    ['a/', 'WRITE', true],
+    ['a/', 'write-prefix', false],
+    ['a/open/', 'write-prefix', true],
+    ['a/open/', 'Write-Prefix', true],
+    ['b/', 'write-prefix', false],
+    ['é/', 'write', true],
+    ['é/', 'write-prefix', true],
+    ['a/ü/', 'write', false],
+  ])('for the key %s and %s equals the result of the action', async (Segment, Access, Allow) => {
+    const Rules = `key_prefix "a/" { policy = "write" } key_prefix "é/" { policy = "write" }
+      key_prefix "a/ü/" { policy = "read" }`;
+    await acl.made('/v1/acl/policy', { Name: 'p', Rules });
+    const token = await acl.made('/v1/acl/token', { Policies: [{ Name: 'p' }] });
+    const secret = String(token['SecretID']);
+    const asked = { Resource: 'key', Segment, Access };
+    expect(parse(await acl.call('POST', path, [asked], secret))).toEqual([{ ...asked, Allow }]);
+    const action = `/v1/kv/${encodeURI(Segment)}${/prefix/i.test(Access) ? '?recurse' : ''}`;
+    expect((await acl.said('DELETE', action, undefined, secret))[0]).toBe(Allow ? 200 : 403);
+  });
+
+  test('about a prefix is refused by a server that would judge only the key', async () => {
+    const read = aclAuthorize.read;
+    const older = vi.spyOn(aclAuthorize, 'read').mockImplementation((state, asked, watch) =>
+      read(
+        state,
+        asked.map((one) => ({ ...one, isPrefix: false })),
+        watch,
+      ),
+    );
+    onTestFinished(() => older.mockRestore());
+    const ask = (Access: string) => acl.said('POST', path, [{ Resource: 'key', Access }]);
+    expect((await ask('write'))[0]).toBe(200);
+    expect(await ask('write-prefix')).toEqual([501, expect.stringContaining('later than 0.9')]);
+  });
+
   test.each<[unknown, number, RegExp]>([
+    [[{ Resource: 'node', Access: 'write-prefix' }], 400, /^Invalid access level: "write-prefix"$/],
     [Array(65).fill({ Resource: 'acl', Access: 'read' }), 400, /^Refusing to process more than 64/],
     [[{ Resource: 'x', Access: 'read' }], 400, /^Invalid ACL resource requested: "x"$/],
     [[{ Resource: 'acl', Access: 'x' }], 400, /^Invalid access level: "x"$/],

@@ -192,7 +192,7 @@ export interface AclAuthorizationRequest {
   readonly Resource: string;
   /** The name of the key, the service or the like. */
   readonly Segment?: string;
-  /** `read`, `list` or `write`. */
+  /** `read`, `list` or `write`; for keys also `write-prefix`, which a recursive deletion needs. */
   readonly Access: string;
 }
 

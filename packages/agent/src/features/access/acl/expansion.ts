@@ -1,9 +1,9 @@
 import { demandAll } from '../../../kit/access-rules.js';
 import type { AccessRule } from '../../../request/access-rule.js';
 import type { ReadEndpoint } from '../../../request/endpoint.js';
-import { tableKey } from '../../../store/byte-string.js';
+import { tableKey, toByteString } from '../../../store/byte-string.js';
 import type { Codec } from '../../../store/codec.js';
-import { count, listCodec, many, messageCodec, text } from '../../../store/message.js';
+import { count, flag, listCodec, many, messageCodec, text } from '../../../store/message.js';
 import { type State, tablesIndex } from '../../../store/state.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
 import { anybody, reader } from './access-rules.js';
@@ -69,6 +69,8 @@ export interface RightQuestion {
   readonly resource: string;
   readonly name: string;
   readonly access: string;
+  /** Asks about all names that begin with `name`. Release 0.9 drops it, also from its response. */
+  readonly isPrefix: boolean;
   /** In responses, 1 if the caller has the right and 0 if not. Always 0 in requests. */
   readonly isAllowed: number;
 }
@@ -79,6 +81,7 @@ const questions: Codec<readonly RightQuestion[]> = listCodec(
     name: text(2),
     access: text(3),
     isAllowed: count(4),
+    isPrefix: flag(5),
   }),
 );
 
@@ -94,7 +97,9 @@ export const aclAuthorize: ReadEndpoint<readonly RightQuestion[], readonly Right
     authorise: anybody.authorise,
     show: (asked, may) => ({
       value: asked.map((one) => {
-        const demand = one as unknown as Parameters<typeof may>[0];
+        // Decisions get the names of keys as byte strings.
+        const name = one.resource === 'key' ? toByteString(one.name) : one.name;
+        const demand = { ...one, name } as unknown as Parameters<typeof may>[0];
         return { ...one, isAllowed: may(demand) ? 1 : 0 };
       }),
       isTrimmed: false,

@@ -6,7 +6,7 @@ import { list, type ReadersOf, record, text as textField } from '../../../kit/ht
 import type { AnswerTo, RefusingRoute, TypedRoute } from '../../../kit/http/typed-route.js';
 import type { AclDemand } from '../../../request/access-rule.js';
 import type { RouteContext } from '../../route-context.js';
-import { aclAuthorize } from './expansion.js';
+import { aclAuthorize, type RightQuestion } from './expansion.js';
 
 /** The maximum number of rights that one request may ask about. */
 const QUESTION_COUNT_MAX = 64;
@@ -59,21 +59,26 @@ async function authorize(
   if (unknown !== undefined) {
     throw new HttpError(400, `Invalid ACL resource requested: ${JSON.stringify(unknown.Resource)}`);
   }
-  const strange = asked.find(({ Access }) => !/^(read|list|write)$/.test(Access));
-  if (strange !== undefined) {
-    throw new HttpError(400, `Invalid access level: ${JSON.stringify(strange.Access)}`);
+  const sent = asked.map(questionOf);
+  const { value } = await requester.read(aclAuthorize, sent, request.options);
+  if (sent.some(({ isPrefix }, at) => isPrefix && !value[at]?.isPrefix)) {
+    throw new HttpError(501, 'write-prefix needs servers of a release later than 0.9');
   }
-  const { value } = await requester.read(
-    aclAuthorize,
-    asked.map((one) => ({
-      resource: one.Resource,
-      name: one.Segment,
-      access: one.Access,
-      isAllowed: 0,
-    })),
-    request.options,
-  );
   return json(asked.map((one, at) => ({ ...one, Allow: value[at]?.isAllowed === 1 })));
+}
+
+/** As in Consul, the letter case of `Access` does not matter, and only keys have `write-prefix`. */
+function questionOf({
+  Resource,
+  Segment,
+  Access,
+}: Required<api.AclAuthorizationRequest>): RightQuestion {
+  const isPrefix = Resource === 'key' && Access.toLowerCase() === 'write-prefix';
+  const access = isPrefix ? 'write' : Access.toLowerCase();
+  if (!/^(read|list|write)$/.test(access)) {
+    throw new HttpError(400, `Invalid access level: ${JSON.stringify(Access)}`);
+  }
+  return { resource: Resource, name: Segment, access, isPrefix, isAllowed: 0 };
 }
 
 /**
