@@ -113,7 +113,7 @@ scene('missing keys return first, and the values that differ on request', async 
   );
   const declined = await writeBack('-overwrite');
   expect(declined.stdout).toMatch(
-    /Missing.*\n +out\/order\nDifferent, to be overwritten.*\n +out\/stock\n +out\/total\nOnly at the source.*\n +out\/gone\nNothing was changed/,
+    /Missing.*\n +out\/order\nDifferent, to be overwritten.*\n +out\/stock\n +out\/total\nOnly at the source.*\n +out\/gone\nThe source's values.*\n +out\/stock: 1 byte -> 1 byte, flags 0 -> 18446744073709551615\n +out\/total: .*\nNothing was changed/,
   );
   expect([declined.code, await atShop()]).toEqual([1, OLD]);
 

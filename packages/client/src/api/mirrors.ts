@@ -73,6 +73,8 @@ export interface MirrorCopy {
   readonly Reason: string;
   /** Whether a large change is only partly applied. */
   readonly Partial: boolean;
+  /** Present if this datacenter was restored from a backup, and the source has not confirmed the copy since. */
+  readonly FromBackup?: boolean;
   /** The number of keys. */
   readonly Keys: number;
   /** The source had these keys at this time or later. Absent before its first answer, like `AgeMs`. */

@@ -59,10 +59,15 @@ function fixesOf({ ID }: api.Mirror, copy: api.MirrorCopy): readonly string[] {
         : `If the token is the cause: konsul mirror update -from-token-file=FILE ${ID}`,
     ],
     'too-large': [`${shrink}, or raise the quota: konsul mirror update -max-bytes=SIZE ${ID}`],
-    replaced: [
-      `To give the source its keys back: konsul mirror write-back ${folder}`,
-      `To lose them here, too: konsul mirror accept ${folder}`,
-    ],
+    replaced: copy.FromBackup
+      ? [
+          `To take the keys of the source, which may be newer: konsul mirror accept ${folder}`,
+          `Only if those here are newer, give them to the source: konsul mirror write-back ${folder}`,
+        ]
+      : [
+          `To give the source its keys back: konsul mirror write-back ${folder}`,
+          `To lose them here, too: konsul mirror accept ${folder}`,
+        ],
     differs: [
       `To take the keys of the source: konsul mirror accept ${folder}`,
       `Only if those here are newer, give them to the source: konsul mirror write-back -overwrite ${folder}`,

@@ -10,6 +10,7 @@ import { oneLine } from '../../printable.js';
 import { type KeyWrite, KeyWriter } from '../kv/key-writer.js';
 import { pairsOf } from '../kv/pair.js';
 import { findMirror, listMirrors } from './find.js';
+import { describeChange } from './value-change.js';
 import { type Folder, planWriteBack, type WriteBackPlan } from './write-back-plan.js';
 
 /** The command waits a minute for the source's next answer to the copy. */
@@ -23,6 +24,10 @@ interface Target {
   readonly source: CommandClient;
 }
 
+interface Comparison extends WriteBackPlan {
+  readonly source: Folder;
+}
+
 export const mirrorWriteBack: CliCommand = {
   usage: '[options] FOLDER',
   help: "Gives a rebuilt or restored source its keys back, from the copy in FOLDER, in the state replaced or differs. Run it before the source's programs start. It shows its plan, asks, and writes the missing ones with check-and-set and your token. It deletes nothing, never accepts the source, and can be repeated. The exit code is 0 once the copy is current; while it stays stopped, the command names the keys that differ, and exits with 1.",
@@ -30,6 +35,7 @@ export const mirrorWriteBack: CliCommand = {
     ...serverFlags,
     ...booleanFlags({
       overwrite: "Also write the copy's values over those that differ at the source.",
+      'show-values': 'Show the values that differ, which may be secrets, in place of their sizes.',
     }),
     ...valueFlags({
       'source-token-file':
@@ -46,7 +52,12 @@ export const mirrorWriteBack: CliCommand = {
     const isOverwriting = context.flags.isOn('overwrite');
     const writes = [...(isOverwriting ? plan.different : []), ...plan.missing];
     if (writes.length > 0) {
-      if (!(await isConfirmed(context, planLines(target, plan, isOverwriting)))) return 1;
+      const lines = [
+        ...planLines(target, plan, isOverwriting),
+        ...changeLines(context, plan),
+        ...backupLines(before),
+      ];
+      if (!(await isConfirmed(context, lines))) return 1;
       await write(context, target, writes);
     }
     return conclude(context, target, await askAgain(context, target));
@@ -114,11 +125,13 @@ async function askAgain(
 async function compare(
   { client }: CommandContext,
   { mirror, copy, source }: Target,
-): Promise<WriteBackPlan> {
-  return planWriteBack(
-    await attempt('Error reading the copy', readFolder(client, copy.To)),
-    await attempt(`Error reading "${copy.Datacenter}"`, readFolder(source, mirror.Prefix ?? '')),
+): Promise<Comparison> {
+  const held = await attempt('Error reading the copy', readFolder(client, copy.To));
+  const present = await attempt(
+    `Error reading "${copy.Datacenter}"`,
+    readFolder(source, mirror.Prefix ?? ''),
   );
+  return { ...planWriteBack(held, present), source: present };
 }
 
 async function readFolder(client: CommandClient, prefix: string): Promise<Folder> {
@@ -186,6 +199,8 @@ async function conclude(
     ...section(`Missing in "${Datacenter}"`, namesOf(plan.missing)),
     ...section(`Different in "${Datacenter}"`, namesOf(plan.different)),
     ...unwritableLines(plan),
+    ...changeLines(context, plan),
+    ...backupLines(copy),
     ...(plan.different.length > 0
       ? ["To give the source the copy's values, repeat this command with -overwrite."]
       : []),
@@ -211,6 +226,30 @@ function planLines(
       'Only at the source, and left alone; a backup also revives deleted keys',
       plan.added,
     ),
+  ];
+}
+
+function changeLines(
+  { flags }: CommandContext,
+  { different, source }: Comparison,
+): readonly string[] {
+  const showsValues = flags.isOn('show-values');
+  if (!showsValues && !flags.isOn('overwrite')) return [];
+  const writes = new Map(different.map((write) => [write.key, write]));
+  const changes = source.pairs.flatMap((pair) => {
+    const { value, flags = 0 } = writes.get(pair.key) ?? {};
+    return value ? [`${pair.key}: ${describeChange(pair, { value, flags }, showsValues)}`] : [];
+  });
+  const hint = showsValues ? '' : '; -show-values shows them';
+  return section(`The source's values -> the copy's values${hint}`, changes);
+}
+
+function backupLines(copy: api.MirrorCopy | undefined): readonly string[] {
+  if (!copy?.FromBackup) return [];
+  const { Datacenter, ConfirmedAt } = copy;
+  return [
+    `Warning: the copy itself comes from a backup${ConfirmedAt ? `, and has the keys of ${ConfirmedAt}` : ''}.`,
+    `Writing it back undoes later changes and deletions in "${Datacenter}". If its keys are right, use "konsul mirror accept" instead.`,
   ];
 }
 

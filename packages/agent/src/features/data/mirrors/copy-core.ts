@@ -220,9 +220,10 @@ export class CopyCore implements ProtocolCore<CopyInput, CopyEffect> {
     const { changes, folder, isFolderChanged } = difference;
     const before = this.#progress;
     const state = nowMs < sentAtMs + AGE_MS_MAX ? 'current' : 'copying';
-    const confirmed = { source, since: source.index, confirmedAtMs: sentAtMs };
+    const confirmed = { source, since: source.index, confirmedAtMs: sentAtMs, isFromBackup: false };
     const isSameSource = before.successor === undefined && continues(source, before.source);
-    const isSame = changes.length === 0 && !isFolderChanged && !before.isPartial && isSameSource;
+    const isMarked = before.isPartial || before.isFromBackup;
+    const isSame = changes.length === 0 && !isFolderChanged && !isMarked && isSameSource;
     this.#reason = '';
     this.#needsAllKeys = false;
     if (isSame && before.state === 'current' && state === 'current' && this.#writes.length === 0) {

@@ -60,6 +60,7 @@ export function emptyCopy(
     revision: 0,
     state: 'copying',
     isPartial: false,
+    isFromBackup: false,
     since: 0,
     source: undefined,
     successor: undefined,

@@ -32,6 +32,7 @@ export interface CopyReport {
   readonly state: CopyState;
   readonly reason: string;
   readonly isPartial: boolean;
+  readonly isFromBackup: boolean;
   readonly keyCount: number;
   /** 0 if the source has never confirmed the copy. */
   readonly confirmedAtWallMs: number;
@@ -68,6 +69,7 @@ const copyReportCodec = messageCodec<CopyReport>({
   keyCount: count(6),
   confirmedAtWallMs: count(7),
   ageMs: count(8),
+  isFromBackup: flag(9),
 });
 
 const reportCodec = messageCodec<MirrorReport>({

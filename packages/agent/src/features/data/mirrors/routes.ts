@@ -175,6 +175,7 @@ function copyView(copy: CopyReport): api.MirrorCopy {
     State: copy.state,
     Reason: copy.reason,
     Partial: copy.isPartial,
+    ...(copy.isFromBackup && { FromBackup: true }),
     Keys: copy.keyCount,
     ...(confirmedAtWallMs > 0 &&
       ({

@@ -55,6 +55,11 @@ export interface CopyProgress {
   readonly state: Exclude<CopyState, 'blocked'>;
   /** Whether only some pieces of an answer are committed, so that the source may never have had these keys. */
   readonly isPartial: boolean;
+  /**
+   * Whether this datacenter was restored since the source has last confirmed the copy. A server of 0.9
+   * drops this field, so no reducer may decide by it.
+   */
+  readonly isFromBackup: boolean;
   /** The source's index up to which the copy has all changes; 0 asks for all keys. */
   readonly since: number;
   /** The source as the copy has last followed it. */
@@ -104,6 +109,7 @@ export const copyCodec: Codec<Copy> = messageCodec<Copy>({
   source: maybeNested(12, positionCodec),
   successor: maybeNested(13, positionCodec),
   folder: maybeNested(14, messageCodec<Content>({ value: bytes(1), flags: wide(2, 3) })),
+  isFromBackup: flag(15),
 });
 
 /** Mirrors by their ids. */

@@ -29,12 +29,22 @@ export class CopyDriver {
     this.#server = server;
     this.#stored = copy;
     this.#reader = new AnswerReader(copy, mirror.bytesMax);
-    const { revision, state, isPartial, since, source, successor, folder } = copy;
+    const { revision, state, isPartial, isFromBackup, since, source, successor, folder } = copy;
     const nowMs = clock.nowMs();
     const ageMs = Math.max(0, clock.wallMs() - copy.confirmedAtWallMs);
     const confirmedAtMs = copy.confirmedAtWallMs === 0 ? undefined : nowMs - ageMs;
     this.#core = new CopyCore({
-      progress: { revision, state, isPartial, since, source, successor, folder, confirmedAtMs },
+      progress: {
+        revision,
+        state,
+        isPartial,
+        isFromBackup,
+        since,
+        source,
+        successor,
+        folder,
+        confirmedAtMs,
+      },
       bytesMax: mirror.bytesMax,
       nowMs,
     });

@@ -6,7 +6,7 @@ import type { Failure } from '../../../../telemetry/conditions.js';
 import { kvTable } from '../../kv/table.js';
 import { isAdopting } from '../adoption.js';
 import { AGE_MS_MAX } from '../copy-core.js';
-import { destinationOf } from '../definition.js';
+import { awaitsAcceptance, destinationOf } from '../definition.js';
 import type { CopyReport, MirrorReport } from '../endpoints.js';
 import { copyBlocker } from '../ownership.js';
 import { type Copy, copyTable, type Mirror, mirrorTable } from '../table.js';
@@ -39,7 +39,7 @@ export function reportMirrors(server: ServerParts, copies: Copies): readonly Mir
 }
 
 function reportCopy({ holder, context }: ServerParts, stored: Copy, copies: Copies): CopyReport {
-  const { datacenter, key, isPartial, folder } = stored;
+  const { datacenter, key, isPartial, isFromBackup, folder } = stored;
   const driver = copies.driverOf(key);
   const running = driver?.copy;
   const { confirmedAtWallMs } = running?.revision === stored.revision ? running : stored;
@@ -47,12 +47,15 @@ function reportCopy({ holder, context }: ServerParts, stored: Copy, copies: Copi
   const ageMs = Math.max(0, Math.round(context.clock.wallMs() - sinceWallMs));
   // Without a leader, nobody can write that a copy is not current.
   const isOutdated = driver === undefined && stored.state === 'current' && ageMs > AGE_MS_MAX;
+  const reason = driver?.reason ?? '';
+  const isOriginShown = reason !== '' && isFromBackup && awaitsAcceptance(stored.state);
   return {
     datacenter,
     key,
     state: isOutdated ? 'unreachable' : stored.state,
-    reason: driver?.reason ?? '',
+    reason: isOriginShown ? `${reason}; the copy itself comes from a backup` : reason,
     isPartial,
+    isFromBackup,
     keyCount: treeOf(holder.state, kvTable).count(key) - (folder === undefined ? 1 : 0),
     confirmedAtWallMs,
     ageMs,
@@ -69,6 +72,7 @@ function reportWaiting({ holder }: ServerParts, mirror: Mirror, datacenter: stri
     state,
     reason,
     isPartial: false,
+    isFromBackup: false,
     keyCount: 0,
     confirmedAtWallMs: 0,
     ageMs: 0,

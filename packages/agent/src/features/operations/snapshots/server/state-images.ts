@@ -24,6 +24,7 @@ import type { State } from '../../../../store/state.js';
 import type { StateHolder } from '../../../../store/state-holder.js';
 import type { StateSchema } from '../../../../store/state-schema.js';
 import { StateTransaction } from '../../../../store/state-transaction.js';
+import { markRestoredCopies } from '../../../data/mirrors/restored-copies.js';
 import { globalKindsOf } from '../../../global/federation/kinds.js';
 import { reduceFederation } from '../../../global/federation/reduce.js';
 import { roleOf } from '../../../global/federation/table.js';
@@ -293,6 +294,7 @@ export class StateImages {
     keepAreas(transaction, states, datacenter);
     keepRegions(transaction, states);
     keepMachines(transaction, states, datacenter);
+    markRestoredCopies(transaction);
     setIsolated(transaction, isolates);
     if (isolates) {
       standAlone(transaction, states, this.#options);
