@@ -1,7 +1,7 @@
 // Runs the application of `app/` on each runtime, against a real agent with access control. Its
 // network has only loopback, so that no name reaches a name server even if a runtime ignores a mock.
 import { once } from 'node:events';
-import { readdirSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
@@ -114,7 +114,10 @@ async function runLibraries() {
   await startServices(agent);
   await writeCertificates();
   const env = { ...agent.env, TLS_FOLDER: project, ...QUIET };
-  const mixed = [[nodes.node20], [nodes.node24], bun, deno];
+  const guide = readFileSync(new URL('../../../docs/guides/install.md', import.meta.url), 'utf8');
+  const permissions = /^deno run (.*) app\.js$/m.exec(guide)[1].split(' ');
+  const limitedDeno = deno.flatMap((word) => (word === '-A' ? permissions : word));
+  const mixed = [[nodes.node20], [nodes.node24], bun, limitedDeno];
   await report('A cluster of Node 20 and 24, Bun and Deno', runMixedCluster(mixed, project, env));
   for (const [title, command] of await commands()) {
     // `timeout` fails an application that does not end by itself.
