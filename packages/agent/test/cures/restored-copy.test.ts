@@ -1,24 +1,9 @@
 // A hub returns from a backup that is older than the rebuild of its shop, which is healthy.
 import type * as api from '@konsul/client/api';
-import { randomUuid, writeFileAtomically } from '@konsul/runtime';
 import { expect, test } from 'vitest';
-import { type SimulatedFederation, simulateFederation } from '../../src/testing/index.js';
+import { simulateFederation } from '../../src/testing/index.js';
 import { hostAt } from '../support/agent-commands.js';
-import { eraseDisk } from '../support/erase-disk.js';
-
-async function rebuild({ world, namesIn, sleep }: SimulatedFederation, datacenter: string) {
-  const [name = ''] = namesIn(datacenter);
-  world.crash(name);
-  const disk = world.disk(name);
-  await eraseDisk(disk);
-  const { clusterId: _, ...identity } = JSON.parse(
-    `${Buffer.from(await disk.readFile('/data/konsul.json'))}`,
-  );
-  identity.nodeId = randomUuid(world.rng(`node after ${identity.nodeId}`));
-  await writeFileAtomically(disk, '/data', 'konsul.json', Buffer.from(JSON.stringify(identity)));
-  world.restart(name);
-  await sleep(10_000);
-}
+import { rebuild } from './rebuild.js';
 
 test.each(['its own cluster', 'a new cluster'])(
   'a copy that is restored in %s says so, until its source confirms it',

@@ -1,11 +1,10 @@
 // A shop loses its disk, returns from an old backup, and gets its keys back from the hub's copy.
 import type * as api from '@konsul/client/api';
-import { randomUuid, writeFileAtomically } from '@konsul/runtime';
 import { beforeAll, expect, test } from 'vitest';
 import type { FakeHost } from '../../src/cli/testing/fake-host.js';
 import { type SimulatedFederation, simulateFederation } from '../../src/testing/index.js';
 import { hostAt } from '../support/agent-commands.js';
-import { eraseDisk } from '../support/erase-disk.js';
+import { rebuild } from './rebuild.js';
 
 const READER = '7c1f3b1e-52a8-4c0f-9a52-6f2f0c7d9e10';
 const PARTLY = '0e6d5c43-8a3b-4f57-b1c9-3d8e2a6f7b21';
@@ -48,21 +47,6 @@ function operator(more: object = {}): FakeHost {
 const writeBack = (flags: string, host = operator()) =>
   host.run('mirror', 'write-back', ...flags.split(' ').filter(Boolean), 'in/');
 
-async function loseDisk(): Promise<void> {
-  const { world, namesIn, sleep } = federation;
-  const [name = ''] = namesIn('shop');
-  world.crash(name);
-  const disk = world.disk(name);
-  await eraseDisk(disk);
-  const { clusterId: _, ...identity } = JSON.parse(
-    `${Buffer.from(await disk.readFile('/data/konsul.json'))}`,
-  );
-  identity.nodeId = randomUuid(world.rng(`node after ${identity.nodeId}`));
-  await writeFileAtomically(disk, '/data', 'konsul.json', Buffer.from(JSON.stringify(identity)));
-  world.restart(name);
-  await sleep(10_000);
-}
-
 /** A test that begins with the restored shop. */
 function scene(title: string, play: () => Promise<void>): void {
   test(title, () =>
@@ -76,7 +60,7 @@ function scene(title: string, play: () => Promise<void>): void {
         await must('shop', `PUT kv/out/${name}?flags=${FLAGS}`, value);
       await federation.sleep(3000);
       expect(await atHub()).toEqual(NEW);
-      await loseDisk();
+      await rebuild(federation, 'shop');
       await must('shop', 'PUT snapshot?force', backup);
       while (!(await must('hub', 'GET mirror')).text.includes('older backup'))
         await federation.sleep(2000);

@@ -1,0 +1,21 @@
+import { randomUuid, writeFileAtomically } from '@konsul/runtime';
+import type { SimulatedFederation } from '../../src/testing/index.js';
+import { eraseDisk } from '../support/erase-disk.js';
+
+/** The only server of a datacenter loses its disk, and returns as another cluster. */
+export async function rebuild(
+  { world, namesIn, sleep }: SimulatedFederation,
+  datacenter: string,
+): Promise<void> {
+  const [name = ''] = namesIn(datacenter);
+  world.crash(name);
+  const disk = world.disk(name);
+  await eraseDisk(disk);
+  const { clusterId: _, ...identity } = JSON.parse(
+    `${Buffer.from(await disk.readFile('/data/konsul.json'))}`,
+  );
+  identity.nodeId = randomUuid(world.rng(`node after ${identity.nodeId}`));
+  await writeFileAtomically(disk, '/data', 'konsul.json', Buffer.from(JSON.stringify(identity)));
+  world.restart(name);
+  await sleep(10_000);
+}
