@@ -1,4 +1,4 @@
-import type { Buffer } from 'node:buffer';
+import { Buffer } from 'node:buffer';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { type Metrics, silentMetrics } from '@konsul/runtime';
@@ -115,6 +115,15 @@ describe('invalid requests are refused and counted', () => {
     expect(counted).toContain('http.requests_malformed malformed');
     await expectToServe();
   });
+
+  test.each(['/v1/agent/check/pass/web?note=größe', '/v1/kv/订单'])(
+    '%s, as a script sends it unescaped, gets the reason',
+    async (target) => {
+      const answer = await said(Buffer.from(`PUT ${target} HTTP/1.1\r\nHost: a\r\n\r\n`));
+      expect(answer).toMatch(/^HTTP\/1.1 400 .*\r\n\r\nInvalid URL: percent-encode/s);
+      expect(counted).toContain('http.requests_malformed malformed');
+    },
+  );
 
   test.each([
     ['no host', '', 400],

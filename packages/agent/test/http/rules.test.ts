@@ -44,6 +44,22 @@ describe('paths and methods', () => {
     expect(unknown.headers['Content-Type']).toBe('text/plain; charset=utf-8');
   });
 
+  test.each([
+    ['GET', '//v1/health/service/web?passing=1&tag=a', '/v1/health/service/web?passing=1&tag=a'],
+    ['PUT', '/v1//agent/check/pass/service%3Aweb', '/v1/agent/check/pass/service%3Aweb'],
+    ['PUT', '///v1//kv/a//b', '/v1/kv/a//b'],
+  ])('%s %s, from a base URL that ends in a slash, is redirected', async (method, path, meant) => {
+    const { status, headers } = await api.send(method, path);
+    expect([status, headers['Location']]).toEqual([307, meant]);
+  });
+
+  test.each(['//example.com/v1/kv/a', '//v1', '/v1/kv//a'])(
+    '%s is not redirected',
+    async (path) => {
+      expect(await api.get(path)).toMatchObject({ status: 404 });
+    },
+  );
+
   test.each(['internal/ui/gateway-services-nodes', 'namespaces'])(
     '%s, which Konsul does not have, leads to the same error as an unknown path',
     async (path) => {

@@ -10,8 +10,8 @@ interface Breach {
   readonly answer: string;
 }
 
-function breach(reason: string, status: string, code: ResponseErrorCode): Breach {
-  const answer = `HTTP/1.1 ${status}\r\nConnection: close\r\n${ERROR_HEADER}: ${code}\r\n\r\n`;
+function breach(reason: string, status: string, code: ResponseErrorCode, body = ''): Breach {
+  const answer = `HTTP/1.1 ${status}\r\nConnection: close\r\n${ERROR_HEADER}: ${code}\r\n\r\n${body}`;
   return { reason, answer };
 }
 
@@ -19,6 +19,13 @@ const BREACHES: Readonly<Record<string, Breach>> = {
   ERR_HTTP_REQUEST_TIMEOUT: breach('timeout', '408 Request Timeout', 'INVALID'),
   HPE_HEADER_OVERFLOW: breach('headers', '431 Request Header Fields Too Large', 'TOO_LARGE'),
   HPE_CHUNK_EXTENSIONS_OVERFLOW: breach('chunks', '413 Payload Too Large', 'TOO_LARGE'),
+  // Consul takes unescaped UTF-8 in a URL, so scripts send it. Node's parser cannot.
+  HPE_INVALID_URL: breach(
+    'malformed',
+    '400 Bad Request',
+    'INVALID',
+    'Invalid URL: percent-encode every character that is not printable ASCII',
+  ),
 };
 const MALFORMED = breach('malformed', '400 Bad Request', 'INVALID');
 

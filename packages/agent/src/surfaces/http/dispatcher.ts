@@ -19,7 +19,7 @@ import {
   toHttpError,
 } from '../../kit/http/http-error.js';
 import type { HttpMethod, Route } from '../../kit/http/route.js';
-import { percentDecode } from '../../kit/http/url-path.js';
+import { percentDecode, type UrlTarget } from '../../kit/http/url-path.js';
 import { RequestError } from '../../request/request-error.js';
 import { PROFILE_HINT } from '../profile-hint.js';
 import type { Auditor } from './auditor.js';
@@ -32,6 +32,9 @@ const NOT_THE_API =
 const NOT_ENCODED = 'Invalid URL path: a percent sign must be followed by two hexadecimal digits';
 const NO_UI =
   'Konsul Agent: UI disabled. To use the web interface, start the agent with -ui or set ui_config.enabled.';
+
+/** A client whose base URL ends in a slash doubles the one before or after `v1`. */
+const DOUBLED_SLASH = /^(\/{2,}v1\/+|\/v1\/{2,})/;
 
 const BLOCKED = errorHeader('BLOCKED');
 
@@ -127,6 +130,7 @@ export class Dispatcher {
     }
     const decoded = percentDecode(path);
     if (decoded === undefined) return text(400, NOT_ENCODED);
+    if (DOUBLED_SLASH.test(path)) return withSingleSlashes(target);
     if (path.startsWith('/debug/pprof')) return text(404, PROFILE_HINT);
     const found = this.#table.find(path);
     if (!path.startsWith('/v1/')) {
@@ -223,6 +227,16 @@ export class Dispatcher {
     const message = 'tokens in the query end up in logs; send the header X-Consul-Token instead';
     this.#context.logger.warn(message, { path });
   }
+}
+
+/**
+ * Redirects instead of answering, so that a proxy's rules for paths see the real one. After status
+ * 301, many clients would repeat a write as a GET, and take its answer for success.
+ */
+function withSingleSlashes({ path, query }: UrlTarget): ApiResponse {
+  const search = String(query);
+  const Location = path.replace(DOUBLED_SLASH, '/v1/') + (search === '' ? '' : `?${search}`);
+  return text(307, 'The path has a doubled slash; does the base URL end in one?', { Location });
 }
 
 /** The agent's own routes take no datacenter, and must answer without a server. */
