@@ -5,6 +5,6 @@ set -euo pipefail
 cd "$(dirname "$0")/../.."
 source .ci/step.sh
 
-for test in consul-differential consul-checks consul-library consul-files consul-outages bullmq-differential vault tenants nomad nomad-sidecars envoy-command envoy-bounds opentofu kubernetes-helm kubernetes-drain; do
+for test in consul-differential consul-frameworks consul-checks consul-library consul-files consul-outages bullmq-differential vault tenants nomad nomad-sidecars envoy-command envoy-bounds opentofu kubernetes-helm kubernetes-drain; do
   run_script "test/interop/$test.mjs" "$@"
 done

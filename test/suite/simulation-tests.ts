@@ -70,4 +70,5 @@ export const SIMULATION_TESTS: readonly string[] = [
   'packages/swim/test/sim/node.sim.test.ts',
   'packages/swim/test/sim/second-look.sim.test.ts',
   'packages/swim/test/sim/simulated.sim.test.ts',
+  'test/interop/consul-frameworks.test.ts',
 ];
