@@ -17,6 +17,7 @@ import { dnsOperations } from './consul/dns-operations.mjs';
 import { keyOperations } from './consul/key-operations.mjs';
 import { knownDifferences } from './consul/known-differences.mjs';
 import { nodeIdOperations } from './consul/node-id-operations.mjs';
+import { oddValueOperations, unmetExpectations } from './consul/odd-values.mjs';
 import { Side } from './consul/side.mjs';
 import { unusualOperations } from './consul/unusual-operations.mjs';
 
@@ -28,6 +29,7 @@ const KINDS = {
   ...dnsOperations,
   ...commandOperations,
   ...unusualOperations,
+  ...oddValueOperations,
 };
 /** One round has every kind of operation, as often as its share says. */
 const ROUND = Object.entries(KINDS).flatMap(([kind, [share]]) => Array(share).fill(kind));
@@ -74,7 +76,8 @@ async function compare(sides, count) {
     }
     const isRemoval = /(delete|destroy)$/.test(operation.kind) && operation.path !== undefined;
     if (isRemoval && consul.status !== 403) choices.forget(operation.path);
-    for (const found of differencesOf(consul, konsul, operation)) {
+    const unmet = unmetExpectations(operation, { consul, konsul });
+    for (const found of [...differencesOf(consul, konsul, operation), ...unmet]) {
       const difference = { ...found, operation, answers: { consul, konsul } };
       const known = knownDifferences.find(
         ({ kind, path, when }) =>

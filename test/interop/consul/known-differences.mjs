@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { isAdded, isDropped, isEmpty, isNarrow, isPair, nameAsked } from './difference-traits.mjs';
 import { MIXED_KEY } from './key-operations.mjs';
 import { knownDnsDifferences } from './known-dns-differences.mjs';
+import { knownRefusal } from './odd-values.mjs';
 import { ROOT_TOKEN } from './side.mjs';
 
 const ANY = /./;
@@ -31,7 +32,7 @@ const laterReleases = [
   },
   {
     reason: "later releases name the datacenter of an agent's service",
-    kind: /^agent (read|health)$/,
+    kind: /^(agent (read|health)|odd value)$/,
     path: /\.Datacenter$/,
     when: isPair(undefined, 'dc1'),
   },
@@ -182,6 +183,7 @@ const forms = [
 
 /** Konsul differs on purpose. docs/coming-from-consul.md lists those that matter to users. */
 const noticed = [
+  knownRefusal,
   {
     reason: 'a config entry, token, policy or role that is written unchanged keeps its index',
     kind: /^(config|token|policy|role) (read|list|update|self)$/,
@@ -194,6 +196,20 @@ const noticed = [
     path: /\.(Lock|Modify)Index$/,
     when: ({ parents: { consul, konsul } }) =>
       konsul.Key === MIXED_KEY && consul.LockIndex < konsul.LockIndex,
+  },
+  {
+    reason: 'a plain write of the same value changes a formerly locked key only in Consul',
+    kind: /^kv get$/,
+    path: /^index$/,
+    when: (found) => {
+      const [consul, konsul] = [found.answers.consul.body?.[0], found.answers.konsul.body?.[0]];
+      return (
+        isPair('rose', 'stayed')(found) &&
+        found.answers.konsul.isRepeated &&
+        konsul?.Key === MIXED_KEY &&
+        consul?.LockIndex < konsul.LockIndex
+      );
+    },
   },
   {
     reason: 'checks follow the tags of their service; Consul keeps the old ones',

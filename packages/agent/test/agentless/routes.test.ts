@@ -72,6 +72,7 @@ const CLIENTS: Record<string, { body: object; beat: [string, object?]; served: s
   go: {
     body: {
       Name: 'go',
+      Kind: 'typical',
       Address: '10.7.0.9',
       Check: null,
       Checks: [{ CheckID: 'Go/TTL', TTL: '15s' }],
@@ -208,6 +209,7 @@ test("work for a local agent is refused, and unknown ids are those of the server
     ['PUT check/register', { Name: 'node', TTL: '1h' }],
     ['PUT service/register', { Name: 'a', Connect: { SidecarService: {} } }],
     ['PUT service/register', { Name: 'a-proxy', ...proxy }],
+    ['PUT service/register', { Name: 'a-gateway', Kind: 'mesh-gateway', Port: 1 }],
   ] as const) {
     const { status, text } = await call(line, body);
     expect([status, text]).toEqual([400, expect.stringContaining('needs a local agent')]);

@@ -88,7 +88,7 @@ export async function programBreaks(
   const refused = keysOf(program.agentKeys).flatMap(([path, key]) =>
     (released.accepted[path] ?? [])
       .filter((value) => !accepts(key, value))
-      .filter((value) => NEVER_RAN[path] !== value || key.nearest?.(value) === undefined)
+      .filter((value) => NEVER_RAN[path] !== value || key.nearest?.(value, '') === undefined)
       .map((value) => `setting ${path} refuses ${JSON.stringify(value)}`),
   );
   return [...lost, ...required, ...refused];

@@ -16,6 +16,7 @@ import { HttpError, type HttpHeaders } from './http-error.js';
 import { decodeJson, type JsonReader } from './json-decode.js';
 import { freshnessHeaders } from './read-metadata.js';
 import { type BodyLimit, readBody } from './request-body.js';
+import { unknownFieldsNotice } from './unknown-fields.js';
 import { percentDecode } from './url-path.js';
 
 /** The parts that make up a request. */
@@ -49,6 +50,7 @@ export class ApiRequest {
   readonly signal: CancelSignal;
   readonly #parts: ApiRequestParts;
   #leftOut: Map<string, string> | undefined;
+  #noEffect: string | undefined;
   #isPending = false;
   #isDurable = false;
   #rolloutId: string | undefined;
@@ -270,6 +272,19 @@ export class ApiRequest {
     this.#leftOut.set(datacenter, `${datacenter}${role}${link}`);
   }
 
+  /** Notes, for the header `X-Konsul-No-Effect`, that a part of the request is accepted and ignored. */
+  noteNoEffect(notice: string): void {
+    this.#noEffect = this.#noEffect === undefined ? notice : `${this.#noEffect}; ${notice}`;
+  }
+
+  /** Runs a decoder of the body, and notes the unknown fields that it accepts. */
+  notingUnknown<T>(decode: (unknown: Set<string>) => T): T {
+    const unknown = new Set<string>();
+    const value = decode(unknown);
+    if (unknown.size > 0) this.noteNoEffect(unknownFieldsNotice(unknown));
+    return value;
+  }
+
   /** Whether a read has left out items that the caller's token may not see. */
   get isTrimmed(): boolean {
     return this.#isTrimmed;
@@ -286,6 +301,7 @@ export class ApiRequest {
       ...(this.#rolloutId === undefined ? {} : { 'X-Konsul-Rollout': this.#rolloutId }),
       ...(this.#route.length > 0 ? { 'X-Konsul-Route': this.#route.join(' ') } : {}),
       ...(this.#leftOut && { 'X-Konsul-Left-Out': [...this.#leftOut.values()].sort().join(', ') }),
+      ...(this.#noEffect === undefined ? {} : { 'X-Konsul-No-Effect': this.#noEffect }),
       ...(this.#isTrimmed ? { 'X-Consul-Results-Filtered-By-ACLs': 'true' } : {}),
       ...(this.#isByRegion ? { 'X-Konsul-Filtered-By-Region': 'true' } : {}),
     };
@@ -298,13 +314,15 @@ export class ApiRequest {
 
   /** Reads the body as JSON. @throws HttpError 413 or 400 */
   async json<T>(reader: JsonReader<T>): Promise<T> {
-    return decodeJson(await this.bytes(JSON_BODY), reader);
+    const bytes = await this.bytes(JSON_BODY);
+    return this.notingUnknown((unknown) => decodeJson(bytes, reader, unknown));
   }
 
   /** Reads the body as JSON, if there is one. @throws HttpError 413 or 400 */
   async optionalJson<T>(reader: JsonReader<T>): Promise<T> {
     const bytes = await this.bytes(JSON_BODY);
-    return bytes.length === 0 ? reader.zero : decodeJson(bytes, reader);
+    if (bytes.length === 0) return reader.zero;
+    return this.notingUnknown((unknown) => decodeJson(bytes, reader, unknown));
   }
 }
 

@@ -5,12 +5,21 @@ import { HttpError } from './http-error.js';
 /** The search for a syntax error parses its text many times, so it covers only the beginning of a body. */
 const SEARCHED_LENGTH_MAX = 64 * 1024;
 
+/**
+ * Consul reads the first value of a body, so scripts get away with a stray brace after it, and
+ * programs in C with a NUL. Any other rest is refused, since it may hold fields that would be lost.
+ */
+const EMPTY_REST = /^[\s\0\]},;]*$/;
+
 /** Reads one JSON value in the body of a request. */
 export interface JsonReader<T> {
   /** The result if the value is missing or null. */
   readonly zero: T;
-  /** @throws HttpError 400 */
-  read(value: unknown, field: string): T;
+  /**
+   * @param unknown - gets the names of fields that are accepted, but mean nothing to Konsul.
+   * @throws HttpError 400
+   */
+  read(value: unknown, field: string, unknown?: Set<string>): T;
   /** Other names by which clients may send the field. */
   readonly aliases?: readonly string[];
   /** The fields of the object that it reads, or of each object in its list or map. */
@@ -37,8 +46,8 @@ type RecordOf<F extends Fields> = {
  *
  * @throws HttpError 400 with an error text of Consul's API.
  */
-export function decodeJson<T>(body: Uint8Array, reader: JsonReader<T>): T {
-  return readField(reader, parse(textOf(body)), 'body');
+export function decodeJson<T>(body: Uint8Array, reader: JsonReader<T>, unknown?: Set<string>): T {
+  return readField(reader, parse(textOf(body)), 'body', unknown);
 }
 
 function textOf(body: Uint8Array): string {
@@ -56,7 +65,10 @@ function parse(body: string): unknown {
   try {
     return JSON.parse(body);
   } catch (error) {
-    throw decodeError(syntaxText(error instanceof Error ? error.message : '', body));
+    const message = error instanceof Error ? error.message : '';
+    const end = Number(/after JSON at position (\d+)/.exec(message)?.[1] ?? 0);
+    if (end > 0 && EMPTY_REST.test(body.slice(end))) return JSON.parse(body.slice(0, end));
+    throw decodeError(syntaxText(message, body));
   }
 }
 
@@ -82,8 +94,13 @@ export function decodeError(reason: string): HttpError {
   return new HttpError(400, `Request decode failed: ${reason}`);
 }
 
-function readField<T>(reader: JsonReader<T>, value: unknown, field: string): T {
-  return value === undefined || value === null ? reader.zero : reader.read(value, field);
+function readField<T>(
+  reader: JsonReader<T>,
+  value: unknown,
+  field: string,
+  unknown?: Set<string>,
+): T {
+  return value === undefined || value === null ? reader.zero : reader.read(value, field, unknown);
 }
 
 function mismatch(value: unknown, field: string, type: string): HttpError {
@@ -165,6 +182,12 @@ export const durationMs: JsonReader<number> = {
 /** Accepts any value and ignores it. */
 export const ignored: JsonReader<undefined> = { zero: undefined, read: () => undefined };
 
+/** Like {@link ignored}, for a field whose sender may expect an effect, and is told that it has none. */
+export const unused: JsonReader<undefined> = {
+  zero: undefined,
+  read: (_, field, unknown) => void unknown?.add(field),
+};
+
 /**
  * Maximum depth of a value for {@link anything}: deeper than any configuration, but not too deep
  * for the stack.
@@ -220,7 +243,7 @@ export function converted<T, U>(reader: JsonReader<T>, convert: (value: T) => U)
   return {
     zero: convert(reader.zero),
     fields: reader.fields,
-    read: (value, field) => convert(reader.read(value, field)),
+    read: (value, field, unknown) => convert(reader.read(value, field, unknown)),
   };
 }
 
@@ -232,7 +255,7 @@ export function optional<T>(reader: JsonReader<T>): JsonReader<T | undefined> {
   return {
     zero: undefined,
     fields: reader.fields,
-    read: (value, field) => reader.read(value, field),
+    read: (value, field, unknown) => reader.read(value, field, unknown),
   };
 }
 
@@ -241,9 +264,9 @@ export function optionalObject<T>(reader: JsonReader<T>): JsonReader<T | undefin
   return {
     zero: undefined,
     fields: reader.fields,
-    read(value, field) {
+    read(value, field, unknown) {
       const isNone = typeof value === 'object' && saysNothing(value);
-      return isNone ? undefined : reader.read(value, field);
+      return isNone ? undefined : reader.read(value, field, unknown);
     },
   };
 }
@@ -255,7 +278,7 @@ function saysNothing(value: unknown): boolean {
 
 /** Returns a copy of a reader that also accepts its field under other names. */
 export function alias<T>(reader: JsonReader<T>, ...aliases: readonly string[]): JsonReader<T> {
-  return { zero: reader.zero, read: (value, field) => reader.read(value, field), aliases };
+  return { zero: reader.zero, read: reader.read, aliases };
 }
 
 /** Reads a list. `item` reads each of its values. */
@@ -263,9 +286,9 @@ export function list<T>(item: JsonReader<T>): JsonReader<readonly T[]> {
   return {
     zero: [],
     fields: item.fields,
-    read(value, field) {
+    read(value, field, unknown) {
       if (!Array.isArray(value)) throw mismatch(value, field, 'array');
-      return value.map((element) => readField(item, element, field));
+      return value.map((element) => readField(item, element, field, unknown));
     },
   };
 }
@@ -281,7 +304,7 @@ export function mapByName<T>(
 ): JsonReader<Readonly<Record<string, T>>> {
   return {
     zero: {},
-    read(value, field) {
+    read(value, field, unknown) {
       if (typeof value !== 'object' || value === null || Array.isArray(value)) {
         throw mismatch(value, field, 'map');
       }
@@ -290,7 +313,7 @@ export function mapByName<T>(
       return Object.fromEntries(
         entries.map(([name, element]) => [
           name,
-          readField(itemOf(name), element, `${field}.${name}`),
+          readField(itemOf(name), element, `${field}.${name}`, unknown),
         ]),
       );
     },
@@ -321,7 +344,7 @@ export function record<const F extends Fields>(fields: F): JsonReader<RecordOf<F
   return {
     zero,
     fields,
-    read(value, field) {
+    read(value, field, unknown) {
       if (typeof value !== 'object' || value === null || Array.isArray(value)) {
         throw mismatch(value, field, 'object');
       }
@@ -332,7 +355,7 @@ export function record<const F extends Fields>(fields: F): JsonReader<RecordOf<F
         if (name === undefined || reader === undefined) {
           throw decodeError(`json: unknown field ${JSON.stringify(given)}`);
         }
-        result[name] = readField(reader, Reflect.get(value, given), name);
+        result[name] = readField(reader, Reflect.get(value, given), name, unknown);
       }
       return result as RecordOf<F>;
     },
@@ -340,21 +363,19 @@ export function record<const F extends Fields>(fields: F): JsonReader<RecordOf<F
 }
 
 /**
- * Reads an object like {@link record}, but only lists its unknown fields. For bodies in which Consul
+ * Reads an object like {@link record}, but accepts unknown fields. For bodies in which Consul
  * ignores such fields, so that clients send some.
  */
-export function openRecord<const F extends Fields>(
-  fields: F,
-): JsonReader<RecordOf<F> & { readonly unknownFields: readonly string[] }> {
+export function openRecord<const F extends Fields>(fields: F): JsonReader<RecordOf<F>> {
   const [closed, names] = [record(fields), namesByFolded(fields)];
   const isKnown = (given: string): boolean => names.has(foldName(given));
   return {
-    zero: { ...closed.zero, unknownFields: [] },
-    read(value, field) {
+    ...closed,
+    read(value, field, unknown) {
       const given = mapOf({ zero: null, read: (inner) => inner }).read(value, field);
       const known = Object.fromEntries(Object.entries(given).filter(([name]) => isKnown(name)));
-      const unknownFields = Object.keys(given).filter((name) => !isKnown(name));
-      return { ...closed.read(known, field), unknownFields };
+      for (const name of Object.keys(given)) if (!isKnown(name)) unknown?.add(name);
+      return closed.read(known, field, unknown);
     },
   };
 }

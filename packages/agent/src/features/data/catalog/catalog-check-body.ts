@@ -9,6 +9,7 @@ import {
   list,
   mapOf,
   onlyDefault,
+  openRecord,
   optionalObject,
   type ReadersOf,
   record,
@@ -46,7 +47,7 @@ export const probeSettingNames: readonly string[] = Object.keys(settingFields);
  * The definition of a check: for example its URL and its interval. The catalogue stores it for
  * external monitors.
  */
-const catalogProbe = record({
+const catalogProbe = openRecord({
   ...plainReaders(probeFields),
   Header: mapOf(list(text)),
   Interval: alias(durationMs, 'IntervalDuration'),

@@ -11,6 +11,7 @@ import {
   type ReadersOf,
   record,
   text,
+  unused,
 } from '../../../kit/http/json-decode.js';
 import { plainOf, plainReaders } from '../../../kit/http/plain-body.js';
 import { addressBody, nodeAddressesBody } from './address-body.js';
@@ -19,7 +20,7 @@ import type { DeregisterCommand, RegisterCommand } from './commands.js';
 import { catalogRegister } from './endpoints.js';
 import { nodeFields } from './model.js';
 import { catalogServiceBody } from './service-body.js';
-import { localityBody } from './unused-input.js';
+import { LOCALITY_NOTICE, localityBody } from './unused-input.js';
 
 const registration = record({
   Datacenter: datacenterName,
@@ -33,6 +34,10 @@ const registration = record({
   Checks: list(catalogCheckBody),
   SkipNodeUpdate: flag,
   Locality: localityBody,
+  // As in Consul, only the token of the request counts.
+  Token: unused,
+  CreateIndex: ignored,
+  ModifyIndex: ignored,
   PeerName: onlyDefault,
   Namespace: onlyDefault,
   Partition: onlyDefault,
@@ -45,9 +50,10 @@ const registration = record({
 export async function registrationBody(
   request: ApiRequest,
   ownDatacenter: string,
-): Promise<{ readonly command: RegisterCommand; readonly hasLocality: boolean }> {
+): Promise<RegisterCommand> {
   const body = await request.json(registration);
-  return { command: commandOf(body, ownDatacenter), hasLocality: body.Locality };
+  if (body.Locality) request.noteNoEffect(LOCALITY_NOTICE);
+  return commandOf(body, ownDatacenter);
 }
 
 /** Reads a registration as the API would. @throws HttpError if the API would refuse it. */
@@ -81,6 +87,7 @@ const deregistration = record({
   Address: ignored,
   ServiceID: text,
   CheckID: text,
+  Token: unused,
   PeerName: onlyDefault,
   Namespace: onlyDefault,
   Partition: onlyDefault,

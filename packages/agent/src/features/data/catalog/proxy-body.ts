@@ -32,6 +32,7 @@ const upstream = converted(
     LocalBindSocketMode: text,
     Config: mapOf(anything),
     MeshGateway: mode,
+    CentrallyConfigured: flag,
   } satisfies ReadersOf<api.Upstream>),
   // Always include these two fields, even if they are empty: Consul's clients compare the answer
   // with the fields that they sent.

@@ -22,7 +22,7 @@ import type { NodePart } from './messages.js';
 import { nodeView } from './node-views.js';
 import { nodeServiceView, serviceNodeView } from './service-view.js';
 import { listServices } from './services-routes.js';
-import { localityNotice, withMergeNotice } from './unused-input.js';
+import { withMergeNotice } from './unused-input.js';
 
 const instances = { schema: serviceNodeSchema, viewOf: serviceNodeView };
 
@@ -37,12 +37,11 @@ export function catalogRoutes(context: RouteContext): readonly TypedRoute[] {
       summary: 'Writes a node, service or check into the catalog directly, without an agent.',
       methods: {
         PUT: async (request) => {
-          const { command, hasLocality } = await registrationBody(request, config.datacenter);
+          const command = await registrationBody(request, config.datacenter);
           const datacenter = await meant(command.node.datacenter);
           const node = { ...command.node, datacenter };
           return json(
             await requester.write(catalogRegister, { ...command, node }, request.options),
-            localityNotice(hasLocality),
           );
         },
       },

@@ -10,6 +10,7 @@ import {
   list,
   mapOf,
   onlyDefault,
+  openRecord,
   optional,
   optionalObject,
   port,
@@ -53,7 +54,7 @@ const commonFields = {
   Partition: onlyDefault,
 } as const;
 
-const catalogConnect = record({
+const catalogConnect = openRecord({
   Native: flag,
   SidecarService: unsupported,
   PeerMeta: ignored,
@@ -61,7 +62,7 @@ const catalogConnect = record({
 
 type ServiceBody = Omit<
   (typeof catalogService)['zero'],
-  'Service' | 'Datacenter' | 'PeerName' | 'CreateIndex' | 'ModifyIndex' | 'Connect'
+  'Service' | 'Datacenter' | 'ContentHash' | 'PeerName' | 'CreateIndex' | 'ModifyIndex' | 'Connect'
 > & { readonly Connect: { readonly Native: boolean } };
 
 const agentFields = {
@@ -89,7 +90,7 @@ const sidecar: JsonReader<DescribedService> = converted(
 const agentService = record({
   ...agentFields,
   // `SidecarService` requests a sidecar proxy even if it is an empty object.
-  Connect: record({
+  Connect: openRecord({
     Native: flag,
     SidecarService: optional(sidecar),
     PeerMeta: ignored,
@@ -120,6 +121,7 @@ const catalogService = record({
   Connect: catalogConnect,
   Service: text,
   Datacenter: ignored,
+  ContentHash: ignored,
   PeerName: onlyDefault,
   CreateIndex: ignored,
   ModifyIndex: ignored,

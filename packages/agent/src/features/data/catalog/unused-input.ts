@@ -1,9 +1,9 @@
+import type { CheckRegistration } from '../../../config/definitions.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, withHeaders } from '../../../kit/http/api-response.js';
-import type { HttpHeaders } from '../../../kit/http/http-error.js';
 import type { JsonReader } from '../../../kit/http/json-decode.js';
 
-// Consul acts on these inputs. Konsul accepts them, and says in a header that they have no effect.
+// Consul accepts these inputs. Konsul does, too, and says in a header that they have no effect.
 
 /** Reads whether a node has a region or a zone. Any value is accepted. */
 export const localityBody: JsonReader<boolean> = {
@@ -11,10 +11,17 @@ export const localityBody: JsonReader<boolean> = {
   read: (value) => Object.values(value ?? {}).some(Boolean),
 };
 
-/** The headers of the answer to a write of nodes. */
-export function localityNotice(isGiven: boolean): HttpHeaders {
-  if (!isGiven) return {};
-  return { 'X-Konsul-No-Effect': "a node's Locality is not stored; use its metadata instead" };
+/** The notice for a write of nodes with a region or a zone. */
+export const LOCALITY_NOTICE = "a node's Locality is not stored; use its metadata instead";
+
+/** Adds a notice to the answer if a check names a container, but no program to run in it. */
+export function noteUnusedContainer(
+  request: ApiRequest,
+  checks: readonly CheckRegistration[],
+): void {
+  if (checks.some((check) => check.dockerContainerId !== undefined && check.args === undefined)) {
+    request.noteNoEffect('DockerContainerID has no effect without Args');
+  }
 }
 
 /** Adds a notice to the answer if the request has `?merge-central-config`. */

@@ -5,7 +5,6 @@ import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, json, text } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
-import { unknownFieldsNotice } from '../../../kit/http/unknown-fields.js';
 import { uuidProblem } from '../../../kit/http/uuid.js';
 import { plainView } from '../../../kit/plain-views.js';
 import { RequestError } from '../../../request/request-error.js';
@@ -89,7 +88,7 @@ async function createSession(
   { requester, config, rng, clock }: RouteContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'PUT /v1/session/create'>> {
-  const { unknownFields, isGossipCheckAdded, ...definition } = await request.optionalJson(
+  const { isGossipCheckAdded, ...definition } = await request.optionalJson(
     sessionReader(config.nodeName),
   );
   const id = randomUuid(rng);
@@ -120,7 +119,7 @@ async function createSession(
     if (!isGossipCheckAdded || !isExternal) throw error;
     await create([]);
   }
-  return json({ ID: id }, unknownFieldsNotice(unknownFields));
+  return json({ ID: id });
 }
 
 function listSessions(

@@ -9,7 +9,6 @@ import {
   openRecord,
   optional,
   type ReadersOf,
-  record,
   text,
 } from '../../../kit/http/json-decode.js';
 import { plainOf, plainReaders } from '../../../kit/http/plain-body.js';
@@ -39,7 +38,7 @@ const sessionBody = openRecord({
   ...plainReaders(sessionFields),
   NodeChecks: optional(list(text)),
   ServiceChecks: list(
-    record({ ID: text, Namespace: onlyDefault } satisfies ReadersOf<api.SessionServiceCheck>),
+    openRecord({ ID: text, Namespace: onlyDefault } satisfies ReadersOf<api.SessionServiceCheck>),
   ),
   Checks: optional(list(text)),
   ID: ignored,
@@ -51,10 +50,8 @@ const sessionBody = openRecord({
 
 /** The body that creates a session. */
 export interface SessionBody extends Omit<SessionDefinition, 'id'> {
-  /** Whether the gossip check was only added to `Checks`, so that a node may lack it. */
+  /** Whether the gossip check was only added to `Checks` or put in place of a null, so that a node may lack it. */
   readonly isGossipCheckAdded: boolean;
-  /** The names of fields that were ignored. */
-  readonly unknownFields: readonly string[];
 }
 
 /**
@@ -62,14 +59,14 @@ export interface SessionBody extends Omit<SessionDefinition, 'id'> {
  * this agent's node.
  */
 export function sessionReader(nodeName: string): JsonReader<SessionBody> {
-  const definitionOf = (body: (typeof sessionBody)['zero']): SessionBody => ({
-    unknownFields: body.unknownFields,
+  const definitionOf = (body: (typeof sessionBody)['zero'], hasNull = false): SessionBody => ({
     ...plainOf(sessionFields, body),
     node: body.Node || nodeName,
     // Checks in the older field add to the gossip check, or a lock would outlive its machine. Only
     // an empty list there asks for a session without checks.
     nodeChecks: body.NodeChecks ?? (body.Checks?.length === 0 ? [] : [SERF_CHECK_ID]),
-    isGossipCheckAdded: body.NodeChecks === undefined && (body.Checks ?? []).length > 0,
+    isGossipCheckAdded:
+      body.NodeChecks === undefined && (hasNull || (body.Checks ?? []).length > 0),
     serviceChecks: body.ServiceChecks.map(({ ID }) => ({ id: ID, namespace: '' })),
     olderChecks: body.Checks ?? [],
     lockDelayNs: body.LockDelay,
@@ -77,8 +74,16 @@ export function sessionReader(nodeName: string): JsonReader<SessionBody> {
   });
   return {
     zero: definitionOf(sessionBody.zero),
-    read: (value, field) => definitionOf(sessionBody.read(value, field)),
+    read: (value, field, unknown) =>
+      definitionOf(sessionBody.read(value, field, unknown), hasNullChecks(value)),
   };
+}
+
+/** Consul takes null for an empty list of checks, but many clients write it for every unset field. */
+function hasNullChecks(body: unknown): boolean {
+  return Object.entries(body ?? {}).some(
+    ([name, value]) => value === null && /^(?:node_?)?checks$/i.test(name),
+  );
 }
 
 function isDeletingKeys(behavior: string): boolean {

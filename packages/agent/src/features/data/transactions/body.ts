@@ -44,10 +44,14 @@ export const index: JsonReader<number> = {
   read: (value, field) => Math.min(Number(flags.read(value, field)), Number.MAX_SAFE_INTEGER),
 };
 
-/** Reads bytes in base64. */
+const isByte = (item: unknown): boolean =>
+  Number.isInteger(item) && Number(item) >= 0 && Number(item) <= 255;
+
+/** Reads bytes in base64, or as a list of numbers, which Go takes too. */
 export const bytes: JsonReader<Uint8Array> = {
   zero: new Uint8Array(0),
   read(value, field) {
+    if (Array.isArray(value) && value.every(isByte)) return Uint8Array.from(value);
     const encoded = text.read(value, field).replace(/[\r\n]/g, '');
     if (encoded.length % 4 === 0 && /^[A-Za-z0-9+/]*={0,2}$/.test(encoded)) {
       return new Uint8Array(Buffer.from(encoded, 'base64'));
@@ -67,8 +71,8 @@ interface Indexed<Definition> {
 function indexed<T>(reader: JsonReader<T | undefined>): JsonReader<Indexed<T> | undefined> {
   return {
     zero: undefined,
-    read(value, field) {
-      const definition = reader.read(value, field);
+    read(value, field, unknown) {
+      const definition = reader.read(value, field, unknown);
       if (definition === undefined) return undefined;
       const given = Object.entries(value as object).find(
         ([name]) => name.replaceAll('_', '').toLowerCase() === 'modifyindex',
@@ -152,14 +156,18 @@ export interface TxnBody {
  *
  * @throws HttpError 400 that says what is wrong with it.
  */
-export function operationsOfBody(body: Uint8Array, datacenter: string): TxnBody {
+export function operationsOfBody(
+  body: Uint8Array,
+  datacenter: string,
+  unknown?: Set<string>,
+): TxnBody {
   try {
     const text = Buffer.from(body.buffer, body.byteOffset, body.byteLength).toString('latin1');
     const exact = Buffer.from(text.replace(LONG_FLAGS, '$1"$2"'), 'latin1');
     let hasLocality = false;
     const operations = decodeJson(exact, anyList).map((given, at) =>
       explained(at, () => {
-        const read = operation.read(given ?? {}, 'body');
+        const read = operation.read(given ?? {}, 'body', unknown);
         hasLocality ||= read.Node?.Node.Locality === true;
         return operationOf(read, datacenter);
       }),

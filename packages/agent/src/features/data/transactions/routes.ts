@@ -1,12 +1,6 @@
 import type * as api from '@konsul/client/api';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
-import {
-  type ApiResponse,
-  inField,
-  json,
-  jsonList,
-  withHeaders,
-} from '../../../kit/http/api-response.js';
+import { type ApiResponse, inField, json, jsonList } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import { orNull } from '../../../kit/http/or-null.js';
 import { freshnessHeaders, readMetadata } from '../../../kit/http/read-metadata.js';
@@ -17,7 +11,7 @@ import { fromByteString } from '../../../store/byte-string.js';
 import type { RouteContext } from '../../route-context.js';
 import { checkView, nodeView } from '../catalog/node-views.js';
 import { nodeServiceView } from '../catalog/service-view.js';
-import { localityNotice } from '../catalog/unused-input.js';
+import { LOCALITY_NOTICE } from '../catalog/unused-input.js';
 import { refuseLongKey } from '../kv/key-length.js';
 import { kvPairView } from '../kv/view.js';
 import { operationsOfBody, type TxnBody } from './body.js';
@@ -49,12 +43,12 @@ async function runTransaction(
   request: ApiRequest,
 ): Promise<AnswerTo<'PUT /v1/txn'>> {
   const { requester } = context;
-  const { operations, hasLocality } = await operationsOf(context, request);
+  const operations = await operationsOf(context, request);
   if (!operations.every(isRead)) {
     // The leader fills in its own datacenter.
     const transaction = { operations, datacenter: '' };
     const value = await requester.write(txnApply, transaction, request.options);
-    return withHeaders(await answer({ value }), localityNotice(hasLocality));
+    return await answer({ value });
   }
   const freshness = consistencyOf(request);
   const options = { ...request.options, ...freshness, inParts: true };
@@ -80,14 +74,16 @@ async function answer(
 async function operationsOf(
   { config, requester }: RouteContext,
   request: ApiRequest,
-): Promise<TxnBody> {
+): Promise<TxnBody['operations']> {
   const { kvMaxValueBytes, txnMaxRequestBytes } = config.limits;
   const body = await request.bytes({
     bytesMax: Math.max(txnMaxRequestBytes, kvMaxValueBytes),
     advice: 'See txn_max_req_len in the limits of the configuration.',
   });
-  const given = operationsOfBody(body, request.datacenter || config.datacenter);
-  const { operations } = given;
+  const { operations, hasLocality } = request.notingUnknown((unknown) =>
+    operationsOfBody(body, request.datacenter || config.datacenter, unknown),
+  );
+  if (hasLocality) request.noteNoEffect(LOCALITY_NOTICE);
   if (operations.length > OPERATION_COUNT_MAX) {
     const counts = `${operations.length} > ${OPERATION_COUNT_MAX}`;
     throw new HttpError(413, `Transaction contains too many operations (${counts})`);
@@ -102,7 +98,7 @@ async function operationsOf(
     if (kv !== undefined && CREATING_VERBS.has(verb))
       await refuseLongKey(kv.key, requester, request);
   }
-  return given;
+  return operations;
 }
 
 const AS_REGISTERED = { isTranslated: false };

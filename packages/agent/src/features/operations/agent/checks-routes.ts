@@ -14,6 +14,7 @@ import { filterOf } from '../../data/catalog/list-query.js';
 import type { TtlReport } from '../../data/catalog/local-services.js';
 import type { CheckStatus } from '../../data/catalog/model.js';
 import { checkView } from '../../data/catalog/node-views.js';
+import { noteUnusedContainer } from '../../data/catalog/unused-input.js';
 import type { AgentRouteContext } from './local-agent.js';
 import {
   changeOwn,
@@ -91,6 +92,7 @@ async function registerCheck(
 ): Promise<AnswerTo<'PUT /v1/agent/check/register'>> {
   const { services } = context.local;
   const check = await request.json(checkRegistrationBody);
+  noteUnusedContainer(request, [check]);
   const caller = agentlessCallerOf(context, request);
   if (caller !== undefined) {
     if (!check.serviceId) throw needsLocalAgent('A check without a ServiceID');

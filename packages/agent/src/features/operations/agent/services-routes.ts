@@ -12,6 +12,7 @@ import type { MaintenanceRequest, ServiceRegistration } from '../../data/catalog
 import type { ServiceDefinition } from '../../data/catalog/model.js';
 import { serviceRegistrationBody } from '../../data/catalog/service-body.js';
 import { agentServiceView } from '../../data/catalog/service-view.js';
+import { noteUnusedContainer } from '../../data/catalog/unused-input.js';
 import type { AgentRouteContext } from './local-agent.js';
 import {
   changeOwn,
@@ -197,6 +198,7 @@ async function registerService(
 ): Promise<AnswerTo<'PUT /v1/agent/service/register'>> {
   const { local, config } = context;
   const body = await request.json(serviceRegistrationBody);
+  noteUnusedContainer(request, [...body.checks, ...(body.sidecar?.checks ?? [])]);
   const registration: ServiceRegistration = {
     service: body.service,
     checks: body.checks,

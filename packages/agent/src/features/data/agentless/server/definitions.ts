@@ -24,7 +24,7 @@ const maker = new RecordMaker({
 /** The instance that a registration asks for. @throws RequestError INVALID */
 export function instanceOf(request: RegisterRequest, rule: CheckRule): Instance {
   const { kind, proxy, socketPath } = request.service;
-  if (kind !== '' || proxy !== undefined || socketPath !== '') {
+  if (/(?:proxy|gateway)$/.test(kind) || proxy !== undefined || socketPath !== '') {
     throw invalid('A proxy, a gateway or a service on a Unix socket needs a local agent');
   }
   const address = reachableAddress(request.service.address);

@@ -25,7 +25,7 @@ export const WILDCARD_ADDRESS = 'Invalid service address';
 export interface RegistrationLimits {
   /** Whether checks may run programs on this machine. */
   readonly mayRunScripts: boolean;
-  /** A refusal would stop the agent, so a check from a file may have a bad address or an unused container. */
+  /** A refusal would stop the agent, so a check from a file may have a bad address. */
   readonly isFromFile?: boolean;
 }
 
@@ -115,11 +115,7 @@ function checkProblem(
   if (Object.keys(check.header ?? {}).includes('__proto__')) {
     return 'Invalid check: "__proto__" is not a header';
   }
-  if (check.args === undefined) {
-    return check.dockerContainerId === undefined || isFromFile
-      ? undefined
-      : 'Invalid check: DockerContainerID needs Args, the program to run in the container';
-  }
+  if (check.args === undefined) return undefined;
   if (!mayRunScripts) {
     return "Scripts are disabled on this agent; to enable, configure 'enable_script_checks' or 'enable_local_script_checks' to true";
   }

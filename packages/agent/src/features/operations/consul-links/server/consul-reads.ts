@@ -64,7 +64,7 @@ async function instances(
   ]);
   return await consul.each(list, (record) => {
     const health = healthOf(record, consul.datacenter);
-    return isMirrorNode(health.node.node) ? undefined : health;
+    return health && isMirrorNode(health.node.node) ? undefined : health;
   });
 }
 
@@ -84,10 +84,10 @@ async function partsOfNode(name: string, consul: ConsulReader): Promise<readonly
   } | null;
   const node = nodeOf(packedOf(answer?.Node), consul.datacenter);
   if (node.node === '' || isMirrorNode(node.node)) return [];
-  const parts = await consul.each(Object.values(answer?.Services ?? {}), (record) => ({
-    type: 'service' as const,
-    service: nodeServiceOf(record, node.node),
-  }));
+  const parts = await consul.each(Object.values(answer?.Services ?? {}), (record) => {
+    const service = nodeServiceOf(record, node.node);
+    return service && { type: 'service' as const, service };
+  });
   return [{ type: 'node', node }, ...parts];
 }
 

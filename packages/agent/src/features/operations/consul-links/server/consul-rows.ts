@@ -6,6 +6,7 @@ import type {
   CatalogNode,
   HealthCheck,
   NodeService,
+  ServiceDefinition,
   TextMap,
 } from '../../../data/catalog/model.js';
 import type { ServiceHealth } from '../../../data/catalog/service-health.js';
@@ -43,15 +44,24 @@ export function nodeOf(record: Packed, datacenter: string): CatalogNode {
   };
 }
 
-/** A service whose other fields are invalid here keeps its address, so that it hides no instance. */
-export function nodeServiceOf(record: Packed, node: string): NodeService {
-  const rest = { node, ...indexesOf(record) };
+/**
+ * A service whose other fields are invalid here keeps its address, so that it hides no instance.
+ *
+ * @returns undefined if nobody could call its address and port.
+ */
+export function nodeServiceOf(record: Packed, node: string): NodeService | undefined {
+  const service =
+    validServiceOf(record) ??
+    validServiceOf(new Map(BASIC_FIELDS.map((name) => [name, fieldOf(record, name)])));
+  return service && { ...service, node, ...indexesOf(record) };
+}
+
+function validServiceOf(record: Packed): ServiceDefinition | undefined {
   try {
-    return { ...serviceOf(record), ...rest };
+    return serviceOf(record);
   } catch (error) {
-    if (!(error instanceof HttpError)) throw error;
-    const basic = new Map(BASIC_FIELDS.map((name) => [name, fieldOf(record, name)]));
-    return { ...serviceOf(basic), ...rest };
+    if (error instanceof HttpError) return undefined;
+    throw error;
   }
 }
 
@@ -77,10 +87,10 @@ export function checkOf(record: Packed): HealthCheck {
   };
 }
 
-export function healthOf(record: Packed, datacenter: string): ServiceHealth {
+export function healthOf(record: Packed, datacenter: string): ServiceHealth | undefined {
   const node = nodeOf(fieldOf(record, 'Node'), datacenter);
   const service = nodeServiceOf(fieldOf(record, 'Service'), node.node);
-  return { node, service, checks: itemsOf(fieldOf(record, 'Checks')).map(checkOf) };
+  return service && { node, service, checks: itemsOf(fieldOf(record, 'Checks')).map(checkOf) };
 }
 
 /** `Flags` is a text, since a number would round it. */
