@@ -28,10 +28,11 @@ export interface Disk {
   syncDirectory(directory: string): Promise<void>;
   /**
    * Locks a path against other processes of this machine, also in other containers, until the lock
-   * is released. Does not wait for a lock that is held.
+   * is released, or the process or worker thread that took it has ended. Does not wait for a lock that
+   * is held.
    *
    * @throws an Error with code `LOCKED` if the lock is held. It names the holder's process id, if
-   * known.
+   * known. The machine's disk says so even if it is full.
    */
   lock(path: string): Promise<DiskLock>;
   /**

@@ -1,3 +1,5 @@
+import { isNoSpace } from '../node/no-space.js';
+
 /** The signals that a command can listen to. */
 export type ProcessSignal = 'SIGINT' | 'SIGTERM' | 'SIGHUP';
 
@@ -59,7 +61,7 @@ export function commandProcess(node: NodeProcess = process): CommandProcess {
   let isReaderGone = false;
   const survivors = new Set<unknown>();
   const endWithReader = (error: Error & { readonly code?: string }): void => {
-    if (survivors.size > 0 && (error.code === 'ENOSPC' || error.code === 'EDQUOT')) return;
+    if (survivors.size > 0 && isNoSpace(error)) return;
     if (error.code !== 'EPIPE' && error.code !== 'EIO') throw error;
     if (isReaderGone) return;
     isReaderGone = true;

@@ -1,9 +1,11 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
+import { promises } from 'node:fs';
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { eventually } from '../../../../test/support/eventually.js';
 import { lockFile } from './lock-file.js';
 
@@ -177,6 +179,24 @@ describe('a lock file', () => {
     await first.release();
     await expect(lockFile(path)).rejects.toMatchObject({ code: 'LOCKED' });
     await second.release();
+  });
+
+  it('on a full disk tells a running holder from a lack of space', async () => {
+    const lock = await lockFile(path);
+    const dead = JSON.stringify({ pid: deadProcessId(), startedAtTicks: '1' });
+    await writeFile(`${path}-of-the-dead`, dead);
+    const full = vi.spyOn(promises, 'writeFile');
+    full.mockRejectedValue(Object.assign(new Error('full'), { code: 'ENOSPC' }));
+    syncBuiltinESMExports();
+    onTestFinished(() => {
+      full.mockRestore();
+      syncBuiltinESMExports();
+    });
+    await expect(lockFile(path)).rejects.toMatchObject({ code: 'LOCKED' });
+    await lock.release();
+    for (const free of [path, `${path}-of-the-dead`])
+      await expect(lockFile(free)).rejects.toMatchObject({ code: 'ENOSPC' });
+    expect(await readdir(directory)).toEqual(['lock-of-the-dead']);
   });
 
   it('cannot be created without its directory', async () => {

@@ -1,9 +1,18 @@
 import { randomUUID } from 'node:crypto';
 import { link, readFile, rm, writeFile } from 'node:fs/promises';
+import { setTimeout as delay } from 'node:timers/promises';
 import { isError } from '../core/is-error.js';
 import type { DiskLock } from '../disk.js';
 import { isListening, isSocketName, listenBeside, removeSocket } from './lock-socket.js';
-import { hasStartedAfter } from './process-start.js';
+import {
+  type HolderThread,
+  isThreadRunning,
+  markThread,
+  readThread,
+  type ThreadMark,
+} from './lock-thread.js';
+import { isNoSpace } from './no-space.js';
+import { hasStartedAfter, taskStatus } from './process-start.js';
 
 /**
  * The content of a lock file: the process that holds the lock. The start time distinguishes it from
@@ -16,26 +25,53 @@ interface Holder {
   readonly startedAtMs: number | undefined;
   /** The name of the holder's socket, which also shows other containers that the holder lives. */
   readonly socket: string | undefined;
+  /** Present if a worker thread holds the lock, which then ends with that thread. */
+  readonly thread: HolderThread | undefined;
 }
 
 const ATTEMPT_COUNT = 3;
+/** A worker that is ending gets about a second to finish its writes. */
+const ENDING_LOOK_COUNT = 50;
+const ENDING_LOOK_INTERVAL_MS = 20;
 
 /**
- * Creates a lock file. If the file belongs to a process that no longer exists, replaces it. Rejects
- * with code `LOCKED` if a running process holds it, in any container of this machine. Processes of
- * other machines that share a network file system are not detected.
+ * Creates a lock file. If the file belongs to a process or worker thread that has ended, replaces it.
+ * Rejects with code `LOCKED` if a running one holds it, in any container of this machine, and also
+ * on a full disk. Processes of other machines that share a network file system are not detected.
  *
  * @remarks The content is written under another name, which is then linked to `path`. So nobody can
  * read a lock file whose content is incomplete.
  */
 export async function lockFile(path: string): Promise<DiskLock> {
-  const { startedAtTicks } = await processStatus(process.pid);
+  try {
+    return await createLock(path);
+  } catch (error) {
+    if (isNoSpace(error)) {
+      for (const file of [path, guardOf(path)]) await refuseIfHeld(path, file);
+    }
+    throw error;
+  }
+}
+
+async function createLock(path: string): Promise<DiskLock> {
+  const { startedAtTicks } = await taskStatus(process.pid);
   const startedAtMs = Math.ceil(performance.timeOrigin);
   const socket = await listenBeside(path);
+  const candidate = `${path}.${randomUUID()}`;
+  let mark: ThreadMark | undefined;
+  const close = (): Promise<unknown> => Promise.all([socket?.close(), mark?.close()]);
   try {
-    await takeLock(path, { pid: process.pid, startedAtTicks, startedAtMs, socket: socket?.name });
+    try {
+      const holder = { pid: process.pid, startedAtTicks, startedAtMs, socket: socket?.name };
+      await writeFile(candidate, JSON.stringify(holder), { flag: 'wx', mode: 0o640 });
+      mark = await markThread(candidate);
+      if (mark) await writeFile(candidate, JSON.stringify({ ...holder, thread: mark.thread }));
+      await takeLock(path, candidate);
+    } finally {
+      await rm(candidate, { force: true });
+    }
   } catch (error) {
-    await socket?.close();
+    await close();
     throw error;
   }
   let isReleased = false;
@@ -46,27 +82,34 @@ export async function lockFile(path: string): Promise<DiskLock> {
       isReleased = true;
       // Close the socket last. Another process would take over as soon as it is closed, and lose
       // its own lock file to this removal.
-      await rm(path, { force: true }).finally(() => socket?.close());
+      await rm(path, { force: true }).finally(close);
     },
   };
 }
 
-async function takeLock(path: string, holder: Holder): Promise<void> {
-  const candidate = `${path}.${randomUUID()}`;
-  try {
-    await writeFile(candidate, JSON.stringify(holder), { flag: 'wx', mode: 0o640 });
-    for (let attempt = 0; attempt < ATTEMPT_COUNT; attempt += 1) {
-      if (await tookName(candidate, path)) return;
-      const current = await readHolder(path);
-      if (current === 'none') continue;
-      if (current !== 'unclear' && (await isRunning(path, current)))
-        throw lockedError(path, current.pid);
-      await removeStale({ path, dead: current, candidate });
-    }
-  } finally {
-    await rm(candidate, { force: true });
+async function takeLock(path: string, candidate: string): Promise<void> {
+  for (let attempt = 0; attempt < ATTEMPT_COUNT; attempt += 1) {
+    if (await tookName(candidate, path)) return;
+    const dead = await refuseIfHeld(path, path);
+    if (dead !== 'none') await removeStale({ path, dead, candidate });
   }
   throw lockedError(path, undefined);
+}
+
+/**
+ * Rejects with code `LOCKED` if the holder of `file`, which is the lock at `path` or its guard, runs.
+ *
+ * @returns the holder, which is dead.
+ */
+async function refuseIfHeld(path: string, file: string): Promise<Holder | 'unclear' | 'none'> {
+  const holder = await readHolder(file);
+  if (typeof holder !== 'string' && (await isRunning(file, holder)))
+    throw lockedError(path, holder.pid);
+  return holder;
+}
+
+function guardOf(path: string): string {
+  return `${path}.takeover`;
 }
 
 /** Links a file to the path of the lock. @returns false if the path exists already. */
@@ -86,12 +129,9 @@ async function tookName(candidate: string, path: string): Promise<boolean> {
  * remove the lock that another one has just taken.
  */
 async function removeStale({ path, dead, candidate }: StaleLock): Promise<void> {
-  const guard = `${path}.takeover`;
+  const guard = guardOf(path);
   if (!(await tookName(candidate, guard))) {
-    const guardian = await readHolder(guard);
-    if (guardian === 'none') return;
-    if (guardian !== 'unclear' && (await isRunning(path, guardian)))
-      throw lockedError(path, guardian.pid);
+    if ((await refuseIfHeld(path, guard)) === 'none') return;
     // The process that holds the guard has died as well. Remove the guard; the caller then tries
     // again.
     await rm(guard, { force: true });
@@ -108,9 +148,7 @@ async function removeStale({ path, dead, candidate }: StaleLock): Promise<void> 
 }
 
 function isSameHolder(left: Holder | string, right: Holder | string): boolean {
-  if (typeof left === 'string' || typeof right === 'string') return left === right;
-  const { pid, startedAtTicks, socket } = left;
-  return pid === right.pid && startedAtTicks === right.startedAtTicks && socket === right.socket;
+  return JSON.stringify(left) === JSON.stringify(right);
 }
 
 interface StaleLock {
@@ -155,6 +193,7 @@ async function readHolder(path: string): Promise<Holder | 'unclear' | 'none'> {
           startedAtTicks: String(holder.startedAtTicks ?? ''),
           startedAtMs,
           socket,
+          thread: readThread(holder.thread),
         }
       : 'unclear';
   } catch {
@@ -162,10 +201,28 @@ async function readHolder(path: string): Promise<Holder | 'unclear' | 'none'> {
   }
 }
 
-/** Asks the holder's socket, and goes by its process id only if there is no such socket. */
+/**
+ * Asks the holder's socket. If that does not answer, the holder's thread decides, and its process id
+ * only if nothing else can.
+ */
 async function isRunning(path: string, holder: Holder): Promise<boolean> {
   const answer = holder.socket === undefined ? undefined : await isListening(path, holder.socket);
-  return answer ?? (await isProcessRunning(holder));
+  if (answer === true) return true;
+  return (await staysRunning(path, holder)) ?? answer ?? (await isProcessRunning(holder));
+}
+
+/**
+ * Whether the holder's thread runs; undefined if that cannot be told. A worker whose socket is closed
+ * is probably ending, so this waits for it: a program may start the next one at the event `error`.
+ */
+async function staysRunning(path: string, holder: Holder): Promise<boolean | undefined> {
+  const { thread, socket } = holder;
+  if (thread === undefined) return undefined;
+  for (let look = 1; ; look += 1) {
+    const runs = await isThreadRunning(path, { ...holder, thread });
+    if (runs !== true || socket === undefined || look === ENDING_LOOK_COUNT) return runs;
+    await delay(ENDING_LOOK_INTERVAL_MS);
+  }
 }
 
 async function isProcessRunning(holder: Holder): Promise<boolean> {
@@ -177,30 +234,8 @@ async function isProcessRunning(holder: Holder): Promise<boolean> {
   }
   if (holder.startedAtMs !== undefined && (await hasStartedAfter(holder.pid, holder.startedAtMs)))
     return false;
-  const { isDead, startedAtTicks } = await processStatus(holder.pid);
+  const { isDead, startedAtTicks } = await taskStatus(holder.pid);
   if (isDead) return false;
   const isSame = startedAtTicks === holder.startedAtTicks;
   return isSame || startedAtTicks === '' || holder.startedAtTicks === '';
-}
-
-interface ProcessStatus {
-  /**
-   * Whether the process has ended but is still listed, as a zombie. In a container, its parent may
-   * never reap it.
-   */
-  readonly isDead: boolean;
-  readonly startedAtTicks: string;
-}
-
-/**
- * Reads the state, thread count and start time of a process from /proc/PID/stat (fields 3, 20 and
- * 22). On systems without this file, the process counts as running since an unknown time.
- */
-async function processStatus(pid: number): Promise<ProcessStatus> {
-  const stat = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => '');
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  const [state, threadCount, startedAtTicks = ''] = [fields[0], fields[17], fields[19]];
-  // The zombie state only describes the first thread, so also check the number of threads: another
-  // one may still be stuck in a write to the disk.
-  return { isDead: state === 'Z' && Number(threadCount) <= 1, startedAtTicks };
 }

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { open, rm } from 'node:fs/promises';
 import { connect, createServer } from 'node:net';
 import { basename, dirname, join } from 'node:path';
+import { isNoSpace } from './no-space.js';
 
 /** The longest path of a Unix socket on macOS; Linux allows 107. Node cuts longer ones short. */
 const PATH_BYTES_MAX = 103;
@@ -19,7 +20,12 @@ export interface LockSocket {
   close(): Promise<void>;
 }
 
-/** Listens beside a lock file. @returns undefined if the file system has no sockets. */
+/**
+ * Listens beside a lock file. Rejects on a full disk, since a lock without its socket would not keep
+ * other containers out.
+ *
+ * @returns undefined if the file system has no sockets.
+ */
 export async function listenBeside(lockPath: string): Promise<LockSocket | undefined> {
   const stem = basename(lockPath).slice(0, STEM_LENGTH_MAX);
   const name = `${stem}.${randomBytes(6).toString('hex')}.sock`;
@@ -30,8 +36,9 @@ export async function listenBeside(lockPath: string): Promise<LockSocket | undef
       server.listen({ path, exclusive: true, writableAll: true });
       await once(server, 'listening');
     });
-  } catch {
+  } catch (error) {
     server.close();
+    if (isNoSpace(error)) throw error;
     return undefined;
   }
   // A failed `accept`, as without free descriptors, leaves the socket open, and the lock held.
