@@ -114,6 +114,7 @@ test('the totals give the time and the outcome of each script, and one that has 
     'test/e2e/production.mjs ok',
     'test/e2e/cures.mjs FAILED',
     'test/e2e/hosts.mjs incomplete',
+    'test/e2e/full-disk.mjs ok',
     'test/e2e/guides.mjs remembered',
     'test/interop/cluster.mjs ok',
     'docs ok',

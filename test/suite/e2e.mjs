@@ -56,6 +56,7 @@ const TESTS = [
   ['failover', 8, 'the primary datacenter is killed and cut off, and another is elected'],
   ['failover-upgrade', 3, 'a federation that has failed over is upgraded by datacenters'],
   ['global-lock', 5, 'a job in three datacenters has one leader while the primary moves'],
+  ['full-disk', 1, 'client agents start on a full disk, and two never write one directory'],
   ['full-heap', 2, 'three servers with small heaps outlive a writer that never stops'],
   ['full-store', 5, 'a store of @konsul/cluster is filled, with small heaps and with small disks'],
   ['fleet', 3, 'three servers under a deployment, a herd and a careless application'],

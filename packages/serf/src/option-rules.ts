@@ -162,6 +162,7 @@ export const SERF_OPTION_RULES: OptionRules<SerfOptions> = {
     snapshotPath: option.text,
     isRejoinAfterLeave: option.flag,
     isSnapshotPathOwn: option.flag,
+    startsOnFullDisk: option.flag,
     disk: option.disk,
     validateMember: option.callback,
     onNameLost: option.oneOf('stop', 'report'),

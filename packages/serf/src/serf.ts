@@ -76,6 +76,11 @@ export interface SerfOptions extends SeedOptions {
    * then a damaged one, and is renamed to `<path>.damaged` instead of refused. Default false.
    */
   readonly isSnapshotPathOwn?: boolean;
+  /**
+   * Start even if the disk has no space for the snapshot or its lock. The member then reads the
+   * snapshot, unless another one holds it, and writes it once there is space. Default false.
+   */
+  readonly startsOnFullDisk?: boolean;
   /** Return to the pool of the snapshot even after a leave. Default false. */
   readonly isRejoinAfterLeave?: boolean;
   /** The disk for the snapshot. Default the machine's. */

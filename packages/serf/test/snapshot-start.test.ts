@@ -124,6 +124,23 @@ test('a snapshot that cannot be written leads to an error at the start, and the 
   await keeper(options).start();
 });
 
+test.each(['clock: 5\n', 'damaged\n', undefined])(
+  'with startsOnFullDisk, a snapshot with %j stays as it is while its lock does not fit',
+  async (content) => {
+    if (content !== undefined) await writeFile(path, content);
+    const full = Object.assign(new Error('full'), { code: 'ENOSPC' });
+    const disk = { ...nodeDisk, lock: () => Promise.reject(full) };
+    const options = { disk, isSnapshotPathOwn: true };
+    await expect(keeper(options).start()).rejects.toMatchObject({ code: 'SNAPSHOT_UNUSABLE' });
+    const serf = keeper({ ...options, startsOnFullDisk: true });
+    await serf.start();
+    await serf.stop();
+    const names = await readdir(directory);
+    const texts = await Promise.all(names.map((name) => readFile(join(directory, name), 'utf8')));
+    expect(texts).toEqual(content === undefined ? [] : [content]);
+  },
+);
+
 test('a snapshot is replaced on Windows, where no open file can be, at a path with backslashes', async () => {
   const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('win32');
   onTestFinished(() => platform.mockRestore());

@@ -127,6 +127,7 @@ const REAL_TIME = [
   'npm run e2e -- catalogue',
   'npm run e2e -- churn',
   'npm run e2e -- demo',
+  'npm run e2e -- full-disk --rounds 40 --from 9093f7baa',
   'npm run e2e -- full-heap',
   'npm run e2e -- many-tokens',
   'npm run e2e -- full-store',

@@ -1,5 +1,6 @@
 import type { Keyring } from '@konsul/swim';
 import type { AgentConfig } from '../config/agent-config.js';
+import type { DataDirectory } from '../config/data-directory.js';
 import type { AgentPhase } from '../control/service-manager.js';
 import type { AgentHost, Host } from '../host.js';
 import type { ClientIdentity } from '../own-certificate/client-certificate.js';
@@ -39,6 +40,8 @@ export interface AgentOptions {
 export interface RunOptions extends AgentOptions {
   readonly host: Host;
   readonly conditions: AgentConditions;
+  /** The open data directory, which the agent releases when it stops. */
+  readonly dataDirectory: DataDirectory | undefined;
   /** Reads the agent's configuration files again and applies them. */
   readonly reloadAnew: (options: ReloadOptions) => Promise<void>;
   /**

@@ -46,9 +46,10 @@ import {
 } from './agent-wiring.js';
 import { createXdsListeners } from './agent-xds.js';
 import { type AgentInsides, createLocalAgent } from './local-agent-wiring.js';
-import { openOwnDirectory } from './own-directory.js';
 import { reloadAgent } from './reload-agent.js';
 import { syncAtEvents } from './sync-at-events.js';
+
+const DIRECTORY_LOST = 'another process has used the data directory';
 
 /**
  * Builds an agent from its configuration and starts it.
@@ -57,20 +58,21 @@ import { syncAtEvents } from './sync-at-events.js';
  * names the part.
  */
 export async function runAgent(config: AgentConfig, options: RunOptions): Promise<AgentRun> {
-  const { logger, host } = options;
-  const { clock, rng, disk, network } = host;
-  const dataDirectory = await openOwnDirectory(config, { disk, rng, logger });
+  const { logger, host, dataDirectory } = options;
+  const { clock, rng, network } = host;
+  const disk = dataDirectory?.disk ?? host.disk;
   for (const warning of dataDirectory?.warnings ?? []) logger.warn(warning);
   const nodeId = dataDirectory?.nodeId ?? config.nodeId ?? randomUuid(rng);
   const live = createLiveConfig(config);
   const given = (): GivenTokens | undefined => options.certificate?.tokens;
   const tokens = new PersistedTokens({ config: live, dataDirectory, logger, given });
   await tokens.load();
-  const keyrings = await openKeyrings({ config, dataDirectory, logger }).catch(async (error) => {
+  const giveUp = async (error: unknown): Promise<never> => {
     await dataDirectory?.release();
     throw error;
-  });
-  const telemetry = await startTelemetry(config, { nodeId, logger, clock });
+  };
+  const keyrings = await openKeyrings({ config, dataDirectory, logger }).catch(giveUp);
+  const telemetry = await startTelemetry(config, { nodeId, logger, clock }).catch(giveUp);
   const context: AgentContext = {
     config: live.view,
     nodeId,
@@ -91,7 +93,7 @@ export async function runAgent(config: AgentConfig, options: RunOptions): Promis
     heapLimitBytes: host.heap?.limitBytes ?? host.heapLimitBytes,
     cacheShare: config.isServer ? host.heap && cacheShareOf(host.heap.limitBytes) : undefined,
   };
-  const running = new RunningAgent(context, { ...options, live, tokens, dataDirectory, telemetry });
+  const running = new RunningAgent(context, { ...options, live, tokens, telemetry });
   try {
     await running.start(loadServerCredentials(config));
     return running;
@@ -209,6 +211,8 @@ class RunningAgent implements AgentRun {
     this.#joinPools(member);
     if (member instanceof Server) member.group.raft.on('fault', (error) => this.#onFault(error));
     for (const pool of member.pools) pool.on('fault', (error) => this.#onFault(error));
+    dataDirectory?.writes?.started();
+    void dataDirectory?.writes?.lost.then((error) => this.#onFault(error, DIRECTORY_LOST));
   }
 
   /** Starts the parts that serve the programs of this machine, besides HTTP. */
@@ -367,8 +371,8 @@ class RunningAgent implements AgentRun {
     this.#cancellations.push(...joins);
   }
 
-  #onFault(error: unknown): void {
-    this.#context.logger.error('a part of the agent has stopped permanently; exiting', { error });
+  #onFault(error: unknown, event = 'a part of the agent has stopped permanently'): void {
+    this.#context.logger.error(`${event}; exiting`, { error });
     void this.#end(1);
   }
 

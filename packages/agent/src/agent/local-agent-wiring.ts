@@ -4,7 +4,6 @@ import type { AgentContext } from '../cluster/agent-context.js';
 import type { Client } from '../cluster/client.js';
 import { LAN_AREA_ID } from '../cluster/gossip/pools.js';
 import { Server } from '../cluster/server.js';
-import type { DataDirectory } from '../config/data-directory.js';
 import { createAgentControl } from '../control/agent-control.js';
 import type { PersistedTokens } from '../control/agent-tokens.js';
 import { takeEvents } from '../control/event-intake.js';
@@ -42,7 +41,6 @@ export interface LocalAgentParts extends Pick<AgentControl, 'leave'> {
 export interface AgentInsides extends RunOptions {
   readonly live: LiveConfig;
   readonly tokens: PersistedTokens;
-  readonly dataDirectory: DataDirectory | undefined;
   readonly telemetry: Telemetry;
 }
 

@@ -1,8 +1,11 @@
+import { isNoSpace, nodeDisk } from '@konsul/runtime';
 import { recoverServer } from '../cluster/recover-server.js';
 import type { AgentConfig } from '../config/agent-config.js';
 import { changedKeys } from '../config/changed-keys.js';
 import { nodeConfigHost } from '../config/config-host.js';
+import type { DataDirectory } from '../config/data-directory.js';
 import { foreignSecurity } from '../config/foreign-security.js';
+import { AgentError } from '../errors.js';
 import { resolveHost } from '../host.js';
 import type { ClientIdentity } from '../own-certificate/client-certificate.js';
 import type { CertifiedAgent } from '../own-certificate/closed-cluster-certificate.js';
@@ -18,6 +21,7 @@ import type {
   ReloadOptions,
   RunOptions,
 } from './agent-options.js';
+import { openOwnDirectory } from './own-directory.js';
 import { watchUnloadedChanges } from './unloaded-changes.js';
 
 /**
@@ -61,7 +65,7 @@ class LastingAgent implements Agent {
   readonly stopped: Promise<number>;
   readonly #options: LastingOptions;
   #current: AgentRun | undefined;
-  readonly #certificates: ReturnType<typeof systemCertificates>;
+  #certificates: ReturnType<typeof systemCertificates>;
   #recovering: Promise<void> | undefined;
   #certificate: ClientIdentity | undefined;
   #stopRenewing: () => void = () => undefined;
@@ -85,9 +89,8 @@ class LastingAgent implements Agent {
       const text = `${foreign}. Agents that have the old file will refuse this one`;
       this.#options.logger.warn(text);
     }
-    await this.#certificates.prepare(config);
-    this.#certificate = await this.#certificates.ofClient(config);
-    await this.run(config);
+    if (config.isServer) await this.#certificates.prepare(config);
+    await this.#run(config);
     const renewed = this.#renewed();
     const stops = [this.#certificate?.renew(renewed), await this.#certificates.renew(renewed)];
     this.#stopRenewing = () => {
@@ -104,10 +107,40 @@ class LastingAgent implements Agent {
     void this.stopped.then(this.#stopWatchingFiles);
   }
 
-  async run(config: AgentConfig): Promise<void> {
+  async #run(config: AgentConfig): Promise<void> {
+    const { host, logger, conditions } = this.#options;
+    const { disk, rng, clock } = host;
+    const directory = await openOwnDirectory(config, { disk, rng, logger }, { clock, conditions });
+    try {
+      if (!config.isServer) await this.#prepareClient(config, directory);
+    } catch (error) {
+      await directory?.release();
+      throw error;
+    }
+    await this.#runIn(config, directory);
+  }
+
+  /** Prepares a client's certificate, which must not be written without the directory's lock. */
+  async #prepareClient(config: AgentConfig, directory: DataDirectory | undefined): Promise<void> {
+    const { host, logger, conditions } = this.#options;
+    // TLS reads the machine's files, whichever disk the host has.
+    const disk = directory?.writes?.guard(nodeDisk);
+    this.#certificates = systemCertificates(host, logger, conditions, disk);
+    try {
+      await this.#certificates.prepare(config);
+      this.#certificate = await this.#certificates.ofClient(config);
+    } catch (cause) {
+      if (!isNoSpace(cause)) throw cause;
+      const detail = `data_dir "${directory?.path}" has no space for a new certificate or root, without which this agent cannot start; free space on its disk`;
+      throw new AgentError('DATA_DIRECTORY', detail, { cause });
+    }
+  }
+
+  async #runIn(config: AgentConfig, dataDirectory: DataDirectory | undefined): Promise<void> {
     const { onPhase = () => undefined } = this.#options;
     this.#current = await runAgent(config, {
       ...this.#options,
+      dataDirectory,
       certificate: this.#certificate,
       reloadAnew: (options) => this.reload(this.#options.loadConfig ?? this.config, options),
       // During a quorum recovery, report `reloading` instead of `stopping`: only the inner agent
@@ -240,7 +273,7 @@ class LastingAgent implements Agent {
     }
     if (this.#isStopped) return;
     try {
-      await this.run(config);
+      await this.#run(config);
     } catch (error) {
       logger.error('the agent does not start again; exiting', { error });
       this.#finish(1);

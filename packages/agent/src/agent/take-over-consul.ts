@@ -43,17 +43,18 @@ export interface TakeoverOptions extends DataDirectoryOptions {
  */
 export async function takeOverConsul(options: TakeoverOptions): Promise<DataDirectory> {
   const { consulPath, path, disk, logger } = options;
-  const consul = new Reader(options);
   let directory: DataDirectory | undefined;
   try {
     const names = await disk.list(path);
     const isNew = !names.includes(IDENTITY_FILE);
-    const nodeId = options.nodeId ?? (isNew ? await consul.nodeId() : undefined);
+    const nodeId = options.nodeId ?? (isNew ? await new Reader(options).nodeId() : undefined);
     directory = await openDataDirectory({ ...options, nodeId });
+    const opened = { ...options, disk: directory.disk };
+    const consul = new Reader(opened);
     const stamp = await consul.stamp();
     if (!names.includes(DONE_FILE)) {
-      const counts = await copy(consul, options);
-      await writeFileAtomically(disk, path, DONE_FILE, new TextEncoder().encode(stamp));
+      const counts = await copy(consul, opened);
+      await writeFileAtomically(opened.disk, path, DONE_FILE, new TextEncoder().encode(stamp));
       logger.info("took over Consul's data directory", { from: consulPath, to: path, ...counts });
       if (options.isServer)
         logger.info(`Consul's Raft log is not read: "konsul snapshot import" brings its data`);

@@ -19,6 +19,7 @@ export async function startProcessAgent(
   loadChangedConfig?: () => Promise<AgentConfig | undefined>,
 ): Promise<RunningAgent> {
   const logFile = await openLogFile(config, {
+    mayBeFull: !config.isServer,
     clock: systemClock,
     onFailure: (text) => void process.stderr.write(`${text}\n`),
   });

@@ -1,7 +1,7 @@
 import { accessSync, constants, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname, resolve } from 'node:path';
-import { decodeText, machineAddresses } from '@konsul/runtime';
+import { decodeText, isNoSpace, machineAddresses } from '@konsul/runtime';
 
 /** An address of this machine. */
 export interface HostAddress {
@@ -38,9 +38,9 @@ export interface ConfigHost {
   list(path: string): readonly string[];
   /**
    * Makes the directory if it is missing. @returns the reason why files cannot be written there;
-   * undefined when they can.
+   * undefined when they can, or if `mayBeFull` is set and only space is missing.
    */
-  writeProblem(directory: string): string | undefined;
+  writeProblem(directory: string, options?: { readonly mayBeFull: boolean }): string | undefined;
 }
 
 /**
@@ -88,12 +88,13 @@ export const nodeConfigHost: ConfigHost = {
     process.platform !== 'win32' && (statSync(path).mode & constants.S_IROTH) !== 0,
   isDirectory: (path) => statSync(path, { throwIfNoEntry: false })?.isDirectory() === true,
   list: (path) => readdirSync(path).sort(),
-  writeProblem(directory) {
+  writeProblem(directory, options) {
     try {
       makeDirectory(directory);
       accessSync(directory, constants.W_OK | constants.X_OK);
       return undefined;
     } catch (error) {
+      if (options?.mayBeFull && isNoSpace(error)) return undefined;
       return error instanceof Error ? error.message : String(error);
     }
   },

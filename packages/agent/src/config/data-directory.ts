@@ -9,6 +9,8 @@ import {
   writeFileAtomically,
 } from '@konsul/runtime';
 import { AgentError } from '../errors.js';
+import { ClientWrites, type ClientWritesOptions } from './client-writes.js';
+import { digestOfEntries } from './directory-digest.js';
 
 /** The version of the directory's layout. A directory with a later version is refused. */
 const FORMAT_VERSION = 1;
@@ -39,6 +41,17 @@ const DATA_NAMES = [
   'acl-bootstrap-reset',
   'taken-over',
 ];
+/** The entries from which a client agent takes data. Others, such as a log, may change while it waits. */
+const CLIENT_NAMES = [
+  IDENTITY_FILE,
+  'serf',
+  'services',
+  'checks',
+  'certificates',
+  'acl-tokens.json',
+  'sidecars.json',
+  'dns-answers.json',
+];
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
 /** The identity of the node that a data directory belongs to. */
@@ -61,6 +74,8 @@ export interface DataDirectory {
   /** The cluster that the data belongs to; undefined while there is none. */
   readonly clusterId: string | undefined;
   readonly disk: Disk;
+  /** Present if the agent may run without the lock while the disk is full. `disk` is its guard. */
+  readonly writes?: ClientWrites | undefined;
   /** Stores the cluster's id permanently. */
   keepClusterId(clusterId: string): Promise<void>;
   /** Warnings to log, one line each, about changes that are allowed but seldom intended. */
@@ -83,6 +98,8 @@ export interface DataDirectoryOptions {
   readonly nodeId: string | undefined;
   readonly disk?: Disk;
   readonly rng?: Rng;
+  /** With these, a client agent opens the directory even on a full disk. Servers never do. */
+  readonly waiting?: Pick<ClientWritesOptions, 'clock' | 'condition'> | undefined;
 }
 
 /**
@@ -94,16 +111,21 @@ export interface DataDirectoryOptions {
  */
 export async function openDataDirectory(options: DataDirectoryOptions): Promise<DataDirectory> {
   const { path, disk = nodeDisk } = options;
-  await makeWritable(disk, path);
-  const lock = await lockDirectory(disk, path);
+  const writes = await openClientWrites(disk, options);
+  const lock = writes ?? (await lockDirectory(disk, path));
+  const ensure = (key: string, write: () => Promise<unknown>): Promise<unknown> =>
+    writes?.ensure(key, write) ?? write();
   try {
     const known = await readIdentity(disk, path);
-    const identity = known === undefined ? await found(disk, options) : checked(known, options);
+    const identity = known === undefined ? newIdentity(options) : checked(known, options);
     const changes = changesOf(identity, options);
-    if (changes.length > 0) await writeIdentity(disk, identity, options);
-    for (const folder of SECRET_FOLDERS) await disk.makeSecret?.(`${path}/${folder}`);
+    if (known === undefined || changes.length > 0)
+      await ensure('identity', () => writeIdentity(disk, identity, options));
+    await ensure('modes', async () => {
+      for (const folder of SECRET_FOLDERS) await disk.makeSecret?.(`${path}/${folder}`);
+    });
     const warnings = [...changes, ...(await unreadFiles(disk, options))];
-    return new OpenDirectory({ identity, options, disk, lock, warnings });
+    return new OpenDirectory({ identity, options, disk, lock, writes, warnings });
   } catch (error) {
     await lock.release();
     throw error;
@@ -114,6 +136,7 @@ class OpenDirectory implements DataDirectory {
   readonly path: string;
   readonly nodeId: string;
   readonly disk: Disk;
+  readonly writes: ClientWrites | undefined;
   readonly warnings: readonly string[];
   readonly #options: DataDirectoryOptions;
   readonly #lock: DiskLock;
@@ -124,11 +147,13 @@ class OpenDirectory implements DataDirectory {
     readonly options: DataDirectoryOptions;
     readonly disk: Disk;
     readonly lock: DiskLock;
+    readonly writes: ClientWrites | undefined;
     readonly warnings: readonly string[];
   }) {
     this.path = parts.options.path;
     this.nodeId = parts.identity.nodeId;
-    this.disk = parts.disk;
+    this.disk = parts.writes?.guard(parts.disk) ?? parts.disk;
+    this.writes = parts.writes;
     this.warnings = parts.warnings;
     this.#options = parts.options;
     this.#lock = parts.lock;
@@ -149,6 +174,22 @@ class OpenDirectory implements DataDirectory {
   }
 }
 
+async function openClientWrites(
+  disk: Disk,
+  { path, isServer, waiting }: DataDirectoryOptions,
+): Promise<ClientWrites | undefined> {
+  if (isServer || waiting === undefined) return undefined;
+  const writes = new ClientWrites({
+    ...waiting,
+    path,
+    disk,
+    lock: () => lockDirectory(disk, path),
+    digest: () => digestOfEntries(disk, path, CLIENT_NAMES),
+  });
+  await writes.open();
+  return writes;
+}
+
 async function makeWritable(disk: Disk, path: string): Promise<void> {
   try {
     await disk.makeDirectory(path);
@@ -164,6 +205,7 @@ async function makeWritable(disk: Disk, path: string): Promise<void> {
 }
 
 async function lockDirectory(disk: Disk, path: string): Promise<DiskLock> {
+  await makeWritable(disk, path);
   try {
     return await disk.lock(`${path}/${LOCK_FILE}`);
   } catch (error) {
@@ -205,9 +247,9 @@ async function readIdentity(disk: Disk, path: string): Promise<Identity | undefi
   );
 }
 
-async function found(disk: Disk, options: DataDirectoryOptions): Promise<Identity> {
+function newIdentity(options: DataDirectoryOptions): Identity {
   const { datacenter, rng = createSystemRng(), nodeId = randomUuid(rng) } = options;
-  return await writeIdentity(disk, { formatVersion: FORMAT_VERSION, nodeId, datacenter }, options);
+  return { formatVersion: FORMAT_VERSION, nodeId, datacenter };
 }
 
 /** Stores the identity with the node's present name and role. */

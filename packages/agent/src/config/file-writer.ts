@@ -1,4 +1,4 @@
-import { type Disk, writeFileAtomically } from '@konsul/runtime';
+import { type Disk, isNoSpace, writeFileAtomically } from '@konsul/runtime';
 
 /** The new state of one file. */
 export interface FileChange {
@@ -59,6 +59,12 @@ export class FileWriter {
     const changes = Array.from(this.#failed.values(), ({ change }) => change);
     const newest = changes.filter(({ path }) => !this.#pending.has(path));
     await Promise.allSettled(newest.map((change) => this.replace(change)));
+  }
+
+  /** Like {@link retry}, but rejects if the disk is still full. */
+  async retryWithSpace(): Promise<void> {
+    await this.retry();
+    if (isNoSpace(this.failure)) throw this.failure;
   }
 
   async settled(): Promise<void> {

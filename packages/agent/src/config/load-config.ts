@@ -100,12 +100,12 @@ function besideConsul(
 }
 
 function prepareDataDirectory(
-  { dataDirectory }: AgentConfig,
+  { dataDirectory, isServer }: AgentConfig,
   host: ConfigHost,
   findings: Findings,
 ): void {
   if (dataDirectory === undefined) return;
-  const problem = host.writeProblem(dataDirectory);
+  const problem = host.writeProblem(dataDirectory, { mayBeFull: !isServer });
   if (problem === undefined) return;
   findings.problem('dataDirectory', 'data_dir', `${dataDirectory} cannot be written: ${problem}`);
 }

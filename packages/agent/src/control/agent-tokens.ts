@@ -1,6 +1,7 @@
-import { type Disk, type Logger, writeFileAtomically } from '@konsul/runtime';
+import { isNoSpace, type Logger, writeFileAtomically } from '@konsul/runtime';
 import type { AclTokenSettings } from '../config/access-settings.js';
 import type { AgentConfig } from '../config/agent-config.js';
+import type { DataDirectory } from '../config/data-directory.js';
 import type { GivenTokens } from '../config/own-tokens.js';
 import type { AgentTokenName, AgentTokens } from '../features/operations/agent/local-agent.js';
 import { RequestError } from '../request/request-error.js';
@@ -31,7 +32,7 @@ export interface PersistedTokensOptions {
    * The data directory, if the agent has one. Tokens are stored there if
    * `acl.enable_token_persistence` is on; otherwise they are lost when the process ends.
    */
-  readonly dataDirectory: { readonly path: string; readonly disk: Disk } | undefined;
+  readonly dataDirectory: Pick<DataDirectory, 'path' | 'disk' | 'writes'> | undefined;
   /** The tokens of the agent's enrolment, which count where no other is set. */
   readonly given?: () => GivenTokens | undefined;
 }
@@ -82,6 +83,8 @@ export class PersistedTokens implements AgentTokens {
     try {
       await this.#save();
     } catch (error) {
+      if (isNoSpace(error))
+        this.#options.dataDirectory?.writes?.repeat(FILE, error, () => this.#save());
       const reason = error instanceof Error ? error.message : String(error);
       const detail = `in force, but will be lost at a restart: ${reason}`;
       throw new RequestError('INTERNAL', detail, { cause: error });

@@ -1,4 +1,4 @@
-import { type Disk, type Rng, randomUuid } from '@konsul/runtime';
+import { type Disk, isNoSpace, type Rng, randomUuid } from '@konsul/runtime';
 import type { FileChange } from '../config/file-writer.js';
 import { isSame } from '../store/structural-equality.js';
 import { DeadlineFile } from './deadline-file.js';
@@ -33,6 +33,8 @@ export interface CheckFilesOptions {
   readonly disk: Disk;
   readonly directory: string;
   readonly rng: Rng;
+  /** Whether the agent has started on a full disk, where it cannot create the file of deadlines. */
+  readonly isWaitingForSpace?: () => boolean;
   /** Replaces the file of a check, and syncs it. */
   readonly writeFile: (id: string, bytes: Uint8Array, order: WriteOrder) => Promise<void>;
 }
@@ -132,7 +134,11 @@ export class CheckFiles {
       // Until then, the check's record still belongs to the former version of its file.
       await report.synced;
       this.#deadlines.set(id, report.digest, check.ttlState.expiresAtWallMs);
-      await this.#deadlines.write();
+      await this.#deadlines.write().catch((error: unknown) => {
+        // An agent that was running when the disk filled takes such a heartbeat, too. The next
+        // write that succeeds stores the deadline.
+        if (!isNoSpace(error) || this.#options.isWaitingForSpace?.() !== true) throw error;
+      });
     } catch {
       // The check's own file takes the deadline instead, and reports a lasting failure.
       await (report.successor ?? this.save(report.check));

@@ -7,7 +7,7 @@ import { isSame } from '../store/structural-equality.js';
 import { type ConfiguredDefinitions, configuredChecks, configuredServices } from './definitions.js';
 import type { LocalRegistry } from './local-registry.js';
 import type { PersistedCheck } from './persisted-files.js';
-import type { DefinitionStore, PersistedDefinitions } from './persistence.js';
+import { type DefinitionStore, ignoreNoSpace, type PersistedDefinitions } from './persistence.js';
 import { collides, renamed, renamedIdOf } from './shared-check-ids.js';
 import { serviceReason } from './unread-checks.js';
 
@@ -206,7 +206,7 @@ async function loadPersistedServices(
       logger.debug('a configured service replaces a registered one', {
         service: service.id,
       });
-      await store.removeService(service.id);
+      await store.removeService(service.id).catch(ignoreNoSpace);
       continue;
     }
     const records = maker.ofStoredService({ service, token });
@@ -235,7 +235,7 @@ async function loadPersistedChecks(
     const isReplaced = known && (typeof record === 'string' || !collides(record, known));
     if (isReplaced || found.origin === 'file' || isOrphan) {
       logger.debug('removing a registered check that no longer applies', { check: id });
-      await store.removeCheck(id);
+      await store.removeCheck(id).catch(ignoreNoSpace);
       continue;
     }
     const { name } = found.registration;

@@ -1,5 +1,6 @@
-import type { Clock, Disk, Logger, Metrics, Network, Rng, TurnQueue } from '@konsul/runtime';
+import type { Clock, Logger, Metrics, Network, Rng, TurnQueue } from '@konsul/runtime';
 import type { AgentConfig } from '../config/agent-config.js';
+import type { DataDirectory } from '../config/data-directory.js';
 import type { LocalServices } from '../features/data/catalog/local-services.js';
 import type { AgentAuthorizer } from '../request/authorizer.js';
 import type { Requester } from '../request/requester.js';
@@ -56,7 +57,7 @@ export interface LocalServicesOptions {
   readonly metrics: Metrics;
   readonly conditions: Conditions;
   /** The directory that stores registrations; absent: they are lost when the agent stops. */
-  readonly dataDirectory?: { readonly path: string; readonly disk: Disk };
+  readonly dataDirectory?: Pick<DataDirectory, 'path' | 'disk' | 'writes'>;
 }
 
 /**

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import { createSystemRng, type Disk, type Rng } from '@konsul/runtime';
+import { createSystemRng, type Disk, isNoSpace, type Rng } from '@konsul/runtime';
+import type { DataDirectory } from '../config/data-directory.js';
 import { FileWriter } from '../config/file-writer.js';
 import { CheckFiles, type ReportedCheck } from './check-files.js';
 import {
@@ -107,7 +108,7 @@ export const forgetfulStore: DefinitionStore = {
 
 /** Stores each service and check in a JSON file of its own under `services/` and `checks/`. */
 export function createDiskStore(
-  { path: root, disk }: { readonly path: string; readonly disk: Disk },
+  { path: root, disk, writes }: Pick<DataDirectory, 'path' | 'disk' | 'writes'>,
   rng: Rng = createSystemRng(),
 ): DefinitionStore {
   const writer = new FileWriter(disk);
@@ -127,6 +128,7 @@ export function createDiskStore(
         unread.set(path, { kind, path, reason, ...(isIdSound && facts) });
       },
     });
+  const saveAll = (): Promise<void> => writer.retryWithSpace();
   const replace = (
     key: DefinitionKey,
     bytes: Uint8Array | undefined,
@@ -135,17 +137,23 @@ export function createDiskStore(
   ): Promise<void> => {
     const path = pathOf(...key);
     unread.delete(path);
-    return writer.replace({
+    const done = writer.replace({
       path,
       bytes,
       after: after.map((other) => pathOf(...other)),
       isUnordered,
     });
+    if (writes?.isWaiting)
+      done.catch(
+        (error: unknown) => isNoSpace(error) && writes.repeat('definitions', error, saveAll),
+      );
+    return done;
   };
   const checkFiles = new CheckFiles({
     disk,
     directory: `${root}/checks`,
     rng,
+    isWaitingForSpace: () => writes?.isWaiting === true,
     writeFile: (id, bytes, { isUnordered }) => replace(['check', id], bytes, [], isUnordered),
   });
   return {
@@ -188,6 +196,11 @@ export function fileName(id: string): string {
   return `${createHash('sha256').update(id).digest('hex')}.json`;
 }
 
+/** For a removal during the start, which a client agent without its lock must leave for later. */
+export function ignoreNoSpace(error: unknown): void {
+  if (!isNoSpace(error)) throw error;
+}
+
 async function loadAll<Content>(
   directory: string,
   options: {
@@ -202,7 +215,7 @@ async function loadAll<Content>(
   for (const name of await disk.list(directory)) {
     const path = `${directory}/${name}`;
     // A crash interrupted the writing of this file, so remove it.
-    if (name.endsWith('.json.new')) await disk.remove(path);
+    if (name.endsWith('.json.new')) await disk.remove(path).catch(ignoreNoSpace);
     if (!name.endsWith('.json')) continue;
     let bytes: Uint8Array = new Uint8Array();
     try {

@@ -1,4 +1,4 @@
-import type { Logger } from '@konsul/runtime';
+import type { Disk, Logger } from '@konsul/runtime';
 import type { AgentConfig } from '../config/agent-config.js';
 import { fetchedCertificate } from '../config/auto-encrypt.js';
 import { nodeConfigHost } from '../config/config-host.js';
@@ -16,6 +16,7 @@ export function systemCertificates(
   { clock, rng }: Host,
   logger: Logger,
   conditions: Conditions,
+  disk?: Disk,
 ): {
   /**
    * Prepares the certificate of an agent with a security file, before the agent starts or uses a
@@ -38,7 +39,7 @@ export function systemCertificates(
    */
   ofClient(config: AgentConfig): Promise<ClientIdentity | undefined>;
 } {
-  const world = { clock, rng, logger, conditions };
+  const world = { clock, rng, logger, conditions, ...(disk && { disk }) };
   const load = (): Promise<typeof import('./closed-cluster-certificate.js')> =>
     import('./closed-cluster-certificate.js');
   return {

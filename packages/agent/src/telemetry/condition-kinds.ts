@@ -276,6 +276,10 @@ export const conditionKinds = {
     text: 'is stored but cannot be used, so its instance is critical',
     cure: 'Register it again, or deregister it. Or fix the setting or remove the file that the evidence names, and restart the agent.',
   },
+  'data-directory-full': {
+    text: 'has no space in its data directory, so it saves nothing, and a restart would lose its latest changes',
+    cure: 'Free space or inodes on that disk, or raise the quota. The agent then saves again without a restart.',
+  },
   'registration-unsaved': {
     text: 'cannot save its services and checks, so a restart would lose their latest changes',
     cure: 'Make the data directory writable, and give it space. The agent tries again every 30 s.',

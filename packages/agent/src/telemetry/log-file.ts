@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Clock } from '@konsul/runtime';
+import { type Clock, isNoSpace } from '@konsul/runtime';
 import type { AgentSettings } from '../config/settings.js';
 import { AgentError } from '../errors.js';
 import { appendToFile, RotatingFile } from './rotating-file.js';
@@ -20,11 +20,20 @@ const FILE_NAME = 'konsul.log';
  *
  * @param onFailure - called if lines are lost later, for example because the disk is full. The
  * agent must go on even then.
+ * @param mayBeFull - whether a lack of space is such a failure even at the start.
  * @throws AgentError `INVALID_CONFIG` if the file cannot be written.
  */
 export async function openLogFile(
   { logFile, ...rotation }: LogFileSettings,
-  { clock, onFailure }: { readonly clock: Clock; readonly onFailure: (text: string) => void },
+  {
+    clock,
+    onFailure,
+    mayBeFull = false,
+  }: {
+    readonly clock: Clock;
+    readonly onFailure: (text: string) => void;
+    readonly mayBeFull?: boolean;
+  },
 ): Promise<RotatingFile | undefined> {
   if (logFile === undefined) return undefined;
   const path = (await isDirectory(logFile)) ? join(logFile, FILE_NAME) : logFile;
@@ -33,7 +42,9 @@ export async function openLogFile(
   try {
     await appendToFile(path, '', MODE);
   } catch (cause) {
-    throw new AgentError('INVALID_CONFIG', describe(cause), { cause });
+    if (!mayBeFull || !isNoSpace(cause))
+      throw new AgentError('INVALID_CONFIG', describe(cause), { cause });
+    onFailure(describe(cause));
   }
   return new RotatingFile({
     path,

@@ -34,7 +34,8 @@ export async function recoverSnapshot(options: SnapshotRecovery): Promise<Recove
       throw unusable(path, `holds nothing that a snapshot holds, and was left as it is; ${advice}`);
     }
     const movedTo = await file.setAside();
-    logger.warn('snapshot is damaged and was set aside; members must be joined again', { movedTo });
+    const fate = movedTo === undefined ? 'will be replaced' : 'was set aside';
+    logger.warn(`snapshot is damaged and ${fate}; members must be joined again`, { movedTo });
     text = '';
     recovered = replaySnapshot(text, { isRejoinAfterLeave });
   }

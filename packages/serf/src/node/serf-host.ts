@@ -223,6 +223,7 @@ export class SerfHost {
     return new SnapshotFile({
       disk,
       path,
+      startsOnFullDisk: this.#options.startsOnFullDisk === true,
       logger: this.#logger,
       metrics: this.#metrics,
       onFailure: () => this.#driver?.input({ type: 'snapshot-failed' }),

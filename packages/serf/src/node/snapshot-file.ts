@@ -3,6 +3,7 @@ import {
   type DiskFile,
   type DiskLock,
   isError,
+  isNoSpace,
   type Logger,
   type Metrics,
   writeFileAtomically,
@@ -12,6 +13,8 @@ import { isSerfError, SerfError } from '../errors.js';
 export interface SnapshotFileOptions {
   readonly disk: Disk;
   readonly path: string;
+  /** Whether a lack of space at the start counts as a failed write, and is no error. */
+  readonly startsOnFullDisk?: boolean;
   readonly logger: Logger;
   readonly metrics: Metrics;
   /** Called when writing has failed. Nothing more is appended until `replace` is called. */
@@ -51,6 +54,8 @@ export class SnapshotFile {
   #isBroken = false;
   #failureCount = 0;
   #failure: unknown;
+  /** Whether a failure during the start, when nobody could react, must be reported again. */
+  #isReportDue = false;
 
   constructor(options: SnapshotFileOptions) {
     const path = process.platform === 'win32' ? options.path.replaceAll('\\', '/') : options.path;
@@ -83,15 +88,22 @@ export class SnapshotFile {
   async requireWritten(): Promise<void> {
     await this.settled();
     if (!this.#isBroken) return;
+    this.#isReportDue = this.#isTolerated(this.#failure);
+    if (this.#isReportDue) return;
     throw this.#unusable(`cannot be written: ${messageOf(this.#failure)}`, this.#failure);
   }
 
   async #open(): Promise<string> {
     const { disk } = this.#options;
-    await disk.makeDirectory(this.#directory);
-    this.#lock = await disk.lock(`${this.#path}.lock`);
-    const file = await disk.open(this.#path, { create: true });
-    this.#file = file;
+    try {
+      await this.#takeLock();
+      this.#file = await disk.open(this.#path, { create: true });
+    } catch (error) {
+      if (!this.#isTolerated(error)) throw error;
+      if (!(await disk.list(this.#directory)).includes(this.#name)) return '';
+      this.#file = await disk.open(this.#path, { isReadOnly: true });
+    }
+    const file = this.#file;
     const sizeBytes = await file.size();
     if (sizeBytes > FILE_BYTES_MAX) {
       throw this.#unusable(`is not a snapshot: ${sizeBytes} bytes are too many for one`);
@@ -101,17 +113,29 @@ export class SnapshotFile {
     return text;
   }
 
+  async #takeLock(): Promise<void> {
+    const { disk } = this.#options;
+    await disk.makeDirectory(this.#directory);
+    this.#lock = await disk.lock(`${this.#path}.lock`);
+  }
+
+  #isTolerated(error: unknown): boolean {
+    return this.#options.startsOnFullDisk === true && isNoSpace(error);
+  }
+
   /**
    * Renames the file, over any that was set aside before. Call `replace` next.
    *
-   * @returns the new path.
+   * @returns the new path; undefined if the file stays for lack of space.
    * @throws SerfError SNAPSHOT_UNUSABLE.
    */
-  async setAside(): Promise<string> {
+  async setAside(): Promise<string | undefined> {
     const path = `${this.#path}.damaged`;
+    if (this.#lock === undefined) return undefined;
     try {
       await this.#options.disk.rename(this.#path, path);
     } catch (error) {
+      if (this.#isTolerated(error)) return undefined;
       throw this.#unusable(`is damaged, and cannot be renamed: ${messageOf(error)}`, error);
     }
     return path;
@@ -135,8 +159,7 @@ export class SnapshotFile {
   /** Finishes all tasks, makes the content durable and closes the file. */
   async close(): Promise<void> {
     try {
-      if (this.#lock === undefined) return;
-      this.sync();
+      if (this.#lock !== undefined) this.sync();
       await this.settled();
       const file = this.#file;
       this.#file = undefined;
@@ -204,7 +227,11 @@ export class SnapshotFile {
   }
 
   async #run(work: Work): Promise<void> {
-    if (this.#isBroken && work.type !== 'replace') return;
+    if (this.#isBroken && work.type !== 'replace') {
+      if (this.#isReportDue) this.#options.onFailure();
+      this.#isReportDue = false;
+      return;
+    }
     if (work.type === 'append') await this.#append(work.text);
     else if (work.type === 'replace') await this.#replace(work.text);
     else await this.#file?.sync();
@@ -225,6 +252,7 @@ export class SnapshotFile {
     const old = this.#file;
     this.#file = undefined;
     await old?.close();
+    if (this.#lock === undefined) await this.#takeLock();
     await writeFileAtomically(disk, this.#directory, this.#name, bytes);
     this.#file = await disk.open(this.#path, { create: true });
     this.#sizeBytes = bytes.length;

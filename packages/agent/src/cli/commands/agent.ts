@@ -1,3 +1,4 @@
+import { isNoSpace } from '@konsul/runtime';
 import {
   booleanFlags,
   type FlagSpec,
@@ -86,8 +87,12 @@ async function runAgent(context: CommandContext, wasReloadAsked: () => boolean):
     try {
       await host.writeFile(pidFile, String(host.processId));
     } catch (cause) {
-      await agent.stop();
-      throw unwritable(pidFile, cause);
+      const error = unwritable(pidFile, cause);
+      if (config.isServer || !isNoSpace(cause)) {
+        await agent.stop();
+        throw error;
+      }
+      context.complain(`${error.detail}; the agent runs without it`);
     }
   }
   try {

@@ -1,6 +1,7 @@
-import { type Disk, type Logger, writeFileAtomically } from '@konsul/runtime';
+import { isNoSpace, type Logger, writeFileAtomically } from '@konsul/runtime';
 import { isSwimError, Keyring } from '@konsul/swim';
 import type { AgentConfig } from '../../config/agent-config.js';
+import type { DataDirectory } from '../../config/data-directory.js';
 import { AgentError } from '../../errors.js';
 
 /**
@@ -28,7 +29,7 @@ export interface KeyringOptions {
   readonly config: Pick<AgentConfig, 'encryptKey' | 'disableKeyringFile' | 'isServer'> &
     Partial<Pick<AgentConfig, 'security'>>;
   /** The data directory. Without one, changed keys are lost when the agent stops. */
-  readonly dataDirectory: { readonly path: string; readonly disk: Disk } | undefined;
+  readonly dataDirectory: Pick<DataDirectory, 'path' | 'disk' | 'writes'> | undefined;
   readonly logger: Logger;
 }
 
@@ -65,7 +66,7 @@ async function openKeyring(
   if (disableKeyringFile || dataDirectory === undefined) {
     return unkept(configured === undefined ? undefined : new Keyring([configured]));
   }
-  const { disk } = dataDirectory;
+  const { disk, writes } = dataDirectory;
   const directory = `${dataDirectory.path}/${DIRECTORY}`;
   const name = FILES[pool];
   const write = (file: string, keyring: Keyring): Promise<void> =>
@@ -77,13 +78,18 @@ async function openKeyring(
   let persisted: Promise<void> = Promise.resolve();
   // Write one change after the other: the pools of segments share these keys, and may change them
   // at the same time.
-  const keep = (keyring: Keyring): Promise<void> => {
+  const keepOnce = (keyring: Keyring): Promise<void> => {
     persisted = persisted.then(
       () => persist(keyring),
       () => persist(keyring),
     );
     return persisted;
   };
+  const keep = (keyring: Keyring): Promise<void> =>
+    keepOnce(keyring).catch((error: unknown) => {
+      if (isNoSpace(error)) writes?.repeat(name, error, () => keepOnce(keyring));
+      throw error;
+    });
   await disk.makeDirectory(directory);
   const names = await disk.list(directory);
   if (!names.includes(name)) {
@@ -94,7 +100,10 @@ async function openKeyring(
       configured === undefined
         ? readKeyring(path, await disk.readFile(path))
         : new Keyring([configured]);
-    await write(untried, keyring);
+    await write(untried, keyring).catch((error: unknown) => {
+      if (writes === undefined || !isNoSpace(error)) throw error;
+      writes.repeat(name, error, () => write(untried, keyring));
+    });
     let isConfirmed = false;
     const confirm = async (): Promise<void> => {
       if (isConfirmed) return;

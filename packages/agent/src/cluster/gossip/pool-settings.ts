@@ -55,11 +55,15 @@ export function encryptionOf(
 export function snapshotOf(
   config: AgentConfig,
   name: string,
-): Pick<SerfOptions, 'snapshotPath' | 'isSnapshotPathOwn' | 'isRejoinAfterLeave'> {
+): Pick<
+  SerfOptions,
+  'snapshotPath' | 'isSnapshotPathOwn' | 'startsOnFullDisk' | 'isRejoinAfterLeave'
+> {
   if (config.dataDirectory === undefined) return {};
   return {
     snapshotPath: `${config.dataDirectory}/serf/${name}.snapshot`,
     isSnapshotPathOwn: true,
+    startsOnFullDisk: !config.isServer,
     isRejoinAfterLeave: config.rejoinAfterLeave,
   };
 }

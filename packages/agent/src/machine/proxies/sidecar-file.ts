@@ -1,4 +1,4 @@
-import type { Logger } from '@konsul/runtime';
+import { isNoSpace, type Logger } from '@konsul/runtime';
 import type { DataDirectory } from '../../config/data-directory.js';
 import { FileWriter } from '../../config/file-writer.js';
 
@@ -14,13 +14,16 @@ export interface KeptSidecar {
 
 /** Keeps the sidecars in the data directory, if the agent has one. Failures are only logged. */
 export class SidecarFile {
-  readonly #directory: Pick<DataDirectory, 'path' | 'disk'> | undefined;
+  readonly #directory: Pick<DataDirectory, 'path' | 'disk' | 'writes'> | undefined;
   readonly #writer: FileWriter | undefined;
   readonly #logger: Logger;
   #text = '[]';
   #written: Promise<void> | undefined;
 
-  constructor(directory: Pick<DataDirectory, 'path' | 'disk'> | undefined, logger: Logger) {
+  constructor(
+    directory: Pick<DataDirectory, 'path' | 'disk' | 'writes'> | undefined,
+    logger: Logger,
+  ) {
     this.#directory = directory;
     this.#writer = directory && new FileWriter(directory.disk);
     this.#logger = logger;
@@ -51,6 +54,12 @@ export class SidecarFile {
     const change = { path: `${this.#directory.path}/${NAME}`, bytes: Buffer.from(text), after: [] };
     this.#written = this.#writer?.replace(change).catch((error: unknown) => {
       this.#logger.warn('a restart will not know the states of the sidecars', { error });
+      if (isNoSpace(error))
+        this.#directory?.writes?.repeat(
+          NAME,
+          error,
+          async () => await this.#writer?.retryWithSpace(),
+        );
     });
   }
 

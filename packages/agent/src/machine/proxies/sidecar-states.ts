@@ -28,7 +28,7 @@ const SILENT_LISTENER =
 export interface SidecarStatesOptions extends Pick<OwnProxiesOptions, 'local'> {
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly dataDirectory: Pick<DataDirectory, 'path' | 'disk'> | undefined;
+  readonly dataDirectory: Pick<DataDirectory, 'path' | 'disk' | 'writes'> | undefined;
 }
 
 interface Entry {
