@@ -280,14 +280,14 @@ const noticed = [
     when: (found) => isNarrow(found) && (isAdded(found) || isDropped(found)),
   },
   {
-    reason: "a check's deletion is judged by the stored check; Consul believes the request",
+    reason: "a check is judged by the stored check or service; Consul believes the request",
     kind: /^txn catalog$/,
     path: /^body\.Errors$/,
     when: (found) => {
       const { consul, konsul, operation } = found;
       const isOther = ({ OpIndex }) => {
-        const { Verb = '', Check } = operation.body[OpIndex].Check ?? {};
-        return !(Verb.startsWith('delete') && Check.ServiceID);
+        const { Verb, Check } = operation.body[OpIndex].Check ?? {};
+        return Verb === 'get' || !Check?.ServiceID;
       };
       return (
         isNarrow(found) &&
@@ -295,6 +295,19 @@ const noticed = [
         konsul.length > consul.length &&
         isDeepStrictEqual(consul.filter(isOther), konsul.filter(isOther))
       );
+    },
+  },
+  {
+    reason:
+      'a check of a missing service is denied before a transaction runs; in Consul it fails later',
+    kind: /^txn catalog$/,
+    path: /^body\.Errors$/,
+    when: (found) => {
+      const { consul, konsul, operation } = found;
+      const failsInBoth = ({ OpIndex }) =>
+        operation.body[OpIndex].Check?.Check.ServiceID &&
+        consul.some((error) => error.OpIndex === OpIndex);
+      return isNarrow(found) && [consul, konsul].every(Array.isArray) && konsul.every(failsInBoth);
     },
   },
   {
