@@ -2,6 +2,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Disk, nodeDisk, seededRng, silentLogger } from '@konsul/runtime';
+import { ManualClock } from '@konsul/runtime/testing';
 import { VirtualDisk } from '@konsul/simulation';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { createSerf, type Serf, type SerfOptions } from '../src/index.js';
@@ -140,6 +141,21 @@ test.each(['clock: 5\n', 'damaged\n', undefined])(
     expect(texts).toEqual(content === undefined ? [] : [content]);
   },
 );
+
+test('a member that has started on a full disk locks and writes its snapshot later', async () => {
+  const lock = vi.fn(nodeDisk.lock);
+  lock.mockRejectedValue(Object.assign(new Error('full'), { code: 'ENOSPC' }));
+  const clock = new ManualClock();
+  const serf = keeper({ disk: { ...nodeDisk, lock }, clock, startsOnFullDisk: true });
+  await serf.start();
+  lock.mockImplementation(nodeDisk.lock);
+  const readLater = () => {
+    clock.advanceBy(10_000);
+    return readFile(path, 'utf8').catch(() => '');
+  };
+  await expect.poll(readLater).toContain('alive: a ');
+  await expect(keeper({ name: 'b' }).start()).rejects.toMatchObject({ code: 'SNAPSHOT_LOCKED' });
+});
 
 test('a snapshot is replaced on Windows, where no open file can be, at a path with backslashes', async () => {
   const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('win32');

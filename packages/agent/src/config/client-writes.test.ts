@@ -106,3 +106,22 @@ test('of three agents that wait for one directory, exactly one writes it', async
     for (const loser of losers) await expect(remove(loser)).rejects.toThrow('locked by another');
   }
 });
+
+test('if only the lock fits, no other file precedes the identity', async () => {
+  const opens = vi.fn(nodeDisk.open).mockRejectedValueOnce(FULL).mockRejectedValueOnce(FULL);
+  const { directory, write } = await open({ disk: { ...nodeDisk, open: opens } });
+  await expect(write('sidecars.json')).rejects.toThrow('ENOSPC');
+  await write('sidecars.json');
+  expect(`${await disk.readFile(`${path}/konsul.json`)}`).toContain(directory.nodeId);
+});
+
+test('a stop during the attempt to lock leaves the directory unlocked', async () => {
+  await (await open()).directory.release();
+  hasSpace = false;
+  const { directory, write } = await open();
+  hasSpace = true;
+  const writing = write('late').catch(() => undefined);
+  await directory.release();
+  await writing;
+  expect(await disk.list(path)).not.toContain('agent.lock');
+});
