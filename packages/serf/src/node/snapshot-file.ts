@@ -54,8 +54,6 @@ export class SnapshotFile {
   #isBroken = false;
   #failureCount = 0;
   #failure: unknown;
-  /** Whether a failure during the start, when nobody could react, must be reported again. */
-  #isReportDue = false;
 
   constructor(options: SnapshotFileOptions) {
     const path = process.platform === 'win32' ? options.path.replaceAll('\\', '/') : options.path;
@@ -87,9 +85,7 @@ export class SnapshotFile {
   /** Waits for all tasks. @throws SerfError SNAPSHOT_UNUSABLE when writing failed. */
   async requireWritten(): Promise<void> {
     await this.settled();
-    if (!this.#isBroken) return;
-    this.#isReportDue = this.#isTolerated(this.#failure);
-    if (this.#isReportDue) return;
+    if (!this.#isBroken || this.#isTolerated(this.#failure)) return;
     throw this.#unusable(`cannot be written: ${messageOf(this.#failure)}`, this.#failure);
   }
 
@@ -227,11 +223,7 @@ export class SnapshotFile {
   }
 
   async #run(work: Work): Promise<void> {
-    if (this.#isBroken && work.type !== 'replace') {
-      if (this.#isReportDue) this.#options.onFailure();
-      this.#isReportDue = false;
-      return;
-    }
+    if (this.#isBroken && work.type !== 'replace') return;
     if (work.type === 'append') await this.#append(work.text);
     else if (work.type === 'replace') await this.#replace(work.text);
     else await this.#file?.sync();
