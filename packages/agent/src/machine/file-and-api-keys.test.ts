@@ -32,7 +32,7 @@ it('a service has the same keys in a file and in the API', () => {
   // The API reads these only to ignore or refuse them, and a file may repeat its agent's datacenter.
   // Consul, too, has `expose.port` only in files.
   const intended =
-    /^API: .*\.(proxyhttp|proxygrpc|peermeta|sidecar_service\.connect)$|^file: (.*_service\.)?(datacenter|proxy\.expose\.port)$/;
+    /^API: .*\.(proxyhttp|proxygrpc|peermeta|centrallyconfigured|sidecar_service\.connect)$|^file: (.*_service\.)?(datacenter|proxy\.expose\.port)$/;
   expect(found.filter((one) => !intended.test(one))).toEqual([]);
   expect(found).toContain('API: connect.sidecar_service.checks.proxyhttp');
 });
