@@ -34,6 +34,11 @@ const knownHere = [
       operation.isAgentless && !consul && parents.konsul.Address === CALLER_ADDRESS,
   },
   {
+    reason: "the output of a check hides the values in its URL's query, which may be secrets",
+    path: /\.Output$/,
+    when: ({ consul, konsul }) => konsul === consul?.replace(/(?<=[?&]\w+=)\w+/g, 'hidden'),
+  },
+  {
     reason: 'the output of a check that servers run has no text of the target',
     path: /\.Output$/,
     when: ({ konsul, operation }) =>

@@ -132,4 +132,30 @@ export const goClients = [
     watch: 'health/service/addsvc?index=<index>&passing=1&tag=prod',
     deregister: 'PUT agent/service/deregister/addsvc15',
   },
+  {
+    language: 'Go',
+    client: 'Registrator',
+    // The id names host, container and port. Labels of the container become metadata.
+    before: [['GET status/leader']],
+    service: {
+      ID: 'docker-1.example.com:shop_syslog.1.x7k:514:udp',
+      Name: 'syslog-514',
+      Tags: ['udp'],
+      Port: 8080,
+      Address: '10.7.0.71',
+      Meta: { check_http: '/health?full=1', check_initial_status: 'warning', '514_owner': '' },
+      Check: {
+        Interval: '1s',
+        Timeout: '3s',
+        HTTP: 'http://10.7.0.71:8080/health?full=1',
+        Method: 'HEAD',
+        Status: 'warning',
+        DeregisterCriticalServiceAfter: '10s',
+      },
+      Checks: null,
+    },
+    lookup: 'health/service/syslog-514?passing=1',
+    running: [['GET agent/services']],
+    deregister: 'PUT agent/service/deregister/docker-1.example.com:shop_syslog.1.x7k:514:udp',
+  },
 ];

@@ -24,7 +24,7 @@ export async function createTokens(clients, put) {
   const anonymous = [];
   for (const [at, entry] of clients.entries()) {
     const name = fieldOf(entry.service, 'Name');
-    const Rules = `service "${name}" { policy = "write" }\nnode_prefix "" { policy = "read" }`;
+    const Rules = `service "${name}" { policy = "write" }\nnode_prefix "" { policy = "read" }\n${entry.rules ?? ''}`;
     const { ID } = await put('acl/policy', { Name: `client-${at}`, Rules });
     if (entry.tokenIn === 'none') anonymous.push({ ID });
     else secrets.set(entry, (await put('acl/token', { Policies: [{ ID }] })).SecretID);
@@ -42,7 +42,8 @@ function wireOf(entry, secret, [line, body]) {
     ...(tokenIn === 'header' && { 'X-Consul-Token': secret }),
     ...(body && bodyType && { 'Content-Type': bodyType }),
   };
-  return { method, path: `/v1/${path}${query}`, headers, body: body && encode(body) };
+  const text = typeof body === 'object' ? encode(body) : body;
+  return { method, path: `/v1/${path}${query}`, headers, body: text };
 }
 
 /** Asserts that a lookup shows one healthy instance, with the values that were registered. */
@@ -64,7 +65,7 @@ function assertServed({ body }, service) {
       given('Meta') ?? {},
     ],
   );
-  if (given('Address') === undefined) assert.ok(found.Address || Node.Address);
+  if (!given('Address')) assert.ok(found.Address || Node.Address);
   else assert.equal(found.Address, given('Address'));
   for (const [tag, tagged] of Object.entries(given('TaggedAddresses') ?? {})) {
     const [Address, Port] = ['Address', 'Port'].map((name) => fieldOf(tagged, name));
@@ -79,12 +80,15 @@ function assertServed({ body }, service) {
  */
 export async function replay(entry, { secret, send, eventually }) {
   const exchanges = [];
-  const ask = async (request) => {
+  let session = '<session>';
+  const ask = async ([line, body]) => {
+    const request = [line.replace('<session>', session), body];
     const { status, headers, bytes } = await send(wireOf(entry, secret, request));
     const isPacked = headers['content-encoding'] === 'gzip';
     const text = new TextDecoder().decode(isPacked ? gunzipSync(bytes) : bytes);
     if (status >= 400) return { status, headers, error: text.trim() };
-    return { status, headers, body: text === '' ? '' : JSON.parse(text) };
+    if (line.startsWith('PUT session/create')) session = JSON.parse(text).ID;
+    return { status, headers, body: text && JSON.parse(text.replaceAll(session, '<session>')) };
   };
   const expect = async (request) => {
     const [line, , status = 200] = request;
@@ -103,7 +107,8 @@ export async function replay(entry, { secret, send, eventually }) {
     });
 
   await play(entry.before);
-  await play([[entry.register ?? 'PUT agent/service/register', entry.service]]);
+  const { register = 'PUT agent/service/register', registration = entry.service } = entry;
+  await play([[register, registration]]);
   await play(entry.starting);
   await play(entry.heartbeat && [entry.heartbeat]);
   const served = await lookUpUntil((answer) => assertServed(answer, entry.service));
@@ -116,10 +121,11 @@ export async function replay(entry, { secret, send, eventually }) {
       ({ answer } = await expect([`GET ${entry.watch.replace('<index>', index)}`]));
     }
   };
-  await Promise.all([entry.watch && watchUntilGone(), play([[entry.deregister]])]);
+  const deregister = [entry.deregister].flat();
+  await Promise.all([entry.watch && watchUntilGone(), play([deregister])]);
   exchanges.push(await lookUpUntil(({ body }) => assert.deepEqual(body, [])));
   // A client may register again when its heartbeat is refused, and deregister twice at its end.
-  for (const request of [entry.heartbeat, [entry.deregister]].filter(Boolean)) {
+  for (const request of [entry.heartbeat, deregister].filter(Boolean)) {
     exchanges.push({ line: request[0], answer: await ask(request) });
   }
   return exchanges;
