@@ -32,7 +32,7 @@ export interface FounderOptions {
 }
 
 const LOST_SERVERS =
-  'waiting for servers that do not answer, since they may still have a cluster; start them, or run "konsul force-leave NAME" for each that is permanently lost';
+  'waiting for servers that do not answer, since they may still have a cluster; start them, or run "konsul force-leave NAME" for each that is permanently lost; with ACLs, no token can do that yet, so restart all new servers instead';
 
 /**
  * Bootstraps ("founds") the Raft group once, as the configuration demands, or detects that the
