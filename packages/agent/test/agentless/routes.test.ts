@@ -109,6 +109,16 @@ test("a missing address is the balancer's entry in X-Forwarded-For, never the co
   expect(await served('bare')).toEqual(['bare@10.7.1.2']);
 });
 
+test('ids match in any letter case, and keep their registered spelling', async () => {
+  const call = from('10.7.9.1');
+  const Check = { CheckID: 'Beat', TTL: '1h' };
+  await succeed(call, 'PUT service/register', { ID: 'Cased-1', Name: 'cased', Check });
+  await succeed(call, 'PUT check/pass/bEAT');
+  expect(await served('cased')).toEqual(['Cased-1@10.7.9.1']);
+  await succeed(call, 'PUT service/deregister/cASED-1');
+  expect(await served('cased')).toEqual([]);
+});
+
 test('a bound instance is found by its own address, or by ?address=', async () => {
   const [one, two, other] = [from('10.7.2.1'), from('10.7.2.2'), from('10.7.2.1, 10.7.2.3')];
   for (const call of [one, two]) {
