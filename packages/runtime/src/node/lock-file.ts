@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { link, readFile, rm, writeFile } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
+import { isMainThread } from 'node:worker_threads';
 import { isError } from '../core/is-error.js';
 import type { DiskLock } from '../disk.js';
 import { isListening, isSocketName, listenBeside, removeSocket } from './lock-socket.js';
@@ -64,7 +65,7 @@ async function createLock(path: string): Promise<DiskLock> {
     try {
       const holder = { pid: process.pid, startedAtTicks, startedAtMs, socket: socket?.name };
       await writeFile(candidate, JSON.stringify(holder), { flag: 'wx', mode: 0o640 });
-      mark = await markThread(candidate);
+      mark = isMainThread ? undefined : await markThread(candidate);
       if (mark) await writeFile(candidate, JSON.stringify({ ...holder, thread: mark.thread }));
       await takeLock(path, candidate);
     } finally {

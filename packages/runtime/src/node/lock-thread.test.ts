@@ -9,6 +9,8 @@ import { Worker } from 'node:worker_threads';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { rootDirectory } from '../../../../test/support/checkout.js';
 import { lockFile } from './lock-file.js';
+import { isThreadRunning, markThread, readThread } from './lock-thread.js';
+import { taskStatus } from './process-start.js';
 
 const RUNTIME = pathToFileURL(join(rootDirectory, 'packages/runtime/dist/index.js')).href;
 const HOLDER = `
@@ -122,5 +124,25 @@ describe('the lock of a worker thread', () => {
   test.runIf(isLinux)('on macOS does not rely on a file system that cannot lock', async () => {
     await lockInWorker({ platform: 'darwin' });
     expect(JSON.parse(await readFile(path, 'utf8'))).not.toHaveProperty('thread');
+  });
+});
+
+describe.runIf(isLinux)('the mark of a thread', () => {
+  test('shows that it runs, but not to another container', async () => {
+    const mark = await markThread(path);
+    const thread = readThread(JSON.parse(JSON.stringify(mark?.thread)))!;
+    const holder = { pid: process.pid, ...(await taskStatus(process.pid)), thread };
+    expect(await isThreadRunning(path, holder)).toBe(true);
+    expect(await isThreadRunning(path, { ...holder, startedAtTicks: '1' })).toBeUndefined();
+    const ofMac = { ...holder, thread: { id: 1, locksFile: true } };
+    expect(await isThreadRunning(path, ofMac)).toBeUndefined();
+    await mark?.close();
+  });
+
+  test('is left out on macOS if the file system ignores its lock', async () => {
+    Object.defineProperty(process, 'platform', { value: 'darwin' });
+    onTestFinished(() => void Object.defineProperty(process, 'platform', { value: 'linux' }));
+    await writeFile(path, '');
+    expect(await markThread(path)).toBeUndefined();
   });
 });

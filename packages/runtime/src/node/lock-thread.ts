@@ -1,6 +1,6 @@
 import { constants, readlinkSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
-import { isMainThread, threadId } from 'node:worker_threads';
+import { threadId } from 'node:worker_threads';
 import { errorCodesOf } from '../error-codes.js';
 import { taskStatus } from './process-start.js';
 
@@ -35,10 +35,9 @@ const lockedFiles = new Set<FileHandle>();
  * Lets others see when this thread ends.
  *
  * @param path - the new file that becomes the lock file.
- * @returns undefined in the main thread, and on systems that cannot show it.
+ * @returns undefined on systems that cannot show it.
  */
 export async function markThread(path: string): Promise<ThreadMark | undefined> {
-  if (isMainThread) return undefined;
   if (LOCKING_PLATFORMS.includes(process.platform)) return await lockInKernel(path);
   const id = ownKernelId();
   if (id === undefined) return undefined;
