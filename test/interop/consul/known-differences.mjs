@@ -280,7 +280,7 @@ const noticed = [
     when: (found) => isNarrow(found) && (isAdded(found) || isDropped(found)),
   },
   {
-    reason: "a check is judged by the stored check or service; Consul believes the request",
+    reason: 'a check is judged by the stored check or service; Consul believes the request',
     kind: /^txn catalog$/,
     path: /^body\.Errors$/,
     when: (found) => {
