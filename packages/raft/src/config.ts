@@ -6,8 +6,8 @@ import { refuseOption } from './errors.js';
 export interface RaftConfig extends RaftCoreConfig {
   /**
    * Multiplies the defaults of the heartbeat interval and of the timeouts for elections, quorum,
-   * storage, transfers and reads. 1 suits a LAN of healthy machines, 2 to 5 slow or overloaded
-   * machines, 5 and more a WAN. Default 1; 0.01 to 1,000.
+   * storage, transfers and reads. 1 suits a LAN, and 5 and more a WAN. Slow or overloaded machines
+   * need `backoffLimitMs`, or else 2 to 5. Default 1; 0.01 to 1,000.
    */
   readonly timeMultiplier: number;
   /**
@@ -153,6 +153,7 @@ const bounds: { readonly [Key in keyof RaftConfig]-?: readonly [min: number, max
   loneVoterDelayMs: [0, hourMs],
   quietIntervalMs: [0, hourMs],
   disconnectTimeoutMs: [0, hourMs],
+  backoffLimitMs: [0, hourMs],
   quorumReadTimeoutMs: [0, hourMs],
   catchUpLagEntriesMax: [0, 1_000_000_000],
   promotionRoundsMax: [1, 1_000],
@@ -206,7 +207,12 @@ export function resolveConfig(options: RaftConfigOptions = {}): RaftConfig {
 }
 
 function checkOptionalTimers(config: RaftConfig): void {
-  const { heartbeatIntervalMs, leaseClockRatioMax, disconnectTimeoutMs = 0 } = config;
+  const {
+    heartbeatIntervalMs,
+    leaseClockRatioMax,
+    disconnectTimeoutMs = 0,
+    backoffLimitMs = 0,
+  } = config;
   for (const key of ['quietIntervalMs', 'disconnectTimeoutMs'] as const) {
     const value = config[key] ?? 0;
     if (value > 0 && value <= heartbeatIntervalMs)
@@ -215,6 +221,10 @@ function checkOptionalTimers(config: RaftConfig): void {
   if (disconnectTimeoutMs > 0 && leaseClockRatioMax > 0) {
     const wanted = '0 with leaseClockRatioMax, since a lease needs the whole election timeout';
     refuse('disconnectTimeoutMs', disconnectTimeoutMs, wanted);
+  }
+  if (backoffLimitMs > 0 && leaseClockRatioMax > 0) {
+    const wanted = '0 with leaseClockRatioMax, since a lease needs equal timeouts on all servers';
+    refuse('backoffLimitMs', backoffLimitMs, wanted);
   }
 }
 
@@ -239,6 +249,7 @@ function checkBounds(config: RaftConfigOptions): void {
 
 type RequiredKey = Exclude<
   keyof RaftConfig,
+  | 'backoffLimitMs'
   | 'disconnectTimeoutMs'
   | 'firstReplayEntriesMax'
   | 'laggingBytesMax'

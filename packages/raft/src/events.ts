@@ -32,6 +32,12 @@ export type RaftEvents = {
   'peer-caught-up': [recovery: Details<'peer-caught-up'>];
   /** This node has turned quiet, or has woken; see `quietIntervalMs`. */
   'quiet-changed': [change: Details<'quiet-changed'>];
+  /** This node's timeouts have risen or fallen; see `backoffLimitMs`. */
+  'timeouts-changed': [change: Details<'timeouts-changed'>];
+  /** With `backoffLimitMs`: a write to the log took over half of `electionTimeoutMaxMs`. */
+  'slow-write': [write: Details<'slow-write'>];
+  /** `isInDoubt` of this leader's status has changed, and its role has not. */
+  'doubt-changed': [change: Details<'doubt-changed'>];
   /** A message of a peer was refused. */
   'message-rejected': [rejection: Details<'message-rejected'>];
   /** A snapshot of this node's state machine is durable. */
@@ -53,6 +59,9 @@ export const RAFT_EVENT_NAMES: EventNames<RaftEvents> = {
   'peer-left-behind': true,
   'peer-caught-up': true,
   'quiet-changed': true,
+  'timeouts-changed': true,
+  'slow-write': true,
+  'doubt-changed': true,
   'message-rejected': true,
   'snapshot-taken': true,
   'snapshot-installed': true,

@@ -22,7 +22,7 @@ const rules: readonly string[] = [
   'R11 4.2.2: a server may campaign while its removal is uncommitted',
   'R12 5.1: a server does not campaign while it installs a snapshot',
   'R13 3.8: a server without a group makes its vote durable like any other',
-  'R14 9.6: a pre-vote changes nothing on either side',
+  'R14 9.6: a pre-vote changes no term or vote, and delays no campaign',
   'R15 9.6: a pre-vote is granted only to a complete log, and only while no leader is alive',
   "R16 9.6: a granted pre-vote answers in the requested term, a refused one in the voter's own term",
   'R17 9.6: after a lost election a server asks for pre-votes before it raises its term again',
@@ -80,6 +80,9 @@ const rules: readonly string[] = [
   "R69 6.3: a command repeated in a session takes effect once; sessions expire by the log's time",
   'R70 2.1: commands are applied once, in order, and a failure stops the server',
   'R71 10.2.2: the commands that wait for commit are bounded',
+  'R72: timeouts back off on evidence, within their limit, and return when it is calm',
+  'R73: the backoff of one server, or a closed connection, slows no election',
+  'R74: a leader that has heard no quorum for the configured timeout is in doubt',
 ];
 
 const packageDirectory = fileURLToPath(new URL('..', import.meta.url));

@@ -95,7 +95,7 @@ export function countVotes(state: RaftState): void {
   if (role.type === 'candidate') becomeLeader(state);
   else if (role.givesWay) {
     // The rival may be unable to win, so this server keeps its pre-votes and only waits briefly.
-    const untilMs = state.nowMs + state.config.electionTimeoutMinMs / 2;
+    const untilMs = state.nowMs + state.backoff.apply(state.config.electionTimeoutMinMs) / 2;
     role.electionAtMs ??= Math.min(untilMs, state.electionDeadlineMs);
   } else startElection(state, { isTransfer: false, reason: 'pre-vote-won' });
 }

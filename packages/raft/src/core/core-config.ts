@@ -154,6 +154,14 @@ export interface RaftCoreConfig {
    */
   readonly disconnectTimeoutMs?: number;
   /**
+   * Lets the timeouts for elections, quorum, storage, transfers and reads grow up to this limit; 10,000
+   * suits most groups. They double after a failed election or a slow disk write, and halve after two
+   * calm minutes. A silent leader raises them only to a fifth of the limit. A longer configured timeout
+   * stays. A leader can then be in doubt: see `isInDoubt` of the status. Not with `leaseClockRatioMax`.
+   * Default: the timeouts are fixed.
+   */
+  readonly backoffLimitMs?: number;
+  /**
    * Lets a learner, or a follower among four or more voters, read in one round trip instead of two: it
    * asks all voters at once. If too few have answered this long after the leader, it leaves the
    * asking to the leader for a while. Default: it asks only the leader.

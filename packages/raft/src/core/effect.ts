@@ -246,6 +246,9 @@ export type RoleChangeReason =
   | 'removed'
   | 'told-to-campaign';
 
+/** Why a server's timeouts have changed. They fall only for `calm`. */
+export type BackoffReason = 'election-failed' | 'slow-disk' | 'leader-silent' | 'calm';
+
 /** Events for users and operators. The driver need not act on them. */
 export type RaftNotification =
   | {
@@ -285,6 +288,16 @@ export type RaftNotification =
   | { readonly type: 'peer-caught-up'; readonly peer: string }
   /** This server has turned quiet, or has woken. */
   | { readonly type: 'quiet-changed'; readonly isQuiet: boolean }
+  /** `electionTimeoutMs` is the longest election timeout that is in force from here on. */
+  | {
+      readonly type: 'timeouts-changed';
+      readonly electionTimeoutMs: number;
+      readonly reason: BackoffReason;
+    }
+  /** With `backoffLimitMs`: a disk write was too slow for an election within the configured timeout. */
+  | { readonly type: 'slow-write'; readonly durationMs: number }
+  /** This leader has begun to doubt, or a quorum has confirmed it. A new role ends doubt without this. */
+  | { readonly type: 'doubt-changed'; readonly isInDoubt: boolean; readonly term: number }
   /** A peer's message was refused and had no effect. */
   | { readonly type: 'message-rejected'; readonly from: string; readonly reason: MessageRejection };
 

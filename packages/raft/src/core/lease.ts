@@ -31,8 +31,12 @@ export function leaseEndMs(state: RaftState): number | undefined {
 }
 
 /** The latest instant at which a quorum is known to have followed this leader. */
-export function quorumContactAtMs(state: RaftState, leader: LeaderRole): number {
+export function quorumContactAtMs(
+  state: RaftState,
+  leader: LeaderRole,
+  nowMs: number = state.nowMs,
+): number {
   return quorumValue(state.configuration, (id) =>
-    id === state.id ? state.nowMs : (leader.progress.get(id)?.contactAtMs ?? 0),
+    id === state.id ? nowMs : (leader.progress.get(id)?.contactAtMs ?? 0),
   );
 }

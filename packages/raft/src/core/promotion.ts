@@ -45,7 +45,7 @@ function hasCaughtUp(state: RaftState, progress: Progress): boolean {
     if (isSilent) failPromotion(state, progress);
     return false;
   }
-  if (nowMs - rounds.startedAtMs < config.electionTimeoutMinMs) return true;
+  if (nowMs - rounds.startedAtMs < roundTimeoutMs(state)) return true;
   if (rounds.count >= config.promotionRoundsMax) {
     failPromotion(state, progress);
     return false;
@@ -54,6 +54,15 @@ function hasCaughtUp(state: RaftState, progress: Progress): boolean {
   rounds.targetIndex = log.lastIndex;
   rounds.startedAtMs = nowMs;
   return rounds.targetIndex <= progress.matchIndex;
+}
+
+/**
+ * A round can take two disk writes. Timeouts that back off fit them into the longest election timeout,
+ * so a learner whose disk is no slower than the leader's gets its vote.
+ */
+function roundTimeoutMs({ backoff, config }: RaftState): number {
+  if (!backoff.isEnabled) return config.electionTimeoutMinMs;
+  return backoff.apply(config.electionTimeoutMaxMs);
 }
 
 function failPromotion(state: RaftState, progress: Progress): void {

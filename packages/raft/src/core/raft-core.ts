@@ -2,6 +2,7 @@ import type { ProtocolCore } from '@konsul/runtime/core';
 import { emitApply } from './apply.js';
 import { campaignNow, givesWayUntilMs } from './campaign.js';
 import type { IndexedConfiguration } from './configuration-stack.js';
+import { isInDoubt, noteDoubt } from './doubt.js';
 import type { RaftEffect } from './effect.js';
 import { findForeignLeader } from './foreign-leader.js';
 import { onAppendRequest } from './handlers/on-append-request.js';
@@ -54,6 +55,7 @@ export class RaftCore implements ProtocolCore<RaftInput, RaftEffect> {
 
   step(input: RaftInput, nowMs: number): readonly RaftEffect[] {
     this.#state.nowMs = nowMs;
+    noteDoubt(this.#state);
     noteInput(this.#state, input);
     dispatch(this.#state, input);
     return this.#state.outbox.takeEffects();
@@ -87,9 +89,14 @@ export class RaftCore implements ProtocolCore<RaftInput, RaftEffect> {
     return deadlineMs;
   }
 
-  /** A copy of this server's state. */
-  status(): RaftStatus {
-    return describe(this.#state);
+  /** A copy of this server's state. Doubt is judged at `nowMs`, by default that of the last call. */
+  status(nowMs: number = this.#state.nowMs): RaftStatus {
+    return describe(this.#state, nowMs);
+  }
+
+  /** The status's `isInDoubt`; cheaper than `status`. */
+  isInDoubt(nowMs: number): boolean {
+    return isInDoubt(this.#state, nowMs);
   }
 
   /** The server that this one believes to be the leader, possibly itself; cheaper than `status`. */

@@ -1,5 +1,6 @@
 import { invariant, type Rng, randomBetween } from '@konsul/runtime/core';
 import { AppliedSizes } from './applied-sizes.js';
+import { Backoff } from './backoff.js';
 import { decodeConfiguration } from './configuration-codec.js';
 import { ConfigurationStack } from './configuration-stack.js';
 import type { RaftCoreConfig } from './core-config.js';
@@ -80,7 +81,9 @@ export class RaftState {
 
   /** The server campaigns at this instant, unless it hears a leader before. */
   electionDeadlineMs: number;
-  electionTimeoutMs: number;
+  /** The last draw between the configured bounds. */
+  #drawnTimeoutMs: number;
+  readonly backoff: Backoff = new Backoff(this);
   readonly electionRetryMs: number | undefined;
   /**
    * True once the election has been postponed: because its timer fired late, so that the process
@@ -194,7 +197,7 @@ export class RaftState {
       config.leaseClockRatioMax === 0 ? nowMs : nowMs + config.electionTimeoutMinMs;
     this.startedAtMs = nowMs;
     this.electionRetryMs = options.electionRetryMs;
-    this.electionTimeoutMs = drawElectionTimeoutMs(config, rng);
+    this.#drawnTimeoutMs = drawElectionTimeoutMs(config, rng);
     const isAlone = quorumValue(this.configuration, (id) => Number(id === this.id)) === 1;
     const delayMsMax = (isAlone ? config.loneVoterDelayMs : undefined) ?? Number.POSITIVE_INFINITY;
     this.electionDeadlineMs = nowMs + Math.min(this.electionTimeoutMs, delayMsMax);
@@ -215,6 +218,11 @@ export class RaftState {
     return this.role.type === 'follower' ? this.role.leader : undefined;
   }
 
+  /** The election timeout in force. */
+  get electionTimeoutMs(): number {
+    return this.backoff.apply(this.#drawnTimeoutMs);
+  }
+
   get hardState(): HardState {
     return { term: this.term, votedFor: this.votedFor, commitIndex: this.commitIndex };
   }
@@ -227,10 +235,14 @@ export class RaftState {
     return isVoter(this.configuration, this.id);
   }
 
+  /** The age of the disk write in progress; 0 while there is none. */
+  get writingMs(): number {
+    return this.nowMs - (this.outbox.openSinceMs ?? this.nowMs);
+  }
+
   /** True while the disk write in progress has taken longer than `storageStallTimeoutMs` allows. */
   get isStorageStalled(): boolean {
-    const since = this.outbox.openSinceMs;
-    return since !== undefined && this.nowMs - since >= this.config.storageStallTimeoutMs;
+    return this.writingMs >= this.config.storageStallTimeoutMs;
   }
 
   /**
@@ -259,13 +271,27 @@ export class RaftState {
 
   /** Restarts the election timer with a newly drawn timeout. */
   redrawElectionTimer(): void {
-    this.electionTimeoutMs = drawElectionTimeoutMs(this.config, this.rng);
+    this.#drawnTimeoutMs = drawElectionTimeoutMs(this.config, this.rng);
     this.resetElectionTimer();
   }
 
-  /** Sets the timer for the next campaign. Contact with a leader restores the whole timeout. */
-  scheduleElectionRetry(): void {
+  /**
+   * Waits for a silent leader only as long as configured, because more than its silence speaks against
+   * it. Contact with a leader restores the timeout in force.
+   */
+  dropBackoffForLeader(): void {
+    if (this.electionTimeoutMs === this.#drawnTimeoutMs) return;
+    const leftMs = this.#drawnTimeoutMs - this.silenceMs(this.leaderContactAtMs ?? this.nowMs);
+    this.electionDeadlineMs = Math.min(this.electionDeadlineMs, this.nowMs + Math.max(0, leftMs));
+  }
+
+  /**
+   * Sets the timer for the next campaign. Contact with a leader restores the whole timeout. A pre-vote
+   * needs no disk and deposes nobody, so its retry does not back off.
+   */
+  scheduleElectionRetry(after: 'pre-vote' | 'election'): void {
     this.redrawElectionTimer();
+    if (after === 'pre-vote') this.electionDeadlineMs = this.nowMs + this.#drawnTimeoutMs;
     const { electionRetryMs: retryMs } = this;
     if (retryMs === undefined) return;
     this.electionDeadlineMs = this.nowMs + randomBetween(this.rng, retryMs / 2, retryMs);

@@ -6,6 +6,10 @@ import { beginQuorumRead, requestReadIndex } from './quorum-reads.js';
 import type { RaftState } from './raft-state.js';
 import type { ConfirmedRead, LeaderRole, ReadBatch } from './roles.js';
 
+function readTimeoutMs({ backoff, config }: RaftState): number {
+  return backoff.apply(config.readTimeoutMs);
+}
+
 /** Tells this server's users that their reads failed. */
 export function failReads(state: RaftState, tokens: readonly number[], reason: ReadFailure): void {
   if (tokens.length === 0) return;
@@ -57,7 +61,7 @@ export function failForwardedReads(state: RaftState): void {
 /** Notes that these reads may be answered as soon as the state machine has reached `index`. */
 export function confirmReads(state: RaftState, tokens: readonly number[], index: number): void {
   if (tokens.length === 0) return;
-  const deadlineMs = state.nowMs + state.config.readTimeoutMs;
+  const deadlineMs = state.nowMs + readTimeoutMs(state);
   state.confirmedReads.push({ index, tokens, deadlineMs });
   releaseConfirmedReads(state);
 }
@@ -96,7 +100,7 @@ function beginReadRound(state: RaftState, leader: LeaderRole): void {
   leader.readBatches.push({
     round: leader.rounds.begin(state.nowMs),
     index: state.commitIndex,
-    deadlineMs: state.nowMs + state.config.readTimeoutMs,
+    deadlineMs: state.nowMs + readTimeoutMs(state),
     tokens: leader.waitingTokens,
     remote: leader.waitingRemote,
   });
@@ -132,7 +136,7 @@ function forwardReads(state: RaftState): void {
     return;
   }
   state.lastReadId += 1;
-  const deadlineMs = state.nowMs + state.config.readTimeoutMs;
+  const deadlineMs = state.nowMs + readTimeoutMs(state);
   const readId = state.lastReadId;
   const quorum = beginQuorumRead(state, leader, readId);
   state.forwardedReads.set(readId, { tokens, deadlineMs, quorum });
@@ -163,7 +167,7 @@ function expireConfirmedReads(state: RaftState): void {
 
 function expireLeaderReads(state: RaftState, leader: LeaderRole): void {
   const isWaiting = leader.waitingTokens.length > 0 || leader.waitingRemote.length > 0;
-  if (isWaiting && leader.waitingSinceMs + state.config.readTimeoutMs <= state.nowMs) {
+  if (isWaiting && leader.waitingSinceMs + readTimeoutMs(state) <= state.nowMs) {
     failReads(state, leader.waitingTokens, 'timed-out');
     answerRemote(state, { remote: leader.waitingRemote });
     leader.waitingTokens = [];

@@ -89,6 +89,10 @@ export interface LeaderRole {
    * that message may still arrive at any time.
    */
   hasInvitedSuccessor: boolean;
+  /** Since when this leader is in doubt; see `doubt.ts`. */
+  doubtSinceMs: number | undefined;
+  /** Since when the followers alone have committed entries of the disk write in progress. */
+  overtakenAtMs: number | undefined;
   /** Invariant: in log order, and each `lastIndex` is above the commit index. */
   uncommitted: UncommittedBatch[];
   /** Invariant: the sum of the bytes in `uncommitted`. */

@@ -1,4 +1,6 @@
+import { isInDoubt } from './doubt.js';
 import type { Role } from './effect.js';
+import { quorumContactAtMs } from './lease.js';
 import type { Configuration } from './membership.js';
 import type { Progress, ProgressState } from './progress.js';
 import type { RaftState } from './raft-state.js';
@@ -27,8 +29,8 @@ export interface RaftStatus {
   readonly leader: string | undefined;
   /**
    * When this server last heard from the leader, or was last a leader in contact with a quorum. Its
-   * data may lack changes made since then. Undefined while it leads, and before either has
-   * happened.
+   * data may lack changes made since then. Undefined while it leads without doubt, and before
+   * either has happened.
    */
   readonly leaderContactAtMs: number | undefined;
   readonly commitIndex: number;
@@ -53,6 +55,10 @@ export interface RaftStatus {
   readonly isStorageStalled?: boolean;
   /** This server has committed entries that its last leader lacks. */
   readonly isDiverged?: boolean;
+  /** This leader has heard no quorum for `checkQuorumTimeoutMs`, and may have a successor. */
+  readonly isInDoubt?: boolean;
+  /** The longest election timeout in force; see `backoffLimitMs`. */
+  readonly electionTimeoutMs?: number;
   readonly isQuiet?: boolean;
   /** The end of the last pause that the group has agreed on, which may lie ahead. */
   readonly quietUntilMs?: number | undefined;
@@ -61,7 +67,7 @@ export interface RaftStatus {
 }
 
 /** Copies the state for a reader. */
-export function describe(state: RaftState): RaftStatus {
+export function describe(state: RaftState, nowMs: number): RaftStatus {
   const leader = state.role.type === 'leader' ? state.role : undefined;
   return {
     id: state.id,
@@ -69,7 +75,7 @@ export function describe(state: RaftState): RaftStatus {
     term: state.term,
     votedFor: state.votedFor,
     leader: state.leader,
-    leaderContactAtMs: leader === undefined ? lastLedAtMs(state) : undefined,
+    leaderContactAtMs: lastLedAtMs(state, nowMs),
     commitIndex: state.commitIndex,
     appliedIndex: state.appliedIndex,
     lastIndex: state.log.lastIndex,
@@ -85,13 +91,18 @@ export function describe(state: RaftState): RaftStatus {
     heldMessageCount: state.outbox.heldCount,
     isStorageStalled: state.isStorageStalled,
     isDiverged: state.isDiverged,
+    isInDoubt: isInDoubt(state, nowMs),
+    electionTimeoutMs: state.backoff.apply(state.config.electionTimeoutMaxMs),
     isQuiet: state.isQuiet,
     quietUntilMs: Number.isFinite(state.quietUntilMs) ? state.quietUntilMs : undefined,
     peers: leader === undefined ? [] : [...leader.progress.values()].map(describePeer),
   };
 }
 
-function lastLedAtMs({ leaderContactAtMs, ledUntilMs }: RaftState): number | undefined {
+function lastLedAtMs(state: RaftState, nowMs: number): number | undefined {
+  const { role, leaderContactAtMs, ledUntilMs } = state;
+  if (role.type === 'leader')
+    return isInDoubt(state, nowMs) ? quorumContactAtMs(state, role) : undefined;
   if (leaderContactAtMs === undefined || ledUntilMs === undefined) {
     return leaderContactAtMs ?? ledUntilMs;
   }

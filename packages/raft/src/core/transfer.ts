@@ -48,7 +48,7 @@ export function startTransfer(
   leader.transfer = {
     id: request.id,
     target,
-    deadlineMs: state.nowMs + state.config.transferTimeoutMs,
+    deadlineMs: state.nowMs + state.backoff.apply(state.config.transferTimeoutMs),
     isNotified: false,
   };
   pursueTransfer(state, leader);

@@ -20,7 +20,8 @@ function enterRole(state: RaftState, role: RaftRole, reason: RoleChangeReason): 
   if (earlier.type === 'leader') abandonLeadership(state, earlier);
   state.role = role;
   if (role.type !== earlier.type) {
-    if (reason === 'pre-vote-lost' || reason === 'election-lost') state.scheduleElectionRetry();
+    if (reason === 'pre-vote-lost') state.scheduleElectionRetry('pre-vote');
+    else if (reason === 'election-lost') state.scheduleElectionRetry('election');
     else if (role.type === 'follower') state.redrawElectionTimer();
     state.outbox.notify({ type: 'role-changed', role: role.type, term: state.term, reason });
   }
@@ -38,6 +39,7 @@ function announceLeader(state: RaftState): void {
 
 function abandonLeadership(state: RaftState, leader: LeaderRole): void {
   state.ledUntilMs = quorumContactAtMs(state, leader);
+  state.backoff.onLeaderGone(state.silenceMs(state.ledUntilMs));
   failLeaderReads(state, leader);
   for (const [id, load] of state.loads) if (load.type === 'replicate') state.loads.delete(id);
   const transfer = leader.transfer;
@@ -54,6 +56,7 @@ function abandonLeadership(state: RaftState, leader: LeaderRole): void {
 /** Moves to a higher term, with the given vote. No other function changes the term. */
 function enterTerm(state: RaftState, term: number, votedFor: string | undefined): void {
   invariant(term > state.term, `term ${term} after ${state.term}`);
+  state.backoff.onNewTerm(state.silenceMs(state.leaderContactAtMs ?? state.nowMs));
   state.term = term;
   state.votedFor = votedFor;
   state.matchedIndex = 0;
@@ -109,7 +112,7 @@ export function forgetLeader(state: RaftState): void {
  */
 export function becomePreCandidate(state: RaftState, reason: RoleChangeReason): void {
   enterRole(state, { type: 'pre-candidate', votes: new Map() }, reason);
-  state.scheduleElectionRetry();
+  state.scheduleElectionRetry('pre-vote');
 }
 
 /**
@@ -125,7 +128,7 @@ export function becomeCandidate(
   enterTerm(state, state.term + 1, state.isSelfVoter ? state.id : undefined);
   const { isTransfer, reason } = start;
   enterRole(state, { type: 'candidate', votes: new Map(), isTransfer }, reason);
-  state.scheduleElectionRetry();
+  state.scheduleElectionRetry('election');
 }
 
 /**
@@ -146,10 +149,13 @@ export function becomeLeader(state: RaftState): void {
     readBatches: [],
     transfer: undefined,
     hasInvitedSuccessor: false,
+    doubtSinceMs: undefined,
+    overtakenAtMs: undefined,
     uncommitted: [],
     uncommittedBytes: 0,
   };
   leader.rounds.begin(state.nowMs);
+  state.backoff.onContact(0);
   enterRole(state, leader, 'election-won');
   appendAsLeader(state, 'no-op', [noPayload]);
   alignProgress(state, leader);

@@ -32,6 +32,12 @@ const GROUP_FAULTS = {
   ],
 } as const;
 
+const BACKOFF_CAUSES = {
+  'slow-disk': 'a write to the disk of this server was slow',
+  'election-failed': 'an election has failed; look for slow disks or servers short of CPU time',
+  'leader-silent': 'the leader was silent; look for pauses of its process or its network',
+} as const;
+
 /** Logs the elections and the lasting faults of one server's group, and their ends. */
 export class GroupLog {
   readonly #raft: Raft<unknown>;
@@ -52,6 +58,7 @@ export class GroupLog {
     raft.on('role-changed', ({ reason, term }) => {
       if (reason === 'quorum-lost' || reason === 'storage-stalled') this.#raise(reason, { term });
     });
+    raft.on('timeouts-changed', (change) => this.#onTimeoutsChanged(change));
     raft.on('message-rejected', (rejection) => this.#onRejected(rejection));
     raft.on('peer-regressed', ({ peer }) => {
       this.#faults.raise(peer, 'regressed', 'a Raft peer has lost entries that it acknowledged', {
@@ -117,6 +124,15 @@ export class GroupLog {
     const end = `this server has a Raft leader${this.#loggedTerm > 0 ? ' again' : ''}`;
     this.#loggedTerm = term;
     this.#faults.clear(GROUP, end, { ...fields, reason: 'leader-known' });
+  }
+
+  #onTimeoutsChanged({ electionTimeoutMs, reason }: RaftEvents['timeouts-changed'][0]): void {
+    const { logger, settings } = this.#environment;
+    const fields = { reason, electionTimeoutMs };
+    if (reason !== 'calm')
+      logger.info(`Raft waits longer, because ${BACKOFF_CAUSES[reason]}`, fields);
+    else if (electionTimeoutMs === settings.electionTimeoutMaxMs)
+      logger.info('Raft has its configured timeouts again', fields);
   }
 
   #onRejected({ from, reason }: RaftEvents['message-rejected'][0]): void {

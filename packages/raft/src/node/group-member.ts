@@ -206,12 +206,17 @@ export class GroupMember<Result> {
   }
 
   nodeStatus(): RaftNodeStatus {
-    return nodeStatusOf(this.#core.status(), {
+    const nowMs = this.#environment.clock.nowMs();
+    return nodeStatusOf(this.#core.status(nowMs), {
       isRunning: this.#isRunning,
       leader: this.leader(),
       applied: this.#applyLoop.applied,
-      nowMs: this.#environment.clock.nowMs(),
+      nowMs,
     });
+  }
+
+  isInDoubt(): boolean {
+    return this.#isRunning && this.#core.isInDoubt(this.#environment.clock.nowMs());
   }
 
   /** Stops permanently and rejects all pending calls with `error`. */

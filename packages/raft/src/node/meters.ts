@@ -103,6 +103,7 @@ export class Meters {
     this.#metrics.gauge('raft.applied_index', known.appliedIndex);
     this.#metrics.gauge('raft.uncommitted_bytes', known.uncommittedBytes);
     this.#metrics.gauge('raft.peers', known.configuration.voters.length);
+    this.#metrics.gauge('raft.election_timeout', known.electionTimeoutMs ?? Number.NaN);
     const ageMs = this.#oldestLogAgeMs(known, nowMs);
     this.#metrics.gauge('raft.leader.oldestLogAge', ageMs ?? Number.NaN);
     for (const { id, contactAtMs } of known.peers) {

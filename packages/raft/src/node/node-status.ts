@@ -34,6 +34,8 @@ export function nodeStatusOf(status: RaftStatus, facts: DriverFacts): RaftNodeSt
     configurationIndex: status.configurationIndex,
     isStorageStalled: status.isStorageStalled === true,
     isDiverged: status.isDiverged === true,
+    isInDoubt: isRunning && status.isInDoubt === true,
+    electionTimeoutMs: status.electionTimeoutMs,
     isQuiet: isRunning && status.isQuiet === true,
     awakeMs: quietUntilMs === undefined ? undefined : Math.max(0, nowMs - quietUntilMs),
     peers: (role === 'leader' ? status.peers : []).map((peer) => ({

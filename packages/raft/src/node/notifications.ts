@@ -38,6 +38,15 @@ export function emitNotification(
     case 'quiet-changed':
       events.emit('quiet-changed', notification);
       return;
+    case 'timeouts-changed':
+      events.emit('timeouts-changed', notification);
+      return;
+    case 'slow-write':
+      events.emit('slow-write', notification);
+      return;
+    case 'doubt-changed':
+      events.emit('doubt-changed', notification);
+      return;
     case 'message-rejected':
       events.emit('message-rejected', notification);
       return;

@@ -271,6 +271,10 @@ export class RaftNode<Result> extends HubSource<RaftEvents> implements RaftServe
     this.#member?.input({ type: 'wake' });
   }
 
+  isInDoubt(): boolean {
+    return this.#member?.isInDoubt() === true;
+  }
+
   noteCommit({ term, commitIndex }: Pick<RaftNodeStatus, 'term' | 'commitIndex'>): void {
     if (!Number.isSafeInteger(term) || !Number.isSafeInteger(commitIndex))
       refuseCall(`term and commitIndex must be whole numbers; they are ${term} and ${commitIndex}`);

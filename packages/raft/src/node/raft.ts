@@ -94,8 +94,8 @@ export interface RaftNodeStatus {
   readonly leader: ServerAddress | undefined;
   /**
    * Milliseconds since this node last heard from the leader, or was last a leader in contact with a
-   * quorum. Its data may be stale by that much. 0 on the leader; undefined before either has
-   * happened.
+   * quorum. Its data may be stale by that much. 0 on a leader that is not in doubt; undefined
+   * before either has happened.
    */
   readonly leaderContactMs: number | undefined;
   readonly commitIndex: number;
@@ -112,6 +112,14 @@ export interface RaftNodeStatus {
   readonly isStorageStalled?: boolean;
   /** This node has committed entries that its last leader lacks, so it cannot follow or answer reads. */
   readonly isDiverged?: boolean;
+  /**
+   * This leader has heard no quorum for `checkQuorumTimeoutMs`, and keeps its role only by
+   * `backoffLimitMs`. Another may have been elected. Proposals and reads ask a quorum and stay safe;
+   * pause everything else that only the leader may do. Doubt can end in the same term.
+   */
+  readonly isInDoubt?: boolean;
+  /** The longest election timeout in force. Only `backoffLimitMs` raises it above the configured one. */
+  readonly electionTimeoutMs?: number | undefined;
   /** See `quietIntervalMs`. */
   readonly isQuiet?: boolean;
   /**
@@ -288,6 +296,8 @@ export interface RaftServer<Result> extends Raft<Result> {
    * command to the leader, so that a dead leader is replaced within an election timeout.
    */
   wake(): void;
+  /** The status's `isInDoubt`; cheap enough to ask for each request. */
+  isInDoubt(): boolean;
   /**
    * Lets a follower apply a forwarded command without waiting for the leader's next message. Send the
    * two fields of the leader's `status()` with the command's result, and pass them unchanged: an index

@@ -30,7 +30,8 @@ export type PlantedBug =
   | 'quorum-read-of-new-leader'
   | 'told-commit-beyond-match'
   | 'lease-kept-over-transfer'
-  | 'pre-vote-resets-timer';
+  | 'pre-vote-resets-timer'
+  | 'no-doubt';
 
 /**
  * Known ways to break the protocol. Tests plant them in the core to prove that the simulator finds
@@ -246,6 +247,8 @@ export const plantedBugs: Readonly<Record<PlantedBug, readonly Patch[]>> = {
       to: '',
     },
   ],
+  /** A leader whose timeouts have backed off trusts its role until it steps down. */
+  'no-doubt': [{ file: 'doubt.ts', from: 'backoff.isRaised &&', to: 'false &&' }],
   /** A server that grants a pre-vote restarts its own election timer. */
   'pre-vote-resets-timer': [
     {

@@ -32,6 +32,8 @@ export interface Conditions {
   /** Above 0, the other servers also learn of each crash by a lost connection, and of some cuts. */
   readonly disconnectTimeoutMs: number;
   readonly quorumReadTimeoutMs: number;
+  /** Above 0, lost connections are reported, too. */
+  readonly backoffLimitMs: number;
   /** The fraction of messages beside which the sender's program tells its commit index. */
   readonly toldCommitRatio: number;
 }
@@ -59,6 +61,7 @@ export const calm: Conditions = {
   quietIntervalMs: 0,
   disconnectTimeoutMs: 0,
   quorumReadTimeoutMs: 0,
+  backoffLimitMs: 0,
   toldCommitRatio: 0,
 };
 

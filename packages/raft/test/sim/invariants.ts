@@ -41,7 +41,8 @@ function majorityHolds(
  * election safety (R1), I2 log matching, I3 leader append-only, I4 leader completeness, I5 state
  * machine safety, I6 commit on a durable quorum, I7 commits immutable, I8 monotonic, I9 order, I10
  * one vote per term, I11 durability before messages, I12 configuration safety, I14 read bounds, I15
- * lease exclusion, I17 bounded memory, R14 pre-votes change nothing, R30 sessions are renewed.
+ * lease exclusion, I17 bounded memory, R14 pre-votes delay nothing, R30 sessions are renewed, R74 a
+ * replaced leader doubts.
  */
 export class Invariants {
   readonly #leaders = new Map<number, string>();
@@ -56,6 +57,8 @@ export class Invariants {
   /** The replication sessions seen, and those that ended by a removal, by leader, term and peer. */
   readonly #sessions = new Map<string, Set<number>>();
   readonly #endedStays = new Set<string>();
+  /** When each term's leader was elected, in the group's time. */
+  readonly #electedAtMs = new Map<number, number>();
   #commitIndex = 0;
 
   /** The highest index that any server has ever known to be committed. */
@@ -72,6 +75,23 @@ export class Invariants {
     if (after.commitIndex > before.commitIndex) this.#checkCommit(server, before, servers);
     const holder = server.config.leaseClockRatioMax === 0 ? undefined : servers.rivalOfLease();
     ensure(holder === undefined, 'I15', () => `${holder} holds a lease while another one leads`);
+  }
+
+  /**
+   * Checks that a leader whose timeouts have backed off is in doubt once it has had a successor for the
+   * configured timeout.
+   */
+  onLeaderStep({ id, core, config }: SimulatedServer, nowMs: number, clockRate: number): void {
+    if (!config.backoffLimitMs || config.quietIntervalMs || core.leader !== id) return;
+    const { term, electionTimeoutMs, isInDoubt } = core.status();
+    const ownAtMs = this.#electedAtMs.get(term) ?? nowMs;
+    this.#electedAtMs.set(term, ownAtMs);
+    if (isInDoubt || electionTimeoutMs === config.electionTimeoutMaxMs) return;
+    for (const [laterTerm, atMs] of this.#electedAtMs) {
+      const replacedMs = laterTerm > term ? (nowMs - Math.max(atMs, ownAtMs)) * clockRate : 0;
+      const isInTime = replacedMs <= config.checkQuorumTimeoutMs;
+      ensure(isInTime, 'R74', () => `${id} has no doubt ${replacedMs} ms after it was replaced`);
+    }
   }
 
   #checkOrder(server: SimulatedServer, before: RaftStatus, after: RaftStatus): void {
@@ -233,11 +253,13 @@ export class Invariants {
     }
   }
 
-  /** Checks that answering a pre-vote has not moved the voter's own election deadline. */
+  /** Checks that answering a pre-vote moves the voter's own election deadline only to end a pause or a backoff. */
   onPreVote(server: SimulatedServer, deadlineMs: number | undefined, before: RaftStatus): void {
     const isSame = server.core.nextDeadlineMs() === deadlineMs;
-    const hasWoken = before.isQuiet === true && server.core.nextDeadlineMs()! < deadlineMs!;
-    ensure(isSame || hasWoken, 'R14', () => `${server.id} waits longer because of a pre-vote`);
+    const isBackedOff = before.electionTimeoutMs! > server.config.electionTimeoutMaxMs;
+    const mayWaitLess = before.isQuiet === true || isBackedOff;
+    const waitsLess = mayWaitLess && server.core.nextDeadlineMs()! < deadlineMs!;
+    ensure(isSame || waitsLess, 'R14', () => `${server.id} waits longer because of a pre-vote`);
   }
 
   #endStay(leader: SimulatedServer, peer: string): void {

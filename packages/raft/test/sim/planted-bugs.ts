@@ -236,6 +236,34 @@ const idling: Partial<FaultMix> = {
   quorumReadTimeoutMs: 50,
 };
 
+/** Timeouts that back off, with frequent pauses and cuts. */
+const backingOff: Partial<FaultMix> = {
+  safetyMs: 20_000,
+  healMs: 60_000,
+  backoffLimitMs: 10_000,
+  leaseClockRatioMax: 0,
+  proposalRate: 10,
+  readRate: 5,
+  crashRate: 0.1,
+  pauseRate: 0.5,
+  partitionRate: 0.5,
+  partitionMaxMs: 5_000,
+};
+
+/** The same with disks on which the configured timeouts would elect nobody. */
+const slowDisks: Partial<FaultMix> = {
+  ...backingOff,
+  safetyMs: 40_000,
+  healMs: 180_000,
+  syncMinMs: 300,
+  syncMaxMs: 1_500,
+  // With one entry for each sync, the backlog would outlast any time to heal.
+  messageBytesMax: 64 * 1024,
+  inflightMessagesMax: 32,
+  pauseRate: 0.2,
+  partitionRate: 0.1,
+};
+
 export const bugHunts: readonly BugHunt[] = [
   { bug: 'ack-before-fsync', rule: 'R20', seedsMax: 3, isFast: true },
   { bug: 'vote-before-fsync', rule: 'R1', seedsMax: 3, isFast: true },
@@ -285,6 +313,7 @@ export const bugHunts: readonly BugHunt[] = [
   },
   { bug: 'lease-kept-over-transfer', rule: 'R49', seedsMax: 40, focus: handing, isFast: true },
   { bug: 'pre-vote-resets-timer', rule: 'R14', seedsMax: 3, isFast: true },
+  { bug: 'no-doubt', rule: 'R74', seedsMax: 20, focus: backingOff, isFast: true },
 ];
 
 /**
@@ -306,4 +335,6 @@ export const focuses: Readonly<Record<string, Partial<FaultMix>>> = {
   quorumReading,
   toldCommits,
   idling,
+  backingOff,
+  slowDisks,
 };

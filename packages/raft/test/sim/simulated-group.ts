@@ -70,6 +70,7 @@ export class SimulatedGroup implements SimulatedWorld {
       quietIntervalMs: conditions.quietIntervalMs,
       disconnectTimeoutMs: conditions.disconnectTimeoutMs,
       quorumReadTimeoutMs: conditions.quorumReadTimeoutMs,
+      backoffLimitMs: conditions.backoffLimitMs,
     };
   }
 
@@ -124,6 +125,9 @@ export class SimulatedGroup implements SimulatedWorld {
     if (conditions.toldCommitRatio > 0 && randomRatio(rng) < conditions.toldCommitRatio)
       this.#tellCommit(message, rng);
     if (this.#cuts.has(link)) return;
+    // The real transport reports each message to a process that has ended.
+    if (conditions.backoffLimitMs > 0 && this.servers.get(message.to)?.isUp === false)
+      this.queue.after(1, () => this.#disconnect(message.from, message.to));
     if (!this.isHealed && randomRatio(rng) < conditions.dropRatio) return;
     this.#deliverLater(this.#maybeCut(message, rng), rng);
     if (!this.isHealed && randomRatio(rng) < conditions.duplicateRatio) {
@@ -140,7 +144,7 @@ export class SimulatedGroup implements SimulatedWorld {
   }
 
   #disconnect(id: string, peer: string): void {
-    if (this.conditions.disconnectTimeoutMs > 0)
+    if (this.conditions.disconnectTimeoutMs > 0 || this.conditions.backoffLimitMs > 0)
       this.servers.get(id)?.input({ type: 'peer-unreachable', peer });
   }
 

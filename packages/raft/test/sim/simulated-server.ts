@@ -73,6 +73,8 @@ export class SimulatedServer implements SimulatedServerView {
   #isSnapshotting = false;
   #configuration: Configuration | undefined;
   readCount = 0;
+  /** Replaces the group's time for each write to this server's disk. */
+  syncMs: number | undefined;
 
   constructor(id: string, config: RaftCoreConfig, world: SimulatedWorld, rate: number) {
     this.id = id;
@@ -186,6 +188,7 @@ export class SimulatedServer implements SimulatedServerView {
   #check(before: RaftStatus): void {
     const { invariants } = this.#world;
     invariants.onStep(this, before, this.#world);
+    invariants.onLeaderStep(this, this.#world.queue.nowMs, this.#clockRate);
     this.#maybeSnapshot();
   }
 
@@ -230,7 +233,7 @@ export class SimulatedServer implements SimulatedServerView {
         const isStall = !this.#world.isHealed && randomRatio(rng) < conditions.stallRatio;
         const delayMs = isStall
           ? randomBetween(rng, 100, 4_000)
-          : randomBetween(rng, conditions.syncMinMs, conditions.syncMaxMs);
+          : (this.syncMs ?? randomBetween(rng, conditions.syncMinMs, conditions.syncMaxMs));
         this.#later(delayMs, () => this.#persisted());
         return;
       }

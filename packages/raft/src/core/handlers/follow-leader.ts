@@ -16,6 +16,7 @@ export function followLeader(
 ): boolean {
   if (message.term < state.term) return false;
   becomeFollower(state, { term: message.term, leader: message.from, reason: 'leader-found' });
+  state.backoff.onContact(state.silenceMs(state.leaderContactAtMs ?? state.nowMs));
   state.leaderContactAtMs = state.nowMs;
   state.disconnectedAtMs = undefined;
   state.resetElectionTimer();

@@ -1,3 +1,4 @@
+import { resolveDoubt } from '../doubt.js';
 import type { MessageRejection } from '../effect.js';
 import type { AppendResponse, HeartbeatResponse, SnapshotResponse } from '../message.js';
 import type { Progress } from '../progress.js';
@@ -59,6 +60,7 @@ export function noteContact(state: RaftState, contact: Contact, round: number): 
   }
   if (round <= progress.answeredRound) return true;
   progress.answeredRound = round;
+  resolveDoubt(state, leader);
   confirmRounds(state, leader);
   return true;
 }

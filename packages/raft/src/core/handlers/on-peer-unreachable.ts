@@ -23,6 +23,8 @@ export function onPeerUnreachable(state: RaftState, input: PeerUnreachableInput)
  * hear the leader, and refuse the pre-vote.
  */
 function onLeaderDisconnected(state: RaftState): void {
+  state.backoff.onLeaderGone(0);
+  state.dropBackoffForLeader();
   const { disconnectTimeoutMs: timeoutMs = 0, leaseClockRatioMax } = state.config;
   if (timeoutMs === 0 || leaseClockRatioMax > 0) return;
   if (!state.isSelfVoter || state.disconnectedAtMs !== undefined) return;

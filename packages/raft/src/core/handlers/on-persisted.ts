@@ -11,6 +11,8 @@ import { beginRestore } from '../snapshot-install.js';
  * Source: dissertation, sections 3.8 and 10.2.1.
  */
 export function onPersisted(state: RaftState, input: PersistedInput): void {
+  state.backoff.onWritten(state.writingMs);
+  if (state.role.type === 'leader') state.role.overtakenAtMs = undefined;
   state.log.markWrittenDurable();
   state.outbox.completePersist(input.sequence);
   beginRestore(state);

@@ -1,6 +1,7 @@
 import { mayCampaign, startPreVote, stopGivingWay } from '../campaign.js';
 import { advanceCommit, driveMembership } from '../commit.js';
 import { noteCaughtUp } from '../compaction.js';
+import { resolveDoubt } from '../doubt.js';
 import { beginHeartbeatRound, sendCommitNotices } from '../heartbeats.js';
 import { quorumContactAtMs } from '../lease.js';
 import { promoteLearners } from '../promotion.js';
@@ -60,14 +61,20 @@ function isDeferred({
 }
 
 function onLeaderTick(state: RaftState, leader: LeaderRole): void {
-  if (state.isStorageStalled) {
+  if (isDiskTooSlow(state, leader)) {
     stepDown(state, leader, 'storage-stalled');
     return;
   }
-  if (isQuorumLost(state, leader)) {
+  // Source: dissertation, section 6.2.
+  const { backoff, config } = state;
+  const silenceMs = state.silenceMs(quorumContactAtMs(state, leader));
+  if (silenceMs >= backoff.apply(config.checkQuorumTimeoutMs)) {
     becomeFollower(state, { term: state.term, leader: undefined, reason: 'quorum-lost' });
     return;
   }
+  backoff.onContact(silenceMs);
+  // A leader that has become the only voter gets no answers.
+  resolveDoubt(state, leader);
   const noticeDueAtMs = leader.commitNoticeDueAtMs;
   if (noticeDueAtMs !== undefined && noticeDueAtMs <= state.nowMs) sendCommitNotices(state, leader);
   expireTransfer(state, leader);
@@ -83,9 +90,13 @@ function onLeaderTick(state: RaftState, leader: LeaderRole): void {
 }
 
 /**
- * Whether the leader has not heard from a quorum for `checkQuorumTimeoutMs`, so that it must step
- * down. Source: dissertation, section 6.2.
+ * Whether the leader must step down for its disk. The timeout backs off only against followers that are
+ * as slow, since only then would a successor be no better.
  */
-function isQuorumLost(state: RaftState, leader: LeaderRole): boolean {
-  return state.silenceMs(quorumContactAtMs(state, leader)) >= state.config.checkQuorumTimeoutMs;
+function isDiskTooSlow(state: RaftState, leader: LeaderRole): boolean {
+  const { nowMs, writingMs, config } = state;
+  if (state.commitIndex > state.log.durableIndex) leader.overtakenAtMs ??= nowMs;
+  if (!state.isStorageStalled) return false;
+  if (writingMs >= state.backoff.apply(config.storageStallTimeoutMs)) return true;
+  return nowMs - (leader.overtakenAtMs ?? nowMs) >= config.storageStallTimeoutMs;
 }

@@ -29,8 +29,10 @@ export function onVoteRequest(state: RaftState, request: VoteRequest): void {
 }
 
 function onPreVoteRequest(state: RaftState, request: VoteRequest): void {
-  const isGranted =
-    request.term > state.term && !isProtectedFrom(state, request) && isUpToDate(state, request);
+  const isOpen = request.term > state.term && !isProtectedFrom(state, request);
+  const isGranted = isOpen && isUpToDate(state, request);
+  // The sender misses the leader, too, and cannot win. It must not have to wait for this server.
+  if (isOpen && !isGranted && state.leader !== undefined) state.dropBackoffForLeader();
   if (isGranted && state.leader === request.from) state.waitForRestartedLeader();
   if (isGranted && state.role.type === 'pre-candidate' && winsTie(state, request))
     state.role.givesWay = true;

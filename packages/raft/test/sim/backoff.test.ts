@@ -1,0 +1,298 @@
+import { describe, expect, it } from 'vitest';
+import { resolveConfig } from '../../src/index.js';
+import { type Conditions, calm } from './conditions.js';
+import { numberFrom } from './environment.js';
+import { SimulatedGroup } from './simulated-group.js';
+
+const SEEDS = Array.from(
+  { length: numberFrom(process.env, 'SIM_SEEDS', 1) ?? 2 },
+  (_, at) => at + 1,
+);
+/** The longest configured election timeout, and the time of an election on a healthy machine. */
+const FAILOVER_MS = 550;
+const MINUTE_MS = 60_000;
+
+function start(seed: number, conditions: Partial<Conditions> = {}, serverCount = 3) {
+  const group = new SimulatedGroup({
+    seed,
+    conditions: { ...calm, backoffLimitMs: 10_000, ...conditions },
+    plantedBug: undefined,
+  });
+  group.bootstrap(serverCount);
+  const pass = (ms: number) => group.runUntil(group.queue.nowMs + ms);
+  const all = () => [...group.servers.values()];
+  const term = () => Math.max(...all().map(({ core }) => core.status().term));
+  const leader = () => group.leaders().find(({ core }) => core.status().term === term())!;
+  /** @returns the time until a leader of a later term is elected. */
+  const election = (afterTerm = term()) => {
+    const startMs = group.queue.nowMs;
+    while (!(term() > afterTerm && leader()) && group.queue.nowMs < startMs + MINUTE_MS) pass(5);
+    return group.queue.nowMs - startMs;
+  };
+  const firstMs = election();
+  pass(5_000);
+  return {
+    group,
+    pass,
+    term,
+    leader,
+    election,
+    firstMs,
+    followers: () => all().filter((one) => one !== leader()),
+    timeouts: () => all().map(({ core }) => core.status().electionTimeoutMs),
+    freeze: (ms: number) => leader().pause(group.queue.nowMs + ms),
+    isolate(id: string, ms: number) {
+      // Every third pair would report a lost connection.
+      const pairs = all().flatMap((other) => ['>', `${id}>${other.id}`, `${other.id}>${id}`]);
+      group.perform({ type: 'cut', pairs }, ms);
+    },
+    write(count: number, gapMs: number) {
+      for (let done = 0; done < count; done += 1) {
+        leader().propose(Uint8Array.of(1));
+        pass(gapMs);
+      }
+    },
+  };
+}
+
+/** A group in which one silent leader has raised the timeouts of all. */
+function afterSilence(seed: number, conditions: Partial<Conditions> = {}) {
+  const rig = start(seed, conditions);
+  rig.freeze(700);
+  rig.pass(3_000);
+  expect(rig.timeouts()).toEqual([2_000, 2_000, 2_000]);
+  return rig;
+}
+
+const syncsOf = (ms: number) => ({ syncMinMs: ms, syncMaxMs: ms });
+
+describe.each(SEEDS)('R72, seed %i: timeouts', (seed) => {
+  it.each([
+    [300, 3],
+    [1_500, 3],
+    [1_500, 5],
+  ])('grow until syncs of %i ms let %i voters elect a leader, also after a kill', (ms, count) => {
+    const rig = start(seed, syncsOf(ms), count);
+    expect(rig.firstMs).toBeLessThan(20 * ms);
+    rig.write(5, 2_000);
+    rig.group.perform({ type: 'crash', server: rig.leader().id }, MINUTE_MS);
+    expect(rig.election()).toBeLessThan(10 * ms);
+  });
+
+  it('stay fixed without the option, so that slow disks elect nobody', () => {
+    const rig = start(seed, { ...syncsOf(300), backoffLimitMs: 0 });
+    expect(rig.group.leaders()).toEqual([]);
+    expect(rig.timeouts()).toEqual([500, 500, 500]);
+  });
+
+  it('double after failed elections, when only the network is slow', () => {
+    const rig = start(seed, { delayMinMs: 300, delayMaxMs: 350 });
+    rig.pass(20_000);
+    const term = rig.term();
+    rig.pass(MINUTE_MS);
+    expect(rig.leader().core.status().term).toBe(term);
+  });
+
+  it('never pass the limit', () => {
+    const rig = start(seed, syncsOf(6_000));
+    rig.pass(2 * MINUTE_MS);
+    expect(Math.max(...rig.timeouts().map(Number))).toBe(10_000);
+  });
+
+  it('wait out further pauses after one has cost an election', () => {
+    const rig = afterSilence(seed);
+    const term = rig.term();
+    for (let count = 0; count < 30; count += 1) {
+      rig.freeze(700);
+      rig.pass(6_000);
+    }
+    expect(rig.term()).toBe(term);
+  });
+
+  it('rise no further for longer silences', () => {
+    const rig = afterSilence(seed);
+    for (let count = 0; count < 4; count += 1) {
+      rig.freeze(5_000);
+      expect(rig.election()).toBeLessThan(2_050);
+      rig.pass(6_000);
+    }
+    expect(rig.timeouts()).toEqual([2_000, 2_000, 2_000]);
+  });
+
+  it('stay as configured after a kill and a hand-over', () => {
+    const rig = start(seed);
+    rig.group.perform({ type: 'crash', server: rig.leader().id }, 2_000);
+    rig.pass(5_000);
+    rig.group.perform({ type: 'transfer', server: rig.leader().id, to: undefined });
+    expect(rig.election()).toBeLessThan(50);
+    expect(rig.timeouts()).toEqual([500, 500, 500]);
+  });
+});
+
+describe('R72: timeouts', () => {
+  it('halve after each two calm minutes', () => {
+    const rig = afterSilence(1);
+    const steps = [110_000, 10_000, 2 * MINUTE_MS].map((ms) => {
+      rig.pass(ms);
+      return rig.timeouts();
+    });
+    expect(steps).toEqual([2_000, 1_000, 500].map((ms) => [ms, ms, ms]));
+  });
+
+  it('rise for a slow disk under a sitting leader, and stay while it is slow', () => {
+    const rig = start(1);
+    const term = rig.term();
+    for (const server of rig.group.servers.values()) server.syncMs = 600;
+    rig.write(30, 5_000);
+    expect(rig.timeouts()).toEqual([2_000, 2_000, 2_000]);
+    expect(rig.term()).toBe(term);
+    expect(rig.group.trace.join()).not.toContain('doubt');
+  });
+
+  it('are never lowered by a limit below them', () => {
+    const rig = start(1, { backoffLimitMs: 100 });
+    rig.freeze(700);
+    rig.pass(3_000);
+    expect(rig.timeouts()).toEqual([500, 500, 500]);
+  });
+
+  it('cannot back off beside a lease', () => {
+    expect(() => resolveConfig({ backoffLimitMs: 10_000, leaseClockRatioMax: 1.1 })).toThrow(
+      'backoffLimitMs must be 0 with leaseClockRatioMax',
+    );
+  });
+
+  it('let a learner on a disk as slow as the others earn its vote under load', () => {
+    const rig = start(1, syncsOf(240));
+    rig.group.perform({ type: 'join', server: 'new' });
+    rig.leader().input({
+      type: 'change-membership',
+      id: 0,
+      changes: [{ type: 'add-voter', id: 'new', address: 'new' }],
+    });
+    rig.write(400, 25);
+    expect(rig.leader().core.status().configuration.voters).toHaveLength(4);
+  });
+
+  it('let a leader hand over on slow disks', () => {
+    const rig = start(1, syncsOf(400));
+    const successor = rig.followers()[0]!;
+    rig.write(1, 0);
+    rig.group.perform({ type: 'transfer', server: rig.leader().id, to: successor.id });
+    rig.election();
+    expect(rig.leader()).toBe(successor);
+  });
+
+  it('keep a leader whose disk stalls as long as those of its followers', () => {
+    const rig = start(1, syncsOf(3_000));
+    rig.pass(20_000);
+    const term = rig.term();
+    rig.write(10, 2_000);
+    expect(rig.leader().core.status().term).toBe(term);
+  });
+});
+
+describe.each(SEEDS)('R73, seed %i', (seed) => {
+  it('a killed leader is replaced after the configured timeout, and never sooner', () => {
+    const rig = afterSilence(seed);
+    rig.group.perform({ type: 'crash', server: rig.leader().id }, MINUTE_MS);
+    const tookMs = rig.election();
+    expect(tookMs).toBeGreaterThanOrEqual(200);
+    expect(tookMs).toBeLessThan(FAILOVER_MS);
+  });
+
+  it('a heartbeat after a reset connection restores the longer timeout', () => {
+    const rig = afterSilence(seed);
+    const term = rig.term();
+    for (const one of rig.followers())
+      one.input({ type: 'peer-unreachable', peer: rig.leader().id });
+    rig.pass(100);
+    rig.freeze(700);
+    rig.pass(3_000);
+    expect(rig.term()).toBe(term);
+  });
+
+  it('a follower that was cut off keeps the configured timeouts', () => {
+    const rig = start(seed);
+    rig.isolate(rig.followers()[0]!.id, 20_000);
+    rig.pass(21_000);
+    expect(rig.timeouts()).toEqual([500, 500, 500]);
+  });
+
+  it.each(['as long as', 'longer than'])(
+    'a follower whose disk was slow delays no failover with a log %s the healthy one’s',
+    (length) => {
+      const rig = start(seed);
+      const [slow, healthy] = rig.followers();
+      slow!.syncMs = 6_000;
+      rig.write(6, 13_000);
+      slow!.syncMs = undefined;
+      expect(slow!.core.status().electionTimeoutMs).toBe(10_000);
+      if (length === 'longer than')
+        rig.group.perform({ type: 'cut', pairs: ['>', `${rig.leader().id}>${healthy!.id}`] }, 500);
+      rig.write(1, 10);
+      rig.freeze(MINUTE_MS);
+      expect(rig.election()).toBeLessThan(FAILOVER_MS + 100);
+    },
+  );
+
+  it('a leader whose disk alone hangs steps down after the configured timeout', () => {
+    const rig = afterSilence(seed);
+    rig.leader().syncMs = MINUTE_MS;
+    rig.write(1, 0);
+    expect(rig.election()).toBeLessThan(2_200);
+  });
+});
+
+describe.each(SEEDS)('R74, seed %i: a leader', (seed) => {
+  it('that is cut off doubts after the configured timeout, and steps down after the longer one', () => {
+    const rig = afterSilence(seed);
+    const { id, core } = rig.leader();
+    rig.isolate(id, MINUTE_MS);
+    const steps = [440, 110, 1_300, 250].map((ms) => {
+      rig.pass(ms);
+      return [core.status().role, core.status().isInDoubt];
+    });
+    expect(steps).toEqual([
+      ['leader', false],
+      ['leader', true],
+      ['leader', true],
+      ['follower', false],
+    ]);
+  });
+
+  it('doubts after a pause before it takes any step, until a quorum answers a new round', () => {
+    const rig = afterSilence(seed);
+    const { core } = rig.leader();
+    const [term, pausedAtMs] = [rig.term(), rig.group.queue.nowMs];
+    rig.freeze(700);
+    rig.pass(699);
+    expect(core.isInDoubt(rig.group.queue.nowMs)).toBe(true);
+    expect(core.status(rig.group.queue.nowMs).leaderContactAtMs).toBeLessThanOrEqual(pausedAtMs);
+    rig.pass(10);
+    expect(core.status()).toMatchObject({ term, isInDoubt: false, leaderContactAtMs: undefined });
+    expect(rig.group.trace.join('\n').match(/"isInDoubt":\w+/g)).toEqual([
+      '"isInDoubt":true',
+      '"isInDoubt":false',
+    ]);
+  });
+
+  it('in doubt answers a read once a quorum is back', () => {
+    const rig = afterSilence(seed);
+    const leader = rig.leader();
+    for (const one of rig.followers()) one.pause(rig.group.queue.nowMs + 1_800);
+    rig.pass(600);
+    leader.read();
+    rig.pass(1_100);
+    expect(leader.readCount).toBe(0);
+    rig.pass(200);
+    expect(leader.readCount).toBe(1);
+  });
+});
+
+it('R74: the only voter never doubts', () => {
+  const rig = start(1, syncsOf(600), 1);
+  const { core } = rig.leader();
+  expect(core.status().electionTimeoutMs).toBeGreaterThan(500);
+  expect(core.isInDoubt(rig.group.queue.nowMs + MINUTE_MS)).toBe(false);
+});
