@@ -39,7 +39,7 @@ export function operatorServer(server: ServerParts): ServerModule {
           whyNotReady({ ...place, isReadReplica, isStandby, dataAgeMs: group.dataAge.ms }) ?? ''
         );
       }),
-      bind(statusLeader, () => raft.status().leader?.address ?? ''),
+      bind(statusLeader, () => (raft.isInDoubt() ? '' : (raft.status().leader?.address ?? ''))),
       bind(statusFarServers, (_, { neighbour }) =>
         neighbour === undefined ? detourServers(server) : [],
       ),
