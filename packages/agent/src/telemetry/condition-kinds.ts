@@ -298,6 +298,20 @@ export const conditionKinds = {
     lifetimeMs: 60_000,
     namesDatacenters: true,
   },
+  'disk-slow': {
+    text: 'has a slow disk, so writes and elections take longer',
+    cure: 'Move data_dir to a disk that syncs within 10 ms, raise the IOPS of its volume, or stop the other programs that write to it. Raft has raised its timeouts, and lowers them when the disk is fast again.',
+    afterMs: 20_000,
+    needsRepeat: true,
+    lifetimeMs: 60_000,
+  },
+  'process-starved': {
+    text: 'is paused again and again, so requests wait and elections take longer',
+    cure: 'Raise the CPU limit of its container, or give the machine more CPU time, and check that it does not swap. "konsul operator top" shows whether its callers keep it busy. Raft has raised its timeouts, and lowers them when the pauses end.',
+    afterMs: 20_000,
+    needsRepeat: true,
+    lifetimeMs: 60_000,
+  },
   overloaded: {
     text: 'is overloaded, so expensive requests wait or are refused',
     cure: 'Run "konsul operator top" to see the callers that cost most. Let them use blocking queries or ?cached in place of repeated reads, or add read replicas. Other callers keep their share meanwhile.',

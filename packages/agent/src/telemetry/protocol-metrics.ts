@@ -43,6 +43,10 @@ const raft: readonly MetricDescription[] = [
   ]),
   ...metrics('gauge', 'bytes', [['raft.uncommitted_bytes', 'Entries that wait for a majority.']]),
   ...metrics('gauge', 'ms', [
+    [
+      'raft.election_timeout',
+      'Longest election timeout in force. It rises above the configured one on a slow machine.',
+    ],
     ['raft.fsm.lastRestoreDuration', 'Time that loading the last snapshot took.'],
     ['raft.leader.oldestLogAge', 'Age of the oldest entry of the log.'],
   ]),

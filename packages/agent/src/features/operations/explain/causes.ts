@@ -100,7 +100,7 @@ const stateCauses = {
   },
   'frequent-elections': {
     text: 'changes its leader often',
-    cure: 'Give the servers more CPU time or faster disks, or raise performance.raft_multiplier.',
+    cure: 'Give the servers more CPU time or faster disks. Raft raises its timeouts by itself, but waits out a pause of the leader only up to a second or two.',
   },
   'node-not-enrolled': {
     text: 'is the name of an agent that has not enrolled',

@@ -25,7 +25,7 @@ export class ElectionCount {
     return [
       `the servers elected a leader ${count} times within ${SPAN_MINUTES} minutes, and each election interrupted writes until it ended`,
       'usual causes are a lack of CPU time, a slow disk or network, and values of many megabytes',
-      'a higher performance.raft_multiplier gives slow servers more time',
+      '"konsul explain" names the servers whose disk or process is slow',
     ].join('; ');
   }
 

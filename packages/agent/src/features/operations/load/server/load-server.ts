@@ -5,6 +5,7 @@ import type { Scheduler } from '../../../../request/load/scheduler.js';
 import type { RequestCaller } from '../../../../request/server-role.js';
 import { operatorLoad, operatorTop, type ServerLoad } from '../endpoints.js';
 import { LagWatch } from './lag-watch.js';
+import { SlowMachine } from './slow-machine.js';
 
 const ASK_TIMEOUT_MS = 2000;
 const NO_LOAD = { error: '', spanMs: 0, waitingCount: 0, lagMs: 0, callers: [], endpoints: [] };
@@ -13,12 +14,14 @@ const NO_LOAD = { error: '', spanMs: 0, waitingCount: 0, lagMs: 0, callers: [], 
 export function loadServer(server: ServerParts): ServerModule {
   const { clock, config, metrics } = server.context;
   let scheduler: Scheduler | undefined;
-  const lag = new LagWatch(clock, (lagMs) => {
+  const lag: LagWatch = new LagWatch(clock, (lagMs) => {
     metrics.sample('runtime.event_loop_lag', lagMs);
+    slowMachine.onLag(lagMs);
     for (const [queue, size] of scheduler?.sizes() ?? []) {
       metrics.gauge('rpc.queue.length', size, { queue });
     }
   });
+  const slowMachine = new SlowMachine(server.group.raft, lag, server.context);
   const ownLoad = (): ServerLoad => {
     if (scheduler === undefined) return { server: config.nodeName, ...NO_LOAD };
     const { ledger } = scheduler;
