@@ -19,6 +19,8 @@ import { type Directory, groupIdOf } from './server-directory.js';
 
 /** Elections begin after 0.5 to 1 s, so that a pause of the program's own code starts none. */
 const TIME_MULTIPLIER = 2;
+/** Leaves time for an election when each sync takes several seconds. */
+const BACKOFF_LIMIT_MS = 10_000;
 /** A closed connection is better evidence than silence, so one missed heartbeat is enough. */
 const DISCONNECT_MS = 120;
 /** A voter in another region may answer this much later than the leader. */
@@ -75,6 +77,7 @@ export async function startRaftNode(
     ...directory.storesOf(id, group),
     config: {
       timeMultiplier: TIME_MULTIPLIER,
+      backoffLimitMs: BACKOFF_LIMIT_MS,
       applyBytesMax: APPLY_BYTES,
       firstReplayEntriesMax: 0,
       loneVoterDelayMs: 0,
