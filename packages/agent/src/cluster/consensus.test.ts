@@ -69,6 +69,7 @@ test('a leader that cannot begin its duties logs the reason, and repeats the att
   const raft = {
     on: (name: string, listener: (event: unknown) => void) => void listeners.set(name, listener),
     status: () => ({ term: 3, leader: undefined }),
+    isInDoubt: () => false,
     barrier: () => Promise.resolve(),
     transferLeadership: () => Promise.reject(new Error('nobody else is there')),
   };
@@ -94,6 +95,45 @@ test('a leader that cannot begin its duties logs the reason, and repeats the att
   await settled();
   expect(consensus.isReadyLeader).toBe(true);
   expect(events).toEqual(['established', 'lost', 'established']);
+});
+
+test('a leader in doubt writes nothing and ends its duties, and begins again after a barrier', async () => {
+  const events: string[] = [];
+  const listeners = new Map<string, (event: unknown) => void>();
+  let isInDoubt = false;
+  const raft = {
+    on: (name: string, listener: (event: unknown) => void) => void listeners.set(name, listener),
+    status: () => ({ term: 3, leader: undefined }),
+    isInDoubt: () => isInDoubt,
+    barrier: async () => void events.push('barrier'),
+    propose: async () => void events.push('proposal'),
+  };
+  const consensus = new Consensus({
+    raft: raft as unknown as ConstructorParameters<typeof Consensus>[0]['raft'],
+    serverPort: SERVER_PORT,
+    logger: silentLogger,
+    clock: new VirtualClock(),
+    handlers: { established: () => events.push('established'), lost: () => events.push('lost') },
+  });
+  consensus.onLeaderChanged(() => events.push('callers woken'));
+  const after = async (name: string, event: object) => {
+    listeners.get(name)?.({ term: 3, ...event });
+    await new Promise((resolve) => setImmediate(resolve));
+    return events.splice(0);
+  };
+  const beginning = ['barrier', 'established', 'callers woken'];
+  expect(await after('role-changed', { role: 'leader' })).toEqual(beginning);
+
+  // After a pause, requests and timers come before Raft's event.
+  isInDoubt = true;
+  expect([consensus.isReadyLeader, consensus.isLeaderKnown]).toEqual([false, false]);
+  await expect(consensus.propose(Uint8Array.of(1))).rejects.toMatchObject({ code: 'NO_LEADER' });
+  expect(await after('doubt-changed', { isInDoubt })).toEqual(['lost']);
+
+  isInDoubt = false;
+  expect(consensus.isReadyLeader).toBe(false);
+  expect(await after('doubt-changed', { isInDoubt })).toEqual(beginning);
+  expect(consensus.isReadyLeader).toBe(true);
 });
 
 test('a write that was open when Raft stopped may have run, and a later one has not', async () => {
