@@ -21,6 +21,8 @@ export interface Clock {
 
 /** The longest delay of a timer in Node. Node changes a longer one to 1 ms. */
 const LONGEST_DELAY_MS = 0x7fffffff;
+/** A longer timer gets a further millisecond, which costs less than firing early and once more. */
+const EXACT_DELAY_MS_MAX = 20;
 
 /**
  * The machine's clock. Its timers do not keep the process running; open sockets do. Fake timers of a
@@ -32,7 +34,8 @@ export const systemClock: Clock = {
   schedule(atMs, callback) {
     let timer: NodeJS.Timeout;
     const arm = (): void => {
-      const delayMs = Math.max(1, Math.ceil(atMs - performance.now()));
+      const leftMs = Math.max(1, Math.ceil(atMs - performance.now()));
+      const delayMs = leftMs > EXACT_DELAY_MS_MAX ? leftMs + 1 : leftMs;
       timer = realTimers.setTimeout(fire, Math.min(delayMs, LONGEST_DELAY_MS)).unref();
     };
     const fire = (): void => {
