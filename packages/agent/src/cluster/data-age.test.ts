@@ -1,4 +1,3 @@
-import { seededRng } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, expect, it } from 'vitest';
 import { DataAge, type DataAgeOptions } from './data-age.js';
@@ -24,7 +23,8 @@ beforeEach(() => {
       }),
     on: () => undefined,
   } as unknown as DataAgeOptions['raft'];
-  age = new DataAge({ raft, clock, rng: seededRng(1) });
+  // The beat then begins with the clock.
+  age = new DataAge({ raft, clock, rng: { uint32: () => 0 } });
   age.start();
   clock.advanceBy(500);
 });

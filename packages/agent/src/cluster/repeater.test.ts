@@ -1,7 +1,7 @@
 import { seededRng } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { expect, test } from 'vitest';
-import { createRepeater, type Repeater } from './repeater.js';
+import { createRepeater, type Repeater, type TaskSubject } from './repeater.js';
 
 const INTERVAL_MS = 30_000;
 
@@ -13,7 +13,7 @@ interface Rig {
   readonly errors: unknown[];
 }
 
-function rig(task: () => Promise<void>): Rig {
+function rig(task: () => Promise<void>, subject?: TaskSubject): Rig {
   const clock = new VirtualClock();
   const beganAtMs: number[] = [];
   const errors: unknown[] = [];
@@ -21,6 +21,7 @@ function rig(task: () => Promise<void>): Rig {
     intervalMs: INTERVAL_MS,
     clock,
     rng: seededRng(1),
+    subject,
     task: () => {
       beganAtMs.push(clock.nowMs());
       return task();
@@ -42,7 +43,33 @@ async function turns({ clock }: Rig, count: number): Promise<void> {
 test('the task runs at its interval', async () => {
   const world = rig(async () => undefined);
   await turns(world, 3);
-  expect(world.beganAtMs).toEqual([INTERVAL_MS, 2 * INTERVAL_MS, 3 * INTERVAL_MS]);
+  const [firstMs = 0] = world.beganAtMs;
+  expect(firstMs).toBeGreaterThan(INTERVAL_MS - 1000);
+  expect(firstMs).toBeLessThanOrEqual(INTERVAL_MS);
+  expect(world.beganAtMs).toEqual([firstMs, firstMs + INTERVAL_MS, firstMs + 2 * INTERVAL_MS]);
+});
+
+test('a task has a timer only while it has a subject, and runs once after its end', async () => {
+  let exists = false;
+  const listeners = new Set<() => void>();
+  const world = rig(async () => undefined, {
+    exists: () => exists,
+    onChanged(listener) {
+      listeners.add(listener);
+      return () => listeners.delete(listener);
+    },
+  });
+  const runsAfter = async (isThere: boolean) => {
+    exists = isThere;
+    for (const listener of [...listeners]) listener();
+    await turns(world, 3);
+    return world.beganAtMs.splice(0).length;
+  };
+  const counts = [];
+  for (const isThere of [false, false, true, false, false]) counts.push(await runsAfter(isThere));
+  expect(counts).toEqual([1, 0, 3, 1, 0]);
+  world.repeater.stop();
+  expect(listeners.size).toBe(0);
 });
 
 test('a failed task is repeated soon, then after growing pauses, and at last at the interval', async () => {
@@ -67,7 +94,8 @@ test('after a success, the task runs at its interval again', async () => {
   });
   world.repeater.trigger();
   await settled();
-  await turns(world, 4);
+  // The first interval after the success ends on the beat.
+  await turns(world, 5);
   const [before = 0, after = 0] = world.beganAtMs.slice(-2);
   expect(after - before).toBeCloseTo(INTERVAL_MS);
 });

@@ -1,5 +1,6 @@
 import { backoffMs, type Cancel, type Clock, type Rng } from '@konsul/runtime';
 import type { PartCondition } from '../telemetry/conditions.js';
+import { scheduleOnBeat } from './beat.js';
 
 /**
  * The first pause before a failed task is tried again. The pause grows with each failure, up to the
@@ -17,6 +18,13 @@ export interface Repeater {
   stop(): void;
 }
 
+/** The thing that a task looks after, if it does not always exist. */
+export interface TaskSubject {
+  exists(): boolean;
+  /** Calls `listener` whenever the subject may have come to exist. */
+  onChanged(listener: () => void): Cancel;
+}
+
 export interface RepeaterOptions {
   readonly intervalMs: number;
   readonly clock: Clock;
@@ -26,33 +34,42 @@ export interface RepeaterOptions {
   readonly onError: (error: unknown) => void;
   /** Raised while the task fails. */
   readonly condition?: PartCondition | undefined;
+  /** Without its subject, the task runs once more to clean up, and then has no timer. */
+  readonly subject?: TaskSubject | undefined;
 }
 
 /**
- * Creates a repeater. The task first runs on request, or after the interval. If it fails, it runs
- * again after 1 s, then 2 s, 4 s and so on up to the interval. Each pause after a failure is
- * shortened at random by up to half.
+ * Creates a repeater. The task first runs on request, or after the interval, which ends on the beat of
+ * {@link scheduleOnBeat}. If it fails, it runs again after 1 s, then 2 s, 4 s and so on up to the
+ * interval. Each pause after a failure is shortened at random by up to half.
  */
 export function createRepeater(options: RepeaterOptions): Repeater {
-  const { intervalMs, clock, rng, task, onError, condition } = options;
+  const { intervalMs, clock, rng, task, onError, condition, subject } = options;
   let cancel: Cancel | undefined;
   let isRunning = false;
   let isWanted = false;
   let isStopped = false;
   let failureCount = 0;
+  let hadSubject = true;
 
-  const delayMs = (): number => {
-    if (failureCount === 0) return intervalMs;
-    return backoffMs(failureCount, { minMs: FIRST_RETRY_MS, maxMs: intervalMs, rng });
-  };
   const arm = (): void => {
     cancel?.();
-    cancel = clock.schedule(clock.nowMs() + delayMs(), trigger);
+    if (failureCount > 0) {
+      const delayMs = backoffMs(failureCount, { minMs: FIRST_RETRY_MS, maxMs: intervalMs, rng });
+      cancel = clock.schedule(clock.nowMs() + delayMs, trigger);
+    } else if (subject === undefined || hadSubject || subject.exists()) {
+      cancel = scheduleOnBeat(options, intervalMs, trigger);
+    } else {
+      cancel = subject.onChanged(() => {
+        if (subject.exists()) arm();
+      });
+    }
   };
   const run = async (): Promise<void> => {
     isRunning = true;
     while (isWanted && !isStopped) {
       isWanted = false;
+      hadSubject = subject?.exists() ?? true;
       try {
         await task();
         failureCount = 0;

@@ -7,6 +7,7 @@ import { isMalformed } from '../../store/codec.js';
 import { growthOfEntry } from '../../store/command-set.js';
 import type { Growth } from '../../store/growth.js';
 import type { AgentContext } from '../agent-context.js';
+import { scheduleOnBeat } from '../beat.js';
 import type { RaftGroup } from '../raft-group.js';
 import {
   entryCost,
@@ -215,7 +216,7 @@ export class HeapGuard {
 
   #round(): void {
     const { context, group } = this.#options;
-    const { clock, nodeId } = context;
+    const { nodeId } = context;
     const { voters, votersOutgoing } = group.raft.configuration();
     const followers = [...voters, ...votersOutgoing].filter(({ id }) => id !== nodeId);
     this.#voters.beginRound(
@@ -225,7 +226,7 @@ export class HeapGuard {
     for (const { id, address } of followers) if (!this.#asked.has(id)) void this.#ask(id, address);
     this.#cancelRound?.();
     const delayMs = this.#waiting.length > 0 ? HURRIED_INTERVAL_MS : ROUND_INTERVAL_MS;
-    this.#cancelRound = clock.schedule(clock.nowMs() + delayMs, () => this.#round());
+    this.#cancelRound = scheduleOnBeat(context, delayMs, () => this.#round());
     this.#own.look();
     this.#release();
   }

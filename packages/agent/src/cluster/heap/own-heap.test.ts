@@ -24,6 +24,7 @@ test.each(['resolves', 'rejects'])(
     const own = new OwnHeap({
       heap,
       context: {
+        rng: { uint32: () => 0 },
         clock: new VirtualClock(),
         metrics: { gauge: ignore },
         conditions: { replace: ignore },
@@ -67,7 +68,12 @@ test.each([
       },
       startCollection: () => listener(liveBytes),
     },
-    context: { clock, metrics: { gauge: ignore }, conditions: { replace: ignore } },
+    context: {
+      clock,
+      rng: { uint32: () => 0 },
+      metrics: { gauge: ignore },
+      conditions: { replace: ignore },
+    },
     replicated: { appliedCost: 0, holder: { onChanged: () => ignore } },
   } as unknown as OwnHeapOptions);
   own.start();

@@ -1,6 +1,7 @@
 import type { Cancel } from '@konsul/runtime';
 import type { HostHeap } from '../../host.js';
 import type { AgentContext } from '../agent-context.js';
+import { scheduleOnBeat } from '../beat.js';
 import type { ReplicatedState } from '../replicated-state.js';
 import {
   bytesAfter,
@@ -22,7 +23,7 @@ const COLLECTION_MS_MAX = 30_000;
 
 export interface OwnHeapOptions {
   readonly heap: HostHeap;
-  readonly context: Pick<AgentContext, 'clock' | 'metrics' | 'conditions'>;
+  readonly context: Pick<AgentContext, 'clock' | 'rng' | 'metrics' | 'conditions'>;
   readonly replicated: Pick<ReplicatedState, 'appliedCost' | 'restoredShare' | 'holder'>;
 }
 
@@ -170,10 +171,10 @@ export class OwnHeap {
   }
 
   #lookAgain(): void {
-    const { clock } = this.#options.context;
+    const { context } = this.#options;
     this.look();
     this.#publish();
-    this.#cancelLook = clock.schedule(clock.nowMs() + LOOK_INTERVAL_MS, () => this.#lookAgain());
+    this.#cancelLook = scheduleOnBeat(context, LOOK_INTERVAL_MS, () => this.#lookAgain());
   }
 
   #publish(): void {

@@ -10,7 +10,7 @@ import { rolloutHook } from '../../../global/federation/requests/rollout-hook.js
 import { federationServer } from '../../../global/federation/server/federation-server.js';
 import { isByMember, proveMember } from '../../../global/federation/server/member-proof.js';
 import { refusalText } from '../../../global/federation/server/refusal-texts.js';
-import { roleOf } from '../../../global/federation/table.js';
+import { isFederated, roleOf } from '../../../global/federation/table.js';
 import { GLOBAL_PREFIX } from '../global-keys.js';
 import { kvDeleteUnlocked, type UnlockedKeysCall } from '../unlocked-endpoint.js';
 import {
@@ -29,12 +29,16 @@ const INTERVAL_MS = 1000;
  * sessions that had lost their locks before.
  */
 export function unlockedKeysServer(server: ServerParts): ServerModule {
-  const { context, consensus } = server;
+  const { context, consensus, holder } = server;
   const log = createOccasionalLog(context);
   const leaseWatch = new LeaseWatch(server);
   const repeater = createRepeater({
     ...context,
     intervalMs: INTERVAL_MS,
+    subject: {
+      exists: () => isFederated(holder.state) || treeOf(holder.state, unlockedKeyTable).size > 0,
+      onChanged: (listener) => holder.onChanged(listener),
+    },
     task: async () => {
       await leaseWatch.check();
       if (consensus.isReadyLeader) await deleteDue(server);

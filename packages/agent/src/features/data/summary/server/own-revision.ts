@@ -12,6 +12,7 @@ import { SUMMARY_RIGHTS } from '../endpoints.js';
 import { anonymousRightsHook } from '../hooks.js';
 import { digestOf } from './digest.js';
 import type { OwnSummary } from './own-summary.js';
+import type { SummaryFetcher } from './summary-fetcher.js';
 
 const LOOK_INTERVAL_MS = 250;
 /** Each new revision makes all other datacenters ask, so they follow each other no faster. */
@@ -29,7 +30,11 @@ export class OwnRevision {
   #pauseEndMs = 0;
   #rules: { readonly index: number; readonly text: string } | undefined;
 
-  constructor(server: ServerParts, summary: OwnSummary, others: () => readonly string[]) {
+  constructor(
+    server: ServerParts,
+    summary: OwnSummary,
+    fetcher: Pick<SummaryFetcher, 'others' | 'onListed'>,
+  ) {
     this.#server = server;
     this.#summary = summary;
     const { clock, rng, logger } = server.context;
@@ -37,7 +42,11 @@ export class OwnRevision {
       intervalMs: LOOK_INTERVAL_MS,
       clock,
       rng,
-      task: () => this.#look(others()),
+      subject: {
+        exists: () => this.#published !== undefined || fetcher.others.length > 0,
+        onChanged: (listener) => fetcher.onListed(listener),
+      },
+      task: () => this.#look(fetcher.others),
       onError: (error) => {
         this.#publish(undefined);
         logger.warn('the services of this datacenter cannot be summarised', { error });

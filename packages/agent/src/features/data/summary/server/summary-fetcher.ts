@@ -39,6 +39,7 @@ export class SummaryFetcher {
   readonly names: ServiceNames;
   readonly #server: ServerParts;
   readonly #repeater: Repeater;
+  readonly #listeners = new Set<() => void>();
   #requester: Requester | undefined;
   #others: readonly string[] = [];
   #isStopped = false;
@@ -66,6 +67,12 @@ export class SummaryFetcher {
     return this.#others;
   }
 
+  /** Calls `listener` each time that `others` was read. @returns a function that stops the calls. */
+  onListed(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
   connect(requester: Requester): void {
     this.#requester = requester;
     this.#server.use(reachServer).reach.onRevised((datacenter) => {
@@ -89,6 +96,7 @@ export class SummaryFetcher {
     this.#others = (listed ?? this.#others).filter(
       (name) => name !== own && !isTenant(state, name),
     );
+    for (const listener of this.#listeners) listener();
     const tagOf = this.#tagMaker();
     const announcements = new Map(
       this.#others.map((name) => [name, this.#announcementOf(name, tagOf)]),

@@ -31,7 +31,7 @@ export function summaryServer(server: ServerParts): SummaryModule {
   const { datacenter, acl, failoverReturnMs } = context.config;
   const own = new OwnSummary({ holder, clock: context.clock });
   const fetcher = new SummaryFetcher(server);
-  const revision = new OwnRevision(server, own, () => fetcher.others);
+  const revision = new OwnRevision(server, own, fetcher);
   const returns = new GradualReturn(failoverReturnMs);
   const finder = new InstanceFinder({ server, fetcher, returns, names: fetcher.names });
   const summaryFor = async (

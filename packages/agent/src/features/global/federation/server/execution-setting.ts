@@ -6,6 +6,7 @@ import { REQUEST_FORMAT } from '../replace-items.js';
 import { canExecute, isMarked, MARK_KEY, setMark } from '../requests/execution-mark.js';
 import { roleOf } from '../table.js';
 import type { Federation } from './federation.js';
+import { federationSubject } from './federation-subject.js';
 
 const INTERVAL_MS = 1000;
 
@@ -31,7 +32,8 @@ export function followExecutionSetting(server: Parts, federation: Federation): R
     const { refusal } = await federation.writeAsPrimary([change]);
     if (refusal === undefined) logger.info('global_data.primary_executes was applied', { setting });
   };
-  return createRepeater({ ...context, intervalMs: INTERVAL_MS, task, onError: warn });
+  const subject = federationSubject(holder);
+  return createRepeater({ ...context, intervalMs: INTERVAL_MS, subject, task, onError: warn });
 }
 
 /** Why this leader plans global writes on its own copy. Undefined if the primary executes them. */

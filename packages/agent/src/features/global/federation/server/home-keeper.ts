@@ -5,6 +5,7 @@ import type { ServerParts } from '../../../../cluster/server-module.js';
 import { HOME_FORMAT } from '../home.js';
 import { roleOf } from '../table.js';
 import type { Federation } from './federation.js';
+import { federationSubject } from './federation-subject.js';
 import { type ReturnWait, waitForHome } from './return-rule.js';
 
 const INTERVAL_MS = 1000;
@@ -33,6 +34,7 @@ export class HomeKeeper {
     this.#repeater = createRepeater({
       ...server.context,
       intervalMs: INTERVAL_MS,
+      subject: federationSubject(server.holder),
       task: () => this.#keep(),
       onError: (error) => log.warn('home', "failed to maintain the federation's home", { error }),
     });

@@ -5,6 +5,7 @@ import type { CallRule } from '../../../../request/call-rule.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { treeOf } from '../../../../store/state.js';
 import { federationServer } from '../../../global/federation/server/federation-server.js';
+import { federationSubject } from '../../../global/federation/server/federation-subject.js';
 import { isFederated, roleOf } from '../../../global/federation/table.js';
 import { headTable, historySizeTable } from '../../global-history/table.js';
 import { globalUsage, type UsageReport } from '../endpoints.js';
@@ -41,6 +42,7 @@ export function boundsServer(server: ServerParts): BoundsModule {
   const repeater = createRepeater({
     ...context,
     intervalMs: REPORT_INTERVAL_MS,
+    subject: federationSubject(holder),
     task: async () => {
       const usage = await leader.meter?.whenCounted();
       reporter.publish(usage && leader.meter && reportOf(server, usage), clock.nowMs());

@@ -1,4 +1,6 @@
-import type { Cancel, Clock } from '@konsul/runtime';
+import type { Cancel } from '@konsul/runtime';
+import type { AgentContext } from '../../../../cluster/agent-context.js';
+import { scheduleOnBeat } from '../../../../cluster/beat.js';
 
 /** The default election timeout, so every stall that can cost the leadership is seen. */
 const INTERVAL_MS = 250;
@@ -7,13 +9,13 @@ const SAMPLE_COUNT = 240;
 
 /** Measures how late the event loop runs a timer. */
 export class LagWatch {
-  readonly #clock: Clock;
+  readonly #context: Pick<AgentContext, 'clock' | 'rng'>;
   readonly #onSample: (lagMs: number) => void;
   readonly #samples: number[] = [];
   #cancel: Cancel | undefined;
 
-  constructor(clock: Clock, onSample: (lagMs: number) => void) {
-    this.#clock = clock;
+  constructor(context: Pick<AgentContext, 'clock' | 'rng'>, onSample: (lagMs: number) => void) {
+    this.#context = context;
     this.#onSample = onSample;
   }
 
@@ -22,9 +24,8 @@ export class LagWatch {
   }
 
   start(): void {
-    const dueAtMs = this.#clock.nowMs() + INTERVAL_MS;
-    this.#cancel = this.#clock.schedule(dueAtMs, () => {
-      const lagMs = Math.max(0, this.#clock.nowMs() - dueAtMs);
+    this.#cancel = scheduleOnBeat(this.#context, INTERVAL_MS, (dueAtMs) => {
+      const lagMs = Math.max(0, this.#context.clock.nowMs() - dueAtMs);
       if (this.#samples.push(lagMs) > SAMPLE_COUNT) this.#samples.shift();
       this.start();
       this.#onSample(lagMs);

@@ -14,7 +14,7 @@ const NO_LOAD = { error: '', spanMs: 0, waitingCount: 0, lagMs: 0, callers: [], 
 export function loadServer(server: ServerParts): ServerModule {
   const { clock, config, metrics } = server.context;
   let scheduler: Scheduler | undefined;
-  const lag: LagWatch = new LagWatch(clock, (lagMs) => {
+  const lag: LagWatch = new LagWatch(server.context, (lagMs) => {
     metrics.sample('runtime.event_loop_lag', lagMs);
     slowMachine.onLag(lagMs);
     for (const [queue, size] of scheduler?.sizes() ?? []) {
