@@ -4,7 +4,7 @@ import type { SettingsOf } from './setting-fields.js';
 export const performanceFields = {
   raftMultiplier: [
     'count',
-    "Multiplies Raft's timeouts, for slow machines; 0 means the default.",
+    "Multiplies Raft's heartbeat interval and timeouts; 0 means the default. On slow machines, the timeouts also rise by themselves.",
     { default: 1, max: 10 },
   ],
   leaveDrainTimeMs: [
@@ -26,7 +26,7 @@ export const autopilotFields = {
   cleanupDeadServers: ['flag', 'Remove failed servers from the Raft group.', { default: true }],
   lastContactThresholdMs: [
     'duration',
-    'A server without contact to the leader for longer counts as unhealthy. Two heartbeats of Raft are always allowed.',
+    'A server without contact to the leader for longer counts as unhealthy. Two heartbeats of Raft are always allowed, and four times the frequent pauses of a leader that is short of CPU time.',
     { default: '200ms' },
   ],
   trailingLogCountMax: [

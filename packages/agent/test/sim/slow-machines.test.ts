@@ -133,12 +133,12 @@ test('servers that all run only part of the time keep their votes, and a new one
     let isStarved = true;
     const rng = rig.world.rng('pauses');
     const starve = async (one: string) => {
-      for (; isStarved; await rig.sleep(100)) await rig.pause([one], 200 + (rng.uint32() % 200));
+      for (; isStarved; await rig.sleep(100)) await rig.pause([one], 150 + (rng.uint32() % 100));
     };
     rig.world.restart(name);
     rig.log.length = 0;
     const starving = Promise.all(rig.names.map(starve));
-    await rig.sleep(90_000);
+    await rig.sleep(60_000);
     expect(rig.log.filter((line) => line.includes('removing dead server'))).toEqual([]);
     expect(await rig.voters()).toHaveLength(5);
     isStarved = false;

@@ -1,5 +1,6 @@
 import { askOther, otherServers } from '../../../../cluster/other-servers.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
+import { loadServer } from '../../load/server/load-server.js';
 import { autopilotSettings, autopilotState } from '../endpoints.js';
 import { OPINION_TIMEOUT_MS, statusOpinion } from '../opinion.js';
 import { Autopilot } from './autopilot.js';
@@ -25,6 +26,7 @@ export function autopilotServer(server: ServerParts): AutopilotModule {
       const options = { deadlineMs: OPINION_TIMEOUT_MS };
       return peer && (await askOther(server, peer, statusOpinion, options).catch(() => undefined));
     },
+    lagMs: () => server.use(loadServer).lag.frequentMs,
     forceLeave: (name) => lan.forceLeave(name),
   });
   return {

@@ -51,11 +51,15 @@ const LOOK_INTERVAL_MS = 2000;
 const PROBATION_LOOK_MS_MIN = 100;
 /** Dead servers are removed at this interval, which gives a restarting one time to return. */
 const CLEANUP_INTERVAL_MS = 10_000;
+/** A heartbeat and its answer can each wait for a pause at both ends. */
+const PAUSES_PER_CONTACT = 4;
 
 export interface AutopilotOptions extends ServerSources, Pick<LinkPollOptions, 'askOpinion'> {
   readonly config: Pick<AgentConfig, 'autopilot' | 'performance' | 'datacenter'>;
   /** Declares that a failed member has left for good. */
   readonly forceLeave: (name: string) => Promise<void>;
+  /** How late this server's event loop often is. Default 0. */
+  readonly lagMs?: () => number;
   readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;
@@ -137,7 +141,13 @@ export class Autopilot {
     // Allow at least two heartbeat intervals, because a follower has contact with the leader only
     // when the leader sends a heartbeat.
     const heartbeatMs = defaultConfig.heartbeatIntervalMs * raftMultiplier;
-    const lastContactThresholdMs = Math.max(settings.lastContactThresholdMs, 2 * heartbeatMs);
+    // A server that is no slower than its leader must neither lose its place nor wait for ever.
+    const pausesMs = PAUSES_PER_CONTACT * (this.#options.lagMs?.() ?? 0);
+    const lastContactThresholdMs = Math.max(
+      settings.lastContactThresholdMs,
+      2 * heartbeatMs,
+      pausesMs,
+    );
     // With zones, `bootstrap_expect` may count the standbys, too.
     const hasZones =
       settings.redundancyZoneTag !== '' && this.#observe().some(({ zone }) => zone !== '');

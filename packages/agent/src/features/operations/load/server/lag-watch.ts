@@ -23,6 +23,12 @@ export class LagWatch {
     return Math.max(0, ...this.#samples);
   }
 
+  /** The lag that a tenth of the samples reach. A single pause, however long, does not raise it. */
+  get frequentMs(): number {
+    const longestFirst = [...this.#samples].sort((a, b) => b - a);
+    return longestFirst[Math.ceil(longestFirst.length / 10)] ?? 0;
+  }
+
   start(): void {
     this.#cancel = scheduleOnBeat(this.#context, INTERVAL_MS, (dueAtMs) => {
       const lagMs = Math.max(0, this.#context.clock.nowMs() - dueAtMs);

@@ -10,8 +10,12 @@ import { SlowMachine } from './slow-machine.js';
 const ASK_TIMEOUT_MS = 2000;
 const NO_LOAD = { error: '', spanMs: 0, waitingCount: 0, lagMs: 0, callers: [], endpoints: [] };
 
+export interface LoadModule extends ServerModule {
+  readonly lag: Pick<LagWatch, 'frequentMs'>;
+}
+
 /** Measures the server's queues and event loop, and reports what its callers cost. */
-export function loadServer(server: ServerParts): ServerModule {
+export function loadServer(server: ServerParts): LoadModule {
   const { clock, config, metrics } = server.context;
   let scheduler: Scheduler | undefined;
   const lag: LagWatch = new LagWatch(server.context, (lagMs) => {
@@ -47,6 +51,7 @@ export function loadServer(server: ServerParts): ServerModule {
     return loads.map((load) => shown(load, caller)).sort((a, b) => (a.server < b.server ? -1 : 1));
   };
   return {
+    lag,
     answers: [
       bind(operatorLoad, (_, caller) => shown(ownLoad(), caller)),
       bind(operatorTop, (_, caller) => allLoads(caller)),
