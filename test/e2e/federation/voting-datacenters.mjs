@@ -13,7 +13,6 @@ export async function startVoters(fleet, { hasWitness = false, firstEntry, serve
     const isWitness = hasWitness && number === 3;
     const serverConfig = {
       global_data: isWitness ? { witness: true } : { automatic_failover: true },
-      performance: { raft_multiplier: 2 },
     };
     const serverEntry = number === 1 ? firstEntry : undefined;
     return fleet.datacenter(number, {

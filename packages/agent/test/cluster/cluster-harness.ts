@@ -38,11 +38,8 @@ const SAME_LEADER_COUNT = 10;
  * single write. The first election takes about three seconds with them.
  */
 export const LASTING_LEADER: AgentSettings = { performance: { raft_multiplier: 10 } };
-/**
- * Raft timeouts for a server that is alone, and for tests that expect elections. A leader steps
- * down if a disk write takes four seconds.
- */
-export const QUICK_ELECTIONS: AgentSettings = { performance: { raft_multiplier: 2 } };
+/** The default timeouts, for tests that expect elections. */
+export const QUICK_ELECTIONS: AgentSettings = { performance: {} };
 
 /** Keys of an agent's configuration file. */
 export type AgentSettings = Readonly<Record<string, unknown>>;
@@ -70,7 +67,7 @@ export interface AgentSpec {
   readonly ports?: AgentPorts;
   /** Flags in addition to those for name, addresses and data directory. */
   readonly flags?: readonly string[];
-  /** Keys for the configuration file. The Raft timeouts default to {@link QUICK_ELECTIONS}. */
+  /** Keys for the configuration file. */
   readonly config?: AgentSettings;
   /** A command that is given the program with its arguments, and replaces itself by it. */
   readonly launcher?: readonly string[];
@@ -121,7 +118,7 @@ export class AgentProcess {
       throw new Error(`this slow test ${LACK_OF_ADDRESSES}`);
     const configPath = join(this.#directory, `${this.name}.json`);
     const mark = { node_meta: { cluster: basename(this.#directory) } };
-    const config = { ...QUICK_ELECTIONS, ports: this.#spec.ports, ...this.#spec.config, ...mark };
+    const config = { ports: this.#spec.ports, ...this.#spec.config, ...mark };
     await writeFile(configPath, JSON.stringify(config));
     const output = openSync(this.logPath, 'a');
     try {

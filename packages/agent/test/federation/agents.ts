@@ -57,9 +57,6 @@ export interface TestAgent {
   stop(): Promise<void>;
 }
 
-/** With this setting a leader steps down if a disk write takes four seconds, instead of two. */
-const PATIENT_LEADER = 'performance { raft_multiplier = 2 }';
-
 const DEFAULT_PORTS = { http: 8500, dns: 8600, server: 8300, serf_lan: 8301, serf_wan: 8302 };
 
 const running = new Set<TestAgent>();
@@ -98,7 +95,7 @@ export async function start(spec: AgentSpec = {}): Promise<TestAgent> {
     ...(spec.joins ? [['retry-join', [spec.joins.at('serf_lan')]]] : []),
     ['data-dir', [spec.directory ?? (await temporaryDirectory())]],
   ] as [string, string[]][]);
-  const hcl = [PATIENT_LEADER, portsBlock(ports), spec.hcl ?? ''];
+  const hcl = [portsBlock(ports), spec.hcl ?? ''];
   const config = await loadConfig({ flags, hcl });
   const write = (line: string): void => void lines.push(line);
   const logger = createAgentLogger({ clock: systemClock, level: 'debug', isJson: false, write });

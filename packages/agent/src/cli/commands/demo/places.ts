@@ -33,11 +33,6 @@ const DATACENTER_STEP = 10;
 /** The difference between the ports of two agents that share an address. */
 const PORT_STEP = 1000;
 const ONLY_ADDRESS = '127.0.0.1';
-/** All agents share one machine, so a server may have to wait for a core. That must not count as a fault. */
-const LONGER_TIMEOUTS = [
-  '-hcl=performance { raft_multiplier = 4 }',
-  '-hcl=autopilot { last_contact_threshold = "3s" }',
-];
 
 /** Gives every agent its own address, with the default ports. */
 export function ownAddresses({ nodes }: DemoTopology): DemoPlaces {
@@ -143,7 +138,6 @@ export function agentArguments(
     '-retry-interval=1s',
     '-ui',
     ...joins,
-    ...(node.isServer ? LONGER_TIMEOUTS : []),
     ...segmentSettings(node, site).map((setting) => `-hcl=${setting}`),
     ...(node.setting === undefined ? [] : [`-hcl=${node.setting}`]),
     // An agent need not announce to its gossip pools that it leaves, since the demo stops all
