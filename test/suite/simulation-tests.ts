@@ -35,6 +35,7 @@ export const SIMULATION_TESTS: readonly string[] = [
   'packages/cluster/test/group.test.ts',
   'packages/cluster/test/quiet-log.test.ts',
   'packages/cluster/test/restore.test.ts',
+  'packages/cluster/test/slow-machines.test.ts',
   'packages/cluster/test/store/bounded-reads-faults.test.ts',
   'packages/cluster/test/store/client-limits.test.ts',
   'packages/cluster/test/store/{contract,downtime,short-disks,start-up,suspects}.test.ts',

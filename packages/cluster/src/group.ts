@@ -151,6 +151,7 @@ export interface GroupStatus {
   readonly problem: string | undefined;
   /** The name of the leading member. */
   readonly leader: string | undefined;
+  /** False once this member has heard no quorum for a second, even before another one is elected. */
   readonly isLeader: boolean;
   /** The names of the voting members; the id for a voter whose address is not known. */
   readonly voters: readonly string[];
@@ -219,6 +220,10 @@ export interface Group<Command, Answer> {
    * Runs a task each time this member becomes the leader, and aborts its signal when that ends. A
    * task that throws is run again after a second. A frozen leader learns of its end late, so pass the
    * token, which is higher for each leader, to whatever must refuse a former one.
+   *
+   * The signal is also aborted when the leader hears no quorum for a second. If it then stays the
+   * leader, the task runs again with the same token once its aborted run has ended, unless it had
+   * returned before. So let a task return only when its work has ended.
    *
    * @returns a function that ends the task for good.
    */

@@ -15,6 +15,7 @@ const CAMPAIGNS = Object.entries({
   'npm run sim -w packages/cluster -- --scene history': 100,
   'npm run sim -w packages/cluster -- --scene jobs': 100,
   'npm run sim -w packages/cluster -- --scene store': 100,
+  'npm run sim -w packages/cluster -- --scene slow-store': 200,
   'npm run sim:federation -- --shape small': 300,
   'npm run sim:federation -- --shape elections': 300,
   'npm run sim:federation -- --shape links': 100,

@@ -18,6 +18,13 @@ export interface Progress {
 export interface LogView {
   readonly term: number;
   readonly leaderId: string | undefined;
+  /**
+   * The server is Raft's leader, but has heard no quorum for so long that it may have a successor. All
+   * other fields show it as one that has stepped down. Unlike that one, it may lead again in this term.
+   */
+  readonly isInDoubt?: boolean;
+  /** Raft's longest election timeout in force. It grows on slow machines. */
+  readonly electionTimeoutMs?: number | undefined;
   readonly last: LogPosition;
   readonly commitIndex: number;
   readonly appliedTerm: number;
@@ -35,7 +42,7 @@ export interface LogView {
 /** A leader's judgement of its voters. */
 export interface Health {
   readonly voters: readonly string[];
-  /** The voters that have made no progress in the last second, or are closing. */
+  /** The voters that have made no recent progress, or are closing. */
   readonly missing: readonly string[];
   /** The voters that have stored nothing for seconds, although they lack entries. */
   readonly stalled: readonly string[];

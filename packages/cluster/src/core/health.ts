@@ -25,7 +25,9 @@ export function isPresent(view: GroupView, id: string): boolean {
   const progress = view.log.progress.get(id);
   if (progress?.isReplicating !== true) return false;
   if (view.log.commitIndex - progress.matchIndex > LAG_ENTRIES_MAX) return false;
-  return Math.max(progress.lastContactMs, progress.lastProgressMs) < PRESENT_MS;
+  // Where all disks are slow, one write outlasts PRESENT_MS. Heartbeats wait for no disk.
+  const writeMs = Math.min(Math.max(PRESENT_MS, view.log.electionTimeoutMs ?? 0), STALLED_MS);
+  return progress.lastContactMs < PRESENT_MS && progress.lastProgressMs < writeMs;
 }
 
 /** On a leader: whether a server answers, but stores no entries. */

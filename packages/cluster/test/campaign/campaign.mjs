@@ -11,7 +11,7 @@ const USAGE = `npm run sim -w packages/cluster -- [options]
   --seed N               run one seed, and print the log of its members and their signals
   --scene NAME           run this scene with every seed
   --help                 print this, and the scenes with their checks; the scenes zones, store,
-                         history and jobs have a text of their own, which --scene selects`;
+                         slow-store, history and jobs have a text of their own, which --scene selects`;
 
 const pathOf = (relative) => fileURLToPath(new URL(relative, import.meta.url));
 

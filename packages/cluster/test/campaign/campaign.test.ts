@@ -11,6 +11,10 @@ test.each([2, 3, 4, 5, 6, 7, 8])('the store keeps its promises: seed %i', async 
   await runSeed(seed, { scene: 'store' });
 });
 
+test.each([2, 3])('the store keeps its promises on slow machines: seed %i', async (seed) => {
+  await runSeed(seed, { scene: 'slow-store' });
+});
+
 test.each([2, 3, 4])('order, time and history hold in every role: seed %i', async (seed) => {
   await runSeed(seed, { scene: 'history' });
 });

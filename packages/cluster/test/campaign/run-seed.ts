@@ -19,6 +19,7 @@ import { Operator } from './operator.js';
 import { SCENES } from './scenes/all.js';
 import { watchSignals } from './signals.js';
 import { runStoreSeed } from './store/run-store-seed.js';
+import { SLOW_PLOTS } from './store/slow-plots.js';
 import { Truth } from './truth.js';
 import { TOPICS, Workload } from './workload.js';
 import { runZonesSeed } from './zones/run-zones-seed.js';
@@ -34,7 +35,15 @@ const LAST_MESSAGES_MS = 16_000;
 const LASTING_MS = 5_000;
 const COMMIT_MS = 15;
 
-export const SCENE_NAMES = ['random', 'store', 'history', 'jobs', 'zones', ...Object.keys(SCENES)];
+export const SCENE_NAMES = [
+  'random',
+  'store',
+  'slow-store',
+  'history',
+  'jobs',
+  'zones',
+  ...Object.keys(SCENES),
+];
 
 /** Every fourth seed has random faults. The scenes take turns in the others. */
 function sceneOf(seed) {
@@ -62,6 +71,7 @@ function drawShape(rng, scene) {
 export async function runSeed(seed, { scene = sceneOf(seed), onEnd = undefined } = {}) {
   if (scene === 'history') return runHistorySeed(seed, { onEnd });
   if (scene === 'store') return runStoreSeed(seed, { onEnd });
+  if (scene === 'slow-store') return runStoreSeed(seed, { onEnd, plots: SLOW_PLOTS });
   if (scene === 'jobs') return runJobsSeed(seed, { onEnd });
   if (scene === 'zones') return runZonesSeed(seed, { onEnd });
   const rng = seededRng(seed);

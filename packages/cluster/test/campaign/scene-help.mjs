@@ -95,6 +95,12 @@ packages/cluster/test/campaign/store:
   signal commits after the next holder has begun.
 - No tick runs twice, and ticks go on after the clocks have jumped back.
 - Every acknowledged job runs, and no refused one does.`,
+  'slow-store': `
+This scene runs only with --scene slow-store, and has the calls and checks of --scene store. Disks
+are slow, members pause and are cut off, and a leader with long timeouts outlasts the election of
+its successor.
+
+- A leader that is cut off stops claiming to lead within the configured timeout.`,
   history: `
 This scene runs only with --scene history. Three voters, a copy and a client have no steady load,
 since further commands would hide a late one.

@@ -34,6 +34,7 @@ const CLOSING_NEWS_MS = 200;
 const RAFT_NEWS = [
   'role-changed',
   'leader-changed',
+  'doubt-changed',
   'configuration-changed',
   'configuration-committed',
   'quiet-changed',
@@ -54,6 +55,7 @@ export interface ServerStatus extends Condition {
   /** Undefined in the states `no-group` and `stopped`. */
   readonly view: GroupView | undefined;
   readonly leader: ServerMember | undefined;
+  /** False for a leader in doubt, which may lead again in the same term. */
   readonly isLeading: boolean;
 }
 

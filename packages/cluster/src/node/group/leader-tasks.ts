@@ -1,7 +1,9 @@
+import { getEventListeners } from 'node:events';
 import { createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
 import type { LeaderTask } from '../../group.js';
 import type { Host } from '../host.js';
 import type { ReplicatedState } from '../state/replicated-state.js';
+import type { Succession } from '../state/succession.js';
 import { sleep, within } from '../waiting.js';
 import type { GroupServer, GroupServerParts } from './group-server.js';
 
@@ -14,20 +16,38 @@ interface Entry {
   controller: AbortController | undefined;
   /** Never rejects. */
   lastRun: Promise<void>;
+  /** The term of the last run. */
+  term?: number;
+  /** The last run has returned before its signal was aborted. */
+  hasReturned?: boolean;
+  /** It had returned, but still listened to its signal, so the abort has ended work that it left running. */
+  hasLostWork?: boolean;
 }
 
-/** Runs the tasks of `whileLeader` for as long as this server leads a group that works. */
+/**
+ * Runs the tasks of `whileLeader` for as long as this server leads a group that works.
+ *
+ * A task that has returned is not repeated after a doubt. If that has ended work of the task, this
+ * server hands over, so that the next leader begins the work again.
+ */
 export class LeaderTasks {
   readonly #server: GroupServer;
+  readonly #succession: Succession;
   readonly #state: ReplicatedState;
   readonly #host: Host;
   readonly #occasionalLog: OccasionalLog;
   readonly #entries = new Set<Entry>();
   /** The term in which the tasks run. */
   #term: number | undefined;
+  /** The term in which this leader was in doubt since the tasks last ran. */
+  #doubtedTerm: number | undefined;
+  /** A term in which only a new leader can make all tasks run. */
+  #spentTerm: number | undefined;
+  #isHandingOver = false;
   #isClosed = false;
 
-  constructor(server: GroupServer, { host, state }: GroupServerParts) {
+  constructor(server: GroupServer, succession: Succession, { host, state }: GroupServerParts) {
+    this.#succession = succession;
     this.#state = state;
     this.#server = server;
     this.#host = host;
@@ -60,20 +80,52 @@ export class LeaderTasks {
   #follow(): void {
     const { isLeading, problem, view } = this.#server.status;
     const term = isLeading && problem === undefined && !this.#isClosed ? view?.log.term : undefined;
-    if (term === this.#term) return;
+    if (view?.log.isInDoubt === true) this.#doubtedTerm = view.log.term;
+    if (term === this.#term) {
+      if (term !== undefined && term === this.#spentTerm) this.#handOver();
+      return;
+    }
     this.#term = term;
     for (const entry of this.#entries) this.#restart(entry);
+    if (term !== undefined) this.#doubtedTerm = undefined;
   }
 
   #restart(entry: Entry): void {
-    entry.controller?.abort();
+    const term = this.#term;
+    const { controller } = entry;
+    if (controller !== undefined && entry.hasReturned === true)
+      entry.hasLostWork = getEventListeners(controller.signal, 'abort').length > 0;
+    controller?.abort();
     entry.controller = undefined;
-    if (this.#term === undefined) return;
+    if (term === undefined) return;
+    // After a doubt the token is the same, so it cannot keep two runs apart.
+    const resumes = term === entry.term && term === this.#doubtedTerm;
+    if (resumes && entry.hasReturned === true) {
+      if (entry.hasLostWork === true) this.#spentTerm = term;
+      return;
+    }
     entry.controller = new AbortController();
-    entry.lastRun = this.#run(entry.task, entry.controller.signal, this.#term);
+    entry.term = term;
+    entry.hasReturned = false;
+    const { signal } = entry.controller;
+    const run = (): Promise<void> => this.#run(entry, signal, term);
+    entry.lastRun = resumes ? entry.lastRun.then(run) : run();
   }
 
-  async #run(task: LeaderTask, signal: AbortSignal, term: number): Promise<void> {
+  /** Tries again at the next status if the leadership stays. */
+  #handOver(): void {
+    if (this.#isHandingOver) return;
+    this.#isHandingOver = true;
+    void this.#succession
+      .handOver()
+      .catch((error: unknown) => this.#host.logger.debug('a handover is put off', { error }))
+      .finally(() => {
+        this.#isHandingOver = false;
+      });
+  }
+
+  async #run(entry: Entry, signal: AbortSignal, term: number): Promise<void> {
+    const { task } = entry;
     while (!signal.aborted) {
       // The task finds every earlier command in the state.
       const isCurrent = await this.#server.status.raft?.readIndex({ signal }).then(
@@ -81,7 +133,11 @@ export class LeaderTasks {
         () => false,
       );
       try {
-        if (isCurrent === true && !signal.aborted) return void (await task(signal, term));
+        if (isCurrent === true && !signal.aborted) {
+          await task(signal, term);
+          if (!signal.aborted) entry.hasReturned = true;
+          return;
+        }
       } catch (error) {
         if (!signal.aborted)
           this.#occasionalLog.warn('task', 'a task of whileLeader threw', { error });

@@ -77,7 +77,7 @@ export class Observer {
   /** Undefined while no Raft node runs. */
   view(): GroupView | undefined {
     const { local, reports, membership, host } = this.#parts;
-    const status = local.raft?.status();
+    const status = this.#raftStatus();
     if (status?.isRunning !== true) return undefined;
     const nowMs = host.clock.nowMs();
     const own = local.own as GroupedServer;
@@ -117,11 +117,18 @@ export class Observer {
 
   /** @param present - a view of this instant, if the caller has one. */
   report(present?: GroupView): Report {
-    const status = this.#parts.local.raft?.status();
+    const status = this.#raftStatus();
     const view = status?.role === 'leader' ? (present ?? this.view()) : undefined;
     const shortDisks = view && this.diskLimits.short;
     const survives = view && survivedLoss(view);
     return { health: view && healthOf(view), shortDisks, survives, ...this.#reportOf(status) };
+  }
+
+  /** A leader in doubt appears as one that has stepped down, so no rule can trust it. */
+  #raftStatus(): RaftNodeStatus | undefined {
+    const status = this.#parts.local.raft?.status();
+    if (status?.isInDoubt !== true) return status;
+    return { ...status, role: 'follower', leader: undefined, peers: [] };
   }
 
   #reportOf(status: RaftNodeStatus | undefined): Report {
@@ -163,6 +170,8 @@ function logViewOf(status: RaftNodeStatus): LogView {
   return {
     term: status.term,
     leaderId: status.role === 'leader' ? status.id : status.leader?.id,
+    isInDoubt: status.isInDoubt === true,
+    electionTimeoutMs: status.electionTimeoutMs,
     last: { term: lastTerm, index: status.lastIndex },
     commitIndex: status.commitIndex,
     appliedTerm,

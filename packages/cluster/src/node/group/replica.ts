@@ -102,7 +102,7 @@ export class Replica {
       await server.changes.until(isDrained, timeoutMs);
       return null;
     });
-    this.#tasks = new LeaderTasks(server, parts);
+    this.#tasks = new LeaderTasks(server, succession, parts);
     this.#isFounded = watchFounding(server, parts);
     this.#readiness = new Readiness(server, this.#comparison, parts);
     server.onChange(({ state, problem = '' }) => {
@@ -310,14 +310,16 @@ export class Replica {
   #status(): GroupStatus {
     const { own, leader, isLeading, view, raft: node } = this.#server.status;
     const raft = node?.status();
+    // In the first turn after a pause, the server's status is from before it.
+    const showsLeader = !this.#isClosed && raft?.isInDoubt !== true;
     const servers = view?.servers ?? serversWith(this.#parts.membership.all(), own);
     const shown = (id: string): string => nameOf({ servers }, id);
     return {
       id: own.id,
       groupId: own.group === undefined ? undefined : groupIdOf(own.group),
       problem: this.#isClosed ? closedError().detail : this.problem,
-      leader: this.#isClosed ? undefined : leader?.name,
-      isLeader: isLeading && !this.#isClosed,
+      leader: showsLeader ? leader?.name : undefined,
+      isLeader: isLeading && showsLeader,
       voters: raft?.configuration.voters.map(({ id }) => shown(id)) ?? [],
       missingVoters: view === undefined ? [] : missingVoters(view).map(shown),
       survives: view && survivedLoss(view),

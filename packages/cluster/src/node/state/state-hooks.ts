@@ -14,7 +14,8 @@ export function stateHooks(server: () => GroupServer, parts: HookParts): StateHo
   return {
     leadingTerm() {
       const { isLeading, view } = server().status;
-      return isLeading ? view?.log.term : undefined;
+      // The commands of a leader in doubt may still be committed, and their callers wait for answers.
+      return isLeading || view?.log.isInDoubt === true ? view?.log.term : undefined;
     },
     lagOf(index) {
       const { raft, leader } = server().status;

@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import { Cancellation, type CancelSignal, parseEndpoint } from '@konsul/runtime';
 import type { Replica, ReplicaParts } from '../../node/group/replica.js';
 import { sleep } from '../../node/waiting.js';
@@ -46,20 +47,27 @@ export function workerLeaseName(member: { readonly name: string; readonly run: s
  */
 export class WorkerWatch {
   readonly #parts: WorkerWatchParts;
-  #isRunning = false;
+  /** Ends the present run. Undefined while there is none. */
+  #ended: Cancellation | undefined;
   #isStopped = false;
 
   constructor(parts: WorkerWatchParts) {
     this.#parts = parts;
     const start = (): void => {
-      if (!this.#isRunning && this.#isNeeded()) void this.#run();
+      if (this.#ended === undefined && this.#isNeeded()) void this.#run();
     };
     parts.access.local.onChange(start);
-    parts.replica.server.onChange(start);
+    // However briefly this member has not led, each worker then gets its full time again.
+    parts.replica.server.onChange(({ isLeading }) => (isLeading ? start() : this.#end()));
   }
 
   stop(): void {
     this.#isStopped = true;
+  }
+
+  #end(): void {
+    this.#ended?.abort();
+    this.#ended = undefined;
   }
 
   #isNeeded(): boolean {
@@ -73,9 +81,11 @@ export class WorkerWatch {
     const { local, host } = this.#parts.access;
     const time = new FreeTime(host.clock, { countedMsMax: BLOCK_COUNTED_MS });
     const ended = new Cancellation();
+    // Each open `expire` listens to the signal.
+    setMaxListeners(0, ended.abortSignal);
     let known = new Map<string, Watched>();
-    this.#isRunning = true;
-    while (this.#isNeeded()) {
+    this.#ended = ended;
+    while (!ended.aborted && this.#isNeeded()) {
       const nowMs = time.nowMs();
       const before = known;
       known = new Map();
@@ -97,8 +107,7 @@ export class WorkerWatch {
       }
       await sleep(host.clock, LOOK_MS);
     }
-    this.#isRunning = false;
-    ended.abort();
+    if (!ended.aborted) this.#end();
   }
 
   /** Probes a silent worker until it is seen to be blocked, or its time is over. */
@@ -106,7 +115,7 @@ export class WorkerWatch {
     lease: string,
     watched: Watched,
     time: FreeTime,
-    ended: CancelSignal,
+    ended: Cancellation,
   ): Promise<void> {
     const { local, sender, host } = this.#parts.access;
     const { index, heardMs } = watched;
@@ -121,7 +130,10 @@ export class WorkerWatch {
       await sleep(host.clock, Math.min(PROBE_PAUSE_MS, Math.ceil(leftMs())), ended);
     }
     // The next look repeats an end that has failed.
-    if (isSilent()) await sender.send({ type: 'expire', lease, index }).catch(() => undefined);
+    if (isSilent())
+      await sender
+        .send({ type: 'expire', lease, index }, { signal: ended.abortSignal })
+        .catch(() => undefined);
     watched.isBusy = false;
   }
 

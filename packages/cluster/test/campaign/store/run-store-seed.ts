@@ -14,15 +14,15 @@ const DRAIN_MS = 30_000;
 /** One seed in so many begins with the short clients, which cost as much as the rest of it. */
 const SHORT_CLIENTS_EVERY = 20;
 
-/** Runs one seed of the scene `store`, and throws if a promise is broken. */
-export async function runStoreSeed(seed, { onEnd = undefined } = {}) {
+/** Runs one seed of the scene `store` or `slow-store`, and throws if a promise is broken. */
+export async function runStoreSeed(seed, { onEnd = undefined, plots = PLOTS } = {}) {
   const rng = seededRng(seed);
   const {
     play,
     mayReplicate,
     countsAllTime = false,
     setsClocks = false,
-  } = PLOTS[seed % PLOTS.length];
+  } = plots[seed % plots.length];
   const upTo = (maxMs) => ({ type: 'uniform', minMs: maxMs / 10, maxMs });
   const usesCron = seed % 2 === 0;
   const callers = new Callers(() => sim.nowMs());
@@ -59,7 +59,7 @@ export async function runStoreSeed(seed, { onEnd = undefined } = {}) {
     diskless.start();
     await sim.untilStoreWorks();
     await sim.sleep(randomBelow(rng, 2_000));
-    if (seed % SHORT_CLIENTS_EVERY === 0) await shortClients(parts);
+    if (plots === PLOTS && seed % SHORT_CLIENTS_EVERY === 0) await shortClients(parts);
     if (!setsClocks) clocks.planJumps();
     await play(parts);
     clocks.correct();

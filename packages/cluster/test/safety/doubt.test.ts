@@ -1,0 +1,133 @@
+import { describe, expect, test } from 'vitest';
+import { simulatedCluster } from '../simulated-cluster.js';
+import { makePatient } from '../slow-machines.js';
+import { simulatedStore } from '../store/simulated-store.js';
+
+/** A leader looks at its quorum this often. */
+const HEARTBEAT_MS = 100;
+const untilAborted = (signal) => new Promise((end) => signal.addEventListener('abort', end));
+const raftOf = ({ store, group }) => (store ?? group).status().raft;
+
+async function withPatientLeader(seed) {
+  const sim = await simulatedCluster({ seed }).settle();
+  const leader = sim.leader();
+  await makePatient(sim, leader, 3);
+  expect(raftOf(leader)).toMatchObject({ role: 'leader', electionTimeoutMs: 8_000 });
+  return { sim, leader, group: leader.group, term: raftOf(leader).term };
+}
+
+/** Pauses the other voters until the leader is in doubt, and `during` has run. */
+async function passDoubt(sim, leader, during = async () => {}) {
+  const followers = ['n1', 'n2', 'n3'].filter((name) => name !== leader.name);
+  for (const name of followers) sim.world.pause(name);
+  await sim.world.runUntilAsync(() => raftOf(leader).isInDoubt, 5_000);
+  await sim.sleep(HEARTBEAT_MS);
+  await during();
+  for (const name of followers) sim.world.resume(name);
+  await sim.until(() => !raftOf(leader).isInDoubt);
+}
+
+describe.each([1, 2])('a leader with long timeouts, seed %i', (seed) => {
+  test('claims nothing after the configured timeout without a quorum', async () => {
+    const { sim, leader, group } = await withPatientLeader(seed);
+    const signals = [];
+    group.whileLeader((signal) => signals.push(signal) && untilAborted(signal));
+    await sim.until(() => signals.length === 1);
+    const followers = sim.followers();
+    const heal = sim.world.partition([[leader.name], followers.map(({ name }) => name)]);
+    await sim.sleep(1_000 + HEARTBEAT_MS);
+    expect(signals[0].aborted).toBe(true);
+    expect(group.status()).toMatchObject({ isLeader: false, leader: undefined });
+    expect(group.status().problem).toBeDefined();
+    expect(leader.cluster.status().canStop).toBe(false);
+
+    await sim.run(() => followers[0].group.submit({ add: 'new' }));
+    expect(raftOf(leader).role).toBe('leader');
+    const read = group.read(() => leader.machine.items.at(-1));
+    await sim.sleep(500);
+    heal();
+    expect(await sim.run(() => read)).toBe('new');
+    expect(signals).toHaveLength(1);
+  });
+
+  test('does not claim to lead in the first turn after a pause', async () => {
+    const { sim, leader, group } = await withPatientLeader(seed);
+    const { clock } = leader.node;
+    const status = new Promise((tell) => clock.schedule(clock.nowMs(), () => tell(group.status())));
+    sim.world.pause(leader.name);
+    await sim.sleep(3_000);
+    sim.world.resume(leader.name);
+    expect(await sim.run(() => status)).toMatchObject({ isLeader: false, leader: undefined });
+  });
+
+  test('answers the calls from before and during a doubt, and runs each once', async () => {
+    const { sim, leader, group, term } = await withPatientLeader(seed);
+    // The followers store this command, and the leader hears of it before they answer a new heartbeat.
+    const latency = { type: 'uniform', minMs: 1_400, maxMs: 1_400 };
+    const from = sim.followers().map(({ name }) => name);
+    const undo = sim.world.degrade({ latency }, { from, to: [leader.name] });
+    const before = group.submit({ add: 'before' });
+    await sim.until(() => raftOf(leader).isInDoubt);
+    const during = group.submit({ add: 'during' });
+    await sim.sleep(1_000);
+    undo();
+    expect(await sim.run(() => Promise.all([before, during]))).toEqual([3, 4]);
+    expect(leader.machine.items.slice(3)).toEqual(['before', 'during']);
+    expect(raftOf(leader).term).toBe(term);
+  });
+
+  test('runs a task again after its aborted run has ended, unless it had returned', async () => {
+    const { sim, leader, group, term } = await withPatientLeader(seed);
+    const ends = [];
+    let returnCount = 0;
+    group.whileLeader(() => new Promise((end) => ends.push(end)));
+    group.whileLeader(() => (returnCount += 1));
+    await sim.until(() => ends.length === 1 && returnCount === 1);
+    for (let count = 0; count < 2; count += 1) {
+      await passDoubt(sim, leader);
+      await sim.sleep(1_000);
+    }
+    expect(ends).toHaveLength(1);
+    ends[0]();
+    await sim.sleep(2_000);
+    expect([ends.length, returnCount, raftOf(leader).term]).toEqual([2, 1, term]);
+  });
+
+  test('hands over if a doubt has ended the work of a task that had returned', async () => {
+    const { sim, leader, term } = await withPatientLeader(seed);
+    const working = new Set();
+    for (const { group } of sim.running())
+      group.whileLeader((signal, token) => {
+        working.add(token);
+        signal.addEventListener('abort', () => working.delete(token));
+      });
+    await sim.until(() => working.has(term));
+    await passDoubt(sim, leader, async () => expect(working.size).toBe(0));
+    await sim.sleep(2_000);
+    expect([...working]).toEqual([term + 1]);
+  });
+
+  test('gives a silent worker its full time again after a doubt', async () => {
+    const copy = { role: 'copy', directory: undefined, expect: undefined };
+    const storeOf = ({ name }) => (name === 'n4' ? copy : {});
+    const sim = await simulatedStore({ seed, count: 4, storeOf });
+    const leader = sim.storeLeader();
+    await makePatient(sim, leader, 2);
+    const startsMs = [];
+    const work = ({ store }) =>
+      store.queue('q').work((_, { signal }) => startsMs.push(sim.nowMs()) && untilAborted(signal));
+    work(sim.at('n4'));
+    await sim.run(() => leader.store.queue('q').add('job'));
+    await sim.until(() => startsMs.length === 1);
+    sim.world.crash('n4');
+    work(leader);
+    await sim.sleep(5_000);
+    const { term } = raftOf(leader);
+    await passDoubt(sim, leader);
+    const endMs = sim.nowMs();
+    await sim.until(() => startsMs.length === 2);
+    expect(raftOf(leader).term).toBe(term);
+    expect(startsMs[1] - endMs).toBeGreaterThan(9_900);
+    expect(startsMs[1] - endMs).toBeLessThan(11_000);
+  });
+});
