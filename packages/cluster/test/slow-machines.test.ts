@@ -18,9 +18,11 @@ test.each([
     world: hasSlowDisks ? { disk: SLOW_DISK } : {},
   });
   if (!hasSlowDisks) starve(sim, 900);
-  const isReady = ({ store, cluster }) => store !== undefined && cluster.status().isReady;
-  await sim.until(() => sim.running().every(isReady) && sim.storeLeader(), 90_000);
+  const works = ({ store, cluster }) =>
+    store !== undefined && store.status().problem === undefined && cluster.status().isReady;
+  await sim.until(() => sim.running().every(works) && sim.storeLeader(), 90_000);
   const write = () => sim.stores()[0].map('m').set('k', 1, PATIENT);
+  await sim.run(write);
   const logLength = sim.log.length;
   const writes = [];
   for (let turn = 0; turn < 50; turn += 1) {

@@ -36,6 +36,16 @@ test.each([
   expect(canStop(viewOf(facts))).toBe(missing.length === 0);
 });
 
+test.each([
+  [4_000, 3_999, []],
+  [4_000, 4_000, ['c']],
+  [10_000, 5_000, ['c']],
+])('with a timeout of %i ms, a write of %i ms makes %j missing', (timeoutMs, writeMs, missing) => {
+  const view = viewOf({ progress: { c: { lastProgressMs: writeMs } } });
+  const log = { ...view.log, electionTimeoutMs: timeoutMs };
+  expect(healthOf({ ...view, log }).missing).toEqual(missing);
+});
+
 test('a group is stalled when it needs a voter that stores nothing', () => {
   const dead = { lastContactMs: 1_000 };
   const isStalled = (facts) => healthOf(viewOf(facts)).isStalled;

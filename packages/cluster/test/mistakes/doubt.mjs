@@ -23,13 +23,6 @@ export const mistakes = [
     test,
   },
   {
-    name: 'a command that commits in doubt loses its answer',
-    file: 'node/state/state-hooks.ts',
-    text: ' || view?.log.isInDoubt === true',
-    replacement: '',
-    test,
-  },
-  {
     name: 'a task overlaps its aborted run after a doubt',
     file: 'node/group/leader-tasks.ts',
     text: 'resumes ? entry.lastRun.then(run) : run()',

@@ -20,8 +20,9 @@ async function withPatientLeader(seed) {
 async function passDoubt(sim, leader, during = async () => {}) {
   const followers = ['n1', 'n2', 'n3'].filter((name) => name !== leader.name);
   for (const name of followers) sim.world.pause(name);
-  await sim.world.runUntilAsync(() => raftOf(leader).isInDoubt, 5_000);
-  await sim.sleep(HEARTBEAT_MS);
+  const hasProblem = () => (leader.store ?? leader.group).status().problem !== undefined;
+  await sim.world.runUntilAsync(hasProblem, 5_000);
+  expect(raftOf(leader).isInDoubt).toBe(true);
   await during();
   for (const name of followers) sim.world.resume(name);
   await sim.until(() => !raftOf(leader).isInDoubt);
@@ -62,14 +63,18 @@ describe.each([1, 2])('a leader with long timeouts, seed %i', (seed) => {
 
   test('answers the calls from before and during a doubt, and runs each once', async () => {
     const { sim, leader, group, term } = await withPatientLeader(seed);
-    // The followers store this command, and the leader hears of it before they answer a new heartbeat.
     const latency = { type: 'uniform', minMs: 1_400, maxMs: 1_400 };
     const from = sim.followers().map(({ name }) => name);
+    const releases = from.map((name) => sim.hangDisk(name));
+    const before = sim.at(from[0]).group.submit({ add: 'before' });
+    await sim.sleep(50);
+    // The answers commit the command, but are too late to end the doubt.
     const undo = sim.world.degrade({ latency }, { from, to: [leader.name] });
-    const before = group.submit({ add: 'before' });
+    for (const release of releases) release();
     await sim.until(() => raftOf(leader).isInDoubt);
     const during = group.submit({ add: 'during' });
     await sim.sleep(1_000);
+    expect([raftOf(leader).isInDoubt, leader.machine.items.at(-1)]).toEqual([true, 'before']);
     undo();
     expect(await sim.run(() => Promise.all([before, during]))).toEqual([3, 4]);
     expect(leader.machine.items.slice(3)).toEqual(['before', 'during']);
@@ -121,7 +126,8 @@ describe.each([1, 2])('a leader with long timeouts, seed %i', (seed) => {
     await sim.until(() => startsMs.length === 1);
     sim.world.crash('n4');
     work(leader);
-    await sim.sleep(5_000);
+    // In one of the seeds, the doubt falls between two looks at the workers.
+    await sim.sleep(5_000 + 125 * seed);
     const { term } = raftOf(leader);
     await passDoubt(sim, leader);
     const endMs = sim.nowMs();

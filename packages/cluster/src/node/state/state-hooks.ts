@@ -14,8 +14,7 @@ export function stateHooks(server: () => GroupServer, parts: HookParts): StateHo
   return {
     leadingTerm() {
       const { isLeading, view } = server().status;
-      // The commands of a leader in doubt may still be committed, and their callers wait for answers.
-      return isLeading || view?.log.isInDoubt === true ? view?.log.term : undefined;
+      return isLeading ? view?.log.term : undefined;
     },
     lagOf(index) {
       const { raft, leader } = server().status;
