@@ -112,6 +112,20 @@ describe.each([1, 2])('a leader with long timeouts, seed %i', (seed) => {
     expect([...working]).toEqual([term + 1]);
   });
 
+  test('hands over if such work notices the abort only later, by polling', async () => {
+    const { sim, leader, term } = await withPatientLeader(seed);
+    const signals = new Map();
+    for (const { group } of sim.running())
+      group.whileLeader((signal, token) => void signals.set(token, signal));
+    await sim.until(() => signals.has(term));
+    await passDoubt(sim, leader);
+    await sim.sleep(2_000);
+    expect([...signals.keys()]).toEqual([term]);
+    expect(signals.get(term).aborted).toBe(true);
+    await sim.sleep(2_000);
+    expect([...signals.keys()]).toEqual([term, term + 1]);
+  });
+
   test('gives a silent worker its full time again after a doubt', async () => {
     const copy = { role: 'copy', directory: undefined, expect: undefined };
     const storeOf = ({ name }) => (name === 'n4' ? copy : {});

@@ -20,7 +20,7 @@ interface Entry {
   term?: number;
   /** The last run has returned before its signal was aborted. */
   hasReturned?: boolean;
-  /** It had returned, but still listened to its signal, so the abort has ended work that it left running. */
+  /** It had returned, but still used its signal, so an abort ends work that it left running. */
   hasLostWork?: boolean;
 }
 
@@ -94,7 +94,7 @@ export class LeaderTasks {
     const term = this.#term;
     const { controller } = entry;
     if (controller !== undefined && entry.hasReturned === true)
-      entry.hasLostWork = getEventListeners(controller.signal, 'abort').length > 0;
+      entry.hasLostWork ||= getEventListeners(controller.signal, 'abort').length > 0;
     controller?.abort();
     entry.controller = undefined;
     if (term === undefined) return;
@@ -107,9 +107,23 @@ export class LeaderTasks {
     entry.controller = new AbortController();
     entry.term = term;
     entry.hasReturned = false;
+    entry.hasLostWork = false;
     const { signal } = entry.controller;
     const run = (): Promise<void> => this.#run(entry, signal, term);
     entry.lastRun = resumes ? entry.lastRun.then(run) : run();
+  }
+
+  /** Work that outlives its task may poll the signal, and notice an abort only after the doubt. */
+  #noteReturn(entry: Entry, signal: AbortSignal, term: number): void {
+    entry.hasReturned = true;
+    const get = (): boolean => {
+      if (entry.term === term) {
+        entry.hasLostWork = true;
+        if (entry.controller === undefined && this.#entries.has(entry)) this.#spentTerm = term;
+      }
+      return Reflect.get(AbortSignal.prototype, 'aborted', signal);
+    };
+    Object.defineProperty(signal, 'aborted', { get, configurable: true });
   }
 
   /** Tries again at the next status if the leadership stays. */
@@ -135,7 +149,7 @@ export class LeaderTasks {
       try {
         if (isCurrent === true && !signal.aborted) {
           await task(signal, term);
-          if (!signal.aborted) entry.hasReturned = true;
+          if (!signal.aborted) this.#noteReturn(entry, signal, term);
           return;
         }
       } catch (error) {
