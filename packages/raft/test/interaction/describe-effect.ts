@@ -83,6 +83,12 @@ function describeNotification(effect: Extract<RaftEffect, { type: 'notify' }>): 
       return `* ${notification.type} ${notification.peer}`;
     case 'quiet-changed':
       return notification.isQuiet ? '* quiet' : '* awake';
+    case 'timeouts-changed':
+      return `* timeout ${notification.electionTimeoutMs} (${notification.reason})`;
+    case 'slow-write':
+      return '* slow write';
+    case 'doubt-changed':
+      return notification.isInDoubt ? '* in doubt' : '* confirmed';
     case 'message-rejected':
       return `* rejects ${notification.from}: ${notification.reason}`;
   }
