@@ -12,11 +12,15 @@ import { SUMMARY_RIGHTS } from '../endpoints.js';
 import { anonymousRightsHook } from '../hooks.js';
 import { digestOf } from './digest.js';
 import type { OwnSummary } from './own-summary.js';
-import type { SummaryFetcher } from './summary-fetcher.js';
 
 const LOOK_INTERVAL_MS = 250;
 /** Each new revision makes all other datacenters ask, so they follow each other no faster. */
 const PAUSE_MS = 1000;
+
+interface OtherDatacenters {
+  readonly others: readonly string[];
+  onListed(listener: () => void): () => void;
+}
 
 /**
  * Publishes the revision of this datacenter's summary with the routes, while this server serves.
@@ -30,11 +34,7 @@ export class OwnRevision {
   #pauseEndMs = 0;
   #rules: { readonly index: number; readonly text: string } | undefined;
 
-  constructor(
-    server: ServerParts,
-    summary: OwnSummary,
-    fetcher: Pick<SummaryFetcher, 'others' | 'onListed'>,
-  ) {
+  constructor(server: ServerParts, summary: OwnSummary, fetcher: OtherDatacenters) {
     this.#server = server;
     this.#summary = summary;
     const { clock, rng, logger } = server.context;
