@@ -25,10 +25,9 @@ export interface AgentlessStory {
 
 const KINDS = ['bound', 'unbound', 'http', 'tcp'] as const;
 const LOOK_MS = 4000;
-/** Idle traffic is most of a run's CPU time, so Raft and gossip are slow. */
+/** Idle traffic is most of a run's CPU time, so gossip is slow. */
 const CONFIG = `
   agentless { callers = ["10.0.0.1/32"], check_targets = ["10.7.0.0/16"] }
-  performance { raft_multiplier = 8 }
   gossip_lan { probe_interval = "5s", gossip_interval = "2s" }`;
 
 export function drawAgentless(seed: number): AgentlessStory {
