@@ -16,6 +16,7 @@ export const SIMULATION_TESTS: readonly string[] = [
   'packages/agent/test/campaign/mirrors/mirrors.test.ts',
   'packages/agent/test/campaign/minority/minority.test.ts',
   'packages/agent/test/campaign/runbooks/runbooks.test.ts',
+  'packages/agent/test/campaign/slow/slow.test.ts',
   'packages/agent/test/campaign/tokens/tokens.test.ts',
   'packages/agent/test/client/applications.property.test.ts',
   'packages/agent/test/cures/{federations,joins,lost-servers,mirrors,names,registrations,restarts,restored-copy,restored-source,roots,services,sidecars}.test.ts',

@@ -11,6 +11,7 @@ const CAMPAIGNS = Object.entries({
   'npm run sim:federation -- --shape mirrors': 100,
   'npm run sim:federation -- --shape runbooks': 50,
   'npm run sim:federation -- --shape tokens': 200,
+  'npm run sim:federation -- --shape slow': 200,
   'npm run sim -w packages/cluster -- --scene zones': 100,
   'npm run sim -w packages/cluster -- --scene history': 100,
   'npm run sim -w packages/cluster -- --scene jobs': 100,

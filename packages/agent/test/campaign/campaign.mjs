@@ -23,6 +23,7 @@ const USAGE = `${COMMAND} [options]
   --shape remote        reads in another datacenter are compared with its history
   --shape mirrors       chained mirrors under cuts, restores, rebuilds, adoption and churn
   --shape runbooks      the recovery of lost servers, datacenters and primaries, with long pauses
+  --shape slow          one datacenter with syncs of up to 1.5 s, whose servers pause and are cut off
   --shape tokens        cached answers and waits of many tokens are compared with uncached ones
   --workloads a,b       choose among these workloads only
   --script FILE         run a script instead of seeds; may be repeated
@@ -92,6 +93,7 @@ const SHAPES = [
   'remote',
   'mirrors',
   'runbooks',
+  'slow',
   'tokens',
 ];
 if (!SHAPES.includes(shape)) refuse(`--shape must be one of ${SHAPES.join(', ')}, not ${shape}`);

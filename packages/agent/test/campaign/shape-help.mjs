@@ -111,6 +111,12 @@ leaders crash, pause and are cut off, the balancer fails, a server cannot reach 
 backup is restored. Every read must serve each living instance once, and show none that was
 deregistered or has lost its address. A dead instance must turn critical and leave the catalog in
 time, and heartbeats must change no index.`,
+  slow: `
+The shape slow runs one datacenter of three or five servers whose syncs take up to 1.5 s, so that
+Raft's timeouts back off. Leaders and followers pause, lose power, stall and are cut off. Keys and
+locks must be linearizable, and a session must last its TTL. A default read must show every write
+that was acknowledged 500 ms before it. The one excuse is the instant at which a paused server resumes,
+if its timeouts had not backed off.`,
   tokens: `
 The shape tokens checks that the cache (docs/guides/reads.md#cached-answers) changes no answer.
 Callers with different permissions read and watch the same keys, catalog and health at leaders,

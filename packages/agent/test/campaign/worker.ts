@@ -15,6 +15,7 @@ import { drawDisaster } from './runbooks/disaster.js';
 import { playDisaster } from './runbooks/procedures.js';
 import { formatScript, parseScript, type Script } from './script.js';
 import { shrinkScript } from './shrink-script.js';
+import { drawSlow, playSlow } from './slow/slow.js';
 import { playTokens } from './tokens/rounds.js';
 import { drawTokens } from './tokens/tokens-run.js';
 import { electionWorkloads, workloadNamed, workloads } from './workloads/all.js';
@@ -28,6 +29,7 @@ const STORIES = {
   mirrors: (seed: number, onLine: OnLine) => playMirrors(drawMirrors(seed), onLine),
   remote: playRemote,
   runbooks: (seed: number, onLine: OnLine) => playDisaster(drawDisaster(seed), onLine),
+  slow: (seed: number, onLine: OnLine) => playSlow(drawSlow(seed), onLine),
   tokens: (seed: number, onLine: OnLine) => playTokens(drawTokens(seed), onLine),
 };
 
