@@ -54,3 +54,9 @@ it('grows while the server is behind, in spite of heartbeats', async () => {
   await catchUp();
   expect(age.ms).toBe(0);
 });
+
+it('grows from the start of a read that a leader in doubt leaves unanswered', async () => {
+  await catchUp();
+  clock.advanceBy(900);
+  expect(age.ms).toBe(400);
+});

@@ -25,6 +25,8 @@ export class DataAge {
   #confirmations: Repeater | undefined;
   /** When the last successful read began. */
   #confirmedAtMs: number | undefined;
+  /** When the first read since then began. */
+  #askedAtMs: number | undefined;
 
   constructor(options: DataAgeOptions) {
     this.#options = options;
@@ -36,7 +38,10 @@ export class DataAge {
     const { raft, clock } = this.#options;
     const unconfirmedMs = clock.nowMs() - this.#confirmedAtMs;
     if (unconfirmedMs > CONFIRMED_FOR_MS) return unconfirmedMs;
-    return Math.min(unconfirmedMs, raft.status().leaderContactMs ?? unconfirmedMs);
+    // A leader in doubt still sends heartbeats, but confirms no read.
+    const unansweredMs = this.#askedAtMs === undefined ? 0 : clock.nowMs() - this.#askedAtMs;
+    const unheardMs = raft.status().leaderContactMs ?? unconfirmedMs;
+    return Math.min(unconfirmedMs, Math.max(unheardMs, unansweredMs));
   }
 
   /** Call this once Raft has started. */
@@ -48,7 +53,9 @@ export class DataAge {
       rng,
       task: async () => {
         const startedAtMs = clock.nowMs();
+        this.#askedAtMs ??= startedAtMs;
         await raft.readIndex();
+        this.#askedAtMs = undefined;
         this.#confirmedAtMs = startedAtMs;
       },
       // A read fails while there is no leader, and the growing age reports that.
