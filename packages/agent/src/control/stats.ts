@@ -48,12 +48,12 @@ function consulStats(
   isBootstrap: boolean,
 ): TextMap {
   if (raft === undefined) return texts({ known_servers: knownServers(), server: false });
-  const { role, leader } = raft.status();
+  const { role, leader, isInDoubt = false } = raft.status();
   return texts({
     bootstrap: isBootstrap,
     known_datacenters: knownDatacenters(),
-    leader: role === 'leader',
-    leader_addr: leader?.address ?? '',
+    leader: role === 'leader' && !isInDoubt,
+    leader_addr: isInDoubt ? '' : (leader?.address ?? ''),
     server: true,
   });
 }
