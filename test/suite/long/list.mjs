@@ -36,6 +36,7 @@ const VIRTUAL_TIME = [
   'SEEDS=6 npx vitest run --project cluster near-limits short-disks',
   'SEEDS=40 npx vitest run --project raft sessions-on-disk',
   'DEADLINE_SEEDS=500 npx vitest run --project agent check-files.property',
+  'SIM_SEEDS=10 npm run e2e -- simulations leader-in-doubt slow-failover-locks',
   'SIM_SEEDS=50 npx vitest run --project federation-router safety/hubs',
   'SIM_SEEDS=1000 npx vitest run --project agent follower-reads.property',
   'SIM_SEEDS=20 npx vitest run examples/raft-group examples/simulation-libraries',
