@@ -1,5 +1,6 @@
+import { EventEmitter } from 'node:events';
 import { createFederationRouter } from '@konsul/federation-router';
-import type { Raft } from '@konsul/raft';
+import type { RaftServer } from '@konsul/raft';
 import type { ConnectionPool } from '@konsul/rpc';
 import { seededRng, silentLogger, systemClock } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
@@ -93,14 +94,21 @@ test('a token that was used once keeps no deleted policy in memory', async () =>
 
 test("small entries in Raft's memory hold no buffers of other messages", async () => {
   const held: Uint8Array[] = [];
-  const raft = { on: () => undefined, propose: async (entry: Uint8Array) => held.push(entry) };
+  const raft = Object.assign(new EventEmitter(), {
+    status: () => ({ term: 1 }),
+    isInDoubt: () => false,
+    barrier: async () => {},
+    propose: async (entry: Uint8Array) => held.push(entry),
+  });
   const consensus = new Consensus({
-    raft: raft as unknown as Raft<CommandResult>,
+    raft: raft as unknown as RaftServer<CommandResult>,
     serverPort: 8300,
     logger: silentLogger,
     clock: new VirtualClock(),
     handlers: { established: () => undefined, lost: () => undefined },
   });
+  raft.emit('role-changed', { role: 'leader', term: 1 });
+  await new Promise<void>((resolve) => consensus.onLeaderChanged(resolve));
   const sent = Array.from({ length: 500 }, (_, at) => {
     // Other messages fill the rest of the encoder's buffer.
     putting('other', 3000);
