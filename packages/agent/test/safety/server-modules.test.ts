@@ -162,7 +162,8 @@ test('a leader serves only after the barrier of its term, and not after its end'
   const status = { role: 'leader', term: 1 };
   const barrier = held();
   const propose = () => Promise.reject(new RaftError('OUTCOME_UNKNOWN', 'deposed'));
-  const raft = { on: listeners.set.bind(listeners), status: () => status, barrier, propose };
+  const on = listeners.set.bind(listeners);
+  const raft = { on, status: () => status, isInDoubt: () => false, barrier, propose };
   const handlers = { established: vi.fn(), lost: vi.fn() };
   const consensus = new Consensus({ ...new Datacenter().context(), raft, handlers } as never);
   const become = (role: string, term: number) =>
@@ -172,11 +173,10 @@ test('a leader serves only after the barrier of its term, and not after its end'
   expect(consensus.isReadyLeader).toBe(false);
   await barrier.calls[1]!.resolve();
   expect(consensus.isReadyLeader).toBe(true);
+  const open = consensus.propose(new Uint8Array(1));
   become('follower', 4);
   expect([consensus.isReadyLeader, handlers.lost.mock.calls.length]).toEqual([false, 1]);
-  await expect(consensus.propose(new Uint8Array(1))).rejects.toMatchObject({
-    code: 'UNKNOWN_OUTCOME',
-  });
+  await expect(open).rejects.toMatchObject({ code: 'UNKNOWN_OUTCOME' });
 });
 
 test('a write that was sent to a lost leader is not repeated', async () => {
