@@ -46,6 +46,8 @@ export class Backoff {
   #factor = 1;
   #calmSinceMs = 0;
   #leader: LeaderState = 'unknown';
+  /** A silence counts only under the next leader, so that it does not slow the election that it causes. */
+  #wasLeaderSilent = false;
 
   constructor(host: BackoffHost) {
     this.#host = host;
@@ -80,6 +82,8 @@ export class Backoff {
     const { nowMs, config } = this.#host;
     if (this.#leader === 'electing') this.#calmSinceMs = nowMs;
     this.#leader = 'known';
+    if (this.#wasLeaderSilent) this.#raise(this.#silenceFactor, 'leader-silent');
+    this.#wasLeaderSilent = false;
     if (!this.isRaised) return;
     this.#keepIfNeeded(Math.min(silenceMs / config.electionTimeoutMinMs, this.#silenceFactor));
     if (nowMs - this.#calmSinceMs >= CALM_MS) this.#set(Math.max(1, this.#factor / 2), 'calm');
@@ -89,8 +93,7 @@ export class Backoff {
   onLeaderGone(silenceMs: number): void {
     if (this.#leader !== 'known') return;
     this.#leader = 'gone';
-    if (silenceMs >= this.#host.config.electionTimeoutMinMs)
-      this.#raise(this.#silenceFactor, 'leader-silent');
+    this.#wasLeaderSilent = silenceMs >= this.#host.config.electionTimeoutMinMs;
   }
 
   onWritten(durationMs: number): void {

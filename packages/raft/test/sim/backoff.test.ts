@@ -139,6 +139,17 @@ describe('R72: timeouts', () => {
     expect(steps).toEqual([2_000, 1_000, 500].map((ms) => [ms, ms, ms]));
   });
 
+  it('rise for a silent leader only after the election, so that a split vote is repeated soon', () => {
+    const rig = start(1, syncsOf(50));
+    const [term, followers] = [rig.term(), rig.followers()];
+    const timeouts = () => followers.map(({ core }) => core.status().electionTimeoutMs);
+    rig.freeze(MINUTE_MS);
+    while (followers.some(({ core }) => core.status().term === term)) rig.pass(5);
+    expect(timeouts()).toEqual([500, 500]);
+    rig.pass(200);
+    expect(timeouts()).toEqual([2_000, 2_000]);
+  });
+
   it('rise for a slow disk under a sitting leader, and stay while it is slow', () => {
     const rig = start(1);
     const term = rig.term();
