@@ -62,3 +62,14 @@ test('a cancelled call leaves the others of its beat, and the last one takes the
   expect(called).toEqual(['b']);
   expect(clock.nowMs()).toBeLessThanOrEqual(1000);
 });
+
+test('a call that throws is reported, and does not end the other work of its beat', () => {
+  const { parts, repeat, run } = agentOf(1);
+  scheduleOnBeat(parts, 1000, () => {
+    throw new Error('broken');
+  });
+  const times = repeat(1000);
+  expect(() => run(2)).toThrow('broken');
+  run(1);
+  expect(times).toHaveLength(2);
+});

@@ -47,11 +47,22 @@ class Beat {
     const callbacks = new Set<OnBeat>();
     const cancel = this.#clock.schedule(atMs, () => {
       this.#wakes.delete(atMs);
-      for (const callback of callbacks) callback(atMs);
+      for (const callback of callbacks) this.#call(callback, atMs);
     });
     const wake = { callbacks, cancel };
     this.#wakes.set(atMs, wake);
     return wake;
+  }
+
+  /** An agent outlives an uncaught error, and a callback that was skipped would never run again. */
+  #call(callback: OnBeat, atMs: number): void {
+    try {
+      callback(atMs);
+    } catch (error) {
+      this.#clock.defer(() => {
+        throw error;
+      });
+    }
   }
 }
 
