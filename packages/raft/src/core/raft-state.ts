@@ -285,13 +285,15 @@ export class RaftState {
     this.electionDeadlineMs = Math.min(this.electionDeadlineMs, this.nowMs + Math.max(0, leftMs));
   }
 
-  /**
-   * Sets the timer for the next campaign. Contact with a leader restores the whole timeout. A pre-vote
-   * needs no disk and deposes nobody, so its retry does not back off.
-   */
+  /** Restarts the election timer without the backoff: a pre-vote needs no disk and deposes nobody. */
+  schedulePreVote(): void {
+    this.electionDeadlineMs = this.nowMs + this.#drawnTimeoutMs;
+  }
+
+  /** Sets the timer for the next campaign. Contact with a leader restores the whole timeout. */
   scheduleElectionRetry(after: 'pre-vote' | 'election'): void {
     this.redrawElectionTimer();
-    if (after === 'pre-vote') this.electionDeadlineMs = this.nowMs + this.#drawnTimeoutMs;
+    if (after === 'pre-vote') this.schedulePreVote();
     const { electionRetryMs: retryMs } = this;
     if (retryMs === undefined) return;
     this.electionDeadlineMs = this.nowMs + randomBetween(this.rng, retryMs / 2, retryMs);

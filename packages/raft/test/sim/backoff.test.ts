@@ -247,6 +247,18 @@ describe.each(SEEDS)('R73, seed %i', (seed) => {
     },
   );
 
+  it('a leader that has stepped down with the only complete log campaigns after the configured timeout', () => {
+    const rig = afterSilence(seed);
+    const leader = rig.leader();
+    rig.group.perform({ type: 'crash', server: rig.followers()[0]!.id }, MINUTE_MS);
+    rig.isolate(leader.id, 2_100);
+    rig.write(1, 2_100);
+    expect(leader.core.leader).toBeUndefined();
+    const { term } = leader.core.status();
+    rig.pass(FAILOVER_MS);
+    expect(leader.core.status()).toMatchObject({ role: 'leader', term: term + 1 });
+  });
+
   it('a leader whose disk alone hangs steps down after the configured timeout', () => {
     const rig = afterSilence(seed);
     rig.leader().syncMs = MINUTE_MS;

@@ -70,6 +70,8 @@ function onLeaderTick(state: RaftState, leader: LeaderRole): void {
   const silenceMs = state.silenceMs(quorumContactAtMs(state, leader));
   if (silenceMs >= backoff.apply(config.checkQuorumTimeoutMs)) {
     becomeFollower(state, { term: state.term, leader: undefined, reason: 'quorum-lost' });
+    // This server may have the only complete log.
+    state.schedulePreVote();
     return;
   }
   backoff.onContact(silenceMs);
