@@ -319,3 +319,19 @@ it('R74: the only voter never doubts', () => {
   expect(core.status().electionTimeoutMs).toBeGreaterThan(500);
   expect(core.isInDoubt(rig.group.queue.nowMs + MINUTE_MS)).toBe(false);
 });
+
+it('R74: a leader with fixed timeouts never doubts', () => {
+  const rig = start(1, { backoffLimitMs: 0 });
+  expect(rig.leader().core.isInDoubt(rig.group.queue.nowMs + MINUTE_MS)).toBe(false);
+});
+
+it('R74: the agreed pauses of a quiet group cause no doubt, and keep no backoff', () => {
+  const rig = start(1, { quietIntervalMs: 2_500 });
+  rig.write(1, 100);
+  rig.freeze(700);
+  rig.pass(20_000);
+  expect(rig.leader().core.status()).toMatchObject({ isQuiet: true, electionTimeoutMs: 2_000 });
+  expect(rig.group.trace.join()).not.toContain('doubt');
+  rig.pass(4 * MINUTE_MS);
+  expect(rig.timeouts()).toEqual([500, 500, 500]);
+});
