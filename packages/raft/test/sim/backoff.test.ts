@@ -201,6 +201,15 @@ describe('R72: timeouts', () => {
     rig.write(10, 2_000);
     expect(rig.leader().core.status().term).toBe(term);
   });
+
+  it('keep a leader whose slow disk ends each write a little after those of its followers', () => {
+    const rig = start(1, syncsOf(3_000));
+    rig.pass(20_000);
+    const term = rig.term();
+    rig.leader().syncMs = 3_500;
+    rig.write(3, 8_000);
+    expect(rig.term()).toBe(term);
+  });
 });
 
 describe.each(SEEDS)('R73, seed %i', (seed) => {
@@ -334,4 +343,24 @@ it('R74: the agreed pauses of a quiet group cause no doubt, and keep no backoff'
   expect(rig.group.trace.join()).not.toContain('doubt');
   rig.pass(4 * MINUTE_MS);
   expect(rig.timeouts()).toEqual([500, 500, 500]);
+});
+
+it('R74: answers to rounds from before a doubt do not end it', () => {
+  const rig = start(1, { delayMinMs: 100, delayMaxMs: 100 });
+  rig.freeze(3_000);
+  rig.pass(10_000);
+  const { core } = rig.leader();
+  rig.freeze(350);
+  const doubts = [400, 200].map((ms) => {
+    rig.pass(ms);
+    return core.status().isInDoubt;
+  });
+  expect(doubts).toEqual([true, false]);
+});
+
+it('R74: answers that come after the configured timeout end no doubt', () => {
+  const rig = start(1, { delayMinMs: 300, delayMaxMs: 350 });
+  rig.pass(20_000);
+  expect(rig.leader().core.status().isInDoubt).toBe(true);
+  expect(rig.group.trace.join()).not.toContain('"isInDoubt":false');
 });
