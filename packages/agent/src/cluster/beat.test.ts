@@ -35,7 +35,7 @@ test('tasks that began at different times share four timers a second, and keep t
   expect(times.map(gapsOf)).toEqual(intervals.map((ms) => new Set([ms])));
 });
 
-test.each([50, 1100])('an interval of %i ms, which fits no beat, is exact', (intervalMs) => {
+test.each([50, 1100, 60_000])('an interval of %i ms is exact', (intervalMs) => {
   const { repeat, run } = agentOf(1);
   const times = repeat(intervalMs);
   run(2);

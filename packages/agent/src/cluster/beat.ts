@@ -2,6 +2,8 @@ import { type Cancel, type Clock, type Rng, randomBelow } from '@konsul/runtime'
 
 /** The periods of the beat, longest first. Each is a multiple of the next, so they coincide. */
 const PERIODS_MS = [1000, 500, 250] as const;
+/** Rarer work saves nothing by a beat, and would lose a whole interval if it came before its due time. */
+const INTERVAL_MS_MAX = 5000;
 
 /** @param dueAtMs - the instant for which the call was scheduled. */
 type OnBeat = (dueAtMs: number) => void;
@@ -39,7 +41,7 @@ class Beat {
   #lastBeatWithin(intervalMs: number): number {
     const latestMs = this.#clock.nowMs() + intervalMs;
     const periodMs = PERIODS_MS.find((one) => intervalMs >= one && intervalMs % one === 0);
-    if (periodMs === undefined) return latestMs;
+    if (periodMs === undefined || intervalMs > INTERVAL_MS_MAX) return latestMs;
     return Math.floor((latestMs - this.#phaseMs) / periodMs) * periodMs + this.#phaseMs;
   }
 
@@ -69,7 +71,7 @@ class Beat {
 const beats = new WeakMap<Clock, Beat>();
 
 /**
- * Calls `callback` once, within `intervalMs`. A multiple of 250 ms is shortened, by less than a second,
+ * Calls `callback` once, within `intervalMs`. A multiple of 250 ms up to 5 s is shortened, by less than a second,
  * to end on the beat of this clock; a call from a beat therefore waits the whole interval.
  */
 export function scheduleOnBeat(

@@ -43,10 +43,7 @@ async function turns({ clock }: Rig, count: number): Promise<void> {
 test('the task runs at its interval', async () => {
   const world = rig(async () => undefined);
   await turns(world, 3);
-  const [firstMs = 0] = world.beganAtMs;
-  expect(firstMs).toBeGreaterThan(INTERVAL_MS - 1000);
-  expect(firstMs).toBeLessThanOrEqual(INTERVAL_MS);
-  expect(world.beganAtMs).toEqual([firstMs, firstMs + INTERVAL_MS, firstMs + 2 * INTERVAL_MS]);
+  expect(world.beganAtMs).toEqual([INTERVAL_MS, 2 * INTERVAL_MS, 3 * INTERVAL_MS]);
 });
 
 test('a task has a timer only while it has a subject, and runs once after its end', async () => {
@@ -94,8 +91,7 @@ test('after a success, the task runs at its interval again', async () => {
   });
   world.repeater.trigger();
   await settled();
-  // The first interval after the success ends on the beat.
-  await turns(world, 5);
+  await turns(world, 4);
   const [before = 0, after = 0] = world.beganAtMs.slice(-2);
   expect(after - before).toBeCloseTo(INTERVAL_MS);
 });

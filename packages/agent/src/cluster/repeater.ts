@@ -39,7 +39,7 @@ export interface RepeaterOptions {
 }
 
 /**
- * Creates a repeater. The task first runs on request, or after the interval, which ends on the beat of
+ * Creates a repeater. The task first runs on request, or after the interval, which may end on the beat of
  * {@link scheduleOnBeat}. If it fails, it runs again after 1 s, then 2 s, 4 s and so on up to the
  * interval. Each pause after a failure is shortened at random by up to half.
  */
