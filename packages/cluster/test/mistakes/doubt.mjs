@@ -32,7 +32,7 @@ export const mistakes = [
   {
     name: 'a task that has returned runs again after a doubt',
     file: 'node/group/leader-tasks.ts',
-    text: 'if (!signal.aborted) entry.hasReturned = true;',
+    text: 'if (!signal.aborted) this.#noteReturn(entry, signal, term);',
     replacement: '',
     test,
   },
