@@ -107,6 +107,7 @@ const TESTS = [
     5,
     'Node-RED, NestJS, moleculer and pg with PGlite in the simulator, under faults',
   ],
+  ['slow-machines', 7, 'three servers at the defaults, on slow disks, paused and starved'],
   ['soak', 12, 'thirty members, each in its own process, are killed, stopped and started'],
   ['store-clients', 6, 'copies, a client behind a balancer and killed scripts beside a store'],
   ['store-regions', 8, 'a store in three distant regions loses each of them, and then a link'],

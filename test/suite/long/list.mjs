@@ -91,6 +91,7 @@ const REAL_TIME = [
   'npm run e2e -- cluster',
   'FROM=16e6b6534 npm run e2e -- cluster --only upgrade',
   'npm run e2e -- serving',
+  'npm run e2e -- slow-machines',
   'npm run e2e -- election',
   'npm run e2e -- envoy',
   'npm run e2e -- fleet',
