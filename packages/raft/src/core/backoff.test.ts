@@ -10,7 +10,7 @@ function afterSlowWrites(count: number, options = {}) {
   const host = {
     config: resolveConfig({ backoffLimitMs: 10_000, ...options }),
     nowMs: 0,
-    outbox: { notify: ({ type }) => void types.push(type) },
+    outbox: { notify: ({ type }: { type: string }) => void types.push(type) },
   };
   const backoff = new Backoff(host);
   backoff.onContact(0);

@@ -13,7 +13,7 @@ test.each([
   const named: string[] = [];
   let onSlowWrite = (_: { durationMs: number }): void => undefined;
   const raft = {
-    on: (_, listener) => {
+    on: (_: string, listener: typeof onSlowWrite) => {
       onSlowWrite = listener;
     },
     status: () => ({ electionTimeoutMs: timeoutMs }),
