@@ -155,7 +155,8 @@ const PARTS = {
             await pause(await servers.leader(), 700, 5300);
         }),
       ),
-    holds: ({ elections }) => elections <= 2,
+    // A server with fixed timeouts campaigns in each pause.
+    holds: ({ elections }) => elections <= (values.mixed ? 12 : 2),
   },
   starved: {
     measure: () =>
