@@ -2,6 +2,7 @@ import type { FederationRouter } from '@konsul/federation-router';
 import type { ConnectionPool, TlsCredentials } from '@konsul/rpc';
 import { randomUuid, turnsOf } from '@konsul/runtime';
 import type { AgentContext } from '../cluster/agent-context.js';
+import { startBeat } from '../cluster/beat.js';
 import { Client } from '../cluster/client.js';
 import { openKeyrings } from '../cluster/gossip/keyrings.js';
 import { cacheShareOf } from '../cluster/heap/heap-rule.js';
@@ -63,6 +64,7 @@ export async function runAgent(config: AgentConfig, options: RunOptions): Promis
   const disk = dataDirectory?.disk ?? host.disk;
   for (const warning of dataDirectory?.warnings ?? []) logger.warn(warning);
   const nodeId = dataDirectory?.nodeId ?? config.nodeId ?? randomUuid(rng);
+  startBeat(clock, nodeId);
   const live = createLiveConfig(config);
   const given = (): GivenTokens | undefined => options.certificate?.tokens;
   const tokens = new PersistedTokens({ config: live, dataDirectory, logger, given });

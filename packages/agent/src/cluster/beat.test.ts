@@ -1,13 +1,13 @@
-import { seededRng } from '@konsul/runtime';
+import { randomUuid, seededRng } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { expect, test } from 'vitest';
-import { scheduleOnBeat } from './beat.js';
+import { scheduleOnBeat, startBeat } from './beat.js';
 
 function agentOf(seed: number) {
   const clock = new VirtualClock();
-  const parts = { clock, rng: seededRng(seed) };
+  startBeat(clock, randomUuid(seededRng(seed)));
   const repeat = (intervalMs: number, times: number[] = []): number[] => {
-    scheduleOnBeat(parts, intervalMs, () => {
+    scheduleOnBeat(clock, intervalMs, () => {
       times.push(clock.nowMs());
       repeat(intervalMs, times);
     });
@@ -16,14 +16,14 @@ function agentOf(seed: number) {
   const run = (timerCount: number) => {
     for (let count = 0; count < timerCount; count += 1) clock.runNext();
   };
-  return { parts, clock, repeat, run };
+  return { clock, repeat, run };
 }
 
 const gapsOf = (times: number[]) => new Set(times.slice(1).map((ms, at) => ms - times[at]!));
 
 test('tasks that began at different times share four timers a second, and keep their intervals', () => {
   const { clock, repeat, run } = agentOf(1);
-  const intervals = [250, 500, 1000, 1000, 2000, 5000];
+  const intervals = [250, 250, 500, 1000, 1000];
   const times = intervals.map((intervalMs, at) => {
     clock.schedule(clock.nowMs() + 7 * at, () => undefined);
     run(1);
@@ -35,7 +35,7 @@ test('tasks that began at different times share four timers a second, and keep t
   expect(times.map(gapsOf)).toEqual(intervals.map((ms) => new Set([ms])));
 });
 
-test.each([50, 1100, 60_000])('an interval of %i ms is exact', (intervalMs) => {
+test.each([50, 1100, 5000])('an interval of %i ms is exact', (intervalMs) => {
   const { repeat, run } = agentOf(1);
   const times = repeat(intervalMs);
   run(2);
@@ -53,19 +53,19 @@ test('agents that start at the same instant are spread over the second', () => {
 });
 
 test('a cancelled call leaves the others of its beat, and the last one takes the timer along', () => {
-  const { parts, clock, run } = agentOf(1);
+  const { clock, run } = agentOf(1);
   const called: string[] = [];
-  const cancels = ['a', 'b'].map((name) => scheduleOnBeat(parts, 1000, () => called.push(name)));
+  const cancels = ['a', 'b'].map((name) => scheduleOnBeat(clock, 1000, () => called.push(name)));
   cancels[0]?.();
-  scheduleOnBeat(parts, 5000, () => called.push('c'))();
+  scheduleOnBeat(clock, 5000, () => called.push('c'))();
   run(2);
   expect(called).toEqual(['b']);
   expect(clock.nowMs()).toBeLessThanOrEqual(1000);
 });
 
 test('a call that throws is reported, and does not end the other work of its beat', () => {
-  const { parts, repeat, run } = agentOf(1);
-  scheduleOnBeat(parts, 1000, () => {
+  const { clock, repeat, run } = agentOf(1);
+  scheduleOnBeat(clock, 1000, () => {
     throw new Error('broken');
   });
   const times = repeat(1000);

@@ -1,9 +1,10 @@
-import { type Cancel, type Clock, type Rng, randomBelow } from '@konsul/runtime';
+import type { Cancel, Clock } from '@konsul/runtime';
 
-/** The periods of the beat, longest first. Each is a multiple of the next, so they coincide. */
-const PERIODS_MS = [1000, 500, 250] as const;
-/** Rarer work saves nothing by a beat, and would lose a whole interval if it came before its due time. */
-const INTERVAL_MS_MAX = 5000;
+/**
+ * The intervals that share the beat, longest first. Each is a multiple of the next, so they coincide.
+ * Rarer work saves little, and would lose a whole interval if it came before a time that it waits for.
+ */
+const PERIODS_MS: readonly number[] = [1000, 500, 250];
 
 /** @param dueAtMs - the instant for which the call was scheduled. */
 type OnBeat = (dueAtMs: number) => void;
@@ -15,16 +16,16 @@ interface Wake {
 
 /**
  * Runs the periodic work of one agent from shared timers, since waking a process costs more than most of
- * that work. The phase is random, so that machines do not fall into step with each other.
+ * that work. Each node has a phase of its own, so that machines do not fall into step with each other.
  */
 class Beat {
   readonly #clock: Clock;
   readonly #phaseMs: number;
   readonly #wakes = new Map<number, Wake>();
 
-  constructor(clock: Clock, rng: Rng) {
+  constructor(clock: Clock, phaseMs: number) {
     this.#clock = clock;
-    this.#phaseMs = randomBelow(rng, PERIODS_MS[0]);
+    this.#phaseMs = phaseMs;
   }
 
   schedule(intervalMs: number, callback: OnBeat): Cancel {
@@ -40,9 +41,8 @@ class Beat {
 
   #lastBeatWithin(intervalMs: number): number {
     const latestMs = this.#clock.nowMs() + intervalMs;
-    const periodMs = PERIODS_MS.find((one) => intervalMs >= one && intervalMs % one === 0);
-    if (periodMs === undefined || intervalMs > INTERVAL_MS_MAX) return latestMs;
-    return Math.floor((latestMs - this.#phaseMs) / periodMs) * periodMs + this.#phaseMs;
+    if (!PERIODS_MS.includes(intervalMs)) return latestMs;
+    return Math.floor((latestMs - this.#phaseMs) / intervalMs) * intervalMs + this.#phaseMs;
   }
 
   #createWake(atMs: number): Wake {
@@ -70,16 +70,18 @@ class Beat {
 
 const beats = new WeakMap<Clock, Beat>();
 
+/** Gives the beat of a clock the phase of a node, unless it runs already. Call it before any periodic work. */
+export function startBeat(clock: Clock, nodeId: string): void {
+  const phaseMs = [...nodeId].reduce((sum, letter) => (sum * 31 + letter.charCodeAt(0)) % 997, 0);
+  if (!beats.has(clock)) beats.set(clock, new Beat(clock, phaseMs));
+}
+
 /**
- * Calls `callback` once, within `intervalMs`. A multiple of 250 ms up to 5 s is shortened, by less than a second,
- * to end on the beat of this clock; a call from a beat therefore waits the whole interval.
+ * Calls `callback` once, within `intervalMs`. An interval of 250, 500 or 1,000 ms is shortened to end on
+ * the beat of this clock; a call from a beat therefore waits the whole interval. Others are exact.
  */
-export function scheduleOnBeat(
-  { clock, rng }: { readonly clock: Clock; readonly rng: Rng },
-  intervalMs: number,
-  callback: OnBeat,
-): Cancel {
-  const beat = beats.get(clock) ?? new Beat(clock, rng);
+export function scheduleOnBeat(clock: Clock, intervalMs: number, callback: OnBeat): Cancel {
+  const beat = beats.get(clock) ?? new Beat(clock, 0);
   beats.set(clock, beat);
   return beat.schedule(intervalMs, callback);
 }

@@ -1,3 +1,4 @@
+import { seededRng } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, expect, it } from 'vitest';
 import { DataAge, type DataAgeOptions } from './data-age.js';
@@ -23,8 +24,7 @@ beforeEach(() => {
       }),
     on: () => undefined,
   } as unknown as DataAgeOptions['raft'];
-  // The beat then begins with the clock.
-  age = new DataAge({ raft, clock, rng: { uint32: () => 0 } });
+  age = new DataAge({ raft, clock, rng: seededRng(1) });
   age.start();
   clock.advanceBy(500);
 });

@@ -58,7 +58,7 @@ export function createRepeater(options: RepeaterOptions): Repeater {
       const delayMs = backoffMs(failureCount, { minMs: FIRST_RETRY_MS, maxMs: intervalMs, rng });
       cancel = clock.schedule(clock.nowMs() + delayMs, trigger);
     } else if (subject === undefined || hadSubject || subject.exists()) {
-      cancel = scheduleOnBeat(options, intervalMs, trigger);
+      cancel = scheduleOnBeat(clock, intervalMs, trigger);
     } else {
       cancel = subject.onChanged(() => {
         if (subject.exists()) arm();

@@ -216,7 +216,7 @@ export class HeapGuard {
 
   #round(): void {
     const { context, group } = this.#options;
-    const { nodeId } = context;
+    const { clock, nodeId } = context;
     const { voters, votersOutgoing } = group.raft.configuration();
     const followers = [...voters, ...votersOutgoing].filter(({ id }) => id !== nodeId);
     this.#voters.beginRound(
@@ -226,7 +226,7 @@ export class HeapGuard {
     for (const { id, address } of followers) if (!this.#asked.has(id)) void this.#ask(id, address);
     this.#cancelRound?.();
     const delayMs = this.#waiting.length > 0 ? HURRIED_INTERVAL_MS : ROUND_INTERVAL_MS;
-    this.#cancelRound = scheduleOnBeat(context, delayMs, () => this.#round());
+    this.#cancelRound = scheduleOnBeat(clock, delayMs, () => this.#round());
     this.#own.look();
     this.#release();
   }

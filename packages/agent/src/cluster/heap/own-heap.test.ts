@@ -24,7 +24,6 @@ test.each(['resolves', 'rejects'])(
     const own = new OwnHeap({
       heap,
       context: {
-        rng: { uint32: () => 0 },
         clock: new VirtualClock(),
         metrics: { gauge: ignore },
         conditions: { replace: ignore },
@@ -68,12 +67,7 @@ test.each([
       },
       startCollection: () => listener(liveBytes),
     },
-    context: {
-      clock,
-      rng: { uint32: () => 0 },
-      metrics: { gauge: ignore },
-      conditions: { replace: ignore },
-    },
+    context: { clock, metrics: { gauge: ignore }, conditions: { replace: ignore } },
     replicated: { appliedCost: 0, holder: { onChanged: () => ignore } },
   } as unknown as OwnHeapOptions);
   own.start();

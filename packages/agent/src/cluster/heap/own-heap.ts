@@ -23,7 +23,7 @@ const COLLECTION_MS_MAX = 30_000;
 
 export interface OwnHeapOptions {
   readonly heap: HostHeap;
-  readonly context: Pick<AgentContext, 'clock' | 'rng' | 'metrics' | 'conditions'>;
+  readonly context: Pick<AgentContext, 'clock' | 'metrics' | 'conditions'>;
   readonly replicated: Pick<ReplicatedState, 'appliedCost' | 'restoredShare' | 'holder'>;
 }
 
@@ -171,10 +171,10 @@ export class OwnHeap {
   }
 
   #lookAgain(): void {
-    const { context } = this.#options;
+    const { clock } = this.#options.context;
     this.look();
     this.#publish();
-    this.#cancelLook = scheduleOnBeat(context, LOOK_INTERVAL_MS, () => this.#lookAgain());
+    this.#cancelLook = scheduleOnBeat(clock, LOOK_INTERVAL_MS, () => this.#lookAgain());
   }
 
   #publish(): void {

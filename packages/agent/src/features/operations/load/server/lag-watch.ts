@@ -1,5 +1,4 @@
-import type { Cancel } from '@konsul/runtime';
-import type { AgentContext } from '../../../../cluster/agent-context.js';
+import type { Cancel, Clock } from '@konsul/runtime';
 import { scheduleOnBeat } from '../../../../cluster/beat.js';
 
 /** The default election timeout, so every stall that can cost the leadership is seen. */
@@ -9,13 +8,13 @@ const SAMPLE_COUNT = 240;
 
 /** Measures how late the event loop runs a timer. */
 export class LagWatch {
-  readonly #context: Pick<AgentContext, 'clock' | 'rng'>;
+  readonly #clock: Clock;
   readonly #onSample: (lagMs: number) => void;
   readonly #samples: number[] = [];
   #cancel: Cancel | undefined;
 
-  constructor(context: Pick<AgentContext, 'clock' | 'rng'>, onSample: (lagMs: number) => void) {
-    this.#context = context;
+  constructor(clock: Clock, onSample: (lagMs: number) => void) {
+    this.#clock = clock;
     this.#onSample = onSample;
   }
 
@@ -30,8 +29,8 @@ export class LagWatch {
   }
 
   start(): void {
-    this.#cancel = scheduleOnBeat(this.#context, INTERVAL_MS, (dueAtMs) => {
-      const lagMs = Math.max(0, this.#context.clock.nowMs() - dueAtMs);
+    this.#cancel = scheduleOnBeat(this.#clock, INTERVAL_MS, (dueAtMs) => {
+      const lagMs = Math.max(0, this.#clock.nowMs() - dueAtMs);
       if (this.#samples.push(lagMs) > SAMPLE_COUNT) this.#samples.shift();
       this.start();
       this.#onSample(lagMs);

@@ -18,7 +18,7 @@ export interface LoadModule extends ServerModule {
 export function loadServer(server: ServerParts): LoadModule {
   const { clock, config, metrics } = server.context;
   let scheduler: Scheduler | undefined;
-  const lag: LagWatch = new LagWatch(server.context, (lagMs) => {
+  const lag: LagWatch = new LagWatch(clock, (lagMs) => {
     metrics.sample('runtime.event_loop_lag', lagMs);
     slowMachine.onLag(lagMs);
     for (const [queue, size] of scheduler?.sizes() ?? []) {
