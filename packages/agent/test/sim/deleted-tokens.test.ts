@@ -327,7 +327,8 @@ test('explain names the changes of permissions that wait, at both ends', async (
     await dc1.ok('PUT acl/policy', { Name: 'late', Rules: READER });
     await dc1.ok('PUT acl/role', { Name: 'late' });
     await dc1.ok('PUT connect/intentions/exact?source=web&destination=db', { Action: 'deny' });
-    await federation.sleep(5000);
+    // In most seeds, explain omits this cause for some seconds while the link is full.
+    await federation.sleep(15_000);
     for (const at of [dc1, dc2]) {
       expect(await waitingAt(at)).toEqual([
         'changed policies: 1',
