@@ -39,7 +39,8 @@ class Servers {
   reachZones(zones: RegExp, without = 0): Promise<api.AutopilotState> {
     return this.reach((state) => {
       const voters = votersOf(state);
-      const text = voters.map(({ RedundancyZone, Healthy }) => (Healthy ? RedundancyZone : '!'));
+      // A founder has no zone until its metadata is in the catalog.
+      const text = voters.map(({ RedundancyZone, Healthy }) => (Healthy && RedundancyZone) || '!');
       return zones.test(text.sort().join('')) && !numbersOf(state).includes(without);
     });
   }
