@@ -9,8 +9,8 @@ test('a server that reached only its own WAN address at its start keeps trying t
     await world.disk('dc2-server1').remove('/data/serf/remote.snapshot');
     const heal = world.partition([['dc1-server1'], ['dc2-server1']]);
     world.restart('dc2-server1');
-    // Long enough for the first join to give up on dc1.
-    await sleep(32_000);
+    // The first join gives up on dc1 after 30 s. An attempt that began before the heal would wait as long.
+    await sleep(30_500);
     heal();
     await sleep(12_000);
     return (await federation.agent('dc2').request('GET', '/v1/catalog/nodes?dc=dc1')).status;
