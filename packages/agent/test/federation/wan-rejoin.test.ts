@@ -12,7 +12,8 @@ test('a server that reached only its own WAN address at its start keeps trying t
     // The first join gives up on dc1 after 30 s. An attempt that began before the heal would wait as long.
     await sleep(30_500);
     heal();
-    await sleep(12_000);
+    // Too short for the attempts of dc1 to heal the link instead.
+    await sleep(3000);
     return (await federation.agent('dc2').request('GET', '/v1/catalog/nodes?dc=dc1')).status;
   });
   expect(status).toBe(200);
