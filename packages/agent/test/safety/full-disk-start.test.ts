@@ -11,7 +11,9 @@ const FULL = Object.assign(new Error('ENOSPC: no space'), { code: 'ENOSPC' });
 async function datacenter() {
   const lines: string[] = [];
   const { world, agent, sleep, run } = await simulateFederation({
-    ...{ seed: 1, datacenters: ['dc1'], clientCount: 1 },
+    seed: 1,
+    datacenters: ['dc1'],
+    clientCount: 1,
     config: () => `encrypt = "${KEY}", acl { enable_token_persistence = true }`,
     onLog: ({ name }, line) => name === CLIENT && lines.push(line),
   });

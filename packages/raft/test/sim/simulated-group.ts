@@ -11,7 +11,8 @@ import { type Act, type PlannedAct, textOfAct } from './act.js';
 import type { Conditions } from './conditions.js';
 import { EventQueue } from './event-queue.js';
 import { Invariants } from './invariants.js';
-import { SimulatedServer, type SimulatedWorld } from './simulated-server.js';
+import { SimulatedServer } from './simulated-server.js';
+import type { SimulatedWorld } from './simulated-world.js';
 
 const traceLines = 400;
 const chanceSlotMs = 20;

@@ -7,15 +7,11 @@ import type {
   RaftCoreConfig,
   RaftEffect,
   RaftInput,
-  RaftMessage,
   RaftStatus,
   SnapshotMetadata,
 } from '../../src/core/index.js';
-import type { PlantedBug } from '../planted/planted-bug.js';
-import type { Conditions } from './conditions.js';
-import type { EventQueue } from './event-queue.js';
-import type { Invariants, Servers } from './invariants.js';
 import { SimulatedDisk } from './simulated-disk.js';
+import type { SimulatedWorld } from './simulated-world.js';
 import { ChainedState } from './state-machine.js';
 
 /**
@@ -28,25 +24,6 @@ const HARMLESS_REJECTIONS: ReadonlySet<MessageRejection> = new Set<MessageReject
   'stale-leader',
   'not-for-us',
 ]);
-
-/** The surroundings of a server. */
-export interface SimulatedWorld extends Servers {
-  readonly queue: EventQueue;
-  readonly conditions: Conditions;
-  readonly plantedBug: PlantedBug | undefined;
-  readonly invariants: Invariants;
-  /** The state hash of every snapshot ever taken, by identifier. */
-  readonly images: Map<string, number>;
-  isHealed: boolean;
-  readonly onElected: (server: SimulatedServer) => void;
-  /**
-   * Returns a separate random source for each `concern`, so that unrelated events do not change its
-   * numbers.
-   */
-  rngFor(concern: string): Rng;
-  record(text: string): void;
-  transmit(message: RaftMessage): void;
-}
 
 /** One server: a core, its disk and its state machine, run as a driver would run them. */
 export class SimulatedServer implements SimulatedServerView {
