@@ -23,6 +23,8 @@ const benches = {
   tokens: 'links/tokens.mjs',
   hub: 'links/hub-load.mjs',
   fleet: 'fleet/run.mjs',
+  machines: 'machines/agents.mjs',
+  follower: 'machines/follower.mjs',
   scale: 'scale/run.mjs',
   catalogue: 'catalogue/run.mjs',
 };

@@ -1,8 +1,8 @@
 // Runs a server and a client agent of Konsul and of Consul side by side, with encrypted gossip, and
 // prints the CPU time of the idle client agents as JSON. Arguments: the two commands, and a port.
 import { randomBytes } from 'node:crypto';
-import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { threadTimesOf } from '../../test/support/load/machine.mjs';
 import { ip, isInOwnNetwork } from '../../test/support/processes/separate-network.mjs';
 import { bySide, withClusters } from '../agent/consul/clusters.mjs';
 
@@ -11,12 +11,7 @@ const CLIENT = 1;
 const SETTLE_MS = 30_000;
 const IDLE_SECONDS = 60;
 
-/** The CPU time of all threads. */
-function usedMs(cluster) {
-  const folder = `/proc/${cluster.pid(CLIENT)}/task`;
-  const ofThread = (id) => Number.parseInt(readFileSync(`${folder}/${id}/schedstat`, 'utf8'), 10);
-  return readdirSync(folder).reduce((sum, id) => sum + ofThread(id) / 1e6, 0);
-}
+const usedMs = (cluster) => threadTimesOf(cluster.pid(CLIENT)).allMs;
 
 // Consul runs only in a network without a route, so that it cannot call out.
 if (isInOwnNetwork()) {

@@ -11,6 +11,13 @@ const NEW_KEY = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes
  * @returns the options of `createTlsCredentials` by datacenter; undefined if `openssl` is missing.
  */
 export function createCertificates(datacenters) {
+  return issueCertificates(
+    Object.fromEntries(datacenters.map((name) => [name, `server.${name}.consul`])),
+  );
+}
+
+/** Like `createCertificates`, for any host names. The result has the keys of `hostNames`. */
+export function issueCertificates(hostNames) {
   return withDirectory((directory) => {
     const path = (name) => join(directory, name);
     const request = (...options) =>
@@ -21,8 +28,7 @@ export function createCertificates(datacenters) {
     } catch {
       return undefined;
     }
-    const issued = datacenters.map((datacenter) => {
-      const name = `server.${datacenter}.consul`;
+    const issued = Object.entries(hostNames).map(([key, name]) => {
       const files = ['-keyout', path(`${name}.key`), '-out', path(`${name}.pem`)];
       const issuer = ['-CA', path('ca.pem'), '-CAkey', path('ca.key')];
       const usage = ['-addext', 'extendedKeyUsage=serverAuth,clientAuth'];
@@ -33,7 +39,7 @@ export function createCertificates(datacenters) {
         privateKeyPem: readFileSync(path(`${name}.key`), 'utf8'),
         authorityPem: readFileSync(path('ca.pem'), 'utf8'),
       };
-      return [datacenter, material];
+      return [key, material];
     });
     return Object.fromEntries(issued);
   });

@@ -18,11 +18,34 @@ export async function compare({ bench, runCount, sides, settings = {} }) {
       collect(samples[name], await sides[name]());
     }
   }
+  printSamples({ bench, runCount, ...settings }, samples, machineReport(before));
+}
+
+/**
+ * Like `compare`, but runs all sides once and at the same time. That suits a light load over a long
+ * time. Prints the first side beside each of the others.
+ */
+export async function compareAtOnce({ bench, sides, settings = {} }) {
+  const before = machineTimes();
+  const [own, ...peers] = await Promise.all(
+    Object.entries(sides).map(async ([name, measure]) => {
+      const samples = {};
+      collect(samples, await measure());
+      return { [name]: samples };
+    }),
+  );
+  const machine = machineReport(before);
+  for (const peer of peers.length > 0 ? peers : [{}]) {
+    printSamples({ bench, runCount: 1, ...settings }, { ...own, ...peer }, machine);
+  }
+}
+
+function printSamples(heading, samples, machine) {
+  const names = Object.keys(samples);
   const medians = Object.fromEntries(names.map((name) => [name, reduceCases(samples[name])]));
   const ratios = ratiosOf(medians, names[0], names[1]);
   console.log(table(medians, ratios));
-  const machine = machineReport(before);
-  console.log(JSON.stringify({ bench, runCount, ...settings, medians, ratios, machine }));
+  console.log(JSON.stringify({ ...heading, medians, ratios, machine }));
 }
 
 /**

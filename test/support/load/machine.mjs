@@ -3,6 +3,7 @@ import {
   fdatasyncSync,
   fsyncSync,
   openSync,
+  readdirSync,
   readFileSync,
   rmSync,
   writeSync,
@@ -85,6 +86,13 @@ export function useOf(pid) {
   } catch {
     return { cpuS: Number.NaN, rssMb: Number.NaN };
   }
+}
+
+/** The CPU time of another process in ms: that of its main thread, and that of all its threads. */
+export function threadTimesOf(pid) {
+  const folder = `/proc/${pid}/task`;
+  const msOf = (id) => Number.parseInt(readFileSync(`${folder}/${id}/schedstat`, 'utf8'), 10) / 1e6;
+  return { mainMs: msOf(pid), allMs: readdirSync(folder).reduce((sum, id) => sum + msOf(id), 0) };
 }
 
 /**

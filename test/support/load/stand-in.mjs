@@ -1,25 +1,29 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { createConnectionPool } from '@konsul/rpc';
-import { Reader, Writer } from '@konsul/rpc/protobuf';
+import { decode, encode, fieldsOf, NO_BYTES } from './protobuf-fields.mjs';
 
 // Field numbers of the agent's request/envelope-codec.ts, cache/changes-endpoint.ts and lists/wire.ts.
 const REQUEST = {
   endpoint: 1,
+  datacenter: 2,
   token: 3,
+  consistency: 4,
   minIndex: 5,
+  waitMs: 6,
   body: 8,
   takesLong: 9,
   subscriber: 16,
   answerId: 17,
   takesParts: 22,
   heldParts: 23,
+  partsWeightMax: 24,
+  mayRefuse: 40,
 };
 const ANSWER = { index: 1, body: 5, isLong: 6, session: 16, isInParts: 22 };
-const CHANGES_REQUEST = { subscriber: 1, session: 2, seenCount: 4 };
-const CHANGES = { isTracked: 1, reportCount: 2 };
+export const CHANGES_REQUEST = { subscriber: 1, session: 2, isStale: 3, seenCount: 4 };
+export const CHANGES = { isTracked: 1, reportCount: 2, changed: 3 };
 const STEP = { from: 1, count: 2, part: 3 };
 const HASH_BYTES = 16;
-const NO_BYTES = new Uint8Array(0);
 
 /**
  * Makes the calls of a client agent that watches one service, over a TLS connection of its own. It
@@ -47,7 +51,7 @@ export class StandIn {
   /** Calls an endpoint. @returns the fields of the answer's envelope, with the whole body. */
   async call(endpoint, fields = {}) {
     const request = encode(REQUEST, { endpoint, token: this.#token, takesLong: 1, ...fields });
-    const options = { deadlineMs: 0 };
+    const options = { deadlineMs: 0, isUnordered: true };
     const answer = decode(
       ANSWER,
       await this.#pool.call(this.#peer, 'konsul.request', request, options),
@@ -100,32 +104,5 @@ export class StandIn {
 
   close() {
     return this.#pool.close();
-  }
-}
-
-function encode(numbers, fields) {
-  const writer = Writer.create();
-  for (const [name, value] of Object.entries(fields)) {
-    if (typeof value === 'number') writer.uint32(numbers[name] * 8).uint32(value);
-    else if (value.length > 0) writer.uint32(numbers[name] * 8 + 2).bytes(Buffer.from(value));
-  }
-  return writer.finish();
-}
-
-/** @returns {any} */
-function decode(numbers, bytes = NO_BYTES) {
-  const values = Object.fromEntries(fieldsOf(bytes));
-  return Object.fromEntries(
-    Object.entries(numbers).map(([name, number]) => [name, values[number]]),
-  );
-}
-
-/** @returns {Generator<[number, any]>} the fields that are counts or bytes, with their numbers. */
-function* fieldsOf(bytes) {
-  for (const reader = Reader.create(bytes); reader.pos < reader.len; ) {
-    const tag = reader.uint32();
-    if (tag % 8 === 0) yield [tag >>> 3, reader.uint32()];
-    else if (tag % 8 === 2) yield [tag >>> 3, reader.bytes()];
-    else reader.skipType(tag % 8);
   }
 }

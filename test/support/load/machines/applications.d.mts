@@ -1,10 +1,3 @@
-/** The time between two DNS lookups of an instance. */
-export const LOOKUP_MS: number;
-/** The time between two reads of an instance's key. */
-export const POLL_MS: number;
-/** The `wait` of an instance's blocking queries. */
-export const WATCH_WAIT_MS: number;
-
 export interface HttpApi {
   /** A body that is no string is sent as JSON. Headers have names in lower case. */
   request(

@@ -2,21 +2,22 @@
 // against real processes, and the simulations on virtual time.
 import {
   agentRegistrationOf,
+  CHANGE_MS,
   catalogRegistrationOf,
   DNS_TOKEN,
   folderOf,
   instancesOf,
   KEYS_PER_FOLDER,
+  LOOKUP_MS,
   nodeOf,
   POLICIES,
   range,
   tokenOf,
   VALUE_BYTES,
+  WATCH_WAIT_MS,
 } from './model.mjs';
 
-export const LOOKUP_MS = 5_000;
-export const POLL_MS = 10_000;
-export const WATCH_WAIT_MS = 60_000;
+const POLL_MS = 10_000;
 const HEARTBEAT_MS = 10_000;
 const SESSION_TTL_MS = 15_000;
 /** The pause of consul-template between two blocking queries. */
@@ -25,8 +26,6 @@ const RETRY_MS = 500;
 
 /** With fewer agents, the other machines are only in the catalog, so that services keep their size. */
 const MACHINE_COUNT_MIN = 20;
-/** The time between two changes on one machine. Together, an instance changes every five minutes. */
-const CHANGE_MS = { health: 40_000, key: 100_000, replacement: 200_000 };
 /** It shares no factor with the usual sizes, so that changes visit all instances in turn. */
 const STRIDE = 11;
 /** An answer that differs later than this after a change has another cause. */

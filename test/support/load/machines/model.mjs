@@ -4,6 +4,12 @@ export const INSTANCES_PER_MACHINE = 10;
 export const INSTANCES_PER_SERVICE = 5;
 export const KEYS_PER_FOLDER = 5;
 export const VALUE_BYTES = 256;
+/** The time between two DNS lookups of an instance. */
+export const LOOKUP_MS = 5_000;
+/** The `wait` of an instance's blocking queries. */
+export const WATCH_WAIT_MS = 60_000;
+/** The time between two changes on one machine. Together, an instance changes every five minutes. */
+export const CHANGE_MS = { health: 40_000, key: 100_000, replacement: 200_000 };
 /** The services that a large part of the fleet calls, such as a database. */
 const POPULAR_SERVICE_COUNT = 5;
 /** Of the instances of a machine, four have an HTTP check, three a TCP check, and three a TTL. */
