@@ -15,6 +15,7 @@ import { report } from '../harness/pairs.mjs';
 import { compareAtOnce } from '../harness/series.mjs';
 import { coreSharesDuring, reportFailures, SERVERS, withDatacenter } from './datacenter.mjs';
 import { LocalAgent } from './local-agent.mjs';
+import { random } from './random.mjs';
 import { enterWithSides } from './sides.mjs';
 
 const options = readOptions(
@@ -70,7 +71,7 @@ function measureSide(side, checkTarget) {
       checkTarget,
       nowMs: () => performance.now(),
       sleep: (durationMs) => sleep(durationMs, undefined, { ref: false }),
-      random: Math.random,
+      random,
     });
     try {
       await applications.writeData();

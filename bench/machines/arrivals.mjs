@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { random } from './random.mjs';
 
 /** While this many events are unfinished, further ones are skipped, so that an overload is bounded. */
 const OPEN_COUNT_MAX = 4_000;
@@ -20,12 +21,12 @@ export async function runArrivals(sources, seconds) {
   };
   while (dueAtMs < endAtMs) {
     const nowMs = performance.now();
-    for (; dueAtMs < nowMs; dueAtMs -= (1000 * Math.log(1 - Math.random())) / totalRate) {
+    for (; dueAtMs < nowMs; dueAtMs -= (1000 * Math.log(1 - random())) / totalRate) {
       dueCount += 1;
       if (openCount >= OPEN_COUNT_MAX || nowMs - dueAtMs > LATE_MS_MAX) continue;
       startedCount += 1;
       openCount += 1;
-      void sourceAt(sources, Math.random() * totalRate)
+      void sourceAt(sources, random() * totalRate)
         .start()
         .then(onEnd);
     }

@@ -1,6 +1,7 @@
 // The load that a large fleet puts on one of its five servers, and on its leader.
 import { createTlsCredentials } from '@konsul/rpc';
 import { addressOf, forEach } from '../../test/support/load/fleet.mjs';
+import { contentOf } from '../../test/support/load/http-connection.mjs';
 import {
   CHANGE_MS,
   DNS_TOKEN,
@@ -19,8 +20,9 @@ import { StandIn } from '../../test/support/load/stand-in.mjs';
 import { put, writeTokens } from '../agent/consul/access-control.mjs';
 import { writeOperations } from '../agent/speed/data.mjs';
 import { ConnectionPool } from '../fleet/load/connection-pool.mjs';
-import { anyOf, MachineStandIn } from './machine-stand-in.mjs';
+import { MachineStandIn } from './machine-stand-in.mjs';
 import { ratesAt } from './mix.mjs';
+import { anyOf, random } from './random.mjs';
 import * as requests from './requests.mjs';
 
 export const SERVER_COUNT = 5;
@@ -37,6 +39,7 @@ const WATCHED_MACHINE_COUNT = 200;
 const UPSTREAM_STEPS = { machine: 7, upstream: 23 };
 /** The answers are read in rounds, so that a tracker without room refuses some of each stand-in. */
 const READ_ROUND_COUNT = 5;
+const WRITE_BATCH_COUNT = 200;
 
 /** Stand-ins at one follower. The rest of the fleet sends only its writes and renewals. */
 export class FleetShare {
@@ -87,12 +90,11 @@ export class FleetShare {
     const set = (Key) => ({ KV: { Verb: 'set', Key, Value } });
     await writeOperations(leader, this.#services.flatMap(keysOf).map(set));
     const all = [...this.#instances, ...this.#unwatched];
-    await forEach(all.length, (number) => this.#sendToLeader(requests.registration(all[number])));
-    const session = { Node: nodeOf(all[0]), NodeChecks: [], TTL: '1h' };
-    this.#sessions = await forEach(
-      this.#size * SERVER_COUNT,
-      async () => (await put(leader, '/v1/session/create', session)).ID,
-    );
+    await inBatches(all, (instance) => this.#sendToLeader(requests.registration(instance)));
+    const session = JSON.stringify({ Node: nodeOf(all[0]), NodeChecks: [], TTL: '1h' });
+    await inBatches(range(this.#size * SERVER_COUNT), async () => {
+      this.#sessions.push(JSON.parse(await this.#putAtLeader('session/create', session)).ID);
+    });
   }
 
   /** Connects the stand-ins, reads their answers, and starts their watches. */
@@ -146,18 +148,16 @@ export class FleetShare {
     const fleetSize = this.#size * SERVER_COUNT;
     const watchedShare = Math.min(1, WATCHED_MACHINE_COUNT / fleetSize);
     const flip = () => {
-      const instance = anyOf(Math.random() < watchedShare ? this.#instances : this.#unwatched);
+      const instance = anyOf(random() < watchedShare ? this.#instances : this.#unwatched);
       instance.status = instance.status === 'passing' ? 'critical' : 'passing';
       return requests.registration(instance);
     };
     const changeKey = async () => {
       const service = anyOf(this.#services);
-      const folder = folderOf(Math.random() < watchedShare ? service : `other-${service}`);
-      const value = Buffer.from(String(Math.random()).padEnd(VALUE_BYTES));
-      const { status } = await this.#leaderApi
-        .request('PUT', `/v1/kv/${folder}k1`, value)
-        .catch((error) => ({ status: error.message }));
-      if (status !== 200) this.failures.push(`a write of a key: ${status}`);
+      const folder = folderOf(random() < watchedShare ? service : `other-${service}`);
+      await this.#putAtLeader(`kv/${folder}k1`, String(random()).padEnd(VALUE_BYTES)).catch(
+        (error) => this.failures.push(error.message),
+      );
     };
     const catalogRate = churn * WRITE_RATES.catalog * this.#size;
     return [
@@ -198,9 +198,22 @@ export class FleetShare {
     return new StandIn({ host, token: '', server: this.#cluster.server(server), tls: this.#tls });
   }
 
+  async #putAtLeader(path, body) {
+    const answer = await this.#leaderApi.request('PUT', `/v1/${path}`, Buffer.from(body));
+    if (answer.status !== 200) throw new Error(`PUT ${path}: ${answer.status} ${answer.body}`);
+    return String(contentOf(answer));
+  }
+
   async #sendToLeader({ endpoint, fields }) {
     await this.#restOfFleet
       .call(endpoint, fields)
       .catch((error) => this.failures.push(`${endpoint}: ${error}`));
+  }
+}
+
+/** Raft commits many writes at once much faster than one after the other. */
+async function inBatches(items, write) {
+  for (let at = 0; at < items.length; at += WRITE_BATCH_COUNT) {
+    await Promise.all(items.slice(at, at + WRITE_BATCH_COUNT).map(write));
   }
 }

@@ -101,6 +101,7 @@ async function measureChurn(name, { side, cluster, roles, fleet, mix }) {
   const churn = CHURNS[name](agents * SERVER_COUNT);
   const sources = fleet.sourcesAt(churn).map(({ rate, start }) => ({ rate: rate * pace, start }));
   report(`${side.name}, ${name}: warming up for ${warm} s, then measuring for ${secs} s`);
+  const earlierFailureCount = fleet.failures.length;
   await runArrivals(sources, warm);
   fleet.counts.clear();
   let sentShare = 0;
@@ -115,7 +116,9 @@ async function measureChurn(name, { side, cluster, roles, fleet, mix }) {
   }
   printCalls(fleet.counts, ratesAt(mix, churn).calls, agents * secs * pace);
   const [follower, leader] = [shares[roles.follower], shares[roles.leader]];
-  const carriedCount = agents * SERVER_COUNT * pace * sentShare;
+  const failureCount = fleet.failures.length - earlierFailureCount;
+  // A refused call is cheap, so a server that refuses some would seem to carry more.
+  const carriedCount = failureCount > 0 ? Number.NaN : agents * SERVER_COUNT * pace * sentShare;
   return {
     'follower %': follower.main,
     'leader %': leader.main,
@@ -124,7 +127,7 @@ async function measureChurn(name, { side, cluster, roles, fleet, mix }) {
     'all threads: leader %': leader.all,
     'sent %': 100 * sentShare,
     ...fleet.answerCounts,
-    failures: fleet.failures.length,
+    failures: failureCount,
   };
 }
 

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { range, WATCH_WAIT_MS } from '../../test/support/load/machines/model.mjs';
+import { anyOf } from './random.mjs';
 import * as requests from './requests.mjs';
 import { Subscription } from './subscription.mjs';
 
@@ -7,8 +8,6 @@ const LONG_POLL_MS = 30_000;
 const RETRY_MS = 500;
 /** A list of no instances or keys is shorter. */
 const CONTENT_BYTES_MIN = 16;
-
-export const anyOf = (items) => items[Math.floor(Math.random() * items.length)];
 
 /** An answer that an agent wants to cache. */
 class Answer {
