@@ -14,6 +14,7 @@ const LATE_MS_MAX = 250;
  */
 export async function runArrivals(sources, seconds) {
   const totalRate = sources.reduce((sum, { rate }) => sum + rate, 0);
+  const nextGapMs = () => (-1000 * Math.log(1 - random())) / totalRate;
   const endAtMs = performance.now() + seconds * 1000;
   let [dueAtMs, dueCount, startedCount, openCount] = [performance.now(), 0, 0, 0];
   const onEnd = () => {
@@ -21,7 +22,7 @@ export async function runArrivals(sources, seconds) {
   };
   while (dueAtMs < endAtMs) {
     const nowMs = performance.now();
-    for (; dueAtMs < nowMs; dueAtMs -= (1000 * Math.log(1 - random())) / totalRate) {
+    for (; dueAtMs < nowMs; dueAtMs += nextGapMs()) {
       dueCount += 1;
       if (openCount >= OPEN_COUNT_MAX || nowMs - dueAtMs > LATE_MS_MAX) continue;
       startedCount += 1;

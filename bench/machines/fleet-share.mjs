@@ -123,7 +123,8 @@ export class FleetShare {
     const renewal = () => requests.renewal(anyOf(this.#instances), anyOf(this.#sessions));
     return [
       ofStandIns((INSTANCES_PER_MACHINE * 1000) / LOOKUP_MS, (standIn) => standIn.lookUp()),
-      ofStandIns(calls['confirmation'], (standIn) => standIn.poll()),
+      ofStandIns(calls['confirmation'], (standIn) => standIn.poll({ isJoint: false })),
+      ofStandIns(calls['joint confirmation'], (standIn) => standIn.poll({ isJoint: true })),
       ofStandIns(calls['stale confirmation'], (standIn) => standIn.confirmStale()),
       ofStandIns(moves, (standIn) => standIn.move()),
       counted('ping', () => requests.ping),

@@ -12,6 +12,8 @@ import { enterWithSides } from './sides.mjs';
 
 /** The share of a core, in percent, that the servers may use on average. */
 const BUDGET_PERCENT = 60;
+/** A refused call is cheap, so a server that refuses more than this would seem to carry too many. */
+const FAILED_SHARE_MAX = 0.001;
 /** For each case, the churn in a fleet of some size; see `ratesAt`. */
 const CHURNS = {
   '50/s': (fleetSize) => 50 / (WRITE_RATE * fleetSize),
@@ -117,8 +119,9 @@ async function measureChurn(name, { side, cluster, roles, fleet, mix }) {
   printCalls(fleet.counts, ratesAt(mix, churn).calls, agents * secs * pace);
   const [follower, leader] = [shares[roles.follower], shares[roles.leader]];
   const failureCount = fleet.failures.length - earlierFailureCount;
-  // A refused call is cheap, so a server that refuses some would seem to carry more.
-  const carriedCount = failureCount > 0 ? Number.NaN : agents * SERVER_COUNT * pace * sentShare;
+  const callCount = [...fleet.counts.values()].reduce((sum, count) => sum + count, 0);
+  const isOverloaded = failureCount > callCount * FAILED_SHARE_MAX;
+  const carriedCount = isOverloaded ? Number.NaN : agents * SERVER_COUNT * pace * sentShare;
   return {
     'follower %': follower.main,
     'leader %': leader.main,

@@ -4,7 +4,7 @@ import { anyOf } from './random.mjs';
 import * as requests from './requests.mjs';
 import { Subscription } from './subscription.mjs';
 
-const LONG_POLL_MS = 30_000;
+const LONG_POLL = { minIndex: 1, waitMs: 30_000 };
 const RETRY_MS = 500;
 /** A list of no instances or keys is shorter. */
 const CONTENT_BYTES_MIN = 16;
@@ -109,10 +109,16 @@ export class MachineStandIn {
     for (const answer of this.#watched) void this.#watch(answer);
   }
 
-  /** A read of a key by an application, for which the agent confirms its cached answer. */
-  poll() {
+  /**
+   * A read of a key by an application, for which the agent confirms its cached answer. A joint
+   * confirmation also covers the stale answers.
+   */
+  poll({ isJoint }) {
     const answer = anyOf(this.#polled);
-    return answer.isCurrent ? this.#confirm('confirmation', 'default') : this.read(answer);
+    if (!answer.isCurrent) return this.read(answer);
+    if (!isJoint) return this.#confirm('confirmation', 'default');
+    const stalePosition = this.#subscriptions.stale.encodePosition();
+    return this.#confirm('joint confirmation', 'default', { stalePosition });
   }
 
   /** A DNS lookup. It causes no call if its answers are current; see `confirmStale`. */
@@ -165,17 +171,18 @@ export class MachineStandIn {
 
   async #followChanges(subscription) {
     while (!subscription.isEnded && !this.#isClosed) {
-      await this.#askForChanges('long poll', 'stale', { minIndex: 1, waitMs: LONG_POLL_MS });
+      await this.#askForChanges('long poll', 'stale', { wait: LONG_POLL });
     }
   }
 
-  async #confirm(kind, mode) {
-    if (this.#subscriptions[mode].hasSession) await this.#askForChanges(kind, mode);
+  async #confirm(kind, mode, fields) {
+    if (this.#subscriptions[mode].hasSession) await this.#askForChanges(kind, mode, { fields });
   }
 
-  async #askForChanges(kind, mode, wait) {
+  async #askForChanges(kind, mode, { fields = {}, wait = {} }) {
     const subscription = this.#subscriptions[mode];
-    const reply = await this.call(kind, requests.answerChanges(subscription.encodeRequest()), wait);
+    const request = requests.answerChanges(subscription.encodeRequest(fields));
+    const reply = await this.call(kind, request, wait);
     if (reply === undefined || subscription.isEnded || subscription.applyReply(reply.body)) return;
     this.#tally.count('lost subscription');
     this.#restart(mode);

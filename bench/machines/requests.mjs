@@ -64,8 +64,8 @@ export function renewal({ secret }, session) {
   return request('Session.Renew', { token: secret, body: encode(NAME, { name: session }) });
 }
 
-export function answerChanges(body, fields = {}) {
-  return request('Internal.AnswerChanges', { body, ...fields });
+export function answerChanges(body) {
+  return request('Internal.AnswerChanges', { body });
 }
 
 export function registration(instance) {

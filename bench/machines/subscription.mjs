@@ -36,6 +36,13 @@ export class Subscription {
     onDropped?.();
   }
 
+  /** How far this subscription has followed its reports, for a request of the other one. */
+  encodePosition() {
+    if (!this.hasSession) return NO_BYTES;
+    const { name: subscriber, session } = this;
+    return encode(CHANGES_REQUEST, { subscriber, session, seenCount: this.#seenCount });
+  }
+
   /** The body of a request for changes. `more` has further fields. */
   encodeRequest(more = {}) {
     return encode(CHANGES_REQUEST, {
