@@ -91,7 +91,7 @@ export class FleetShare {
     await writeOperations(leader, this.#services.flatMap(keysOf).map(set));
     const all = [...this.#instances, ...this.#unwatched];
     await inBatches(all, (instance) => this.#sendToLeader(requests.registration(instance)));
-    const session = JSON.stringify({ Node: nodeOf(all[0]), NodeChecks: [], TTL: '1h' });
+    const session = JSON.stringify({ Node: nodeOf({ machine: 0 }), NodeChecks: [], TTL: '1h' });
     await inBatches(range(this.#size * SERVER_COUNT), async () => {
       this.#sessions.push(JSON.parse(await this.#putAtLeader('session/create', session)).ID);
     });
