@@ -28,14 +28,14 @@ export type {
   RouteOptions,
   ServingPing,
 } from './node/route.js';
+export { callDatacenter } from './node/routed-call.js';
 export type {
   Attempt,
   AttemptOutcome,
   /** @deprecated Use `AttemptOutcome`. */
   AttemptOutcome as AttemptVerdict,
   RoutedCallOptions,
-} from './node/routed-call.js';
-export { callDatacenter } from './node/routed-call.js';
+} from './node/routed-call-options.js';
 export { isNotServingError, notServingError, servingMethods } from './node/serving-methods.js';
 export type { MalformedAdverts } from './wire/adverts.js';
 export { decodeAdverts, encodeAdverts } from './wire/adverts.js';

@@ -14,17 +14,17 @@ export function orderByDistance(
   secondsTo: (server: RouterServer) => number,
 ): RouterServer[] {
   return shuffle(rng, servers)
-    .map((server) => ({ server, band: distanceBand(secondsTo(server)) }))
+    .map((server) => ({ server, band: Math.floor(distanceScale(secondsTo(server))) }))
     .sort((a, b) => compareNumbers(a.band, b.band))
     .map(({ server }) => server);
 }
 
 /**
- * Groups round-trip times into bands. Those below 1 ms are band 0; each further band is about twice
- * as far away.
+ * Puts a round-trip time on a logarithmic scale, whose whole numbers are the bands of distance. Times
+ * below 1 ms are in band 0; each further band is about twice as far away.
  */
-function distanceBand(seconds: number): number {
-  return Math.floor(Math.log2(1 + seconds * 1000));
+export function distanceScale(seconds: number): number {
+  return Math.log2(1 + seconds * 1000);
 }
 
 /** The upper median: the middle value, or the greater of the two in the middle. */

@@ -10,6 +10,7 @@ import {
 import type { IsDelayed, RouterServer } from './router-server.js';
 import type { ListedServer, ServerList } from './server-list.js';
 import type { ServingState } from './serving.js';
+import { StickyOrder } from './sticky-order.js';
 
 export type RouterInput =
   | { readonly type: 'area-added'; readonly areaId: string }
@@ -78,6 +79,8 @@ export interface RouterCoreOptions {
   readonly distanceOf: DistanceOf;
   /** Default: no link is known to be busy. */
   readonly isDelayed?: IsDelayed;
+  /** Whether the checks keep the order of the local datacenter's servers. Default false. */
+  readonly isSticky?: boolean | undefined;
   readonly rng: Rng;
 }
 
@@ -322,13 +325,19 @@ export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
     return this.#table
       .all()
       .filter(({ list }) => list.check === undefined && list.nextCheckAtMs <= nowMs)
-      .map(({ area, list }) => {
-        const candidates = orderByDistance(this.#options.rng, list.servers, (server) =>
-          this.#options.distanceOf(area.id, server),
-        );
-        return this.#ping(area.id, list, { candidates, position: 0 });
-      })
+      .map((due) =>
+        this.#ping(due.area.id, due.list, { candidates: this.#order(due), position: 0 }),
+      )
       .filter((effect) => effect !== undefined);
+  }
+
+  #order({ area, datacenter, list }: ListedDatacenter): readonly RouterServer[] {
+    const { rng, distanceOf, isSticky = false, localDatacenter } = this.#options;
+    const secondsTo = (server: RouterServer): number => distanceOf(area.id, server);
+    if (!isSticky || datacenter !== localDatacenter)
+      return orderByDistance(rng, list.servers, secondsTo);
+    list.stickyOrder ??= new StickyOrder(rng);
+    return list.stickyOrder.next(list.servers, secondsTo);
   }
 
   #ping(

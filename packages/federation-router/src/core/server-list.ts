@@ -2,6 +2,7 @@ import { invariant } from '@konsul/runtime/core';
 import { Breaker, type BreakerTimings } from './breaker.js';
 import type { RouterServer } from './router-server.js';
 import type { ServingState } from './serving.js';
+import type { StickyOrder } from './sticky-order.js';
 
 /**
  * A periodic check under way. The candidates are pinged one after another until one answers;
@@ -44,6 +45,8 @@ export class ServerList {
   isReportedOffline = false;
   check: Check | undefined;
   nextCheckAtMs: number;
+  /** Set at the first check of a list whose order is kept. */
+  stickyOrder: StickyOrder | undefined;
 
   constructor(firstCheckAtMs: number, timings: BreakerTimings) {
     this.nextCheckAtMs = firstCheckAtMs;

@@ -43,6 +43,12 @@ export interface FederationRouterOptions {
   readonly ping?: ServingPing;
   /** The connections for `call` and `callAll`, from `createConnectionPool` of `@konsul/rpc`. */
   readonly pool?: CallPool;
+  /**
+   * Keeps calling the same server of the own datacenter, for callers to which a move is costly. New
+   * and restarted servers still get their share, and clearly nearer ones are preferred. Default false:
+   * each check of the list draws one of the nearest servers anew.
+   */
+  readonly isSticky?: boolean;
   /** Values that differ from `defaultRouterConfig`. */
   readonly config?: Partial<RouterConfig>;
   readonly clock?: Clock;
@@ -105,6 +111,7 @@ const RULES: OptionRules<FederationRouterOptions> = {
   optional: {
     ping: option.callback,
     pool: option.methods<CallPool>('call'),
+    isSticky: option.flag,
     config: option.group,
     clock: option.clock,
     rng: option.rng,
@@ -130,6 +137,7 @@ export function createFederationRouter(options: FederationRouterOptions): Federa
     timings: resolveRouterConfig(options.config),
     distanceOf: (areaId, server) => distances.get(areaId)?.(server) ?? Number.POSITIVE_INFINITY,
     isDelayed,
+    isSticky: options.isSticky,
     rng: options.rng ?? createSystemRng(),
   });
   const driver = new Driver<RouterInput, RouterEffect>({
@@ -162,6 +170,8 @@ export function createFederationRouter(options: FederationRouterOptions): Federa
     driver.settle();
   };
 
+  const routeParts: RouteParts = { core, pings, apply, isDelayed, clock, served: new WeakMap() };
+
   const router: Omit<FederationRouter, keyof DatacenterCalls> = {
     ...new HubSource<RouterEvents>(events),
     addArea: (areaId, secondsTo) => {
@@ -186,7 +196,7 @@ export function createFederationRouter(options: FederationRouterOptions): Federa
     },
     findRoute(datacenter, { isTried } = {}) {
       const { areaId, server } = requireRoute(core.findRoute(datacenter, isTried), datacenter);
-      return routeTo({ core, pings, apply, isDelayed, clock }, areaId, server);
+      return routeTo(routeParts, areaId, server);
     },
     servers: (areaId, datacenter) => core.servers(areaId, datacenter),
     datacenters: () => core.datacenters(),
@@ -204,15 +214,18 @@ interface RouteParts {
   readonly apply: (input: RouterInput) => void;
   readonly isDelayed: IsDelayed;
   readonly clock: Clock;
+  /** See `Route.servedAtMs`. A server that joins again is a new object, and so starts without a time. */
+  readonly served: WeakMap<RouterServer, number>;
 }
 
 function routeTo(
-  { core, pings, apply, isDelayed, clock }: RouteParts,
+  { core, pings, apply, isDelayed, clock, served }: RouteParts,
   areaId: string,
   server: RouterServer,
 ): Route {
   const key = { areaId, ...keyOf(server) };
   let reported: ServingState | undefined;
+  const servedAtMs = (): number => served.get(server) ?? Number.NEGATIVE_INFINITY;
   return {
     areaId,
     server,
@@ -220,6 +233,8 @@ function routeTo(
     reportFailure: () => apply({ type: 'call-failed', ...key }),
     pingIntervalMs: () => core.pingIntervalMs(areaId, server.datacenter),
     servingState: () => reported,
+    servedAtMs,
+    reportServed: (sentAtMs) => void served.set(server, Math.max(sentAtMs, servedAtMs())),
     isDelayed: (sinceMs) => isDelayed(areaId, server, sinceMs),
     async isAlive() {
       apply({ type: 'call-slow', ...key });

@@ -12,7 +12,8 @@ import type { CancelSignal, Clock } from '@konsul/runtime';
 import type { RouterServer } from '../core/router-server.js';
 import { refuseOption } from '../errors.js';
 import type { RouteFinder, ServingPing } from './route.js';
-import { type AttemptOutcome, callDatacenter } from './routed-call.js';
+import { callDatacenter } from './routed-call.js';
+import type { AttemptOutcome } from './routed-call-options.js';
 import {
   isNotServingError,
   LAST_RESORT_PREFIX,

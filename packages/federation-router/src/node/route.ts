@@ -38,6 +38,13 @@ export interface Route {
   isDelayed?(sinceMs: number): boolean;
   /** The pause between two pings while calls wait at the server. Default 1 s. */
   pingIntervalMs?(): number;
+  /**
+   * Call this when the server has answered a call that it would have refused if it could not serve.
+   * That proves as much as a ping at the time when the call was sent.
+   */
+  reportServed?(sentAtMs: number): void;
+  /** The latest time that `reportServed` was given for this server; minus infinity if none. */
+  servedAtMs?(): number;
 }
 
 export interface RouteOptions {

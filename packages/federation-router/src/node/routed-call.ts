@@ -1,62 +1,14 @@
-import { type Cancel, Cancellation, type CancelSignal, type Clock } from '@konsul/runtime';
+import { type Cancel, Cancellation, type CancelSignal } from '@konsul/runtime';
 import type { RouterServer } from '../core/router-server.js';
 import type { PingResult, Route, RouteFinder } from './route.js';
-import { findReplacement, pingRoute, watchServer, whenOverdue } from './server-watch.js';
-
-/** Tells what a failed attempt means for the call. */
-export type AttemptOutcome =
-  /**
-   * The error is the outcome of the call: the server answered with it, or another server would not
-   * help.
-   */
-  | 'answered'
-  /** The attempt has certainly not run, so the call goes to another server. */
-  | 'not-run'
-  /** The attempt may have run. The call goes to another server only if it is repeatable. */
-  | 'may-have-run';
-
-/** The part of one attempt that `send` needs. */
-export interface Attempt {
-  /** Aborted when the result of this attempt is no longer needed. It is made on first use. */
-  readonly signal: AbortSignal;
-  /** Like `signal`, and cheaper, but not accepted by the APIs of Node. This package always sets it. */
-  readonly cancellation?: CancelSignal;
-  /** Call this when the request is sent: from then on it may run. */
-  readonly onSent: () => void;
-  /**
-   * Call this when bytes of the request or the answer have arrived. The call stays at its server while
-   * they do, even if pings wait behind them. This package always sets it.
-   */
-  readonly onProgress?: () => void;
-  /**
-   * True if the server has said that it cannot serve, and no other can. It must then take the call
-   * instead of refusing it. This package always sets it.
-   */
-  readonly isLastResort?: boolean;
-}
-
-export interface RoutedCallOptions<Answer> {
-  readonly router: RouteFinder;
-  readonly datacenter: string;
-  /** Whether the call may run twice without harm, as a read may. */
-  readonly isRepeatable: boolean;
-  readonly send: (server: RouterServer, attempt: Attempt) => Promise<Answer>;
-  readonly judge: (error: unknown) => AttemptOutcome;
-  /**
-   * Whether an error is the refusal of a server that cannot serve, and has not run the call. Such an
-   * error is not given to `judge`. Default: no error is.
-   */
-  readonly isNotServing?: (error: unknown) => boolean;
-  /** Whether a server can take this call. Default: every server can. */
-  readonly canTake?: ((server: RouterServer) => boolean) | undefined;
-  /** Called when a server fails the call or falls silent, also if there is no other to try. */
-  readonly onFailover?: (() => void) | undefined;
-  /** Abort it to give up the call. */
-  readonly signal?: AbortSignal | undefined;
-  /** Cancels a call that has no `signal`. A `Cancellation` is cheaper to make than that. */
-  readonly cancellation?: CancelSignal | undefined;
-  readonly clock: Clock;
-}
+import type { Attempt, RoutedCallOptions } from './routed-call-options.js';
+import {
+  findReplacement,
+  pingRoute,
+  pingWatchedServer,
+  watchServer,
+  whenOverdue,
+} from './server-watch.js';
 
 /** One call is tried on at most this many servers. */
 const ATTEMPT_COUNT_MAX = 3;
@@ -101,6 +53,7 @@ interface OpenAttempt {
   readonly route: Route;
   readonly cancellation: Cancellation;
   readonly isLastResort: boolean;
+  readonly startedAtMs: number;
   isSent: boolean;
   progressAtMs: number;
   /** The server has refused the call, and the router looks for one that serves. */
@@ -197,6 +150,7 @@ class RoutedCall<Answer> {
       route,
       cancellation,
       isLastResort,
+      startedAtMs: this.#options.clock.nowMs(),
       isSent: false,
       progressAtMs: Number.NEGATIVE_INFINITY,
       isRefused: false,
@@ -217,6 +171,7 @@ class RoutedCall<Answer> {
     });
     this.#options.send(route.server, given).then(
       (answer) => {
+        if (this.#options.isRefusable && !isLastResort) route.reportServed?.(attempt.startedAtMs);
         this.#close(attempt);
         this.#end(() => this.#settle.resolve(answer));
       },
@@ -241,7 +196,14 @@ class RoutedCall<Answer> {
 
   #askWhetherAlive(attempt: OpenAttempt, paceMs: number): void {
     if (this.#waitsForTransfer(attempt)) return;
-    const server = { route: attempt.route, clock: this.#options.clock };
+    const { clock, isLongPoll } = this.#options;
+    const servedAtMs = attempt.route.servedAtMs?.() ?? Number.NEGATIVE_INFINITY;
+    if (isLongPoll && servedAtMs >= attempt.startedAtMs) {
+      this.#watch(attempt, servedAtMs);
+      return;
+    }
+    this.#warnWaitingCalls(attempt);
+    const server = { route: attempt.route, clock };
     attempt.cancelTimer = whenOverdue(server, paceMs, () => {
       if (this.#waitsForTransfer(attempt)) return;
       attempt.cancelTimer = whenOverdue(server, TIMEOUT_MS - paceMs, () => this.#giveUp(attempt));
@@ -251,7 +213,7 @@ class RoutedCall<Answer> {
       if (!this.#open.has(attempt)) return;
       attempt.cancelTimer();
       if (result === false) this.#giveUp(attempt);
-      else if (this.#options.isRepeatable) this.#watch(attempt);
+      else if (this.#options.isRepeatable) this.#watch(attempt, clock.nowMs());
       if (result !== 'not-serving') return;
       // A write that was sent cannot move, but the search spares the next ones this server.
       void findReplacement(attempt.route).then((other) => {
@@ -264,10 +226,19 @@ class RoutedCall<Answer> {
   }
 
   /**
+   * Answers put off the pings of the calls that wait at a server. So a missing answer must bring the
+   * next one forward, or those calls would on average notice a fault later than with regular pings.
+   */
+  #warnWaitingCalls({ route }: OpenAttempt): void {
+    const { router, isRefusable } = this.#options;
+    if (isRefusable) pingWatchedServer(router, placeOf(route.server));
+  }
+
+  /**
    * Also sends a long call, such as a blocking query, to another server if its own falls silent.
    * The first attempt stays open, since the server may only be slow.
    */
-  #watch(attempt: OpenAttempt): void {
+  #watch(attempt: OpenAttempt, provenAtMs: number): void {
     const { router, clock } = this.#options;
     const { route } = attempt;
     attempt.cancelTimer = watchServer(
@@ -278,6 +249,7 @@ class RoutedCall<Answer> {
         },
         onOtherServing: (other) => this.#move(attempt, other),
       },
+      provenAtMs,
     );
   }
 
@@ -301,6 +273,7 @@ class RoutedCall<Answer> {
   #onRefused(attempt: OpenAttempt): void {
     attempt.isRefused = true;
     attempt.cancelTimer();
+    this.#warnWaitingCalls(attempt);
     const goOn = (other?: RouterServer): void => {
       if (!this.#open.has(attempt)) return;
       this.#close(attempt);

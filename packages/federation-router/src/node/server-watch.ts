@@ -64,17 +64,24 @@ const watchesByRouter = new WeakMap<RouteFinder, Map<string, ServerWatch>>();
 /**
  * Pings a server while calls wait at it. A server that is frozen, cut off or without a leader closes
  * no connection, so nothing else tells such calls. All calls of a router share one ping and one timer
- * for each server.
+ * for each server. The answer to another call puts the ping off; see `Route.reportServed`.
  *
+ * @param provenAtMs - the last time at which the server is known to have served.
  * @returns a function that ends this caller's interest.
  */
-export function watchServer(server: WatchedServer, waiter: Waiter): Cancel {
+export function watchServer(server: WatchedServer, waiter: Waiter, provenAtMs: number): Cancel {
   const { router, place } = server;
   const watches = watchesByRouter.get(router) ?? new Map<string, ServerWatch>();
   watchesByRouter.set(router, watches);
-  const watch = watches.get(place) ?? new ServerWatch(server, () => watches.delete(place));
+  const watch =
+    watches.get(place) ?? new ServerWatch(server, provenAtMs, () => watches.delete(place));
   watches.set(place, watch);
   return watch.add(waiter);
+}
+
+/** Pings a server at once if calls wait at it, and their ping is not under way. */
+export function pingWatchedServer(router: RouteFinder, place: string): void {
+  watchesByRouter.get(router)?.get(place)?.pingNow();
 }
 
 class ServerWatch {
@@ -82,12 +89,13 @@ class ServerWatch {
   readonly #onEnded: () => void;
   readonly #listeners = new Set<Waiter>();
   #cancelTimer: Cancel = () => undefined;
+  #isPinging = false;
   #isEnded = false;
 
-  constructor(server: WatchedServer, onEnded: () => void) {
+  constructor(server: WatchedServer, provenAtMs: number, onEnded: () => void) {
     this.#server = server;
     this.#onEnded = onEnded;
-    this.#pingLater();
+    this.#pingLater(provenAtMs);
   }
 
   add(listener: Waiter): Cancel {
@@ -98,19 +106,28 @@ class ServerWatch {
     };
   }
 
-  #pingLater(): void {
-    const { clock, route } = this.#server;
-    const atMs = clock.nowMs() + (route.pingIntervalMs?.() ?? DEFAULT_PING_INTERVAL_MS);
+  pingNow(): void {
+    if (this.#isPinging) return;
+    this.#isPinging = true;
     this.#cancelTimer();
-    if (!this.#isEnded) this.#cancelTimer = clock.schedule(atMs, () => this.#ping());
-  }
-
-  #ping(): void {
     this.#cancelTimer = whenOverdue(this.#server, PING_TIMEOUT_MS, () => this.#onSilent());
     void pingRoute(this.#server.route).then((result) => {
+      this.#isPinging = false;
       if (result === false) return this.#onSilent();
-      this.#pingLater();
+      this.#pingLater(this.#server.clock.nowMs());
       if (result === 'not-serving' && !this.#isEnded) void this.#offerOther();
+    });
+  }
+
+  #pingLater(provenAtMs: number): void {
+    const { clock, route } = this.#server;
+    const atMs = provenAtMs + (route.pingIntervalMs?.() ?? DEFAULT_PING_INTERVAL_MS);
+    this.#cancelTimer();
+    if (this.#isEnded) return;
+    this.#cancelTimer = clock.schedule(atMs, () => {
+      const servedAtMs = route.servedAtMs?.() ?? provenAtMs;
+      if (servedAtMs > provenAtMs) this.#pingLater(servedAtMs);
+      else this.pingNow();
     });
   }
 
