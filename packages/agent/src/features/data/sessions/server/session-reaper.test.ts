@@ -17,6 +17,7 @@ class FakeServer {
   readonly holder = new StateHolder(stateSchema);
   readonly reaper: SessionReaper;
   isCutOff = false;
+  heartbeatCount = 0;
 
   constructor(commit: (entry: Uint8Array) => CommandResult) {
     const check = (): void => {
@@ -29,7 +30,10 @@ class FakeServer {
           check();
           return commit(entry);
         },
-        verifyLeadership: async () => check(),
+        verifyLeadership: async () => {
+          this.heartbeatCount += 1;
+          check();
+        },
       },
       clock,
       logger: silentLogger,
@@ -108,6 +112,21 @@ describe('a leader', () => {
     await pass(19_999);
     expect(isHeld('one')).toBe(true);
     expect(await renewed('none')).toBe(0);
+  });
+
+  test('confirms each renewal of a few sessions at once, and those of many by shared rounds', async () => {
+    const [leader] = servers as [FakeServer];
+    create('one');
+    await Promise.all([renewed('one'), renewed('one')]);
+    expect(leader.heartbeatCount).toBe(2);
+    for (let at = 0; at < 1500; at += 1) create(`session-${at}`);
+    const renewals = Promise.allSettled([0, 1, 2].map((at) => renewed(`session-${at}`)));
+    await pass(19);
+    expect(leader.heartbeatCount).toBe(2);
+    leader.isCutOff = true;
+    await pass(1);
+    expect(leader.heartbeatCount).toBe(3);
+    expect((await renewals).map(({ status }) => status)).toEqual(Array(3).fill('rejected'));
   });
 
   test('does not confirm a renewal that comes while the session is being ended', async () => {

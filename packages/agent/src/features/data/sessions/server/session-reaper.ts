@@ -7,6 +7,7 @@ import {
   parseGoDurationMs,
 } from '@konsul/runtime';
 import type { Consensus } from '../../../../cluster/consensus.js';
+import { SharedRounds } from '../../../../request/shared-rounds.js';
 import { tableKey } from '../../../../store/byte-string.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { treeOf } from '../../../../store/state.js';
@@ -22,6 +23,12 @@ import { SessionTimers } from './session-timers.js';
 
 /** Maximum number of sessions or lock delays that are ended in one log entry. */
 const ENTRY_COUNT_MAX = 64;
+/**
+ * Renewals share a round of heartbeats. The pause between two rounds grows with the sessions, since a
+ * fixed one would slow down a single caller.
+ */
+const SESSIONS_PER_GAP_MS = 50;
+const GAP_MS_MAX = 20;
 
 export interface SessionReaperOptions {
   readonly holder: Pick<StateHolder, 'state' | 'onChanged'>;
@@ -35,6 +42,7 @@ export interface SessionReaperOptions {
 export class SessionReaper {
   readonly #options: SessionReaperOptions;
   readonly #stopListening: Cancel;
+  readonly #heartbeats: SharedRounds<void>;
   #sessions: SessionTimers = new SessionTimers();
   #delays: LockDelayTimers = new LockDelayTimers();
   #isLeading = false;
@@ -43,6 +51,7 @@ export class SessionReaper {
 
   constructor(options: SessionReaperOptions) {
     this.#options = options;
+    this.#heartbeats = new SharedRounds(options.clock, () => options.consensus.verifyLeadership());
     this.#stopListening = options.holder.onChanged((touched) => this.#follow(touched));
   }
 
@@ -70,11 +79,11 @@ export class SessionReaper {
    * the renewal.
    */
   async renew(id: string): Promise<readonly Session[]> {
-    const { clock, consensus, metrics } = this.#options;
+    const { clock, metrics } = this.#options;
     const startedAtMs = clock.nowMs();
     const key = tableKey(id);
     if (this.#session(key) === undefined || !this.#sessions.renew(key, startedAtMs)) return [];
-    await consensus.verifyLeadership();
+    await this.#heartbeats.join(Math.min(this.#sessions.count / SESSIONS_PER_GAP_MS, GAP_MS_MAX));
     metrics.sample('session.renew', clock.nowMs() - startedAtMs);
     const session = this.#session(key);
     return session === undefined ? [] : [session];
