@@ -12,8 +12,14 @@ import {
 /** A waiting request with the keys and prefixes that it watches, until it is woken or cancelled. */
 interface Waiter {
   readonly callback: WatchCallback;
-  readonly keys: ReadonlyMap<string, ReadonlySet<ByteString>>;
-  readonly prefixes: ReadonlyMap<string, ReadonlySet<ByteString>>;
+  /** A list, since a server keeps 100,000 waiters, and a map of sets takes several times the memory. */
+  readonly positions: readonly Position[];
+}
+
+interface Position {
+  readonly table: TableWaiters;
+  readonly key: ByteString;
+  readonly isPrefix: boolean;
 }
 
 /** The waiting requests that watch one table. */
@@ -117,8 +123,7 @@ export class WatchRegistry {
     return new CollectedWatches({
       version: this.#version,
       watchCountMax: this.#watchCountMax,
-      wait: (set, callback) =>
-        this.#wait({ callback, keys: set.keys, prefixes: set.prefixes }, set.version),
+      wait: this.#wait,
     });
   }
 
@@ -146,19 +151,30 @@ export class WatchRegistry {
     this.#wake(new Set(this.#waiters), this.#log.cut());
   }
 
-  #wait(waiter: Waiter, version: number): CancelWatch {
-    if (version !== this.#version) {
-      waiter.callback();
+  readonly #wait = (set: CollectedWatches, callback: WatchCallback): CancelWatch => {
+    if (set.version !== this.#version) {
+      callback();
       return () => {};
     }
+    const positions = this.#positionsOf(set.keys, false).concat(
+      this.#positionsOf(set.prefixes, true),
+    );
+    const waiter = { callback, positions };
     this.#waiters.add(waiter);
-    for (const [table, keys] of waiter.keys) {
-      for (const key of keys) this.#table(table).addKey(key, waiter);
-    }
-    for (const [table, prefixes] of waiter.prefixes) {
-      for (const prefix of prefixes) this.#table(table).addPrefix(prefix, waiter);
+    for (const { table, key, isPrefix } of positions) {
+      if (isPrefix) table.addPrefix(key, waiter);
+      else table.addKey(key, waiter);
     }
     return () => this.#remove(waiter);
+  };
+
+  #positionsOf(byTable: CollectedWatches['keys'], isPrefix: boolean): Position[] {
+    const positions: Position[] = [];
+    for (const [name, keys] of byTable) {
+      const table = this.#table(name);
+      for (const key of keys) positions.push({ table, key, isPrefix });
+    }
+    return positions;
   }
 
   /**
@@ -182,11 +198,9 @@ export class WatchRegistry {
 
   #remove(waiter: Waiter): void {
     if (!this.#waiters.delete(waiter)) return;
-    for (const [table, keys] of waiter.keys) {
-      for (const key of keys) this.#table(table).removeKey(key, waiter);
-    }
-    for (const [table, prefixes] of waiter.prefixes) {
-      for (const prefix of prefixes) this.#table(table).removePrefix(prefix, waiter);
+    for (const { table, key, isPrefix } of waiter.positions) {
+      if (isPrefix) table.removePrefix(key, waiter);
+      else table.removeKey(key, waiter);
     }
   }
 

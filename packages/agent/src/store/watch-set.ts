@@ -26,6 +26,8 @@ export type WatchCallback = (changes?: ChangeCursor) => void;
 
 /** A watch set that can be waited on. */
 export interface WaitableWatchSet extends WatchSet {
+  /** The number of keys and prefixes, for an estimate of the set's memory. */
+  readonly size?: number;
   /**
    * Calls `callback` once, when the first of the watches fires or the whole state is replaced.
    *
@@ -68,6 +70,13 @@ export class CollectedWatches implements WaitableWatchSet {
   constructor(options: CollectedWatchesOptions) {
     this.version = options.version;
     this.#options = options;
+  }
+
+  get size(): number {
+    let size = 0;
+    for (const keys of this.keys.values()) size += keys.size;
+    for (const prefixes of this.prefixes.values()) size += prefixes.size;
+    return size;
   }
 
   addKey(table: string, key: ByteString): void {
