@@ -144,6 +144,7 @@ export function createRequestPath(
     heapLimitBytes: context.heapLimitBytes,
     admit: takeOne,
     overloaded: conditionOf(context.conditions, 'overloaded'),
+    trackerFull: conditionOf(context.conditions, 'tracker-full'),
     metrics: context.metrics,
     tracer: context.tracer,
     admission,

@@ -17,6 +17,8 @@ export function createRouter(context: AgentContext, ping: ServingPing): Federati
   return createFederationRouter({
     localDatacenter: config.datacenter,
     ping,
+    // A move also costs a read of every answer that the agent has cached.
+    isSticky: true,
     config: { rebalanceConnectionsPerSecond: MOVES_PER_SECOND, rebalanceLoadJitterRatio: 0.5 },
     clock,
     rng,

@@ -264,7 +264,7 @@ export class Server {
       methods: [...modules, this.#heaps].flatMap((module) => module?.methods ?? []),
     });
     for (const module of modules) module.connect?.(requests);
-    this.#heaps?.start();
+    this.#heaps?.start(requests.tracker);
     await this.group.start();
     await this.#founder.foundAlone();
     await this.#cluster.keep();

@@ -1,11 +1,12 @@
-import type { Clock, Metrics } from '@konsul/runtime';
+import { type Clock, type Metrics, sleep } from '@konsul/runtime';
 import type { Answer } from './answer.js';
 import { hasUnappliedEntries, leaderOf } from './answering-server.js';
+import type { AnswerTracker } from './cache/answer-tracker.js';
 import { answerChanges, type ChangesRequest } from './cache/changes-endpoint.js';
 import type { Call } from './call.js';
 import type { Forwarder, LeaderOrAnswer } from './forwarder.js';
 import { waitForFire } from './local-read.js';
-import { ReadIndex } from './read-index.js';
+import { type Currency, ReadIndex } from './read-index.js';
 import { RequestError } from './request-error.js';
 import type { ServerLog, ServerRole } from './server-role.js';
 
@@ -16,11 +17,18 @@ const BEHIND_COUNT_MAX = 2;
 
 /** Ends the attempt to answer a read here. It never reaches a caller. */
 const PASS_ON = new RequestError('INTERNAL', 'this server lags behind its leader');
+/**
+ * Fails a confirmation, and leaves its session in place. Agents of all releases take every reply for
+ * a confirmation or for the session's end, and none repeats a call after the code `INTERNAL`.
+ */
+const UNCONFIRMED = new RequestError('INTERNAL', 'this server lags, and confirms no cached answer');
+const NO_LEADER = new RequestError('NO_LEADER', 'No cluster leader');
 
 export interface DefaultReadsOptions {
   readonly role: ServerRole;
   readonly log: ServerLog;
   readonly forwarder: Pick<Forwarder, 'toLeader' | 'toLeaderOnce'>;
+  readonly tracker: Pick<AnswerTracker, 'hasSessionOf'>;
   /** Answers from this server's state. A blocking query waits by {@link DefaultReads.wait}. */
   readonly answerHere: (call: Call) => Promise<Answer>;
   readonly metrics?: Metrics | undefined;
@@ -35,7 +43,8 @@ export function isDefaultRead(call: Call): boolean {
 
 /**
  * Answers default reads at any server, from a state that has every write that was acknowledged
- * before the read arrived. A server that cannot show this passes the read on to the leader.
+ * before the read arrived. A server that cannot show this passes the read on to the leader. The
+ * answers that it tracks stay with it, so it fails their confirmations until it has caught up.
  */
 export class DefaultReads {
   readonly #options: DefaultReadsOptions;
@@ -53,7 +62,7 @@ export class DefaultReads {
   }
 
   async answer(call: Call): Promise<Answer> {
-    const { role, forwarder, metrics, clock } = this.#options;
+    const { role, forwarder, tracker, metrics, clock } = this.#options;
     const startedAtMs = clock.nowMs();
     for (let asked = call, isPassed = false; ; isPassed = true) {
       const source = leaderOf(role, call, () => this.#answerAtLeader(asked));
@@ -66,8 +75,13 @@ export class DefaultReads {
       } catch (error) {
         if (error !== PASS_ON) throw error;
       }
+      if (this.#isOwnConfirmation(call)) {
+        metrics?.increment('rpc.reads.unconfirmed');
+        throw UNCONFIRMED;
+      }
       metrics?.increment('rpc.reads.passed_on');
       asked = call.withTimeLeft(clock.nowMs() - startedAtMs);
+      if (tracker.hasSessionOf(call)) asked = asked.with({ subscriber: '' });
     }
   }
 
@@ -105,7 +119,8 @@ export class DefaultReads {
   }
 
   async #answerAtFollower(call: Call): Promise<Answer> {
-    if ((await this.#index.check()) !== 'current') throw PASS_ON;
+    const currency = await this.#index.check();
+    if (currency !== 'current') await this.#catchUpOrThrow(call, currency);
     try {
       const answer = await this.#options.answerHere(call);
       this.#options.metrics?.increment('rpc.reads.at_follower');
@@ -114,6 +129,22 @@ export class DefaultReads {
       // Only the leader knows why the datacenter's first tokens have not arrived.
       throw error instanceof RequestError && error.code === 'NOT_READY' ? PASS_ON : error;
     }
+  }
+
+  /** Resolves if a call may stay here, although the check at its arrival has failed. */
+  async #catchUpOrThrow(call: Call, currency: Currency): Promise<void> {
+    if (!this.#isOwnConfirmation(call)) throw PASS_ON;
+    // The forwarder tries here again, at the latest when a leader is known.
+    if (currency === 'no-leader') throw NO_LEADER;
+    if (call.options.minIndex === 0) throw PASS_ON;
+    // A long poll stands for waiting queries, which move only after a second check.
+    await sleep(this.#options.clock, CHECK_INTERVAL_MS, call.signal);
+    if ((await this.#index.check()) !== 'current') throw PASS_ON;
+  }
+
+  /** Whether a call confirms or watches answers that this server tracks. */
+  #isOwnConfirmation(call: Call): boolean {
+    return call.endpoint.name === answerChanges.name && this.#options.tracker.hasSessionOf(call);
   }
 
   #enter(move: () => void): () => void {

@@ -198,6 +198,8 @@ export class Forwarder {
         this.#peers.send(rest(), { datacenter, useTls, ...endpoint }, attempt),
       judge: outcomeOf,
       isNotServing: isNotServingError,
+      isRefusable: datacenter === this.#options.datacenter,
+      isLongPoll: call.options.minIndex > 0,
       canTake,
       onFailover: call.onInterrupted,
       cancellation: call.signal,

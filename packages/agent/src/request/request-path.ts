@@ -2,10 +2,12 @@ import { TurnQueue } from '@konsul/runtime';
 import type { Answer } from './answer.js';
 import { type Asked, freshnessOf, isTrackedElsewhere, mayAnswerHere } from './answering-server.js';
 import { type Authorizer, openAuthorizer } from './authorizer.js';
+import { AnswerTracker } from './cache/answer-tracker.js';
 import type { Freshness } from './cache/cache-validator.js';
 import { answerChanges, type Changes, type ChangesRequest } from './cache/changes-endpoint.js';
 import { LocalValidator } from './cache/local-validator.js';
 import { RemoteReads } from './cache/remote-reads.js';
+import type { TrackerBudgetOptions } from './cache/tracker-budget.js';
 import type { ReadWatch } from './cache/watched-read.js';
 import { Call, isKeepable, isRepeatable } from './call.js';
 import { type DatacenterRules, NO_OTHER_DATACENTERS, type Send } from './datacenter-rules.js';
@@ -47,6 +49,7 @@ export interface RequestPathOptions extends Omit<ForwarderOptions, 'turns' | 'li
   readonly turns?: TurnQueue;
   /** Raised while the agent refuses work, or lets it wait long. */
   readonly overloaded?: SchedulerOptions['overloaded'];
+  readonly trackerFull?: TrackerBudgetOptions['trackerFull'];
   readonly groups?: SchedulerOptions['groups'];
   /**
    * Maximum weight (approximate size in bytes) of one part when a long list is sent in parts.
@@ -61,7 +64,7 @@ export interface RequestPathOptions extends Omit<ForwarderOptions, 'turns' | 'li
   readonly waitingCountMax?: number;
   /** The factor for the bounds of the caches. Default 1. */
   readonly cacheShare?: number | undefined;
-  /** The caches of long lists grow with it. */
+  /** The caches of long lists, and the tracker of other agents' answers, grow with it. */
   readonly heapLimitBytes?: number | undefined;
 }
 
@@ -70,6 +73,7 @@ interface ServerRoutes {
   readonly ownCalls: OwnDatacenterCalls;
   readonly toOtherDatacenter: Send;
   readonly farReads: FarReads | undefined;
+  readonly tracker: AnswerTracker;
 }
 
 /**
@@ -130,8 +134,10 @@ export class RequestPath implements Requester {
     const { clock, rng, authorizer = openAuthorizer } = options;
     const forwarder = this.#forwarder;
     const answerHere = (call: Call): Promise<Answer> => local.answer(call);
+    const tracker = new AnswerTracker(role, { clock, rng }, options);
     const defaultReads =
-      role.log && new DefaultReads({ ...options, role, log: role.log, forwarder, answerHere });
+      role.log &&
+      new DefaultReads({ ...options, role, log: role.log, forwarder, tracker, answerHere });
     const local: LocalService = new LocalService(
       role,
       { clock, rng },
@@ -139,7 +145,7 @@ export class RequestPath implements Requester {
         authorizer,
         parts,
         tracer: options.tracer,
-        cacheShare: options.cacheShare,
+        tracker,
         listsBytesMax: listBoundsOf(options).sharedBytes,
         metrics: options.metrics,
         defaultWait: defaultReads?.wait,
@@ -154,7 +160,7 @@ export class RequestPath implements Requester {
         send,
         rules: rules.reuse,
         role,
-        tracker: local.tracker,
+        tracker,
         admit: (call) => this.#admit(call),
         jobOf: (call) => this.#jobOf(call),
         cacheShare: options.cacheShare,
@@ -166,7 +172,13 @@ export class RequestPath implements Requester {
       ownCalls: new OwnDatacenterCalls({ role, local, forwarder, defaultReads, authorizer, clock }),
       toOtherDatacenter: farReads === undefined ? send : (call) => farReads.send(call),
       farReads,
+      tracker,
     };
+  }
+
+  /** Undefined on a client agent. */
+  get tracker(): Pick<AnswerTracker, 'bytes' | 'fitInto'> | undefined {
+    return this.#server?.tracker;
   }
 
   /** Ends the calls and timers by which a server follows answers of other datacenters. */

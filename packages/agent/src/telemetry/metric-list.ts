@@ -14,7 +14,15 @@ const requests: readonly MetricDescription[] = [
   ]),
   ...metrics('gauge', '', [
     ['rpc.queue.length', 'Requests that wait for their turn at a server.', 'queue'],
+    ['rpc.tracker.answers', "Other agents' cached answers whose changes this server tracks."],
     ['xds.server.streams', 'Open xDS streams of Envoy and of gRPC clients.'],
+  ]),
+  ...metrics('gauge', 'bytes', [
+    [
+      'rpc.tracker.limit_bytes',
+      'The memory that the tracker of cached answers may take at present.',
+    ],
+    ['rpc.tracker.used_bytes', 'The estimated memory of the tracker of cached answers.'],
   ]),
   ...metrics('counter', '', [
     ['xds.refusals', 'xDS responses that Envoy or a gRPC client has refused.', 'type'],
@@ -59,6 +67,14 @@ const requests: readonly MetricDescription[] = [
     [
       'rpc.reads.passed_on',
       'Default reads that this server passed on to the leader, because its state was not shown to be current.',
+    ],
+    [
+      'rpc.reads.unconfirmed',
+      'Confirmations of cached answers that this server failed, because it lagged behind the leader.',
+    ],
+    [
+      'rpc.tracker.refused',
+      'Answers that other agents could not cache, because the tracker was full.',
     ],
     [
       'rpc.rate_limit.exceeded',
@@ -181,7 +197,10 @@ const machine: readonly MetricDescription[] = [
     ['runtime.alloc_bytes', 'Memory in use by JavaScript objects and buffers.'],
     ['runtime.sys_bytes', 'Memory of the process.'],
     ['runtime.heap_limit_bytes', "The limit of a server's heap."],
-    ['runtime.heap_live_bytes', "A server's heap and buffers after the last full collection."],
+    [
+      'runtime.heap_live_bytes',
+      "A server's heap and buffers after the last full collection, without `rpc.tracker.used_bytes`.",
+    ],
     ['runtime.heap_room_bytes', "The room in a server's heap until new data is refused."],
   ]),
   ...metrics('counter', '', [

@@ -1,44 +1,14 @@
-import { silentMetrics } from '@konsul/runtime';
 import { decode } from 'dns-packet';
 import { describe, expect, test } from 'vitest';
 import { answerChanges } from '../../src/request/cache/changes-endpoint.js';
 import { STALE_LEASE_MS } from '../../src/request/cache/remote-validator.js';
 import { RequestError } from '../../src/request/request-error.js';
-import { type Command, encodeCommand } from '../support/commands.js';
-import { deleteToken, firstCommands, put, register, SECRETS } from './commands.js';
-import { type AgentName, type ClusterChanges, SmallCluster, settle } from './small-cluster.js';
-import { type HttpResult, Surfaces } from './surfaces.js';
+import { deleteToken, put, register, SECRETS } from './commands.js';
+import { plainCalls, setUp } from './set-up.js';
+import { settle } from './small-cluster.js';
+import type { HttpResult } from './surfaces.js';
 
 const KEY = '/v1/kv/a?raw';
-
-interface Setup {
-  readonly cluster: SmallCluster;
-  readonly surfaces: Surfaces;
-  /** The names of all counted and sampled metrics so far. */
-  readonly measured: string[];
-  commit(command: Command): void;
-  /** Repeats a request until its answer is cached. @returns the answer's index. */
-  warm(url: string): Promise<string>;
-}
-
-function setUp(agent: AgentName, changes: ClusterChanges = {}, responseCacheBytesMax = 1e6): Setup {
-  const cluster = new SmallCluster(changes);
-  const commit = (command: Command): void => void cluster.commit(encodeCommand(command));
-  for (const command of firstCommands(cluster.clock.wallMs())) commit(command);
-  const measured: string[] = [];
-  const note = (name: string): void => void measured.push(name);
-  const metrics = { ...silentMetrics, increment: note, sample: note };
-  const settings = { defaultToken: SECRETS.direct, version: 0 };
-  const surfaces = new Surfaces(cluster, agent, { settings, responseCacheBytesMax, metrics });
-  const warm = async (url: string): Promise<string> => {
-    await surfaces.get(url);
-    const { headers } = await surfaces.get(url);
-    cluster.calls.length = 0;
-    measured.length = 0;
-    return headers['X-Consul-Index'] ?? '';
-  };
-  return { cluster, surfaces, measured, commit, warm };
-}
 
 function times<T>(count: number, ask: () => Promise<T>): Promise<T[]> {
   return Promise.all(Array.from({ length: count }, ask));
@@ -46,11 +16,6 @@ function times<T>(count: number, ask: () => Promise<T>): Promise<T[]> {
 
 function bodiesOf(results: readonly HttpResult[]): string[] {
   return [...new Set(results.map(({ body }) => body))];
-}
-
-/** The endpoint names of all calls between agents so far, except blocking queries. */
-function plainCalls({ calls }: SmallCluster): string[] {
-  return calls.filter(({ minIndex }) => minIndex === 0).map(({ endpoint }) => endpoint);
 }
 
 describe.each(['first', 'second', 'client'] as const)('at the agent %s', (agent) => {

@@ -53,7 +53,7 @@ class Server implements ServerRole {
         return { commitIndex: appliedIndex, appliedIndex, appliedTerm: 1 };
       },
       catchUp(onProgress) {
-        cluster.catchUp();
+        if (!cluster.isStuck) cluster.catchUp();
         onProgress();
         return () => undefined;
       },
@@ -109,6 +109,8 @@ export class SmallCluster {
   leader: 'first' | 'second' = 'first';
   /** When the follower last heard from the leader; undefined while it is up to date. */
   lagSinceMs: number | undefined;
+  /** Whether a lagging follower stays behind even if a default read asks it to catch up. */
+  isStuck = false;
   readonly #servers: Readonly<Record<'first' | 'second', Server>>;
   readonly #log: Uint8Array[] = [];
   /**

@@ -36,6 +36,7 @@ function server(isReadyLeader: boolean, leaderAnswer?: object) {
     log,
     clock,
     forwarder,
+    tracker: { hasSessionOf: () => false },
     answerHere: async () => 'here',
   } as never);
   return { clock, role, reads };

@@ -1,7 +1,7 @@
 // Servers whose data stays just below the share of the heap at which writes are refused.
 import { expect, test } from 'vitest';
 import { inFederation } from '../federation/simulated-calls.js';
-import { setHeaps } from '../support/set-heap.js';
+import { SetHeap, setHeaps } from '../support/set-heap.js';
 
 test('overwrites, garbage and a restore cause no refusal, and a passing peak no lasting one', () => {
   const heapOf = setHeaps();
@@ -30,5 +30,51 @@ test('overwrites, garbage and a restore cause no refusal, and a passing peak no 
       await dc1.ok('PUT kv/new', 'x');
       await dc1.ok('DELETE kv/new');
     }
+  });
+});
+
+test("the tracker of cached answers gives way to the data, and fills no server's heap", () => {
+  const heap = new SetHeap(50_000);
+  const options = { datacenters: ['dc1'], clientCount: 1, acl: false, heap: () => heap };
+  return inFederation(options, async ({ federation, dc1 }) => {
+    const [server, client] = [federation.agent('dc1-server1'), federation.agent('dc1-client1')];
+    const metrics = async () => (await server.request('GET', '/v1/agent/metrics/prometheus')).text;
+    const trackedPercent = async () =>
+      Number(/^konsul_rpc_tracker_used_bytes\S* (\S+)/m.exec(await metrics())?.[1]) / 50_000;
+    const conditions = async () =>
+      (await metrics()).match(/(?<=conditions_own\S*condition=")[\w-]+(?="} 1)/g) ?? [];
+    const readTwice = async (number: number) => {
+      for (const _ of ['asked', 'repeated'])
+        expect((await client.request('GET', `/v1/kv/a?raw&n=${number}`)).text).toBe('x');
+    };
+    const fill = async () => {
+      for (let number = 0; number < 800; number += 1) await readTwice(number);
+      await federation.sleep(2000);
+      expect(await trackedPercent()).toBeCloseTo(10, 0);
+    };
+    await dc1.ok('PUT kv/a', 'x');
+    await fill();
+
+    heap.collectTo(26 + 10);
+    await federation.sleep(2000);
+    expect(await trackedPercent()).toBeCloseTo(10, 0);
+    expect(await conditions()).toEqual([]);
+
+    heap.collectTo(38 + 10);
+    await dc1.ok('PUT kv/new', 'x');
+    await federation.sleep(2000);
+    expect(await trackedPercent()).toBe(0);
+    heap.collectTo(38);
+    for (let second = 0; second < 15; second += 1) {
+      await readTwice(second);
+      await dc1.ok(`PUT kv/${second}`, 'x');
+      await federation.sleep(1000);
+    }
+    expect((await conditions()).sort()).toEqual(['heap-filling', 'tracker-full']);
+
+    heap.collectTo(10);
+    await federation.sleep(65_000);
+    expect(await conditions()).toEqual([]);
+    await fill();
   });
 });

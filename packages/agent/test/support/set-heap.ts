@@ -4,14 +4,19 @@ const MIB = 1_048_576;
 
 /** A heap of 100 MiB, so that its size in MiB is also its share in percent. */
 export class SetHeap implements HostHeap {
-  readonly limitBytes: number = 100 * MIB;
+  readonly limitBytes: number;
   liveMib = 10;
   garbageMib = 0;
   isCollecting = true;
   readonly #listeners = new Set<(liveBytes: number) => void>();
 
+  /** @param mibBytes - scales the whole heap down, for a test that must really fill a share of it. */
+  constructor(mibBytes = MIB) {
+    this.limitBytes = 100 * mibBytes;
+  }
+
   usedBytes(): number {
-    return (this.liveMib + this.garbageMib) * MIB;
+    return ((this.liveMib + this.garbageMib) * this.limitBytes) / 100;
   }
 
   onCollected(listener: (liveBytes: number) => void): () => void {

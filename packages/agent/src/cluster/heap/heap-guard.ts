@@ -18,7 +18,7 @@ import {
   restorableBytes,
   WARNING_SHARE,
 } from './heap-rule.js';
-import { OwnHeap } from './own-heap.js';
+import { OwnHeap, type YieldingCache } from './own-heap.js';
 import { HEAP_METHOD, heapReportCodec, type ServerHeap, VoterHeaps } from './voter-heaps.js';
 
 const ROUND_INTERVAL_MS = 1000;
@@ -87,8 +87,8 @@ export class HeapGuard {
     return this.#heaps().some((heap) => heap.liveBytes >= WARNING_SHARE * heap.limitBytes);
   }
 
-  start(): void {
-    this.#own.start();
+  start(cache: YieldingCache | undefined): void {
+    this.#own.start(cache);
   }
 
   stop(): void {

@@ -26,7 +26,7 @@ const FULL_CACHES_BYTES = 2048 * MIB;
 /** The heap of one server. All figures include the buffers that its objects hold. */
 export interface HeapFigures {
   readonly limitBytes: number;
-  /** The size after the last collection. */
+  /** The size after the last collection, without a cache that gives way. */
   readonly liveBytes: number;
   /** The live size, plus an estimate of the writes since that collection. */
   readonly expectedBytes: number;
@@ -79,6 +79,14 @@ export function lastFullMs(
 /** The bytes that data may still take; negative if it has passed its share. */
 export function roomBytes({ limitBytes, liveBytes }: HeapFigures): number {
   return Math.round(REFUSAL_SHARES.data * limitBytes - liveBytes);
+}
+
+/**
+ * The bytes that a cache which gives way may take beside the live heap. They end below the share for
+ * data, so that the cache is gone before the data needs that room.
+ */
+export function spareBytes({ limitBytes, liveBytes }: HeapFigures): number {
+  return (REFUSAL_SHARES.data - RECOVERY_SHARE) * limitBytes - liveBytes;
 }
 
 /** The size of the largest state that a server can restore beside its present one, and then hold. */

@@ -13,6 +13,7 @@ import {
   isLowestOutdated,
   lastFullMs,
   roomBytes,
+  spareBytes,
   WARNING_SHARE,
   withReading,
 } from './heap-rule.js';
@@ -20,6 +21,14 @@ import {
 const LOOK_INTERVAL_MS = 1000;
 /** A collection that has not ended after this time is no longer waited for. */
 const COLLECTION_MS_MAX = 30_000;
+
+/** A cache that frees its memory when the data needs it, and so never counts towards a full heap. */
+export interface YieldingCache {
+  /** An estimate of its memory. */
+  readonly bytes: number;
+  /** Called about once a second, with the room that the rest of the heap leaves. */
+  fitInto(spareBytes: number): void;
+}
 
 export interface OwnHeapOptions {
   readonly heap: HostHeap;
@@ -45,13 +54,15 @@ export class OwnHeap {
   #endCollection: ((liveBytes: number) => void) | undefined;
   #subscriptions: readonly Cancel[] = [];
   #cancelLook: Cancel | undefined;
+  #cache: YieldingCache | undefined;
 
   constructor(options: OwnHeapOptions) {
     this.#options = options;
   }
 
-  start(): void {
+  start(cache?: YieldingCache): void {
     const { heap, replicated } = this.#options;
+    this.#cache = cache;
     this.#liveBytes = heap.usedBytes();
     this.#expectedBytes = this.#liveBytes;
     this.#subscriptions = [
@@ -84,7 +95,7 @@ export class OwnHeap {
   /** Lowers the figures to the heap's present size, and starts a collection if one is due. */
   look(): HeapFigures {
     const { heap, replicated, context } = this.#options;
-    const usedBytes = heap.usedBytes();
+    const usedBytes = this.#withoutCache(heap.usedBytes());
     this.#expectedBytes = Math.min(this.figures.expectedBytes, usedBytes);
     this.#countedCost = replicated.appliedCost;
     this.#liveBytes = Math.min(this.#liveBytes, usedBytes);
@@ -162,7 +173,8 @@ export class OwnHeap {
   #note(bytes: number): void {
     if (this.#holdsTwoStates || this.#subscriptions.length === 0) return;
     const { heap, context, replicated } = this.#options;
-    const reading = { atMs: context.clock.nowMs(), bytes, appliedCost: replicated.appliedCost };
+    const { appliedCost } = replicated;
+    const reading = { atMs: context.clock.nowMs(), bytes: this.#withoutCache(bytes), appliedCost };
     this.#readings = withReading(heap.keepsNewGarbage === true ? this.#readings : [], reading);
     this.#liveBytes = bytesAfter(this.#readings[0] ?? reading, reading);
     this.#expectedBytes = this.#liveBytes;
@@ -170,9 +182,14 @@ export class OwnHeap {
     this.#publish();
   }
 
+  #withoutCache(bytes: number): number {
+    return Math.max(0, bytes - (this.#cache?.bytes ?? 0));
+  }
+
   #lookAgain(): void {
     const { clock } = this.#options.context;
     this.look();
+    this.#cache?.fitInto(spareBytes(this.figures));
     this.#publish();
     this.#cancelLook = scheduleOnBeat(clock, LOOK_INTERVAL_MS, () => this.#lookAgain());
   }

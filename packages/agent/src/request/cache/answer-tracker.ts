@@ -11,21 +11,27 @@ import {
   type ChangesRequest,
   FOLLOWED_REQUEST_BYTES_MAX,
   randomName,
+  type SessionPosition,
   WANTED_COUNT_MAX,
 } from './changes-endpoint.js';
 import { STALE_LEASE_MS } from './remote-validator.js';
-import type { ReadWatch } from './watched-read.js';
+import { TrackerBudget, type TrackerBudgetOptions } from './tracker-budget.js';
+import { ReadWatch } from './watched-read.js';
 
 /** A subscriber's session ends when its agent has sent nothing for this long. */
 const IDLE_MS = 120_000;
-/** Maximum number of answers that one server tracks for all agents. Each takes 2 to 3 KB. */
-const TRACKED_COUNT_MAX = 65_536;
+/** The estimated memory of an empty session, of a leased answer, and of a kept read beside its bytes. */
+const SESSION_BYTES = 1000;
+const LEASE_BYTES = 3000;
+const READ_BYTES = 1000;
+/** The memory that one call of `fitInto` frees. It bounds that turn, and the reads that agents repeat. */
+const SHED_BYTES = 8 * 1_048_576;
 /**
  * Maximum number of tracked answers in one session, so that one agent cannot use up the server's
  * whole capacity.
  */
 const SESSION_COUNT_MAX = 16_384;
-/** The share of the tracked answers that all other datacenters together may have. */
+/** The share of the tracker's memory that all other datacenters together may have. */
 const FAR_SHARE = 1 / 2;
 /** Maximum length of a subscriber's name. */
 const NAME_LENGTH_MAX = 64;
@@ -65,14 +71,48 @@ export class AnswerTracker {
   readonly #world: WaitingWorld;
   /** Sessions by subscriber, the least recently used first. */
   readonly #sessions = new Map<string, Session>();
-  readonly #watchCountMax: number;
+  readonly #budget: TrackerBudget;
   #watchCount = 0;
-  #readCount = 0;
+  /** The part of the budget that the sessions of other datacenters take. */
+  #farBytes = 0;
+  /** No session can be idle before this time. */
+  #idleAtMs = 0;
 
-  constructor(role: ServerRole, world: WaitingWorld, cacheShare = 1) {
-    this.#watchCountMax = TRACKED_COUNT_MAX * cacheShare;
+  constructor(role: ServerRole, world: WaitingWorld, options: TrackerBudgetOptions) {
+    this.#budget = new TrackerBudget(options);
     this.#role = role;
     this.#world = world;
+  }
+
+  /** An estimate of the memory that the tracker takes. */
+  get bytes(): number {
+    return this.#budget.bytes;
+  }
+
+  /**
+   * Tells the tracker how much of the heap the server's data leaves. If it holds more, it ends some of
+   * its least recently used sessions, so call this regularly.
+   */
+  fitInto(spareBytes: number): void {
+    const budget = this.#budget;
+    budget.spareBytes = spareBytes;
+    const wantedBytes = Math.max(budget.bytesMax, budget.bytes - SHED_BYTES);
+    for (const [subscriber, session] of this.#sessions) {
+      if (budget.bytes <= wantedBytes) break;
+      this.#end(subscriber, session);
+    }
+    this.#tidy(this.#world.clock.nowMs());
+  }
+
+  /**
+   * Whether a read or a confirmation comes from an agent of this datacenter that has a session here.
+   * No other server may get such a call, since its reply would make the agent drop all its answers.
+   */
+  hasSessionOf({ endpoint, request, options }: Call): boolean {
+    if (endpoint.kind === 'read') return this.#use(options.subscriber ?? '')?.route === '';
+    const { subscriber, session: id } = request as ChangesRequest;
+    const session = this.#use(subscriber);
+    return session?.id === id && session.route === '';
   }
 
   /**
@@ -114,8 +154,11 @@ export class AnswerTracker {
     const { subscriber, follower = '', answerId = 0, route = [] } = call.options;
     const name = subscriber || follower;
     const isFar = route.length > 0;
-    const session = this.#use(name) ?? this.#open(name, route.join());
-    if (session === undefined || !this.#hasRoom(session) || (isFar && !this.#takesFar(call))) {
+    const known = this.#use(name);
+    const bytes = bytesOf(watch) + (isFar ? readBytesOf(call) : 0) + (known ? 0 : SESSION_BYTES);
+    const isTaken = (!isFar || this.#takesFar(call, bytes)) && this.#budget.admits(bytes);
+    const session = isTaken ? (known ?? this.#open(name, route.join())) : undefined;
+    if (session === undefined || !hasRoom(session)) {
       watch.release();
       return undefined;
     }
@@ -128,17 +171,23 @@ export class AnswerTracker {
     this.#forget(session, answerId);
     session.watches.set(answerId, watch);
     this.#watchCount += 1;
+    this.#count(session, bytesOf(watch));
     watch.validity.listener = () => this.#report(session, answerId, watch);
     if (isFar) {
       session.reads.set(answerId, call.detached());
-      this.#readCount += 1;
+      this.#count(session, readBytesOf(call));
     }
     return session.id;
   }
 
-  #takesFar({ body, options }: Call): boolean {
+  #takesFar({ body, options }: Call, bytes: number): boolean {
     const isSmall = body.length + options.token.length <= FOLLOWED_REQUEST_BYTES_MAX;
-    return isSmall && this.#readCount < this.#watchCountMax * FAR_SHARE;
+    return isSmall && this.#farBytes + bytes <= this.#budget.bytesMax * FAR_SHARE;
+  }
+
+  #count({ route }: Session, bytes: number): void {
+    this.#budget.bytes += bytes;
+    if (route !== '') this.#farBytes += bytes;
   }
 
   /**
@@ -156,6 +205,7 @@ export class AnswerTracker {
       forgotten,
       wanted = [],
       hits = [],
+      stalePosition,
     } = request as ChangesRequest;
     const session = this.#use(subscriber);
     if (session?.id !== id || session.route !== (options.route?.join() ?? '')) return NOT_TRACKED;
@@ -180,11 +230,19 @@ export class AnswerTracker {
     const { reports } = session;
     return {
       leases,
+      isStaleConfirmed:
+        stalePosition !== undefined && this.#hasNoNews(stalePosition, session.route),
       isTracked: true,
       reportCount: session.seenCount + reports.length,
       changed: reports.filter(({ isChanged }) => isChanged).map(({ answerId }) => answerId),
       outdated: reports.filter(({ isChanged }) => !isChanged).map(({ answerId }) => answerId),
     };
+  }
+
+  #hasNoNews({ subscriber, session: id, seenCount }: SessionPosition, route: string): boolean {
+    const session = this.#sessions.get(subscriber);
+    if (session?.id !== id || session.route !== route) return false;
+    return session.seenCount + session.reports.length === seenCount;
   }
 
   #onNews({ waiters }: Session, wake: () => void): () => void {
@@ -199,10 +257,7 @@ export class AnswerTracker {
   /** Expires idle sessions, then returns the subscriber's session and marks it as used. */
   #use(subscriber: string): Session | undefined {
     const nowMs = this.#world.clock.nowMs();
-    // End at most one idle session per call, so that ending many of them never blocks the event
-    // loop.
-    const [oldest] = this.#sessions;
-    if (oldest !== undefined && nowMs - oldest[1].usedAtMs > IDLE_MS) this.#end(...oldest);
+    this.#tidy(nowMs);
     const session = this.#sessions.get(subscriber);
     if (session === undefined) return undefined;
     session.usedAtMs = nowMs;
@@ -211,10 +266,17 @@ export class AnswerTracker {
     return session;
   }
 
+  /** Ends at most one idle session, so that ending many of them never blocks the event loop. */
+  #tidy(nowMs: number): void {
+    this.#budget.report(nowMs, this.#watchCount);
+    if (nowMs <= this.#idleAtMs) return;
+    const [oldest] = this.#sessions;
+    this.#idleAtMs = (oldest?.[1].usedAtMs ?? nowMs) + IDLE_MS;
+    if (oldest !== undefined && nowMs > this.#idleAtMs) this.#end(...oldest);
+  }
+
   #open(subscriber: string, route: string): Session | undefined {
-    if (subscriber.length > NAME_LENGTH_MAX || this.#sessions.size >= TRACKED_COUNT_MAX) {
-      return undefined;
-    }
+    if (subscriber.length > NAME_LENGTH_MAX) return undefined;
     const session: Session = {
       id: randomName(this.#world.rng),
       route,
@@ -226,20 +288,16 @@ export class AnswerTracker {
       waiters: new Set(),
     };
     this.#sessions.set(subscriber, session);
+    this.#count(session, SESSION_BYTES);
     return session;
   }
 
   #end(subscriber: string, session: Session): void {
     this.#sessions.delete(subscriber);
+    this.#count(session, -SESSION_BYTES);
     for (const answerId of [...session.watches.keys(), ...session.reads.keys()])
       this.#forget(session, answerId);
     for (const wake of [...session.waiters]) wake();
-  }
-
-  #hasRoom({ watches, reports }: Session): boolean {
-    return (
-      this.#watchCount < this.#watchCountMax && watches.size + reports.length < SESSION_COUNT_MAX
-    );
   }
 
   #report(session: Session, answerId: number, { validity }: Tracked): void {
@@ -250,18 +308,33 @@ export class AnswerTracker {
   }
 
   #forget(session: Session, answerId: number): void {
-    if (session.reads.delete(answerId)) this.#readCount -= 1;
+    const read = session.reads.get(answerId);
+    session.reads.delete(answerId);
+    if (read !== undefined) this.#count(session, -readBytesOf(read));
     this.#unwatch(session, answerId);
   }
 
-  #unwatch({ watches }: Session, answerId: number): void {
-    const watch = watches.get(answerId);
+  #unwatch(session: Session, answerId: number): void {
+    const watch = session.watches.get(answerId);
     if (watch === undefined) return;
-    watches.delete(answerId);
+    session.watches.delete(answerId);
     this.#watchCount -= 1;
+    this.#count(session, -bytesOf(watch));
     watch.validity.listener = undefined;
     watch.release();
   }
+}
+
+function hasRoom({ watches, reports }: Session): boolean {
+  return watches.size + reports.length < SESSION_COUNT_MAX;
+}
+
+function bytesOf(tracked: Tracked): number {
+  return tracked instanceof ReadWatch ? tracked.bytes : LEASE_BYTES;
+}
+
+function readBytesOf({ body }: Call): number {
+  return READ_BYTES + body.length;
 }
 
 function validatorOf({ watches }: Session, answerId: number): CacheValidator | undefined {

@@ -5,6 +5,7 @@ import {
   flag,
   many,
   maybe,
+  maybeNested,
   messageCodec,
   nested,
   text,
@@ -34,16 +35,20 @@ interface AnswerHits {
   readonly hitCount: number;
 }
 
-/** An agent's request to learn which of its cached answers have changed. */
-export interface ChangesRequest {
+/** How far an agent has followed the reports of one session. */
+export interface SessionPosition {
   /** The random name under which the agent made its reads. */
   readonly subscriber: string;
   /** The session id that the server returned with the answers to the subscriber's reads. */
   readonly session: string;
-  /** Whether the cached answers come from stale reads. If not, the call is a default read. */
-  readonly isStale: boolean;
   /** How many reports of this session the agent has received. The server may drop these. */
   readonly seenCount: number;
+}
+
+/** An agent's request to learn which of its cached answers have changed. */
+export interface ChangesRequest extends SessionPosition {
+  /** Whether the cached answers come from stale reads. If not, the call is a default read. */
+  readonly isStale: boolean;
   /** Ids of answers that the agent has dropped from its cache. */
   readonly forgotten: readonly number[];
   /**
@@ -53,6 +58,8 @@ export interface ChangesRequest {
   readonly wanted?: readonly number[];
   /** The uses of leased answers since the last call. */
   readonly hits?: readonly AnswerHits[];
+  /** The agent's session for stale reads, to be confirmed, too. Release 0.9 ignores it. */
+  readonly stalePosition?: SessionPosition | undefined;
 }
 
 /** The change reports of a session that the agent has not acknowledged yet. */
@@ -72,6 +79,8 @@ export interface Changes {
   readonly outdated: readonly number[];
   readonly replacements?: readonly Replacement[];
   readonly leases?: readonly AnswerLease[];
+  /** True if this server has the session of `stalePosition`, and no report beyond that position. */
+  readonly isStaleConfirmed?: boolean;
 }
 
 /**
@@ -93,6 +102,10 @@ export const answerChanges: ServerEndpoint<ChangesRequest, Changes> = {
     forgotten: decimals(5),
     wanted: maybe(decimals(6)),
     hits: maybe(many(7, messageCodec<AnswerHits>({ answerId: count(1), hitCount: count(2) }))),
+    stalePosition: maybeNested(
+      8,
+      messageCodec<SessionPosition>({ subscriber: text(1), session: text(2), seenCount: count(4) }),
+    ),
   }),
   response: messageCodec<Changes>({
     isTracked: flag(1),
@@ -116,6 +129,7 @@ export const answerChanges: ServerEndpoint<ChangesRequest, Changes> = {
         }),
       ),
     ),
+    isStaleConfirmed: maybe(flag(7)),
   }),
   isLeaderOnly: true,
   freshness: ({ isStale }) => ({ consistency: isStale ? 'stale' : 'default', maxStaleMs: 0 }),

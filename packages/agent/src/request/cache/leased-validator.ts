@@ -58,7 +58,7 @@ export class LeasedValidator implements CacheValidator {
   }
 
   follow(): () => void {
-    return this.#options.subscription.follow();
+    return this.#options.subscription.follow(this.id);
   }
 
   release(): void {

@@ -71,6 +71,7 @@ export class RemoteReads {
       const answer = await send(
         call.with(isLeased ? { follower: name, answerId } : { subscriber: name, answerId }),
       );
+      if (answer.metadata.session === undefined) subscription.discard(answerId);
       if (validator.accept(answer.metadata)) call.onValidator?.(validator);
       else validator.release();
       return answer;
@@ -95,7 +96,15 @@ export class RemoteReads {
       stopListening?.();
       this.#subscriptions.delete(isStale);
     };
-    const subscription = new Subscription({ ...this.#options, isStale, now: this.#now, onEnded });
+    const stale = (): Subscription | undefined =>
+      isStale ? undefined : this.#subscriptions.get(true);
+    const subscription = new Subscription({
+      ...this.#options,
+      isStale,
+      now: this.#now,
+      onEnded,
+      stale,
+    });
     this.#subscriptions.set(isStale, subscription);
     return subscription;
   }

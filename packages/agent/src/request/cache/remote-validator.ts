@@ -77,7 +77,7 @@ export class RemoteValidator implements CacheValidator {
   }
 
   follow(): () => void {
-    return this.#options.subscription.follow();
+    return this.#options.subscription.follow(this.id);
   }
 
   release(): void {

@@ -1,7 +1,12 @@
 import type { Clock, Rng } from '@konsul/runtime';
 import type { ReadOptions } from '../requester.js';
 import type { Freshness, Lease, Validity } from './cache-validator.js';
-import { type Changes, type ChangesRequest, randomName } from './changes-endpoint.js';
+import {
+  type Changes,
+  type ChangesRequest,
+  randomName,
+  type SessionPosition,
+} from './changes-endpoint.js';
 
 /** The longest time for which one long poll waits for a change. */
 const WATCH_WAIT_MS = 30_000;
@@ -14,7 +19,9 @@ const TIMEOUT_MS = 500;
  * Once this many answers have been dropped from the cache, the server is told at once rather than
  * with the next call.
  */
-const FORGOTTEN_COUNT_MAX = 256;
+const FORGOTTEN_BATCH_COUNT = 256;
+/** The subscription ends if this many pile up, because no call gets through. */
+const FORGOTTEN_COUNT_MAX = 4096;
 
 /** A point in time on this agent, taken just before a call is sent. */
 export interface Moment {
@@ -36,6 +43,8 @@ export interface SubscriptionOptions {
   readonly ask: (request: ChangesRequest, options: ReadOptions) => Promise<Changes & Freshness>;
   readonly now: () => Moment;
   readonly onEnded: () => void;
+  /** The agent's subscription for stale reads. A confirmation of default reads confirms it, too. */
+  readonly stale?: () => Subscription | undefined;
   readonly clock: Clock;
   readonly rng: Rng;
 }
@@ -45,8 +54,8 @@ type Confirmed = (confirmation: Confirmation | undefined) => void;
 
 /**
  * The set of cached answers that one server tracks for this agent. A single call confirms all of
- * them, and a single long poll watches all of them. The subscription ends permanently if the server
- * does not know its session.
+ * them, and a single long poll watches all of them. The subscription outlasts failed calls, but ends
+ * permanently if the server does not know its session.
  */
 export class Subscription {
   readonly name: string;
@@ -66,7 +75,8 @@ export class Subscription {
   /** The promise shared by all requests that wait for the next confirmation call. */
   #next: { readonly promise: Promise<Confirmation | undefined>; resolve: Confirmed } | undefined;
   #confirming: 'no' | 'yes' | 'overdue' = 'no';
-  #followerCount = 0;
+  /** One item for each group of requests that waits for an answer to change. */
+  readonly #followers = new Set<{ readonly answerId: number }>();
   #usedAtMs = 0;
   #watch: AbortController | undefined;
 
@@ -112,7 +122,13 @@ export class Subscription {
     if (!this.#answers.delete(answerId) || this.#session === undefined) return;
     this.#forgotten.push(answerId);
     if (this.#answers.size === 0) this.#stopWatching();
-    if (this.#forgotten.length >= FORGOTTEN_COUNT_MAX) void this.confirm();
+    if (this.#forgotten.length >= FORGOTTEN_COUNT_MAX) this.end();
+    else if (this.#forgotten.length % FORGOTTEN_BATCH_COUNT === 0) void this.confirm();
+  }
+
+  /** Drops an answer that the server has not begun to track, and so need not be told of. */
+  discard(answerId: number): void {
+    if (this.#answers.delete(answerId) && this.#answers.size === 0) this.#stopWatching();
   }
 
   /**
@@ -136,12 +152,11 @@ export class Subscription {
   }
 
   /** Keeps the long poll for changes running. @returns a function that withdraws this request. */
-  follow(): () => void {
-    this.#followerCount += 1;
+  follow(answerId: number): () => void {
+    const follower = { answerId };
+    this.#followers.add(follower);
     this.noteUse(this.#options.clock.nowMs());
-    return () => {
-      this.#followerCount -= 1;
-    };
+    return () => void this.#followers.delete(follower);
   }
 
   /** Records a use, which keeps the long poll for changes running for a while. */
@@ -182,10 +197,16 @@ export class Subscription {
     this.#wanted = new Map();
     const confirmation = await this.#ask({}, wanted).catch(() => undefined);
     cancel();
-    this.confirmation = confirmation ?? this.confirmation;
+    if (confirmation !== undefined) this.#note(confirmation);
     waiting?.(confirmation);
     if (this.#next === undefined) this.#confirming = 'no';
     else this.#confirmSoon();
+  }
+
+  /** The replies to the calls of both subscriptions can arrive in any order. */
+  #note(confirmation: Confirmation): void {
+    if (confirmation.atMs >= (this.confirmation?.atMs ?? -Infinity))
+      this.confirmation = confirmation;
   }
 
   #takeNext(): Confirmed | undefined {
@@ -202,17 +223,28 @@ export class Subscription {
       while (!signal.aborted && this.#isWatchWanted()) {
         await this.#ask({ minIndex: 1, waitMs: WATCH_WAIT_MS, signal });
       }
+      if (this.#watch === watch) this.#watch = undefined;
     } catch {
-      // Without the long poll, waiting requests would miss changes. End the subscription, so that
-      // they read again and see the error themselves.
-      if (!signal.aborted) this.end();
+      if (!signal.aborted) this.#onWatchFailed();
     }
-    if (this.#watch === watch) this.#watch = undefined;
+  }
+
+  /**
+   * Without the long poll, waiting requests would miss changes, so they must read again. All other
+   * answers stay: none is used without a confirmation, and reading all again would feed an overload.
+   */
+  #onWatchFailed(): void {
+    this.#watch = undefined;
+    for (const { answerId } of [...this.#followers]) {
+      const validity = this.#answers.get(answerId);
+      this.forget(answerId);
+      validity?.report('changed');
+    }
   }
 
   #isWatchWanted(): boolean {
     const unusedMs = this.#options.clock.nowMs() - this.#usedAtMs;
-    return this.#followerCount > 0 || unusedMs < WATCH_WAIT_MS;
+    return this.#followers.size > 0 || unusedMs < WATCH_WAIT_MS;
   }
 
   #stopWatching(): void {
@@ -232,6 +264,7 @@ export class Subscription {
     const moment = now();
     const forgotten = this.#forgotten;
     this.#forgotten = [];
+    const stale = options.minIndex === undefined ? this.#options.stale?.() : undefined;
     const request = {
       subscriber: this.name,
       session: this.#session ?? '',
@@ -240,9 +273,13 @@ export class Subscription {
       forgotten,
       wanted: [...wanted.keys()],
       hits: [...this.#hitCounts].map(([answerId, hitCount]) => ({ answerId, hitCount })),
+      stalePosition: stale === undefined ? undefined : stale.#position(),
     };
     this.#hitCounts.clear();
-    const reply = await ask(request, options);
+    const reply = await ask(request, options).catch((error: unknown) => {
+      this.#forgotten = [...forgotten, ...this.#forgotten];
+      throw error;
+    });
     if (!reply.isTracked) this.end();
     if (this.#isEnded) return undefined;
     this.#seenCount = Math.max(this.#seenCount, reply.reportCount);
@@ -255,6 +292,14 @@ export class Subscription {
     const leases = new Map(reply.leases?.map((lease) => [lease.answerId, lease]));
     for (const [answerId, renew] of wanted) renew(leases.get(answerId), moment);
     const { lastContactMs, isLeaderKnown } = reply;
-    return { ...moment, lastContactMs, isLeaderKnown };
+    const confirmation = { lastContactMs, isLeaderKnown, ...moment };
+    if (stale !== undefined && reply.isStaleConfirmed === true) stale.#note(confirmation);
+    return confirmation;
+  }
+
+  #position(): SessionPosition | undefined {
+    const session = this.#session;
+    if (session === undefined) return undefined;
+    return { subscriber: this.name, session, seenCount: this.#seenCount };
   }
 }

@@ -6,11 +6,17 @@ import type { ReadEndpoint } from '../endpoint.js';
 import type { ServerRole } from '../server-role.js';
 import { Validity } from './cache-validator.js';
 
+/** The measured memory of a tracked answer without its keys and prefixes, and that of each of those. */
+const WATCH_BYTES = 500;
+const POSITION_BYTES = 200;
+
 /** Watches everything in a server's state that one answer depends on. */
 export class ReadWatch {
   readonly validity: Validity = new Validity();
   /** When the caller's token expires, in milliseconds since 1970; Infinity: never. */
   readonly expiresAtWallMs: number;
+  /** An estimate of the memory that the watch takes. */
+  readonly bytes: number;
   readonly #cancelContent: CancelWatch;
   readonly #cancelIndex: CancelWatch | undefined;
 
@@ -20,6 +26,7 @@ export class ReadWatch {
     expiresAtWallMs: number,
   ) {
     this.expiresAtWallMs = expiresAtWallMs;
+    this.bytes = WATCH_BYTES + POSITION_BYTES * ((content.size ?? 0) + (index?.size ?? 0));
     this.#cancelIndex = index?.onFire(() => this.validity.report('outdated'));
     this.#cancelContent = content.onFire(() => {
       this.#cancelIndex?.();
