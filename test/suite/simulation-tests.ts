@@ -5,6 +5,7 @@
 export const SIMULATION_TESTS: readonly string[] = [
   'packages/agent/src/testing/simulated-federation.test.ts',
   'packages/agent/test/{follower-reads,promotion,regions,sim}/*.test.ts',
+  'packages/agent/test/cache/permissions/lost-permissions.test.ts',
   'packages/agent/test/campaign/agentless/agentless.test.ts',
   'packages/agent/test/agentless/{returns,server-checks}.test.ts',
   'packages/agent/test/campaign/campaign.test.ts',
