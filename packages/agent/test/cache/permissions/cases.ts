@@ -165,6 +165,15 @@ export const CASES: readonly CacheCase[] = [
     deleted: 'failed',
   },
   {
+    cache: ServedCache,
+    request: 'a global name',
+    source: 'dc2',
+    reader: polling(dns(`${SECRET}.service.global`)),
+    hits: repeats(ServedCache, 'serve', ({ validator }) => validator),
+    delayMs: LEASE_MS,
+    deleted: 'failed',
+  },
+  {
     cache: LastKnownAnswers,
     request: 'a service of an unreachable datacenter',
     source: 'dc2',

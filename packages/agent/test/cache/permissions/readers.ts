@@ -4,7 +4,8 @@ import { CLIENT, type Scene, SECRET } from './scene.js';
 /** The outcome of a read: whether it shows the secret, or else its failure. */
 export type Outcome = 'shown' | 'hidden' | 'unknown token' | 'failed' | 'still waiting';
 
-export type Read = (scene: Scene) => Promise<Outcome>;
+/** @param token - replaces the reader's. DNS cannot show one. */
+export type Read = (scene: Scene, token?: string) => Promise<Outcome>;
 
 /**
  * Reads until a cache is in use, just before the token's permissions change.
@@ -19,15 +20,15 @@ const TRAVEL_MS = 300;
 const NOTICE_MS = 60_000;
 
 export function http(agent: string, path: string): Read {
-  return async (scene) => outcomeOf(await scene.get(agent, path));
+  return async (scene, token) => outcomeOf(await scene.get(agent, path, token));
 }
 
 /** Gives each request a URL of its own, so that the HTTP cache has no answer for it. */
 export function httpWithNewUrls(agent: string, path: string): Read {
   let count = 0;
-  return (scene) => {
+  return (scene, token) => {
     count += 1;
-    return http(agent, `${path}?count=${count}`)(scene);
+    return http(agent, `${path}?count=${count}`)(scene, token);
   };
 }
 
@@ -39,14 +40,21 @@ export function dns(name: string): Read {
   };
 }
 
-/** Repeats a read. Most caches keep an answer from its second read on. */
+/**
+ * Repeats a read, since most caches keep an answer from its second read on. After the change it reads
+ * twice: in between, a token that sees all fills the caches that tokens share.
+ */
 export function polling(read: Read, { count = 6, pauseMs = 0 } = {}): Reader {
   return async (scene) => {
     for (let at = 0; at < count; at += 1) {
       await scene.federation.sleep(pauseMs);
       await read(scene);
     }
-    return () => read(scene);
+    return async () => {
+      const first = await read(scene);
+      for (let at = 0; at < 3; at += 1) await read(scene, scene.federation.token);
+      return onlyOne([first, await read(scene)]);
+    };
   };
 }
 

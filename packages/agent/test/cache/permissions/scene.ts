@@ -93,8 +93,8 @@ export class Scene {
     await this.#source.ok('PUT catalog/register', { Node, Address: '10.9.0.1', NodeMeta, ...more });
   }
 
-  get(agent: string, path: string): Promise<ApiAnswer> {
-    return this.federation.agent(agent).request('GET', `/v1/${path}`, { token: TOKEN });
+  get(agent: string, path: string, token: string = TOKEN): Promise<ApiAnswer> {
+    return this.federation.agent(agent).request('GET', `/v1/${path}`, { token });
   }
 
   #policy(): object {
