@@ -44,7 +44,10 @@ export function dns(name: string): Read {
  * Repeats a read, since most caches keep an answer from its second read on. After the change it reads
  * twice: in between, a token that sees all fills the caches that tokens share.
  */
-export function polling(read: Read, { count = 6, pauseMs = 0 } = {}): Reader {
+export function polling(
+  read: Read,
+  { count = 6, pauseMs = 0 }: { readonly count?: number; readonly pauseMs?: number } = {},
+): Reader {
   return async (scene) => {
     for (let at = 0; at < count; at += 1) {
       await scene.federation.sleep(pauseMs);
