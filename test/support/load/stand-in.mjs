@@ -20,7 +20,13 @@ const REQUEST = {
   mayRefuse: 40,
 };
 const ANSWER = { index: 1, body: 5, isLong: 6, session: 16, isInParts: 22 };
-export const CHANGES_REQUEST = { subscriber: 1, session: 2, isStale: 3, seenCount: 4, stalePosition: 8 };
+export const CHANGES_REQUEST = {
+  subscriber: 1,
+  session: 2,
+  isStale: 3,
+  seenCount: 4,
+  stalePosition: 8,
+};
 export const CHANGES = { isTracked: 1, reportCount: 2, changed: 3 };
 const STEP = { from: 1, count: 2, part: 3 };
 const HASH_BYTES = 16;

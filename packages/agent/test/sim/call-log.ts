@@ -12,8 +12,8 @@ export interface LoggedCall {
   /** The address of the called server. */
   readonly to: string;
   /**
-   * `confirmation`, `stale confirmation`, `long poll`, `ping`, `read` for a read whose answer the
-   * agent wants to cache, or else the name of the endpoint.
+   * `confirmation` of default answers, `stale confirmation`, `joint confirmation` of both, `long poll`,
+   * `ping`, `read` for a read whose answer the agent wants to cache, or else the endpoint's name.
    */
   readonly kind: string;
 }
@@ -98,9 +98,10 @@ export class CallLog {
   }
 }
 
-function kindOfChanges({ minIndex }: RequestEnvelope, { isStale }: ChangesRequest): string {
+function kindOfChanges({ minIndex }: RequestEnvelope, asked: ChangesRequest): string {
   if (minIndex > 0) return 'long poll';
-  return isStale ? 'stale confirmation' : 'confirmation';
+  if (asked.isStale) return 'stale confirmation';
+  return asked.stalePosition === undefined ? 'confirmation' : 'joint confirmation';
 }
 
 function decode<Value>(codec: Codec<Value>, bytes: Uint8Array): Value {

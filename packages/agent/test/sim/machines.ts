@@ -160,7 +160,7 @@ function isPacketToServer({ type, from, to }: NetworkEvent): boolean {
 function countMoves({ calls }: CallLog): number {
   const serverOf = new Map<string, string>();
   let count = 0;
-  for (const { from, to } of calls.filter(({ kind }) => kind === 'confirmation')) {
+  for (const { from, to } of calls.filter(({ kind }) => kind.endsWith('confirmation'))) {
     if ((serverOf.get(from) ?? to) !== to) count += 1;
     serverOf.set(from, to);
   }
