@@ -35,7 +35,10 @@ const options = readOptions(
       'Some of konsul, consul and peer. They run at the same time, and the first is divided by each',
       'of the others. A failed call of an application ends the bench with status 1.',
     ],
-    profile: "A folder for CPU profiles of Konsul's first server and first client agent.",
+    profile: [
+      "A folder for CPU profiles of Konsul's first server (0) and first client agent (1).",
+      'Profiling raises their CPU time and the delays.',
+    ],
     peer: 'The command of the side peer, such as an earlier release.',
   },
 );

@@ -44,7 +44,10 @@ const options = readOptions(
     secs: 'The measured seconds of each churn.',
     sides: 'konsul, peer or both, one after the other. A failed call ends the bench with status 1.',
     'peer-mix': `The calls that the peer gets: ${Object.keys(MIXES).join(' or ')}.`,
-    profile: "A folder for CPU profiles of Konsul's follower (0) and leader (1), for each churn.",
+    profile: [
+      "A folder for CPU profiles of Konsul's follower (0) and leader (1), for each churn.",
+      'Profiling raises their CPU time.',
+    ],
     peer: 'The command of the side peer, which must be a release of Konsul.',
   },
 );
