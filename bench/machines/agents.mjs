@@ -18,6 +18,9 @@ import { LocalAgent } from './local-agent.mjs';
 import { random } from './random.mjs';
 import { enterWithSides } from './sides.mjs';
 
+/** Cold agents that share a few cores miss timeouts if all applications start at once. */
+const RAMP_MS_MAX = 20_000;
+
 const options = readOptions(
   {
     machines: 20,
@@ -29,7 +32,7 @@ const options = readOptions(
   },
   {
     machines: 'The client agents of each side. Each serves ten instances.',
-    warm: 'The seconds of full load before the measurement. Node optimizes code for minutes.',
+    warm: 'The seconds of load before the measurement. Node optimizes code for minutes.',
     secs: 'The measured seconds.',
     sides: [
       'Some of konsul, consul and peer. They run at the same time, and the first is divided by each',
@@ -114,9 +117,10 @@ async function requireInstances(cluster, clients) {
 async function measureLoad({ name, profile }, cluster, applications) {
   const { warm, secs } = options;
   report(`${name}: warming up for ${warm} s, then measuring for ${secs} s`);
-  applications.startCalls();
+  const warmedUp = sleep(warm * 1000);
+  await applications.startCalls(Math.min(RAMP_MS_MAX, (warm * 1000) / 2));
   applications.startChanges();
-  await sleep(warm * 1000);
+  await warmedUp;
   applications.forgetDelays();
   const profiled = { numbers: [0, SERVERS.length], pid: (number) => cluster.pid(number) };
   const shares = await withProfiles(profiled, profile, 'machines', () =>

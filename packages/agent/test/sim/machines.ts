@@ -148,7 +148,7 @@ async function startApplications(federation: SimulatedFederation): Promise<Appli
     await applications.writeData();
     await applications.register();
     await sleep(REGISTRATION_MS);
-    applications.startCalls();
+    await applications.startCalls();
   });
   return applications;
 }

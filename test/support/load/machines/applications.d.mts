@@ -36,7 +36,8 @@ export class Applications {
   writeData(): Promise<void>;
   /** Registers the instances, and keeps their TTL checks passing. */
   register(): Promise<void>;
-  startCalls(): void;
+  /** Starts the instances' calls, one instance after the other within `rampMs`. Default 0. */
+  startCalls(rampMs?: number): Promise<void>;
   /** Starts to fail checks, change keys and replace instances. */
   startChanges(): void;
   forgetDelays(): void;

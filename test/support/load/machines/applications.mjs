@@ -70,17 +70,11 @@ export class Applications {
     }
   }
 
-  startCalls() {
-    for (const instance of this.#instances.filter((one) => this.#agentOf(one) !== undefined)) {
-      const folder = folderOf(instance.service);
-      for (const name of instance.upstreams) {
-        void this.#watch(instance, `health/service/${name}?passing=1`, name);
-      }
-      void this.#watch(instance, `kv/${folder}?recurse=`, folder);
-      void this.#every(LOOKUP_MS, () => this.#timed('lookup', this.#lookUp(instance)));
-      const poll = () => this.#call(instance, 'GET', `kv/${folder}k0`);
-      void this.#every(POLL_MS, () => this.#timed('poll', poll()));
-      if (instance.slot === 0) void this.#repeat(() => this.#holdLock(instance));
+  async startCalls(rampMs = 0) {
+    const callers = this.#instances.filter((one) => this.#agentOf(one) !== undefined);
+    for (const instance of callers) {
+      this.#startCallsOf(instance);
+      if (rampMs > 0) await this.#options.sleep(rampMs / callers.length);
     }
   }
 
@@ -104,6 +98,18 @@ export class Applications {
 
   stop() {
     this.#isStopped = true;
+  }
+
+  #startCallsOf(instance) {
+    const folder = folderOf(instance.service);
+    for (const name of instance.upstreams) {
+      void this.#watch(instance, `health/service/${name}?passing=1`, name);
+    }
+    void this.#watch(instance, `kv/${folder}?recurse=`, folder);
+    void this.#every(LOOKUP_MS, () => this.#timed('lookup', this.#lookUp(instance)));
+    const poll = () => this.#call(instance, 'GET', `kv/${folder}k0`);
+    void this.#every(POLL_MS, () => this.#timed('poll', poll()));
+    if (instance.slot === 0) void this.#repeat(() => this.#holdLock(instance));
   }
 
   #register(instance) {
