@@ -11,7 +11,7 @@ export class SetHeap implements HostHeap {
   readonly #listeners = new Set<(liveBytes: number) => void>();
 
   /** @param mibBytes - scales the whole heap down, for a test that must really fill a share of it. */
-  constructor(mibBytes = MIB) {
+  constructor(mibBytes: number = MIB) {
     this.limitBytes = 100 * mibBytes;
   }
 

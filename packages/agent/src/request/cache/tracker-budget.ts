@@ -1,5 +1,4 @@
 import type { Metrics } from '@konsul/runtime';
-import type { PartCondition } from '../../telemetry/conditions.js';
 
 /** The share of the heap's limit that the tracker may take. */
 const HEAP_SHARE = 1 / 10;
@@ -10,7 +9,7 @@ const REPORT_INTERVAL_MS = 1000;
 export interface TrackerBudgetOptions {
   readonly heapLimitBytes?: number | undefined;
   /** Raised while answers are not tracked for lack of room. */
-  readonly trackerFull?: PartCondition | undefined;
+  readonly trackerFull?: { raise(evidence: string): void } | undefined;
   readonly metrics?: Metrics | undefined;
 }
 
