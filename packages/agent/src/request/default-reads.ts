@@ -14,6 +14,12 @@ import type { ServerLog, ServerRole } from './server-role.js';
 const CHECK_INTERVAL_MS = 500;
 /** Waiting queries move to the leader after this many checks in a row, since moving costs reads. */
 const BEHIND_COUNT_MAX = 2;
+/**
+ * The pause between two questions to the leader grows with the tracker's sessions, of which an agent
+ * has two. A fixed one would slow down a single caller.
+ */
+const SESSIONS_PER_GAP_MS = 800;
+const GAP_MS_MAX = 5;
 
 /** Ends the attempt to answer a read here. It never reaches a caller. */
 const PASS_ON = new RequestError('INTERNAL', 'this server lags behind its leader');
@@ -28,7 +34,7 @@ export interface DefaultReadsOptions {
   readonly role: ServerRole;
   readonly log: ServerLog;
   readonly forwarder: Pick<Forwarder, 'toLeader' | 'toLeaderOnce'>;
-  readonly tracker: Pick<AnswerTracker, 'hasSessionOf'>;
+  readonly tracker: Pick<AnswerTracker, 'hasSessionOf' | 'sessionCount'>;
   /** Answers from this server's state. A blocking query waits by {@link DefaultReads.wait}. */
   readonly answerHere: (call: Call) => Promise<Answer>;
   readonly metrics?: Metrics | undefined;
@@ -56,9 +62,10 @@ export class DefaultReads {
 
   constructor(options: DefaultReadsOptions) {
     this.#options = options;
-    const { forwarder } = options;
+    const { forwarder, tracker } = options;
     const ask = forwarder.toLeaderOnce.bind(forwarder);
-    this.#index = new ReadIndex({ ask, ...options });
+    const gapMs = (): number => Math.min(tracker.sessionCount / SESSIONS_PER_GAP_MS, GAP_MS_MAX);
+    this.#index = new ReadIndex({ ask, gapMs, ...options });
   }
 
   async answer(call: Call): Promise<Answer> {

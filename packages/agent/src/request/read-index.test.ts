@@ -13,7 +13,7 @@ const METADATA = {
 } as const;
 
 /** A follower that has applied entry 5 of term 2. The test answers its questions. */
-function createFollower() {
+function createFollower(gapMs = 0) {
   const clock = stillClock();
   const questions: ((reply: Committed | Error) => void)[] = [];
   const position = { commitIndex: 5, appliedIndex: 5, appliedTerm: 2 };
@@ -29,6 +29,7 @@ function createFollower() {
             : resolve(Answer.ofValue(endpoint, reply, METADATA)),
         );
       }),
+    gapMs: () => gapMs,
     clock,
   });
   const pass = async (durationMs = 0): Promise<void> => {
@@ -53,6 +54,22 @@ test('reads share a question only if it is sent after they have arrived', async 
   questions[1]?.({ index: 6, term: 2 });
   await pass(250);
   expect(await Promise.all(late)).toEqual(['behind', 'behind']);
+  expect(questions).toHaveLength(2);
+});
+
+test('a question waits for the gap after the last one, and is shared until it leaves', async () => {
+  const { index, questions, pass } = createFollower(5);
+  const first = index.check();
+  await pass();
+  questions[0]?.({ index: 5, term: 2 });
+  await first;
+  const later = [index.check()];
+  await pass(4);
+  later.push(index.check());
+  expect(questions).toHaveLength(1);
+  await pass(1);
+  questions[1]?.({ index: 5, term: 2 });
+  expect(await Promise.all(later)).toEqual(['current', 'current']);
   expect(questions).toHaveLength(2);
 });
 

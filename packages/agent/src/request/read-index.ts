@@ -51,6 +51,8 @@ export interface ReadIndexOptions {
   readonly log: ServerLog;
   /** Makes one attempt with a time limit. Resolves to undefined if the leader does not answer. */
   readonly ask: (call: Call, leader: NetworkEndpoint) => Promise<Answer | undefined>;
+  /** The least time between two questions, so that more reads share each. Default 0. */
+  readonly gapMs?: () => number;
   readonly clock: Clock;
 }
 
@@ -70,6 +72,7 @@ export class ReadIndex {
   readonly #options: ReadIndexOptions;
   #next: Batch | undefined;
   #isAsking = false;
+  #askedAtMs = Number.NEGATIVE_INFINITY;
   /** An entry that this server did not apply in time. Until it has, checks fail without waiting. */
   #missed: Committed | undefined;
   #refusedUntilMs = 0;
@@ -98,13 +101,18 @@ export class ReadIndex {
     return promise;
   }
 
-  /** Asks at the end of this turn of the event loop, so that all its reads share the question. */
+  /** Asks at the end of this turn of the event loop or later, so that all its reads share the question. */
   #askSoon(): void {
+    const { clock, gapMs } = this.#options;
+    const ask = (): void => void this.#askForNext();
+    const atMs = this.#askedAtMs + (gapMs?.() ?? 0);
     this.#isAsking = true;
-    this.#options.clock.defer(() => void this.#askForNext());
+    if (atMs < clock.nowMs() + 1) clock.defer(ask);
+    else clock.schedule(atMs, ask);
   }
 
   async #askForNext(): Promise<void> {
+    this.#askedAtMs = this.#options.clock.nowMs();
     const batch = this.#takeNext();
     const currency = await this.#ask();
     batch?.resolve(currency);

@@ -36,7 +36,7 @@ function server(isReadyLeader: boolean, leaderAnswer?: object) {
     log,
     clock,
     forwarder,
-    tracker: { hasSessionOf: () => false },
+    tracker: { hasSessionOf: () => false, sessionCount: 0 },
     answerHere: async () => 'here',
   } as never);
   return { clock, role, reads };

@@ -89,6 +89,10 @@ export class AnswerTracker {
     return this.#budget.bytes;
   }
 
+  get sessionCount(): number {
+    return this.#sessions.size;
+  }
+
   /**
    * Tells the tracker how much of the heap the server's data leaves. If it holds more, it ends some of
    * its least recently used sessions, so call this regularly.
