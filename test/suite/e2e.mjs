@@ -71,6 +71,7 @@ const TESTS = [
   ['many-tokens', 2, '40,000 tokens with one large policy read from agents with small heaps'],
   ['mixed-hub', 3, 'a hub of the last release with new spokes, and the reverse'],
   ['mixed-federation', 2, 'global writes in a federation of this checkout and the last release'],
+  ['mixed-calls', 1, 'client agents and servers of two releases, while a follower lags'],
   ['mixed-lists', 1, 'agents of this checkout and of release 0.3 give equal lists under writes'],
   ['move-federation', 3, 'three real datacenters of Consul move one by one, with links between'],
   ['move-from-consul', 2, 'a real Consul with Vault on top moves by the guide, and back'],

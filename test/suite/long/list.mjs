@@ -109,6 +109,7 @@ const REAL_TIME = [
   'npm run e2e -- mixed-federation --from d55848c4',
   'npm run e2e -- mixed-federation --from 3eae0e35',
   'npm run e2e -- mixed-federation --from 5c0f5d65',
+  'npm run e2e -- mixed-calls',
   'npm run e2e -- mixed-lists',
   'npm run e2e -- explain',
   'npm run e2e -- gateway',
