@@ -126,5 +126,9 @@ same agent's answer to a URL that is too long for its cache; tokens/reader.ts li
 A blocking query must end as soon as the same query without the cache. It must also end within a
 second when its token loses or gains a part of the answer, except by an expiry, after an election,
 or in another datacenter. The audit log must name each request's own token. A run fails unless two
-tokens share a cached answer. A seed that fails prints its choices, its last steps and the answers.`,
+tokens share a cached answer. In odd seeds, callers then ask the client agent default and stale
+questions at the same time, while a server is added, the agent's server restarts or lags, the leader
+changes, and all disks are slow. In one of these rounds the stale callers pause, so that no long poll
+watches their answers. A stale answer may be at most a second behind the agent's server. A seed that
+fails prints its choices, its last steps and the answers.`,
 };

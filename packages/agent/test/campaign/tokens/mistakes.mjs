@@ -57,4 +57,32 @@ export const tokenMistakes = [
     replacement: '',
     breaks: 'the audit log names',
   },
+  {
+    name: 'a default confirmation confirms stale answers that have changed',
+    file: 'request/cache/answer-tracker.ts',
+    text: 'return session.seenCount + session.reports.length === seenCount;',
+    replacement: 'return true;',
+    breaks: 'a cached answer equals',
+  },
+  {
+    name: 'a default confirmation confirms the stale answers of another server',
+    file: 'request/cache/answer-tracker.ts',
+    text: 'if (session?.id !== id || session.route !== route) return false;',
+    replacement: 'if (session?.id !== id || session.route !== route) return true;',
+    breaks: 'a cached answer equals',
+  },
+  {
+    name: 'a follower that lags confirms answers',
+    file: 'request/default-reads.ts',
+    text: 'throw UNCONFIRMED;',
+    replacement: 'return await this.#options.answerHere(call);',
+    breaks: 'a cached answer equals',
+  },
+  {
+    name: 'queries wait on after their long poll has failed',
+    file: 'request/cache/subscription.ts',
+    text: 'of [...this.#followers]',
+    replacement: 'of []',
+    breaks: 'a wait ends',
+  },
 ].map((mistake) => ({ ...mistake, name: `tokens: ${mistake.name}`, shape: 'tokens' }));

@@ -177,10 +177,15 @@ export class Operator {
     world.crash(leader.name, { type: 'process' });
     run.note(`${leader.name} crashes`);
     await sleep(1200);
-    world.restart(leader.name);
-    // A restarted node has the world's wall clock again.
-    world.jumpWall(leader.name, this.#skippedMs);
+    this.restart(leader);
     await run.must(leader.name, 'GET catalog/nodes');
+  }
+
+  restart({ name }: SimulatedAgent): void {
+    const { world } = this.#run.federation;
+    world.restart(name);
+    // A restarted node has the world's wall clock again.
+    world.jumpWall(name, this.#skippedMs);
   }
 
   #drawRules(): string {

@@ -49,8 +49,10 @@ const FORWARDED = /^(?:rpc error making call: )+/;
 const MODE_HEADER = /^x-consul-effective-consistency: .*\n/m;
 /** An election can change this header and change it back between two references. */
 const LEADER_HEADER = /^x-consul-knownleader: .*\n/m;
-/** The guide's bound for a stale answer that is cached away from its server, plus a round trip. */
-const STALE_MS = 1200;
+/** The guide's bound for a stale answer that is cached away from its server. */
+const STALE_MS = 1000;
+/** The bound for an answer of another datacenter is longer by this round trip. */
+const ROUND_TRIP_MS = 200;
 
 /**
  * No setting turns the response cache off. But the agent neither caches a URL that is this long,
@@ -149,10 +151,12 @@ export class Reader {
   /** Whether a stale answer from another agent's state was still the reference a moment ago. */
   #wasRecent(answer: Reading): boolean {
     const { agent, url } = this.place;
-    if (!url.includes('stale') || (agent.isServer && !url.includes('dc='))) return false;
+    const isRemote = url.includes('dc=');
+    if (!url.includes('stale') || (agent.isServer && !isRemote)) return false;
+    const boundMs = STALE_MS + (isRemote ? ROUND_TRIP_MS : 0);
     return this.references.some((one, at) => {
       const next = this.references[at + 1];
-      return next !== undefined && isSame(one, answer) && answer.sentAtMs < next.atMs + STALE_MS;
+      return next !== undefined && isSame(one, answer) && answer.sentAtMs < next.atMs + boundMs;
     });
   }
 }

@@ -2,6 +2,7 @@
 import { type SimulatedAgent, simulateFederation } from '../../../src/testing/index.js';
 import type { RunResult } from '../run-script.js';
 import { AuditCheck } from './audit-check.js';
+import { CalledServer, FaultRounds } from './fault-rounds.js';
 import { CATALOG_QUESTIONS, KEY_QUESTIONS, type Question, withParameter } from './fleet.js';
 import {
   ANONYMOUS_TOKEN,
@@ -76,13 +77,14 @@ export async function playTokens(
 ): Promise<RunResult> {
   const hasFollowers = choices.layout === 'followers';
   const audit = new AuditCheck();
+  const called = new CalledServer();
   const federation = await simulateFederation({
     seed: choices.seed,
     datacenters: hasFollowers ? ['dc1'] : ['dc1', 'dc2'],
     serverCount: hasFollowers ? 3 : 1,
     clientCount: 1,
     topology: 'areas',
-    world: { tracesNetwork: false },
+    world: { tracesNetwork: false, observeNetwork: called.observe },
     config: () => `
       acl {
         default_policy = "${choices.defaultPolicy}"
@@ -98,7 +100,12 @@ export async function playTokens(
     },
   });
   const run = new TokensRun(federation, choices);
-  return await run.play(choices, () => new Rounds(run, audit).play());
+  const operator = new Operator(run);
+  return await run.play(choices, async () => {
+    await new Rounds(run, audit, operator).play();
+    if (hasFollowers) await new FaultRounds({ run, audit, operator, called }).play();
+    if (choices.isAudited) await audit.check(run);
+  });
 }
 
 class Rounds {
@@ -108,10 +115,10 @@ class Rounds {
   /** The datacenter whose data is read. */
   readonly #datacenter: string;
 
-  constructor(run: TokensRun, audit: AuditCheck) {
+  constructor(run: TokensRun, audit: AuditCheck, operator: Operator) {
     this.#run = run;
     this.#audit = audit;
-    this.#operator = new Operator(run);
+    this.#operator = operator;
     this.#datacenter = run.choices.layout === 'secondary' ? run.oneOf('dc2', 'dc2', 'dc1') : 'dc1';
   }
 
@@ -135,7 +142,6 @@ class Rounds {
         run.shuffled(callers).slice(0, CALLER_COUNT),
       );
     await this.#probeCache(oneOf(...servers));
-    if (run.choices.isAudited) await this.#audit.check(run);
     const isCounted = (start: string): boolean =>
       Object.entries(run.counts).some(([name, count]) => name.startsWith(start) && count > 0);
     if (!['answers compared', 'waits', 'answers from the cache'].every(isCounted))
