@@ -11,7 +11,7 @@ import {
   simulateFederation,
 } from '../../src/testing/index.js';
 import { addTarget } from '../agentless/simulated-target.js';
-import { CallLog } from './call-log.js';
+import { CallLog, type LoggedCall } from './call-log.js';
 
 const SERVER_PORT = 8300;
 const CHECK_TARGET = '10.9.0.1';
@@ -54,6 +54,8 @@ export interface Machines {
   readonly clients: readonly SimulatedAgent[];
   /** Their calls have started. Nothing changes before `startChanges`. */
   readonly applications: Applications;
+  /** All calls of the machines so far. */
+  readonly calls: readonly LoggedCall[];
   /** Counts while `during` runs, or for that many ms. Call it inside `federation.run`. */
   count(during: number | (() => Promise<unknown>)): Promise<Traffic>;
   /** The answers that servers now track for all machines, by consistency mode and endpoint. */
@@ -88,6 +90,7 @@ export async function startMachines(options: MachinesOptions): Promise<Machines>
     servers: agents.filter(({ isServer }) => isServer),
     clients: agents.filter(({ isServer }) => !isServer),
     applications,
+    calls: log.calls,
     heldAnswers: () => tally(log.heldAnswers()),
     async count(during) {
       const before = {
