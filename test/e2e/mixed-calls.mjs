@@ -59,7 +59,11 @@ class Datacenter {
     };
     const shared = { directory, config, token: ROOT_TOKEN, readyPath: '/v1/status/leader' };
     this.servers = ['old-server', 'new-server', 'third-server'].map((name, at) => {
-      const entry = ['env', `NODE_OPTIONS=-r "${STALL_DISK}"`, `STALL_FILE=${this.#stallFile(name)}`];
+      const entry = [
+        'env',
+        `NODE_OPTIONS=-r "${STALL_DISK}"`,
+        `STALL_FILE=${this.#stallFile(name)}`,
+      ];
       const flags = ['-server', '-bootstrap-expect=3'];
       const checkout = at === 0 ? old : undefined;
       return new AgentProcess({ ...shared, name, host: HOSTS[at], flags, entry, checkout });
@@ -135,7 +139,10 @@ async function play({ datacenter, counter, token }, { leader, follower, keepers 
         requests: counter.requestCountOf(client),
       })),
     );
-  const [before, passedOnCount] = [await countAll(), await counterOf(follower, 'rpc_reads_passed_on')];
+  const [before, passedOnCount] = [
+    await countAll(),
+    await counterOf(follower, 'rpc_reads_passed_on'),
+  ];
   const end = new AbortController();
   const disturb = async () => {
     await delay(CALM_MS);
@@ -151,7 +158,10 @@ async function play({ datacenter, counter, token }, { leader, follower, keepers 
   assert(lagCount > 0, `${follower.name} has not lagged`);
   log(`${leader.name} leads, and ${follower.name} passes ${lagCount} reads on`);
   for (const [at, after] of (await countAll()).entries()) {
-    const [calls, requests] = [after.calls - before[at].calls, after.requests - before[at].requests];
+    const [calls, requests] = [
+      after.calls - before[at].calls,
+      after.requests - before[at].requests,
+    ];
     const counts = `${clients[at].name} makes ${calls} calls for ${requests} requests`;
     log(`  ${counts}`);
     assert(calls > 0 && calls <= CALLS_PER_REQUEST_MAX * requests, counts);
@@ -186,7 +196,8 @@ async function run(directory, old) {
   log('with default blocking queries, too');
   for (const client of clients) counter.watch(client, '');
   await playAll(atNewServer.filter(({ name }) => name.startsWith('new')));
-  for (const { name, hasFailed } of [...servers, ...clients]) assert(!hasFailed, `${name} has ended`);
+  for (const { name, hasFailed } of [...servers, ...clients])
+    assert(!hasFailed, `${name} has ended`);
 }
 
 const { values } = parseArgs({

@@ -85,7 +85,8 @@ export class Counter {
     this.#requestCounts.set(client, this.requestCountOf(client) + 1);
     const path = `${PATH}?raw&${parameters}`;
     const answer = await call(client.host, path, { token: this.#token });
-    if (answer.status !== 200) throw new Error(`${client.name} ${path}: ${answer.status} ${answer.body}`);
+    if (answer.status !== 200)
+      throw new Error(`${client.name} ${path}: ${answer.status} ${answer.body}`);
     if (Number(answer.body) < floor) {
       this.problems.push(`${client.name} ${path}: ${answer.body}, but ${floor} is due`);
     }
