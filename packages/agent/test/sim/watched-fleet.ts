@@ -83,7 +83,7 @@ export class WatchedFleet {
     const { calls, servers } = this.machines;
     const moves: string[] = [];
     for (const { from, to, kind } of calls.slice(this.#notedCount)) {
-      if (kind !== 'confirmation') continue;
+      if (!kind.endsWith('confirmation')) continue;
       const { name } = servers.find(({ address }) => address === to) as SimulatedAgent;
       if (this.#serverOf.get(from) !== name) moves.push(from);
       this.#serverOf.set(from, name);
