@@ -7,7 +7,7 @@ import { SETTING_COUNT } from './default-readers.js';
 import { startMachines } from './machines.js';
 import { type Step, WatchedFleet } from './watched-fleet.js';
 
-const MACHINE_COUNT = Number(process.env['MACHINES'] ?? 7);
+const MACHINE_COUNT = Number(process.env['MACHINES'] ?? 6);
 const SEED = Number(process.env['SEED'] ?? 1);
 /** Each agent draws its own order of the servers, so with few agents a server may get none. */
 const SERVER_COUNT = MACHINE_COUNT < 30 ? 3 : 5;
