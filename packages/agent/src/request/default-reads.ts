@@ -141,12 +141,13 @@ export class DefaultReads {
   /** Resolves if a call may stay here, although the check at its arrival has failed. */
   async #catchUpOrThrow(call: Call, currency: Currency): Promise<void> {
     if (!this.#isOwnConfirmation(call)) throw PASS_ON;
-    // The forwarder tries here again, at the latest when a leader is known.
-    if (currency === 'no-leader') throw NO_LEADER;
-    if (call.options.minIndex === 0) throw PASS_ON;
-    // A long poll stands for waiting queries, which move only after a second check.
+    // After `NO_LEADER`, the forwarder tries here again.
+    if (call.options.minIndex === 0) throw currency === 'no-leader' ? NO_LEADER : PASS_ON;
+    // A long poll confirms nothing, and stands for waiting queries. Like those, it stays without a
+    // leader, and moves only after a second check.
+    if (currency === 'no-leader') return;
     await sleep(this.#options.clock, CHECK_INTERVAL_MS, call.signal);
-    if ((await this.#index.check()) !== 'current') throw PASS_ON;
+    if ((await this.#index.check()) === 'behind') throw PASS_ON;
   }
 
   /** Whether a call confirms or watches answers that this server tracks. */

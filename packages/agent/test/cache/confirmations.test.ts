@@ -1,6 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { answerChanges, type Changes } from '../../src/request/cache/changes-endpoint.js';
+import {
+  answerChanges,
+  type Changes,
+  type ChangesRequest,
+} from '../../src/request/cache/changes-endpoint.js';
 import { STALE_LEASE_MS } from '../../src/request/cache/remote-validator.js';
+import { readIndex } from '../../src/request/read-index.js';
 import { put } from './commands.js';
 import { plainCalls, type Setup, setUp } from './set-up.js';
 import { type ClusterChanges, settle } from './small-cluster.js';
@@ -57,6 +62,27 @@ describe('the confirmation of a default read', () => {
     expect(headers['X-Consul-Lastcontact']).toBe('0');
   });
 
+  test.each(['another session', 'an unknown subscriber'])(
+    'renews no lease for %s',
+    async (what) => {
+      const { cluster, surfaces } = await withBothKinds({
+        request(right) {
+          if (right.endpoint !== CONFIRM) return right;
+          const { stalePosition, ...rest } = answerChanges.request.decode(
+            right.body,
+          ) as ChangesRequest;
+          if (stalePosition === undefined) return right;
+          const other = what === 'another session' ? { session: 'x' } : { subscriber: 'x' };
+          const request = { stalePosition: { ...stalePosition, ...other }, ...rest };
+          return { ...right, body: answerChanges.request.encode(request) };
+        },
+      });
+      await surfaces.get(SERVICE);
+      await surfaces.get(STALE_KEY);
+      expect(plainCalls(cluster)).toEqual([CONFIRM, CONFIRM]);
+    },
+  );
+
   test('renews no lease at a server of an older release', async () => {
     const { cluster, surfaces } = await withBothKinds({
       answer(answer, { endpoint }) {
@@ -76,12 +102,14 @@ describe('the confirmation of a default read', () => {
 describe.each(['client', 'first'] as const)('while the follower of the agent %s lags', (agent) => {
   async function atFollower() {
     const replies: Changes[] = [];
+    const leader = { isReady: true };
     const setup = setUp(agent, {
       hasFollowerReads: true,
       answer(answer, { endpoint }) {
         if (endpoint === CONFIRM)
           replies.push(answerChanges.response.decode(answer.body) as Changes);
-        return answer;
+        if (endpoint !== readIndex.name || leader.isReady) return answer;
+        return { ...answer, body: readIndex.response.encode({ index: 0, term: 0 }) };
       },
     });
     const { cluster, surfaces, commit, warm, measured } = setup;
@@ -109,7 +137,7 @@ describe.each(['client', 'first'] as const)('while the follower of the agent %s 
       await surfaces.get(url);
       return measured.includes('http.ready_answers');
     };
-    return { ...setup, index, replies, pass, lag, recover, isCached };
+    return { ...setup, index, replies, leader, pass, lag, recover, isCached };
   }
 
   test('reads get the new data from the leader, and the cached answers outlast the lag', async () => {
@@ -139,20 +167,71 @@ describe.each(['client', 'first'] as const)('while the follower of the agent %s 
     expect(await isCached(SERVICE)).toBe(true);
   });
 
-  test('a long poll that begins in a short lag stays', async () => {
-    const { cluster, surfaces, warm, pass, lag, recover } = await atFollower();
-    const index = await warm(SERVICE);
-    void surfaces.get(`${SERVICE}?index=${index}`);
-    // The query has its confirmation, and the long poll leaves after it.
-    cluster.hold('plain');
+  test('a query that waits after a failed long poll gets a new one', async () => {
+    const { surfaces, commit, index, warm, pass, lag, recover } = await atFollower();
+    void surfaces.get(`${KEY}&index=${index}`);
     await settle();
-    cluster.deliver('plain');
-    await Promise.resolve();
     lag();
-    await pass(400);
-    recover();
     await pass(1000);
-    expect(cluster.calls.map(({ endpoint }) => endpoint)).not.toContain('Health.ServiceNodes');
+    recover();
+    const other = `${KEY}&other`;
+    let answer: unknown;
+    void surfaces.get(`${other}&index=${await warm(other)}`).then((given) => (answer = given));
+    await settle();
+    commit(put('a', 'third'));
+    await pass(50);
+    expect(answer).toMatchObject({ body: 'third' });
+  });
+
+  test('a long poll that begins in a short lag stays', async () => {
+    const { cluster, surfaces, commit, warm, pass, lag, recover } = await atFollower();
+    const index = await warm(KEY);
+    lag();
+    // The query skips the confirmation of the answer that it has, so only the long poll leaves.
+    let answer: unknown;
+    void surfaces.get(`${KEY}&index=${index}`).then((given) => (answer = given));
+    await pass(400);
+    expect(answer).toBeUndefined();
+    recover();
+    commit(put('a', 'third'));
+    await pass(400);
+    expect(answer).toMatchObject({ body: 'third' });
+    expect(cluster.calls.filter(({ subscriber }) => subscriber === '')).toEqual([]);
+  });
+
+  test('a long poll that begins in a long lag fails after a second check', async () => {
+    const { surfaces, index, pass, lag } = await atFollower();
+    lag();
+    let answer: unknown;
+    void surfaces.get(`${KEY}&index=${index}`).then((given) => (answer = given));
+    await pass(800);
+    expect(answer).toMatchObject({ body: 'second' });
+  });
+
+  test('a long poll that begins before a new leader is ready reports its first write at once', async () => {
+    const { surfaces, commit, index, leader } = await atFollower();
+    leader.isReady = false;
+    let answer: unknown;
+    void surfaces.get(`${KEY}&index=${index}`).then((given) => (answer = given));
+    await settle();
+    leader.isReady = true;
+    commit(put('a', 'second'));
+    await settle();
+    await settle();
+    expect(answer).toMatchObject({ body: 'second' });
+  });
+
+  test('a confirmation waits for a leader, and the cached answer stays', async () => {
+    const { cluster, surfaces, replies, leader, measured, pass } = await atFollower();
+    leader.isReady = false;
+    const reading = surfaces.get(KEY);
+    await settle();
+    expect(replies).toEqual([]);
+    leader.isReady = true;
+    await pass(450);
+    await reading;
+    expect(measured).toContain('http.ready_answers');
+    expect(plainCalls(cluster)).not.toContain('KVS.Get');
   });
 });
 

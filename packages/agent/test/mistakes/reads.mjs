@@ -2,8 +2,8 @@ export const mistakes = [
   {
     name: 'a follower without a leader answers a default read',
     file: 'request/default-reads.ts',
-    text: "!== 'current') throw PASS_ON",
-    replacement: "=== 'behind') throw PASS_ON",
+    text: "currency !== 'current') await",
+    replacement: "currency === 'behind') await",
     test: 'test/safety/reads.test.ts',
   },
   {
