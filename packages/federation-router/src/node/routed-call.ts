@@ -196,9 +196,9 @@ class RoutedCall<Answer> {
 
   #askWhetherAlive(attempt: OpenAttempt, paceMs: number): void {
     if (this.#waitsForTransfer(attempt)) return;
-    const { clock, isLongPoll } = this.#options;
+    const { clock, isLongPoll, isRepeatable } = this.#options;
     const servedAtMs = attempt.route.servedAtMs?.() ?? Number.NEGATIVE_INFINITY;
-    if (isLongPoll && servedAtMs >= attempt.startedAtMs) {
+    if (isLongPoll && isRepeatable && servedAtMs >= attempt.startedAtMs) {
       this.#watch(attempt, servedAtMs);
       return;
     }

@@ -44,7 +44,8 @@ function callerOf(options: Partial<RoutedCallOptions<string>>) {
     });
   const polled: string[] = [];
   const poll = (more = {}) =>
-    call(({ name }) => {
+    call(({ name }, { onSent }) => {
+      onSent();
       polled.push(name);
       return never;
     }, more);
@@ -65,7 +66,7 @@ function callerOf(options: Partial<RoutedCallOptions<string>>) {
       for (let turn = 0; turn < 40; turn += 1) await Promise.resolve();
     }
   };
-  return { s1, polled, poll, read, pass };
+  return { s1, router, polled, call, poll, read, pass };
 }
 
 const COUNTING = { isRefusable: true, isLongPoll: true };
@@ -101,6 +102,38 @@ test('an answer from before a long poll does not spare it its first ping', async
   poll();
   await pass(2000);
   expect(polled).toEqual(['s1', 's2']);
+});
+
+test('an answer proves that its server served when the call was sent', async () => {
+  const { router, call, pass } = callerOf(COUNTING);
+  await pass(100);
+  call(() => pass(500).then(() => 'late'));
+  await new Promise((resolve) => setImmediate(resolve));
+  expect(router.findRoute('dc1').servedAtMs?.()).toBe(100);
+});
+
+test('the answer to a last resort proves nothing', async () => {
+  const { s1, router, call, pass } = callerOf(COUNTING);
+  const endpoint = { host: 's2', port: 8300 };
+  router.serverLeft('lan', { name: 's2', datacenter: 'dc1', endpoint });
+  s1.state = 'not-serving';
+  let isAnswered = false;
+  call(async (_, { isLastResort }) => {
+    if (!isLastResort) throw notServingError();
+    isAnswered = true;
+    return 'old';
+  });
+  await pass(1000);
+  expect([isAnswered, router.findRoute('dc1').servedAtMs?.()]).toEqual([true, -Infinity]);
+});
+
+test('a long poll that must not run twice stays at a silent server', async () => {
+  const { s1, polled, poll, pass } = callerOf(COUNTING);
+  poll({ isRepeatable: false });
+  await pass(2000, 200);
+  s1.state = 'frozen';
+  await pass(10_000);
+  expect(polled).toEqual(['s1']);
 });
 
 describe.each(['frozen', 'not-serving'] as const)(
