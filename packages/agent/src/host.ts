@@ -56,7 +56,10 @@ export interface AgentHost {
    * since the heap belongs to the application.
    */
   readonly heap?: HostHeap | undefined;
-  /** The size of the heap, for an agent without `heap`. Its caches of long lists grow with it. */
+  /**
+   * The size of the heap, for an agent without `heap`. Its caches of long lists grow with it. A server
+   * tracks its agents' cached answers in a tenth of it, or of 2 GiB if there is none.
+   */
   readonly heapLimitBytes?: number | undefined;
 }
 

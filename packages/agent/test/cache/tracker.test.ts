@@ -1,5 +1,6 @@
 import { getHeapStatistics } from 'node:v8';
 import { expect, test } from 'vitest';
+import { TrackerBudget } from '../../src/request/cache/tracker-budget.js';
 import { requestEnvelopeCodec } from '../../src/request/envelope-codec.js';
 import { isCollected } from '../support/is-collected.js';
 import { put } from './commands.js';
@@ -29,6 +30,14 @@ test.each([200_000, 800_000])('the tracker takes a tenth of a heap of %i bytes',
   for (const number of [0, 99])
     expect(await surfaces.get(keyOf(number))).toMatchObject({ body: 'second' });
 });
+
+test.each([0, Infinity, Number.NaN])(
+  'a host that names a heap of %d gets the default bound',
+  (bytes) => {
+    const budget = new TrackerBudget({ heapLimitBytes: bytes });
+    expect(budget.bytesMax).toBe(new TrackerBudget({}).bytesMax);
+  },
+);
 
 test('a tracker with room reports nothing, and an idle session leaves nothing behind', async () => {
   const { cluster, warm, tracker, raised } = withHeap(100 * MIB);

@@ -26,7 +26,9 @@ export class TrackerBudget {
 
   constructor(options: TrackerBudgetOptions) {
     this.#options = options;
-    this.#shareBytes = HEAP_SHARE * (options.heapLimitBytes ?? DEFAULT_HEAP_BYTES);
+    const { heapLimitBytes = 0 } = options;
+    const isNamed = heapLimitBytes > 0 && heapLimitBytes < Infinity;
+    this.#shareBytes = HEAP_SHARE * (isNamed ? heapLimitBytes : DEFAULT_HEAP_BYTES);
   }
 
   get bytesMax(): number {
