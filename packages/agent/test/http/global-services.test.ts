@@ -6,7 +6,7 @@ import {
 } from '../../src/features/data/catalog/lookup-endpoints.js';
 import type { GlobalLookup, GlobalPiece } from '../../src/features/data/catalog/lookup-messages.js';
 import type { ServiceHealth } from '../../src/features/data/catalog/service-health.js';
-import { healthOfListed } from '../../src/features/data/summary/server/instance-finder.js';
+import { healthOfListed } from '../../src/features/data/summary/server/place.js';
 import { RequestError } from '../../src/request/request-error.js';
 import type { DnsBackend } from '../../src/surfaces/dns/backend.js';
 import { createCatalogBackend } from '../../src/surfaces/dns/catalog-backend.js';

@@ -127,7 +127,7 @@ export class InstanceLeader {
   }
 
   #newCore(isIsolated: boolean): LivenessCore {
-    return new LivenessCore({ isIsolated, wallMs: () => this.nowMs });
+    return new LivenessCore({ isIsolated, outputBytesMax: 4096, wallMs: () => this.nowMs });
   }
 
   #propose(reduce: Entry['reduce'], write?: Write): void {

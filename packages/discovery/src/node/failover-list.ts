@@ -4,7 +4,8 @@ import { readHealthEntries } from './health-entries.js';
 
 /**
  * The instances of the datacenter that a service's `failover` block names. They are followed only
- * while the service has no healthy local instance, because the servers answer this query by polling.
+ * while the service has no healthy local instance, or only held ones, because the servers answer this
+ * query by polling.
  */
 export class FailoverList {
   readonly #world: FollowWorld;

@@ -1,4 +1,4 @@
-import { parseIp } from '../../../config/address-ranges.js';
+import { parseIp, withinNetworks } from '../../../config/address-ranges.js';
 import { foldCase } from '../../../store/byte-string.js';
 
 const PREFIX = 'agentless-';
@@ -15,6 +15,19 @@ export function cleanAddress(text: string): string {
 /** Like {@link cleanAddress}, for the address of a caller, to which balancers may add a port. */
 export function cleanCaller(text: string): string {
   return cleanAddress(text.trim().replace(/^(\[.*\]|[^:]*):\d+$/, '$1'));
+}
+
+/**
+ * The caller's address in `X-Forwarded-For`; empty if that entry is no IP address. Each proxy appends an
+ * entry, and a caller can choose those before its own. So it is the last one that is no trusted proxy's,
+ * or else the first.
+ */
+export function forwardedAddress(header: string, trustedProxies: readonly string[]): string {
+  const isProxy = withinNetworks(trustedProxies);
+  const entries = header.split(',');
+  let last = cleanCaller(entries.pop() ?? '');
+  while (entries.length > 0 && isProxy(last)) last = cleanCaller(entries.pop() ?? '');
+  return parseIp(last) === undefined ? '' : last;
 }
 
 /**

@@ -299,7 +299,7 @@ describe('the phase of a probed instance', () => {
 });
 
 test('among 10,000 instances, heartbeats and ticks look only at their own', () => {
-  const core = new LivenessCore({ isIsolated: false, wallMs: () => 0 });
+  const core = new LivenessCore({ isIsolated: false, outputBytesMax: 4096, wallMs: () => 0 });
   const seen = new Set<number>();
   const instances = Array.from({ length: 10_000 }, (_, at): Instance => {
     const { checks, ...rest } = instanceAt(at, TTL);

@@ -20,7 +20,10 @@ export interface InstanceRegistration extends LeaderFacts {
   readonly instance: Instance;
   /** Whether to remove the checks of an earlier registration that this one lacks. */
   readonly replacesChecks: boolean;
-  /** The instances that have left its address and port. One that has registered again stays. */
+  /**
+   * The instances to remove first: those that have left its address and port, and hidden ones that make
+   * room. One that has registered again stays.
+   */
   readonly formerOwners: readonly RegistrationKey[];
 }
 

@@ -23,12 +23,13 @@ export class Liveness {
   #cancelWake: Cancel | undefined;
 
   constructor(server: LeaderParts) {
-    const { clock, conditions, logger } = server.context;
+    const { clock, conditions, config, logger } = server.context;
     this.#server = server;
     this.#held = conditionOf(conditions, 'expiry-held');
     this.#failing = conditionOf(conditions, 'task-failing', 'the expiry of instances');
     this.core = new LivenessCore({
       isIsolated: isIsolated(server.holder.state),
+      outputBytesMax: config.checkOutputBytesMax,
       wallMs: () => Math.round(clock.wallMs()),
     });
     this.#followAll().catch((error: unknown) => {
