@@ -53,6 +53,17 @@ function checkWithoutClients({ stdout }) {
     find('Job', '-setup-1').spec.template.spec.containers[0].args.includes('-token-for=dns'),
   );
   assert.match(find('ConfigMap', '').data['server.hcl'], /callers += \["fd00::\/8"\]/);
+  assert.match(find('ConfigMap', '').data['server.hcl'], /trusted_proxies = \["10.1.0.0\/16"\]/);
+}
+
+function checkOwnCertificate({ stdout }) {
+  const objects = parseAllDocuments(stdout).map((document) => document.toJS());
+  const { spec } = objects.find(({ kind }) => kind === 'StatefulSet').spec.template;
+  const volume = spec.volumes.find(({ secret }) => secret?.secretName === 'api-tls');
+  const { mountPath } = spec.containers[0].volumeMounts.find(({ name }) => name === volume.name);
+  const settings = objects.find(({ data }) => data?.['server.hcl']).data['server.hcl'];
+  assert.ok(settings.includes(`cert_file = "${mountPath}/tls.crt"`));
+  assert.ok(settings.includes(`key_file  = "${mountPath}/tls.key"`));
 }
 
 function checkChart(helm) {
@@ -65,7 +76,9 @@ function checkChart(helm) {
   const odd = run('template', '--namespace=2024', '--set=servers.podAnnotations=null', sync);
   assert.equal(odd.stderr, '');
   assert.doesNotMatch(odd.stdout, /namespace: (2024|no)\b/, 'YAML reads these as no text');
-  checkWithoutClients(run('template', '--set=clients.enabled=false,agentless.callers={fd00::/8}'));
+  const agentless = 'agentless.callers={fd00::/8},agentless.trustedProxies={10.1.0.0/16}';
+  checkWithoutClients(run('template', `--set=clients.enabled=false,${agentless}`));
+  checkOwnCertificate(run('template', '--set=servers.tlsSecret=api-tls'));
   const directory = mkdtempSync(join(tmpdir(), 'konsul-parent-'));
   try {
     checkParentValues(helm, writeParent(directory));

@@ -42,6 +42,9 @@ servers:
   redundancyZones: false
   # Also serve HTTP without TLS to other pods, on port 8500.
   plainHttp: false
+  # A Secret of the type kubernetes.io/tls with a certificate of your own for HTTPS, such as one for
+  # RELEASE-api.NAMESPACE.svc. Clients that ask for server.DATACENTER.DOMAIN still get Konsul's.
+  tlsSecret: ""
   # Further settings in HCL. They override those of the chart.
   extraConfig: ""
   # The smallest server that was measured to work has 200m of CPU, or a volume that syncs in 300 ms.
@@ -75,6 +78,10 @@ agentless:
   callers: []
   # The networks to which the servers may send HTTP, TCP and gRPC checks.
   checkTargets: []
+  # The networks of proxies that add their own address to X-Forwarded-For.
+  trustedProxies: []
+  # Let /v1/agent/services and /v1/agent/checks show the instances of all callers without a filter.
+  listAll: false
 
 # A client agent on each machine. These agents also answer DNS; without them, the servers do.
 clients:

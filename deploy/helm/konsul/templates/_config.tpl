@@ -40,6 +40,14 @@ client_addr      = "0.0.0.0"
 # Only `kubectl exec` and `kubectl port-forward` reach the port without TLS.
 addresses { http = "127.0.0.1" }
 {{- end }}
+{{- if .Values.servers.tlsSecret }}
+tls {
+  https {
+    cert_file = "/consul/https/tls.crt"
+    key_file  = "/consul/https/tls.key"
+  }
+}
+{{- end }}
 # The WAN pool needs UDP between pods. Network areas replace it.
 ports { serf_wan = -1 }
 ui_config { enabled = {{ .Values.ui.enabled }} }
@@ -50,6 +58,13 @@ autopilot { redundancy_zone_tag = "zone" }
 agentless {
   callers       = {{ .Values.agentless.callers | default list | toRawJson }}
   check_targets = {{ .Values.agentless.checkTargets | default list | toRawJson }}
+  {{- /* Release 0.9 refuses these keys, so they appear only if they are set. */}}
+  {{- with .Values.agentless.trustedProxies }}
+  trusted_proxies = {{ toRawJson . }}
+  {{- end }}
+  {{- if .Values.agentless.listAll }}
+  list_all = true
+  {{- end }}
 }
 {{- end }}
 

@@ -100,6 +100,9 @@ spec:
             timeoutSeconds: 3
           volumeMounts:
             {{- include "konsul.agentMounts" . | nindent 12 }}
+            {{- if $servers.tlsSecret }}
+            - { name: https-certificate, mountPath: /consul/https, readOnly: true }
+            {{- end }}
             {{- include "konsul.more" (list $servers.extraVolumeMounts 12) }}
       volumes:
         - name: config
@@ -118,6 +121,11 @@ spec:
               - secret: { name: {{ include "konsul.name" . }}-dns-token, optional: true }
           {{- end }}
         {{- include "konsul.securityVolume" (list . "server") | nindent 8 }}
+        {{- with $servers.tlsSecret }}
+        - name: https-certificate
+          # The mode is 0440.
+          secret: { secretName: {{ quote . }}, defaultMode: 288 }
+        {{- end }}
         {{- include "konsul.more" (list $servers.extraVolumes 8) }}
   volumeClaimTemplates:
     - metadata: { name: data }

@@ -11,7 +11,10 @@ import { nodeConfigHost } from '../config/config-host.js';
 import { isEnrolling } from '../config/own-tokens.js';
 import type { SecurityFile } from '../config/security-file-fields.js';
 import { agentCertify } from '../features/mesh/authority/endpoints.js';
-import { issueOwnCertificate } from '../features/mesh/authority/server/agent-signer.js';
+import {
+  issueOwnCertificate,
+  resolvingNamesOf,
+} from '../features/mesh/authority/server/agent-signer.js';
 import type { Requester } from '../request/requester.js';
 import type { Conditions } from '../telemetry/conditions.js';
 import { CertificateStore } from './certificate-store.js';
@@ -51,7 +54,8 @@ export async function prepareCertificates(
   const current = await store.read();
   const nowMs = world.clock.wallMs();
   if (file.role === 'server') {
-    if (!isDue(current, file, nowMs) && isNamed(current, config)) return;
+    const isUsable = !isDue(current, file, nowMs) && isNamed(current, config);
+    if (isUsable && hasNames(current, resolvingNamesOf(file, config))) return;
     const issued = await issueOwnCertificate(file, config, nowMs).catch((error: unknown) => {
       // An expired authority must not keep a server from its data. The renewals report it.
       const isOver = [file.certificate, ...file.roots].some((pem) => !isValid(pem, nowMs));
@@ -157,6 +161,12 @@ export function isNamed(
     ['server', 'client'].some((role) => names.includes(`DNS:${role}.${place}`)) &&
     configuredAddresses(config).every((ip) => certificate.checkIP(ip) !== undefined)
   );
+}
+
+function hasNames(current: string | undefined, wanted: readonly string[]): boolean {
+  if (current === undefined) return false;
+  const certificate = new X509Certificate(current);
+  return wanted.every((name) => certificate.checkHost(name) !== undefined);
 }
 
 export function isValid(current: string | undefined, nowMs: number): boolean {

@@ -1,3 +1,4 @@
+import type { TlsOptions } from 'node:tls';
 import { trustAnchors } from '@konsul/runtime';
 import type { AgentConfig } from '../../config/agent-config.js';
 import { demandUsable, readListenerPem } from '../../config/certificate-files.js';
@@ -12,6 +13,7 @@ import { createAuditor } from './auditor.js';
 import type { HttpServerOptions } from './http-options.js';
 import { placeText } from './http-place.js';
 import { createHttpServer, type HttpServer } from './http-server.js';
+import { type NamedCertificate, ownNameCertificate } from './own-name-certificate.js';
 
 /** The HTTP and HTTPS listeners, one for each configured address. */
 export interface HttpListeners {
@@ -77,6 +79,9 @@ export function createHttpListeners(options: HttpListenersOptions): HttpListener
     readExpiry: async (caller: ReadOptions): Promise<number | undefined> =>
       config.acl.isEnabled === true && caller.token ? await readExpiry(requester, caller) : 0,
   };
+  let named: NamedCertificate | undefined;
+  const SNICallback: NonNullable<TlsOptions['SNICallback']> = (name, use) =>
+    use(null, name.toLowerCase() === named?.name ? named.context : undefined);
   const stop = async (): Promise<void> => {
     await Promise.all(started.splice(0).map((server) => server.stop()));
     await trail?.settled();
@@ -91,10 +96,13 @@ export function createHttpListeners(options: HttpListenersOptions): HttpListener
         https.length === 0
           ? undefined
           : loadCertificate('tls.https', config.tls.https, config.limits);
+      named = tls && ownNameCertificate(config, tls);
       const wanted: HttpServerOptions[] = [
         ...http.map((listen) => ({ ...shared, listen })),
         ...httpSockets.map((path) => ({ ...shared, listen: { path, rights } })),
-        ...(tls === undefined ? [] : https.map((listen) => ({ ...shared, listen, tls }))),
+        ...(tls === undefined
+          ? []
+          : https.map((listen) => ({ ...shared, listen, tls: { ...tls, SNICallback } }))),
       ];
       try {
         for (const options of wanted) {
@@ -113,7 +121,9 @@ export function createHttpListeners(options: HttpListenersOptions): HttpListener
       if (config.listeners.https.length === 0) return () => undefined;
       const tls = loadCertificate('tls.https', next.tls.https, next.limits);
       demandUsable('tls.https', tls);
+      const nextNamed = ownNameCertificate(next, tls);
       return () => {
+        named = nextNamed;
         for (const server of started) server.useCertificate(tls);
       };
     },

@@ -58,6 +58,7 @@ export interface HttpServerOptions {
     | 'ciphers'
     | 'ecdhCurve'
     | 'handshakeTimeout'
+    | 'SNICallback'
   >;
   /** Default: the machine's TCP. A Unix socket is always the machine's. */
   readonly network?: Network | undefined;

@@ -2,6 +2,7 @@ import {
   createAgentCertificate,
   issueAgentCertificate,
 } from '../../../../certificates/agent-certificates.js';
+import { constraintProblem } from '../../../../certificates/name-constraints.js';
 import { readRequest } from '../../../../certificates/request.js';
 import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
@@ -10,6 +11,7 @@ import type { AgentConfig } from '../../../../config/agent-config.js';
 import { nodeConfigHost } from '../../../../config/config-host.js';
 import type { SecurityFile } from '../../../../config/security-file-fields.js';
 import { RequestError } from '../../../../request/request-error.js';
+import { SERVER_SERVICE } from '../../../data/catalog/reserved-names.js';
 import { clientLabelOf } from '../client-label.js';
 import type { SigningRequest } from '../messages.js';
 
@@ -37,7 +39,9 @@ export async function issueOwnCertificate(
   nowMs: number,
 ): Promise<string> {
   const ips = reachedAddresses(config, nodeConfigHost);
-  const identity = { role: 'server', nodeName: config.nodeName, ...placeOf(config), ips } as const;
+  const { nodeName } = config;
+  const dnsNames = resolvingNamesOf(file, config);
+  const identity = { role: 'server', nodeName, ...placeOf(config), dnsNames, ips } as const;
   const signer = {
     certificatePem: file.certificate,
     privateKeyPem: file.key,
@@ -46,6 +50,16 @@ export async function issueOwnCertificate(
   const life = { nowMs, days: config.certificateTtlMs / DAY_MS };
   const made = await createAgentCertificate(identity, signer, life);
   return `${made.certificatePem}${chainOf(file)}${made.privateKeyPem}`;
+}
+
+/**
+ * The names in a server's certificate that DNS resolves to the servers, for clients that can verify only
+ * the name that they dial. Empty if the CA may not sign them.
+ */
+export function resolvingNamesOf(file: SecurityFile, config: SignerConfig): readonly string[] {
+  const { datacenter, domain } = placeOf(config);
+  const dns = [`${SERVER_SERVICE}.service.${datacenter}.${domain}`];
+  return constraintProblem(file.certificate, { dns }) === undefined ? dns : [];
 }
 
 /** The settings and data that are needed to issue a client agent's certificate. */
