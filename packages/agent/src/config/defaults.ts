@@ -109,6 +109,14 @@ export const defaultSettings: AgentSettings = {
   },
 };
 
+/**
+ * The defaults of a server behind a load balancer. Google's keeps idle connections for ten minutes, and
+ * answers 502 if the server closes one just as a request is sent on it.
+ */
+export function behindLoadBalancer(defaults: AgentSettings): AgentSettings {
+  return { ...defaults, http: { ...defaults.http, idleTimeoutMs: 660_000 } };
+}
+
 /** The settings that `-dev` changes: a single server on loopback that keeps no data. */
 export const devSettings: AgentSettings = {
   ...defaultSettings,

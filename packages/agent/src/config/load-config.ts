@@ -4,7 +4,7 @@ import type { AgentConfig } from './agent-config.js';
 import { agentFlags, flagDocument } from './agent-flags.js';
 import { type ConfigHost, nodeConfigHost } from './config-host.js';
 import { isConsulDirectory, OWN_FOLDER } from './consul-directory.js';
-import { defaultSettings, devSettings } from './defaults.js';
+import { behindLoadBalancer, defaultSettings, devSettings } from './defaults.js';
 import {
   type ConfigFormat,
   type ConfigText,
@@ -65,10 +65,10 @@ export async function loadConfig(
   const findings = new Findings(originsOf(reads));
   const skipped = skippedFiles(sources, host);
   findings.warnings.push(...reads.flatMap(({ read }) => read.warnings), ...skipped);
-  const settings = mergeFragments(
-    sources.isDev === true ? devSettings : defaultSettings,
-    reads.map(({ read }) => read.fragment),
-  );
+  const fragments = reads.map(({ read }) => read.fragment);
+  const defaults = sources.isDev === true ? devSettings : defaultSettings;
+  const hasCallers = fragments.some(({ agentless }) => agentless?.callers?.length);
+  const settings = mergeFragments(hasCallers ? behindLoadBalancer(defaults) : defaults, fragments);
   const names = await lookUpNames(settings, host);
   const config = resolveConfig(settings, { host, names, findings, security });
   for (const rule of options.rules ?? []) rule(config, findings);

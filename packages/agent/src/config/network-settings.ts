@@ -259,7 +259,7 @@ export const httpFields = {
   ],
   idleTimeoutMs: [
     'duration',
-    'How long a connection stays open between two requests.',
+    'How long a connection stays open between two requests. With `agentless.callers` the default is `11m`, since a load balancer must close an idle connection before the server does.',
     { default: '2m', min: '1s', max: 86_400_000, isLenient: true, ignoresInvalid: true },
   ],
 } as const;

@@ -19,6 +19,8 @@ export interface UiService {
   readonly InstancesCritical: number;
   /** The instances that lookups give, and to which other machines can connect. */
   readonly InstancesUsable?: number;
+  /** The instances without an agent that are hidden from the catalog. The other counts lack them. */
+  readonly InstancesHidden?: number;
   /** Whether callers can use the service. */
   readonly Verdict: Verdict;
 }
@@ -237,7 +239,7 @@ export interface InternalRoutes {
     query: { readonly dial?: boolean; readonly 'try-dial'?: boolean };
     response: Explanation;
   };
-  /** A filter selects instances. `InstancesUsable` and `Verdict` still describe the whole service. */
+  /** A filter selects instances. `InstancesUsable`, `InstancesHidden` and `Verdict` still describe the whole service. */
   'GET /v1/internal/ui/services': {
     query: ReadQuery & FilterQuery;
     response: readonly UiSummarizedService[];

@@ -107,13 +107,14 @@ function warningOf({ Title, Detail }: api.Verdict): string {
  * the reason why it is down, the number would mislead.
  */
 export function shareOf(
-  { Verdict, InstanceCount, InstancesCritical, InstancesUsable }: api.UiService,
+  { Verdict, InstanceCount, InstancesCritical, InstancesUsable, InstancesHidden }: api.UiService,
   write: (usable: string, all: string) => string,
 ): string {
   const usable = InstancesUsable ?? InstanceCount - InstancesCritical;
   if (usable > 0 && Verdict.Status === 'critical')
     return Verdict.Title.startsWith(NO_ADDRESS) ? 'no address by DNS' : 'no proxy works';
-  return write(usable.toLocaleString('en'), InstanceCount.toLocaleString('en'));
+  const share = write(usable.toLocaleString('en'), InstanceCount.toLocaleString('en'));
+  return InstancesHidden ? `${share}, ${InstancesHidden.toLocaleString('en')} hidden` : share;
 }
 
 /** Sorts services by their verdict, the worst first, and then by name. */

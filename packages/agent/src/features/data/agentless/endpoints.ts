@@ -4,7 +4,7 @@ import { demandAll } from '../../../kit/access-rules.js';
 import { outcomeCodec } from '../../../kit/plain-codecs.js';
 import type { AclDemand } from '../../../request/access-rule.js';
 import type { ServerEndpoint } from '../../../request/endpoint.js';
-import { flag, many, messageCodec, nested, text } from '../../../store/message.js';
+import { flag, many, maybe, messageCodec, nested, text, texts } from '../../../store/message.js';
 import type { State } from '../../../store/state.js';
 import type { CheckStatus, ServiceDefinition } from '../catalog/model.js';
 import { statusField } from '../catalog/records.js';
@@ -16,6 +16,12 @@ import { definitionCodec, serviceDefinitionCodec } from './records.js';
 export interface FromCaller {
   /** The caller's address. It selects among instances with equal ids, and is no access control. */
   readonly caller: string;
+}
+
+/** A request that may define checks. */
+export interface WithCheckTargets {
+  /** The `agentless.check_targets` of the server that has taken it. Release 0.9 sends none. */
+  readonly checkTargets?: readonly string[];
 }
 
 export interface Heartbeat extends FromCaller {
@@ -41,7 +47,7 @@ export const agentlessHeartbeat: ServerEndpoint<Heartbeat, boolean> = {
   response: outcomeCodec,
 };
 
-export interface RegisterRequest extends FromCaller {
+export interface RegisterRequest extends FromCaller, WithCheckTargets {
   readonly service: ServiceDefinition;
   readonly checks: readonly CheckRegistration[];
   readonly replacesChecks: boolean;
@@ -61,6 +67,7 @@ export const agentlessRegister: ServerEndpoint<RegisterRequest, boolean> = {
     service: nested(2, serviceDefinitionCodec),
     checks: many(3, definitionCodec),
     replacesChecks: flag(4),
+    checkTargets: maybe(texts(5)),
   }),
   response: outcomeCodec,
 };
@@ -77,7 +84,7 @@ export type WantedEdit =
   | { readonly type: 'add-check'; readonly id: string; readonly check: CheckRegistration }
   | { readonly type: 'remove-check'; readonly checkId: string };
 
-export interface EditRequest extends FromCaller {
+export interface EditRequest extends FromCaller, WithCheckTargets {
   readonly edit: WantedEdit;
 }
 
@@ -101,6 +108,7 @@ export const agentlessEdit: ServerEndpoint<EditRequest, boolean> = {
   request: messageCodec<EditRequest>({
     caller: text(1),
     edit: required(editField, 'unknown edit'),
+    checkTargets: maybe(texts(6)),
   }),
   response: outcomeCodec,
 };

@@ -11,10 +11,11 @@ import {
 import { checkRegistrationBody, statusOf, ttlReportBody } from '../../data/catalog/check-body.js';
 import { checkSchema } from '../../data/catalog/filter-schemas.js';
 import { filterOf } from '../../data/catalog/list-query.js';
-import type { TtlReport } from '../../data/catalog/local-services.js';
+import type { LocalCheck, TtlReport } from '../../data/catalog/local-services.js';
 import type { CheckStatus } from '../../data/catalog/model.js';
 import { checkView } from '../../data/catalog/node-views.js';
 import { noteUnusedContainer } from '../../data/catalog/unused-input.js';
+import { listInstances } from './instance-lists.js';
 import type { AgentRouteContext } from './local-agent.js';
 import {
   changeOwn,
@@ -110,20 +111,20 @@ async function listChecks(
   context: AgentRouteContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'GET /v1/agent/checks'>> {
-  const filter = filterOf(request, checkSchema);
-  const caller = agentlessCallerOf(context, request);
-  const instances = await caller?.listForFilter({
-    CheckID: 'check',
-    ServiceID: 'id',
-    ServiceName: 'name',
-  });
-  return await listOwn(context, request, {
-    things: instances
-      ? new Map(instances.flatMap(checksOf).map((check) => [check.checkId, check]))
-      : context.local.services.checks(),
-    demandOf: (check) => onCheck(check, 'read'),
+  const shown = {
+    demandOf: (check: LocalCheck) => onCheck(check, 'read'),
     viewOf: checkView,
-    filter,
+    filter: filterOf(request, checkSchema),
+  };
+  const caller = agentlessCallerOf(context, request);
+  if (caller === undefined) {
+    return await listOwn(context, request, { things: context.local.services.checks(), ...shown });
+  }
+  return await listInstances(context, request, {
+    caller,
+    indexed: { CheckID: 'check', ServiceID: 'id', ServiceName: 'name' },
+    entriesOf: (instance) => checksOf(instance).map((check) => [check.checkId, check] as const),
+    ...shown,
   });
 }
 

@@ -13,6 +13,7 @@ import type { ServiceDefinition } from '../../data/catalog/model.js';
 import { serviceRegistrationBody } from '../../data/catalog/service-body.js';
 import { agentServiceView } from '../../data/catalog/service-view.js';
 import { noteUnusedContainer } from '../../data/catalog/unused-input.js';
+import { listInstances } from './instance-lists.js';
 import type { AgentRouteContext } from './local-agent.js';
 import {
   changeOwn,
@@ -128,16 +129,20 @@ async function listServices(
   request: ApiRequest,
   viewOf: ServiceViewOf,
 ): Promise<AnswerTo<'GET /v1/agent/services'>> {
-  const filter = filterOf(request, serviceSchema);
-  const caller = agentlessCallerOf(context, request);
-  const instances = await caller?.listForFilter({ ID: 'id', Service: 'name' });
-  return await listOwn(context, request, {
-    things: instances
-      ? new Map(instances.map(({ service }) => [service.id, service]))
-      : context.local.services.services(),
-    demandOf: ({ service }) => onService(service, 'read'),
+  const shown = {
+    demandOf: ({ service }: ServiceDefinition) => onService(service, 'read'),
     viewOf,
-    filter,
+    filter: filterOf(request, serviceSchema),
+  };
+  const caller = agentlessCallerOf(context, request);
+  if (caller === undefined) {
+    return await listOwn(context, request, { things: context.local.services.services(), ...shown });
+  }
+  return await listInstances(context, request, {
+    caller,
+    indexed: { ID: 'id', Service: 'name' },
+    entriesOf: ({ service }) => [[service.id, service] as const],
+    ...shown,
   });
 }
 

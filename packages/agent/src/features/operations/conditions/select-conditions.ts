@@ -1,5 +1,6 @@
 import type { AclPermissions } from '../../../request/access-rule.js';
 import { conditionKindOf, isFault } from '../../../telemetry/condition-kinds.js';
+import { isAgentlessNodeName } from '../../data/agentless/addresses.js';
 import type { ConditionList, NodeCondition } from './endpoints.js';
 
 /** The most conditions of one kind in an answer. */
@@ -21,6 +22,7 @@ export function selectConditions(
 ): ConditionList {
   const mayRead = (resource: 'node' | 'service', one: string): boolean =>
     may({ resource, name: one, access: 'read' });
+  const isAgentless = [...hosts].some(isAgentlessNodeName);
   const conditions: NodeCondition[] = [];
   const counts = new Map<string, number>();
   let isAnyHidden = false;
@@ -30,7 +32,8 @@ export function selectConditions(
     // A name that the caller may not read matches nothing, so that it looks like an unknown one.
     const isOfService =
       service === ''
-        ? kind?.affectsServices && hosts.has(node.toLowerCase())
+        ? (kind?.affectsServices && hosts.has(node.toLowerCase())) ||
+          (kind?.affectsAgentless && isAgentless)
         : service.toLowerCase() === name && mayRead('service', service);
     const isOfNode = node.toLowerCase() === name && mayRead('node', node);
     const isShown = kind?.explainsAbsence

@@ -135,8 +135,8 @@ const stateCauses = {
     cure: 'End the maintenance through the load balancer, or from another network in agentless.callers: konsul maint -disable -service=ID -address=ADDRESS.',
   },
   'heartbeat-missing': {
-    text: 'has no agent, and its heartbeats do not reach the servers',
-    cure: 'If it still runs, read its log, and check its token and the load balancer. Its heartbeats must come from a network in agentless.callers, more often than its TTL.',
+    text: 'has no agent, and the servers have accepted no recent heartbeat from it',
+    cure: 'If it still runs, read its log. Status 403 means that its token has expired, was deleted or lacks service:write. Otherwise check the load balancer. Its heartbeats must come from a network in agentless.callers, more often than its TTL.',
   },
   'heartbeat-failing': {
     text: 'has no agent, and has not reported that it is healthy',

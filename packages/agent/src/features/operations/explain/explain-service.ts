@@ -17,7 +17,7 @@ import { checkAgeTexts } from './check-age.js';
 import { checkCauses } from './check-causes.js';
 import { compareRegistrations } from './compare-registrations.js';
 import { deadRoutes } from './dead-routes.js';
-import { agentlessCauses, hiddenCauses } from './explain-agentless.js';
+import { agentlessCauses, hiddenCauses, hiddenCountOf } from './explain-agentless.js';
 import type { Diagnosis } from './explain-datacenter.js';
 import { inWords } from './explanation.js';
 import { hasSeveralMachines, loopbackInstances } from './loopback-instances.js';
@@ -27,6 +27,7 @@ import {
   type HealthCounts,
   serviceVerdict,
   withDeadRoutes,
+  withHidden,
   withUnreachable,
 } from './service-verdict.js';
 import { sharedPortNotes } from './shared-ports.js';
@@ -92,7 +93,8 @@ export function explainService(
     refusingCount(service),
   );
   const routes = resultOf(deadRoutes(state, service, may));
-  const judged = serviceVerdict(counts.instances, counts.mesh, resolution);
+  const ofListed = serviceVerdict(counts.instances, counts.mesh, resolution);
+  const judged = withHidden(ofListed, hiddenCountOf(state, service, may));
   const verdict =
     routes.causes.length > 0 && inMesh.length > 0 ? withDeadRoutes(judged, routes.isAll) : judged;
   const mismatches = compareRegistrations(instances, inMesh);

@@ -92,6 +92,19 @@ export function withDeadRoutes(given: Verdict, isAll: boolean): Verdict {
   return { ...verdict('warning', 'Some calls through the service mesh fail', ...details), state };
 }
 
+/**
+ * Adds the instances without an agent that have left the catalog, which no count includes. The status
+ * stays, since a deployment that deregisters nothing leaves such instances, too.
+ */
+export function withHidden(given: Verdict, hiddenCount: number): Verdict {
+  if (hiddenCount === 0) return given;
+  const some = `${countOf(hiddenCount, 'instance')} without an agent`;
+  return withDetail(
+    given,
+    `${some} stayed critical, and ${hiddenCount === 1 ? 'is' : 'are'} hidden.`,
+  );
+}
+
 /** The verdict on a service whose `failover` block has taken effect. */
 export function failedOver({ title }: Verdict, datacenter: string): Verdict {
   return verdict('warning', `Calls fail over to ${datacenter}`, `${title}.`);

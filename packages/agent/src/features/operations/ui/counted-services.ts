@@ -3,6 +3,7 @@ import { type ByteString, tableKey } from '../../../store/byte-string.js';
 import { type Filtered, filteredOut } from '../../../store/filtered.js';
 import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
 import type { WatchSet } from '../../../store/watch-set.js';
+import { instanceTable } from '../../data/agentless/table.js';
 import { connectNameOf } from '../../data/catalog/mesh.js';
 import type { NodeService } from '../../data/catalog/model.js';
 import { checkTable, serviceIndexTable, serviceTable } from '../../data/catalog/table.js';
@@ -14,6 +15,7 @@ import {
   NO_INSTANCES,
   serviceVerdict,
   usableOf,
+  withHidden,
   withoutDns,
   withUnreachable,
 } from '../explain/service-verdict.js';
@@ -42,13 +44,14 @@ export function judgeCounted(
   refusingCount: (service: string) => number = () => 0,
   dnsObstacle?: string,
 ): JudgedService {
-  const { mesh = NO_INSTANCES, loopbackCount = 0, resolution } = counted;
+  const { mesh = NO_INSTANCES, loopbackCount = 0, hiddenCount = 0, resolution } = counted;
   const counts = withUnreachable(counted, mesh, loopbackCount, refusingCount(counted.service));
-  const own = serviceVerdict(
+  const ofListed = serviceVerdict(
     counts.instances,
     counts.mesh,
     withRefusing(resolution, refusingCount),
   );
+  const own = withHidden(ofListed, hiddenCount);
   const verdict = dnsObstacle === undefined ? own : withoutDns(own, dnsObstacle);
   return { counted, usableCount: usableOf(counts.instances), verdict };
 }
@@ -65,7 +68,8 @@ export function countServices(
   watch.addPrefix(checkTable.name, '');
   watch.addPrefix(serviceTable.name, '');
   watch.addPrefix(configTable.name, entryKey('service-resolver'));
-  const index = tablesIndex(state, checkTable, serviceTable, configTable);
+  watch.addPrefix(instanceTable.name, '');
+  const index = tablesIndex(state, checkTable, serviceTable, configTable, instanceTable);
   return { index, value: countedServices(state) };
 }
 
@@ -95,6 +99,7 @@ function* countedServices(state: State): Generator<CountedService | typeof filte
       yield filteredOut;
     }
     const resolution = yield* resolutionOf(state, service);
+    const hiddenCount = treeOf(state, instanceTable, 'hidden').count(key);
     yield {
       service,
       passing,
@@ -102,6 +107,7 @@ function* countedServices(state: State): Generator<CountedService | typeof filte
       critical,
       ...(isInMesh ? { mesh } : {}),
       ...(loopbackCount > 0 ? { loopbackCount } : {}),
+      ...(hiddenCount > 0 ? { hiddenCount } : {}),
       ...(resolution && { resolution }),
     };
   }

@@ -26,6 +26,8 @@ export interface CountedService extends CheckCounts {
   /** The instances, or in the mesh the proxies, that lookups give with a loopback address. */
   readonly loopbackCount?: number | undefined;
   readonly resolution?: Resolution | undefined;
+  /** Its instances without an agent that have left the catalog. The other counts lack them. */
+  readonly hiddenCount?: number | undefined;
 }
 
 /** Codec of a list of {@link CountedService}. */
@@ -40,6 +42,7 @@ export const countedServicesCodec: Codec<readonly CountedService[]> = listCodec(
       messageCodec<CheckCounts>({ passing: count(1), warning: count(2), critical: count(3) }),
     ),
     loopbackCount: maybe(count(6)),
+    hiddenCount: maybe(count(8)),
     resolution: maybeNested(
       7,
       messageCodec<Resolution>({

@@ -27,7 +27,7 @@ export function countedServiceView({
   usableCount,
   verdict,
 }: JudgedService): api.UiService {
-  const { service, passing, warning, critical } = counted;
+  const { service, passing, warning, critical, hiddenCount } = counted;
   return {
     Name: service,
     InstanceCount: passing + warning + critical,
@@ -35,6 +35,9 @@ export function countedServiceView({
     InstancesWarning: warning,
     InstancesCritical: critical,
     InstancesUsable: usableCount,
+    ...(hiddenCount === undefined
+      ? {}
+      : ({ InstancesHidden: hiddenCount } satisfies Partial<api.UiService>)),
     Verdict: verdictView(verdict),
   };
 }

@@ -22,8 +22,12 @@ export function reportedConditions(inquiry: Inquiry): Promise<Evidence> {
   const { requester, config } = context;
   return gather(inquiry, `the reports of the agents of ${datacenter}`, async (options) => {
     const { conditions, unchecked } = await requester.serve(conditionsList, { name }, options);
-    const isOther = ({ node }: NodeCondition): boolean =>
-      node !== config.nodeName || datacenter !== config.datacenter;
+    const isOwnName = [config.nodeName.toLowerCase(), datacenter].includes(name.toLowerCase());
+    // `ownConditions` has those of this agent, but does not know the services without an agent.
+    const isOther = (one: NodeCondition): boolean =>
+      one.node !== config.nodeName ||
+      datacenter !== config.datacenter ||
+      (!isOwnName && conditionKindOf(one.name)?.affectsAgentless === true);
     const checked = [`the failures that the agents of ${datacenter} report about it`];
     return { ...evidenceOf({ conditions: conditions.filter(isOther), unchecked }), checked };
   });

@@ -14,6 +14,7 @@ import { nodeTable } from '../../../data/catalog/table.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
 import { machineServer } from '../../machines/server/machine-server.js';
 import { checkAgeTexts } from '../check-age.js';
+import { explainHiddenNode } from '../explain-agentless.js';
 import { causesOfServer, type Diagnosis } from '../explain-datacenter.js';
 import { explainNode, nodeVerdict } from '../explain-node.js';
 import { leftServers } from './left-servers.js';
@@ -45,7 +46,9 @@ export class NodeInquiry {
     const known = treeOf(state, nodeTable).get(key);
     const ownName = member?.name ?? known?.node;
     if (ownName === undefined || !asker.may({ resource: 'node', name: ownName, access: 'read' }))
-      return far === undefined ? this.#leftServer(key, asker) : await this.#farServer(far);
+      return far === undefined
+        ? (this.#leftServer(key, asker) ?? explainHiddenNode(state, name, asker.may))
+        : await this.#farServer(far);
     const checks = allOf(checksOfNode(state, name, ignoredWatches).value).filter(
       ({ serviceId }) => serviceId === '',
     );

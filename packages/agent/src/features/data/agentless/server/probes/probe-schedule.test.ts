@@ -38,7 +38,9 @@ class Leader {
   constructor(...instances: readonly Instance[]) {
     for (const instance of instances) this.put(instance);
     const { conditions, checkTargets, world } = this;
-    const config = { agentless: { checkTargets, probesPerSecondMax: 10 } };
+    const config = {
+      agentless: { callers: ['10.0.0.0/24'], checkTargets, probesPerSecondMax: 10 },
+    };
     const context = { config, conditions, clock: world.clock, rng: world.rng('probes') };
     this.schedule = new ProbeSchedule({
       server: { context, holder: this.#holder } as unknown as ScheduleParts['server'],

@@ -1,5 +1,6 @@
 import { type Cancel, paceOf, randomRatio } from '@konsul/runtime';
 import type { ServerParts } from '../../../../../cluster/server-module.js';
+import { hasAgentlessBlock } from '../../../../../config/agentless-settings.js';
 import {
   INTERVAL_MS_MIN,
   StatusThreshold,
@@ -181,12 +182,12 @@ export class ProbeSchedule {
   }
 
   async #run(entry: Entry): Promise<void> {
-    const { server, calls, rule } = this.#parts;
+    const { server, calls } = this.#parts;
     const check = this.#find(entry);
     let isSilent = false;
     try {
       if (check === undefined) return;
-      const problem = checkProblem(check.definition, check.address, rule());
+      const problem = check.problem ?? this.#problemOf(check);
       if (problem !== undefined) return this.#refuse(entry, check, problem);
       const verdict = await calls.verdictOn(check, entry);
       isSilent = verdict.kind === 'silence';
@@ -201,6 +202,13 @@ export class ProbeSchedule {
       }
       if (!this.#isStopped) this.#arm();
     }
+  }
+
+  /** A leader without the block leaves the judgement to the followers, which may have it already. */
+  #problemOf({ definition, address }: ProbedCheck): string | undefined {
+    const { server, rule } = this.#parts;
+    if (!hasAgentlessBlock(server.context.config.agentless)) return undefined;
+    return checkProblem(definition, address, rule());
   }
 
   #isCurrent(entry: Entry): boolean {

@@ -13,6 +13,9 @@ import { instanceTable } from '../../table.js';
 /** For an external check that names no interval. Source: consul-esm. */
 const EXTERNAL_INTERVAL_MS = 30_000;
 
+/** The check in which consul-esm stores its ping of a node that has the metadata `external-probe`. */
+const PING_CHECK_ID = 'externalNodeHealth';
+
 /** Names a check that servers run. */
 export interface CheckName {
   readonly isExternal: boolean;
@@ -29,6 +32,8 @@ export interface ProbedCheck {
   /** The address that `localhost` stands for. */
   readonly address: string;
   readonly definition: CheckRegistration;
+  /** Why no server can run it, whatever its settings are; absent for a check with a probe. */
+  readonly problem?: string;
   readonly stored: CheckResult;
   /** The index at which the definition was last written. */
   readonly index: number;
@@ -69,17 +74,20 @@ function instanceCheckAt(state: State, key: ByteString, wallMs: number): ProbedC
 
 function externalCheckAt(state: State, key: ByteString): ProbedCheck | undefined {
   const check = treeOf(state, checkTable).get(key);
-  const definition = check && definitionOf(check.probe);
-  if (check === undefined || definition === undefined) return undefined;
+  if (check === undefined) return undefined;
+  const definition = definitionOf(check.probe);
+  if (definition === undefined && check.checkId !== PING_CHECK_ID) return undefined;
   const node = treeOf(state, nodeTable).get(tableKey(check.node));
   if (node === undefined || !isMarkedExternal(node) || hasAgent(state, node)) return undefined;
+  if (definition === undefined && node.meta['external-probe'] !== 'true') return undefined;
   const service = treeOf(state, serviceTable).get(tableKey(check.node, check.serviceId));
   return {
     node: check.node,
     checkId: check.checkId,
     service: check.serviceName,
     address: service?.address || node.address,
-    definition,
+    definition: definition ?? { intervalMs: EXTERNAL_INTERVAL_MS },
+    ...(definition === undefined && { problem: 'servers do not ping nodes, as consul-esm does' }),
     stored: { status: check.status, output: check.output, isSilent: false },
     index: check.modifyIndex,
     instance: undefined,

@@ -4,6 +4,9 @@ import type { AgentContext } from '../../../../../cluster/agent-context.js';
 import { API_PORTS_TAG, apiPortsOf } from '../../../../../cluster/gossip/agent-tags.js';
 import { decodeServerTags, segmentEndpoint } from '../../../../../cluster/gossip/member-tags.js';
 import type { ServerParts } from '../../../../../cluster/server-module.js';
+import { isNetwork } from '../../../../../config/address-ranges.js';
+import { hasAgentlessBlock } from '../../../../../config/agentless-settings.js';
+import type { WithCheckTargets } from '../../endpoints.js';
 import type { CheckRule } from '../definitions.js';
 import { checkProblem, type ServerPorts, type TargetRule, targetOf } from './target-rule.js';
 
@@ -12,14 +15,23 @@ type Server = Pick<ServerParts, 'context' | 'lanServers'>;
 /** The servers and the machine's addresses are read again after this time. */
 const KEPT_MS = 1000;
 
-/** The rule for the checks of a registration. Its refusal names the target. */
-export function checkRuleOf(server: Server): CheckRule {
-  const rule = targetRuleOf(server);
-  return (check, address) => {
-    const problem = checkProblem(check, address, rule());
-    const target = problem === undefined ? undefined : targetOf(check, address);
-    return target === undefined ? problem : `${problem} (${formatEndpoint(target)})`;
-  };
+/**
+ * Makes the rule for the checks of a request. Its refusal names the target. A leader without the block
+ * applies the `check_targets` of the server that has taken the request. That opens no target, since each
+ * server judges every dial by its own settings.
+ */
+export function checkRuleOf(server: Server): (request: WithCheckTargets) => CheckRule {
+  const ownRule = targetRuleOf(server);
+  const hasBlock = hasAgentlessBlock(server.context.config.agentless);
+  return ({ checkTargets = [] }) =>
+    (check, address) => {
+      const rule = hasBlock
+        ? ownRule()
+        : { ...ownRule(), checkTargets: checkTargets.filter(isNetwork) };
+      const problem = checkProblem(check, address, rule);
+      const target = problem === undefined ? undefined : targetOf(check, address);
+      return target === undefined ? problem : `${problem} (${formatEndpoint(target)})`;
+    };
 }
 
 /** Makes a function that gives the present rule of this server. */
