@@ -2,7 +2,7 @@ import { seededRng } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { expect, test } from 'vitest';
 import { discover } from '../src/index.js';
-import { FakeAgent } from './fake-agent.js';
+import { FakeAgent, type Listed } from './fake-agent.js';
 import { forbidLookups } from './forbid-lookups.js';
 
 forbidLookups();
@@ -37,6 +37,29 @@ test("callers follow a service's failover block, and come back in steps", async 
   agent.setInstances();
   await expectListed('dc2');
   web.stop();
+});
+
+test('callers leave instances whose expiry is held, unless the servers find no better ones', async () => {
+  const check = { Type: 'ttl', Output: '[expiry held: no heartbeat reaches the servers] fine' };
+  const held = {
+    datacenter: 'dc1',
+    port: 1,
+    meta: { 'external-source': 'konsul-agentless' },
+    check,
+  };
+  const portsWith = async (...local: readonly Listed[]): Promise<number[]> => {
+    agent.setInstances(...local);
+    const web = await discover('web', { agent: address });
+    web.stop();
+    return web.instances.map(({ port }) => port);
+  };
+  agent.failover = [{ datacenter: 'dc2', port: 2 }];
+  expect(await portsWith(held)).toEqual([2]);
+  expect(await portsWith(held, { datacenter: 'dc1', port: 3 })).toEqual([1, 3]);
+  expect(await portsWith({ ...held, meta: {} })).toEqual([1]);
+  expect(await portsWith({ ...held, check: { ...check, Type: 'http' } })).toEqual([1]);
+  agent.failover = [{ ...held, port: 4 }];
+  expect(await portsWith(held)).toEqual([1]);
 });
 
 test('a named datacenter has no failover, and any server may answer', async () => {

@@ -7,6 +7,9 @@ import { afterAll } from 'vitest';
 export interface Listed {
   readonly datacenter: string;
   readonly port: number;
+  /** The metadata of its node. */
+  readonly meta?: Readonly<Record<string, string>>;
+  readonly check?: { readonly Type: string; readonly Output: string };
 }
 
 async function listen(server: Server, port = 0): Promise<number> {
@@ -68,10 +71,13 @@ export class FakeAgent {
   #answer(response: ServerResponse): void {
     response.setHeader('X-Consul-Index', this.#index);
     const isAway = response.req.url?.includes('failover') === true;
-    const entries = (isAway ? this.failover : this.#list).map(({ datacenter, port }) => ({
-      Node: { Node: 'node', Datacenter: datacenter, Address: '127.0.0.1' },
-      Service: { ID: `web-${port}`, Service: 'web', Address: '', Port: port, Tags: [], Meta: {} },
-    }));
+    const entries = (isAway ? this.failover : this.#list).map(
+      ({ datacenter, port, meta, check }) => ({
+        Node: { Node: 'node', Datacenter: datacenter, Address: '127.0.0.1', Meta: meta },
+        Checks: check && [check],
+        Service: { ID: `web-${port}`, Service: 'web', Address: '', Port: port, Tags: [], Meta: {} },
+      }),
+    );
     response.end(JSON.stringify(entries));
   }
 }

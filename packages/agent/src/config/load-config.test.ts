@@ -490,3 +490,12 @@ describe('files that cannot be used', () => {
     expect(prepared).toEqual([]);
   });
 });
+
+test.each([
+  ['', 120_000],
+  ['agentless { callers = ["10.0.0.0/24"] }', 660_000],
+  ['agentless { callers = ["10.0.0.0/24"] }\nhttp_config { idle_timeout = "2m" }', 120_000],
+])('with %j, a server closes an idle connection after %i ms', async (hcl, idleTimeoutMs) => {
+  const { http } = await load({ isDev: true, hcl: [hcl] });
+  expect(http.idleTimeoutMs).toBe(idleTimeoutMs);
+});

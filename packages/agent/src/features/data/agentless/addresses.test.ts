@@ -1,6 +1,12 @@
 import { expect, test } from 'vitest';
 import { withinNetworks } from '../../../config/address-ranges.js';
-import { cleanAddress, cleanCaller, isAgentlessNodeName, nodeOf } from './addresses.js';
+import {
+  cleanAddress,
+  cleanCaller,
+  forwardedAddress,
+  isAgentlessNodeName,
+  nodeOf,
+} from './addresses.js';
 
 const nodeFor = (address: string): string => nodeOf(cleanAddress(address));
 
@@ -39,4 +45,15 @@ test('a network holds its addresses in both spellings, and no host name', () => 
   const inside = ['10.0.0.9', '::ffff:10.0.0.9', '10.1.2.3', 'FD00::1'];
   const outside = ['10.0.1.9', 'fe00::1', '', 'localhost', '167772161'];
   expect([...inside, ...outside].filter(isWithin)).toEqual(inside);
+});
+
+test.each([
+  ['10.9.9.9, 10.7.0.1', '10.7.0.1'],
+  ['10.9.9.9, 10.7.0.1, 34.1.0.5:443,34.1.0.6', '10.7.0.1'],
+  ['34.1.0.5, 10.7.0.1', '10.7.0.1'],
+  ['34.1.0.4, 34.1.0.5', '34.1.0.4'],
+  ['10.7.0.1, unknown, 34.1.0.5', ''],
+  ['', ''],
+])('X-Forwarded-For "%s" names the caller "%s"', (header, caller) => {
+  expect(forwardedAddress(header, ['34.1.0.0/16'])).toBe(caller);
 });
