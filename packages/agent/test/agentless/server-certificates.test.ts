@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
-import { silentLogger } from '@konsul/runtime';
+import { systemClock } from '@konsul/runtime';
 import { afterAll, expect, test } from 'vitest';
 import { selfSigned } from '../../../../test/support/certificate-authority.js';
 import { agentPorts, freePort, portsBlock } from '../../../../test/support/free-port.js';
@@ -13,6 +13,7 @@ import {
   createAgentAuthority,
   createAgentCertificate,
 } from '../../src/certificates/agent-certificates.js';
+import { createAgentLogger } from '../../src/telemetry/agent-logger.js';
 
 const API_NAME = 'konsul-api.default.svc';
 const directory = await mkdtemp(join(tmpdir(), 'konsul-certificates-'));
@@ -50,7 +51,13 @@ async function withServer(
     ${portsBlock({ ...(await agentPorts()), https: port })}
     ${settings}`;
   const config = await loadAgentConfig({ hcl: [hcl] });
-  const agent = await startAgent(config, { logger: silentLogger });
+  const logger = createAgentLogger({
+    clock: systemClock,
+    level: 'error',
+    isJson: false,
+    write() {},
+  });
+  const agent = await startAgent(config, { logger });
   try {
     await play(async (servername, ca) => {
       const socket = connect({

@@ -71,6 +71,7 @@ export interface CallerQuery {
 
 /** The routes of an agent's own services and checks. */
 export interface AgentServiceRoutes {
+  /** Without a local agent, a filter on `Service` also shows other callers' instances, as `ID@ADDRESS`. */
   'GET /v1/agent/services': {
     query: FilterQuery & CallerQuery;
     response: Readonly<Record<string, AgentService>>;
@@ -87,6 +88,7 @@ export interface AgentServiceRoutes {
   'PUT /v1/agent/service/deregister/*id': { query: CallerQuery };
   'PUT /v1/agent/service/maintenance/*id': { query: MaintenanceQuery & CallerQuery };
   'PUT /v1/agent/maintenance': { query: MaintenanceQuery };
+  /** Without a local agent, a filter on `ServiceName` also shows other callers' checks, as `ID@ADDRESS`. */
   'GET /v1/agent/checks': {
     query: FilterQuery & CallerQuery;
     response: Readonly<Record<string, HealthCheck>>;

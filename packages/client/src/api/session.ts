@@ -47,6 +47,7 @@ export interface SessionRequest {
 
 /** The routes of sessions. */
 export interface SessionRoutes {
+  /** Without a local agent, a session that has a TTL and names no node or check depends on its TTL alone. */
   'PUT /v1/session/create': { body?: SessionRequest; response: CreatedId };
   'PUT /v1/session/destroy/*id': { response: boolean };
   /** Answers 404 if the session has ended. */
