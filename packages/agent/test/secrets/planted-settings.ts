@@ -15,7 +15,7 @@ const PUBLIC: readonly RegExp[] = [
   /^(serf_lan|serf_wan|wan_gateway|start_join|start_join_wan|consul_link\.mirror)$/,
   /(^|\.)(tagged_addresses|tls_cipher_suites|tls_ecdh_curves)$/,
   /^telemetry\.(metrics_prefix|prefix_filter)$/,
-  /^agentless\.(callers|check_targets)$/,
+  /^agentless\.(callers|check_targets|trusted_proxies)$/,
   /^watches\.(key|prefix|service|state|filter)$/,
   /^checks\.(expected_text|tcp|udp|grpc|h2ping|shell|alias_node|alias_service)$/,
   // The catalogue publishes a service, and the checks inside it have the keys of `checks`.
