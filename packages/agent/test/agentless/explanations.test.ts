@@ -24,6 +24,24 @@ test('heartbeats for a lost instance raise a condition until two minutes after t
   });
 });
 
+test('a service of which the catalog lists no instance is explained by the unknown heartbeats', async () => {
+  const options = { ...ONE_SERVER, datacenters: ['dc1', 'dc2'] };
+  await inFederation(options, async ({ federation, dc1 }) => {
+    const names = ['gone', 'abroad', 'hidden'];
+    await new HeartbeatFleet(federation, 'dc2', ['10.7.2.1']).start('abroad');
+    const dead = new HeartbeatFleet(federation, 'dc1', ['10.7.0.1']);
+    await dead.start('hidden');
+    dead.isBeating = false;
+    for (const name of names) await new HeartbeatFleet(federation, 'dc1', ['10.7.0.2']).start(name);
+    await dc1.ok('PUT catalog/deregister', { Node: 'agentless-10-7-0-2' });
+    await federation.sleep(130_000);
+    for (const name of names) expect(await causeNames(dc1, name)).toContain('instance-unknown');
+    const misspelt = await dc1.ok<Explanation>('GET internal/explain/consol');
+    expect(misspelt).toMatchObject({ Kinds: [], Suggestion: 'consul' });
+    expect(await causeNames(dc1, 'consul')).toEqual([]);
+  });
+});
+
 test("heartbeats without service:write, and those for a server's own check, raise nothing", async () => {
   const config: typeof behindBalancer = (place) =>
     `${behindBalancer(place)}\ncheck { id = "backup" name = "backup" ttl = "1h" status = "passing" }`;

@@ -10,6 +10,7 @@ import {
   refusedReload,
   reportedConditions,
   staleAnswers,
+  unknownHeartbeats,
   withoutAbsences,
 } from './agent/condition-evidence.js';
 import { deniedUpstreams } from './agent/denied-upstreams.js';
@@ -129,7 +130,16 @@ async function explain(
   )
     return await explain(context, request, config.datacenter, deadlineAtMs);
   if (isUnknown) evidence.push(await refusedReload(inquiry));
+  if (mayBeLost(explanation)) evidence.push(await unknownHeartbeats(inquiry, ofAgents));
   return withEvidence(lookup.isResolved ? resolved(explanation, dnsName) : explanation, evidence);
+}
+
+/** Whether the name may be that of a service without an agent, of which the catalog lists nothing. */
+function mayBeLost(explanation: Explanation): boolean {
+  const { kinds, causes } = explanation;
+  if (kinds.includes('datacenter')) return false;
+  const isDelisted = causes.some(({ cause }) => cause === 'instance-delisted');
+  return kinds.length === 0 || isDelisted || isElsewhere(explanation);
 }
 
 /** If no server tells whether a datacenter is named `local`, the own one needs the explanation. */

@@ -106,6 +106,27 @@ export async function refusedReload(inquiry: Inquiry): Promise<Evidence> {
   return { causes: causes.filter(({ cause }) => cause === 'reload-failed') };
 }
 
+/**
+ * The heartbeats for instances that are not registered, unless `told` has them. They name no service, so
+ * they may be those of one that the catalog lacks.
+ */
+export async function unknownHeartbeats(
+  inquiry: Inquiry,
+  told: readonly Evidence[],
+): Promise<Evidence> {
+  const kind = 'instance-unknown';
+  if (told.some(({ causes = [] }) => causes.some(({ cause }) => cause === kind))) return {};
+  const { context, datacenter } = inquiry;
+  return await gather(inquiry, `the reports of the agents of ${datacenter}`, async (options) => {
+    const { conditions } = await context.requester.serve(
+      conditionsList,
+      { name: datacenter },
+      options,
+    );
+    return { causes: conditions.filter(({ name }) => name === kind).map(causeOf) };
+  });
+}
+
 /** The last known DNS answers of the asked agent, since callers may still get a name that fails. */
 export async function staleAnswers(inquiry: Inquiry): Promise<Evidence> {
   const { config, local } = inquiry.context;
