@@ -7,6 +7,7 @@ export const SIMULATION_TESTS: readonly string[] = [
   'packages/agent/test/{follower-reads,promotion,regions,sim}/*.test.ts',
   'packages/agent/test/cache/permissions/lost-permissions.test.ts',
   'packages/agent/test/campaign/agentless/agentless.test.ts',
+  'packages/agent/test/campaign/safeguards/safeguards.test.ts',
   'packages/agent/test/agentless/{explanations,failing-servers,full-table,held-expiry,lists}.test.ts',
   'packages/agent/test/agentless/{returns,server-checks,shared-ports}.test.ts',
   'packages/agent/test/campaign/campaign.test.ts',

@@ -7,6 +7,7 @@ const CAMPAIGNS = Object.entries({
   'npm run sim:federation -- --shape remote': 100,
   'npm run sim:federation -- --shape discovery': 200,
   'npm run sim:federation -- --shape agentless': 200,
+  'npm run sim:federation -- --shape safeguards': 200,
   'npm run sim:federation -- --shape copies': 100,
   'npm run sim:federation -- --shape mirrors': 100,
   'npm run sim:federation -- --shape runbooks': 50,

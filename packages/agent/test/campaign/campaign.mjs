@@ -18,6 +18,7 @@ const USAGE = `${COMMAND} [options]
   --shape elections     three to five datacenters that elect their primary
   --shape discovery     two datacenters whose services fail; lookups are compared with the truth
   --shape agentless     services without an agent, behind a load balancer that fails
+  --shape safeguards    the same in two datacenters, at a limit, under faults that overlap
   --shape copies        backups that are restored beside their originals, or in their place
   --shape links         bulk data on long, thin links whose bandwidth changes, and that lose answers
   --shape remote        reads in another datacenter are compared with its history
@@ -88,6 +89,7 @@ const SHAPES = [
   ...SHAPES_WITH_WORKLOADS,
   'discovery',
   'agentless',
+  'safeguards',
   'copies',
   'links',
   'remote',

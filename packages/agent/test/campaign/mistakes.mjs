@@ -3,6 +3,7 @@ import { electionMistakes } from './elections/mistakes.mjs';
 import { mirrorMistakes } from './mirrors/mistakes.mjs';
 import { remoteMistakes } from './remote/mistakes.mjs';
 import { rolloutMistakes } from './rollouts/mistakes.mjs';
+import { safeguardMistakes } from './safeguards/mistakes.mjs';
 import { tokenMistakes } from './tokens/mistakes.mjs';
 
 /**
@@ -122,6 +123,7 @@ export const mistakes = [
   ...mirrorMistakes,
   ...remoteMistakes,
   ...rolloutMistakes,
+  ...safeguardMistakes,
   ...tokenMistakes,
   ...electionMistakes,
 ];

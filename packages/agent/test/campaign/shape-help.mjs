@@ -111,6 +111,28 @@ leaders crash, pause and are cut off, the balancer fails, a server cannot reach 
 backup is restored. Every read must serve each living instance once, and show none that was
 deregistered or has lost its address. A dead instance must turn critical and leave the catalog in
 time, and heartbeats must change no index.`,
+  safeguards: `
+The shape safeguards is a second layout for services without an agent, in which their safeguards
+meet. Three servers stand behind a load balancer in TCP or HTTP mode, and a second datacenter is the
+failover target. Crash loops keep the limit on instances or on probes full, three services share an
+ingress, and three programs hold locks. In each of two rounds, three faults overlap:
+
+- A follower or the leader is cut off from the other servers, a server leaves, or all restart in turn.
+- A service or the whole fleet dies, a service is cut off, or the load balancer fails.
+- The ingress fails, and a service behind it registers again, deploys a new id, or is new.
+
+The promises apply to instances whose calls have got through for two of their intervals:
+
+- A living instance that has registered is served. If the servers do not know it, explain names it.
+- No registration fails at a server that can serve, unless listed instances fill the limit. A dead
+  instance counts as listed until a read has shown that it is hidden.
+- A prepared query and a global name give a living instance within two TTLs and 30 s of a death.
+  The query stays in its datacenter while instances live there.
+- A lock that is renewed outlasts the failure of each server.
+
+safeguards/promises.ts names the five exemptions, and the totals count their uses. Each is a limit
+(docs/reference/limits.md#services-without-a-local-agent). A seed that fails prints each promise that
+it breaks, and its choices.`,
   slow: `
 The shape slow runs one datacenter of three or five servers whose syncs take up to 1.5 s, so that
 Raft's timeouts back off. Leaders and followers pause, lose power, stall and are cut off. Keys and

@@ -13,6 +13,8 @@ import { describeViolations } from './report.js';
 import { type RunOptions, type RunResult, runScript } from './run-script.js';
 import { drawDisaster } from './runbooks/disaster.js';
 import { playDisaster } from './runbooks/procedures.js';
+import { playSafeguards } from './safeguards/safeguards.js';
+import { drawSafeguards } from './safeguards/story.js';
 import { formatScript, parseScript, type Script } from './script.js';
 import { shrinkScript } from './shrink-script.js';
 import { drawSlow, playSlow } from './slow/slow.js';
@@ -29,6 +31,7 @@ const STORIES = {
   mirrors: (seed: number, onLine: OnLine) => playMirrors(drawMirrors(seed), onLine),
   remote: playRemote,
   runbooks: (seed: number, onLine: OnLine) => playDisaster(drawDisaster(seed), onLine),
+  safeguards: (seed: number, onLine: OnLine) => playSafeguards(drawSafeguards(seed), onLine),
   slow: (seed: number, onLine: OnLine) => playSlow(drawSlow(seed), onLine),
   tokens: (seed: number, onLine: OnLine) => playTokens(drawTokens(seed), onLine),
 };
