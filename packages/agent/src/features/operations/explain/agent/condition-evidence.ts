@@ -22,8 +22,12 @@ export function reportedConditions(inquiry: Inquiry): Promise<Evidence> {
   const { requester, config } = context;
   return gather(inquiry, `the reports of the agents of ${datacenter}`, async (options) => {
     const { conditions, unchecked } = await requester.serve(conditionsList, { name }, options);
-    const isOther = ({ node }: NodeCondition): boolean =>
-      node !== config.nodeName || datacenter !== config.datacenter;
+    const isOwnName = [config.nodeName.toLowerCase(), datacenter].includes(name.toLowerCase());
+    // `ownConditions` has those of this agent, but does not know the services without an agent.
+    const isOther = (one: NodeCondition): boolean =>
+      one.node !== config.nodeName ||
+      datacenter !== config.datacenter ||
+      (!isOwnName && conditionKindOf(one.name)?.affectsAgentless === true);
     const checked = [`the failures that the agents of ${datacenter} report about it`];
     return { ...evidenceOf({ conditions: conditions.filter(isOther), unchecked }), checked };
   });
@@ -100,6 +104,27 @@ export async function refusedReload(inquiry: Inquiry): Promise<Evidence> {
     name: inquiry.context.config.nodeName,
   });
   return { causes: causes.filter(({ cause }) => cause === 'reload-failed') };
+}
+
+/**
+ * The heartbeats for instances that are not registered, unless `told` has them. They name no service, so
+ * they may be those of one that the catalog lacks.
+ */
+export async function unknownHeartbeats(
+  inquiry: Inquiry,
+  told: readonly Evidence[],
+): Promise<Evidence> {
+  const kind = 'instance-unknown';
+  if (told.some(({ causes = [] }) => causes.some(({ cause }) => cause === kind))) return {};
+  const { context, datacenter } = inquiry;
+  return await gather(inquiry, `the reports of the agents of ${datacenter}`, async (options) => {
+    const { conditions } = await context.requester.serve(
+      conditionsList,
+      { name: datacenter },
+      options,
+    );
+    return { causes: conditions.filter(({ name }) => name === kind).map(causeOf) };
+  });
 }
 
 /** The last known DNS answers of the asked agent, since callers may still get a name that fails. */
