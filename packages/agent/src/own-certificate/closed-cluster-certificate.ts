@@ -55,7 +55,7 @@ export async function prepareCertificates(
   const nowMs = world.clock.wallMs();
   if (file.role === 'server') {
     const isUsable = !isDue(current, file, nowMs) && isNamed(current, config);
-    if (isUsable && hasNames(current, resolvingNamesOf(file, config))) return;
+    if (isUsable) return await addResolvingNames(store, file, config, world);
     const issued = await issueOwnCertificate(file, config, nowMs).catch((error: unknown) => {
       // An expired authority must not keep a server from its data. The renewals report it.
       const isOver = [file.certificate, ...file.roots].some((pem) => !isValid(pem, nowMs));
@@ -64,6 +64,23 @@ export async function prepareCertificates(
     });
     await store.write(issued);
   } else if (!isValid(current, nowMs)) await store.write(`${file.certificate}\n${file.key}`);
+}
+
+/** Reissues a usable certificate that lacks these names. A failure must not keep the server from starting. */
+async function addResolvingNames(
+  store: CertificateStore,
+  file: SecurityFile,
+  config: AgentConfig,
+  { clock, logger }: CertificateWorld,
+): Promise<void> {
+  const names = resolvingNamesOf(file, config);
+  if (hasNames(await store.read(), names)) return;
+  try {
+    await store.write(await issueOwnCertificate(file, config, clock.wallMs()));
+  } catch (error) {
+    const text = "this server's certificate lacks a name until its next renewal or start";
+    logger.warn(text, { name: names.join(), error });
+  }
 }
 
 /**
