@@ -24,6 +24,36 @@ test('heartbeats for a lost instance raise a condition until two minutes after t
   });
 });
 
+test('the explanation of a service that has lost all its instances shows their heartbeats', async () => {
+  await inFederation(ONE_SERVER, async ({ federation, dc1 }) => {
+    await new HeartbeatFleet(federation, 'dc1', ['10.7.0.1']).start('web');
+    await dc1.ok('PUT catalog/deregister', { Node: 'agentless-10-7-0-1' });
+    await federation.sleep(80_000);
+    expect(await causeNames(dc1, 'web')).toContain('instance-unknown');
+    expect(await causeNames(dc1, 'web.service.consul')).toContain('instance-unknown');
+    expect(await causeNames(dc1, 'consul')).toEqual([]);
+    const misspelled = await dc1.ok<Explanation>('GET internal/explain/consol');
+    expect(misspelled).toMatchObject({ Kinds: [], Suggestion: 'consul' });
+    const token = await tokenWith(dc1, 'no-nodes', 'operator = "read"');
+    expect(await causeNames(dc1.as(token), 'web')).not.toContain('instance-unknown');
+  });
+});
+
+test('a client that registers again after each 404 raises nothing', async () => {
+  await inFederation(ONE_SERVER, async ({ federation, dc1 }) => {
+    const call = callsOf(federation, { forwardedFor: '10.7.0.1' });
+    for (let count = 0; count < 3; count += 1) {
+      await federation.sleep(20_000);
+      expect((await call('PUT check/pass/service:web')).status).toBe(404);
+      await succeed(call, 'PUT service/register', { Name: 'web', Check: { TTL: '30s' } });
+      await succeed(call, 'PUT check/pass/service:web');
+      await succeed(call, 'PUT service/deregister/web');
+    }
+    await federation.sleep(10_000);
+    expect(await causeNames(dc1, 'dc1')).toEqual([]);
+  });
+});
+
 test("heartbeats without service:write, and those for a server's own check, raise nothing", async () => {
   const config: typeof behindBalancer = (place) =>
     `${behindBalancer(place)}\ncheck { id = "backup" name = "backup" ttl = "1h" status = "passing" }`;

@@ -6,6 +6,7 @@ import { hasReason, RequestError } from '../../../request/request-error.js';
 import { LOCAL_NAME, meantDatacenter } from '../../data/catalog/local-name.js';
 import {
   conditionsAboutPeer,
+  lostInstances,
   ownConditions,
   refusedReload,
   reportedConditions,
@@ -129,6 +130,8 @@ async function explain(
   )
     return await explain(context, request, config.datacenter, deadlineAtMs);
   if (isUnknown) evidence.push(await refusedReload(inquiry));
+  if (isUnknown || (isElsewhere(explanation) && !isDatacenter))
+    evidence.push(await lostInstances(inquiry));
   return withEvidence(lookup.isResolved ? resolved(explanation, dnsName) : explanation, evidence);
 }
 

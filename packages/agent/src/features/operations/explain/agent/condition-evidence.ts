@@ -106,6 +106,16 @@ export async function refusedReload(inquiry: Inquiry): Promise<Evidence> {
   return { causes: causes.filter(({ cause }) => cause === 'reload-failed') };
 }
 
+/** The leader's report of heartbeats for unknown instances, which may be of a service that it lacks. */
+export async function lostInstances(inquiry: Inquiry): Promise<Evidence> {
+  const { context, datacenter } = inquiry;
+  return await gather(inquiry, `the reports of the agents of ${datacenter}`, async (options) => {
+    const reported = await context.requester.serve(conditionsList, { name: datacenter }, options);
+    const conditions = reported.conditions.filter(({ name }) => name === 'instance-unknown');
+    return evidenceOf({ conditions, unchecked: [] });
+  });
+}
+
 /** The last known DNS answers of the asked agent, since callers may still get a name that fails. */
 export async function staleAnswers(inquiry: Inquiry): Promise<Evidence> {
   const { config, local } = inquiry.context;
