@@ -84,6 +84,18 @@ test("a long list is sent in parts, with each id once, and the caller's own chec
   });
 });
 
+test('a list of some hundred instances is sorted by id', async () => {
+  await inFederation(oneServer(), async ({ federation }) => {
+    const call = callsOf(federation);
+    const ids = Array.from({ length: 300 }, (_, at) => `${at % 2 === 0 ? 'api' : 'Web'}-${at}`);
+    const Address = '10.7.0.1';
+    await Promise.all(
+      ids.map((ID) => succeed(call, 'PUT service/register', { ...WEB, ID, Address })),
+    );
+    expect(await idsOf(call, 'services')).toEqual(ids.sort());
+  });
+});
+
 test('behind two proxies, an instance without an address gets that of its caller', async () => {
   await inFederation(oneServer('trusted_proxies = ["34.1.0.0/16"]'), async ({ federation }) => {
     const call = callsOf(federation, { forwardedFor: '10.9.9.9, 10.7.0.1,34.1.0.5' });

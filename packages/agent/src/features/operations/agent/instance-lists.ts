@@ -2,10 +2,16 @@ import { equalitiesOf } from '../../../kit/filter/filter-equalities.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, asMap, jsonList } from '../../../kit/http/api-response.js';
 import { forgoRest } from '../../../request/long-answer.js';
-import type { AgentlessCaller } from '../../data/agentless/agent/agentless-caller.js';
+import type {
+  AgentlessCaller,
+  InstanceParts,
+} from '../../data/agentless/agent/agentless-caller.js';
 import type { ListedInstance, Selection } from '../../data/agentless/list.js';
 import type { RouteContext } from '../../route-context.js';
 import { listOwn, type OwnThings } from './local-rights.js';
+
+/** A list of up to this many parts is held in memory, and sorted. That is about a thousand instances. */
+const SORTED_PART_COUNT_MAX = 14;
 
 /** A list of `/v1/agent/` that is made of instances without an agent. */
 export interface InstanceList<Thing, View> extends Omit<OwnThings<Thing, View>, 'things'> {
@@ -28,7 +34,9 @@ export async function listInstances<Thing, View>(
   list: InstanceList<Thing, View>,
 ): Promise<ApiResponse<Readonly<Record<string, View>>>> {
   const { caller, entriesOf, viewOf, filter } = list;
-  const { value: first, rest } = await caller.listInParts(selectionOf(request, list.indexed));
+  const { value: first, rest } = await withFirstParts(
+    await caller.listInParts(selectionOf(request, list.indexed)),
+  );
   if (rest === undefined) {
     return await listOwn(context, request, { things: new Map(first.flatMap(entriesOf)), ...list });
   }
@@ -48,6 +56,19 @@ export async function listInstances<Thing, View>(
     for await (const part of rest) yield viewsOf(part);
   };
   return asMap(jsonList(viewsOf([...own, ...first]), (entry) => entry, further()));
+}
+
+/** Moves parts from `rest` into `value`. `rest` is absent if the list is short enough to be sorted. */
+async function withFirstParts({ value, rest }: InstanceParts): Promise<InstanceParts> {
+  if (rest === undefined) return { value };
+  const parts = rest[Symbol.asyncIterator]();
+  const instances = [...value];
+  for (let count = 1; count <= SORTED_PART_COUNT_MAX; count += 1) {
+    const part = await parts.next();
+    if (part.done === true) return { value: instances };
+    instances.push(...part.value);
+  }
+  return { value: instances, rest: { [Symbol.asyncIterator]: () => parts } };
 }
 
 /** Leaves out the instances that the request's valid filter cannot match. */
