@@ -121,6 +121,40 @@ test('no registration fails because of an election', async () => {
   });
 });
 
+test('no deregistration is lost in an election', async () => {
+  await inFederation(THREE, async (scene) => {
+    const { federation, dc1 } = scene;
+    const servers = await byRole(scene);
+    for (const { name } of servers) {
+      const body = { ID: name, Name: 'web', Address: '10.7.0.1' };
+      await succeed(callsOf(federation), 'PUT service/register', body);
+    }
+    const heal = cutOff(scene, servers[0]);
+    const sent = servers.map((one) =>
+      one.request('PUT', `/v1/agent/service/deregister/${one.name}`),
+    );
+    await federation.sleep(4000);
+    heal();
+    // A repetition gets 404 if the first attempt was applied after all.
+    for (const { status } of await Promise.all(sent)) expect([200, 404]).toContain(status);
+    expect(await servedIds(dc1, 'web')).toEqual([]);
+  });
+});
+
+test('a session with a TTL keeps the checks that it names', async () => {
+  await inFederation({ ...THREE, serverCount: 1 }, async ({ dc1 }) => {
+    const Check = { CheckID: 'disk', Name: 'disk', Status: 'passing' };
+    await dc1.ok('PUT catalog/register', { Node: 'dc1-server1', SkipNodeUpdate: true, Check });
+    for (const [body, NodeChecks] of [
+      [{ NodeChecks: ['serfHealth', 'disk'] }, ['serfHealth', 'disk']],
+      [{ ServiceChecks: [{ ID: 'disk' }] }, ['serfHealth']],
+    ]) {
+      const { ID } = await dc1.ok<SessionEntry>('PUT session/create', { TTL: '5m', ...body });
+      expect.soft(await dc1.ok(`GET session/info/${ID}`)).toMatchObject([{ NodeChecks }]);
+    }
+  });
+});
+
 test('a leader without the block takes the probed instances of the others, within their targets', async () => {
   const config = (place: AgentPlace): string =>
     place.name === 'dc1-server1' ? '' : behindBalancer(place);

@@ -1,5 +1,7 @@
 import { describe, expect, test, vi } from 'vitest';
 import { createDatacenterRules } from '../../src/agent/datacenter-rules.js';
+import { AGENTLESS_META } from '../../src/features/data/catalog/agentless-nodes.js';
+import { withHeldNote } from '../../src/features/data/catalog/held-expiry.js';
 import { kvApply, kvGet } from '../../src/features/data/kv/endpoints.js';
 import { QueryRunner } from '../../src/features/data/queries/server/query-runner.js';
 import { queryTable } from '../../src/features/data/queries/table.js';
@@ -190,7 +192,17 @@ test.each([
     undefined,
     [{ token: 'stored' }, { datacenter: 'dc2' }],
   ],
-])('a prepared query %s', async (_, tenant, expected) => {
+  [
+    'with held instances runs for a tenant without failover',
+    'acme',
+    [{ token: 'own', tenant: 'acme' }],
+  ],
+  [
+    'with held instances takes no tenant for a near datacenter',
+    undefined,
+    [{ token: 'stored' }, { datacenter: 'dc2' }],
+  ],
+])('a prepared query %s', async (title, tenant, expected) => {
   const query = queryWith({
     id: '10000000-0000-4000-8000-000000000000',
     name: 'q',
@@ -207,7 +219,12 @@ test.each([
     state: () => hub.state,
     returns: { step: () => 0 },
   } as never);
-  const read = vi.fn(async (..._: unknown[]) => ({ value: [] }));
+  const held = {
+    node: { id: '', meta: AGENTLESS_META },
+    checks: [{ type: 'ttl', output: withHeldNote('', 0) }],
+  };
+  const value = title.includes('held') ? [held] : [];
+  const read = vi.fn(async (..._: unknown[]) => ({ value }));
   runner.connect({ read } as never);
   await runner.run({ idOrName: 'q' } as never, { token: 'own', tenant });
   expect(read.mock.calls.map(([, , options]) => options)).toMatchObject(expected);

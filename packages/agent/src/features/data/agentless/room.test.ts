@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { InstanceLeader, instanceAt } from '../../../../test/support/instance-leader.js';
 import { InstanceLog, PROBED, TTL } from '../../../../test/support/instance-log.js';
 import type { CheckRegistration } from '../../../config/definitions.js';
 import { chooseEvictions, type Shortage } from './room.js';
@@ -67,4 +68,15 @@ test('a check that is added on its own evicts for its probes', async () => {
   const check = { ...PROBED, id: 'port', name: 'port', serviceId: 'web', intervalMs: 1000 };
   await log.edit(ADDRESS, { type: 'add-check', id: 'web', check });
   expect(idsOf(log)).toEqual(['a1', 'web']);
+});
+
+test("the leader's timers know a hidden instance as returning while its heartbeat is being written", () => {
+  const leader = new InstanceLeader();
+  leader.register(instanceAt(0, TTL));
+  leader.run(130_000);
+  const hidden = leader.rowOf(0)!;
+  expect([leader.shown(0), leader.core.isReturning(hidden)]).toEqual(['hidden', false]);
+  leader.lagMs = () => 1000;
+  leader.send('heartbeat', 0);
+  expect([leader.shown(0), leader.core.isReturning(hidden)]).toEqual(['hidden', true]);
 });
