@@ -32,7 +32,10 @@ test.each([
   ['max_instances = 40', TTL],
   ['max_probes_per_second = 4', PROBE],
 ])('with %s, forty dead instances make room for forty that start at once', async (limit, check) => {
-  const options = { datacenters: ['dc1'], acl: false, config: limitedBy(limit) };
+  const evicted: string[] = [];
+  const onLog = (_: unknown, line: string): void =>
+    void (line.includes('removed to make room') && evicted.push(line));
+  const options = { datacenters: ['dc1'], acl: false, config: limitedBy(limit), onLog };
   await inFederation(options, async (scene) => {
     const accepted = Array(40).fill(200);
     expect(await deploy(scene, 'old', addressesIn('10.7.1', 40), check)).toEqual(accepted);
@@ -40,6 +43,7 @@ test.each([
     await scene.federation.sleep(check === TTL ? HIDDEN_MS : 90_000);
     expect(await deploy(scene, 'new', addressesIn('10.7.2', 40), check)).toEqual(accepted);
     expect(await scene.dc1.ok('GET catalog/service/new')).toHaveLength(40);
+    expect(evicted).toHaveLength(40);
     expect(await deploy(scene, 'late', ['10.7.3.1'], check)).toEqual([400]);
   });
 });
