@@ -12,7 +12,8 @@ import { Rows } from '../parts/rows';
 import { ListSearch, Tags } from './list-search';
 import { serviceLink } from './service-facts';
 import { findServices, useServiceSearch, useTags } from './service-search';
-import { shareOf, troubledFirst } from './services';
+import { shareOf } from './service-share';
+import { troubledFirst } from './services';
 
 /** Each read calls all datacenters, so it is repeated slowly. */
 const REFRESH_MS = 5000;

@@ -10,6 +10,7 @@ import { Empty, Head } from '../parts/page';
 import { type Column, Rows } from '../parts/rows';
 import { ListSearch, Tags } from './list-search';
 import { findServices, useServiceSearch, useTags } from './service-search';
+import { healthTextOf } from './service-share';
 
 /** All services, the failing ones first. */
 export function Services(): JSX.Element {
@@ -89,32 +90,9 @@ function Health({ service }: { readonly service: api.UiService }): JSX.Element {
   const isWell = Verdict.Status === 'passing';
   return (
     <Mark tone={verdictTone(Verdict)} href={isWell ? undefined : linkTo('services', Name)}>
-      {shareOf(service, (usable, all) => `${usable} of ${all} working`)}
-      {Verdict.Status === 'warning' && Verdict.Detail !== '' && `. ${warningOf(Verdict)}`}
+      {healthTextOf(service)}
     </Mark>
   );
-}
-
-/** The start of the titles of verdicts that name a way by which callers find no instance. */
-const NO_ADDRESS = 'Callers get no address';
-
-function warningOf({ Title, Detail }: api.Verdict): string {
-  return Title.startsWith(NO_ADDRESS) ? `${Title}.` : Detail;
-}
-
-/**
- * The working instances of a service, short enough for a table. If its proxies or its resolver are
- * the reason why it is down, the number would mislead.
- */
-export function shareOf(
-  { Verdict, InstanceCount, InstancesCritical, InstancesUsable, InstancesHidden }: api.UiService,
-  write: (usable: string, all: string) => string,
-): string {
-  const usable = InstancesUsable ?? InstanceCount - InstancesCritical;
-  if (usable > 0 && Verdict.Status === 'critical')
-    return Verdict.Title.startsWith(NO_ADDRESS) ? 'no address by DNS' : 'no proxy works';
-  const share = write(usable.toLocaleString('en'), InstanceCount.toLocaleString('en'));
-  return InstancesHidden ? `${share}, ${InstancesHidden.toLocaleString('en')} hidden` : share;
 }
 
 /** Sorts services by their verdict, the worst first, and then by name. */
