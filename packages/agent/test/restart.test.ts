@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, open, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { systemClock } from '@konsul/runtime';
@@ -22,11 +22,12 @@ const logger = createAgentLogger({
 let directory: string;
 let agent: Agent | undefined;
 
-async function start(): Promise<void> {
+async function start(more = ''): Promise<void> {
   const addresses = `bind_addr = "${HOST}" client_addr = "${HOST}"`;
   const hcl = [
     `server = true bootstrap = true data_dir = "${directory}" ${addresses}`,
     portsBlock(PORTS),
+    more,
   ];
   agent = await startAgent(await loadConfig({ hcl }), { logger });
 }
@@ -57,23 +58,41 @@ test('a clean stop leaves a snapshot, and the first stale read after it is right
   expect(await (await ask('kv/a?stale&raw')).text()).toBe('kept');
 });
 
-test('a server answers 503 with the reason until it has started', async () => {
-  // Stall the start by replacing a file with a named pipe. The server reads this file after its
-  // snapshot, and blocks on the pipe.
+/**
+ * Stalls a start by replacing a file with a named pipe. The server reads this file after its snapshot,
+ * and blocks on the pipe. `check` runs meanwhile.
+ */
+async function duringStart(check: () => Promise<void>, more?: string): Promise<void> {
   const path = `${directory}/leader-contact.json`;
   const contact = await readFile(path);
   await rm(path);
   execFileSync('mkfifo', [path]);
-  const starting = start();
+  const starting = start(more);
+  // Opening a pipe for writing waits for its reader.
+  const pipe = await open(path, 'w');
   try {
+    await check();
+  } finally {
+    await pipe.writeFile(contact);
+    await pipe.close();
+    await starting;
+  }
+}
+
+test('a server answers 503 with the reason until it has started', async () => {
+  await duringStart(async () => {
     for (const method of ['GET', 'PUT']) {
       const response = await eventually(() => ask('kv/a?stale', { method }));
       expect([response.status, response.headers.get('retry-after')]).toEqual([503, '1']);
       expect(await response.text()).toMatch(/^the agent is starting: it .* its (log|snapshot)/);
     }
-  } finally {
-    await writeFile(path, contact);
-    await starting;
-  }
+  });
+  expect(await (await ask('kv/a?raw')).text()).toBe('kept');
+});
+
+test('a server behind a load balancer refuses connections until it has started', async () => {
+  await duringStart(async () => {
+    await expect(ask('kv/a?stale')).rejects.toMatchObject({ cause: { code: 'ECONNREFUSED' } });
+  }, 'agentless { callers = ["127.0.0.0/8"] }');
   expect(await (await ask('kv/a?raw')).text()).toBe('kept');
 });

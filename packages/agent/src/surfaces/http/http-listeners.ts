@@ -22,7 +22,9 @@ export interface HttpListeners {
    * INVALID_CONFIG if a certificate cannot be read. In that case no listener stays open.
    *
    * @param unavailable - if given, all requests are refused with status 503 and the reason that
-   * this function returns, until `start` is called again without it.
+   * this function returns, until `start` is called again without it. A server with
+   * `agentless.callers` does not listen until then: a load balancer tries the next server after a
+   * refused connection, but passes a 503 on, for which Vault gives up its lock.
    */
   start(unavailable?: () => string): Promise<void>;
   /**
@@ -89,7 +91,8 @@ export function createHttpListeners(options: HttpListenersOptions): HttpListener
   return {
     async start(unavailable): Promise<void> {
       reason = unavailable;
-      if (started.length > 0) return;
+      const isBalanced = (config.agentless?.callers.length ?? 0) > 0;
+      if (started.length > 0 || (isBalanced && unavailable !== undefined)) return;
       const { http, https, httpSockets } = config.listeners;
       const rights = config.unixSockets;
       const tls =
