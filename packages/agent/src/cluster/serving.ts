@@ -74,8 +74,14 @@ export class Serving {
     return this.#isPeerServing;
   }
 
+  /** Whether this server has stopped serving, and reaches neither a majority nor a server that serves. */
+  get isCutOff(): boolean {
+    return this.#service.aborted && !this.#isPeerServing;
+  }
+
   /**
-   * Calls back when this server stops serving or serves again, and when `isPeerServing` changes.
+   * Calls back when this server stops serving or serves again, and when `isPeerServing` or `isCutOff`
+   * changes.
    * @returns a function that removes the listener.
    */
   onChanged(listener: () => void): () => void {
@@ -135,8 +141,9 @@ export class Serving {
       isOver = true;
       cancelTimer();
       const isPeerServing = this.#isFailing && isFound;
+      const wasCutOff = this.isCutOff;
       this.#setLeftBehind(this.#isFailing && (isFound || !poll.hasMajority()));
-      if (isPeerServing === this.#isPeerServing) return;
+      if (isPeerServing === this.#isPeerServing && this.isCutOff === wasCutOff) return;
       this.#isPeerServing = isPeerServing;
       this.#notify();
     };

@@ -51,6 +51,7 @@ export function leaderOf(
   return {
     find: () => (role.isReadyLeader ? { answer: answer() } : { leader: role.leaderEndpoint }),
     isForOtherServer: () => isForOtherServer(call, role),
+    isCutOff: () => role.isCutOff === true,
     address: () => role.leaderEndpoint,
     onChanged: (listener) => role.onLeaderChanged(listener),
   };

@@ -68,6 +68,8 @@ export interface LeaderSource extends LeaderWatch {
   readonly find: () => LeaderOrAnswer;
   /** Whether the call should stop waiting for a leader here, and go to another server. */
   readonly isForOtherServer: () => boolean;
+  /** Whether this server is cut off from the others, so that no leader is to be expected. */
+  readonly isCutOff: () => boolean;
 }
 
 /** Passes calls on to the agent that can answer them. */
@@ -226,8 +228,11 @@ export class Forwarder {
       const watched = { leader: found.leader, watch: source, clock };
       return await whileLeading(watched, call, (how) => this.#peers.send(call, server, how));
     };
+    const { endpoint } = call;
+    const mayWait = (): boolean =>
+      !(endpoint.kind === 'server' && endpoint.failsWhenCutOff === true && source.isCutOff());
     try {
-      return await this.#writes.outcome(call, this.#retrying(call, attempt, news));
+      return await this.#writes.outcome(call, this.#retrying(call, attempt, news, mayWait));
     } finally {
       news.stop();
     }
@@ -264,6 +269,7 @@ export class Forwarder {
     call: Call,
     attempt: () => Promise<Answer>,
     news: RetryNews = new RetryNews(),
+    mayWait?: () => boolean,
   ): Promise<Answer> {
     const { clock, rng } = this.#options;
     const startedAtMs = clock.nowMs();
@@ -283,7 +289,7 @@ export class Forwarder {
           { failure, access, attemptCount, elapsedMs, holdTimeoutMs, previousWaitMs },
           rng,
         );
-        if (waitMs === undefined) throw fromRpcError(error);
+        if (waitMs === undefined || mayWait?.() === false) throw fromRpcError(error);
         call.onInterrupted?.();
         // Nothing announces that a server can be reached again, so a blocking query looks often.
         if (isBlocking && (failure === 'not-sent' || failure === 'connection-lost')) {

@@ -67,6 +67,28 @@ test("a server that is cut off is not ready, and closes the load balancer's conn
   });
 });
 
+test('a server that is cut off fails a heartbeat early, and one in an election lets it wait', async () => {
+  await inFederation(THREE, async (scene) => {
+    const { federation } = scene;
+    const [leader, follower] = await byRole(scene);
+    const web = { Name: 'web', Address: '10.7.0.1', Check: { TTL: '1h' } };
+    await succeed(callsOf(federation), 'PUT service/register', web);
+    const beatWithin = (ms: number): Promise<unknown> =>
+      Promise.race([
+        follower.request('PUT', '/v1/agent/check/pass/service:web').then(({ status }) => status),
+        federation.sleep(ms).then(() => 'waits'),
+      ]);
+    const heal = cutOff(scene, follower);
+    // Vault's check expires 6 s after a heartbeat was due, and Vault pauses a second before it repeats one.
+    expect(await beatWithin(4500)).toBe(500);
+    expect(await beatWithin(100)).toBe(500);
+    heal();
+    await federation.sleep(15_000);
+    federation.world.crash(leader.name);
+    expect(await beatWithin(7000)).toBe(200);
+  });
+});
+
 test('a lock with a TTL outlasts the server that created its session', async () => {
   await inFederation(THREE, async (scene) => {
     const { federation } = scene;

@@ -37,6 +37,7 @@ export const agentlessHeartbeat: ServerEndpoint<Heartbeat, boolean> = {
   isUrgent: true,
   isLeaderOnly: true,
   isRepeatable: true,
+  failsWhenCutOff: true,
   rule: demandAll(({ checkId, caller }, state) => toChange(findByCheck(state, checkId, caller))),
   request: messageCodec<Heartbeat>({
     caller: text(1),
