@@ -4,7 +4,7 @@
 //   node test/interop/kubernetes-helm.mjs            checks the chart, and that deploy/kubernetes is current
 //   node test/interop/kubernetes-helm.mjs --full     also runs it, with IPv4 and with IPv6, and as a subchart
 //   node test/interop/kubernetes-helm.mjs --subchart runs it as a subchart, and loses its Secrets
-//   node test/interop/kubernetes-helm.mjs --agentless runs it without client agents; part of --full
+//   node test/interop/kubernetes-helm.mjs --agentless runs it without client agents, and cuts a server off; part of --full
 //   node test/interop/kubernetes-helm.mjs --ip=6     runs it with IPv6, or with 4
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -18,6 +18,7 @@ import { eventually } from '../support/processes/agent-process.mjs';
 import { findPrograms } from '../support/processes/programs.mjs';
 import { CHART, ChartRelease } from './kubernetes/chart-release.mjs';
 import { kubernetesTest } from './kubernetes/control-plane.mjs';
+import { checkCutOffServer } from './kubernetes/cut-off-server.mjs';
 import { checkParentValues, checkSubchart, writeParent } from './kubernetes/subchart.mjs';
 import { step } from './peers/peer-test.mjs';
 
@@ -153,6 +154,9 @@ async function checkAgentless(release, { machineAddress }) {
   await release.prepareCluster();
   await step('helm install without client agents', () => release.apply('install', values));
   await step('the servers take an instance, and CoreDNS finds it', () => release.checkAgentless());
+  await step('a server is cut off, and its caller moves', () =>
+    checkCutOffServer(release, machineAddress),
+  );
   console.log(`OK: the chart without client agents, in ${Math.round(performance.now() / 1000)} s`);
 }
 

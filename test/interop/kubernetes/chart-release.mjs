@@ -125,6 +125,40 @@ export class ChartRelease {
     return JSON.parse(await this.call('GET', path));
   }
 
+  /** Like `json`, but asks one pod, and only once. */
+  async jsonAt({ address }, path) {
+    const answer = await this.#send(address, {
+      path: `/v1/${path}`,
+      ...(await this.requestOptions()),
+    });
+    assert.equal(answer.status, 200, answer.text);
+    return JSON.parse(answer.text);
+  }
+
+  /** The options of an HTTPS request to a server, with the bootstrap token. */
+  async requestOptions() {
+    const token = await this.#secret('konsul-first-token', 'token');
+    const headers = { Authorization: `Bearer ${token}` };
+    const ca = await this.#secret('konsul-ca', 'ca.pem');
+    return { port: 8501, servername: 'server.east.consul', ca, headers };
+  }
+
+  /** The pods to which a Service sends new connections, by its selector and their status in the API. */
+  async endpointsOf(service) {
+    const { spec } = await this.#api.call('GET', `${OF_NAMESPACE}/services/${service}`);
+    const pods = await this.#items(`${OF_NAMESPACE}/pods?labelSelector=app=${spec.selector.app}`);
+    const isReady = ({ type, status }) => type === 'Ready' && status === 'True';
+    return pods
+      .filter(({ status }) => spec.publishNotReadyAddresses || status.conditions.some(isReady))
+      .map(({ metadata }) => this.kubelet.pods.get(metadata.name));
+  }
+
+  /** The number of servers that their disruption budget lets Kubernetes evict. */
+  async allowedDisruptions() {
+    const path = `/apis/policy/v1/namespaces/${NAMESPACE}/poddisruptionbudgets/konsul-server`;
+    return (await this.#api.call('GET', path)).status.disruptionsAllowed;
+  }
+
   async checkClosed() {
     const { address } = this.#pod('server');
     await assert.rejects(fetch(`http://${hostOf(address)}:8500/v1/status/leader`), ({ cause }) => {

@@ -46,6 +46,22 @@ export class PodNetwork {
   }
 }
 
+/**
+ * Drops all packets that a pod and some others send to each other, as a network policy does. The machine
+ * still reaches them all.
+ *
+ * @returns a function that ends the cut.
+ */
+export function cutOff(pod, others) {
+  for (const other of others) {
+    ip(`xfrm policy add src ${other.address} dir in action block`, pod.entry);
+    ip(`xfrm policy add src ${pod.address} dir in action block`, other.entry);
+  }
+  return () => {
+    for (const { entry } of [pod, ...others]) ip('xfrm policy flush', entry);
+  };
+}
+
 /** An address as it stands before a port. */
 export function hostOf(address) {
   return address.includes(':') ? `[${address}]` : address;
