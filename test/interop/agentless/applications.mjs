@@ -30,14 +30,17 @@ export class Applications {
   #plan;
   #processes = [];
 
-  /** @param plan - `copyCount` of each kind on Node, their `ttlMs`, and the jar `spring`, if any. */
+  /**
+   * @param plan - `copyCount` of each kind on Node, their `ttlMs`, and the jar `spring`, if any.
+   *   `fates` are those of the instances on Node, by default all.
+   */
   constructor(directory, access, plan) {
     this.#directory = directory;
     this.#access = access;
-    this.#plan = plan;
+    this.#plan = { fates: FATES, ...plan };
     const onNode = Object.keys(PORTS)
       .flatMap((mode) =>
-        FATES.flatMap((fate) => NODE_KINDS.map((kind) => ({ mode, fate, ...kind }))),
+        this.#plan.fates.flatMap((fate) => NODE_KINDS.map((kind) => ({ mode, fate, ...kind }))),
       )
       .flatMap((instance) => Array(plan.copyCount).fill(instance));
     this.instances = [...onNode, ...(plan.spring ? SPRING_INSTANCES : [])].map((one, at) => ({
@@ -50,7 +53,7 @@ export class Applications {
 
   /** Resolves when all have registered. The JVMs start first, since they take all CPU. */
   async start() {
-    const { spring, ttlMs } = this.#plan;
+    const { spring, ttlMs, fates } = this.#plan;
     const onJava = this.instances.filter(({ library }) => library === 'spring');
     await Promise.all(
       onJava.map((instance) => {
@@ -59,7 +62,7 @@ export class Applications {
       }),
     );
     await Promise.all(
-      FATES.map((fate) => {
+      fates.map((fate) => {
         const instances = this.instances.filter(
           (it) => it.fate === fate && it.library !== 'spring',
         );

@@ -43,7 +43,7 @@ export class Observer {
       server.get(`${PATH}?stale`).then(
         (entries) => [viewOf(entries)],
         // A living server that gives no list serves nobody.
-        () => (server.isRunning ? [viewOf([])] : []),
+        () => (this.#servers.living.includes(server) ? [viewOf([])] : []),
       ),
     );
     const found = this.#followed.map(({ instances }) => ({
