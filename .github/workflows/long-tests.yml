@@ -34,6 +34,8 @@ jobs:
         with: { node: "${{ inputs.node }}" }
       - if: contains(matrix.test.command, 'resolver-outages')
         run: sudo apt-get -qq -y install --no-install-recommends dnsmasq-base unbound
+      - if: contains(matrix.test.command, 'balancer-outages') || contains(matrix.test.command, 'agentless.mjs')
+        run: sudo apt-get -qq -y install --no-install-recommends haproxy
       - run: node tools/prepare-tests.mjs
       # sudo looks for a program in its own path, which lacks this Node. So `env` looks for it.
       - run: .ci/without-skips ${{ matrix.test.needsRoot && 'sudo' || '' }} env "PATH=$PATH" ${{ matrix.test.command }}

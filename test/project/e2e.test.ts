@@ -13,6 +13,7 @@ const programs = readdirSync(`${rootDirectory}test/e2e`).flatMap(
 );
 const withOtherPrograms = [
   'backup-store',
+  'balancer-outages',
   'cluster',
   'envoy',
   'frameworks',

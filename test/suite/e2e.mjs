@@ -38,8 +38,15 @@ const TESTS = [
     [VITEST, 'run', '--config', 'test/suite/federations.config.ts'],
   ],
   ['production', 4, 'every route, command and runbook in a secured federation with much data'],
+  ['agentless-runbooks', 2, 'services without an agent through replaced servers and restores'],
+  ['agentless-upgrade', 3, 'a held expiry beside release 0.9, the upgrade and the way back'],
   ['authorities', 2, 'certificates of every kind of authority'],
   ['backup-store', 1, 'an automatic backup goes encrypted to a store, and restores new servers'],
+  [
+    'balancer-outages',
+    2,
+    'services and Vault behind HAProxy, while servers are cut off and restart',
+  ],
   ['catalogue', 4, 'three servers hold 300,000 instances through a deployment, with no election'],
   ['churn', 28, 'a million instances come and go, while the heap of each agent must level off'],
   [
