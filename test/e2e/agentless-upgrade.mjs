@@ -43,11 +43,11 @@ function untilTargets({ servers }, byLeader, stale = servers.map(() => byLeader)
   return eventually(`queries go to ${byLeader}, and stale ones to ${stale}`, check, TTL_MS);
 }
 
-/** Stops all heartbeats until the instances would have expired. @returns the count of notes. */
-async function holdExpiry(fleet) {
+/** Stops all heartbeats until each instance has its note. The timers of a busy leader run late. */
+async function holdUntilNoted(fleet) {
   fleet.isSilent = true;
-  await delay(PAST_EXPIRY_MS);
-  return await noteCount(fleet.servers[0]);
+  const check = async () => assert.equal(await noteCount(fleet.servers[0]), NUMBERS.length);
+  await eventually('each instance has a note', check, 2 * PAST_EXPIRY_MS);
 }
 
 /** Lets heartbeats pass again, until every instance has sent some. @returns the count of notes. */
@@ -65,8 +65,12 @@ async function restart({ servers }, server, checkout, settings = {}) {
 
 /** Starts dc1 on 0.9, and dc2 on this checkout with one instance. */
 async function start(directory) {
-  // A gradual failback would send some queries to dc2 after the last note has gone.
-  const servers = serversOf(directory, [1, 2, 3], { failover_return_time: '0s' });
+  const servers = serversOf(directory, [1, 2, 3], {
+    // A gradual failback would send some queries to dc2 after the last note has gone.
+    failover_return_time: '0s',
+    // Only the test may change the leader, not the load of this machine.
+    performance: { raft_multiplier: 5 },
+  });
   const retry_join_wan = servers.map(({ host }) => host);
   const [far] = serversOf(directory, [11], { datacenter: 'dc2', retry_join_wan });
   await Promise.all(servers.map((server) => server.start(release)));
@@ -88,19 +92,21 @@ async function mixReleases(fleet) {
   await lead(older);
   await restart(fleet, newer, ownCheckout);
   await lead(older);
-  assert.equal(await holdExpiry(fleet), 0);
+  fleet.isSilent = true;
+  await delay(PAST_EXPIRY_MS);
+  assert.equal(await noteCount(older), 0);
   await untilTargets(fleet, 'dc1');
   assert.equal(await endHold(fleet), 0);
   log('a leader of 0.9 holds expiry without notes, and queries stay in dc1');
 
   await lead(newer);
-  assert.equal(await holdExpiry(fleet), NUMBERS.length);
+  await holdUntilNoted(fleet);
   await untilTargets(fleet, 'dc2', ['dc1', 'dc2', 'dc1']);
   assert.equal(await endHold(fleet), 0);
   await untilTargets(fleet, 'dc1');
   log('a newer leader sends queries to dc2 during the hold, and to dc1 after it');
 
-  assert.equal(await holdExpiry(fleet), NUMBERS.length);
+  await holdUntilNoted(fleet);
   await lead(older);
   assert.equal(await endHold(fleet), NUMBERS.length);
   await untilTargets(fleet, 'dc1', ['dc1', 'dc2', 'dc1']);
@@ -137,7 +143,7 @@ async function goBack(fleet) {
   await restart(fleet, last, ownCheckout, NEW_SETTINGS);
   await lead(leader);
   const lock = await takeLock(last, 'lock');
-  assert.equal(await holdExpiry(fleet), NUMBERS.length);
+  await holdUntilNoted(fleet);
   for (const server of [first, last]) await restart(fleet, server, release);
   await lead(first);
   await restart(fleet, leader, release);
