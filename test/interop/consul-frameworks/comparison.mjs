@@ -34,6 +34,14 @@ const knownHere = [
       operation.isAgentless && !consul && parents.konsul.Address === CALLER_ADDRESS,
   },
   {
+    reason: "without an agent, a session with a TTL does not depend on the server's health",
+    path: /\.NodeChecks$/,
+    when: ({ consul, konsul, parents, operation }) =>
+      operation.isAgentless &&
+      Boolean(parents.konsul.TTL) &&
+      isDeepStrictEqual([consul, konsul], [['serfHealth'], []]),
+  },
+  {
     reason: "the output of a check hides the values in its URL's query, which may be secrets",
     path: /\.Output$/,
     when: ({ consul, konsul }) => konsul === consul?.replace(/(?<=[?&]\w+=)\w+/g, 'hidden'),
