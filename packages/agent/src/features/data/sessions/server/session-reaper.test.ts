@@ -119,9 +119,9 @@ describe('a leader', () => {
     create('one');
     await Promise.all([renewed('one'), renewed('one')]);
     expect(leader.heartbeatCount).toBe(2);
-    for (let at = 0; at < 1500; at += 1) create(`session-${at}`);
+    for (let at = 0; at < 1499; at += 1) create(`session-${at}`);
     const renewals = Promise.allSettled([0, 1, 2].map((at) => renewed(`session-${at}`)));
-    await pass(19);
+    await pass(2);
     expect(leader.heartbeatCount).toBe(2);
     leader.isCutOff = true;
     await pass(1);

@@ -27,7 +27,7 @@ const ENTRY_COUNT_MAX = 64;
  * Renewals share a round of heartbeats. The pause between two rounds grows with the sessions, since a
  * fixed one would slow down a single caller.
  */
-const SESSIONS_PER_GAP_MS = 50;
+const SESSIONS_PER_GAP_MS = 500;
 const GAP_MS_MAX = 20;
 
 export interface SessionReaperOptions {
