@@ -32,8 +32,12 @@ export async function runTest(name, test) {
 export function serversOf(directory, numbers, config = {}) {
   const hosts = numbers.map((number) => `127.0.9.${number}`);
   const common = {
-    ...{ server: true, bootstrap_expect: numbers.length, agentless: CALLERS },
-    ...{ retry_join: hosts, retry_interval: '1s', ...config },
+    server: true,
+    bootstrap_expect: numbers.length,
+    agentless: CALLERS,
+    retry_join: hosts,
+    retry_interval: '1s',
+    ...config,
   };
   return hosts.map(
     (host, at) =>

@@ -44,7 +44,10 @@ export class GuideServers {
       key_file: path('dc1-client-consul-0-key.pem'),
     };
     const config = {
-      ...{ server: true, bootstrap_expect: 3, retry_join: HOSTS, retry_interval: '1s' },
+      server: true,
+      bootstrap_expect: 3,
+      retry_join: HOSTS,
+      retry_interval: '1s',
       security_file: path('konsul-dc1-server.json'),
       tls: { https },
       agentless: { callers: [`${BALANCER}/32`], check_targets: [`${INSTANCE_PREFIX}0/24`] },

@@ -38,7 +38,11 @@ class Caller {
     };
     const options = {
       ...(await this.#release.requestOptions()),
-      ...{ method: 'PUT', host: SERVICE, path: `/v1/agent/${path}`, agent: this.#agent, lookup },
+      method: 'PUT',
+      host: SERVICE,
+      path: `/v1/agent/${path}`,
+      agent: this.#agent,
+      lookup,
       signal: AbortSignal.timeout(CUT_MS),
     };
     const response = await new Promise((resolve, reject) => {
