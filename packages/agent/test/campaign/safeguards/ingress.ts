@@ -36,16 +36,26 @@ export class Ingress {
     const reopen = this.#program.begin('stop');
     await sleep(downMs);
     const [first] = behind;
+    // To the servers, a service that they have lost through a gap is as new as one that they never had.
+    const isLost = first?.gap !== undefined && site.lostIds.has(first.id);
     if (first === undefined || arrival === 'new service') {
       await this.#add(`mail${this.#instances.all.length}`);
-      if (site.story.ingressCheck === 'tcp') for (const one of behind) one.gap = 'tcpIngress';
-    } else if (arrival === 'new id') {
-      first.state = 'dead';
-      await this.#add(first.service);
-    } else await this.#instances.register(first);
+      this.#mayDisplace(behind);
+    } else {
+      if (arrival === 'new id') {
+        first.state = 'dead';
+        await this.#add(first.service);
+      } else if (await this.#instances.register(first)) site.lostIds.delete(first.id);
+      if (isLost) this.#mayDisplace(behind.slice(1));
+    }
     reopen();
     this.#reachAll();
     site.count(`outages of the ingress, with a ${arrival}`);
+  }
+
+  /** Only HTTP checks tell the services behind an ingress from former owners of its port. */
+  #mayDisplace(others: readonly Instance[]): void {
+    if (this.#site.story.ingressCheck === 'tcp') for (const one of others) one.gap = 'tcpIngress';
   }
 
   #add(service: string): Promise<void> {

@@ -14,6 +14,7 @@ import type { Round, SafeguardsStory } from './story.js';
 
 const LOOK_MS = 8000;
 const CRASH_MS = 20_000;
+const REMOVAL = /(?:removed to make room|displaced a silent one at its address and port): id=(\S+)/;
 const LIMITS = {
   instances: `max_instances = ${CAPACITY.instances}`,
   probes: `max_probes_per_second = ${(CAPACITY.probes * 1000) / INTERVAL_MS}`,
@@ -49,6 +50,8 @@ export async function playSafeguards(
       onLine?.(`${name} ${Math.round(site?.nowMs ?? 0)} ${line}`);
       if (site && datacenter === 'dc1' && line.includes('leadership acquired'))
         site.electedMs = site.nowMs;
+      const lostId = REMOVAL.exec(line)?.[1];
+      if (lostId !== undefined) site?.lostIds.add(lostId);
     },
   });
   const balancer = await new Promise<SimulatedHost>((resolve) => {

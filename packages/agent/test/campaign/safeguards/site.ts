@@ -22,6 +22,8 @@ export class Site extends StoryRun {
   readonly recoveredMs: Map<SimulatedAgent, number> = new Map();
   /** The names of the servers that have left the datacenter. */
   readonly removed: Set<string> = new Set();
+  /** The ids of the instances that a leader has displaced or evicted, as its log tells. */
+  readonly lostIds: Set<string> = new Set();
   /** When the latest leader took over. */
   electedMs = 0;
   isOver = false;
