@@ -49,6 +49,7 @@ const FORWARDED = /^(?:rpc error making call: )+/;
 const MODE_HEADER = /^x-consul-effective-consistency: .*\n/m;
 /** An election can change this header and change it back between two references. */
 const LEADER_HEADER = /^x-consul-knownleader: .*\n/m;
+const INDEX_HEADER = /^x-consul-index: .*\n/m;
 /** The guide's bound for a stale answer that is cached away from its server. */
 const STALE_MS = 1000;
 /** The bound for an answer of another datacenter is longer by this round trip. */
@@ -89,6 +90,7 @@ export class Reader {
     if (isSame(answer, before)) return;
     const after = await this.readReference();
     if (isSame(answer, after)) return;
+    if (isBetween(before, answer, after)) return run.count('excused: an index between two writes');
     if (this.#wasRecent(answer)) return run.count('excused: a stale answer, under a second old');
     this.fail(SAME_ANSWER, { cached: answer, before, after });
   }
@@ -164,6 +166,20 @@ export class Reader {
 export function isSame(one: Reading, other: Reading): boolean {
   if (!one.isNearElection && !other.isNearElection) return one.text === other.text;
   return one.text.replace(LEADER_HEADER, '') === other.text.replace(LEADER_HEADER, '');
+}
+
+/**
+ * A new leader writes its own checks in several entries, so an answer can show an index that neither
+ * reference has seen. It must lie between theirs, and all else must equal both.
+ */
+function isBetween(before: Reading, answer: Reading, after: Reading): boolean {
+  const bare = (one: Reading): Reading => ({ ...one, text: one.text.replace(INDEX_HEADER, '') });
+  return (
+    answer.isNearElection &&
+    before.index < answer.index &&
+    answer.index < after.index &&
+    [before, after].every((reference) => isSame(bare(answer), bare(reference)))
+  );
 }
 
 function headOf({ status, headers }: ApiAnswer): string {
