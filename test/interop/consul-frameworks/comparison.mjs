@@ -38,7 +38,7 @@ const knownHere = [
     path: /\.NodeChecks$/,
     when: ({ consul, konsul, parents, operation }) =>
       operation.isAgentless &&
-      Boolean(parents.konsul.TTL) &&
+      Number.parseFloat(parents.konsul.TTL) > 0 &&
       isDeepStrictEqual([consul, konsul], [['serfHealth'], []]),
   },
   {
