@@ -87,4 +87,6 @@ async function run(test, haproxy) {
 const haproxy = findHaproxy();
 if (haproxy !== undefined) {
   await programTest('balancer-outages', 'vault', (test) => run(test, haproxy));
+  // The process that holds the balancer's network ends only with this one.
+  process.exit();
 }
