@@ -68,8 +68,6 @@ async function start(directory) {
   const servers = serversOf(directory, [1, 2, 3], {
     // A gradual failback would send some queries to dc2 after the last note has gone.
     failover_return_time: '0s',
-    // Only the test may change the leader, not the load of this machine.
-    performance: { raft_multiplier: 5 },
   });
   const retry_join_wan = servers.map(({ host }) => host);
   const [far] = serversOf(directory, [11], { datacenter: 'dc2', retry_join_wan });

@@ -29,7 +29,6 @@ function configOf({ limit }: SafeguardsStory): string {
     agentless { callers = ["10.0.0.0/24"], check_targets = ["10.7.0.0/16"], ${LIMITS[limit]} }
     failover_return_time = "0s"
     gossip_wan { probe_interval = "20s", gossip_interval = "5s" }
-    performance { raft_multiplier = 5 }
     gossip_lan { probe_interval = "2s", gossip_interval = "1s" }`;
 }
 
