@@ -31,7 +31,7 @@ export interface MachinesOptions
 
 export type Counts = Readonly<Record<string, number>>;
 
-/** What all machines together have sent to the servers during some time. */
+/** The calls and packets that all machines have sent to the servers during some time. */
 export interface Traffic {
   readonly seconds: number;
   readonly callCount: number;

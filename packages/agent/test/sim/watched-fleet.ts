@@ -8,7 +8,7 @@ const CHANGE_SECONDS = 5;
 /** The changes begin late enough that a fault at the start of a step interrupts no write. */
 const FIRST_CHANGE_SECOND = 2;
 
-/** What all machines together have done during one step of a test. */
+/** The calls, moves and problems of all machines during one step of a test. */
 export interface Step {
   readonly name: string;
   /** The calls of each second. */

@@ -12,7 +12,7 @@ const FAR_EXCESS = 0.55;
 /** A far server becomes near again below this excess. The gap absorbs the noise of the estimates. */
 const NEAR_EXCESS = 0.25;
 
-interface Standing {
+interface ServerScore {
   /** Drawn once. Each caller draws its own, so each near server is first for an equal share of them. */
   readonly rank: number;
   estimateCount: number;
@@ -28,7 +28,7 @@ interface Standing {
  */
 export class StickyOrder {
   readonly #rng: Rng;
-  #standings = new Map<string, Standing>();
+  #scores = new Map<string, ServerScore>();
 
   constructor(rng: Rng) {
     this.#rng = rng;
@@ -41,37 +41,38 @@ export class StickyOrder {
   ): RouterServer[] {
     const rated = servers.map((server) => ({
       server,
-      standing: this.#measure(server.name, secondsTo(server)),
+      score: this.#measure(server.name, secondsTo(server)),
     }));
-    this.#standings = new Map(rated.map(({ server, standing }) => [server.name, standing]));
-    const nearest = Math.min(...rated.flatMap(({ standing }) => standing.distance ?? []));
-    for (const { standing } of rated) {
-      if (standing.distance === undefined) continue;
+    this.#scores = new Map(rated.map(({ server, score }) => [server.name, score]));
+    const nearest = Math.min(...rated.flatMap(({ score }) => score.distance ?? []));
+    for (const { score } of rated) {
+      if (score.distance === undefined) continue;
       // A verdict from the first few estimates is too uncertain to be held on to.
-      const wasFar = standing.isFar && standing.estimateCount > AVERAGED_COUNT;
-      standing.isFar = standing.distance - nearest > (wasFar ? NEAR_EXCESS : FAR_EXCESS);
+      const wasFar = score.isFar && score.estimateCount > AVERAGED_COUNT;
+      score.isFar = score.distance - nearest > (wasFar ? NEAR_EXCESS : FAR_EXCESS);
     }
-    return rated.sort((a, b) => compare(a.standing, b.standing)).map(({ server }) => server);
+    return rated.sort((a, b) => compare(a.score, b.score)).map(({ server }) => server);
   }
 
-  #measure(name: string, seconds: number): Standing {
-    const standing = this.#standings.get(name) ?? {
+  #measure(name: string, seconds: number): ServerScore {
+    const score = this.#scores.get(name) ?? {
       rank: randomRatio(this.#rng),
       estimateCount: 0,
       distance: undefined,
       isFar: false,
     };
-    if (!Number.isFinite(seconds)) return standing;
-    const { distance = 0 } = standing;
-    standing.estimateCount += 1;
-    const weight = 1 / Math.min(standing.estimateCount, AVERAGED_COUNT);
-    standing.distance = distance + weight * (distanceScale(seconds) - distance);
-    return standing;
+    if (!Number.isFinite(seconds)) return score;
+    const { distance = 0 } = score;
+    score.estimateCount += 1;
+    const weight = 1 / Math.min(score.estimateCount, AVERAGED_COUNT);
+    score.distance = distance + weight * (distanceScale(seconds) - distance);
+    return score;
   }
 }
 
 /** Far servers are ordered by their bands of distance, so that a fallback is a near one, too. */
-function compare(a: Standing, b: Standing): number {
-  const bandOf = ({ isFar, distance = 0 }: Standing): number => (isFar ? Math.floor(distance) : -1);
+function compare(a: ServerScore, b: ServerScore): number {
+  const bandOf = ({ isFar, distance = 0 }: ServerScore): number =>
+    isFar ? Math.floor(distance) : -1;
   return bandOf(a) - bandOf(b) || a.rank - b.rank;
 }
