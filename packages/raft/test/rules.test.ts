@@ -83,6 +83,7 @@ const rules: readonly string[] = [
   'R72: timeouts back off on evidence, within their limit, and return when it is calm',
   'R73: the backoff of one server, or a closed connection, slows no election',
   'R74: a leader that has heard no quorum for the configured timeout is in doubt',
+  'R75: a leader whose quorum answers late gives way, but only once',
 ];
 
 const packageDirectory = fileURLToPath(new URL('..', import.meta.url));

@@ -1,7 +1,7 @@
 import type { Progress } from './progress.js';
 import type { RaftState } from './raft-state.js';
 import type { LeaderRole } from './roles.js';
-import { isInContact } from './step-down.js';
+import { isHeard } from './step-down.js';
 
 /** The share of `logBytesMax` that stays in the log after a snapshot. */
 const TRAILING_SHARE = 1 / 8;
@@ -77,7 +77,7 @@ export function noteCaughtUp(state: RaftState, leader: LeaderRole): void {
  */
 function isWaitedFor(state: RaftState, progress: Progress): boolean {
   if (!isAdvancing(state, progress)) return false;
-  if (isInContact(state, progress)) return true;
+  if (isHeard(state, progress)) return true;
   const silentMs = state.nowMs - progress.contactAtMs;
   return progress.catchUpIndex !== undefined && silentMs < state.config.snapshotTimeoutMs;
 }

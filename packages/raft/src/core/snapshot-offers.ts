@@ -1,7 +1,7 @@
 import type { Progress } from './progress.js';
 import type { RaftState } from './raft-state.js';
 import type { LeaderRole } from './roles.js';
-import { isInContact } from './step-down.js';
+import { isHeard } from './step-down.js';
 
 /**
  * Offers the newest snapshot to a follower whose next entry is no longer in the log. If there is no
@@ -14,7 +14,7 @@ export function offerSnapshot(state: RaftState, leader: LeaderRole, progress: Pr
   // Mark the probe as sent, which pauses sending to this follower. If no snapshot can be offered
   // yet, the next heartbeat round then tries again.
   progress.isProbeSent = true;
-  const isDue = state.nowMs >= progress.snapshotRetryAtMs && isInContact(state, progress);
+  const isDue = state.nowMs >= progress.snapshotRetryAtMs && isHeard(state, progress);
   if (state.snapshot === undefined || !isDue) {
     if (progress.state !== 'probe') progress.becomeProbe(progress.nextIndex);
     progress.isProbeSent = true;

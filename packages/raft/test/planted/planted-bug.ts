@@ -31,7 +31,8 @@ export type PlantedBug =
   | 'told-commit-beyond-match'
   | 'lease-kept-over-transfer'
   | 'pre-vote-resets-timer'
-  | 'no-doubt';
+  | 'no-doubt'
+  | 'late-quorum-trusted';
 
 /**
  * Known ways to break the protocol. Tests plant them in the core to prove that the simulator finds
@@ -248,7 +249,12 @@ export const plantedBugs: Readonly<Record<PlantedBug, readonly Patch[]>> = {
     },
   ],
   /** A leader whose timeouts have backed off trusts its role until it steps down. */
-  'no-doubt': [{ file: 'doubt.ts', from: 'backoff.isRaised &&', to: 'false &&' }],
+  'no-doubt': [
+    { file: 'doubt.ts', from: 'backoff.isRaised &&', to: 'false &&' },
+    { file: 'doubt.ts', from: '!backoff.isRaised', to: 'true' },
+  ],
+  /** A leader trusts its role for as long as answers arrive, however old they are. */
+  'late-quorum-trusted': [{ file: 'doubt.ts', from: '!backoff.isRaised', to: 'true' }],
   /** A server that grants a pre-vote restarts its own election timer. */
   'pre-vote-resets-timer': [
     {

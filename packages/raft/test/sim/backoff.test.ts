@@ -350,17 +350,156 @@ it('R74: answers to rounds from before a doubt do not end it', () => {
   rig.freeze(3_000);
   rig.pass(10_000);
   const { core } = rig.leader();
-  rig.freeze(350);
-  const doubts = [400, 200].map((ms) => {
+  rig.freeze(650);
+  const doubts = [700, 200].map((ms) => {
     rig.pass(ms);
     return core.status().isInDoubt;
   });
   expect(doubts).toEqual([true, false]);
 });
 
-it('R74: answers that come after the configured timeout end no doubt', () => {
-  const rig = start(1, { delayMinMs: 300, delayMaxMs: 350 });
+describe.each(SEEDS)('R74, seed %i', (seed) => {
+  it('answers that come after the configured timeout end a doubt, but confirm no leadership', () => {
+    const rig = start(seed, { delayMinMs: 300, delayMaxMs: 350 });
+    rig.pass(30_000);
+    const { core } = rig.leader();
+    const { nowMs } = rig.group.queue;
+    expect([core.isInDoubt(nowMs), core.isQuorumLate(nowMs)]).toEqual([false, true]);
+    expect(core.status(nowMs).leaderContactAtMs).toBeLessThanOrEqual(nowMs - 600);
+  });
+
+  it('the time in doubt counts from the timeout, also if the process is paused then', () => {
+    const rig = afterSilence(seed);
+    const { core } = rig.leader();
+    const doubtMs = () => core.timeInDoubtMs(rig.group.queue.nowMs);
+    expect(doubtMs()).toBe(0);
+    rig.freeze(900);
+    rig.pass(899);
+    const beforeStepMs = doubtMs();
+    expect(beforeStepMs).toBeGreaterThanOrEqual(399);
+    expect(beforeStepMs).toBeLessThanOrEqual(450);
+    rig.pass(20);
+    const endedMs = doubtMs();
+    expect(endedMs - beforeStepMs).toBeGreaterThan(1);
+    expect(endedMs - beforeStepMs).toBeLessThan(20);
+    rig.pass(5_000);
+    expect(doubtMs()).toBe(endedMs);
+  });
+
+  it('the time in doubt stays when the leader steps down', () => {
+    const rig = afterSilence(seed);
+    const { id, core } = rig.leader();
+    rig.isolate(id, MINUTE_MS);
+    rig.pass(10_000);
+    expect(Math.round(core.timeInDoubtMs(rig.group.queue.nowMs) / 500)).toBe(3);
+  });
+});
+
+describe.each(SEEDS)('R75, seed %i: a leader whose quorum answers late', (seed) => {
+  const giveWayCount = (rig) => rig.group.trace.join().match(/quorum-late/g)?.length ?? 0;
+
+  it('gives way after the longer timeout, and its successor stays', () => {
+    const rig = afterSilence(seed);
+    const [slow, term] = [rig.leader(), rig.term()];
+    slow.linkDelayMs = 300;
+    const tookMs = rig.election();
+    expect(tookMs).toBeGreaterThan(2_000);
+    expect(tookMs).toBeLessThan(3_000);
+    rig.pass(MINUTE_MS);
+    expect(rig.leader()).not.toBe(slow);
+    expect(rig.term()).toBe(term + 1);
+  });
+
+  it('stays if the delay is over before the longer timeout', () => {
+    const rig = afterSilence(seed);
+    const [slow, term] = [rig.leader(), rig.term()];
+    for (let count = 0; count < 10; count += 1) {
+      slow.linkDelayMs = 300;
+      rig.pass(1_500);
+      slow.linkDelayMs = 0;
+      rig.pass(1_000);
+    }
+    expect(rig.term()).toBe(term);
+  });
+
+  it('stays if only one follower is slow', () => {
+    const rig = afterSilence(seed);
+    const term = rig.term();
+    rig.followers()[0]!.linkDelayMs = 300;
+    rig.pass(MINUTE_MS);
+    expect(rig.term()).toBe(term);
+  });
+
+  it('gives way only once, so that a group with slow links keeps a leader that commits', () => {
+    const rig = afterSilence(seed);
+    for (const server of rig.group.servers.values()) server.linkDelayMs = 300;
+    rig.pass(30_000);
+    const [term, { commitIndex }] = [rig.term(), rig.leader().core.status()];
+    rig.write(60, 1_000);
+    expect(rig.term()).toBe(term);
+    expect(rig.leader().core.status().commitIndex).toBe(commitIndex + 60);
+  });
+
+  it('gives way again after its timeouts have fallen', () => {
+    const rig = afterSilence(seed);
+    const slow = rig.leader();
+    for (const _ of [1, 2]) {
+      slow.linkDelayMs = 300;
+      rig.pass(5_000);
+      expect(rig.leader()).not.toBe(slow);
+      expect(giveWayCount(rig)).toBeGreaterThan(0);
+      slow.linkDelayMs = 0;
+      rig.group.perform({ type: 'transfer', server: rig.leader().id, to: slow.id });
+      rig.pass(1_000);
+      rig.group.perform({ type: 'transfer', server: rig.leader().id, to: slow.id });
+      rig.pass(2.5 * MINUTE_MS);
+      expect(rig.leader()).toBe(slow);
+      rig.group.trace.length = 0;
+    }
+  });
+
+  it('can hand over and remove a server', () => {
+    const rig = afterSilence(seed);
+    for (const server of rig.group.servers.values()) server.linkDelayMs = 300;
+    rig.pass(30_000);
+    const [removed, successor] = rig.followers();
+    const change = { type: 'remove', id: removed!.id } as const;
+    rig.group.perform({ type: 'change', server: rig.leader().id, change });
+    rig.pass(5_000);
+    expect(rig.leader().core.status().configuration.voters).toHaveLength(2);
+    rig.group.perform({ type: 'transfer', server: rig.leader().id, to: successor!.id });
+    rig.election();
+    expect(rig.leader()).toBe(successor);
+  });
+});
+
+it('R75: a leader with the configured timeouts hands over to no follower that would lose its quorum', () => {
+  const rig = start(1);
+  const [leader, far] = [rig.leader(), rig.followers()[0]!];
+  far.linkDelayMs = 300;
+  rig.pass(5_000);
+  rig.group.perform({ type: 'transfer', server: leader.id, to: far.id });
+  rig.pass(5_000);
+  expect(rig.leader()).toBe(leader);
+});
+
+it('R75: a follower that answers in time is the better successor', () => {
+  const rig = afterSilence(1);
+  const [far, near] = rig.followers();
+  far!.linkDelayMs = 300;
+  rig.pass(5_000);
+  rig.group.perform({ type: 'transfer', server: rig.leader().id, to: undefined });
+  rig.election();
+  expect(rig.leader()).toBe(near);
+});
+
+it('R74: a follower whose answers are late gets the snapshot that it needs', () => {
+  const rig = start(1, { snapshotEvery: 10, trailingEntries: 2 });
+  const far = rig.followers()[0]!;
+  far.linkDelayMs = 300;
+  rig.group.perform({ type: 'crash', server: far.id }, 10_000);
+  rig.write(100, 50);
+  expect(rig.leader().core.status().baseIndex).toBeGreaterThan(50);
   rig.pass(20_000);
-  expect(rig.leader().core.status().isInDoubt).toBe(true);
-  expect(rig.group.trace.join()).not.toContain('"isInDoubt":false');
+  expect(far.core.status().appliedIndex).toBe(rig.leader().core.status().commitIndex);
 });

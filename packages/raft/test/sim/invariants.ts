@@ -42,7 +42,7 @@ function majorityHolds(
  * machine safety, I6 commit on a durable quorum, I7 commits immutable, I8 monotonic, I9 order, I10
  * one vote per term, I11 durability before messages, I12 configuration safety, I14 read bounds, I15
  * lease exclusion, I17 bounded memory, R14 pre-votes delay nothing, R30 sessions are renewed, R74 a
- * replaced leader doubts.
+ * replaced leader does not trust its quorum.
  */
 export class Invariants {
   readonly #leaders = new Map<number, string>();
@@ -78,19 +78,24 @@ export class Invariants {
   }
 
   /**
-   * Checks that a leader whose timeouts have backed off is in doubt once it has had a successor for the
-   * configured timeout.
+   * Checks that a leader whose timeouts have backed off reports its quorum as late once it has had a
+   * successor for the configured timeout.
    */
   onLeaderStep({ id, core, config }: SimulatedServer, nowMs: number, clockRate: number): void {
     if (!config.backoffLimitMs || config.quietIntervalMs || core.leader !== id) return;
-    const { term, electionTimeoutMs, isInDoubt } = core.status();
+    const { term, electionTimeoutMs, leaderContactAtMs } = core.status();
     const ownAtMs = this.#electedAtMs.get(term) ?? nowMs;
     this.#electedAtMs.set(term, ownAtMs);
-    if (isInDoubt || electionTimeoutMs === config.electionTimeoutMaxMs) return;
+    if (leaderContactAtMs !== undefined || electionTimeoutMs === config.electionTimeoutMaxMs)
+      return;
     for (const [laterTerm, atMs] of this.#electedAtMs) {
       const replacedMs = laterTerm > term ? (nowMs - Math.max(atMs, ownAtMs)) * clockRate : 0;
       const isInTime = replacedMs <= config.checkQuorumTimeoutMs;
-      ensure(isInTime, 'R74', () => `${id} has no doubt ${replacedMs} ms after it was replaced`);
+      ensure(
+        isInTime,
+        'R74',
+        () => `${id} trusts its quorum ${replacedMs} ms after it was replaced`,
+      );
     }
   }
 

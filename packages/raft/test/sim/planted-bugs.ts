@@ -265,6 +265,20 @@ const slowDisks: Partial<FaultMix> = {
   partitionRate: 0.1,
 };
 
+/** The same with round trips around the configured timeout, so that leaders hear late answers. */
+const slowLinks: Partial<FaultMix> = {
+  ...backingOff,
+  safetyMs: 40_000,
+  healMs: 180_000,
+  delayMinMs: 100,
+  delayMaxMs: 400,
+  slowRatio: 0.3,
+  messageBytesMax: 64 * 1024,
+  inflightMessagesMax: 32,
+  pauseRate: 0.2,
+  partitionRate: 0.3,
+};
+
 export const bugHunts: readonly BugHunt[] = [
   { bug: 'ack-before-fsync', rule: 'R20', seedsMax: 3, isFast: true },
   { bug: 'vote-before-fsync', rule: 'R1', seedsMax: 3, isFast: true },
@@ -315,6 +329,7 @@ export const bugHunts: readonly BugHunt[] = [
   { bug: 'lease-kept-over-transfer', rule: 'R49', seedsMax: 40, focus: handing, isFast: true },
   { bug: 'pre-vote-resets-timer', rule: 'R14', seedsMax: 3, isFast: true },
   { bug: 'no-doubt', rule: 'R74', seedsMax: 20, focus: backingOff, isFast: true },
+  { bug: 'late-quorum-trusted', rule: 'R74', seedsMax: 100, focus: slowLinks, isFast: false },
 ];
 
 /**
@@ -338,4 +353,5 @@ export const focuses: Readonly<Record<string, Partial<FaultMix>>> = {
   idling,
   backingOff,
   slowDisks,
+  slowLinks,
 };

@@ -176,10 +176,15 @@ export class SimulatedGroup implements SimulatedWorld {
     const delayMs = isSlow
       ? randomBetween(rng, 50, 1_500)
       : randomBetween(rng, conditions.delayMinMs, conditions.delayMaxMs);
-    this.queue.after(delayMs, () => {
+    const addedMs = Math.max(this.#addedDelayMs(message.from), this.#addedDelayMs(message.to));
+    this.queue.after(delayMs + addedMs, () => {
       if (this.#isCut(`${message.from}>${message.to}`)) return;
       this.servers.get(message.to)?.input({ type: 'message', message });
     });
+  }
+
+  #addedDelayMs(id: string): number {
+    return this.servers.get(id)?.linkDelayMs ?? 0;
   }
 
   bootstrap(serverCount: number): void {

@@ -52,6 +52,8 @@ export class SimulatedServer implements SimulatedServerView {
   readCount = 0;
   /** Replaces the group's time for each write to this server's disk. */
   syncMs: number | undefined;
+  /** Each message from or to this server takes this much longer. */
+  linkDelayMs = 0;
 
   constructor(id: string, config: RaftCoreConfig, world: SimulatedWorld, rate: number) {
     this.id = id;
