@@ -221,9 +221,9 @@ export interface Group<Command, Answer> {
    * task that throws is run again after a second. A frozen leader learns of its end late, so pass the
    * token, which is higher for each leader, to whatever must refuse a former one.
    *
-   * The signal is also aborted when the leader hears no quorum for a second. If it then stays the
-   * leader, the task runs again with the same token once its aborted run has ended, unless it had
-   * returned before. So let a task return only when its work has ended.
+   * The signal is also aborted when the leader hears no quorum for a little over a second. If it then
+   * stays the leader, the task runs again with the same token once its aborted run has ended, even if
+   * it had returned before.
    *
    * @returns a function that ends the task for good.
    */

@@ -5,6 +5,8 @@ import { simulatedStore } from '../store/simulated-store.js';
 
 /** A leader looks at its quorum this often. */
 const HEARTBEAT_MS = 100;
+/** A shorter doubt aborts no task. */
+const SHORT_DOUBT_MS = 100;
 const untilAborted = (signal) => new Promise((end) => signal.addEventListener('abort', end));
 const raftOf = ({ store, group }) => (store ?? group).status().raft;
 
@@ -17,7 +19,7 @@ async function withPatientLeader(seed) {
 }
 
 /** Pauses the other voters until the leader is in doubt, and `during` has run. */
-async function passDoubt(sim, leader, during = async () => {}) {
+async function passDoubt(sim, leader, during = () => sim.sleep(2 * SHORT_DOUBT_MS)) {
   const followers = ['n1', 'n2', 'n3'].filter((name) => name !== leader.name);
   for (const name of followers) sim.world.pause(name);
   const hasProblem = () => (leader.store ?? leader.group).status().problem !== undefined;
@@ -36,7 +38,7 @@ describe.each([1, 2])('a leader with long timeouts, seed %i', (seed) => {
     await sim.until(() => signals.length === 1);
     const followers = sim.followers();
     const heal = sim.world.partition([[leader.name], followers.map(({ name }) => name)]);
-    await sim.sleep(1_000 + HEARTBEAT_MS);
+    await sim.sleep(1_000 + HEARTBEAT_MS + SHORT_DOUBT_MS);
     expect(signals[0].aborted).toBe(true);
     expect(group.status()).toMatchObject({ isLeader: false, leader: undefined });
     expect(group.status().problem).toBeDefined();
@@ -63,12 +65,12 @@ describe.each([1, 2])('a leader with long timeouts, seed %i', (seed) => {
 
   test('answers the calls from before and during a doubt, and runs each once', async () => {
     const { sim, leader, group, term } = await withPatientLeader(seed);
-    const latency = { type: 'uniform', minMs: 1_400, maxMs: 1_400 };
     const from = sim.followers().map(({ name }) => name);
     const releases = from.map((name) => sim.hangDisk(name));
     const before = sim.at(from[0]).group.submit({ add: 'before' });
     await sim.sleep(50);
-    // The answers commit the command, but are too late to end the doubt.
+    // The answers commit the command, but are to rounds from before the doubt, and do not end it.
+    const latency = { type: 'uniform', minMs: 1_400, maxMs: 1_400 };
     const undo = sim.world.degrade({ latency }, { from, to: [leader.name] });
     for (const release of releases) release();
     await sim.until(() => raftOf(leader).isInDoubt);
@@ -81,13 +83,11 @@ describe.each([1, 2])('a leader with long timeouts, seed %i', (seed) => {
     expect(raftOf(leader).term).toBe(term);
   });
 
-  test('runs a task again after its aborted run has ended, unless it had returned', async () => {
+  test('runs a task again after its aborted run has ended', async () => {
     const { sim, leader, group, term } = await withPatientLeader(seed);
     const ends = [];
-    let returnCount = 0;
     group.whileLeader(() => new Promise((end) => ends.push(end)));
-    group.whileLeader(() => (returnCount += 1));
-    await sim.until(() => ends.length === 1 && returnCount === 1);
+    await sim.until(() => ends.length === 1);
     for (let count = 0; count < 2; count += 1) {
       await passDoubt(sim, leader);
       await sim.sleep(1_000);
@@ -95,38 +95,38 @@ describe.each([1, 2])('a leader with long timeouts, seed %i', (seed) => {
     expect(ends).toHaveLength(1);
     ends[0]();
     await sim.sleep(2_000);
-    expect([ends.length, returnCount, raftOf(leader).term]).toEqual([2, 1, term]);
+    expect([ends.length, raftOf(leader).term]).toEqual([2, term]);
   });
 
-  test('hands over if a doubt has ended the work of a task that had returned', async () => {
+  test('runs a task that had returned again after a doubt, with the same token', async () => {
     const { sim, leader, term } = await withPatientLeader(seed);
-    const working = new Set();
+    const runs = [];
     for (const { group } of sim.running())
-      group.whileLeader((signal, token) => {
-        working.add(token);
-        signal.addEventListener('abort', () => working.delete(token));
-      });
-    await sim.until(() => working.has(term));
-    await passDoubt(sim, leader, async () => expect(working.size).toBe(0));
-    await sim.sleep(2_000);
-    expect([...working]).toEqual([term + 1]);
-  });
-
-  test('hands over if such work notices the abort only later, by polling', async () => {
-    const { sim, leader, term } = await withPatientLeader(seed);
-    const signals = new Map();
-    for (const { group } of sim.running())
-      group.whileLeader((signal, token) => void signals.set(token, signal));
-    await sim.until(() => signals.has(term));
+      group.whileLeader((signal, token) => void runs.push({ signal, token }));
+    await sim.until(() => runs.length === 1);
     await passDoubt(sim, leader);
     await sim.sleep(2_000);
-    expect([...signals.keys()]).toEqual([term]);
-    expect(signals.get(term).aborted).toBe(true);
-    await sim.sleep(2_000);
-    expect([...signals.keys()]).toEqual([term, term + 1]);
+    expect(runs.map(({ signal, token }) => [signal.aborted, token])).toEqual([
+      [true, term],
+      [false, term],
+    ]);
   });
 
-  test('gives a silent worker its full time again after a doubt', async () => {
+  test('aborts no task for a pause that is over', async () => {
+    const { sim, leader, group } = await withPatientLeader(seed);
+    const signals = [];
+    group.whileLeader((signal) => signals.push(signal) && untilAborted(signal));
+    await sim.until(() => signals.length === 1);
+    // The followers have the configured timeouts, so they must not run meanwhile.
+    for (const name of sim.names) sim.world.pause(name);
+    await sim.sleep(1_500);
+    for (const name of sim.names) sim.world.resume(name);
+    expect(raftOf(leader).isInDoubt).toBe(true);
+    await sim.sleep(2_000);
+    expect(signals.map(({ aborted }) => aborted)).toEqual([false]);
+  });
+
+  test("stops a silent worker's time for a doubt, and does not begin it again", async () => {
     const copy = { role: 'copy', directory: undefined, expect: undefined };
     const storeOf = ({ name }) => (name === 'n4' ? copy : {});
     const sim = await simulatedStore({ seed, count: 4, storeOf });
@@ -139,15 +139,15 @@ describe.each([1, 2])('a leader with long timeouts, seed %i', (seed) => {
     await sim.run(() => leader.store.queue('q').add('job'));
     await sim.until(() => startsMs.length === 1);
     sim.world.crash('n4');
+    const crashedAtMs = sim.nowMs();
     work(leader);
-    // In one of the seeds, the doubt falls between two looks at the workers.
+    // In one of the seeds, the doubt begins between two looks at the workers.
     await sim.sleep(5_000 + 125 * seed);
     const { term } = raftOf(leader);
-    await passDoubt(sim, leader);
-    const endMs = sim.nowMs();
+    await passDoubt(sim, leader, () => sim.sleep(2_500));
     await sim.until(() => startsMs.length === 2);
     expect(raftOf(leader).term).toBe(term);
-    expect(startsMs[1] - endMs).toBeGreaterThan(9_900);
-    expect(startsMs[1] - endMs).toBeLessThan(11_000);
+    expect(startsMs[1] - crashedAtMs).toBeGreaterThan(9_900 + 2_500);
+    expect(startsMs[1] - crashedAtMs).toBeLessThan(11_000 + 2_500);
   });
 });
