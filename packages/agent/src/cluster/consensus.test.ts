@@ -97,7 +97,7 @@ test('a leader that cannot begin its duties logs the reason, and repeats the att
   expect(events).toEqual(['established', 'lost', 'established']);
 });
 
-test('a leader in doubt writes nothing and ends its duties, and begins again after a barrier', async () => {
+test('a leader in doubt takes no calls, and its duties go on', async () => {
   const events: string[] = [];
   const listeners = new Map<string, (event: unknown) => void>();
   let isInDoubt = false;
@@ -105,6 +105,7 @@ test('a leader in doubt writes nothing and ends its duties, and begins again aft
     on: (name: string, listener: (event: unknown) => void) => void listeners.set(name, listener),
     status: () => ({ term: 3, leader: undefined }),
     isInDoubt: () => isInDoubt,
+    isQuorumLate: () => true,
     barrier: async () => void events.push('barrier'),
     propose: async () => void events.push('proposal'),
   };
@@ -127,13 +128,18 @@ test('a leader in doubt writes nothing and ends its duties, and begins again aft
   // After a pause, requests and timers come before Raft's event.
   isInDoubt = true;
   expect([consensus.isReadyLeader, consensus.isLeaderKnown]).toEqual([false, false]);
-  await expect(consensus.propose(Uint8Array.of(1))).rejects.toMatchObject({ code: 'NO_LEADER' });
-  expect(await after('doubt-changed', { isInDoubt })).toEqual(['lost']);
+  expect(await after('doubt-changed', { isInDoubt })).toEqual([]);
+  expect([consensus.isLeading, consensus.isQuorumLate]).toEqual([true, false]);
+  await consensus.propose(Uint8Array.of(1));
+  expect(events.splice(0)).toEqual(['proposal']);
 
   isInDoubt = false;
-  expect(consensus.isReadyLeader).toBe(false);
-  expect(await after('doubt-changed', { isInDoubt })).toEqual(beginning);
-  expect(consensus.isReadyLeader).toBe(true);
+  expect(await after('doubt-changed', { isInDoubt })).toEqual(['callers woken']);
+  expect([consensus.isReadyLeader, consensus.isQuorumLate]).toEqual([true, true]);
+
+  expect(await after('role-changed', { role: 'follower' })).toEqual(['lost']);
+  expect(consensus.isLeading).toBe(false);
+  await expect(consensus.propose(Uint8Array.of(1))).rejects.toMatchObject({ code: 'NO_LEADER' });
 });
 
 test('a write that was open when Raft stopped may have run, and a later one has not', async () => {

@@ -1,6 +1,12 @@
 import { TurnQueue } from '@konsul/runtime';
 import type { Answer } from './answer.js';
-import { type Asked, freshnessOf, isTrackedElsewhere, mayAnswerHere } from './answering-server.js';
+import {
+  type Asked,
+  freshnessOf,
+  isTimelyLeader,
+  isTrackedElsewhere,
+  mayAnswerHere,
+} from './answering-server.js';
 import { type Authorizer, openAuthorizer } from './authorizer.js';
 import { AnswerTracker } from './cache/answer-tracker.js';
 import type { Freshness } from './cache/cache-validator.js';
@@ -331,14 +337,17 @@ export class RequestPath implements Requester {
       options,
       request: endpoint.kind === 'server' ? call.request : undefined,
     };
+    const isStale = freshnessOf(call).consistency === 'stale';
+    // Nothing confirms a stale answer, so a leader whose quorum is late keeps its bound as a follower does.
+    const isLeader = (): boolean => (isStale ? isTimelyLeader(role) : role.isReadyLeader);
     const mayAnswer = (): boolean =>
-      role.isPeerServing !== true && (role.isReadyLeader || mayAnswerHere(asked, role));
+      role.isPeerServing !== true && (isLeader() || mayAnswerHere(asked, role));
     return new LocalValidator(watch, {
       mayAnswer,
       admit: this.#admitter(asked),
       role,
       clock: this.#options.clock,
-      isStale: freshnessOf(call).consistency === 'stale',
+      isStale,
     });
   }
 

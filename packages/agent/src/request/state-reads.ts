@@ -1,6 +1,7 @@
 import { ignoredWatches } from '../store/watch-set.js';
 import type { AclPermissions } from './access-rule.js';
 import type { Answer } from './answer.js';
+import { isTimelyLeader } from './answering-server.js';
 import type { Authorizer } from './authorizer.js';
 import type { AnswerTracker } from './cache/answer-tracker.js';
 import { Audiences, seesAll } from './cache/audiences.js';
@@ -177,7 +178,7 @@ export class StateReads {
     return async (watch, options) => {
       const isFired = await (defaultWait ?? waitForFire)(watch, options);
       const untilMs = Math.min(options.untilMs, options.clock.nowMs());
-      if (isFired && !this.#role.isReadyLeader)
+      if (isFired && !isTimelyLeader(this.#role))
         await defaultWait?.(NEVER_FIRES, { ...options, untilMs });
       hold.heldMs = Math.max(0, Math.floor(untilMs - hold.sinceMs));
       return isFired;

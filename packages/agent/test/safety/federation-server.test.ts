@@ -39,6 +39,7 @@ function partsOf(holder: Datacenter, settings: object, modules: object = {}) {
     context: holder.context(settings),
     consensus: {
       isReadyLeader: true,
+      isLeading: true,
       onLeaderChanged: () => () => {},
       verifyLeadership: vi.fn(async () => {}),
       propose: async (entry: Uint8Array) => holder.apply(entry, holder.appliedIndex + 1),

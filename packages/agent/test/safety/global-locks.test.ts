@@ -39,7 +39,7 @@ function primary(holder = new Datacenter({})) {
   const keeper = new LockKeeper({
     holder,
     context: holder.context(),
-    consensus: { isReadyLeader: true, verifyLeadership },
+    consensus: { leaderClock: holder.clock, verifyLeadership },
     formatBlocker: () => undefined,
     use: () => ({ federation }),
   } as never);
@@ -212,7 +212,7 @@ test("a primary without a lease ends its sessions' locks after ten seconds", asy
   const watch = new LeaseWatch({
     holder,
     context: holder.context(),
-    consensus: { isReadyLeader: true, propose },
+    consensus: { isLeading: true, leaderClock: holder.clock, propose },
     use: () => ({ federation: { hasLease: false } }),
   } as never);
   for (const lockCount of [1, 1, 0]) {

@@ -4,6 +4,7 @@ import { finish } from '../../../../test/support/steps.js';
 import { kvApply, kvGet } from '../../src/features/data/kv/endpoints.js';
 import { mayAnswerHere } from '../../src/request/answering-server.js';
 import { openAuthorizer } from '../../src/request/authorizer.js';
+import { LocalValidator } from '../../src/request/cache/local-validator.js';
 import { DefaultReads } from '../../src/request/default-reads.js';
 import { LocalService } from '../../src/request/local-service.js';
 import { committedAt } from '../../src/request/read-index.js';
@@ -71,10 +72,31 @@ test.each([
 
 test('a leader tells its commit index, and shows no older state than its followers may', async () => {
   const { role, reads } = server(true);
-  expect(committedAt(role as never)).toEqual({ index: 6, term: 2 });
-  expect(committedAt(server(false).role as never)).toEqual({ index: 0, term: 0 });
+  expect(await committedAt(role as never)).toEqual({ index: 6, term: 2 });
+  expect(await committedAt(server(false).role as never)).toEqual({ index: 0, term: 0 });
   await expect(reads.answer(READ)).rejects.toThrow('deposed');
 });
+
+test.each([true, false])(
+  'a leader whose quorum is late answers from memory only if that confirms it (%s)',
+  async (isConfirmed) => {
+    const { clock, role, reads } = server(true);
+    Object.assign(role, { isQuorumLate: true, lastContactMs: 600, isLeaderKnown: true });
+    role.log.position = () => ({ commitIndex: 6, appliedIndex: 6, appliedTerm: 2 });
+    if (isConfirmed) role.verifyLeadership = async () => undefined as never;
+    const cached = (isStale: boolean) =>
+      new LocalValidator(
+        { validity: { status: 'current' }, expiresAtWallMs: Infinity } as never,
+        { role, clock, isStale, mayAnswer: () => true } as never,
+      );
+    expect(await reads.answer(READ).catch(() => 'refused')).toBe(isConfirmed ? 'here' : 'refused');
+    expect(await reads.isCurrent()).toBe(isConfirmed);
+    expect((await committedAt(role as never)).index).toBe(isConfirmed ? 6 : 0);
+    expect(cached(false).check()).toBe('unconfirmed');
+    expect((await cached(false).confirm()) !== undefined).toBe(isConfirmed);
+    expect(cached(true).check()).toEqual({ lastContactMs: 600, isLeaderKnown: true });
+  },
+);
 
 test('a stale read keeps its bound', () => {
   const call = callOf(kvGet, {}, { consistency: 'stale', maxStaleMs: 100 });

@@ -177,7 +177,7 @@ describe('a region', () => {
     const server = {
       holder: own,
       context: own.context({ datacenter }),
-      consensus: { isReadyLeader: true, propose },
+      consensus: { isLeading: true, propose },
       requester: () => requester,
       use: () => ({ datacenters: () => ['dc1', 'dc2', 'us'] }),
     } as never;

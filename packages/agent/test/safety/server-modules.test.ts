@@ -29,7 +29,7 @@ function serverOf(holder = new Datacenter({})) {
     context,
     store,
     serve,
-    consensus: { isReadyLeader: true, propose },
+    consensus: { isReadyLeader: true, isLeading: true, propose },
     requester: () => ({ serve }),
     use: () => ({ federation: { store, writeAsPrimary }, beforeSwitch() {} }),
   };

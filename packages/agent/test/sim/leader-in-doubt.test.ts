@@ -6,6 +6,7 @@ import {
   cutOff,
   ok,
   type PatientLeader,
+  replaceUnnoticed,
   SEEDS,
   STEP_DOWN_MS,
   statsOf,
@@ -14,6 +15,7 @@ import {
 
 const SESSION_TTL_MS = 10_000;
 const INSTANCE_TTL_MS = 5000;
+const INSTANCE_LIFE_MS = 2 * INSTANCE_TTL_MS + 1000;
 
 async function createSession({ leader }: PatientLeader): Promise<string> {
   const body = { TTL: `${SESSION_TTL_MS}ms`, NodeChecks: [] };
@@ -77,6 +79,37 @@ describe.each(SEEDS)('with seed %i, a patient leader', (seed) => {
     }),
   );
 
+  test('answers nothing from memory while only old answers of its quorum arrive', () =>
+    withPatientLeader({ seed, serverCount: 5 }, async (scene) => {
+      const { leader, followers, client, sleep, nowMs } = scene;
+      const heartbeat = await registerInstance(scene);
+      const reads = ['', 'uncached=', 'index=999999&wait=100ms', 'stale&max_stale=300ms'];
+      const calls = [leader, followers[0], client].flatMap((agent) =>
+        reads
+          .map((query) => `GET kv/key?${query}`)
+          .concat(agent.isServer ? [heartbeat] : [])
+          .map((line) => ({ agent, line })),
+      );
+      let count = 0;
+      const send = ({ agent, line }: (typeof calls)[number]) =>
+        ask(agent, line.endsWith('=') ? `${line}${count++}` : line);
+      for (const _ of [1, 2, 3]) await Promise.all(calls.map(send));
+      await replaceUnnoticed(scene);
+      const answered = new Set<string>();
+      const claims: string[] = [];
+      for (const endMs = nowMs() + 1000; nowMs() < endMs; await sleep(100)) {
+        claims.push((await statsOf(leader)).consul['leader'] as string);
+        for (const call of calls) {
+          void send(call).then(({ status }) => {
+            if (status === 200) answered.add(`${call.line} at ${call.agent.name}`);
+          });
+        }
+      }
+      await sleep(1000);
+      expect(claims, 'the leader has no doubt').toEqual(Array(10).fill('true'));
+      expect([...answered]).toEqual([]);
+    }));
+
   test('lets a call that waits for its quorum go to the successor', () =>
     withPatientLeader({ seed }, async (scene) => {
       const { world, leader, followers, client } = scene;
@@ -138,26 +171,25 @@ describe.each(SEEDS)('with seed %i, a patient leader', (seed) => {
     }));
 
   test.each(['its followers', 'all servers'])(
-    'lets nothing expire in a pause of %s, and then gives the full TTL',
+    'lets nothing expire in a pause of %s, and then gives the rest of the TTL',
     (who) =>
       withPatientLeader({ seed }, async (scene) => {
         const { leader, followers, sleep } = scene;
         const session = await createSession(scene);
         const { term } = (await statsOf(leader)).raft;
-        // A session ends after twice its TTL. Both are due 1.5 s into the pause.
-        await sleep(2 * SESSION_TTL_MS - INSTANCE_TTL_MS);
+        // Both are due 1.5 s into the pause. A session ends after twice its TTL.
+        await sleep(2 * SESSION_TTL_MS - INSTANCE_LIFE_MS);
         await registerInstance(scene);
-        await sleep(INSTANCE_TTL_MS - 1500);
+        await sleep(INSTANCE_LIFE_MS - 1500);
         await pause(scene, who === 'all servers' ? [leader, ...followers] : followers, 3000);
         const countOf = async (line: string) => (await ok(leader, line)).json<unknown[]>().length;
         const passing = 'GET health/service/web?passing';
-        await sleep(INSTANCE_TTL_MS - 100);
-        expect(await countOf(passing)).toBe(1);
-        await sleep(2 * SESSION_TTL_MS - INSTANCE_TTL_MS);
-        expect(await countOf(passing)).toBe(0);
-        expect(await countOf(`GET session/info/${session}`)).toBe(1);
-        await sleep(2000);
-        expect(await countOf(`GET session/info/${session}`)).toBe(0);
+        const counts = () => Promise.all([passing, `GET session/info/${session}`].map(countOf));
+        // The pause has counted until the doubt began, after about 500 ms.
+        await sleep(800);
+        expect(await counts()).toEqual([1, 1]);
+        await sleep(1200);
+        expect(await counts()).toEqual([0, 0]);
         expect((await statsOf(leader)).raft).toMatchObject({ state: 'Leader', term });
       }),
   );

@@ -79,6 +79,20 @@ export function cutOff({
   world.partition(sides.map((side) => side.map(({ name }) => name)));
 }
 
+/**
+ * Lets the others replace the leader while their earlier answers still arrive: first the bytes to it
+ * are delayed, and then those from it. One follower and the client agent stay near it.
+ */
+export async function replaceUnnoticed(scene: PatientLeader): Promise<void> {
+  const { world, leader, followers, client, sleep } = scene;
+  const [follower, ...majority] = followers.map(({ name }) => name);
+  const near = [leader.name, follower as string, client.name];
+  const slow = { latency: { type: 'uniform', minMs: 2000, maxMs: 2000 } } as const;
+  world.degrade(slow, { from: majority, to: near });
+  await sleep(2600);
+  world.degrade(slow, { from: near, to: majority });
+}
+
 type Stats = Record<'consul' | 'raft', Record<string, string>>;
 
 export async function statsOf(agent: SimulatedAgent): Promise<Stats> {

@@ -36,6 +36,7 @@ class Leader {
   constructor(...instances: readonly Instance[]) {
     const { clock, holder, conditions } = this;
     const consensus = {
+      leaderClock: clock,
       propose: (entry: Uint8Array) => this.commit().then(() => this.#apply(entry)),
       verifyLeadership: () => this.verify(),
     };

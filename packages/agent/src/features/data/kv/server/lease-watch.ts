@@ -29,7 +29,7 @@ const SESSIONS_PER_ENTRY = 64;
  */
 export class LeaseWatch {
   readonly #server: ServerParts;
-  /** When this leader first saw locks without a lease. */
+  /** When this leader first saw locks without a lease, on the leader's clock. */
   #lostAtMs: number | undefined;
   /** The state before the move of the primary that has ended its locks. */
   #beforeMove: State | undefined;
@@ -44,7 +44,7 @@ export class LeaseWatch {
       const { state } = holder;
       const isMoved = locked && otherPrimary(state, context.config.datacenter) !== undefined;
       if (isMoved && hasElections(roleOf(state).record)) this.#beforeMove = locked;
-      locked = consensus.isReadyLeader && hasGlobalLocks(state) ? state : undefined;
+      locked = consensus.isLeading && hasGlobalLocks(state) ? state : undefined;
     });
   }
 
@@ -52,13 +52,13 @@ export class LeaseWatch {
   async check(): Promise<void> {
     const { holder, context, consensus, use } = this.#server;
     const beforeMove = this.#beforeMove;
-    if (beforeMove !== undefined && consensus.isReadyLeader) await this.#endSessions(beforeMove);
+    if (beforeMove !== undefined && consensus.isLeading) await this.#endSessions(beforeMove);
     if (this.#beforeMove === beforeMove) this.#beforeMove = undefined;
     const isUnleased =
-      consensus.isReadyLeader &&
+      consensus.isLeading &&
       hasGlobalLocks(holder.state) &&
       !use(federationServer).federation.hasLease;
-    const nowMs = context.clock.nowMs();
+    const nowMs = consensus.leaderClock.nowMs();
     this.#lostAtMs = isUnleased ? (this.#lostAtMs ?? nowMs) : undefined;
     if (this.#lostAtMs === undefined || nowMs - this.#lostAtMs < GRACE_MS) return;
     const locked = holder.state;

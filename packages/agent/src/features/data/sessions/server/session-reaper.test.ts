@@ -26,6 +26,7 @@ class FakeServer {
     this.reaper = new SessionReaper({
       holder: this.holder,
       consensus: {
+        leaderClock: clock,
         propose: async (entry) => {
           check();
           return commit(entry);

@@ -74,13 +74,13 @@ export function dataLossServer(server: ServerParts): DataLossModule {
     // No spread, which is slow: this runs for each call from another datacenter.
     const answers = needsAnswers ? inquiry.answers(federated) : NO_ANSWERS;
     return Object.assign({}, answers, {
-      listedBy: consensus.isReadyLeader ? listedBy : tags.heard.listedBy,
+      listedBy: consensus.isLeading ? listedBy : tags.heard.listedBy,
       isRemoved: roleOf(holder.state).removal !== undefined,
       wantsElections: wantsElections(server),
     });
   };
   const announce = (): void => {
-    const facts = isLone(holder.state) && consensus.isReadyLeader ? commonFacts() : undefined;
+    const facts = isLone(holder.state) && consensus.isLeading ? commonFacts() : undefined;
     const isAlone = facts?.wantsElections && loneRegionsBlocker(facts) === undefined;
     tags.announce({ listedBy: facts?.listedBy, isAlone });
   };
@@ -89,8 +89,7 @@ export function dataLossServer(server: ServerParts): DataLossModule {
     intervalMs: INQUIRY_INTERVAL_MS,
     task: async () => {
       diallers.share();
-      if (!isDoubtful(server) || !isLone(holder.state) || !consensus.isReadyLeader)
-        return announce();
+      if (!isDoubtful(server) || !isLone(holder.state) || !consensus.isLeading) return announce();
       for (const name of commonFacts(true).unanswered) void inquiry.ask(name).then(announce);
       announce();
     },
@@ -120,7 +119,7 @@ export function dataLossServer(server: ServerParts): DataLossModule {
     },
     regionsBlocker() {
       if (!isLone(holder.state)) return copyBlocker(server);
-      if (tags.heard.isAlone === true && !consensus.isReadyLeader) return undefined;
+      if (tags.heard.isAlone === true && !consensus.isLeading) return undefined;
       return loneRegionsBlocker(commonFacts());
     },
   };
@@ -171,7 +170,7 @@ function requireLoneWrite(
 function statusOf(server: ServerParts, facts: () => LinkFacts): FederationReport {
   const { holder, consensus, group, use } = server;
   const report = use(federationServer).federation.lastKnown(group.contact.agoMs);
-  const isAsking = isDoubtful(server) && isLone(holder.state) && consensus.isReadyLeader;
+  const isAsking = isDoubtful(server) && isLone(holder.state) && consensus.isLeading;
   if (!isAsking || report.primary === '') return report;
   return { unanswered: unansweredLinks(server, facts()), ...report };
 }

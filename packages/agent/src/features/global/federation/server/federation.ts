@@ -290,7 +290,7 @@ export class Federation {
     this.end();
     // The next replicator must find every vote that this one has proposed.
     await consensus.raft.barrier().catch(() => undefined);
-    if (consensus.isReadyLeader && this.#replicator === undefined) this.begin();
+    if (consensus.isLeading && this.#replicator === undefined) this.begin();
   }
 
   /** Forecasts what joining another datacenter would do to the global data of this one. */

@@ -49,7 +49,7 @@ export class HomeKeeper {
     const { record } = roleOf(holder.state);
     const hasOlderServers = hasServerBelow(HOME_FORMAT);
     this.#mayBeDropped ||= hasOlderServers;
-    if (!consensus.isReadyLeader) {
+    if (!consensus.isLeading) {
       this.#wait = undefined;
       return;
     }

@@ -128,7 +128,7 @@ class Stamper {
     const isDue = isRestored ? forgetsBackup(this.#server) : !this.#wasFederated;
     this.#wasFederated = record !== undefined;
     this.#isOfBackup &&= treeOf(holder.state, headTable).size > 0;
-    if (!isDue || !consensus.isReadyLeader || record?.primary !== context.config.datacenter) return;
+    if (!isDue || !consensus.isLeading || record?.primary !== context.config.datacenter) return;
     this.#isFounder = true;
     this.#isOfBackup = isRestored && treeOf(holder.state, headTable).size > 0;
     context.clock.defer(() => {

@@ -34,7 +34,7 @@ export function authorityServer(
     ...globalLogOf(server),
     state: () => holder.state,
     requester: server.requester,
-    isLeading: () => consensus.isReadyLeader,
+    isLeading: () => consensus.isLeading,
     propose: (entry) => consensus.propose(entry),
   });
   if (config.security !== undefined) server.members.index(hostOf);

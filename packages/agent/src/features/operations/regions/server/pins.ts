@@ -89,7 +89,7 @@ export class Pins {
 
   async #look(): Promise<void> {
     const { consensus, context } = this.#server;
-    if (!consensus.isReadyLeader) return;
+    if (!consensus.isLeading) return;
     for (const change of this.#unpinned()) await this.#apply(change);
     for (const { region, isDeclared } of this.enforced) {
       if (isDeclared) continue;

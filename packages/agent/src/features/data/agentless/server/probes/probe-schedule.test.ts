@@ -11,7 +11,7 @@ import { VirtualTime } from '../../../../../testing/virtual-time.js';
 import { putInstance, removeInstance } from '../../listing.js';
 import type { CheckResult, Instance } from '../../model.js';
 import { noOpinion, type Opinion } from './opinions.js';
-import { ProbeSchedule, type ScheduleParts } from './probe-schedule.js';
+import { ProbeSchedule } from './probe-schedule.js';
 
 const TCP = { tcp: 'localhost:80', intervalMs: 10_000 };
 const ANSWER: Opinion = { kind: 'answer', status: 'passing', output: 'fine' };
@@ -22,6 +22,7 @@ class Leader {
   verdict: Opinion | Promise<Opinion> = ANSWER;
   checkTargets = ['10.7.0.0/16'];
   probeCount = 0;
+  readonly consensus = { isReadyLeader: true };
   readonly reports: CheckResult[] = [];
   readonly world = new World({ seed: 1 });
   readonly conditions = new AgentConditions({ clock: this.world.clock, logger: silentLogger });
@@ -43,7 +44,7 @@ class Leader {
     };
     const context = { config, conditions, clock: world.clock, rng: world.rng('probes') };
     this.schedule = new ProbeSchedule({
-      server: { context, holder: this.#holder } as unknown as ScheduleParts['server'],
+      server: { context, holder: this.#holder, consensus: this.consensus } as never,
       calls: {
         verdictOn: async () => {
           this.probeCount += 1;
@@ -157,4 +158,16 @@ test('checks beyond the limit of probes run late, which raises a condition', asy
   await leader.run(40);
   expect(leader.probeCount).toBeLessThanOrEqual(402);
   expect(leader.raised).toEqual(['probes-late']);
+});
+
+test('a leader in doubt drops its results, and probes again without waiting for the interval', async () => {
+  const leader = new Leader(instanceAt(1, { ...TCP, intervalMs: 300_000 }));
+  leader.verdict = SILENCE;
+  leader.consensus.isReadyLeader = false;
+  while (leader.probeCount === 0) await leader.run(1);
+  expect(leader.reports).toEqual([]);
+  leader.verdict = ANSWER;
+  leader.consensus.isReadyLeader = true;
+  await leader.run(5);
+  expect(leader.reports.map(({ status }) => status)).toEqual(['passing']);
 });
