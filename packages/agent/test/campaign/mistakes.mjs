@@ -16,6 +16,14 @@ import { tokenMistakes } from './tokens/mistakes.mjs';
  */
 export const mistakes = [
   {
+    name: 'a leader whose quorum is late answers from memory',
+    file: 'cluster/consensus.ts',
+    text: 'this.#contact.isQuorumLate() && this.isReadyLeader',
+    replacement: 'false',
+    shape: 'slow',
+    breaks: 'a replaced leader answers default reads',
+  },
+  {
     name: 'the tolerance counts healthy servers, whatever their links',
     file: 'features/operations/autopilot/server/autopilot.ts',
     text: 'failureTolerance(servers, health, brokenLinks)',

@@ -135,8 +135,8 @@ safeguards/promises.ts names the five exemptions, and the totals count their use
 it breaks, and its choices.`,
   slow: `
 The shape slow runs one datacenter of three or five servers whose syncs take up to 1.5 s, so that
-Raft's timeouts back off. Leaders and followers pause, lose power, stall and are cut off. Keys and
-locks must be linearizable, and a session must last its TTL. A default read must show every write
+Raft's timeouts back off. Leaders and followers pause, lose power, stall, are cut off and get slow links.
+Keys and locks must be linearizable, and a session must last its TTL. A default read must show every write
 that was acknowledged 500 ms before it. The one excuse is the instant at which a paused server resumes,
 if its timeouts had not backed off.`,
   tokens: `

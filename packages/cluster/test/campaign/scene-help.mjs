@@ -97,7 +97,7 @@ packages/cluster/test/campaign/store:
 - Every acknowledged job runs, and no refused one does.`,
   'slow-store': `
 This scene runs only with --scene slow-store, and has the calls and checks of --scene store. Disks
-are slow, members pause and are cut off, and a leader with long timeouts outlasts the election of
+and links are slow, members pause and are cut off, and a leader with long timeouts outlasts the election of
 its successor.
 
 - A leader that is cut off stops claiming to lead within the configured timeout.`,

@@ -8,6 +8,8 @@ export type Act =
   /** The server restarts when the act's duration is over. */
   | { readonly type: 'crash'; readonly server: string }
   | { readonly type: 'pause'; readonly server: string }
+  /** Messages that are sent to the server meanwhile come later than the configured timeouts. */
+  | { readonly type: 'delay'; readonly server: string }
   /** Messages of these pairs, each `from>to`, are lost, including those under way. */
   | { readonly type: 'cut'; readonly pairs: readonly string[] }
   /**
@@ -21,7 +23,7 @@ export type Act =
   | { readonly type: 'change'; readonly server: string; readonly change: MembershipChange }
   | { readonly type: 'transfer'; readonly server: string; readonly to: string | undefined };
 
-/** An act with its time. Crashes, pauses and cuts end after `durationMs`. */
+/** An act with its time. Crashes, pauses, delays and cuts end after `durationMs`. */
 export interface PlannedAct {
   readonly atMs: number;
   /** 0 for acts that take no time. */
@@ -71,6 +73,7 @@ export function actOfWords(words: readonly string[]): Act {
       return { type, server, to: rest[0] };
     case 'crash':
     case 'pause':
+    case 'delay':
     case 'lose-disk':
     case 'join':
       return { type, server };

@@ -396,8 +396,6 @@ describe.each(SEEDS)('R74, seed %i', (seed) => {
 });
 
 describe.each(SEEDS)('R75, seed %i: a leader whose quorum answers late', (seed) => {
-  const giveWayCount = (rig) => rig.group.trace.join().match(/quorum-late/g)?.length ?? 0;
-
   it('gives way after the longer timeout, and its successor stays', () => {
     const rig = afterSilence(seed);
     const [slow, term] = [rig.leader(), rig.term()];
@@ -447,7 +445,7 @@ describe.each(SEEDS)('R75, seed %i: a leader whose quorum answers late', (seed) 
       slow.linkDelayMs = 300;
       rig.pass(5_000);
       expect(rig.leader()).not.toBe(slow);
-      expect(giveWayCount(rig)).toBeGreaterThan(0);
+      expect(rig.group.trace.join()).toContain('quorum-late');
       slow.linkDelayMs = 0;
       rig.group.perform({ type: 'transfer', server: rig.leader().id, to: slow.id });
       rig.pass(1_000);

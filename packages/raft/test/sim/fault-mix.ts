@@ -27,6 +27,8 @@ export interface FaultMix extends Conditions {
   /** Restricts membership changes to demoting and promoting one server at a time. */
   readonly isVoteSwapped: boolean;
   readonly transferRate: number;
+  /** The messages to a leader are delayed. Sometimes its own are lost a little later. */
+  readonly delayRate: number;
   readonly proposalRate: number;
   readonly readRate: number;
 }
@@ -68,6 +70,7 @@ export function drawFaultMix(rng: Rng): FaultMix {
     membershipRate: maybe(0.5, 1.5),
     isVoteSwapped: false,
     transferRate: maybe(0.4, 1),
+    delayRate: 0,
     proposalRate: randomBetween(rng, 10, 120),
     readRate: randomBetween(rng, 0, 40),
     snapshotEvery: randomRatio(rng) < 0.6 ? 1 + randomBelow(rng, 60) : 0,

@@ -42,6 +42,7 @@ export class GroupFaults {
     this.#repeat(mix.wipeRate, () => this.#wipe());
     this.#repeat(mix.membershipRate, () => this.#changeMembership());
     this.#repeat(mix.transferRate, () => this.#transfer());
+    this.#repeat(mix.delayRate, () => this.#delay());
   }
 
   /**
@@ -90,6 +91,18 @@ export class GroupFaults {
     const isToAnybody = randomRatio(this.#rng) < 0.5;
     if (server === undefined) return;
     this.#group.perform({ type: 'transfer', server, to: isToAnybody ? undefined : to });
+  }
+
+  #delay(): void {
+    const server = this.#leader()?.id;
+    if (server === undefined) return;
+    const durationMs = randomBetween(this.#rng, 1_000, 6_000);
+    this.#group.perform({ type: 'delay', server }, durationMs);
+    if (randomRatio(this.#rng) < 0.5) return;
+    const pairs = [...this.#group.servers.keys()].map((other) => `${server}>${other}`);
+    this.#after(randomBetween(this.#rng, 0, durationMs), () => {
+      if (!this.#group.isHealed) this.#group.perform({ type: 'cut', pairs }, 2_000);
+    });
   }
 
   #onElected(server: SimulatedServer): void {

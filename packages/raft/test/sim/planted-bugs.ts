@@ -265,18 +265,16 @@ const slowDisks: Partial<FaultMix> = {
   partitionRate: 0.1,
 };
 
-/** The same with round trips around the configured timeout, so that leaders hear late answers. */
+/** The same with leaders that hear late answers, also after they were replaced. */
 const slowLinks: Partial<FaultMix> = {
   ...backingOff,
   safetyMs: 40_000,
   healMs: 180_000,
-  delayMinMs: 100,
-  delayMaxMs: 400,
-  slowRatio: 0.3,
+  delayRate: 0.3,
+  crashRate: 0.3,
   messageBytesMax: 64 * 1024,
   inflightMessagesMax: 32,
-  pauseRate: 0.2,
-  partitionRate: 0.3,
+  partitionRate: 0.1,
 };
 
 export const bugHunts: readonly BugHunt[] = [

@@ -23,6 +23,9 @@ export interface GroupOptions {
   readonly plantedBug: PlantedBug | undefined;
 }
 
+/** The delay of the act `delay`. */
+const LATE_MS = 1_200;
+
 type ActOfServer = Exclude<Act, { type: 'cut' | 'join' | 'let-go' }>;
 
 /** A whole group on a network that loses, duplicates and delays messages, all from one seed. */
@@ -176,15 +179,13 @@ export class SimulatedGroup implements SimulatedWorld {
     const delayMs = isSlow
       ? randomBetween(rng, 50, 1_500)
       : randomBetween(rng, conditions.delayMinMs, conditions.delayMaxMs);
-    const addedMs = Math.max(this.#addedDelayMs(message.from), this.#addedDelayMs(message.to));
+    const [from, to] = [this.servers.get(message.from), this.servers.get(message.to)];
+    const isLate = !this.isHealed && this.queue.nowMs < (to?.delayedUntilMs ?? 0);
+    const addedMs = Math.max(from?.linkDelayMs ?? 0, to?.linkDelayMs ?? 0, isLate ? LATE_MS : 0);
     this.queue.after(delayMs + addedMs, () => {
       if (this.#isCut(`${message.from}>${message.to}`)) return;
       this.servers.get(message.to)?.input({ type: 'message', message });
     });
-  }
-
-  #addedDelayMs(id: string): number {
-    return this.servers.get(id)?.linkDelayMs ?? 0;
   }
 
   bootstrap(serverCount: number): void {
@@ -263,6 +264,9 @@ export class SimulatedGroup implements SimulatedWorld {
         return;
       case 'pause':
         server.pause(this.queue.nowMs + durationMs);
+        return;
+      case 'delay':
+        server.delayedUntilMs = this.queue.nowMs + durationMs;
         return;
       case 'lose-disk':
         this.wipedId = server.id;

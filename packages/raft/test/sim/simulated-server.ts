@@ -54,6 +54,8 @@ export class SimulatedServer implements SimulatedServerView {
   syncMs: number | undefined;
   /** Each message from or to this server takes this much longer. */
   linkDelayMs = 0;
+  /** The end of the act `delay`. */
+  delayedUntilMs = 0;
 
   constructor(id: string, config: RaftCoreConfig, world: SimulatedWorld, rate: number) {
     this.id = id;

@@ -1,4 +1,4 @@
-// One datacenter whose Raft timeouts back off: its disks are slow, and its servers pause and are cut off.
+// One datacenter whose Raft timeouts back off: its disks are slow, and its servers pause, are cut off, and get slow links.
 import { pick, randomBetween, seededRng } from '@konsul/runtime';
 import type { Fault } from '@konsul/simulation';
 import { type SimulatedAgent, simulateFederation } from '../../../src/testing/index.js';
@@ -32,6 +32,8 @@ export interface SlowStory {
   readonly syncMs: number;
   readonly hasSession: boolean;
   readonly episodes: readonly Episode[];
+  /** At the end, the leader's link takes this long in each direction; 0: it stays fast. */
+  readonly linkDelayMs: number;
 }
 
 export function drawSlow(seed: number): SlowStory {
@@ -43,7 +45,9 @@ export function drawSlow(seed: number): SlowStory {
     durationMs: oneOf(700, 1500, 3000) + oneOf(0, 6 * syncMs),
     restMs: oneOf(100, 1000) + oneOf(0, 4 * syncMs),
   }));
-  return { seed, serverCount: oneOf(3, 3, 3, 5), syncMs, hasSession: seed % 4 === 0, episodes };
+  const serverCount = oneOf(3, 3, 3, 5);
+  const linkDelayMs = oneOf(0, 300, 2000);
+  return { seed, serverCount, syncMs, hasSession: seed % 4 === 0, episodes, linkDelayMs };
 }
 
 export async function playSlow(
@@ -106,6 +110,7 @@ export async function playSlow(
       await inflict(context, fault, episode.durationMs);
       await sleep(episode.restMs);
     }
+    if (story.linkDelayMs > 0) await slowLink(context, leader, story.linkDelayMs);
     isOver = true;
     for (const agent of agents) {
       await run.until('the datacenter recovers by itself', () =>
@@ -130,6 +135,26 @@ export async function playSlow(
     const ended = agents.find(({ exits }) => exits.length > 0);
     if (ended !== undefined) throw new BrokenPromise('no agent fails', JSON.stringify(ended.exits));
   });
+}
+
+/**
+ * Raises a server's timeouts, and delays first the bytes to it, and then those from it. So it can be
+ * replaced while earlier answers still arrive.
+ */
+async function slowLink(context: WorkloadContext, node: string, delayMs: number): Promise<void> {
+  for (const stallMs of [700, 1000, 1500]) {
+    await inflict(context, { type: 'slow-disk', node }, stallMs);
+    await context.sleep(100);
+  }
+  const others = context.federation.namesIn('dc1').filter((name) => name !== node);
+  const link = { latency: { type: 'uniform', minMs: delayMs, maxMs: delayMs } } as const;
+  const [aloneMs, bothMs] = [delayMs + 600, 5000];
+  await Promise.all([
+    inflict(context, { type: 'links', from: others, to: node, link }, aloneMs + bothMs),
+    context
+      .sleep(aloneMs)
+      .then(() => inflict(context, { type: 'links', from: node, to: others, link }, bothMs)),
+  ]);
 }
 
 function faultOf(

@@ -52,6 +52,26 @@ async function passingDoubts(parts) {
   }
 }
 
+/** The bytes to the leader are delayed, and later those from it. It gives way, or is replaced unawares. */
+async function slowLink(parts) {
+  const { sim, callers, rng } = parts;
+  const leader = await patientLeader(parts);
+  const holder = pick(rng, [true, false]) && (await sim.run(() => callers.holdLock(leader)));
+  const others = sim.names.filter((name) => name !== leader.name);
+  const delayMs = pick(rng, [600, 1_200, 2_500]);
+  const link = { latency: { type: 'uniform', minMs: delayMs, maxMs: delayMs } };
+  note(parts, `the link of ${leader.name} takes ${delayMs} ms`);
+  const undoInward = sim.world.degrade(link, { from: others, to: [leader.name] });
+  await sim.sleep(pick(rng, [1, delayMs + 1_200]));
+  const undoOutward = sim.world.degrade(link, { from: [leader.name], to: others });
+  await sim.sleep(2_000 + randomBelow(rng, 10_000));
+  if (holder) holder.write();
+  undoInward();
+  undoOutward();
+  await sim.sleep(delayMs + 1_000);
+  if (holder) holder.end();
+}
+
 /** Each sync of each member takes up to 1.5 s, while members pause or are cut off. */
 async function slowDisks(parts) {
   const { sim, faults, rng } = parts;
@@ -76,7 +96,7 @@ async function slowDisks(parts) {
   }
 }
 
-export const SLOW_PLOTS = [cutOffPatientLeader, passingDoubts, slowDisks].map((play) => ({
+export const SLOW_PLOTS = [cutOffPatientLeader, passingDoubts, slowLink, slowDisks].map((play) => ({
   play,
   mayReplicate: false,
 }));
