@@ -1,9 +1,7 @@
 // Runs a range of seeds from a bundle of the sources, which is faster than Vitest, and goes on after
 // failures. Exits with 1 if a seed fails.
-import { mkdir, mkdtemp, rm } from 'node:fs/promises';
-import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
-import { build } from 'esbuild';
+import { importBundled } from '../../../../test/support/import-bundled.mjs';
 import { OWN_SCENE_HELP, SCENES_HELP } from './scene-help.mjs';
 
 const USAGE = `npm run sim -w packages/cluster -- [options]
@@ -12,8 +10,6 @@ const USAGE = `npm run sim -w packages/cluster -- [options]
   --scene NAME           run this scene with every seed
   --help                 print this, and the scenes with their checks; the scenes zones, store,
                          slow-store, history and jobs have a text of their own, which --scene selects`;
-
-const pathOf = (relative) => fileURLToPath(new URL(relative, import.meta.url));
 
 function refuse(problem) {
   console.error(`${problem}\n${USAGE}`);
@@ -40,31 +36,6 @@ function numberOf(name) {
   return refuse(`--${name} must be a whole number above 0, not ${values[name]}`);
 }
 
-async function loadCampaign() {
-  const cache = pathOf('../../../../node_modules/.cache');
-  await mkdir(cache, { recursive: true });
-  const folder = await mkdtemp(`${cache}/cluster-campaign-`);
-  const outfile = `${folder}/run-seed.mjs`;
-  try {
-    await build({
-      entryPoints: [pathOf('run-seed.ts')],
-      outfile,
-      tsconfig: pathOf('../../../../tsconfig.json'),
-      bundle: true,
-      format: 'esm',
-      banner: {
-        js: "const require = (await import('node:module')).createRequire(import.meta.url);",
-      },
-      platform: 'node',
-      target: 'node20',
-      logLevel: 'error',
-    });
-    return await import(pathToFileURL(outfile).href);
-  } finally {
-    await rm(folder, { recursive: true });
-  }
-}
-
 function printLog({ log }) {
   const withErrors = (_, value) => (value instanceof Error ? value.message : value);
   for (const { atMs, node, level, message, ...fields } of log)
@@ -78,7 +49,7 @@ if (values.help) {
 }
 const isSingle = values.seed !== undefined;
 const [first, count] = isSingle ? [numberOf('seed'), 1] : [numberOf('from'), numberOf('seeds')];
-const { runSeed, SCENE_NAMES } = await loadCampaign();
+const { runSeed, SCENE_NAMES } = await importBundled(new URL('run-seed.ts', import.meta.url));
 const { scene } = values;
 if (scene !== undefined && !SCENE_NAMES.includes(scene))
   refuse(`--scene must be one of ${SCENE_NAMES.join(', ')}, not ${scene}`);
