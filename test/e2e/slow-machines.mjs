@@ -2,29 +2,21 @@
 //   npm run e2e -- slow-machines [--only disks,healthy,pauses,starved,idle] [--rounds 3]
 // With --with COMMIT or --with consul, it measures that release or Consul, and judges nothing.
 // With --mixed COMMIT, the first server runs that release. Needs strace. Ends with 1 when a check fails.
-import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { useOf } from '../support/load/machine.mjs';
-import { AgentProcess, eventually } from '../support/processes/agent-process.mjs';
 import { builtRelease } from '../support/processes/build-release.mjs';
 import { findPrograms } from '../support/processes/programs.mjs';
 import { ip, isInOwnNetwork } from '../support/processes/separate-network.mjs';
+import { pause, runServers } from './slow-machines/servers.mjs';
 
 const HOSTS = [1, 2, 3].map((number) => `127.0.170.${number}`);
-const token = randomUUID();
 const text = { type: 'string' };
 const options = { only: text, with: text, mixed: text, rounds: { ...text, default: '3' } };
 const { values } = parseArgs({ options, strict: false });
 const programs = values.with === 'consul' ? findPrograms('consul') : {};
 const revision = values.mixed ?? (values.with === 'consul' ? undefined : values.with);
 const release = revision && (await builtRelease(revision, console.log));
-
-const secondsSince = (startMs) => Number(((performance.now() - startMs) / 1000).toFixed(2));
 
 /** Konsul writes its log with O_DSYNC, so there the writes themselves must be slow. */
 function slowDisk(syncMs) {
@@ -33,100 +25,14 @@ function slowDisk(syncMs) {
   return ['strace', '-D', '-f', '--seccomp-bpf', '-o', '/dev/null', ...delays];
 }
 
-class Servers {
-  constructor(directory, entry) {
-    this.all = HOSTS.map(
-      (host, at) =>
-        new AgentProcess({
-          name: `server-${at + 1}`,
-          host,
-          directory,
-          entry,
-          token,
-          checkout: values.mixed && at > 0 ? undefined : release,
-          programLine: programs.consul && [programs.consul],
-          flags: ['-server', '-bootstrap-expect=3'],
-          config: {
-            disable_update_check: true,
-            primary_datacenter: 'dc1',
-            retry_join: HOSTS,
-            retry_interval: '1s',
-            acl: { enabled: true, default_policy: 'deny', tokens: { master: token, agent: token } },
-          },
-        }),
-    );
-  }
-
-  /** @returns the seconds until the first leader, and until the first write. */
-  async start() {
-    const startMs = performance.now();
-    for (const server of this.all) server.launch();
-    await this.leader();
-    const firstLeader = secondsSince(startMs);
-    await eventually('a write', () => this.all[0].put('/v1/kv/first', 'x'));
-    return { firstLeader, firstWrite: secondsSince(startMs) };
-  }
-
-  leader() {
-    return eventually('a leader', async () => {
-      const address = await this.all[0].get('/v1/status/leader');
-      return this.all.find(({ host }) => address.startsWith(`${host}:`)) ?? assert.fail('none');
-    });
-  }
-
-  async term() {
-    return Number((await (await this.leader()).get('/v1/agent/self')).Stats.raft.term);
-  }
-
-  /** Sends the leader a signal. @returns the seconds until a later write at a follower succeeds. */
-  async failOver(signal) {
-    const leader = await this.leader();
-    const follower = this.all.find((one) => one !== leader);
-    await delay(2000);
-    const startMs = performance.now();
-    leader.signal(signal);
-    let seconds;
-    while (seconds === undefined && secondsSince(startMs) < 60) {
-      await delay(50);
-      follower.put('/v1/kv/after', 'x').then(
-        () => {
-          seconds ??= secondsSince(startMs);
-        },
-        () => undefined,
-      );
-    }
-    return seconds ?? Infinity;
-  }
-
-  /** Writes five times a second while `work` runs. */
-  async underWrites(work) {
-    const termBefore = await this.term();
-    const writes = [];
-    const write = () => this.all[writes.length % 3].put('/v1/kv/load', `${writes.length}`);
-    const timer = setInterval(() => writes.push(write().then(Boolean, () => false)), 200);
-    await work().finally(() => clearInterval(timer));
-    const failedWrites = (await Promise.all(writes)).filter((isDone) => !isDone).length;
-    return { elections: (await this.term()) - termBefore, writes: writes.length, failedWrites };
-  }
-}
-
-/** Starts fresh servers, and ends them after `work`. @returns the figures of both. */
-async function withServers(entry, work) {
-  const directory = await mkdtemp(join(tmpdir(), 'konsul-slow-'));
-  const servers = new Servers(directory, entry);
-  try {
-    return { ...(await servers.start()), ...(await work(servers)) };
-  } finally {
-    await Promise.all(servers.all.map((server) => server.stop('SIGKILL')));
-    await rm(directory, { recursive: true, maxRetries: 5 });
-  }
-}
-
-async function pause(server, pausedMs, runningMs) {
-  server.signal('SIGSTOP');
-  await delay(pausedMs);
-  server.signal('SIGCONT');
-  await delay(runningMs);
+function withServers(entry, work) {
+  const specs = HOSTS.map((host, at) => ({
+    host,
+    entry,
+    checkout: values.mixed && at > 0 ? undefined : release,
+    programLine: programs.consul && [programs.consul],
+  }));
+  return runServers(specs, work);
 }
 
 /** Each part measures, and its `holds` judges the figures. */

@@ -115,6 +115,7 @@ const TESTS = [
     5,
     'Node-RED, NestJS, moleculer and pg with PGlite in the simulator, under faults',
   ],
+  ['slow-leader', 6, 'a leader with a slow link or recurring pauses, also beside the last release'],
   ['slow-machines', 7, 'three servers at the defaults, on slow disks, paused and starved'],
   ['soak', 12, 'thirty members, each in its own process, are killed, stopped and started'],
   ['store-clients', 6, 'copies, a client behind a balancer and killed scripts beside a store'],

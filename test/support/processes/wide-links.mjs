@@ -16,10 +16,11 @@ export function hasWideLinks() {
 
 /**
  * @param {number[][]} roundTripsMs - from each region to each.
- * @returns each region's addresses and the command that runs a program in it, and `cut`, which takes all
- * pairs of regions that shall not reach each other.
+ * @param {number} [ownRegion] - the region that lies in this process's network.
+ * @returns each region's addresses and the command that runs a program in it; `cut`, which takes all
+ * pairs of regions that shall not reach each other; and `setRoundTrips`, which takes a new table.
  */
-export async function startWideLinks(roundTripsMs, hostCount) {
+export async function startWideLinks(roundTripsMs, hostCount, ownRegion) {
   const router = spawn('python3', [PROGRAM, JSON.stringify(roundTripsMs)], {
     stdio: ['pipe', 'pipe', 'inherit'],
   });
@@ -27,12 +28,18 @@ export async function startWideLinks(roundTripsMs, hostCount) {
   await once(router.stdout, 'data');
   const regions = [];
   for (const at of roundTripsMs.keys()) {
-    const { id, entry } = await emptyNetwork();
+    const { id, entry } = at === ownRegion ? { id: process.pid, entry: [] } : await emptyNetwork();
     const hosts = Array.from({ length: hostCount }, (_, host) => `10.92.${at}.${host + 1}`);
     ip(`link set wide${at} netns ${id}`);
     for (const host of hosts) ip(`address add ${host}/16 dev wide${at}`, entry);
     ip(`link set wide${at} txqueuelen 10000 up`, entry);
     regions.push({ hosts, entry });
   }
-  return { regions, cut: (pairs) => router.stdin.write(`${JSON.stringify(pairs)}\n`) };
+  const state = { cuts: [], roundTripsMs };
+  const change = (part) => router.stdin.write(`${JSON.stringify(Object.assign(state, part))}\n`);
+  return {
+    regions,
+    cut: (cuts) => change({ cuts }),
+    setRoundTrips: (table) => change({ roundTripsMs: table }),
+  };
 }

@@ -1,7 +1,8 @@
 """Carries IP packets between regions, each after a delay. Node cannot open a TUN device.
 
 The argument is a JSON table of round trips in milliseconds. Region N has the device wideN and the
-addresses 10.92.N.*. Each line of input is a JSON list of the pairs of regions whose packets are dropped.
+addresses 10.92.N.*. Each line of input is a JSON object: `cuts` lists the pairs of regions whose packets
+are dropped, and `roundTripsMs` replaces the table.
 """
 import collections
 import fcntl
@@ -35,7 +36,9 @@ while True:
         if device == 0:
             if not data:
                 sys.exit()
-            cuts = [set(pair) for pair in json.loads(data.splitlines()[-1])]
+            state = json.loads(data.splitlines()[-1])
+            cuts = [set(pair) for pair in state["cuts"]]
+            round_trips = state["roundTripsMs"]
         elif data[0] >> 4 == 4 and data[16:18] == NETWORK:
             source, target = devices.index(device), data[18]
             due = time.monotonic() + round_trips[source][target] / 2000
