@@ -1,4 +1,4 @@
-import type { LogFields, Logger } from '@konsul/runtime';
+import type { Clock, LogFields, Logger } from '@konsul/runtime';
 import { World } from '@konsul/simulation';
 import {
   createFileSnapshotStore,
@@ -6,6 +6,7 @@ import {
   createStreamRaftTransport,
   createWalLogStore,
   type Raft,
+  type RaftConfigOptions,
   type ServerAddress,
   type StreamRaftTransportOptions,
 } from '../../src/index.js';
@@ -16,11 +17,30 @@ export interface Line extends LogFields {
   readonly message: string;
 }
 
+export interface StreamGroupOptions {
+  readonly seed?: number;
+  readonly config?: RaftConfigOptions;
+  readonly onLine?: (id: string, line: Line) => void;
+}
+
+/** The parts of a server's present process. */
+export interface StreamServer {
+  readonly raft: Raft<number>;
+  readonly machine: KeyValueMachine;
+  readonly clock: Clock;
+}
+
 /** Servers with stream transports in a world. Each has its name as id and as DNS name. */
 export class StreamGroup {
-  readonly world: World = new World({ seed: 1, tracesNetwork: false });
-  readonly #rafts = new Map<string, Raft<number>>();
+  readonly world: World;
+  readonly #options: StreamGroupOptions;
+  readonly #servers = new Map<string, StreamServer>();
   readonly #lines = new Map<string, Line[]>();
+
+  constructor(options: StreamGroupOptions = {}) {
+    this.world = new World({ seed: options.seed ?? 1, tracesNetwork: false });
+    this.#options = options;
+  }
 
   /** Starts a server, which bootstraps with `voters` whenever its log is empty. */
   add(
@@ -30,20 +50,25 @@ export class StreamGroup {
   ): void {
     const lines: Line[] = [];
     this.#lines.set(id, lines);
-    const at = (level: keyof Logger) => (message: string, fields?: LogFields) =>
-      void lines.push({ level, message, ...fields });
+    const at = (level: keyof Logger) => (message: string, fields?: LogFields) => {
+      const line = { level, message, ...fields };
+      lines.push(line);
+      this.#options.onLine?.(id, line);
+    };
     const logger = { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error') };
     const address = voters.find((voter) => voter.id === id)?.address ?? id;
     this.world.dns.set(id, [id]);
     this.world.addNode(id, async ({ clock, rng, disk, stream }) => {
       const owner = { clusterId: 'test', nodeId: id };
       const common = { address, clock, rng, logger };
+      const machine = new KeyValueMachine();
       const raft = createRaft<number>({
         ...common,
         id,
         logStore: createWalLogStore({ ...owner, disk, rng, directory: '/log', segmentBytes: 8192 }),
         snapshotStore: createFileSnapshotStore({ ...owner, disk, directory: '/snapshots' }),
-        stateMachine: new KeyValueMachine(),
+        stateMachine: machine,
+        config: this.#options.config ?? {},
         transport: createStreamRaftTransport({
           ...owner,
           ...common,
@@ -52,20 +77,24 @@ export class StreamGroup {
         }),
       });
       await raft.start();
-      this.#rafts.set(id, raft);
+      this.#servers.set(id, { raft, machine, clock });
       if (voters.length > 0 && raft.status().lastIndex === 0) await raft.bootstrap({ voters });
     });
   }
 
+  server(id: string): StreamServer {
+    return this.#servers.get(id) as StreamServer;
+  }
+
   raft(id: string): Raft<number> {
-    return this.#rafts.get(id) as Raft<number>;
+    return this.#servers.get(id)?.raft as Raft<number>;
   }
 
   /** The running server that leads. */
   leader(): string | undefined {
-    return [...this.#rafts.values()].find(
-      (raft) => this.world.isRunning(raft.id) && raft.status().role === 'leader',
-    )?.id;
+    return [...this.#servers.keys()].find(
+      (id) => this.world.isRunning(id) && this.raft(id).status().role === 'leader',
+    );
   }
 
   /** The lines of a server since the last call. */
