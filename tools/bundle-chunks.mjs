@@ -1,4 +1,6 @@
 // Builds the program `konsul` so that none of its files is large.
+import { isAscii } from 'node:buffer';
+import { readFileSync } from 'node:fs';
 import { rolldown } from 'rolldown';
 import { COMMAND_LINE_OUTPUT } from './bundle-output.mjs';
 
@@ -13,14 +15,37 @@ export const CHUNK_BYTES_MAX = 256 * 1024;
 const PART_BYTES_MAX = CHUNK_BYTES_MAX * 0.85;
 
 /**
- * Bundles a program, and writes its chunks into `dir`.
+ * Replaces `library-parts.ts`, which finds modules by their paths at run time, with a module that
+ * imports each of them by name. So they are bundled, and still load one at a time.
+ */
+const libraryParts = {
+  name: 'library-parts',
+  load: {
+    filter: { id: /certificates[\\/]library-parts\.ts$/ },
+    handler(path) {
+      const list = /const PARTS = \[([^\]]+)\]/.exec(readFileSync(path, 'utf8'))?.[1];
+      if (list === undefined) throw new Error(`${path} has no list PARTS`);
+      const names = ["'reflect-metadata'", ...list.match(/'[^']+'/g)];
+      return `const parts = [${names.map((name) => `() => import(${name})`)}];
+        let isLoaded = false;
+        export const unloadedParts = () => (isLoaded ? [] : [...parts, () => { isLoaded = true; }]);`;
+    },
+  },
+};
+
+/**
+ * Bundles a program, and writes its chunks into `dir` if that is given.
  *
  * @param {import('rolldown').InputOptions} input
- * @param {string} dir
+ * @param {string} [dir]
  * @returns {Promise<import('rolldown').RolldownOutput['output']>}
  */
-export async function writeSmallChunks(input, dir) {
-  const bundle = await rolldown({ ...input, preserveEntrySignatures: 'allow-extension' });
+export async function bundleSmallChunks(input, dir) {
+  const bundle = await rolldown({
+    ...input,
+    plugins: [libraryParts],
+    preserveEntrySignatures: 'allow-extension',
+  });
   try {
     // The first pass only finds the chunks that are too large.
     const { output: unsplit } = await bundle.generate({
@@ -37,12 +62,16 @@ export async function writeSmallChunks(input, dir) {
         includeDependenciesRecursively: false,
       },
     ];
-    const { output } = await bundle.write({
+    const { output } = await bundle[dir === undefined ? 'generate' : 'write']({
       ...COMMAND_LINE_OUTPUT,
       codeSplitting: { groups },
       dir,
     });
     refuseCircles(output);
+    for (const { fileName, code } of output) {
+      // The bundler leaves such characters in tagged templates, and the loaders would misread them.
+      if (!isAscii(Buffer.from(code))) throw new Error(`${fileName} has characters beyond ASCII`);
+    }
     return output;
   } finally {
     await bundle.close();

@@ -1,4 +1,5 @@
-import { readdirSync, statSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
 import { runInNewContext } from 'node:vm';
 import { build } from 'rolldown';
 import { expect, test } from 'vitest';
@@ -37,10 +38,25 @@ test('a shared chunk has getters only for its variables', async () => {
   expect(properties.filter(({ get }) => get !== undefined)).toHaveLength(1);
 });
 
-test('no file of the program is so large that glibc keeps more memory after reading it', () => {
-  const dist = new URL('../../packages/agent/dist/', import.meta.url);
+const packed = (): string =>
+  readFileSync(new URL('../../packages/agent/dist/cli.chunks', import.meta.url), 'latin1');
+
+test('no chunk of the program is so large that glibc keeps more memory after reading it', () => {
+  const text = packed();
+  const index: Record<string, [offset: number, length: number]> = JSON.parse(
+    text.slice(8, 8 + Number(text.slice(0, 8))),
+  );
+  expect(Object.keys(index)).toContain('cli-main.cjs');
   // The pages of the web interface are one module, which only a visit loads.
-  const names = readdirSync(dist).filter((name) => /^cli(?!-pages-).*\.cjs$/.test(name));
-  expect(names).toContain('cli.cjs');
-  expect(names.filter((name) => statSync(new URL(name, dist)).size > CHUNK_BYTES_MAX)).toEqual([]);
+  const chunks = Object.entries(index).filter(([name]) => !name.startsWith('cli-pages-'));
+  expect(chunks.filter(([, [, length]]) => length > CHUNK_BYTES_MAX)).toEqual([]);
+});
+
+test('the program loads no installed package but OpenTelemetry, which an agent loads at its start', () => {
+  const names = Array.from(
+    packed().matchAll(/\brequire\("([^."][^"]*)"\)/g),
+    ([, name = '']) => name,
+  );
+  const installed = names.filter((name) => !isBuiltin(name)).map((name) => name.split('/')[0]);
+  expect([...new Set(installed)]).toEqual(['@opentelemetry']);
 });

@@ -20,7 +20,7 @@ const PARTS = [
  * Returns one function for each part of the X.509 library; the function loads that part, and may
  * return a promise. The list is empty if the library is loaded already.
  *
- * The single executable has no files to load. When it is built, `tools/executable/bundle.mjs`
+ * The program `konsul` has the library in its bundle. When it is built, `tools/bundle-chunks.mjs`
  * replaces this module, and reads `PARTS` to do so.
  */
 export function unloadedParts(): readonly (() => unknown)[] {
