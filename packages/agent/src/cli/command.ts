@@ -80,7 +80,7 @@ export interface CliHost extends CommandProcess, Timers {
   /** Starts a program whose output appears with that of the command. */
   readonly runProgram: (call: ProgramCall) => RunningProgram;
   /** Gives a server the heap that fits its machine. It may start the process again for that. */
-  readonly sizeServerHeap?: () => Promise<void>;
+  readonly sizeServerHeap?: (isServer: () => Promise<boolean>) => Promise<void>;
   /** Starts an agent. @param load - reads the configuration again, for a reload over HTTP. */
   readonly startAgent: (
     config: AgentConfig,

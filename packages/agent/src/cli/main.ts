@@ -71,9 +71,10 @@ function machineHost(around: CommandProcess): CliHost {
     ...terminal(),
     isOutputTerminal: isatty(1),
     runProgram,
-    sizeServerHeap: async () => (await import('./heap/server-heap.js')).restartWithLargerHeap(),
+    sizeServerHeap: async (isServer) =>
+      await (await import('./heap/larger-heap.js')).restartWithLargerHeap(isServer),
     startAgent: async (...given) =>
-      await (await import('./process-agent.js')).startProcessAgent(...given),
+      await (await import('./process-agent.js')).startProcessAgent(around, ...given),
   };
 }
 

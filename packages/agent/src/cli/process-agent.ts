@@ -1,4 +1,5 @@
 import { systemClock } from '@konsul/runtime';
+import type { CommandProcess } from '@konsul/runtime/command-line';
 import type { Agent } from '../agent/agent-options.js';
 import { startAgent } from '../agent/start-agent.js';
 import type { AgentConfig } from '../config/agent-config.js';
@@ -14,6 +15,7 @@ import { heapLimitBytes } from './heap/v8-heap.js';
 
 /** Starts the agent of this process. It logs to standard output and to the configured places. */
 export async function startProcessAgent(
+  output: Pick<CommandProcess, 'stdout' | 'stderr'>,
   config: AgentConfig,
   loadConfig: () => Promise<AgentConfig>,
   loadChangedConfig?: () => Promise<AgentConfig | undefined>,
@@ -21,14 +23,14 @@ export async function startProcessAgent(
   const logFile = await openLogFile(config, {
     mayBeFull: !config.isServer,
     clock: systemClock,
-    onFailure: (text) => void process.stderr.write(`${text}\n`),
+    onFailure: (text) => output.stderr(`${text}\n`),
   });
   const logger = createAgentLogger({
     clock: systemClock,
     level: config.logLevel,
     isJson: config.logJson,
     write: (line) => {
-      process.stdout.write(line);
+      output.stdout(line);
       logFile?.write(line);
     },
   });

@@ -21,7 +21,7 @@ export interface ProgramCall {
   readonly input?: string;
   /** The text of a file that has no name, and that the program reads as `/dev/fd/3`. */
   readonly secretFile?: string;
-  /** Pass SIGUSR1 on to the program. Otherwise that signal opens Node's debugger. */
+  /** Pass SIGUSR1 on to the program. */
   readonly getsUserSignal?: boolean;
   /**
    * Run the program in a process group of its own. Then the command can send signals to all its

@@ -1,7 +1,7 @@
 import { AgentError } from '../errors.js';
 import type { ConfigHost } from './config-host.js';
 import { isJsonObjectText, parseJsonDocument } from './json-document.js';
-import { isPlainObject } from './schema/values.js';
+import { isPlainObject } from './schema/plain-object.js';
 
 /** Languages of configuration files. */
 export type ConfigFormat = 'json' | 'hcl' | 'yaml';

@@ -2,7 +2,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { suggestion } from '@konsul/runtime';
 import { z } from 'zod';
 import { datacenterName, domainName, gossipKey } from './schema/name-values.js';
-import { isPlainObject } from './schema/values.js';
+import { isPlainObject } from './schema/plain-object.js';
 
 /**
  * The content of a security file. `secure init` writes one for the servers of a cluster and one for its

@@ -1,7 +1,8 @@
 import { parseEndpoint, suggestion } from '@konsul/runtime';
 import { foldKey } from './schema/key-list.js';
+import { isPlainObject } from './schema/plain-object.js';
 import { mergeValues } from './schema/section.js';
-import { isPlainObject, mergeBlocks } from './schema/values.js';
+import { mergeBlocks } from './schema/values.js';
 
 type Document = Readonly<Record<string, unknown>>;
 

@@ -1,6 +1,6 @@
 import type { Key, KeyList } from './schema/key-list.js';
+import { isPlainObject } from './schema/plain-object.js';
 import { mergeValues } from './schema/section.js';
-import { isPlainObject } from './schema/values.js';
 
 /**
  * A document in which known keys have their documented spelling, and keys without effect are

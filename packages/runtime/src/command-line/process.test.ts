@@ -1,9 +1,10 @@
 import { EventEmitter } from 'node:events';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { type CommandProcess, commandProcess, type ProcessSignal } from './process.js';
 
 class FakeStream extends EventEmitter {
   text = '';
+  writableLength = 0;
 
   write(text: string | Uint8Array): void {
     this.text += String(text);
@@ -95,10 +96,49 @@ test('another error of the output is not treated as a missing reader', () => {
   expect(node.exitCount).toBe(0);
 });
 
-test('a server outlives a full disk under its log', () => {
+test.each(['ENOSPC', 'EPIPE', 'EIO', 'EFBIG', 'ECONNRESET'])(
+  'a daemon outlives %s of its log, also while it stops',
+  (code) => {
+    const { node, host } = begun();
+    const heard: ProcessSignal[] = [];
+    const cancel = host.onSignal((signal) => heard.push(signal), { isDaemon: true });
+    node.stdout.emit('error', failure(code));
+    cancel();
+    node.stderr.emit('error', failure(code));
+    expect([heard, node.exitCount]).toEqual([[], 0]);
+  },
+);
+
+test('a daemon drops its log while much of it is unread, and then says how many lines', () => {
+  const { node, host } = begun();
+  host.onSignal(() => undefined, { isDaemon: true });
+  for (const [line, unreadBytes] of Object.entries({ a: 1e6, b: 1e7, c: 1, d: 0, e: 1e6 })) {
+    node.stdout.writableLength = unreadBytes;
+    host.stdout(line);
+  }
+  expect(node.stdout.text).toBe('ade');
+  expect(node.stderr.text).toBe('Log lines were dropped, because nothing read them: 2\n');
+});
+
+test.each([
+  ['a daemon ends', true, 1, 'b'],
+  ['a command drops nothing, and waits', false, 0, 'ab'],
+])('%s while its output is unread', (_, isDaemon, exitCount, text) => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const { node, host } = begun();
+  const cancel = host.onSignal(() => undefined, { isDaemon });
+  node.stdout.writableLength = 1e7;
+  host.stdout('a');
+  host.stderr('b');
+  cancel();
+  vi.runAllTimers();
+  expect([node.exitCount, node.stdout.text + node.stderr.text]).toEqual([exitCount, text]);
+});
+
+test.each(['SIGUSR1', 'SIGUSR2', 'SIGALRM'])('%s is caught, and has no effect', (signal) => {
   const { node, host } = begun();
   const heard: ProcessSignal[] = [];
-  host.onSignal((signal) => heard.push(signal), { survivesFullDisk: true });
-  node.stdout.emit('error', failure('ENOSPC'));
-  expect([heard, node.exitCount]).toEqual([[], 0]);
+  host.onSignal((signal) => heard.push(signal));
+  expect([node.emit(signal), heard, node.exitCount]).toEqual([true, [], 0]);
 });

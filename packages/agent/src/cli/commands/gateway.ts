@@ -6,6 +6,7 @@ import { valueFlags } from '@konsul/runtime/command-line';
 import { GATEWAY_PORT, parseGateways } from '../../config/gateway-addresses.js';
 import { AgentError } from '../../errors.js';
 import { MESH_GATEWAY } from '../../features/data/gateways/registered-gateways.js';
+import { asDaemon } from '../as-daemon.js';
 import { attempt, refuseMore } from '../attempt.js';
 import { clientFlags } from '../client-flags.js';
 import type { CliCommand, CommandContext } from '../command.js';
@@ -28,46 +29,46 @@ export const gateway: CliCommand = {
         'HOST:PORT at which other datacenters reach it. Default: WAN_ADDRESS, or the address of the agent.',
     }),
   ],
-  async run(context) {
-    const { client, flags, host, positionals, say } = context;
-    refuseMore(positionals, 0);
-    checkTlsVariable(host.env['TLS_ENABLED']?.trim() ?? '');
-    const listen = placeOf('address', withPort(flags.text('address') ?? ''), '::');
-    const wan = wanAddressOf(context);
-    const world = meshWorldOf(context);
-    await client.checkToken();
-    const datacenter = await ownDatacenterOf(world);
-    const expected = host.env['DATACENTER']?.trim() || datacenter;
-    if (expected.toLowerCase() !== datacenter.toLowerCase()) {
-      const text = `DATACENTER is ${expected}, but the agent belongs to ${datacenter}`;
-      throw new AgentError('INVALID_USAGE', text);
-    }
-    const running = new Gateway({ world, listen, datacenter });
-    const port = await withPortAdvice(running.start(), () => '-address');
-    const registration = registrationOf({ ...listen, port }, wan);
-    const call = client.request('PUT /v1/agent/service/register', { body: registration });
-    await attempt('Failed registering the gateway', call).catch((error: unknown) => {
-      running.stop();
-      throw error;
-    });
-    const place = wan === undefined ? "the agent's address" : formatEndpoint(wan);
-    say(`Gateway of ${datacenter} on port ${port}; other datacenters reach it at ${place}`);
-    let drained: Promise<void> | undefined;
-    const drain = (): Promise<void> => {
-      drained ??= running.drain();
-      return drained;
-    };
-    return await runUntilSignal(context, world, { drain, stop: () => running.stop() }, async () => {
-      // Close the port before deregistering: the deregistration makes servers reconnect, and they
-      // must not connect to this gateway again.
-      void drain();
-      const params = { id: registration.ID };
-      await client
-        .request('PUT /v1/agent/service/deregister/*id', { params })
-        .catch(() => undefined);
-    });
-  },
+  run: (context) => asDaemon(context.host, () => runGateway(context)),
 };
+
+async function runGateway(context: CommandContext): Promise<number> {
+  const { client, flags, host, positionals, say } = context;
+  refuseMore(positionals, 0);
+  checkTlsVariable(host.env['TLS_ENABLED']?.trim() ?? '');
+  const listen = placeOf('address', withPort(flags.text('address') ?? ''), '::');
+  const wan = wanAddressOf(context);
+  const world = meshWorldOf(context);
+  await client.checkToken();
+  const datacenter = await ownDatacenterOf(world);
+  const expected = host.env['DATACENTER']?.trim() || datacenter;
+  if (expected.toLowerCase() !== datacenter.toLowerCase()) {
+    const text = `DATACENTER is ${expected}, but the agent belongs to ${datacenter}`;
+    throw new AgentError('INVALID_USAGE', text);
+  }
+  const running = new Gateway({ world, listen, datacenter });
+  const port = await withPortAdvice(running.start(), () => '-address');
+  const registration = registrationOf({ ...listen, port }, wan);
+  const call = client.request('PUT /v1/agent/service/register', { body: registration });
+  await attempt('Failed registering the gateway', call).catch((error: unknown) => {
+    running.stop();
+    throw error;
+  });
+  const place = wan === undefined ? "the agent's address" : formatEndpoint(wan);
+  say(`Gateway of ${datacenter} on port ${port}; other datacenters reach it at ${place}`);
+  let drained: Promise<void> | undefined;
+  const drain = (): Promise<void> => {
+    drained ??= running.drain();
+    return drained;
+  };
+  return await runUntilSignal(context, world, { drain, stop: () => running.stop() }, async () => {
+    // Close the port before deregistering: the deregistration makes servers reconnect, and they
+    // must not connect to this gateway again.
+    void drain();
+    const params = { id: registration.ID };
+    await client.request('PUT /v1/agent/service/deregister/*id', { params }).catch(() => undefined);
+  });
+}
 
 function checkTlsVariable(value: string): void {
   if (/^(|1|t|true|y|yes|on)$/i.test(value)) return;

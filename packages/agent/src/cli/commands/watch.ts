@@ -5,6 +5,7 @@ import { inShell } from '../../outgoing/shell.js';
 import { runWatch, type WatchChange } from '../../watch/run-watch.js';
 import { type CheckedSubject, readWatch } from '../../watch/watch-read.js';
 import { WatchResult } from '../../watch/watch-result.js';
+import { asDaemon } from '../as-daemon.js';
 import { attempt } from '../attempt.js';
 import { serverFlags } from '../client-flags.js';
 import type { CliCommand, CommandContext } from '../command.js';
@@ -41,7 +42,8 @@ export const watch: CliCommand = {
     // Send one request before the watch begins, so that a wrong address or token is reported at
     // once. Later failures are tried again, because an agent may be unreachable for a while.
     await attempt(WORDS, client.request('GET /v1/agent/self'));
-    return await runOnChanges(context, subject);
+    // SIGHUP ends a watch, as in Consul.
+    return await asDaemon(context.host, () => runOnChanges(context, subject), []);
   },
 };
 

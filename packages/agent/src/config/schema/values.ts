@@ -1,6 +1,7 @@
 import { parseGoDurationMs } from '@konsul/runtime';
 import { z } from 'zod';
 import type { ValueKind } from './key-list.js';
+import { isPlainObject } from './plain-object.js';
 import { shortDuration } from './short-duration.js';
 
 export type { ValueKind } from './key-list.js';
@@ -248,9 +249,4 @@ export function mergeBlocks(input: unknown): unknown {
   return Object.fromEntries(
     parts.flatMap((part) => Object.entries(part).filter(([, entry]) => entry !== null)),
   );
-}
-
-/** Whether a value is an object, and neither a list nor null. */
-export function isPlainObject(input: unknown): input is Readonly<Record<string, unknown>> {
-  return typeof input === 'object' && input !== null && !Array.isArray(input);
 }

@@ -36,7 +36,7 @@ export const serveCommand: Command<Context> = {
   async run(context) {
     argumentsOf(context);
     const stopping = new Cancellation();
-    const stopListening = context.onSignal(() => stopping.abort(), { survivesFullDisk: true });
+    const stopListening = context.onSignal(() => stopping.abort(), { isDaemon: true });
     try {
       return await serve(context, stopping);
     } catch (error) {

@@ -13,7 +13,8 @@ export class HeldSignals {
 
   /** Begins to catch these signals. */
   catch(only: readonly ProcessSignal[]): void {
-    this.#cancels.push(this.#host.onSignal((signal) => this.#listener(signal), { only }));
+    const options = { only, isDaemon: true };
+    this.#cancels.push(this.#host.onSignal((signal) => this.#listener(signal), options));
   }
 
   /** Passes the held signals to `listener` at once, and later ones as they arrive. */

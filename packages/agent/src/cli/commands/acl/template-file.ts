@@ -1,5 +1,5 @@
 import { parseConfigText } from '../../../config/document.js';
-import { isPlainObject } from '../../../config/schema/values.js';
+import { isPlainObject } from '../../../config/schema/plain-object.js';
 import { AgentError } from '../../../errors.js';
 import type { CliHost } from '../../command.js';
 import { readText } from '../../given-data.js';

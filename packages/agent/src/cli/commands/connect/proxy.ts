@@ -3,6 +3,7 @@ import { FollowedValue } from '@konsul/discovery';
 import { ownDatacenterOf, type SidecarProxy } from '@konsul/mesh';
 import { listenerFields, type ProxyPlan, placeText, planOfRegistration } from '@konsul/mesh/core';
 import { AgentError } from '../../../errors.js';
+import { asDaemon } from '../../as-daemon.js';
 import { attempt, refuseMore } from '../../attempt.js';
 import { clientFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
@@ -22,21 +23,22 @@ export const connectProxy: CliCommand = {
   usage: '[options]',
   help: 'Runs a sidecar proxy, which connects one service with others by mutual TLS. The proxy passes an incoming connection on to its service only if the intentions allow the caller. For each upstream (a service that this service calls), the proxy listens on a local port and forwards the connections. With -sidecar-for or -proxy-id, the settings come from the proxy that is registered with the agent. Otherwise give -service, with -upstream or with -listen and -service-addr.',
   flags: [...clientFlags, ...meshFlags, ...proxyFlags],
-  async run(context) {
-    refuseMore(context.positionals, 0);
-    const choice = choiceOf(context);
-    const world = meshWorldOf(context);
-    await context.client.checkToken();
-    if (context.flags.text('pprof-addr') !== undefined) {
-      context.host.stderr('Warning: -pprof-addr has no effect; use node --cpu-prof instead\n');
-    }
-    if (!(await waitForRights(context, world))) return 0;
-    if (choice.type === 'flags')
-      return await runPlan(context, world, choice.plan, choice.registerId);
-    const id = choice.type === 'proxy' ? choice.id : await sidecarOf(context, choice.id);
-    return await runRegistered(context, world, id);
-  },
+  run: (context) => asDaemon(context.host, () => runProxy(context)),
 };
+
+async function runProxy(context: CommandContext): Promise<number> {
+  refuseMore(context.positionals, 0);
+  const choice = choiceOf(context);
+  const world = meshWorldOf(context);
+  await context.client.checkToken();
+  if (context.flags.text('pprof-addr') !== undefined) {
+    context.host.stderr('Warning: -pprof-addr has no effect; use node --cpu-prof instead\n');
+  }
+  if (!(await waitForRights(context, world))) return 0;
+  if (choice.type === 'flags') return await runPlan(context, world, choice.plan, choice.registerId);
+  const id = choice.type === 'proxy' ? choice.id : await sidecarOf(context, choice.id);
+  return await runRegistered(context, world, id);
+}
 
 /** Runs a proxy as flags describe it. */
 async function runPlan(

@@ -5,6 +5,7 @@ import { KubernetesApi } from '../../../clouds/kubernetes-api.js';
 import type { WaitWhileBusy } from '../../../clouds/kubernetes-list.js';
 import { ownMachine } from '../../../clouds/own-machine.js';
 import { AgentError } from '../../../errors.js';
+import { asDaemon } from '../../as-daemon.js';
 import { attempt, refuseMore } from '../../attempt.js';
 import { clientFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
@@ -79,7 +80,7 @@ export const syncKubernetes: CliCommand = {
     if (flags.isOn('once') || flags.isOn('purge')) return await runOnce(context, cluster, parts);
     // Fail at once without a kubeconfig: waiting would not help.
     await api.namespace();
-    await runUntilSignal(context, cluster, parts);
+    await asDaemon(context.host, () => runUntilSignal(context, cluster, parts));
     return 0;
   },
 };
