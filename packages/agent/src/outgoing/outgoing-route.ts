@@ -58,10 +58,11 @@ export async function findOutgoingRoute(
   const isProtected = url.protocol === 'https:';
   if (proxy === undefined) {
     const send = isProtected ? (await import('node:https')).request : requestHttp;
+    const lookup = await lookupFor(target.hostname);
     const tls = isProtected ? options.tls : {};
     return {
       proxy: undefined,
-      begin: (call) => send({ ...target, ...tls, agent: false, ...call }),
+      begin: (call) => send({ ...target, ...tls, agent: false, ...lookup, ...call }),
     };
   }
   const send = await senderTo(proxy, options);
@@ -96,11 +97,17 @@ export async function findOutgoingRoute(
   };
 }
 
+async function lookupFor(
+  host: RequestOptions['hostname'],
+): Promise<Pick<RequestOptions, 'lookup'>> {
+  return isIP(host ?? '') === 0 ? { lookup: (await import('./host-lookup.js')).lookUpHost } : {};
+}
+
 type Send = (call: RequestOptions) => ClientRequest;
 
 async function senderTo(proxy: URL, { proxyTls }: OutgoingRouteOptions): Promise<Send> {
   const { hostname, port } = urlToHttpOptions(proxy) as RequestOptions;
-  const address = { hostname, port, agent: false as const };
+  const address = { hostname, port, agent: false as const, ...(await lookupFor(hostname)) };
   if (proxy.protocol === 'http:') return (call) => requestHttp({ ...address, ...call });
   const { request } = await import('node:https');
   const tls = await proxyTls();

@@ -2,7 +2,7 @@ import { Buffer } from 'node:buffer';
 import { type ClientRequest, type IncomingMessage, request as requestHttp } from 'node:http';
 import { connect as connectTcp, type Socket } from 'node:net';
 import { type ConnectionOptions, connect as connectTls } from 'node:tls';
-import { type Endpoint, type Network, systemReason } from '@konsul/runtime';
+import { type Endpoint, lookUpHost, type Network, systemReason } from '@konsul/runtime';
 import { shownUrl } from '../config/shown-url.js';
 import { type HttpExpectation, resultOf } from './http-result.js';
 import { HEAD_BYTES_MAX, lenientConnection } from './lenient-answer.js';
@@ -107,8 +107,9 @@ function openRequest(
 ): ClientRequest {
   const defaultPort = secured === undefined ? 80 : 443;
   const dial = (): Socket => {
-    if (secured !== undefined) return connectTls({ ...to, ...secured });
-    return network === undefined ? connectTcp(to) : dialOver(network, to);
+    const options = { lookup: lookUpHost, ...to };
+    if (secured !== undefined) return connectTls({ ...options, ...secured });
+    return network === undefined ? connectTcp(options) : dialOver(network, to);
   };
   return requestHttp(hop.url, {
     // `dial` does the encryption.

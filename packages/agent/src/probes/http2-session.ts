@@ -1,5 +1,5 @@
 import { type ClientHttp2Session, connect } from 'node:http2';
-import { type Endpoint, formatEndpoint } from '@konsul/runtime';
+import { type Endpoint, formatEndpoint, lookUpHost } from '@konsul/runtime';
 import type { ResolveTarget } from './probe.js';
 import { type ProbeTls, tlsOptionsOf } from './probe-tls.js';
 
@@ -29,7 +29,7 @@ export async function withHttp2Session<Result>(
   // Disable server push: no code listens to pushed streams, so an error on one would crash the
   // agent.
   // The socket gets the signal, since a destroyed session leaves its attempt to connect running.
-  const options = { settings: { enablePush: false }, signal, ...secured };
+  const options = { settings: { enablePush: false }, signal, lookup: lookUpHost, ...secured };
   const session = connect(`${tls === undefined ? 'http' : 'https'}://${address}`, options);
   const failed = new Promise<never>((_, reject) => {
     session.on('error', (cause: Error) =>

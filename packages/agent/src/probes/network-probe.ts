@@ -1,6 +1,12 @@
 import { connect as connectTcp, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { dialReason, type Endpoint, formatEndpoint, type Network } from '@konsul/runtime';
+import {
+  dialReason,
+  type Endpoint,
+  formatEndpoint,
+  lookUpHost,
+  type Network,
+} from '@konsul/runtime';
 import type { CheckRegistration } from '../config/definitions.js';
 import type { MachineTrust } from '../outgoing/machine-trust.js';
 import { createGrpcProbe } from './grpc-probe.js';
@@ -94,8 +100,9 @@ function createTcpProbe(
       port: target.port,
     };
     return await new Promise((resolve, reject) => {
-      const dial = (): Socket => (network ? dialOver(network, to) : connectTcp(to));
-      const socket = secured ? connectTls({ ...to, ...secured }) : dial();
+      const options = { lookup: lookUpHost, ...to };
+      const dial = (): Socket => (network ? dialOver(network, to) : connectTcp(options));
+      const socket = secured ? connectTls({ ...options, ...secured }) : dial();
       const abort = (): void => {
         socket.destroy(new Error('i/o timeout'));
       };

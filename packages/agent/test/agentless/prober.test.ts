@@ -26,6 +26,9 @@ const rule = {
   servers: [{ hosts: ['10.1.0.2'], ports: [80] }],
 };
 
+/** The lookup of this name waits for other names. */
+const isWaiting = (name: string): boolean => name === 'waiting';
+
 async function play(lookup: Lookup, work: (scene: Scene) => Promise<void>): Promise<void> {
   const world = new World({ seed: 1, warnsOfRealIo: false });
   const time = new VirtualTime(world);
@@ -33,7 +36,7 @@ async function play(lookup: Lookup, work: (scene: Scene) => Promise<void>): Prom
     world.addNode('server', resolve, { address: '10.1.0.1' });
   });
   const context = { clock, probeNetwork: network, logger: silentLogger, metrics: silentMetrics };
-  const prober = new Prober(context, () => rule, new NameLookups(lookup));
+  const prober = new Prober(context, () => rule, new NameLookups(lookup, isWaiting));
   const web = addTarget(world, '10.7.0.1');
   const probe: Scene['probe'] = (definition) => prober.probe({ definition, address: '10.7.0.1' });
   await time.run(() => work({ world, time, web, prober, probe }));
@@ -118,15 +121,14 @@ test('a pause of the server does not count towards the timeout', () =>
     expect((await opinion).status).toBe('passing');
   }));
 
-test('two lookups run at once, and a name that waits for them does not fail', () => {
-  const asked: string[] = [];
-  const hanging: Lookup = (name) => new Promise(() => asked.push(name));
+test('silent names delay no other, and a name that waits for a thread does not fail', () => {
+  const hanging: Lookup = (name) =>
+    new Promise((resolve) => name === 'web' && resolve(['10.7.0.1']));
   return play(hanging, async ({ probe }) => {
     const opinions = await Promise.all(
-      ['a', 'b', 'a', 'c'].map((name) => probe({ tcp: `${name}:80` })),
+      ['a', 'b', 'web', 'waiting'].map((name) => probe({ tcp: `${name}:80` })),
     );
-    expect(opinions.map(({ kind }) => kind)).toEqual(['silence', 'silence', 'silence', 'none']);
-    expect(asked).toEqual(['a', 'b']);
+    expect(opinions.map(({ kind }) => kind)).toEqual(['silence', 'silence', 'answer', 'none']);
   });
 });
 

@@ -2,7 +2,7 @@ import http from 'node:http';
 import https from 'node:https';
 import { isIP } from 'node:net';
 import { checkServerIdentity, createSecureContext, type SecureContext } from 'node:tls';
-import { trustAnchors } from '@konsul/runtime';
+import { lookUpHost, trustAnchors } from '@konsul/runtime';
 import type { HttpRequest, HttpResponse, QueuePlace, Transport } from '../calls/transport.js';
 import { ApiError } from '../errors.js';
 import { CallQueue } from './call-queue.js';
@@ -184,7 +184,7 @@ function exchange(
 }
 
 function poolMaker({ tls }: ConnectionSettings): (limits: http.AgentOptions) => http.Agent {
-  const common = { keepAlive: true, timeout: IDLE_MS_MAX };
+  const common = { keepAlive: true, timeout: IDLE_MS_MAX, lookup: lookUpHost };
   if (tls === undefined) return (limits) => new http.Agent({ ...common, ...limits });
   let material = tls.material();
   let secureContext = secureContextOf(material);

@@ -3,6 +3,7 @@ import {
   type CancelSignal,
   type Clock,
   type Endpoint,
+  lookUpHost,
   type Network,
   sourceAddress,
   streamSocket,
@@ -69,5 +70,5 @@ function socketTo({ host, port }: Endpoint, { network, localHost }: ProbeParts):
   const localAddress = sourceAddress(localHost, host);
   const from = localAddress === undefined ? {} : { localAddress };
   const keepAlive = { keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_MS };
-  return connect({ host, port, ...keepAlive, ...from }).unref();
+  return connect({ host, port, lookup: lookUpHost, ...keepAlive, ...from }).unref();
 }

@@ -1,4 +1,5 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import { lookUpHost } from '@konsul/runtime';
 import type { Dispatcher } from 'undici';
 import { parseServiceHost, type ServiceHost } from '../core/service-host.js';
 import { DiscoveryError } from '../errors.js';
@@ -139,7 +140,7 @@ function hostOf({ origin = '' }: Dispatcher.DispatchOptions): ServiceHost | unde
 /** The dispatcher for the host names of services. It has its own connections and time limit. */
 function serviceAgent({ Agent }: Undici, options: ServiceDispatcherOptions): Dispatcher {
   const services = new CalledServices(options);
-  const agent = new Agent({ connect: { timeout: services.connectTimeoutMs } });
+  const agent = new Agent({ connect: { timeout: services.connectTimeoutMs, lookup: lookUpHost } });
   Object.assign(agent, { [Symbol.asyncDispose]: () => agent.close() });
   // `close` calls `destroy`, too.
   const destroy = agent.destroy.bind(agent) as (...given: readonly unknown[]) => Promise<void>;

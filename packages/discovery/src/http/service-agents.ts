@@ -1,6 +1,7 @@
 import { Agent as HttpAgent } from 'node:http';
 import { type AgentOptions, Agent as HttpsAgent, type RequestOptions } from 'node:https';
 import type { Socket } from 'node:net';
+import { lookUpHost } from '@konsul/runtime';
 import { parseServiceHost } from '../core/service-host.js';
 import { DiscoveryError } from '../errors.js';
 import { CalledServices, type ServiceCallOptions } from '../node/called-services.js';
@@ -99,8 +100,17 @@ function route<Agent extends HttpAgent>(
     const host = options.socketPath ? undefined : parseServiceHost(name);
     if (host === undefined) return addRequest(request, options);
     const servername = options.servername ?? name.replace(/\.$/, '');
+    const lookup = options.lookup ?? lookUpHost;
     const send: Pool['send'] = ({ host, port = agent.defaultPort }) =>
-      addRequest(request, { ...options, host, hostname: host, port, servername, [ROUTED]: routed });
+      addRequest(request, {
+        ...options,
+        host,
+        hostname: host,
+        port,
+        servername,
+        lookup,
+        [ROUTED]: routed,
+      });
     const port = Number(options.port) === agent.defaultPort ? undefined : Number(options.port);
     const routed = new RoutedRequest(request, { connectTimeoutMs, connectEvent, send }, port);
     services.get(host).then(

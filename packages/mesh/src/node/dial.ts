@@ -1,5 +1,5 @@
 import { connect, type Socket } from 'node:net';
-import type { Clock } from '@konsul/runtime';
+import { type Clock, lookUpHost } from '@konsul/runtime';
 import type { Place } from '../core/index.js';
 
 const DIAL_MS_MAX = 3000;
@@ -30,7 +30,7 @@ export function dial(
   { allowHalfOpen = true, timeoutMs = DIAL_MS_MAX }: DialOptions = {},
 ): Promise<Socket> {
   return new Promise((resolve, reject) => {
-    const socket = connect({ host, port, allowHalfOpen, ...TCP_OPTIONS });
+    const socket = connect({ host, port, lookup: lookUpHost, allowHalfOpen, ...TCP_OPTIONS });
     const cancelLate = clock.schedule(clock.nowMs() + timeoutMs, () =>
       socket.destroy(new Error(`${host}:${port} does not answer`)),
     );

@@ -9,6 +9,7 @@ import {
   type ServerHttp2Stream,
 } from 'node:http2';
 import { connect as connectTcp, type Socket } from 'node:net';
+import { lookUpHost } from '@konsul/runtime';
 import type { RequestHead } from '../core/index.js';
 import { TCP_OPTIONS } from './dial.js';
 import {
@@ -100,7 +101,8 @@ class ServiceSessions {
       this.#current.session.closed ||
       this.#current.session.destroyed
     ) {
-      const createConnection = (): Socket => connectTcp({ ...this.#caller.local, ...TCP_OPTIONS });
+      const createConnection = (): Socket =>
+        connectTcp({ lookup: lookUpHost, ...this.#caller.local, ...TCP_OPTIONS });
       const session = connect('http://localhost', { ...OPTIONS, createConnection });
       this.#open.add(session);
       const ready = new Promise((resolve, reject) => {

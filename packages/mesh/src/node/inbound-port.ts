@@ -1,5 +1,6 @@
 import { connect } from 'node:net';
 import type { TLSSocket } from 'node:tls';
+import { lookUpHost } from '@konsul/runtime';
 import type { Inbound } from '../core/index.js';
 import { TCP_OPTIONS } from './dial.js';
 import { HttpGuard } from './http-guard.js';
@@ -35,7 +36,12 @@ export function inboundPort(options: InboundPortOptions): ServiceListener {
   return new ServiceListener({
     ...{ world, identity, listen, allowHalfOpen: true },
     onConnection(caller) {
-      const service = connect({ ...local, ...TCP_OPTIONS, allowHalfOpen: true });
+      const service = connect({
+        lookup: lookUpHost,
+        ...local,
+        ...TCP_OPTIONS,
+        allowHalfOpen: true,
+      });
       service.once('error', (error) => warn({ ...labels, ...local, error }));
       const end = measure(splice(caller, service, () => end()));
     },

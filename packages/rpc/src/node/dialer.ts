@@ -6,6 +6,7 @@ import {
   type Clock,
   type Endpoint,
   labelMessage,
+  lookUpHost,
   type Network,
   sourceAddress,
   streamSocket,
@@ -340,6 +341,6 @@ function connect(options: DialOptions): Socket {
     return streamSocket(network.stream(0).connect({ host, port }, { timeoutMs: 2 * timeoutMs }));
   const localAddress = sourceAddress(localHost, host);
   const from = localAddress === undefined ? {} : { localAddress };
-  const socket = connectTcp({ host, port, allowHalfOpen: true, ...from });
+  const socket = connectTcp({ host, port, lookup: lookUpHost, allowHalfOpen: true, ...from });
   return keepsProcessAlive ? socket : socket.unref();
 }

@@ -8,6 +8,7 @@ import { realTimers } from '../real-timers.js';
 import { plainAddress } from '../source-limits.js';
 import type { ByteStream, StreamTransport } from '../transport.js';
 import { hasDescriptorFor } from './descriptors.js';
+import { lookUpHost } from './host-lookups.js';
 import { boundHost, isExclusivePort, requirePlace, sourceAddress } from './place.js';
 import { LISTEN_BACKLOG } from './server-port.js';
 import { socketStream } from './socket-stream.js';
@@ -128,6 +129,7 @@ function dial(to: Endpoint, { timeoutMs, localHost, track }: DialOptions): Promi
     const socket = connect({
       host: to.host,
       port: to.port,
+      lookup: lookUpHost,
       allowHalfOpen: true,
       ...(localAddress === undefined ? {} : { localAddress }),
     });

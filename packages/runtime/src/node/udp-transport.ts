@@ -1,5 +1,4 @@
 import { createSocket, type Socket, type SocketOptions } from 'node:dgram';
-import { lookup } from 'node:dns';
 import { once } from 'node:events';
 import { isIP, isIPv6 } from 'node:net';
 import type { Endpoint } from '../core/endpoint.js';
@@ -9,6 +8,7 @@ import type { Logger } from '../logger.js';
 import type { Metrics } from '../metrics.js';
 import { plainAddress } from '../source-limits.js';
 import type { DatagramHandler, DatagramTransport, ListenOptions } from '../transport.js';
+import { lookUpHost } from './host-lookups.js';
 import { boundHost, isExclusivePort, requirePlace } from './place.js';
 import { whileOnLoopback } from './udp-wildcard.js';
 
@@ -146,8 +146,11 @@ export function createUdpTransport(options: UdpTransportOptions): UdpTransport &
  */
 const lookUpNames: NonNullable<SocketOptions['lookup']> = (host, options, answer) => {
   const family = isIP(host);
-  if (family === 0) lookup(host, options, answer);
-  else answer(null, host, family);
+  if (family !== 0) return answer(null, host, family);
+  // A socket passes its family as a number, although Node's types say otherwise.
+  lookUpHost(host, typeof options === 'number' ? { family: options } : options, (error, ...found) =>
+    answer(error, String(found[0]), found[1] ?? 0),
+  );
 };
 
 /**

@@ -1,6 +1,7 @@
 import dns, { type LookupAddress } from 'node:dns';
 import { isIP, isIPv6 } from 'node:net';
 import os, { type NetworkInterfaceInfo } from 'node:os';
+import { hostLookups } from '@konsul/runtime';
 import { fromIp, toIp } from './addresses.js';
 import { binding, statusOf } from './internals.js';
 import type { NodeProcess } from './node-process.js';
@@ -29,6 +30,10 @@ export function patchNames(patches: Patches): void {
   // This one has kept the native function.
   patches.inNodes(dns.promises, 'lookup', (_, name: string, options?: dns.LookupOptions) =>
     lookup(name, options ?? {}),
+  );
+  // The queue of lookups belongs to the real process, and must not connect nodes or worlds.
+  patches.inNodes(hostLookups, 'all', (_, name: string, query?: dns.LookupOptions) =>
+    lookup(name, { ...query, all: true }),
   );
   const channel = Reflect.get(new dns.Resolver(), '_handle') as Channel;
   const machineServers = JSON.stringify(channel.getServers());

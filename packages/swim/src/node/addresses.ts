@@ -1,5 +1,4 @@
-import { lookup } from 'node:dns/promises';
-import { type Endpoint, parseEndpoint } from '@konsul/runtime';
+import { type Endpoint, hostLookups, parseEndpoint } from '@konsul/runtime';
 import { isOfOneMachine, parseAddress } from '../core/address.js';
 import type { JoinFailure } from '../core/effect.js';
 import type { AddressBytes } from '../core/messages.js';
@@ -13,7 +12,7 @@ export type HostLookup = (host: string) => Promise<readonly string[]>;
 
 /** Asks the system (hosts file, then DNS) for the addresses of both families. */
 export const systemLookup: HostLookup = async (host) => {
-  const records = await lookup(host, { all: true });
+  const records = await hostLookups.all(host);
   return records.map((record) => record.address);
 };
 

@@ -4,6 +4,7 @@ import { type IncomingMessage, request as requestHttp } from 'node:http';
 import { type RequestOptions, request as requestHttps } from 'node:https';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { lookUpHost } from '@konsul/runtime';
 
 const DEFAULT_HOST = 'unix:///var/run/docker.sock';
 
@@ -54,7 +55,7 @@ export function callDocker(
     const outgoing = send(
       {
         ...endpoint,
-        ...{ method, signal, path: basePath + path, agent: false },
+        ...{ method, signal, path: basePath + path, agent: false, lookup: lookUpHost },
         headers: {
           // A Unix socket has no host name. Over TLS, this header is the name that Node verifies.
           ...(endpoint.socketPath === undefined ? {} : { Host: 'docker' }),

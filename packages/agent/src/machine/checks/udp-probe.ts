@@ -1,6 +1,5 @@
 import { createSocket } from 'node:dgram';
-import { lookup } from 'node:dns/promises';
-import { type Endpoint, formatEndpoint } from '@konsul/runtime';
+import { type Endpoint, formatEndpoint, hostLookups } from '@konsul/runtime';
 import type { Probe } from '../../probes/probe.js';
 
 /** The datagram to send. Any content would do. */
@@ -14,8 +13,9 @@ export function createUdpProbe(target: Endpoint): Probe {
   const address = formatEndpoint(target);
   return async (signal) => {
     try {
-      const { address: host, family } = await unlessAborted(lookup(target.host), signal);
-      await ping({ host, port: target.port, isIpv6: family === 6 }, signal);
+      const [first] = await unlessAborted(hostLookups.all(target.host), signal);
+      const host = first?.address ?? target.host;
+      await ping({ host, port: target.port, isIpv6: first?.family === 6 }, signal);
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
       throw new Error(`dial udp ${address}: ${reason}`, { cause: error });

@@ -1,4 +1,3 @@
-import { lookup } from 'node:dns/promises';
 import {
   createSecureServer,
   createServer,
@@ -14,6 +13,7 @@ import {
   createOccasionalLog,
   type Endpoint,
   formatEndpoint,
+  hostLookups,
   type Logger,
   type Metrics,
   type Network,
@@ -77,7 +77,7 @@ export class XdsListeners {
       datacenter: config.datacenter,
       log: createOccasionalLog(options),
       everywhere: listenHost('0.0.0.0'),
-      lookUp: async (name) => (await lookup(name, { all: true })).map(({ address }) => address),
+      lookUp: async (name) => (await hostLookups.all(name)).map(({ address }) => address),
     };
   }
 

@@ -1,7 +1,7 @@
 import { createSocket, type Socket } from 'node:dgram';
-import { lookup } from 'node:dns';
+import type { LookupAddress } from 'node:dns';
 import { connect } from 'node:net';
-import type { Endpoint } from '@konsul/runtime';
+import { type Endpoint, hostLookups, lookUpHost } from '@konsul/runtime';
 
 /**
  * A connection to a program that receives metrics. An open connection does not keep the process
@@ -42,18 +42,19 @@ export const openUdpLink: OpenLink = ({ host, port }, onFailure) => {
     close();
     onFailure(cause);
   };
-  // Prefer IPv4: receivers on `localhost` mostly listen on 127.0.0.1 only.
-  lookup(host, { verbatim: false }, (error, address, family) => {
+  const open = (found: readonly LookupAddress[]): void => {
     if (isClosed) return;
-    if (error !== null) return fail(error);
-    socket = createSocket(family === 6 ? 'udp6' : 'udp4').unref();
+    // Prefer IPv4: receivers on `localhost` mostly listen on 127.0.0.1 only.
+    const to = found.find(({ family }) => family === 4) ?? found[0];
+    socket = createSocket(to?.family === 6 ? 'udp6' : 'udp4').unref();
     socket.on('error', fail);
     // Connect the socket: the system reports refused datagrams only to connected ones.
     socket.once('connect', () => {
       isConnected = true;
     });
-    socket.connect(port, address);
-  });
+    socket.connect(port, to?.address);
+  };
+  hostLookups.all(host).then(open).catch(fail);
   return {
     isReady: () => isConnected && !isClosed,
     send: (packet) =>
@@ -66,7 +67,7 @@ export const openUdpLink: OpenLink = ({ host, port }, onFailure) => {
 
 /** Sends by TCP. */
 export const openTcpLink: OpenLink = (to, onFailure) => {
-  const socket = connect({ host: to.host, port: to.port }).unref();
+  const socket = connect({ host: to.host, port: to.port, lookup: lookUpHost }).unref();
   let isClosed = false;
   let cause: unknown = new Error('the receiver has closed the connection');
   socket.on('error', (error) => {

@@ -4,6 +4,7 @@ import type { ConnectionPool, Peer } from '@konsul/rpc';
 import {
   type Endpoint,
   formatEndpoint,
+  lookUpHost,
   parseEndpoint,
   sourceAddress,
   streamSocket,
@@ -369,7 +370,7 @@ function touch(
     const from = localAddress === undefined ? {} : { localAddress };
     const socket =
       network === undefined
-        ? connect({ host, port, timeout: timeoutMs, ...from })
+        ? connect({ host, port, lookup: lookUpHost, timeout: timeoutMs, ...from })
         : streamSocket(network.stream(0).connect({ host, port }, { timeoutMs }));
     const end = (failure: LinkFailure | undefined): void => {
       socket.destroy();
