@@ -25,6 +25,7 @@ const ONLY_AS_DATA = [
   'packages/agent/test/released-data.test.ts',
   'packages/agent/test/sim/explain-claims.test.ts',
   'packages/cluster/src/node/own-address.test.ts',
+  'packages/runtime/src/node/direct-lookup.test.ts',
   'packages/serf/test/released-data.test.ts',
 ];
 

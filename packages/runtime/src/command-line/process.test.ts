@@ -109,6 +109,14 @@ test.each(['ENOSPC', 'EPIPE', 'EIO', 'EFBIG', 'ECONNRESET'])(
   },
 );
 
+test('a server outlives a full disk under its log', () => {
+  const { node, host } = begun();
+  const heard: ProcessSignal[] = [];
+  host.onSignal((signal) => heard.push(signal), { survivesFullDisk: true });
+  node.stdout.emit('error', failure('ENOSPC'));
+  expect([heard, node.exitCount]).toEqual([[], 0]);
+});
+
 test('a daemon drops its log while much of it is unread, and then says how many lines', () => {
   const { node, host } = begun();
   host.onSignal(() => undefined, { isDaemon: true });

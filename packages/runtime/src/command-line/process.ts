@@ -18,6 +18,8 @@ export interface SignalOptions {
    * its reader leaves unread, is dropped. Remove the listener when the program has stopped.
    */
   readonly isDaemon?: boolean;
+  /** @deprecated Another name of `isDaemon`. */
+  readonly survivesFullDisk?: boolean;
 }
 
 /** The functions of the process that commands use. Tests replace them. */
@@ -68,7 +70,7 @@ interface NodeProcess {
 }
 
 interface OutputStream {
-  readonly writableLength: number;
+  readonly writableLength?: number;
   write(text: string | Uint8Array): unknown;
   on(event: 'error', listener: (error: Error & { readonly code?: string }) => void): unknown;
 }
@@ -108,7 +110,10 @@ export function commandProcess(node: NodeProcess = process): CommandProcess {
     let droppedCount = 0;
     return (text) => {
       // Once dropping has begun, wait until all is read, so that the log has one gap.
-      if (hasBeenDaemon && stream.writableLength > (droppedCount > 0 ? 0 : UNREAD_BYTES_MAX)) {
+      if (
+        hasBeenDaemon &&
+        (stream.writableLength ?? 0) > (droppedCount > 0 ? 0 : UNREAD_BYTES_MAX)
+      ) {
         droppedCount += 1;
         return;
       }
@@ -120,14 +125,19 @@ export function commandProcess(node: NodeProcess = process): CommandProcess {
     };
   };
   const endDespiteUnreadOutput = (): void => {
-    if (node.stdout.writableLength + node.stderr.writableLength === 0) return;
+    if (!node.stdout.writableLength && !node.stderr.writableLength) return;
     setTimeout(() => node.exit(), LAST_OUTPUT_MS).unref();
   };
   return {
     env: node.env,
     stdout: writerTo(node.stdout),
     stderr: writerTo(node.stderr),
-    onSignal(listener, { hasQuit = false, only = SIGNALS, isDaemon = false } = {}) {
+    onSignal(listener, options = {}) {
+      const {
+        hasQuit = false,
+        only = SIGNALS,
+        isDaemon = options.survivesFullDisk ?? false,
+      } = options;
       const handlers = [
         ...only.map((signal) => [signal, () => listener(signal)] as const),
         ...(hasQuit ? [['SIGQUIT', () => listener('SIGTERM')] as const] : []),
