@@ -112,7 +112,7 @@ test.each(['ENOSPC', 'EPIPE', 'EIO', 'EFBIG', 'ECONNRESET'])(
 test('a server outlives a full disk under its log', () => {
   const { node, host } = begun();
   const heard: ProcessSignal[] = [];
-  host.onSignal((signal) => heard.push(signal), { survivesFullDisk: true });
+  host.onSignal((signal) => heard.push(signal), { isDaemon: true });
   node.stdout.emit('error', failure('ENOSPC'));
   expect([heard, node.exitCount]).toEqual([[], 0]);
 });

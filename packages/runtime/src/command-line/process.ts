@@ -18,8 +18,6 @@ export interface SignalOptions {
    * its reader leaves unread, is dropped. Remove the listener when the program has stopped.
    */
   readonly isDaemon?: boolean;
-  /** @deprecated Another name of `isDaemon`. */
-  readonly survivesFullDisk?: boolean;
 }
 
 /** The functions of the process that commands use. Tests replace them. */
@@ -133,11 +131,7 @@ export function commandProcess(node: NodeProcess = process): CommandProcess {
     stdout: writerTo(node.stdout),
     stderr: writerTo(node.stderr),
     onSignal(listener, options = {}) {
-      const {
-        hasQuit = false,
-        only = SIGNALS,
-        isDaemon = options.survivesFullDisk ?? false,
-      } = options;
+      const { hasQuit = false, only = SIGNALS, isDaemon = false } = options;
       const handlers = [
         ...only.map((signal) => [signal, () => listener(signal)] as const),
         ...(hasQuit ? [['SIGQUIT', () => listener('SIGTERM')] as const] : []),

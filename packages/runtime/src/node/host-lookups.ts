@@ -82,8 +82,14 @@ export class HostLookups {
     const atMs = clock.nowMs() + (isBehindSlow ? 0 : SLOW_MS);
     const cancel = clock.schedule(atMs, () => void this.#askDirectly(lookup));
     const lookup: Lookup = {
-      ...{ key, name, query, result, settle, cancel },
-      ...{ isSlow: false, needsSystem: false },
+      key,
+      name,
+      query,
+      result,
+      settle,
+      cancel,
+      isSlow: false,
+      needsSystem: false,
     };
     this.#unanswered.set(key, lookup);
     this.#waiting.add(lookup);
