@@ -63,6 +63,14 @@ test('a cancelled call leaves the others of its beat, and the last one takes the
   expect(clock.nowMs()).toBeLessThanOrEqual(1000);
 });
 
+test('a beat whose last call was cancelled takes new calls', () => {
+  const { clock, repeat, run } = agentOf(1);
+  scheduleOnBeat(clock, 1000, () => undefined)();
+  const times = repeat(1000);
+  run(2);
+  expect(times).toHaveLength(2);
+});
+
 test('a call that throws is reported, and does not end the other work of its beat', () => {
   const { clock, repeat, run } = agentOf(1);
   scheduleOnBeat(clock, 1000, () => {
