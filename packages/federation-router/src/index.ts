@@ -23,6 +23,7 @@ export { createReach, REACH_METHOD } from './node/reach.js';
 export type {
   Ping,
   PingResult,
+  ReportingPing,
   Route,
   RouteFinder,
   RouteOptions,

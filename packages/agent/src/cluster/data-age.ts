@@ -1,3 +1,4 @@
+import { type LeaderDelay, LeaderDelayMeter } from '@konsul/federation-router';
 import type { Raft } from '@konsul/raft';
 import type { Clock, Rng } from '@konsul/runtime';
 import { createRepeater, type Repeater } from './repeater.js';
@@ -27,6 +28,8 @@ export class DataAge {
   #confirmedAtMs: number | undefined;
   /** When the first read since then began. */
   #askedAtMs: number | undefined;
+  #readMs = 0;
+  readonly #delays = new LeaderDelayMeter();
 
   constructor(options: DataAgeOptions) {
     this.#options = options;
@@ -44,6 +47,16 @@ export class DataAge {
     return Math.min(unconfirmedMs, Math.max(unheardMs, unansweredMs));
   }
 
+  /** The time to expect for a read: that of the last one, or the median if that is longer. */
+  get readMs(): number {
+    return this.#readMs;
+  }
+
+  /** The durations of the recent reads; undefined before the first. */
+  get leaderDelay(): LeaderDelay | undefined {
+    return this.#delays.delay(this.#options.clock.nowMs());
+  }
+
   /** Call this once Raft has started. */
   start(): void {
     const { raft, clock, rng } = this.#options;
@@ -57,6 +70,9 @@ export class DataAge {
         await raft.readIndex();
         this.#askedAtMs = undefined;
         this.#confirmedAtMs = startedAtMs;
+        const tookMs = clock.nowMs() - startedAtMs;
+        this.#delays.add(tookMs, clock.nowMs());
+        this.#readMs = Math.max(tookMs, this.leaderDelay?.medianMs ?? 0);
       },
       // A read fails while there is no leader, and the growing age reports that.
       onError: () => undefined,

@@ -1,7 +1,7 @@
 import {
   createFederationRouter,
   type FederationRouter,
-  type ServingPing,
+  type ReportingPing,
 } from '@konsul/federation-router';
 import type { AgentContext } from './agent-context.js';
 
@@ -10,9 +10,9 @@ const MOVES_PER_SECOND = 16;
 
 /**
  * Makes the router of an agent, which chooses the server for each request. A ping tells it whether a
- * server is alive, and whether it can serve.
+ * server is alive, whether it can serve, and how far it is from its leader.
  */
-export function createRouter(context: AgentContext, ping: ServingPing): FederationRouter {
+export function createRouter(context: AgentContext, ping: ReportingPing): FederationRouter {
   const { config, clock, rng, logger, metrics } = context;
   return createFederationRouter({
     localDatacenter: config.datacenter,

@@ -54,6 +54,7 @@ export class Serving {
     return servingStateOf({
       isLeaderKnown: consensus.isLeaderKnown,
       dataAgeMs: group.dataAge.ms,
+      measuringMs: group.dataAge.readMs,
       electionTimeoutMs: electionTimeoutMsOf(context.config),
     });
   }

@@ -2,6 +2,8 @@ export type { Advert, AdvertCursor, AdvertDelta, AdvertMessage } from './advert.
 export { routeProblem } from './advert.js';
 export type { ForwardAttempt, ForwardFailure } from './forwarding.js';
 export { retryDelayMs } from './forwarding.js';
+export type { LeaderDelay } from './leader-delay.js';
+export { LeaderDelayMeter } from './leader-delay.js';
 export type { LinkReading } from './link-activity.js';
 export type { HeartbeatFailure, LastingFailure, Neighbour } from './neighbour.js';
 export { ReachCore } from './reach-core.js';
@@ -12,12 +14,10 @@ export type { DatacenterRoute, RouteChange } from './route-table.js';
 export type {
   RouteResult,
   RouterCoreOptions,
-  RouterEffect,
-  RouterInput,
   RouterTimings,
-  ServerKey,
 } from './router-core.js';
 export { RouterCore } from './router-core.js';
+export type { RouterEffect, RouterInput, ServerKey } from './router-messages.js';
 export type { RouterServer } from './router-server.js';
-export type { ServingFacts, ServingState } from './serving.js';
+export type { ServingFacts, ServingReport, ServingState } from './serving.js';
 export { servingStateOf } from './serving.js';

@@ -7,7 +7,8 @@ import { AdvertLog } from './advert-log.js';
 import type { Neighbour } from './neighbour.js';
 import { ReachCore } from './reach-core.js';
 import type { ReachInput } from './reach-messages.js';
-import { RouterCore, type RouterInput } from './router-core.js';
+import { RouterCore } from './router-core.js';
+import type { RouterInput } from './router-messages.js';
 import type { RouterServer } from './router-server.js';
 
 const serverOf = (datacenter: string, name: string): RouterServer => ({

@@ -1,6 +1,7 @@
 import { seededRng } from '@konsul/runtime/core';
 import { describe, expect, test } from 'vitest';
-import { RouterCore, type RouterEffect } from './router-core.js';
+import { RouterCore } from './router-core.js';
+import type { RouterEffect } from './router-messages.js';
 import type { RouterServer } from './router-server.js';
 
 const timings = {

@@ -1,63 +1,17 @@
 import { type ProtocolCore, type Rng, randomRatio, unreachable } from '@konsul/runtime/core';
 import { AreaTable, type ListedDatacenter } from './area-table.js';
 import type { Breaker } from './breaker.js';
+import { isFar, ListCheck } from './list-check.js';
 import {
   compareNumbers,
   type DistanceOf,
   orderByDistance,
   upperMedian,
 } from './route-selection.js';
+import type { FinishedPing, RouterEffect, RouterInput, ServerKey } from './router-messages.js';
 import type { IsDelayed, RouterServer } from './router-server.js';
 import type { ListedServer, ServerList } from './server-list.js';
-import type { ServingState } from './serving.js';
 import { StickyOrder } from './sticky-order.js';
-
-export type RouterInput =
-  | { readonly type: 'area-added'; readonly areaId: string }
-  | { readonly type: 'area-removed'; readonly areaId: string }
-  | { readonly type: 'area-resized'; readonly areaId: string; readonly memberCount: number }
-  /** A server joined, came back, or changed. */
-  | { readonly type: 'server-joined'; readonly areaId: string; readonly server: RouterServer }
-  /** Gossip reports the server as failed. The report may be wrong, so the server is pinged. */
-  | ({ readonly type: 'server-failed' } & ServerKey)
-  /** The server left on purpose, or its member was removed for good. */
-  | ({ readonly type: 'server-left' } & ServerKey)
-  /** A call did not reach the server, or its connection broke. */
-  | ({ readonly type: 'call-failed' } & ServerKey)
-  /** A call has waited longer than usual for the server's answer. */
-  | ({ readonly type: 'call-slow' } & ServerKey)
-  /** The server has said that it cannot serve. The others are pinged, to find one that can. */
-  | ({ readonly type: 'server-not-serving' } & ServerKey)
-  /** The server stopped answering the host's own regular heartbeats. */
-  | ({ readonly type: 'server-silent' } & ServerKey)
-  /** The server answered one of the host's own regular heartbeats, after a failure or a silence. */
-  | ({ readonly type: 'server-heard' } & ServerKey)
-  | ({ readonly type: 'ping-finished' } & FinishedPing)
-  | { readonly type: 'tick' };
-
-interface FinishedPing {
-  readonly pingId: number;
-  readonly isAlive: boolean;
-  /** The state that a living server has reported. Default `serving`. */
-  readonly serving?: ServingState;
-}
-
-export interface ServerKey {
-  readonly areaId: string;
-  readonly datacenter: string;
-  readonly name: string;
-}
-
-export type RouterEffect =
-  /** Ping the server and return the result as `ping-finished`. */
-  | {
-      readonly type: 'ping';
-      readonly pingId: number;
-      readonly areaId: string;
-      readonly server: RouterServer;
-    }
-  | { readonly type: 'datacenter-offline'; readonly areaId: string; readonly datacenter: string }
-  | { readonly type: 'datacenter-online'; readonly areaId: string; readonly datacenter: string };
 
 export type RouteResult =
   | { readonly type: 'route'; readonly areaId: string; readonly server: RouterServer }
@@ -93,6 +47,8 @@ const PINGS_PER_SECOND = 500;
 const PING_INTERVAL_MS_MIN = 1000;
 /** It limits the time for which a call waits at a frozen server. */
 const PING_INTERVAL_MS_MAX = 4000;
+/** While its server is slow, a caller compares it with the others once in this many ping intervals. */
+const EARLY_CHECK_INTERVAL_COUNT = 8;
 
 /**
  * Decides which server, in which area, gets a call for a datacenter.
@@ -101,6 +57,7 @@ const PING_INTERVAL_MS_MAX = 4000;
  * its list if it was the first. A failed call has the same effect. A server is only excluded from
  * calls if it does not answer a ping or the host's heartbeats, and only until it answers or joins
  * again. A server that cannot serve loses its place to one that says it can, and is never excluded.
+ * So does one that is far from its leader, to one that is near; see {@link ListCheck}.
  */
 export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
   readonly #options: RouterCoreOptions;
@@ -109,7 +66,7 @@ export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
    * Running pings to suspected servers, by the id of the ping. Pings for the periodic checks of
    * whole lists are not included.
    */
-  readonly #probes = new Map<number, { list: ServerList; listed: ListedServer }>();
+  readonly #probes = new Map<number, { areaId: string; list: ServerList; listed: ListedServer }>();
   #nextPingId = 1;
 
   constructor(options: RouterCoreOptions) {
@@ -152,6 +109,8 @@ export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
       case 'call-slow':
         this.#doubt(input, nowMs);
         return [];
+      case 'call-answered-late':
+        return this.#checkEarly(input, nowMs);
       case 'server-not-serving':
         return this.#onNotServing(input, nowMs);
       case 'server-silent':
@@ -211,9 +170,8 @@ export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
 
   /** The other servers of a server's list that get calls. */
   alternativesTo({ areaId, datacenter, name }: ServerKey): readonly RouterServer[] {
-    return (this.#table.list(areaId, datacenter)?.listed ?? [])
-      .filter(({ server, breaker }) => server.name !== name && !breaker.isOpen)
-      .map(({ server }) => server);
+    const servers = this.#table.list(areaId, datacenter)?.callable ?? [];
+    return servers.filter((server) => server.name !== name);
   }
 
   /**
@@ -290,7 +248,7 @@ export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
         const { server, breaker } = listed;
         if (!breaker.isDue(nowMs)) continue;
         const pingId = this.#takePingId();
-        this.#probes.set(pingId, { list, listed });
+        this.#probes.set(pingId, { areaId: area.id, list, listed });
         breaker.onAsked(nowMs);
         effects.push({ type: 'ping', pingId, areaId: area.id, server });
       }
@@ -325,10 +283,21 @@ export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
     return this.#table
       .all()
       .filter(({ list }) => list.check === undefined && list.nextCheckAtMs <= nowMs)
-      .map((due) =>
-        this.#ping(due.area.id, due.list, { candidates: this.#order(due), position: 0 }),
-      )
-      .filter((effect) => effect !== undefined);
+      .flatMap((due) =>
+        this.#ping(due.area.id, due.list, new ListCheck(this.#order(due), true), nowMs),
+      );
+  }
+
+  /** Checks a list in its present order, so that the first server stays first unless it is far. */
+  #checkEarly({ areaId, datacenter, name }: ServerKey, nowMs: number): readonly RouterEffect[] {
+    const list = this.#table.list(areaId, datacenter);
+    if (list === undefined || list.check !== undefined || nowMs < list.nextEarlyCheckAtMs)
+      return [];
+    const { callable } = list;
+    if (callable.length < 2 || callable[0]?.name !== name) return [];
+    const pauseMs = EARLY_CHECK_INTERVAL_COUNT * this.pingIntervalMs(areaId, datacenter);
+    list.nextEarlyCheckAtMs = nowMs + pauseMs;
+    return this.#ping(areaId, list, new ListCheck(callable, false), nowMs);
   }
 
   #order({ area, datacenter, list }: ListedDatacenter): readonly RouterServer[] {
@@ -340,47 +309,44 @@ export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
     return list.stickyOrder.next(list.servers, secondsTo);
   }
 
-  #ping(
-    areaId: string,
-    list: ServerList,
-    next: { candidates: readonly RouterServer[]; position: number },
-  ): RouterEffect | undefined {
-    const server = next.candidates[next.position];
-    if (server === undefined) return undefined;
+  /** Pings the next candidate of a check, if there is one. */
+  #ping(areaId: string, list: ServerList, check: ListCheck, nowMs: number): RouterEffect[] {
+    const server = check.candidate;
+    if (server === undefined) return [];
     const pingId = this.#takePingId();
-    list.check = { pingId, ...next };
-    return { type: 'ping', pingId, areaId, server };
+    check.ping = { id: pingId, sentAtMs: nowMs };
+    list.check = check;
+    return [{ type: 'ping', pingId, areaId, server }];
   }
 
   #onPingFinished(ping: FinishedPing, nowMs: number): readonly RouterEffect[] {
-    const { pingId, isAlive, serving = 'serving' } = ping;
+    const { pingId, isAlive, serving = 'serving', leaderDelay } = ping;
     const probed = this.#probes.get(pingId);
     if (probed !== undefined) {
+      const { areaId, list, listed } = probed;
       this.#probes.delete(pingId);
-      probed.list.notePing(probed.listed, isAlive && serving, nowMs);
-      return [];
+      list.notePing(listed, isAlive && serving, nowMs);
+      return isFar(leaderDelay) ? this.#checkEarly({ areaId, ...listed.server }, nowMs) : [];
     }
-    const listed = this.#table.all().find(({ list }) => list.check?.pingId === pingId);
+    const listed = this.#table.all().find(({ list }) => list.check?.ping?.id === pingId);
     const check = listed?.list.check;
     if (listed === undefined || check === undefined) return [];
     const { area, list } = listed;
-    const { candidates, position } = check;
-    const candidate = list.find(candidates[position]?.name ?? '');
+    const name = check.candidate?.name ?? '';
+    const candidate = list.find(name);
     if (candidate !== undefined) list.notePing(candidate, isAlive && serving, nowMs);
-    if (isAlive && serving !== 'not-serving') {
-      list.adopt(candidates, position);
-      this.#scheduleCheck(listed, nowMs);
-      return [];
-    }
-    const next = this.#ping(area.id, list, { candidates, position: position + 1 });
-    if (next !== undefined) return [next];
-    this.#scheduleCheck(listed, nowMs);
+    check.note(isAlive && { serving, leaderDelay }, list.callable[0]?.name === name, nowMs);
+    const next = this.#ping(area.id, list, check, nowMs);
+    if (next.length > 0) return next;
+    const chosen = check.chosen();
+    if (chosen !== undefined) list.adopt(check.candidates, chosen);
+    list.check = undefined;
+    if (check.isPeriodic) this.#scheduleCheck(listed, nowMs);
     return [];
   }
 
   #scheduleCheck({ area, list }: ListedDatacenter, nowMs: number): void {
     const { timings, rng } = this.#options;
-    list.check = undefined;
     const ratio = randomRatio(rng);
     const jitteredMs = timings.rebalanceIntervalMs + ratio * timings.rebalanceJitterMs;
     const perServerMs = 1000 / timings.rebalanceConnectionsPerSecond;

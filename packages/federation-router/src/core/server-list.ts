@@ -1,18 +1,9 @@
 import { invariant } from '@konsul/runtime/core';
 import { Breaker, type BreakerTimings } from './breaker.js';
+import type { ListCheck } from './list-check.js';
 import type { RouterServer } from './router-server.js';
 import type { ServingState } from './serving.js';
 import type { StickyOrder } from './sticky-order.js';
-
-/**
- * A periodic check under way. The candidates are pinged one after another until one answers;
- * `position` is the current one.
- */
-interface Check {
-  readonly pingId: number;
-  readonly candidates: readonly RouterServer[];
-  readonly position: number;
-}
 
 /** The search for a server that takes the place of one that cannot serve. */
 interface Search {
@@ -43,8 +34,10 @@ export class ServerList {
   #search: Search | undefined;
   /** Whether the datacenter was last reported as offline. */
   isReportedOffline = false;
-  check: Check | undefined;
+  check: ListCheck | undefined;
   nextCheckAtMs: number;
+  /** The earliest time for another check between the periodic ones. */
+  nextEarlyCheckAtMs: number = Number.NEGATIVE_INFINITY;
   /** Set at the first check of a list whose order is kept. */
   stickyOrder: StickyOrder | undefined;
 
@@ -64,6 +57,11 @@ export class ServerList {
   /** True when the breakers of all servers in the list are open, so that none can be called. */
   get isOffline(): boolean {
     return this.#listed.every(({ breaker }) => breaker.isOpen);
+  }
+
+  /** The servers that get calls, in the order in which calls try them. */
+  get callable(): readonly RouterServer[] {
+    return this.#listed.filter(({ breaker }) => !breaker.isOpen).map(({ server }) => server);
   }
 
   find(name: string): ListedServer | undefined {
@@ -139,8 +137,8 @@ export class ServerList {
   }
 
   /**
-   * Reorders the list after a periodic check: it gets the order of `candidates`, rotated so that
-   * the server that answered (at `position`) comes first. Servers that left during the check are
+   * Reorders the list after a check: it gets the order of `candidates`, rotated so that
+   * the chosen server (at `position`) comes first. Servers that left during the check are
    * dropped; servers that joined go to the end.
    *
    * @returns false when the server that answered has left; the list then stays as it is.

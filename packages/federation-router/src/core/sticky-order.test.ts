@@ -1,6 +1,7 @@
 import { type Rng, randomBetween, seededRng } from '@konsul/runtime/core';
 import { expect, test } from 'vitest';
-import { RouterCore, type RouterEffect, type RouterInput } from './router-core.js';
+import { RouterCore } from './router-core.js';
+import type { RouterEffect, RouterInput } from './router-messages.js';
 
 const FIVE = ['s1', 's2', 's3', 's4', 's5'];
 const timings = {
@@ -156,6 +157,19 @@ test('a caller leaves a server that has become far, and returns when it is near 
   distances.clear();
   check([caller], 10);
   expect(caller.server).toBe(own);
+});
+
+test('a missing estimate leaves a server as near or as far as it was', () => {
+  const distances = new Map(FIVE.map((name) => [name, ['s1', 's2'].includes(name) ? 0.5 : 20]));
+  const fleet = fleetOf(50, { millisecondsTo: (name) => distances.get(name) ?? Infinity });
+  for (const name of ['s1', 's3']) distances.delete(name);
+  expect(check(fleet, 3)).toBe(0);
+});
+
+test('a server without any estimate counts as near', () => {
+  const fleet = fleetOf(100, { millisecondsTo: (name) => ({ s1: 0.5, s2: Infinity })[name] ?? 20 });
+  expect(shareOf(fleet, 's1') + shareOf(fleet, 's2')).toBe(1);
+  expect(unevenness(fleet, ['s1', 's2'])).toBeLessThan(0.3);
 });
 
 test('after the loss of the near server, a caller takes the next nearest', () => {

@@ -16,12 +16,8 @@ import {
   unreachable,
 } from '@konsul/runtime';
 import { type RouterConfig, resolveRouterConfig } from '../config.js';
-import {
-  type RouteResult,
-  RouterCore,
-  type RouterEffect,
-  type RouterInput,
-} from '../core/router-core.js';
+import { type RouteResult, RouterCore } from '../core/router-core.js';
+import type { RouterEffect, RouterInput } from '../core/router-messages.js';
 import type { IsDelayed, RouterServer } from '../core/router-server.js';
 import type { ServingState } from '../core/serving.js';
 import { RouterError, refuseOption } from '../errors.js';
@@ -30,17 +26,17 @@ import { reportFault } from './core-fault.js';
 import { type DatacenterCalls, datacenterCalls } from './datacenter-calls.js';
 import { OpenPings } from './open-pings.js';
 import { type CallPool, pingOverPool } from './pooled-calls.js';
-import type { Route, RouteFinder, ServingPing } from './route.js';
+import type { ReportingPing, Route, RouteFinder } from './route.js';
 
 export interface FederationRouterOptions {
   /** The name of our own datacenter, which always counts as the nearest. Must not be empty. */
   readonly localDatacenter: string;
   /**
-   * Asks one server whether it accepts calls, or for its `ServingState`. A rejection counts as no.
+   * Asks one server whether it accepts calls, or for its `ServingState` or `ServingReport`. A rejection counts as no.
    * The promise must settle, because the server's list is not checked again until then. Default:
    * calls the method `ping` over `pool`, and counts any answer as yes, unless `servingMethods` gave it.
    */
-  readonly ping?: ServingPing;
+  readonly ping?: ReportingPing;
   /** The connections for `call` and `callAll`, from `createConnectionPool` of `@konsul/rpc`. */
   readonly pool?: CallPool;
   /**
@@ -160,9 +156,9 @@ export function createFederationRouter(options: FederationRouterOptions): Federa
     onFault: reportFault('router stopped', logger, clock),
   });
   const ping = async ({ pingId, server, areaId }: PingEffect): Promise<void> => {
-    const serving = await pings.send(areaId, server);
-    const result = serving === false ? { isAlive: false } : { isAlive: true, serving };
-    apply({ type: 'ping-finished', pingId, ...result });
+    const report = await pings.send(areaId, server);
+    const { serving = 'serving', leaderDelay } = report || {};
+    apply({ type: 'ping-finished', pingId, isAlive: report !== false, serving, leaderDelay });
   };
   // Apply changes at once, since the caller may ask for a route in the same turn of the event loop.
   const apply = (input: RouterInput): void => {
@@ -235,10 +231,12 @@ function routeTo(
     servingState: () => reported,
     servedAtMs,
     reportServed: (sentAtMs) => void served.set(server, Math.max(sentAtMs, servedAtMs())),
+    reportLate: () => apply({ type: 'call-answered-late', ...key }),
     isDelayed: (sinceMs) => isDelayed(areaId, server, sinceMs),
     async isAlive() {
       apply({ type: 'call-slow', ...key });
-      reported = (await pings.result(areaId, server)) || undefined;
+      const report = await pings.result(areaId, server);
+      reported = report === false ? undefined : report.serving;
       return reported !== undefined;
     },
     findServing() {

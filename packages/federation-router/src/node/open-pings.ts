@@ -1,13 +1,13 @@
 import type { Clock } from '@konsul/runtime';
 import type { IsDelayed, RouterServer } from '../core/router-server.js';
-import type { ServingState } from '../core/serving.js';
-import type { ServingPing } from './route.js';
+import type { ServingReport } from '../core/serving.js';
+import type { ReportingPing } from './route.js';
 
 /** A ping that fails sooner has not timed out behind a transfer. */
 const DELAYED_MS_MIN = 1000;
 
-/** The state of a server that has answered a ping, or false. */
-type Result = ServingState | false;
+/** The report of a server that has answered a ping, or false. */
+type Result = ServingReport | false;
 
 interface OpenPing {
   readonly result: Promise<Result>;
@@ -16,12 +16,12 @@ interface OpenPing {
 
 /** The latest ping to each server, until it settles. */
 export class OpenPings {
-  readonly #ping: ServingPing;
+  readonly #ping: ReportingPing;
   readonly #isDelayed: IsDelayed;
   readonly #clock: Clock;
   readonly #open = new Map<string, OpenPing>();
 
-  constructor(ping: ServingPing, isDelayed: IsDelayed, clock: Clock) {
+  constructor(ping: ReportingPing, isDelayed: IsDelayed, clock: Clock) {
     this.#ping = ping;
     this.#isDelayed = isDelayed;
     this.#clock = clock;
@@ -54,7 +54,8 @@ export class OpenPings {
   ): Promise<RouterServer | undefined> {
     return new Promise((resolve) => {
       const results = servers.map(async (server) => {
-        if ((await this.result(areaId, server)) === 'serving') resolve(server);
+        const report = await this.result(areaId, server);
+        if (report !== false && report.serving === 'serving') resolve(server);
       });
       void Promise.all(results).then(() => resolve(undefined));
     });
@@ -81,8 +82,9 @@ export class OpenPings {
     const ping = this.#ping;
     try {
       const result = await ping(server, areaId);
-      if (result === 'not-serving' || result === 'uncertain') return result;
-      return result ? 'serving' : false;
+      if (result === 'not-serving' || result === 'uncertain') return { serving: result };
+      if (!result) return false;
+      return typeof result === 'object' && 'serving' in result ? result : { serving: 'serving' };
     } catch {
       return false;
     }

@@ -1,5 +1,5 @@
 import type { RouterServer } from '../core/router-server.js';
-import type { ServingState } from '../core/serving.js';
+import type { ServingReport, ServingState } from '../core/serving.js';
 
 /** The state of a server that answers, or false for one that does not. True means `serving`. */
 export type PingResult = boolean | ServingState;
@@ -9,6 +9,12 @@ export type Ping = (server: RouterServer, areaId: string) => Promise<boolean>;
 
 /** Like {@link Ping}, for servers that tell whether they can serve. */
 export type ServingPing = (server: RouterServer, areaId: string) => Promise<PingResult>;
+
+/** Like {@link ServingPing}, for servers that may also tell their distance from their leader. */
+export type ReportingPing = (
+  server: RouterServer,
+  areaId: string,
+) => Promise<PingResult | ServingReport>;
 
 /** The server for one call. */
 export interface Route {
@@ -43,6 +49,8 @@ export interface Route {
    * That proves as much as a ping at the time when the call was sent.
    */
   reportServed?(sentAtMs: number): void;
+  /** Call this when an answer has taken long. The router then asks whether the server is far from its leader. */
+  reportLate?(): void;
   /** The latest time that `reportServed` was given for this server; minus infinity if none. */
   servedAtMs?(): number;
 }

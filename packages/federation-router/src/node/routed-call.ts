@@ -1,4 +1,5 @@
 import { type Cancel, Cancellation, type CancelSignal } from '@konsul/runtime';
+import { FAR_MS } from '../core/leader-delay.js';
 import type { RouterServer } from '../core/router-server.js';
 import type { PingResult, Route, RouteFinder } from './route.js';
 import type { Attempt, RoutedCallOptions } from './routed-call-options.js';
@@ -171,13 +172,19 @@ class RoutedCall<Answer> {
     });
     this.#options.send(route.server, given).then(
       (answer) => {
-        if (this.#options.isRefusable && !isLastResort) route.reportServed?.(attempt.startedAtMs);
+        if (this.#options.isRefusable && !isLastResort) this.#reportServed(attempt);
         this.#close(attempt);
         this.#end(() => this.#settle.resolve(answer));
       },
       (error: unknown) => this.#onFailed(attempt, error),
     );
     if (this.#signal?.aborted === true) cancellation.abort();
+  }
+
+  #reportServed({ route, startedAtMs }: OpenAttempt): void {
+    const { clock, isLongPoll } = this.#options;
+    route.reportServed?.(startedAtMs);
+    if (!isLongPoll && clock.nowMs() - startedAtMs >= FAR_MS) route.reportLate?.();
   }
 
   #after(attempt: OpenAttempt, delayMs: number, act: () => void): void {

@@ -1,5 +1,15 @@
+import type { LeaderDelay } from '@konsul/federation-router/core';
 import type { Codec } from '../../../store/codec.js';
-import { count, flag, many, messageCodec, text } from '../../../store/message.js';
+import {
+  count,
+  decimal,
+  flag,
+  many,
+  maybe,
+  messageCodec,
+  nested,
+  text,
+} from '../../../store/message.js';
 
 /** The answer of a server to a ping. */
 export interface PingAnswer {
@@ -9,13 +19,22 @@ export interface PingAnswer {
   readonly serving: string;
   /** The members of all segments; 0 without segments, and from releases that do not send it. */
   readonly memberCount: number;
+  /** Absent until the server has had a leader, and from releases that do not send it. */
+  readonly leaderDelay?: LeaderDelay | undefined;
 }
+
+const leaderDelayCodec: Codec<LeaderDelay> = messageCodec<LeaderDelay>({
+  minMs: decimal(1),
+  medianMs: decimal(2),
+  recentFarMs: decimal(3),
+});
 
 /** Codec of {@link PingAnswer}. */
 export const pingAnswerCodec: Codec<PingAnswer> = messageCodec<PingAnswer>({
   wallMs: count(1),
   serving: text(2),
   memberCount: count(3),
+  leaderDelay: maybe(nested(4, leaderDelayCodec)),
 });
 
 /** A member of the Raft group. */

@@ -30,6 +30,7 @@ export function operatorServer(server: ServerParts): ServerModule {
         wallMs: Math.max(0, Math.round(context.clock.wallMs())),
         serving: server.serving.state,
         memberCount: server.segments.size === 0 ? 0 : server.datacenterSize(),
+        leaderDelay: group.dataAge.leaderDelay,
       })),
       bind(statusReady, () => {
         const place = { id: raft.id, configuration: raft.configuration() };

@@ -1,4 +1,9 @@
-import { type RouterServer, type ServingState, servingStateOf } from '@konsul/federation-router';
+import {
+  type RouterServer,
+  type ServingReport,
+  type ServingState,
+  servingStateOf,
+} from '@konsul/federation-router';
 import type { ConnectionPool, Peer } from '@konsul/rpc';
 import type { Clock } from '@konsul/runtime';
 import { askServer, askServerInFull } from '../../../../cluster/ask-server.js';
@@ -66,21 +71,21 @@ export async function pingServer(
   connections: ConnectionPool,
   server: RouterServer,
   options: PingOptions & { readonly config: Pick<AgentConfig, 'performance'> },
-): Promise<ServingState> {
+): Promise<ServingReport> {
   try {
     const { answer, metadata } = await ping(connections, server, options);
     const said = SERVING_STATES.find((state) => state === answer.serving);
-    if (said !== undefined) return said;
+    if (said !== undefined) return { serving: said, leaderDelay: answer.leaderDelay };
     // Older releases only tell the age of their data, which is 0 if they never had a leader.
     const { isLeaderKnown, lastContactMs } = metadata;
     const dataAgeMs = isLeaderKnown || lastContactMs > 0 ? lastContactMs : undefined;
     const electionTimeoutMs = electionTimeoutMsOf(options.config);
-    return servingStateOf({ isLeaderKnown, dataAgeMs, electionTimeoutMs });
+    return { serving: servingStateOf({ isLeaderKnown, dataAgeMs, electionTimeoutMs }) };
   } catch (error) {
     // A server that refuses this agent's certificate is alive; the next real call reports the
     // refusal.
     if (!isCertificateRefused(error)) throw error;
-    return 'uncertain';
+    return { serving: 'uncertain' };
   }
 }
 
