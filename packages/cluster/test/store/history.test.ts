@@ -7,6 +7,8 @@ import { addClient } from './simulated-clients.js';
 import { simulatedStore } from './simulated-store.js';
 import { storeWithRoles } from './store-with-roles.js';
 
+const SEEDS = Array.from({ length: Number(process.env.SIM_SEEDS ?? 1) }, (_, at) => at + 1);
+
 function fillCache(store) {
   const cache = store.map('cache', { bytesMax: 10_000 });
   const value = 'x'.repeat(4_000);
@@ -44,16 +46,23 @@ test('restoreFrom founds no second store beside a copy while a peer is cut off',
   expect(await sim.run(() => sim.at('n2').store.map('m').get('k'))).toBe(1);
 });
 
-test('a restore names the copy for which it waits, and begins once the old voters stop', async () => {
-  const { sim, groupIds } = await restoreBehindPartition(2, 1);
-  const problem = () => sim.at('new1').store.status().problem;
-  await sim.until(() => /the copy at \S+ still hears the leader/.test(problem()), 10_000);
-  await sim.sleep(6_000);
-  expect(groupIds()).toEqual([undefined, undefined, undefined]);
-  sim.world.crash('n1');
-  await sim.untilReady(NEW);
-  expect(await sim.run(() => sim.at('new1').store.map('m').list())).toEqual([]);
-});
+test.each(SEEDS)(
+  'a restore names the copy for which it waits, and begins once the old voters stop (seed %i)',
+  async (seed) => {
+    const { sim, groupIds } = await restoreBehindPartition(seed, 1);
+    const problem = () => sim.at('new1').store.status().problem;
+    const reason = /the copy at \S+ still hears the leader/;
+    await sim.until(() => reason.test(problem()), 10_000);
+    for (let round = 0; round < 12; round += 1) {
+      await sim.sleep(500);
+      expect(problem()).toMatch(reason);
+    }
+    expect(groupIds()).toEqual([undefined, undefined, undefined]);
+    sim.world.crash('n1');
+    await sim.untilReady(NEW);
+    expect(await sim.run(() => sim.at('new1').store.map('m').list())).toEqual([]);
+  },
+);
 
 test.each(['n1', 'web'])('the first writes of %s keep to the bound of their map', async (first) => {
   let [filling] = [];

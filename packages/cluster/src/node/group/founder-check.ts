@@ -13,16 +13,23 @@ export function serverAnswer({ id, group, backup, comparesCopies }: Server): str
   return comparesCopies === false ? AWAITED_GROUP : `id ${id} backup ${backup}`;
 }
 
-/** Tags may be old, so a founder asks each living member. */
+/**
+ * Tags may be old, so a founder asks each living member.
+ * @param onSilent - gets each member that does not answer.
+ */
 export async function haveAllNoGroup(
   members: readonly Member[],
   { links, membership }: { readonly links: GroupLinks; readonly membership: GroupMembers },
+  onSilent: (member: Member) => void = () => undefined,
 ): Promise<boolean> {
   const changedAtMs = membership.changedAtMs();
   const answers = members.filter(isAlive).map((member) =>
     links.call(member, SERVER_METHOD, new Uint8Array(0), { timeoutMs: 5_000 }).then(
       (bytes) => member.server !== undefined && textOfBytes(bytes) === serverAnswer(member.server),
-      () => false,
+      () => {
+        onSilent(member);
+        return false;
+      },
     ),
   );
   const haveNone = (await Promise.all(answers)).every(Boolean);

@@ -9,7 +9,14 @@ import {
 } from '../../core/founding.js';
 import { type GroupKind, OPENERS } from '../../core/group-kind.js';
 import { FIRST_LED_INDEX, type GroupView } from '../../core/group-view.js';
-import { isCopy, isOnLoopback, type Member, serversOf, withoutCopies } from '../../core/member.js';
+import {
+  isCopy,
+  isOnLoopback,
+  type Member,
+  serversOf,
+  someOf,
+  withoutCopies,
+} from '../../core/member.js';
 import type { CheckedBackup } from '../backup/restore.js';
 import type { GroupLinks } from '../links.js';
 import { CopyWitnesses } from './copy-witnesses.js';
@@ -34,6 +41,10 @@ export class GroupEntry {
   readonly #parts: GroupEntryParts;
   readonly #stopping: CancelSignal;
   readonly #witnesses: CopyWitnesses;
+  /** The group whose servers are asked whether it still runs, until one of them answers. */
+  #doubtedGroup: string | undefined;
+  /** The members that have not answered the last attempt to found a group. */
+  #silentNames: readonly string[] = [];
 
   constructor(
     local: LocalServer,
@@ -57,10 +68,27 @@ export class GroupEntry {
       stillForMs,
       hasFirstConfiguration: (view?.log.configurationIndex ?? 0) < FIRST_LED_INDEX,
     });
+    if (choice.type === 'stay') {
+      this.#doubtedGroup = undefined;
+      this.#silentNames = [];
+    }
     if (choice.type === 'stay' || choice.type === 'enter') return choice;
     const blocker = this.#witnesses.blocker();
     if (blocker === undefined || (choice.type === 'wait' && !blocker.hasLeader)) return choice;
     return { type: 'wait', reason: blocker.reason };
+  }
+
+  /** Says why `enter` or `found` gets no further, and is tried again; undefined if nothing holds it up. */
+  delayReason(): string | undefined {
+    if (this.#silentNames.length > 0)
+      return `this server bootstraps the group once ${someOf(this.#silentNames)} answers. If that lasts, check this member's link to it, or stop it`;
+    if (this.#doubtedGroup === undefined) return undefined;
+    const blocker = this.#witnesses.blocker();
+    if (blocker?.hasLeader === true) return blocker.reason;
+    const names = [...serversOf(this.#members(), this.#doubtedGroup).values()].map(
+      ({ name }) => name,
+    );
+    return `gossip shows a store at ${someOf(names.sort())}, which has not answered. To join that store, check this member's links to its voters. To replace it, stop them`;
   }
 
   #members(): readonly Member[] {
@@ -81,10 +109,13 @@ export class GroupEntry {
   }
 
   async enter(group: string): Promise<void> {
-    if (this.#mayBeDead(group)) {
+    this.#silentNames = [];
+    this.#doubtedGroup = this.#mayBeDead(group) ? group : undefined;
+    if (this.#doubtedGroup !== undefined) {
       const configurationIndex = (): unknown => this.#local.raft?.status().configurationIndex;
       const before = configurationIndex();
       const lives = await hasLivingServer(this.#members(), group, this.#parts.links);
+      if (lives) this.#doubtedGroup = undefined;
       // A leader may have counted on this disk meanwhile.
       if (!lives || this.#stopping.aborted || configurationIndex() !== before) return;
     }
@@ -105,7 +136,13 @@ export class GroupEntry {
   async found(group: string): Promise<void> {
     const { logger } = this.#parts.host;
     const members = this.#members();
-    if (!(await haveAllNoGroup(members, this.#parts))) return;
+    const silentNames: string[] = [];
+    this.#doubtedGroup = undefined;
+    const mayFound = await haveAllNoGroup(members, this.#parts, ({ name }) =>
+      silentNames.push(name),
+    );
+    this.#silentNames = silentNames.sort();
+    if (!mayFound) return;
     if (isRestored(group)) return this.#restore(group, this.#parts.backup as CheckedBackup);
     if (this.#stopping.aborted || !(await this.#local.enter(group))) return;
     const fields = { id: this.#local.own.id, groupId: groupIdOf(group) };

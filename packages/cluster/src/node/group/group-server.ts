@@ -201,7 +201,7 @@ export class GroupServer {
   #tick(): GroupView | undefined {
     // A step can hang with its disk, and a lasting problem must reach the log.
     if (this.#step === undefined) this.#review();
-    else this.#publish(ENTERING);
+    else this.#publish(this.#entering());
     return this.#status.state === 'serving' ? this.#status.view : undefined;
   }
 
@@ -285,7 +285,12 @@ export class GroupServer {
       },
       (error: unknown) => this.fail(error),
     );
-    return ENTERING;
+    return this.#entering();
+  }
+
+  #entering(): Condition {
+    const problem = this.#entry.delayReason();
+    return problem === undefined ? ENTERING : { state: 'no-group', problem };
   }
 
   #save(changes: Partial<OwnServer>): void {
