@@ -16,7 +16,7 @@ import {
   requireMember,
   statusOf,
 } from './federation-status.js';
-import { makeHome } from './promote.js';
+import { isOpen, makeHome } from './promote.js';
 
 /**
  * Maximum time for a planned switch of the primary. If the new primary has not proven within 10 s
@@ -24,6 +24,8 @@ import { makeHome } from './promote.js';
  */
 const SWITCH_WAIT_MS = 15_000;
 const LOOK_INTERVAL_MS = 250;
+
+type Switching = Pick<CommandContext, 'client' | 'host' | 'complain'>;
 
 /** `datacenter switch`. */
 export const datacenterSwitch: CliCommand = {
@@ -75,10 +77,11 @@ export function planOfSwitch(from: string, to: string): readonly string[] {
  * @returns the state of the old primary. Its field `Primary` shows whether the switch has happened.
  */
 export async function switchPrimary(
-  { client, host }: Pick<CommandContext, 'client' | 'host'>,
+  context: Switching,
   { dc, status: before }: PrimaryStatus,
   to: string,
 ): Promise<api.FederationStatus> {
+  const { client, host } = context;
   const epoch = before.Epoch;
   host.progress?.describe(`Waiting until ${to} holds all global data`);
   let status = await change(client, 'switch', { dc, name: to, epoch });
@@ -87,5 +90,25 @@ export async function switchPrimary(
     await host.pause(LOOK_INTERVAL_MS);
     status = await statusOf(client, dc);
   }
+  if (status.Primary === to) await untilTakenOver(context, to);
   return status;
+}
+
+/**
+ * Waits until the new primary accepts writes, and this datacenter knows it. Both learn of the switch a
+ * moment after the old primary has made it, and the next command would be refused until then.
+ */
+async function untilTakenOver({ client, host, complain }: Switching, to: string): Promise<void> {
+  host.progress?.describe(`Waiting until ${to} accepts global writes`);
+  const isKnown = async (): Promise<boolean> =>
+    (await statusOf(client)).Primary === to && isOpen(await statusOf(client, to));
+  const note = `The switch is done, but it is not confirmed yet that ${to} accepts global writes. Check "konsul datacenter list".`;
+  for (let waitedMs = 0; waitedMs < SWITCH_WAIT_MS; waitedMs += LOOK_INTERVAL_MS) {
+    const isOver = await isKnown().catch(() => undefined);
+    if (isOver === true) return;
+    // The switch has happened, so a datacenter that cannot be asked from here is no failure.
+    if (isOver === undefined) break;
+    await host.pause(LOOK_INTERVAL_MS);
+  }
+  complain(note);
 }
