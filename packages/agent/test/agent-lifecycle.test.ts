@@ -1,6 +1,7 @@
 import { silentLogger, systemClock } from '@konsul/runtime';
 import { afterEach, expect, test } from 'vitest';
 import { agentPorts, portsBlock } from '../../../test/support/free-port.js';
+import { FakeHost } from '../src/cli/testing/fake-host.js';
 import type { AgentConfig } from '../src/config/agent-config.js';
 import { loadConfig } from '../src/config/load-config.js';
 import { AgentError } from '../src/errors.js';
@@ -56,6 +57,23 @@ test('a reload over HTTP reads the configuration again, and returns its errors',
   const refused = await ask('/agent/reload', 'PUT');
   expect([refused.status, await refused.text()]).toEqual([500, 'a.hcl: unknown key "x"']);
   expect(await services()).toEqual(['web']);
+});
+
+test('`konsul reload` prints the changed keys that need a restart, until they are changed back', async () => {
+  let hcl = 'node_meta { rack = "a" }\ndatacenter = "other"\ndomain = "example"';
+  agent = await startAgent(await config(), { logger, loadConfig: () => config(hcl) });
+  const http: FakeHost['http'] = async ({ method, url }) => {
+    const answer = await ask(url.pathname.replace('/v1', ''), method);
+    const headers = Object.fromEntries(answer.headers);
+    return { status: answer.status, headers, body: new Uint8Array(await answer.arrayBuffer()) };
+  };
+  const reload = () => Object.assign(new FakeHost(), { http }).run('reload');
+  const stdout = 'Configuration reload triggered\n';
+  const stderr = 'These changed keys take effect only after a restart: datacenter, domain\n';
+  expect(await reload()).toMatchObject({ code: 0, stdout, stderr });
+  expect(await reload()).toMatchObject({ code: 0, stdout, stderr });
+  hcl = 'node_meta { rack = "b" }';
+  expect(await reload()).toMatchObject({ code: 0, stdout, stderr: '' });
 });
 
 test('an agent needs no options', async () => {

@@ -42,8 +42,8 @@ export interface RunOptions extends AgentOptions {
   readonly conditions: AgentConditions;
   /** The open data directory, which the agent releases when it stops. */
   readonly dataDirectory: DataDirectory | undefined;
-  /** Reads the agent's configuration files again and applies them. */
-  readonly reloadAnew: (options: ReloadOptions) => Promise<void>;
+  /** Reads the agent's configuration files again and applies them. Resolves with the keys that need a restart. */
+  readonly reloadAnew: (options: ReloadOptions) => Promise<readonly string[]>;
   /**
    * Stops the agent, makes its server the only member of its Raft group, and starts the agent
    * again.

@@ -305,9 +305,9 @@ class RunningAgent implements AgentRun {
    * Runs a reload that was requested over HTTP. Rejects if it fails, so that the caller gets the
    * error.
    */
-  async #reloadAnew(options: ReloadOptions): Promise<void> {
+  async #reloadAnew(options: ReloadOptions): Promise<readonly string[]> {
     try {
-      await this.#options.reloadAnew(options);
+      return await this.#options.reloadAnew(options);
     } catch (error) {
       if (!isAgentError(error)) throw error;
       throw new RequestError('INTERNAL', error.detail, { cause: error });

@@ -34,7 +34,7 @@ export interface LocalAgentParts extends Pick<AgentControl, 'leave'> {
   readonly prober: Prober;
   readonly sidecars: OwnSidecars;
   readonly enrolmentRefusal: () => string | undefined;
-  readonly reload: (options: ReloadOptions) => Promise<void>;
+  readonly reload: (options: ReloadOptions) => Promise<readonly string[]>;
 }
 
 /** Objects that the agent needs, but that its gossip pools do not. */

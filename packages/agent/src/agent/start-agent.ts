@@ -71,6 +71,8 @@ class LastingAgent implements Agent {
   #stopRenewing: () => void = () => undefined;
   #stopWatchingFiles: () => void = () => undefined;
   #reloaded: AgentConfig | undefined;
+  /** The changed keys that the last reload could not apply. */
+  #needRestart: readonly string[] = [];
   #isStopped = false;
   #finish: (exitCode: number) => void = () => undefined;
 
@@ -142,7 +144,10 @@ class LastingAgent implements Agent {
       ...this.#options,
       dataDirectory,
       certificate: this.#certificate,
-      reloadAnew: (options) => this.reload(this.#options.loadConfig ?? this.config, options),
+      reloadAnew: async (options) => {
+        await this.reload(this.#options.loadConfig ?? this.config, options);
+        return this.#needRestart;
+      },
       // During a quorum recovery, report `reloading` instead of `stopping`: only the inner agent
       // stops, and the process keeps running.
       onPhase: (phase) =>
@@ -217,6 +222,7 @@ class LastingAgent implements Agent {
     this.#reloaded = config;
     const { conditions } = this.#options;
     const changed = changedKeys(this.config.settings, config.settings, this.#running.keyring);
+    this.#needRestart = changed.needRestart;
     const evidence = changed.needRestart.join(', ');
     conditions.replace('restart-needed', evidence === '' ? [] : [{ evidence }]);
     conditions.replace('reload-needed', []);

@@ -156,8 +156,9 @@ class FakeControl implements AgentControl {
   forceLeave(request: Parameters<AgentControl['forceLeave']>[0]): Promise<void> {
     return this.#note({ forceLeave: request });
   }
-  reload(): Promise<void> {
-    return this.#note('reload');
+  async reload(): Promise<readonly string[]> {
+    await this.#note('reload');
+    return [];
   }
   metrics(): ReturnType<AgentControl['metrics']> {
     return { startedAtWallMs: 0, gauges: [], counters: [], samples: [] };

@@ -10,22 +10,24 @@ const WITHOUT_SERVERS =
 /** `reload`. Source: Consul's command of that name. */
 export const reload: CliCommand = {
   usage: '[options]',
-  help: 'Makes an agent read its configuration files again. Its log says what has changed, and which changed keys need a restart.',
+  help: 'Makes an agent read its configuration files again, and prints the changed keys that need a restart. The log of the agent says what has changed.',
   flags: [
     ...clientFlags,
     ...booleanFlags({
       force: 'Accept a security_file even if it would cut the agent off from its cluster.',
     }),
   ],
-  async run({ client, flags, positionals, say }) {
+  async run({ client, flags, positionals, say, complain }) {
     refuseMore(positionals, 0);
     const query = { force: flags.isOn('force') };
-    const call = client.call('PUT /v1/agent/reload', { query });
-    await attempt('Error reloading', call).catch((error: unknown) => {
+    const call = client.request('PUT /v1/agent/reload', { query });
+    const response = await attempt('Error reloading', call).catch((error: unknown) => {
       if (!(error instanceof AgentError) || apiErrorOf(error)?.status !== 403) throw error;
       throw new AgentError(error.code, `${error.detail}\n${WITHOUT_SERVERS}`, { cause: error });
     });
     say('Configuration reload triggered');
+    const keys = response.header('X-Konsul-Restart-Needed');
+    if (keys) complain(`These changed keys take effect only after a restart: ${keys}`);
     return 0;
   },
 };

@@ -80,13 +80,14 @@ export function agentClusterRoutes(context: AgentRouteContext): readonly TypedRo
     },
     {
       path: '/v1/agent/reload',
-      summary: 'Reads the configuration again.',
+      summary:
+        'Reads the configuration again. The header `X-Konsul-Restart-Needed` lists the changed keys that need a restart.',
       rights: { PUT: ['agent:write'] },
       methods: {
         PUT: async (request) => {
           await request.demand(onAgent('write'));
-          await control.reload({ isForced: request.isOn('force') });
-          return done();
+          const keys = await control.reload({ isForced: request.isOn('force') });
+          return done(keys.length === 0 ? {} : { 'X-Konsul-Restart-Needed': keys.join(', ') });
         },
       },
     },

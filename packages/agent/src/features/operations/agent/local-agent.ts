@@ -75,8 +75,11 @@ export interface AgentControl {
    * Declares a failed member as left. Rejects `INTERNAL` with `agent: No node found with name 'x'`.
    */
   forceLeave(request: ForceLeaveRequest): Promise<void>;
-  /** Reads the configuration again. If it is invalid, rejects `INTERNAL` and changes nothing. */
-  reload(options: { readonly isForced: boolean }): Promise<void>;
+  /**
+   * Reads the configuration again. If it is invalid, rejects `INTERNAL` and changes nothing.
+   * @returns the changed keys that need a restart.
+   */
+  reload(options: { readonly isForced: boolean }): Promise<readonly string[]>;
   /** Recovers the Raft group after the loss of most servers. Absent on a client agent. */
   readonly recovery?: Recovery | undefined;
   /** The metrics of the last complete interval, or of the current one if none is complete yet. */
