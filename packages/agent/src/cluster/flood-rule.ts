@@ -51,6 +51,25 @@ export function serversForSegment(
   });
 }
 
+/**
+ * Returns the members of a cross-datacenter pool that have stopped being servers of this datacenter
+ * without leaving that pool: they run as clients, or have failed and were removed, as by autopilot.
+ */
+export function formerServers(
+  poolMembers: readonly PoolMember[],
+  datacenter: string,
+  ownMember: (name: string) => PoolMember | undefined,
+): string[] {
+  const suffix = `.${datacenter}`;
+  return poolMembers.flatMap(({ name, status, tags }) => {
+    if (tags['dc'] !== datacenter || !name.endsWith(suffix)) return [];
+    const own = ownMember(name.slice(0, -suffix.length));
+    const isClient = own?.status === 'alive' && own.tags['role'] === 'node';
+    const isGone = status === 'failed' && own?.status === 'left';
+    return isGone || (isClient && (status === 'alive' || status === 'failed')) ? [name] : [];
+  });
+}
+
 function livingNames(members: readonly PoolMember[]): ReadonlySet<string> {
   return new Set(members.filter(({ status }) => status === 'alive').map(({ name }) => name));
 }

@@ -358,7 +358,8 @@ export class Server {
       intervalMs: FLOOD_INTERVAL_MS,
       clock,
       rng,
-      task: () => this.#pools.joinOtherServers(),
+      task: () =>
+        allDone([this.#pools.joinOtherServers(), this.#pools.dropFormerServers(this.#widePools())]),
       onError: (error) =>
         logger.debug('servers of this datacenter are not all in the WAN pool and the segments', {
           error,

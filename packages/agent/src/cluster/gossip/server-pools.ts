@@ -2,7 +2,7 @@ import type { FederationRouter } from '@konsul/federation-router';
 import type { Serf } from '@konsul/serf';
 import { openListener } from '../../kit/open-listener.js';
 import type { AgentContext } from '../agent-context.js';
-import { serversForSegment, serversToFlood } from '../flood-rule.js';
+import { formerServers, serversForSegment, serversToFlood } from '../flood-rule.js';
 import { allDone } from '../promises.js';
 import { lanTags } from './agent-tags.js';
 import { DatacenterMembers } from './datacenter-members.js';
@@ -120,6 +120,17 @@ export class ServerPools {
     }
     const joins = [...missing].filter(([, all]) => all.length > 0);
     await allDone(joins.map(([pool, all]) => pool.join(all, { isNameChecked: true })));
+  }
+
+  /** Declares in the WAN pool and the areas that the former servers of this datacenter have left. */
+  async dropFormerServers(widePools: readonly Serf[]): Promise<void> {
+    const { datacenter } = this.#context.config;
+    const leaves = widePools.flatMap((pool) =>
+      formerServers(pool.members(), datacenter, (name) => this.members.get(name)).map((name) =>
+        pool.forceLeave(name),
+      ),
+    );
+    await allDone(leaves);
   }
 
   /** Tells the other members of the datacenter to which cluster this server belongs. */
