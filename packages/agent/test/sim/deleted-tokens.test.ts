@@ -327,15 +327,18 @@ test('explain names the changes of permissions that wait, at both ends', async (
     await dc1.ok('PUT acl/policy', { Name: 'late', Rules: READER });
     await dc1.ok('PUT acl/role', { Name: 'late' });
     await dc1.ok('PUT connect/intentions/exact?source=web&destination=db', { Action: 'deny' });
-    // In most seeds, explain omits this cause for some seconds while the link is full.
-    await federation.sleep(15_000);
-    for (const at of [dc1, dc2]) {
-      expect(await waitingAt(at)).toEqual([
-        'changed policies: 1',
-        'changed roles: 1',
-        'edited tokens: 1',
-        'services with changed intentions: 1',
-      ]);
+    await federation.sleep(5000);
+    // These seconds cover the end of one transfer, and the start of the next.
+    for (let round = 0; round < 20; round += 1) {
+      await federation.sleep(500);
+      for (const evidence of await Promise.all([dc1, dc2].map(waitingAt))) {
+        expect(evidence).toEqual([
+          'changed policies: 1',
+          'changed roles: 1',
+          'edited tokens: 1',
+          'services with changed intentions: 1',
+        ]);
+      }
     }
   });
 });

@@ -32,6 +32,13 @@ export function explainReplication(report: Report): readonly Cause[] {
   });
 }
 
+/** The secondaries whose lag is not ordinary, with or without a transfer at this instant. */
+export function laggingSecondaries(report: Report): readonly string[] {
+  return [report, ...report.followers]
+    .filter(({ lagSeconds = 0 }) => lagSeconds > ORDINARY_SECONDS_MAX)
+    .map(({ datacenter }) => datacenter);
+}
+
 /** Names the changes of permissions that wait for a secondary, if there are any. */
 export function explainWaitingChanges(waiting: SecondaryChanges): readonly Cause[] {
   const counts = [

@@ -6,7 +6,11 @@ import { federationStatus } from '../../../global/federation/endpoints.js';
 import { roleOf } from '../../../global/federation/table.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
 import type { Cause } from '../causes.js';
-import { explainReplication, explainWaitingChanges } from '../explain-replication.js';
+import {
+  explainReplication,
+  explainWaitingChanges,
+  laggingSecondaries,
+} from '../explain-replication.js';
 
 const STATUS_TIMEOUT_MS = 2000;
 /** The probes wait for this answer of the datacenter's own leader. */
@@ -21,7 +25,8 @@ export async function isLinkBusy(
   const own = server.context.config.datacenter;
   const primary = roleOf(server.holder.state).record?.primary;
   if (other === own || (primary !== own && primary !== other)) return false;
-  return (await replicationCauses(server, other, asker, BUSY_TIMEOUT_MS)).length > 0;
+  const causes = await replicationCauses(server, other, asker, BUSY_TIMEOUT_MS);
+  return causes.some(({ cause }) => cause === 'replication-behind');
 }
 
 /**
@@ -42,15 +47,19 @@ export async function replicationCauses(
   const datacenter = [own, explained].includes(record.primary) ? own : explained;
   const signal = timeoutSignal(context.clock, timeoutMs);
   const options = { datacenter, token, signal, isOverview: true };
-  const transfers = await requester()
+  const report = await requester()
     .serve(federationStatus, {}, options)
-    .then(explainReplication, () => []);
-  if (transfers.length === 0) return [];
+    .catch(() => undefined);
+  if (report === undefined) return [];
+  const transfers = explainReplication(report);
+  // A full link has moments without a transfer, between two answers.
+  const behind = [...transfers.map(({ subject }) => subject), ...laggingSecondaries(report)];
+  if (behind.length === 0) return [];
   const waiting = await requester()
     .serve(waitingChanges, {}, options)
     .catch(() => []);
   const permissions = waiting
-    .filter((one) => transfers.some(({ subject }) => subject === one.datacenter))
+    .filter((one) => behind.includes(one.datacenter))
     .flatMap(explainWaitingChanges);
   return [...transfers, ...permissions].filter(
     ({ subject }) => isShown(subject) && [subject, record.primary].includes(explained),
