@@ -79,8 +79,8 @@ export interface Scenario {
   readonly dc2: DatacenterCalls;
   /** Exists only if the options name it. */
   readonly dc3: DatacenterCalls;
-  /** Waits on virtual time, for at most a minute, until a condition holds. */
-  until(condition: () => Promise<boolean>): Promise<void>;
+  /** Waits on virtual time, until a condition holds. The default limit is a minute. */
+  until(condition: () => Promise<boolean>, limitMs?: number): Promise<void>;
   /** Waits until dc2 holds all that dc1 holds. */
   inSync(): Promise<void>;
   /** Runs `work` while nothing gets from the primary to dc2. */
@@ -114,9 +114,10 @@ export async function startScenario(options: ScenarioOptions = {}): Promise<Scen
     dc1: calls('dc1'),
     dc2: calls('dc2'),
     dc3: calls('dc3'),
-    async until(condition) {
+    async until(condition, limitMs = 60_000) {
       for (let count = 0; !(await condition()); count += 1) {
-        if (count === 600) throw new Error(`a minute has passed without ${condition}`);
+        if (100 * count >= limitMs)
+          throw new Error(`${limitMs} ms have passed without ${condition}`);
         await federation.sleep(100);
       }
     },

@@ -11,6 +11,8 @@ const MACHINE_COUNT = Number(process.env['MACHINES'] ?? 6);
 const SEED = Number(process.env['SEED'] ?? 1);
 /** Each agent draws its own order of the servers, so with few agents a server may get none. */
 const SERVER_COUNT = MACHINE_COUNT < 30 ? 3 : 5;
+/** None of six agents draws the third server in 9 % of the draws, so all of these fail in 1 of 200,000 runs. */
+const DRAW_COUNT = 5;
 const MACHINES_PER_SERVER = 2000;
 const RUN_MS_MAX = 3_600_000;
 
@@ -53,13 +55,11 @@ test('agents keep their servers and answers under faults', { timeout: RUN_MS_MAX
     fleetSize: (SERVER_COUNT - 1) * MACHINES_PER_SERVER,
     config: ({ isServer }) => (isServer ? `${QUIET_GOSSIP}\n${METRICS}` : QUIET_GOSSIP),
   });
-  const { world, sleep, run } = machines.federation;
+  const { sleep, run } = machines.federation;
   const fleet = new WatchedFleet(machines);
   const spare = machines.servers.at(-1) as SimulatedAgent;
   await run(async () => {
-    await spare.running?.leave();
-    await sleep(FAULT_MS);
-    world.loseDisk(spare.name);
+    await removeServer(fleet, spare);
     await fleet.readers.start();
     await sleep(REBALANCE_MS - FAULT_MS);
     const scene = { fleet, steady: await fleet.step('steady', () => sleep(STEADY_MS)) };
@@ -71,12 +71,30 @@ test('agents keep their servers and answers under faults', { timeout: RUN_MS_MAX
   }, RUN_MS_MAX);
 });
 
-async function addServer(scene: Scene, server: SimulatedAgent): Promise<void> {
+async function removeServer(fleet: WatchedFleet, server: SimulatedAgent): Promise<void> {
+  const { world, sleep } = fleet.machines.federation;
+  await server.running?.leave();
+  await sleep(FAULT_MS);
+  world.loseDisk(server.name);
+}
+
+/** Adds the server again while it gets no agent. The agents draw anew once they have forgotten it. */
+async function addServer(
+  scene: Scene,
+  server: SimulatedAgent,
+  drawsLeft = DRAW_COUNT,
+): Promise<void> {
   const { fleet } = scene;
   const { world, sleep } = fleet.machines.federation;
   world.restart(server.name);
   const step = await fleet.step('a server is added', () => sleep(REBALANCE_MS));
   const gained = fleet.clientsOf(server);
+  if (gained.length === 0 && drawsLeft > 1) {
+    expectCalm(scene, step);
+    await removeServer(fleet, server);
+    await sleep(REBALANCE_MS);
+    return await addServer(scene, server, drawsLeft - 1);
+  }
   expect.soft(gained, 'the agents of the new server').not.toEqual([]);
   expect.soft(step.moves, 'only these move, and once').toEqual(gained);
   const atOnceCount = Math.ceil(gained.length / 4);
