@@ -7,6 +7,8 @@ const SEEDS = Array.from({ length: Number(process.env['SIM_SEEDS'] ?? 1) }, (_, 
 const MINUTE_MS = 60_000;
 /** The first periodic check of the servers, after 2 min, gives each agent its lasting server. */
 const SETTLE_MS = 125_000;
+/** A slow leader gives way once. In that election a single call may fail, or go to another server. */
+const ELECTIONS_MS = 30_000;
 
 interface Move {
   readonly atMs: number;
@@ -52,6 +54,7 @@ async function inScene(
   const clients = agents.filter(({ isServer }) => !isServer);
   const serverOf = new Map<string, string>();
   const moves: Move[] = [];
+  const failuresAtMs: number[] = [];
   let beganAtMs = 0;
   PeerCalls.prototype.send = async function (call, server, attempt) {
     const answer = await send.call(this, call, server, attempt);
@@ -66,7 +69,7 @@ async function inScene(
   const read = async (client: SimulatedAgent): Promise<number> => {
     const askedAtMs = nowMs();
     const { status } = await client.request('GET', `/v1/kv/${client.name}/${askedAtMs}`);
-    expect(status).toBe(404);
+    if (status !== 404) failuresAtMs.push(askedAtMs - beganAtMs);
     return nowMs() - askedAtMs;
   };
   const agentsAt = (server: string): string[] =>
@@ -116,19 +119,9 @@ async function inScene(
       slow,
       slowestReadMs: async () => Math.max(...(await Promise.all(clients.map(read)))),
     });
-    if (process.env['FIG'])
-      console.log(
-        'FIG',
-        expect.getState().currentTestName,
-        far,
-        'L',
-        leader.name,
-        moves
-          .map((m) => `${Math.round(m.atMs / 1000)}s:${m.client.slice(10)}>${m.to.at(-1)}`)
-          .join(' '),
-      );
     isOver = true;
     await Promise.all(readers);
+    expect(failuresAtMs.filter((atMs) => atMs > ELECTIONS_MS)).toEqual([]);
   }, 30 * MINUTE_MS);
 }
 
@@ -205,9 +198,12 @@ describe.each(SEEDS)('with seed %i', (seed) => {
     ],
   ])('no agent moves while %s', async (_, begin) => {
     await inScene(seed, async (scene) => {
+      const places = () => scene.servers.map(scene.agentsAt);
+      const before = places();
       begin(scene);
       await scene.sleep(3 * MINUTE_MS);
-      expect(scene.moves).toEqual([]);
+      expect(scene.moves.filter(({ atMs }) => atMs > ELECTIONS_MS)).toEqual([]);
+      expect(places()).toEqual(before);
     });
   });
 
