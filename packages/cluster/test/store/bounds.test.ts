@@ -148,7 +148,9 @@ test('a store that is nearly full names its largest parts, and failed jobs keep 
     problem: undefined,
     warning: expect.stringMatching(parts),
   });
-  const lines = sim.log.filter(({ node, level }) => node === name && level === 'warn');
+  const lines = sim.log
+    .filter(({ node, level }) => node === name && level === 'warn')
+    .filter(({ message }) => !message.startsWith('a new group begins'));
   expect(lines.map(({ message }) => message.slice(0, 20))).toEqual([
     'the store takes 80 %',
     'a write is refused: ',
@@ -225,10 +227,14 @@ test("a voter's full container stops the growth at all members, and lowers no by
     for (const spy of [limit, rss]) spy.mockRestore();
   });
   const sim = await simulatedStore();
-  limit.mockReturnValue(4 * MIB);
-  await sim.close('n3');
-  sim.world.restart('n3');
-  await sim.untilStoreWorks();
+  // All members share this process, so the others must not read its limit.
+  for (const name of ['n1', 'n2', 'n3']) {
+    if (name === 'n3') limit.mockReturnValue(4 * MIB);
+    else sim.options.cluster[name] = { containerBytes: 0 };
+    await sim.close(name);
+    sim.world.restart(name);
+    await sim.untilStoreWorks();
+  }
   const warnings = sim.log.filter(({ message }) => message.includes('may not fit'));
   expect(warnings).toMatchObject([{ node: 'n3', limitBytes: 4 * MIB }]);
   const bounds = boundsOf(sim);
