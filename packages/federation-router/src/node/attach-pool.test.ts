@@ -193,6 +193,16 @@ describe('an attached pool', () => {
     expect(router.datacenters()).toHaveLength(1);
   });
 
+  test.each(['member-join', 'member-update'] as const)(
+    'forgets a server after its %s as a member that takes no calls',
+    (type) => {
+      const pool = new FakePool(memberOf('a'), memberOf('b'));
+      const { names } = attached(pool);
+      pool.tell({ type, members: [memberOf('a', { tags: {} })] });
+      expect(names()).toEqual(['b']);
+    },
+  );
+
   test('computes distances from its current coordinates', () => {
     const pool = new FakePool(
       memberOf('a', { tags: { dc: 'dc2', port: '8300' } }),

@@ -51,12 +51,21 @@ export function attachPool(options: AttachPoolOptions): () => void {
       ? Number.POSITIVE_INFINITY
       : distanceSeconds(own, other);
   });
+  const servers = new Map<string, RouterServer>();
   const report = (member: SerfMember, kind: MemberEvent['type']): void => {
     const server = toServer(member);
-    if (server === undefined) return;
+    if (server === undefined) {
+      // A server can return under its name as a member that accepts no calls.
+      const former = servers.get(member.name);
+      if (former === undefined || (kind !== 'member-join' && kind !== 'member-update')) return;
+      servers.delete(member.name);
+      router.serverLeft(areaId, former);
+      return;
+    }
     switch (kind) {
       case 'member-join':
       case 'member-update':
+        servers.set(member.name, server);
         router.serverJoined(areaId, server);
         return;
       case 'member-failed':
@@ -64,6 +73,7 @@ export function attachPool(options: AttachPoolOptions): () => void {
         return;
       case 'member-leave':
       case 'member-reap':
+        servers.delete(member.name);
         router.serverLeft(areaId, server);
         return;
     }
