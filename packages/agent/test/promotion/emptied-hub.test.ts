@@ -8,9 +8,13 @@ import { withBackup } from './backup-commands.js';
 import { type Elected, electedOf, VOTER } from './elected-federation.js';
 import { destroy } from './emptied-datacenters.js';
 
+/** In some seeds, the datacenters find each other only after 110 s. */
+const RETURN_MS = 180_000;
+
 /** Backs dc1 up, deletes a management token, writes a newer key, and erases the disks of dc1. */
 async function loseHub(scenario: Elected) {
-  const { federation, dc1, dc2, until, status } = scenario;
+  const { federation, dc1, dc2, status } = scenario;
+  const until: Elected['until'] = (condition) => scenario.until(condition, RETURN_MS);
   const Policies = [{ Name: 'global-management' }];
   const token = await dc1.ok<api.AclToken>('PUT acl/token', { Policies });
   const { bytes } = await dc1.ask('GET snapshot');
@@ -24,6 +28,7 @@ async function loseHub(scenario: Elected) {
     }).run(...line.split(' '));
   return {
     ...scenario,
+    until,
     run,
     bytes,
     start: await destroy(scenario, 'dc1'),
