@@ -123,9 +123,9 @@ describe('the runs of a check', () => {
       },
     });
     check.start();
-    await pass(40_000);
+    await pass(340_000);
     expect(reports[0]).toEqual({ status: 'critical', output: 'Timed out (5s) running check' });
-    expect((looks[1] ?? 0) - (looks[0] ?? 0)).toBeCloseTo(15_000);
+    expect((looks.at(-1) ?? 0) - (looks.at(-2) ?? 0)).toBeCloseTo(15_000);
   });
 
   test('that fail are reported with the reason', async () => {
@@ -133,6 +133,65 @@ describe('the runs of a check', () => {
     await pass(10_000);
     expect(reports[0]).toEqual({ status: 'critical', output: 'refused' });
   });
+});
+
+describe('a check with a long interval, after a start of the agent', () => {
+  const strict = { successBeforePassing: 3, failuresBeforeWarning: 3, failuresBeforeCritical: 3 };
+
+  function start(statusAt: (nowMs: number) => CheckStatus, parts = {}): void {
+    const probe = async (): Promise<ProbeResult> => {
+      looks.push(clock.nowMs());
+      return { status: statusAt(clock.nowMs()), output: '' };
+    };
+    createCheck({ intervalMs: 300_000, firstRunMsMax: 1000, probe, ...parts }).start();
+  }
+  const pauses = (): number[] => looks.slice(1).map((atMs, at) => atMs - (looks[at] ?? 0));
+
+  test.each([4000, 60_000])('soon finds a program that listens after %i ms', async (upMs) => {
+    start((nowMs) => (nowMs < upMs ? 'critical' : 'passing'));
+    await pass(upMs * 1.5);
+    expect(reports.at(-1)?.status).toBe('passing');
+    const count = looks.length;
+    await pass(200_000);
+    expect(looks).toHaveLength(count);
+  });
+
+  test('that keeps failing probes early for five minutes, 15 times at most', async () => {
+    start(() => 'critical');
+    await pass(3_600_000);
+    const early = pauses().filter((pauseMs) => pauseMs < 299_999);
+    expect(early.length).toBeLessThanOrEqual(15);
+    expect(Math.min(...early)).toBeGreaterThan(999);
+    expect(looks[early.length - 1]).toBeLessThan(300_000);
+  });
+
+  test('of an hour is back at its interval after five minutes', async () => {
+    start(() => 'critical', { intervalMs: 3_600_000 });
+    await pass(3_600_000);
+    expect(looks.at(-1)).toBeLessThan(450_000);
+  });
+
+  test('among many probes no faster than in the first round', async () => {
+    start(() => 'critical', { firstRunMsMax: 10_000 });
+    await pass(60_000);
+    expect(Math.min(...pauses())).toBeCloseTo(10_000);
+  });
+
+  test('still needs all its successes in a row', async () => {
+    start((nowMs) => (nowMs < 4000 ? 'critical' : 'passing'), { thresholds: strict });
+    await pass(30_000);
+    expect(looks.filter((atMs) => atMs >= 4000)).toHaveLength(3);
+    expect(reports.filter(({ status }) => status === 'passing')).toHaveLength(1);
+  });
+
+  test.each(['passing', 'warning'] as const)(
+    'that was %s once spends its allowed failures at the interval',
+    async (first) => {
+      start(() => (looks.length === 1 ? first : 'critical'), { thresholds: strict });
+      await pass(899_000);
+      expect(reports.map(({ status }) => status)).toEqual([first]);
+    },
+  );
 });
 
 describe('the thresholds of a check', () => {
@@ -164,6 +223,6 @@ describe('the thresholds of a check', () => {
       failuresBeforeCritical: 1,
     }).start();
     await pass(20_000);
-    expect(reported()).toEqual(['critical', 'passing']);
+    expect(reported().slice(0, 2)).toEqual(['critical', 'passing']);
   });
 });

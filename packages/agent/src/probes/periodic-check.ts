@@ -7,6 +7,25 @@ import type { CheckRunner, Probe, ProbeResult, ReportResult } from './probe.js';
  */
 export const INTERVAL_MS_MIN = 1000;
 
+/** A check that fails for longer than this after its start does not wait for a program to start. */
+const STARTING_MS_MAX = 300_000;
+
+/**
+ * The pause after a probe of a check that has been critical since its start, `ageMs` ago. Its program
+ * may still be starting, as after a reboot, so the pause is half that age: at most 15 early probes.
+ *
+ * Use it only until the first status that is not critical. An early probe can then only bring a
+ * service up, and never uses up the failures that the thresholds allow.
+ */
+export function startingPauseMs(
+  ageMs: number,
+  intervalMs: number,
+  pauseMsMin: number = INTERVAL_MS_MIN,
+): number {
+  if (ageMs >= STARTING_MS_MAX) return intervalMs;
+  return Math.min(intervalMs, Math.max(ageMs / 2, pauseMsMin));
+}
+
 export interface PeriodicCheckOptions {
   readonly probe: Probe;
   /**
@@ -16,8 +35,11 @@ export interface PeriodicCheckOptions {
   readonly prepare?: (() => Promise<unknown>) | undefined;
   /** Time between the end of one probe and the start of the next; at least 1 s. */
   readonly intervalMs: number;
-  /** Brings the first run forward to a random moment within this time. */
-  readonly firstRunMsMax?: number;
+  /**
+   * Brings the first run forward to a random moment within this time. Early probes are no closer
+   * together, so that many checks never probe faster than in their first round.
+   */
+  readonly firstRunMsMax?: number | undefined;
   /** Repeats the probe every second until it has passed once, so that a program is found soon after its start. */
   readonly isEager?: boolean;
   readonly timeoutMs: number;
@@ -31,6 +53,8 @@ export interface PeriodicCheckOptions {
 export class PeriodicCheck implements CheckRunner {
   readonly #options: PeriodicCheckOptions;
   #hasPassed = false;
+  /** Undefined once the check has had a status other than critical. */
+  #startedAtMs: number | undefined;
   readonly #threshold: StatusThreshold;
   readonly #stopping = new AbortController();
   #cancel: Cancel | undefined;
@@ -41,7 +65,8 @@ export class PeriodicCheck implements CheckRunner {
   }
 
   start(): void {
-    const { rng, firstRunMsMax = this.#intervalMs } = this.#options;
+    const { clock, rng, firstRunMsMax = this.#intervalMs } = this.#options;
+    this.#startedAtMs = clock.nowMs();
     this.#schedule(randomRatio(rng) * Math.min(this.#intervalMs, firstRunMsMax));
   }
 
@@ -53,6 +78,12 @@ export class PeriodicCheck implements CheckRunner {
   get #intervalMs(): number {
     const { intervalMs, isEager = false } = this.#options;
     return Math.max(isEager && !this.#hasPassed ? 0 : intervalMs, INTERVAL_MS_MIN);
+  }
+
+  get #pauseMs(): number {
+    const { clock, firstRunMsMax } = this.#options;
+    if (this.#startedAtMs === undefined) return this.#intervalMs;
+    return startingPauseMs(clock.nowMs() - this.#startedAtMs, this.#intervalMs, firstRunMsMax);
   }
 
   #schedule(delayMs: number): void {
@@ -70,11 +101,12 @@ export class PeriodicCheck implements CheckRunner {
     if (this.#stopping.signal.aborted) return;
     const status = this.#threshold.take(result.status);
     this.#hasPassed ||= status === 'passing';
+    if (status !== undefined && status !== 'critical') this.#startedAtMs = undefined;
     try {
       if (status !== undefined) this.#options.report({ status, output: result.output });
     } finally {
       // Continue after a failed report, unless the report itself has stopped this check.
-      if (!this.#stopping.signal.aborted) this.#schedule(this.#intervalMs);
+      if (!this.#stopping.signal.aborted) this.#schedule(this.#pauseMs);
     }
   }
 

@@ -72,7 +72,7 @@ function createPeriodicCheck(
     // Reading the machine's authorities can take seconds on a busy machine.
     prepare: usesTls(registration) ? context.trust : undefined,
     intervalMs: registration.intervalMs ?? 0,
-    firstRunMsMax: context.dueInMs ?? Number.POSITIVE_INFINITY,
+    firstRunMsMax: context.dueInMs,
     isEager: registration.name === SIDECAR_LISTENING,
     timeoutMs:
       positive(registration.timeoutMs) ??
