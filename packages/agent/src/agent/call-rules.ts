@@ -5,6 +5,7 @@ import { dataLossServer } from '../features/global/federation/server/data-loss-s
 import { namesServer } from '../features/governance/datacenter-names/server/names-server.js';
 import { boundsServer } from '../features/governance/global-bounds/server/bounds-server.js';
 import { tenantServer } from '../features/links/tenants/server/tenant-server.js';
+import { intentionServer } from '../features/mesh/intentions/server/intention-server.js';
 import { tenantShares } from '../features/operations/load/server/tenant-shares.js';
 import { regionServer } from '../features/operations/regions/server/region-server.js';
 import { importWait } from '../features/operations/snapshots/server/import-wait.js';
@@ -28,5 +29,7 @@ export function callRulesOf(use: ServerParts['use']): readonly CallRule[] {
     use(namesServer).callRule,
     // After the federation's rule, so that it sees only the writes that enter this server's log.
     use(boundsServer).callRule,
+    // Last, since it replaces the command that enters the log.
+    use(intentionServer).callRule,
   ];
 }

@@ -23,6 +23,18 @@ describe.each(WRITE_PATHS)('on the %s path', (path) => {
       expect(Object.keys(await scenario[name].intentions(name))).toHaveLength(CALLERS.length);
     });
 
+    simulated('all create their intentions for one destination', async () => {
+      const DestinationName = `new-${name}`;
+      const create = (_: unknown, caller: number) =>
+        scenario[name].ok('POST connect/intentions', {
+          SourceName: `s${caller}`,
+          DestinationName,
+          Action: 'allow',
+        });
+      await Promise.all(Array.from({ length: 32 }, create));
+      expect(Object.keys(await scenario[name].intentions(DestinationName))).toHaveLength(32);
+    });
+
     simulated('cannot take one name or secret twice', async () => {
       for (const [kind, body] of [
         ['policy', { Name: name }],

@@ -1,6 +1,7 @@
 import { createFederationRouter } from '@konsul/federation-router';
 import type { ConnectionPool } from '@konsul/rpc';
 import { type Clock, seededRng } from '@konsul/runtime';
+import { intentionServer } from '../../src/features/mesh/intentions/server/intention-server.js';
 import { stateEndpoints } from '../../src/features/registry.js';
 import { stateSchema } from '../../src/features/state-machine.js';
 import type { Authorizer } from '../../src/request/authorizer.js';
@@ -27,7 +28,7 @@ type Handler = (request: never, token: string, may: RequestCaller['may']) => unk
 
 /** The leader of a Raft group of one server. It commits every command at once. */
 class LoneLeader implements ServerRole {
-  callRules: ServerRole['callRules'] = [];
+  readonly callRules: ServerRole['callRules'];
   readonly holder: StateHolder;
   readonly isReadyLeader = true;
   readonly isLeaderKnown = true;
@@ -40,6 +41,7 @@ class LoneLeader implements ServerRole {
   constructor(served: ReadonlyMap<string, Handler>, holder: StateHolder) {
     this.#served = served;
     this.holder = holder;
+    this.callRules = [intentionServer({ holder, consensus: this }).callRule];
   }
 
   get state(): ServerRole['state'] {

@@ -1,3 +1,4 @@
+import { randomRatio, sleep } from '@konsul/runtime';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import { hasReason, RequestError } from '../../../request/request-error.js';
@@ -15,6 +16,8 @@ import { INTENTIONS_KIND } from './model.js';
 
 /** Maximum number of attempts to change an entry while other callers change it, too. */
 const ATTEMPTS = 16;
+/** The random pause between attempts doubles up to this, so that parallel callers stop colliding. */
+const PAUSE_MS_MAX = 2000;
 
 /**
  * Changes one intention if a condition holds, in one step, so that no other caller's intention is
@@ -29,7 +32,7 @@ export async function editIntention(
   const outcome = await context.requester
     .write(intentionEdit, edit, request.options)
     .catch((error: unknown) => {
-      // The datacenter belongs to no federation, or a server runs a release without edits.
+      // A leader of release 0.10 takes edits only in a federation.
       if (!hasReason(error, 'UNSUPPORTED')) throw error;
       return changeEntry(context, request, edit);
     });
@@ -43,7 +46,7 @@ export async function editIntention(
  * destination. If the entry changes meanwhile, the edit is made again on the new one.
  */
 async function changeEntry(
-  { requester }: RouteContext,
+  { requester, clock, rng }: RouteContext,
   { options }: ApiRequest,
   edit: IntentionEdit,
 ): Promise<EditOutcome> {
@@ -59,6 +62,7 @@ async function changeEntry(
         ? await requester.write(configDelete, { ...key, ...condition }, options)
         : await requester.write(configApply, { entry: changed, ...condition }, options);
     if (isDone) return 'done';
+    await sleep(clock, randomRatio(rng) * Math.min(20 * 2 ** attempt, PAUSE_MS_MAX));
   }
   const subject = `the intentions of ${JSON.stringify(name)}`;
   throw new HttpError(500, `${subject} keep changing, or are in a rollout; try again`);

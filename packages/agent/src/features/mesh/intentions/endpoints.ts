@@ -7,7 +7,6 @@ import type { AclDemand } from '../../../request/access-rule.js';
 import type { ReadEndpoint } from '../../../request/endpoint.js';
 import { foldCase, tableKey } from '../../../store/byte-string.js';
 import type { Codec } from '../../../store/codec.js';
-import { commandFailure } from '../../../store/command-failure.js';
 import { entryCodec } from '../../../store/command-set.js';
 import { type Filtered, filteredOut } from '../../../store/filtered.js';
 import {
@@ -28,7 +27,7 @@ import { listValues } from '../../../store/read-table.js';
 import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import type { WatchSet } from '../../../store/watch-set.js';
-import { isFederated, stagedTable } from '../../global/federation/table.js';
+import { stagedTable } from '../../global/federation/table.js';
 import type { GlobalWriteEndpoint } from '../../global-rule.js';
 import { residencyOf, watchRegionsHook } from '../../residency.js';
 import { putEntry } from '../config-entries/commands.js';
@@ -330,12 +329,9 @@ const editCodec: Codec<IntentionEdit> = mappedCodec(
   },
 );
 
-/** The error of {@link intentionEdit} outside a federation. */
-const NO_FEDERATION = 'only a federation takes conditional changes of single intentions';
-
 /**
- * Changes one intention under a condition, in a federation. A check-and-set of the destination's
- * whole entry would fail whenever another source changes, and could not pass a rollout as a denial.
+ * Changes one intention under a condition. A caller's check-and-set of the destination's whole entry
+ * would fail whenever another source changes, and could not pass a rollout as a denial.
  */
 export const intentionEdit: GlobalWriteEndpoint<IntentionEdit, EditOutcome> = {
   name: 'Intention.Edit',
@@ -345,12 +341,13 @@ export const intentionEdit: GlobalWriteEndpoint<IntentionEdit, EditOutcome> = {
   ),
   request: editCodec,
   response: textCodec as Codec<EditOutcome>,
-  // The datacenter's own log has no command with these conditions.
-  command: ({ command }, _facts, state) =>
-    state !== undefined && isFederated(state)
-      ? commandCodec.encode(command)
-      : commandFailure('UNSUPPORTED', NO_FEDERATION),
-  answer: () => commandFailure('UNSUPPORTED', NO_FEDERATION),
+  // Never logged: outside a federation, `intentionServer` proposes a check-and-set in its place.
+  command: ({ command }) => commandCodec.encode(command),
+  answer(result) {
+    const outcome = outcomeOf(result);
+    if (typeof outcome !== 'boolean') return outcome;
+    return outcome ? 'done' : 'unchanged';
+  },
   global: {
     subjects: ({ command }) => [{ type: 'change', key: keyOf(command) }],
     run(transaction, edit) {

@@ -9,6 +9,7 @@ import {
   intentionMatch,
 } from './endpoints.js';
 import { intentionRoutes } from './routes.js';
+import { intentionServer } from './server/intention-server.js';
 
 /**
  * Intentions: rules that say which services may connect to which. They are stored as config
@@ -25,4 +26,5 @@ export const intentions: Feature = defineFeature({
     intentionEdit,
   ],
   routes: intentionRoutes,
+  server: intentionServer,
 });
