@@ -114,16 +114,40 @@ const laterReleases = [
   },
 ];
 
+/**
+ * Consul has `null`, and Konsul has not. Each entry names its fields and both values, since typed
+ * clients tell them apart: one that reads `{}` as an object can miss its required fields.
+ */
+const nulls = [
+  {
+    reason: 'empty metadata is {}, which Consul also gives if it was registered so',
+    kind: /^(catalog |health |txn |query execute|unusual|odd value)/,
+    path: /\.(Node)?Meta$/,
+    when: isPair(null, {}),
+  },
+  {
+    reason: 'empty tags are [], as in most answers of Consul',
+    kind: /^(txn |query execute|agent health|odd value)/,
+    path: /\.(Service\.Tags|Checks\.\*\.ServiceTags)$/,
+    when: isPair(null, []),
+  },
+  {
+    reason: "a node's instances and a name's intentions are [] if there are none, like other lists",
+    kind: /^(catalog node( by id)?|intention match|unusual)$/,
+    path: /^body\.(Services|web|db|api|\*)$/,
+    when: isPair(null, []),
+  },
+  {
+    reason:
+      "an agent's health leaves out a check's unset headers, whose published type has no null",
+    kind: /^agent health$/,
+    path: /\.Definition\.Header$/,
+    when: isPair(null, undefined),
+  },
+];
+
 /** The same meaning in another form. */
 const forms = [
-  {
-    reason: 'an empty list or map is null in one answer',
-    kind: ANY,
-    path: /(Meta|TaggedAddresses|Tags|Checks|Datacenters|Header)$|^body\.(Services|web|db|api|\*)$/,
-    when: ({ consul, konsul }) =>
-      (konsul !== undefined || consul === null) &&
-      [consul, konsul].every((one) => typeof (one ?? null) === 'object' && isEmpty(one)),
-  },
   {
     reason: "an agent's health shows the type of a check",
     kind: /^agent health$/,
@@ -348,4 +372,10 @@ const noticed = [
   },
 ];
 
-export const knownDifferences = [...laterReleases, ...forms, ...noticed, ...knownDnsDifferences];
+export const knownDifferences = [
+  ...laterReleases,
+  ...nulls,
+  ...forms,
+  ...noticed,
+  ...knownDnsDifferences,
+];

@@ -134,7 +134,7 @@ describe('a policy', () => {
     const { Rules: _rules, ...stub } = created;
     expect(parse(await call('GET', '/v1/acl/policies'))).toContainEqual(stub);
     expect(parse(await call('GET', '/v1/acl/policies'))).toContainEqual(
-      expect.objectContaining({ Name: 'global-management', Datacenters: [] }),
+      expect.objectContaining({ Name: 'global-management', Datacenters: null }),
     );
     // Clients change a policy this way: they read it, change a field and send everything back.
     const { Hash: hash, ...changed } = await made(path, { ...created, Description: 'x' });

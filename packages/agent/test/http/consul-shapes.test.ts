@@ -163,7 +163,7 @@ describe('the lists for consoles', () => {
       ID: '',
       Node: 'b',
       Address: '10.0.0.1',
-      TaggedAddresses: {},
+      TaggedAddresses: null,
       Meta: { rack: '2' },
       Services,
       Checks: await read('health/node/b'),

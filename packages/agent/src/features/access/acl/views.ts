@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type * as api from '@konsul/client/api';
 import { plainPart } from '../../../config/plain-fields.js';
+import { orNull } from '../../../kit/http/or-null.js';
 import { type PlainIn, plainView } from '../../../kit/plain-views.js';
 import {
   type AclGrants,
@@ -19,9 +20,9 @@ export function policyView(policy: AclPolicy): api.AclPolicy {
   return { ...withoutRules(policy), Rules: policy.rules };
 }
 
-/** A policy as lists show it. As in Consul, they always have `Datacenters`, which tools compare with their own. */
+/** A policy as lists show it. As in Consul, they always have `Datacenters`; typed clients fail at `[]`. */
 export function policyInListView(policy: AclPolicy): api.AclPolicyListEntry {
-  return { ...withoutRules(policy), Datacenters: policy.datacenters };
+  return { ...withoutRules(policy), Datacenters: orNull(policy.datacenters) };
 }
 
 function withoutRules(policy: AclPolicy): api.AclPolicyListEntry {

@@ -1,5 +1,6 @@
 import type * as api from '@konsul/client/api';
 import { isEmptyValue } from '../../../config/plain-fields.js';
+import { orNull } from '../../../kit/http/or-null.js';
 import { filledView, type PlainIn, plainView } from '../../../kit/plain-views.js';
 import type { Indexed } from '../../../store/indexed.js';
 import {
@@ -69,7 +70,7 @@ export function nodeView(node: CatalogNode, addresses: AddressView): api.Node {
     Node: node.node,
     Address: nodeAddress(node, addresses),
     Datacenter: node.datacenter,
-    TaggedAddresses: node.taggedAddresses,
+    TaggedAddresses: orNull(node.taggedAddresses),
     Meta: node.meta,
     CreateIndex: node.createIndex,
     ModifyIndex: node.modifyIndex,

@@ -1,5 +1,6 @@
 import type * as api from '@konsul/client/api';
 import { serviceFields } from '../../../config/service-fields.js';
+import { orNull } from '../../../kit/http/or-null.js';
 import { type PlainIn, plainView } from '../../../kit/plain-views.js';
 import {
   type FailoverTarget,
@@ -60,7 +61,7 @@ export function serviceNodeView(
     Node: node.node,
     Address: nodeAddress(node, addresses),
     Datacenter: node.datacenter,
-    TaggedAddresses: node.taggedAddresses,
+    TaggedAddresses: orNull(node.taggedAddresses),
     NodeMeta: node.meta,
     ServiceKind: service.kind,
     ServiceID: service.id,
