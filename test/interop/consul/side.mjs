@@ -95,6 +95,8 @@ export class Side {
     const sent = typeof body === 'object' ? JSON.stringify(body) : body;
     const answer = await this.#send(method, fill(path), sent && fill(sent), fill(token));
     const { status, text } = answer;
+    // Konsul redirects with 307, after which clients keep the method and the body of a write.
+    if (status === 301 || status === 307) return { status: 307, location: answer.location };
     // The words of errors change from one release of Consul to the next, and are not compared.
     if (status >= 400 && !/^[[{]/.test(text)) return { status, error: text.trim() };
     for (const [field, symbol] of Object.entries(creates ?? {})) {
@@ -182,7 +184,8 @@ export class Side {
     sent.once('timeout', () => sent.destroy(new Error(`${this.host} does not answer ${path}`)));
     const [response] = await once(sent.end(body), 'response');
     const index = Number(response.headers['x-consul-index']);
-    return { status: response.statusCode, index, text: await readText(response) };
+    const { location } = response.headers;
+    return { status: response.statusCode, index, location, text: await readText(response) };
   }
 
   async #expect(method, path, body) {

@@ -31,6 +31,11 @@ const REQUESTS = [
   ...['kv/', 'kv/app?index=1&wait=1s', 'kv/app?wait=soon', 'kv/app?index=x', 'kv/app?dc=dc9'].map(
     (path) => get(path),
   ),
+  ...['kv//app/a?dc=dc1', 'kv/app/./x/../a/', 'kv/app/.', 'health//service/web'].map((path) =>
+    get(path),
+  ),
+  put('kv/app//a', 'one'),
+  put('agent/check/pass//beat'),
   get('kv/app?stale&consistent'),
   get('kv/app?keys&recurse'),
   put('kv/', 'one'),

@@ -53,13 +53,6 @@ describe('paths and methods', () => {
     expect([status, headers['Location']]).toEqual([307, meant]);
   });
 
-  test.each(['//example.com/v1/kv/a', '//v1', '/v1/kv//a'])(
-    '%s is not redirected',
-    async (path) => {
-      expect(await api.get(path)).toMatchObject({ status: 404 });
-    },
-  );
-
   test.each(['internal/ui/gateway-services-nodes', 'namespaces'])(
     '%s, which Konsul does not have, leads to the same error as an unknown path',
     async (path) => {

@@ -9,6 +9,17 @@ test.prop([fc.string({ unit: 'grapheme' })])('any key arrives as it was given', 
   expect(decodeURIComponent(target)).toBe(`/v1/kv/${key}`);
 });
 
+test.each([
+  ['a/b.c/.d/', 'a/b.c/.d/'],
+  ['/a/b', '%2Fa%2Fb'],
+  ['a//b', 'a%2F%2Fb'],
+  ['a/../b', 'a%2F..%2Fb'],
+  ['a/.', 'a%2F.'],
+  ['..', '%2E%2E'],
+])('the key %s is sent as %s, which nobody cleans', (key, sent) => {
+  expect(buildRequest('GET /v1/kv/*key', { params: { key } }).target).toBe(`/v1/kv/${sent}`);
+});
+
 test('a segment cannot reach another route', () => {
   const target = (id: string): string =>
     buildRequest('DELETE /v1/query/:id', { params: { id } }).target;

@@ -7,6 +7,12 @@ import type { HttpRequest } from './transport.js';
 const TIMEOUT_MS_MAX = 0x7fffffff;
 
 /**
+ * Finds an empty segment, `.` or `..` in a name. Agents, browsers and proxies remove these from a
+ * path, which would then name another key. Only then are slashes escaped, since some proxies refuse `%2F`.
+ */
+const UNCLEAN_NAME = /(?:^|\/)(?:\/|\.\.?(?:\/|$))/;
+
+/**
  * Turns a call into an HTTP request.
  *
  * @throws ApiError `INVALID_ARGUMENT` for a wrong name of a route, part of the path, or time limit.
@@ -66,7 +72,9 @@ function filledPath(path: string, params: UntypedOptions['params'] = {}): string
       throw new ApiError('INVALID_ARGUMENT', `${path} needs a string for "${name}", got ${got}`);
     }
     try {
-      return (kind === '*' ? value.split('/') : [value]).map(encodeURIComponent).join('/');
+      if (value === '.' || value === '..') return value.replaceAll('.', '%2E');
+      const keepsSlashes = kind === '*' && !UNCLEAN_NAME.test(value);
+      return (keepsSlashes ? value.split('/') : [value]).map(encodeURIComponent).join('/');
     } catch (cause) {
       throw new ApiError('INVALID_ARGUMENT', `"${name}" is not well-formed Unicode`, { cause });
     }

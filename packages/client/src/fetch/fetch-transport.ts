@@ -17,8 +17,8 @@ const NAMES = {
   aliases: { agent: 'address' },
 };
 
-/** Finds `.` and `..` between slashes. `fetch` removes them, and would so name another key. */
-const DOTS = /^[^?]*\/\.{1,2}(?:[/?]|$)/;
+/** Finds `.` and `..` between slashes, also escaped. `fetch` removes them, and would so name another key. */
+const DOTS = /^[^?]*\/(?:\.|%2e){1,2}(?:[/?]|$)/i;
 
 /** Sends requests with `fetch`. `timeoutMs` limits the whole call here, not only a silence. */
 export function fetchTransport(given: FetchTransportOptions): Transport {

@@ -29,3 +29,24 @@ export function splitTarget(target: string): UrlTarget {
     query: new URLSearchParams(at < 0 ? '' : relative.slice(at + 1)),
   };
 }
+
+/** Finds an empty segment, `.` or `..` in a path. */
+const UNCLEAN = /\/(?:\/|\.\.?(?:\/|$))/;
+
+export function isCleanPath(path: string): boolean {
+  return !UNCLEAN.test(path);
+}
+
+/**
+ * Removes empty segments, `.` and `..` from a path, and keeps a slash at its end, as Go's HTTP server
+ * does. Escaped slashes and dots are part of a name.
+ */
+export function cleanPath(path: string): string {
+  const segments: string[] = [];
+  for (const segment of path.split('/')) {
+    if (segment === '..') segments.pop();
+    else if (segment !== '' && segment !== '.') segments.push(segment);
+  }
+  if (path.endsWith('/')) segments.push('');
+  return `/${segments.join('/')}`;
+}

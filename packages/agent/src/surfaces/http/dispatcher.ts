@@ -19,12 +19,14 @@ import {
   toHttpError,
 } from '../../kit/http/http-error.js';
 import type { HttpMethod, Route } from '../../kit/http/route.js';
-import { percentDecode, type UrlTarget } from '../../kit/http/url-path.js';
+import { isCleanPath, percentDecode } from '../../kit/http/url-path.js';
 import { RequestError } from '../../request/request-error.js';
 import { PROFILE_HINT } from '../profile-hint.js';
 import type { Auditor } from './auditor.js';
+import { meansExactKey } from './exact-keys.js';
 import type { Incoming } from './incoming.js';
 import type { SiteRule } from './site-rule.js';
+import { exactNamesOf, redirectToCleanPath } from './unclean-paths.js';
 
 const NOT_AN_ENDPOINT = 'Invalid URL path: not a recognized HTTP API endpoint';
 const NOT_THE_API =
@@ -32,9 +34,6 @@ const NOT_THE_API =
 const NOT_ENCODED = 'Invalid URL path: a percent sign must be followed by two hexadecimal digits';
 const NO_UI =
   'Konsul Agent: UI disabled. To use the web interface, start the agent with -ui or set ui_config.enabled.';
-
-/** A client whose base URL ends in a slash doubles the one before or after `v1`. */
-const DOUBLED_SLASH = /^(\/{2,}v1\/+|\/v1\/{2,})/;
 
 const BLOCKED = errorHeader('BLOCKED');
 
@@ -114,11 +113,15 @@ export class Dispatcher {
     try {
       return await this.#dispatch(incoming);
     } catch (error) {
-      const failure = toHttpError(error);
-      if (failure !== undefined) return text(failure.status, failure.text, failure.headers);
-      this.#context.logger.error('a request failed because of a bug in Konsul', { error });
-      return text(500, 'internal error');
+      return this.#failure(error);
     }
+  }
+
+  #failure(error: unknown): ApiResponse {
+    const failure = toHttpError(error);
+    if (failure !== undefined) return text(failure.status, failure.text, failure.headers);
+    this.#context.logger.error('a request failed because of a bug in Konsul', { error });
+    return text(500, 'internal error');
   }
 
   async #dispatch(incoming: Incoming): Promise<ApiResponse> {
@@ -130,9 +133,12 @@ export class Dispatcher {
     }
     const decoded = percentDecode(path);
     if (decoded === undefined) return text(400, NOT_ENCODED);
-    if (DOUBLED_SLASH.test(path)) return withSingleSlashes(target);
-    if (path.startsWith('/debug/pprof')) return text(404, PROFILE_HINT);
     const found = this.#table.find(path);
+    const isClean = isCleanPath(path);
+    if (!isClean && (found === undefined || exactNamesOf(found.route) === 'never')) {
+      return this.#redirect(incoming);
+    }
+    if (path.startsWith('/debug/pprof')) return text(404, PROFILE_HINT);
     if (!path.startsWith('/v1/')) {
       if (found !== undefined) return await this.#call(found, incoming);
       return path === '/' ? text(200, NO_UI) : text(404, NOT_THE_API);
@@ -144,7 +150,29 @@ export class Dispatcher {
     // Only API routes are called here. The web interface's route may match any path, but must not
     // answer for paths of the API.
     if (found?.route.path.startsWith('/v1/') !== true) return text(404, NOT_AN_ENDPOINT);
-    return await this.#call(found, incoming);
+    return await (isClean ? this.#call(found, incoming) : this.#callExactly(found, incoming));
+  }
+
+  /** Answers for the name in an unclean path if the caller means that name, and redirects if not. */
+  async #callExactly(found: FoundRoute, given: Incoming): Promise<ApiResponse> {
+    // A cached response would outlast the key or folder that has kept it from being a redirect.
+    const { caching: _caching, ...incoming } = given;
+    const rule = exactNamesOf(found.route);
+    if (rule === 'if-stored') {
+      const { query } = incoming.target;
+      const meant = asksForLocal(found.route, query) ? await this.#resolveLocal(query) : query;
+      const request = this.#requestOf(found, incoming, meant);
+      const { method = '' } = incoming.message;
+      const isExact = await meansExactKey(this.#context.requester, request, method);
+      if (!isExact) return this.#redirect(incoming);
+    }
+    const response = await this.#call(found, incoming).catch((error) => this.#failure(error));
+    const isMissing = response.status === 404 || response.status === 405;
+    return rule === 'if-found' && isMissing ? this.#redirect(incoming) : response;
+  }
+
+  #redirect({ target, message }: Incoming): ApiResponse {
+    return redirectToCleanPath(target, message.method, (path) => this.#table.find(path)?.route);
   }
 
   /**
@@ -173,11 +201,10 @@ export class Dispatcher {
     }
   }
 
-  async #call(
-    { route, parameters }: FoundRoute,
-    { message, target, callerAddress, signal, caching, isShared = false, isOwn }: Incoming,
-  ): Promise<ApiResponse> {
-    const { config, clock, local } = this.#context;
+  async #call(found: FoundRoute, incoming: Incoming): Promise<ApiResponse> {
+    const { route } = found;
+    const { message, target, callerAddress, isShared = false, isOwn } = incoming;
+    const { clock } = this.#context;
     const method = message.method ?? '';
     if (method === 'OPTIONS') return { type: 'empty', headers: allowHeader(route) };
     const handler = isApiMethod(method) ? route.methods[method] : undefined;
@@ -185,19 +212,10 @@ export class Dispatcher {
     if (method !== 'GET' && isOwn !== true && !this.#writers.allows(callerAddress)) {
       throw new HttpError(403, 'Access is restricted', BLOCKED);
     }
-    const request = new ApiRequest({
-      message,
-      query: asksForLocal(route, target.query)
-        ? await this.#resolveLocal(target.query)
-        : target.query,
-      parameters,
-      callerAddress,
-      signal,
-      caching,
-      defaultToken: defaultTokenOf(config),
-      authorizer: local.authorizer,
-      rights: route.rights?.[method as HttpMethod] ?? [],
-    });
+    const query = asksForLocal(route, target.query)
+      ? await this.#resolveLocal(target.query)
+      : target.query;
+    const request = this.#requestOf(found, incoming, query);
     refuseNamespaces(request);
     if (target.query.has('token')) this.#warnOfToken(route);
     const startedAtMs = clock.nowMs();
@@ -207,6 +225,25 @@ export class Dispatcher {
       const tookMs = clock.nowMs() - startedAtMs;
       if (!isShared) this.#metrics.sample('api.http', tookMs, this.#labelsOf(route, method));
     }
+  }
+
+  #requestOf(
+    { route, parameters }: FoundRoute,
+    { message, callerAddress, signal, caching }: Incoming,
+    query: URLSearchParams,
+  ): ApiRequest {
+    const { config, local } = this.#context;
+    return new ApiRequest({
+      message,
+      query,
+      parameters,
+      callerAddress,
+      signal,
+      caching,
+      defaultToken: defaultTokenOf(config),
+      authorizer: local.authorizer,
+      rights: route.rights?.[message.method as HttpMethod] ?? [],
+    });
   }
 
   async #resolveLocal(given: URLSearchParams): Promise<URLSearchParams> {
@@ -227,16 +264,6 @@ export class Dispatcher {
     const message = 'tokens in the query end up in logs; send the header X-Consul-Token instead';
     this.#context.logger.warn(message, { path });
   }
-}
-
-/**
- * Redirects instead of answering, so that a proxy's rules for paths see the real one. After status
- * 301, many clients would repeat a write as a GET, and take its answer for success.
- */
-function withSingleSlashes({ path, query }: UrlTarget): ApiResponse {
-  const search = String(query);
-  const Location = path.replace(DOUBLED_SLASH, '/v1/') + (search === '' ? '' : `?${search}`);
-  return text(307, 'The path has a doubled slash; does the base URL end in one?', { Location });
 }
 
 /** The agent's own routes take no datacenter, and must answer without a server. */

@@ -13,7 +13,6 @@ import { chosenDatacenter } from './place';
 
 const TOKEN_KEY = 'konsul-token';
 const REASON_LENGTH_MAX = 500;
-const FRAGILE_PATH = /(^|\/)\.\.?(\/|$)|^\/|\/\//;
 
 /** The token of this tab. Other tabs and later visits do not have it. */
 export function storedToken(): string {
@@ -42,11 +41,7 @@ class PageClient extends ApiClient {
 
   protected override send<Body>(name: string, options: UntypedOptions): Promise<Answer<Body>> {
     const { dc = chosenDatacenter() }: CommonQuery = options.query ?? {};
-    // Browsers remove `.` and `..` from a path, and proxies merge slashes, so that it would name
-    // another key. Only then encode the slashes, because some proxies refuse `%2F`.
-    const isFragile = Object.values(options.params ?? {}).some((one) => FRAGILE_PATH.test(one));
-    const route = isFragile ? name.replace('*', ':') : name;
-    return super.send(route, { ...options, query: { ...options.query, dc: dc || undefined } });
+    return super.send(name, { ...options, query: { ...options.query, dc: dc || undefined } });
   }
 }
 
