@@ -79,15 +79,17 @@ test('a password without a user is sent, and no message shows it', async () => {
   await expect(call).rejects.toThrow('the agent at http://127.0.0.1:');
 });
 
-test('a Unix socket gets a key with dots unchanged, and fetch refuses such a key', async () => {
+test('a Unix socket and fetch get a key with dots escaped, and fetch refuses one of dots alone', async () => {
   const path = await listen(createServer(echo), join(folder, 'agent.sock'));
   const call = { params: { key: 'a/../b' } };
   const client = clientOf({ address: `unix://${path}`, token: 't' });
-  expect(await client.call('DELETE /v1/kv/*key', call)).toBe('/v1/kv/a/../b t');
+  expect(await client.call('DELETE /v1/kv/*key', call)).toBe('/v1/kv/a%2F..%2Fb t');
   const address = `http://${await listen(createServer(echo))}`;
   const byFetch = new ApiClient(fetchTransport({ address, token: () => 't' }));
   expect(await byFetch.call(LEADER)).toBe('/v1/status/leader t');
-  await expect(byFetch.call('DELETE /v1/kv/*key', call)).rejects.toMatchObject({
+  expect(await byFetch.call('DELETE /v1/kv/*key', call)).toBe('/v1/kv/a%2F..%2Fb t');
+  const dots = { params: { key: '..' } };
+  await expect(byFetch.call('DELETE /v1/kv/*key', dots)).rejects.toMatchObject({
     code: 'INVALID_ARGUMENT',
   });
 });

@@ -28,8 +28,8 @@ test('dots in the name of a key are not treated as steps in a path', async () =>
     server.close();
   }
   expect(asked).toEqual([
-    '/below/v1/kv/a/../b?flags=7',
-    '/below/v1/kv/.?flags=7',
+    '/below/v1/kv/a%2F..%2Fb?flags=7',
+    '/below/v1/kv/%2E?flags=7',
     '/below/v1/kv/..a/b.?flags=7',
   ]);
 });

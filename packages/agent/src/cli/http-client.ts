@@ -45,8 +45,8 @@ export interface AgentConnection {
   readonly token: string | undefined;
 }
 
-/** Finds `.` and `..` between slashes. The class URL would remove them from a path. */
-const DOTS = /(?:^|\/)\.{1,2}(?:\/|$)/;
+/** Finds `.` and `..` between slashes, also escaped. The class URL would remove them from a path. */
+const DOTS = /(?:^|\/)(?:\.|%2e){1,2}(?:\/|$)/i;
 
 /** The error for an answer with a status that the command does not accept. */
 export function unexpected({ status, headers, body }: HttpResponse): AgentError {

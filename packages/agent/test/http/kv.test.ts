@@ -78,7 +78,7 @@ describe('one key', () => {
       'a+b',
       'a%25b',
     ]) {
-      await api.put(`/v1/kv/${key}`, key);
+      await api.put(`/v1/kv/${key.replace(/^\//, '%2F')}`, key);
     }
     for (const key of ['Key', 'key', '/key', 'key/', 'a%20b', '%FF%FE', 'key/x', 'a+b', 'a%25b']) {
       const { status, body } = await api.get(`/v1/kv/${key}?raw`);
