@@ -126,9 +126,9 @@ const nulls = [
     when: isPair(null, {}),
   },
   {
-    reason: 'empty tags are [], as in most answers of Consul',
+    reason: 'empty tags and checks are [], as in most answers of Consul',
     kind: /^(txn |query execute|agent health|odd value)/,
-    path: /\.(Service\.Tags|Checks\.\*\.ServiceTags)$/,
+    path: /\.(Service\.Tags|Checks(\.\*\.ServiceTags)?)$/,
     when: isPair(null, []),
   },
   {
