@@ -36,8 +36,8 @@ import { builtRelease } from '../support/processes/build-release.mjs';
 
 /** The last release whose servers ignore the filter of a list. */
 const OLD_RELEASE = 'd55848c4';
-/** Services have this field, as in Consul, but not in the answers of that release. */
-const ADDED_FIELD = '"PeerName":"",';
+/** These are as in Consul, but that release lacks the first field, and has `{}` in the second. */
+const CHANGED_FIELDS = /"PeerName":"",|"TaggedAddresses":(null|\{\}),/g;
 const HOSTS = ['127.0.68.1', '127.0.68.2', '127.0.68.3'];
 /** Enough nodes and keys that their lists travel in several parts. */
 const NODE_COUNT = 300;
@@ -151,7 +151,7 @@ function assertTelling(answers, path, round) {
 /** Compares reads at every agent, and the last answers of the watchers, with those of the first agent. */
 async function compare(agents, tokens, watchers, round) {
   const ignoredAt = (name) =>
-    [name, agents[0].name].some((one) => one.startsWith('old-')) ? ADDED_FIELD : '';
+    [name, agents[0].name].some((one) => one.startsWith('old-')) ? CHANGED_FIELDS : '';
   for (const path of PATHS) {
     const check = async () => {
       const answers = {};
