@@ -73,6 +73,11 @@ export const LIMITS: readonly Limit[] = [
     reason: 'each pause above the backed-off timeout ends a term, with its timers and its tasks',
   },
   {
+    cases: casesOf(['loop,work,queue:all:pauses:calm']),
+    findings: ['elections-go-on'],
+    reason: 'a silence raises the timeouts only to 1 to 2 s, so a pause of 1.4 s can end a term',
+  },
+  {
     cases: casesOf(['queue:all:link:calm,backed-off']),
     findings: ['living-lose'],
     reason: 'a round trip of 1.2 s between all members is too long for a worker to keep its job',
