@@ -90,6 +90,19 @@ test('a new check runs within a second, then at its interval, until it is remove
   expect(leader.probeCount).toBe(3);
 });
 
+test('a new instance that listens late is found soon, and then probed at its interval', async () => {
+  const leader = new Leader();
+  leader.verdict = SILENCE;
+  leader.put(instanceAt(1, { ...TCP, intervalMs: 300_000 }));
+  await leader.run(4);
+  leader.verdict = ANSWER;
+  await leader.run(3);
+  expect(leader.reports.at(-1)?.status).toBe('passing');
+  const count = leader.probeCount;
+  await leader.run(200);
+  expect(leader.probeCount).toBe(count);
+});
+
 test('a check that the settings forbid keeps its status, and its output says why', async () => {
   const leader = new Leader(instanceAt(1, TCP));
   leader.checkTargets = ['10.8.0.0/16'];
