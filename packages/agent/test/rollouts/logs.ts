@@ -134,5 +134,6 @@ export function partsOf(log: DatacenterLog, parts: object): RolloutParts {
     onChanged: () => () => undefined,
   };
   const context = { config, clock: new ManualClock(), rng: seededRng(1) };
-  return { context, holder, ...parts } as unknown as RolloutParts;
+  const consensus = { leaderClock: context.clock };
+  return { context, holder, consensus, ...parts } as unknown as RolloutParts;
 }

@@ -1,5 +1,11 @@
-import { expect, test } from 'vitest';
+import { silentLogger, silentMetrics } from '@konsul/runtime';
+import { VirtualClock } from '@konsul/simulation';
+import { expect, test, vi } from 'vitest';
+import { pass } from '../../../../test/support/steps.js';
+import { Watchdog } from '../../src/features/governance/rollouts/server/watchdog.js';
+import { WaveDriver } from '../../src/features/governance/rollouts/server/wave-driver.js';
 import { WaveCore } from '../../src/features/governance/rollouts/wave-core.js';
+import { type DatacenterLog, openedLogs, partsOf } from '../rollouts/logs.js';
 
 const NAME = { id: 'r', startedAtMs: 1 };
 const HOLD_MS = 2_000;
@@ -52,4 +58,40 @@ test.each<[string, (nowMs: number) => object | undefined, string | undefined]>([
   ['has not watched for the whole hold', () => ({ watchedForMs: HOLD_MS - 1 }), undefined],
 ])('no wave opens if a datacenter %s', (_, statusAt, decision) => {
   expect(decisionOn(statusAt)[0]).toBe(decision);
+});
+
+/** A leader that hears nothing from other datacenters. Its own clock stands still, as in a doubt. */
+function leaderInDoubt(log: DatacenterLog) {
+  const [clock, leaderClock] = [new VirtualClock(), new VirtualClock()];
+  const write = vi.fn(async () => ({}));
+  const config = { datacenter: log.name };
+  const parts = partsOf(log, {
+    context: { config, clock, logger: silentLogger, metrics: silentMetrics },
+    consensus: { leaderClock, propose: write },
+    federation: { writeAsPrimary: write },
+    formatBlocker: () => undefined,
+  });
+  return { parts, clock, leaderClock, write };
+}
+
+test('a doubt does not count as watched time, and rolls nothing back', async () => {
+  const { parts, clock, leaderClock, write } = leaderInDoubt(openedLogs().dc2);
+  const watchdog = new Watchdog(parts);
+  await pass(leaderClock, 1_000);
+  await pass(clock, 20_000);
+  expect(watchdog.report().statuses).toMatchObject([{ watchedForMs: 1_000, reason: '' }]);
+  expect(write).not.toHaveBeenCalled();
+  await pass(leaderClock, 20_000);
+  expect(write).toHaveBeenCalled();
+});
+
+test("a doubt of the primary's leader does not count as the silence of a datacenter", async () => {
+  const { parts, clock, leaderClock, write } = leaderInDoubt(openedLogs().dc1);
+  new WaveDriver(parts, { ask: () => new Promise(() => {}) } as never);
+  await pass(leaderClock, 1_000);
+  await pass(clock, 20_000);
+  await pass(leaderClock, 1_000);
+  expect(write).not.toHaveBeenCalled();
+  await pass(leaderClock, 20_000);
+  expect(write).toHaveBeenCalled();
 });

@@ -10,7 +10,7 @@ import type { BoundsModule } from '../../global-bounds/server/bounds-server.js';
 /** The parts of a server that rollouts use. */
 export interface RolloutParts extends Pick<ServerParts, 'holder' | 'formatBlocker' | 'requester'> {
   readonly context: AgentContext;
-  readonly consensus: Pick<Consensus, 'propose'>;
+  readonly consensus: Pick<Consensus, 'propose' | 'leaderClock'>;
   readonly federation: Federation;
   readonly quotaUse?: BoundsModule['quotaUse'];
   /** The servers of other datacenters that are known through gossip. */

@@ -18,7 +18,10 @@ const WATCHED_TABLES: readonly string[] = [localStatusTable, checkTable, service
   ({ name }) => name,
 );
 
-/** Runs a {@link WatchdogCore} while this server leads its datacenter. */
+/**
+ * Runs a {@link WatchdogCore} while this server leads its datacenter. A doubt does not count as watched
+ * time, since no result of a check is written in it.
+ */
 export class Watchdog {
   readonly #parts: RolloutParts;
   readonly #core: WatchdogCore = new WatchdogCore();
@@ -27,10 +30,10 @@ export class Watchdog {
   readonly #stopWatching: Cancel;
 
   constructor(parts: RolloutParts) {
-    const { context, holder } = parts;
+    const { context, holder, consensus } = parts;
     this.#parts = parts;
     this.#log = createOccasionalLog(context);
-    this.#alarm = new Alarm(context.clock, () => this.#look());
+    this.#alarm = new Alarm(consensus.leaderClock, () => this.#look());
     this.#stopWatching = holder.onChanged((touched) => {
       const isIdle = this.#core.nextDeadlineMs() === undefined;
       if (isIdle && treeOf(holder.state, localStatusTable).size === 0) return;
@@ -73,7 +76,7 @@ export class Watchdog {
   }
 
   #look(): void {
-    const { context, holder } = this.#parts;
+    const { context, holder, consensus } = this.#parts;
     const { state } = holder;
     const residency = residencyOf(state, context.config.datacenter);
     const isConfined = (service: string): boolean => residency?.confines(service) === true;
@@ -84,7 +87,7 @@ export class Watchdog {
         startedAtMs: one.startedAtMs,
         damage: damageOf(state, one, isConfined),
       }));
-    const effects = this.#core.step({ shown, lagMs: this.#lagMs() }, context.clock.nowMs());
+    const effects = this.#core.step({ shown, lagMs: this.#lagMs() }, consensus.leaderClock.nowMs());
     this.#alarm.at(this.#core.nextDeadlineMs());
     for (const effect of effects) void this.#takeBack(effect);
   }

@@ -29,11 +29,11 @@ export class WaveDriver {
   #isPruning = false;
 
   constructor(parts: RolloutParts, surveyor: Surveyor) {
-    const { context, holder } = parts;
+    const { context, holder, consensus } = parts;
     this.#parts = parts;
     this.#surveyor = surveyor;
     this.#log = createOccasionalLog(context);
-    this.#alarm = new Alarm(context.clock, () => this.#look());
+    this.#alarm = new Alarm(consensus.leaderClock, () => this.#look());
     this.#stopWatching = holder.onChanged((touched) => {
       // Every global write touches the role table, so react to that table only if the primary's run
       // has changed.
@@ -58,7 +58,7 @@ export class WaveDriver {
   }
 
   #look(): void {
-    const { context, holder } = this.#parts;
+    const { context, holder, consensus } = this.#parts;
     const { state } = holder;
     const rollouts = activeRollouts(stateReader(state));
     const { record } = roleOf(state);
@@ -70,9 +70,9 @@ export class WaveDriver {
     const core = this.#core;
     const active = rollouts.map((rollout) => ({ rollout, rival: rivalOf(state, rollout) }));
     const input = { type: 'look', members: record?.members ?? [], active } as const;
-    for (const effect of core.step(input, context.clock.nowMs())) {
+    for (const effect of core.step(input, consensus.leaderClock.nowMs())) {
       void this.#execute(effect).then((result) => {
-        core.step(result, context.clock.nowMs());
+        core.step(result, consensus.leaderClock.nowMs());
         this.#alarm.soon();
       });
     }
