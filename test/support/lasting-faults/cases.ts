@@ -53,6 +53,7 @@ export const ALL_CASES: readonly string[] = casesOf([
   'raft:all:jitter,waves,starved,joint-pauses:backed-off',
   'raft:leader:link:followers-only,leader-only',
   'raft,agent:all:far-link,half-healed:backed-off',
+  'federation:leader,all:link:backed-off',
   'raft,agent:leader:cuts:at-limit',
   'agent,work,queue:all:long-pauses:backed-off',
   'raft,agent,queue:leader:pauses:backed-off:1',

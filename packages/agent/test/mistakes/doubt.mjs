@@ -46,6 +46,13 @@ export const mistakes = [
     test: 'src/cluster/leader-clock.test.ts',
   },
   {
+    name: 'a doubt counts as watched time of a rollout',
+    file: 'features/governance/rollouts/server/watchdog.ts',
+    text: 'consensus.leaderClock.nowMs()',
+    replacement: 'context.clock.nowMs()',
+    test: 'test/safety/rollouts.test.ts',
+  },
+  {
     name: "a leader in doubt takes its probes' results",
     file: 'features/data/agentless/server/probes/probe-schedule.ts',
     text: 'isVoid = !server.consensus.isReadyLeader;',
@@ -76,8 +83,8 @@ export const mistakes = [
   {
     name: 'a leader whose quorum is late tells its followers its commit index',
     file: 'request/read-index.ts',
-    text: 'role.isQuorumLate === true ? await',
-    replacement: 'false ? await',
+    text: '!isTimelyLeader(role)',
+    replacement: '!role.isReadyLeader',
     test: READS,
   },
   {

@@ -212,7 +212,7 @@ test("a primary without a lease ends its sessions' locks after ten seconds", asy
   const watch = new LeaseWatch({
     holder,
     context: holder.context(),
-    consensus: { isLeading: true, leaderClock: holder.clock, propose },
+    consensus: { isLeading: true, propose },
     use: () => ({ federation: { hasLease: false } }),
   } as never);
   for (const lockCount of [1, 1, 0]) {

@@ -29,7 +29,7 @@ const SESSIONS_PER_ENTRY = 64;
  */
 export class LeaseWatch {
   readonly #server: ServerParts;
-  /** When this leader first saw locks without a lease, on the leader's clock. */
+  /** When this leader first saw locks without a lease. */
   #lostAtMs: number | undefined;
   /** The state before the move of the primary that has ended its locks. */
   #beforeMove: State | undefined;
@@ -58,7 +58,8 @@ export class LeaseWatch {
       consensus.isLeading &&
       hasGlobalLocks(holder.state) &&
       !use(federationServer).federation.hasLease;
-    const nowMs = consensus.leaderClock.nowMs();
+    // The successor's lock delay runs on in a doubt of this leader, so the grace must, too.
+    const nowMs = context.clock.nowMs();
     this.#lostAtMs = isUnleased ? (this.#lostAtMs ?? nowMs) : undefined;
     if (this.#lostAtMs === undefined || nowMs - this.#lostAtMs < GRACE_MS) return;
     const locked = holder.state;
