@@ -57,6 +57,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/agent/test/http/intentions.test.ts',
   'packages/agent/test/http/listeners.test.ts',
   'packages/agent/test/http/node-ids.test.ts',
+  'packages/agent/test/http/parallel-intentions.test.ts',
   'packages/agent/test/http/route-rights.test.ts',
   'packages/agent/test/http/rules.test.ts',
   'packages/agent/test/http/snapshots.test.ts',
