@@ -117,3 +117,14 @@ test("the system's answer cancels the direct lookup, which would keep the proces
   await answer('a', '10.0.0.1');
   expect(signals.get('a')?.aborted).toBe(true);
 });
+
+test.each([
+  ['192.0.2.1', 4],
+  ['2001:db8::1', 6],
+])('the address %s needs no lookup, so no silent name delays it', async (address, family) => {
+  const silent = () => new Promise<never>(() => {});
+  const clock = new ManualClock();
+  const lookups = new HostLookups({ clock, threadCount: () => 4, system: silent, direct: silent });
+  void lookups.all('silent.example');
+  expect(await lookups.all(address)).toEqual([{ address, family }]);
+});

@@ -1,5 +1,5 @@
 import dns, { type LookupAddress } from 'node:dns';
-import type { LookupFunction } from 'node:net';
+import { isIP, type LookupFunction } from 'node:net';
 import { type Cancel, type Clock, systemClock } from '../clock.js';
 import { type DirectLookup, lookUpDirectly } from './direct-lookup.js';
 
@@ -56,11 +56,12 @@ export class HostLookups {
     this.#sources = sources;
   }
 
-  /** All addresses of a name, at least one. Rejects as `dns.lookup` does. */
+  /** All addresses of a name, at least one; an IP address is its own. Rejects as `dns.lookup` does. */
   all(
     name: string,
     { family = 0, hints = 0 }: Partial<LookupQuery> = {},
   ): Promise<LookupAddress[]> {
+    if (isIP(name) !== 0) return Promise.resolve([{ address: name, family: isIP(name) }]);
     const key = `${family} ${hints} ${name}`;
     const { result } = this.#unanswered.get(key) ?? this.#begin(key, name, { family, hints });
     return result.then((found) => [...found]);
