@@ -35,7 +35,8 @@ async function store(key: string, query = ''): Promise<void> {
 test.each([
   ['GET /v1/kv//cfg/one', '/v1/kv/cfg/one'],
   ['PUT /v1/kv/a///b/?cas=0&dc=dc2', '/v1/kv/a/b/?cas=0&dc=dc2'],
-  ['DELETE /v1/kv//cfg/?recurse', '/v1/kv/cfg/?recurse='],
+  ['DELETE /v1/kv//cfg/one', '/v1/kv/cfg/one'],
+  ['PUT /v1/kv//locks/job?acquire=a', '/v1/kv/locks/job?acquire=a'],
   ['PUT /v1/kv/a/./b/../c%2F%2Fd', '/v1/kv/a/c%2F%2Fd'],
   ['GET /v1/kv/a/.', '/v1/kv/a'],
   ['GET /v1/kv//?keys&separator=//', '/v1/kv/?keys=&separator=%2F%2F'],
@@ -62,7 +63,15 @@ test.each(['/v1/kv/../agent/leave', '//v1/kv/../agent/leave'])(
   async (path) => expect(await outcome(`PUT ${path}`)).toBe('400'),
 );
 
-test.each(['/', 'cfg//', 'cfg/.', 'cfg/x/..', 'cfg/x/../'])(
+test.each(['cfg/x/../', 'cfg/.'])('the prefix %s after a doubled base is refused', async (prefix) =>
+  expect(await outcome(`DELETE //v1/kv/${prefix}?recurse`)).toBe('400'),
+);
+
+test.each(['acquire', 'release'])('%s takes a doubled slash inside a key as spelled', async (verb) =>
+  expect(await outcome(`PUT /v1/kv/locks//job?${verb}=a`)).not.toMatch(/^307/),
+);
+
+test.each(['/', '/cfg/', 'cfg//', 'cfg/.', 'cfg/x/..', 'cfg/x/../'])(
   'deleting the prefix %s does not delete the folder around it',
   async (prefix) => {
     await store('cfg/one');
@@ -85,12 +94,15 @@ describe('a stored key with an unclean name', () => {
     expect((await api.get('/v1/kv/cfg/one?raw')).body).toContain('old');
   });
 
-  test('keeps its folders, but no other key in them', async () => {
+  test('keeps its folders, which also take the new keys below them', async () => {
     for (const path of ['/cfg/?recurse', '/cfg?keys', '/c?keys']) {
       expect(await outcome(`GET /v1/kv/${path}`), path).toBe('200');
     }
     for (const path of ['/cfg', '/cfg/']) expect(await outcome(`GET /v1/kv/${path}`)).toBe('404');
-    expect(await outcome('GET /v1/kv//cfg/on')).toBe('307 /v1/kv/cfg/on');
+    for (const key of ['/cfg/two', '/cfg/sub/three']) await api.put(`/v1/kv/${key}`, 'new');
+    const keys = parse(await api.get('/v1/kv//cfg/?keys'));
+    expect(keys).toEqual(['/cfg/one', '/cfg/sub/three', '/cfg/two']);
+    expect(await outcome('GET /v1/kv//other/one')).toBe('307 /v1/kv/other/one');
   });
 
   test('counts only in its datacenter', async () => {
@@ -133,6 +145,8 @@ test('at a real agent, an id may be a URL, and the client names keys exactly', a
   expect(await put('check/pass//service:web')).toBe(200);
   expect(await put('service/deregister/http://web')).toBe(200);
   expect(await put('service/deregister/http://web')).toBe(404);
+  const missing = `${agent.address}/v1/agent/check/pass/service:http://web`;
+  expect((await fetch(missing, { method: 'PUT', redirect: 'manual' })).status).toBe(404);
 
   const keys = ['..', 'a/../b', 'a//b', 'a/b'];
   for (const key of keys) await agent.client.kv.put(key, key);

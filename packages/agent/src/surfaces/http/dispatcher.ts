@@ -167,7 +167,8 @@ export class Dispatcher {
       if (!isExact) return this.#redirect(incoming);
     }
     const response = await this.#call(found, incoming).catch((error) => this.#failure(error));
-    const isMissing = response.status === 404 || response.status === 405;
+    const isAfterSlash = incoming.target.path.startsWith(found.route.path.replace('*', '/'));
+    const isMissing = response.status === 405 || (response.status === 404 && isAfterSlash);
     return rule === 'if-found' && isMissing ? this.#redirect(incoming) : response;
   }
 

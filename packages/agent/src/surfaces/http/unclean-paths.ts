@@ -5,17 +5,19 @@ import { cleanPath, type UrlTarget } from '../../kit/http/url-path.js';
 /** A client whose base URL ends in a slash doubles the one before or after `v1`. */
 const DOUBLED_AT_BASE = /^(\/{2,}v1\/+|\/v1\/{2,})/;
 const PARENT_SEGMENT = /\/\.\.(?:\/|$)/;
+const DOT_SEGMENT = /\/\.\.?(?:\/|$)/;
 /** Browsers read a backslash as a slash, so `/\host` would name another host. */
 const NOT_IN_LOCATION = /[\\#]/g;
 
 const REDIRECTED =
   'The path has a doubled slash, or . or .. between slashes. Follow the redirect, or write the slashes of such a name as %2F.';
 const LEAVES_ROUTE = 'Invalid URL path: .. leads a write out of its route';
+const DOTS_AFTER_BASE = 'Invalid URL path: a write has both a doubled slash at /v1/ and . or ..';
 
 /**
  * When a route takes the name in its path as it is spelled, although the path is not clean:
  * - `if-stored`: if the caller can read such a key.
- * - `if-found`: if the route finds a service or a check with that id, which may be a URL.
+ * - `if-found`: the id of a service or a check may be a URL. One that begins with a slash must exist.
  * - `always`: Consul lacks the route, so no client relies on a redirect. It names a key that may be
  *   deleted or not yet locked, and whose undo or lock must not land on another.
  */
@@ -42,6 +44,10 @@ export function redirectToCleanPath(
   // A key such as `../agent/leave` must not carry the caller's token and body to that route.
   if (climbs && method !== 'GET' && routeOf(based) !== routeOf(clean)) {
     return text(400, LEAVES_ROUTE);
+  }
+  // The caller would resolve the dots of the redirect, and could so delete the folder around its prefix.
+  if (method !== 'GET' && based !== path && DOT_SEGMENT.test(path)) {
+    return text(400, DOTS_AFTER_BASE);
   }
   // The name after a wrong base may be a stored one, which the next request finds out.
   const next = based !== path && !climbs ? based : clean;

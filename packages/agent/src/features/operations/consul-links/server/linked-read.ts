@@ -1,4 +1,5 @@
 import type { HttpResponse } from '@konsul/client/fetch';
+import { isCleanPath } from '../../../../kit/http/url-path.js';
 import { type Clock, paceOf } from '@konsul/runtime';
 import type { Call } from '../../../../request/call.js';
 import { RequestError } from '../../../../request/request-error.js';
@@ -61,8 +62,8 @@ export class LinkedRead implements ConsulReader {
     // Only Consul's own answer has an index. A proxy's 404 must not pass for a missing key.
     const isOfConsul = response.headers['x-consul-index'] !== undefined;
     if (isOfConsul && isKey && response.status === 404) return null;
-    // Consul redirects a key with a doubled slash to its clean path, so it serves none of that name.
-    if (isKey && path.includes('//') && [301, 307].includes(response.status)) return null;
+    // Consul redirects a key such as `a//b` to its clean path, so it serves none of that name.
+    if (isKey && !isCleanPath(`/${path}`) && [301, 307].includes(response.status)) return null;
     if (!isOfConsul || response.status !== 200) throw refusalOf(response, this.datacenter);
     if (!parsed.has(response)) {
       const text = new TextDecoder().decode(response.body);
