@@ -30,7 +30,7 @@ export const mistakes = [
   {
     name: 'a restore frees a held lock',
     file: 'features/data/global-locks/server/lock-keeper.ts',
-    text: 'one.isRunning(key, clock.nowMs())',
+    text: 'one.isRunning(key, this.#nowMs())',
     replacement: 'false',
     test: 'test/safety/global-locks.test.ts',
   },
