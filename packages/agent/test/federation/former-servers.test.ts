@@ -40,8 +40,9 @@ test.each(['wan', 'areas'] as const)('a server that becomes a client has left (%
   }),
 );
 
-test('a failed server that is removed from its datacenter has left the areas, too', () =>
+test.each(['', '?prune'])('a failed server has left the areas, too, after force-leave%s', (query) =>
   afterKill('areas', async ({ federation, dc1 }) => {
     await federation.sleep(30_000);
-    await dc1.ok(`PUT agent/force-leave/${NAME}`);
-  }));
+    await dc1.ok(`PUT agent/force-leave/${NAME}${query}`);
+  }),
+);

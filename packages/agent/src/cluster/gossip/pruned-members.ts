@@ -47,6 +47,11 @@ export class PrunedMembers {
       .filter(({ name }) => !names.has(name));
   }
 
+  get(name: string): PoolMember | undefined {
+    this.#dropOld();
+    return this.#pruned.get(name)?.member;
+  }
+
   #dropOld(): void {
     for (const [name, { untilMs }] of this.#pruned) {
       if (untilMs > this.#clock.nowMs()) return;

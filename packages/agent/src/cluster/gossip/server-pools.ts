@@ -125,10 +125,10 @@ export class ServerPools {
   /** Declares in the WAN pool and the areas that the former servers of this datacenter have left. */
   async dropFormerServers(widePools: readonly Serf[]): Promise<void> {
     const { datacenter } = this.#context.config;
+    const ownMember = (name: string): PoolMember | undefined =>
+      this.members.get(name) ?? this.pruned.get(name);
     const leaves = widePools.flatMap((pool) =>
-      formerServers(pool.members(), datacenter, (name) => this.members.get(name)).map((name) =>
-        pool.forceLeave(name),
-      ),
+      formerServers(pool.members(), datacenter, ownMember).map((name) => pool.forceLeave(name)),
     );
     await allDone(leaves);
   }
