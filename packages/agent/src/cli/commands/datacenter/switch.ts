@@ -1,4 +1,5 @@
 import type * as api from '@konsul/client/api';
+import { apiErrorOf } from '../../attempt.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { isConfirmed } from '../../confirm.js';
 import { warnOfCutOff } from './cut-off.js';
@@ -24,6 +25,7 @@ import { isOpen, makeHome } from './promote.js';
  */
 const SWITCH_WAIT_MS = 15_000;
 const LOOK_INTERVAL_MS = 250;
+const LOOK_COUNT_MAX = SWITCH_WAIT_MS / LOOK_INTERVAL_MS;
 
 type Switching = Pick<CommandContext, 'client' | 'host' | 'complain'>;
 
@@ -90,7 +92,7 @@ export async function switchPrimary(
     await host.pause(LOOK_INTERVAL_MS);
     status = await statusOf(client, dc);
   }
-  if (status.Primary === to) await untilTakenOver(context, to);
+  if (status.Primary === to) await untilTakenOver(context, status);
   return status;
 }
 
@@ -98,17 +100,28 @@ export async function switchPrimary(
  * Waits until the new primary accepts writes, and this datacenter knows it. Both learn of the switch a
  * moment after the old primary has made it, and the next command would be refused until then.
  */
-async function untilTakenOver({ client, host, complain }: Switching, to: string): Promise<void> {
+async function untilTakenOver(
+  { client, host, complain }: Switching,
+  { Primary: to, Members }: api.FederationStatus,
+): Promise<void> {
   host.progress?.describe(`Waiting until ${to} accepts global writes`);
-  const isKnown = async (): Promise<boolean> =>
-    (await statusOf(client)).Primary === to && isOpen(await statusOf(client, to));
-  const note = `The switch is done, but it is not confirmed yet that ${to} accepts global writes. Check "konsul datacenter list".`;
-  for (let waitedMs = 0; waitedMs < SWITCH_WAIT_MS; waitedMs += LOOK_INTERVAL_MS) {
-    const isOver = await isKnown().catch(() => undefined);
-    if (isOver === true) return;
-    // The switch has happened, so a datacenter that cannot be asked from here is no failure.
-    if (isOver === undefined) break;
+  const isKnown = async (): Promise<boolean> => {
+    const own = await statusOf(client);
+    // A datacenter outside the federation never learns of the switch.
+    if (own.Primary !== to && Members.includes(own.Datacenter)) return false;
+    return isOpen(await statusOf(client, to));
+  };
+  const endMs = host.nowMs() + SWITCH_WAIT_MS;
+  for (let count = 0; count < LOOK_COUNT_MAX && host.nowMs() < endMs; count += 1) {
+    try {
+      if (await isKnown()) return;
+    } catch (error) {
+      // The switch has happened, so a failed call is no failure of the command.
+      if (apiErrorOf(error)?.status === 403) break;
+    }
     await host.pause(LOOK_INTERVAL_MS);
   }
-  complain(note);
+  complain(
+    `The switch is done, but it is not confirmed yet that ${to} accepts global writes. Check "konsul datacenter list".`,
+  );
 }
