@@ -46,6 +46,22 @@ test('restoreFrom founds no second store beside a copy while a peer is cut off',
   expect(await sim.run(() => sim.at('n2').store.map('m').get('k'))).toBe(1);
 });
 
+test('restoreFrom beside a store that answers never says that it has not answered', async () => {
+  const sim = await storeWithRoles({ count: 1 });
+  const bytes = await sim.backUp();
+  sim.storeOptions.n2 = { restoreFrom: FILE };
+  sim.add('n2');
+  sim.world.crash('n2');
+  await putFile(sim, 'n2', bytes);
+  sim.world.degrade({ latency: { type: 'uniform', minMs: 20, maxMs: 30 } });
+  sim.world.restart('n2');
+  for (let round = 0; round < 500; round += 1) {
+    await sim.sleep(10);
+    expect(sim.at('n2')?.store?.status().problem ?? '').not.toContain('has not answered');
+  }
+  await sim.untilReady(['n2']);
+});
+
 test.each(SEEDS)(
   'a restore names the copy for which it waits, and begins once the old voters stop (seed %i)',
   async (seed) => {

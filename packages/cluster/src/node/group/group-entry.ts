@@ -41,7 +41,7 @@ export class GroupEntry {
   readonly #parts: GroupEntryParts;
   readonly #stopping: CancelSignal;
   readonly #witnesses: CopyWitnesses;
-  /** The group whose servers are asked whether it still runs, until one of them answers. */
+  /** The group of which no server has answered the last question whether it still runs. */
   #doubtedGroup: string | undefined;
   /** The members that have not answered the last attempt to found a group. */
   #silentNames: readonly string[] = [];
@@ -110,12 +110,13 @@ export class GroupEntry {
 
   async enter(group: string): Promise<void> {
     this.#silentNames = [];
-    this.#doubtedGroup = this.#mayBeDead(group) ? group : undefined;
-    if (this.#doubtedGroup !== undefined) {
+    const mayBeDead = this.#mayBeDead(group);
+    if (!mayBeDead || this.#doubtedGroup !== group) this.#doubtedGroup = undefined;
+    if (mayBeDead) {
       const configurationIndex = (): unknown => this.#local.raft?.status().configurationIndex;
       const before = configurationIndex();
       const lives = await hasLivingServer(this.#members(), group, this.#parts.links);
-      if (lives) this.#doubtedGroup = undefined;
+      this.#doubtedGroup = lives ? undefined : group;
       // A leader may have counted on this disk meanwhile.
       if (!lives || this.#stopping.aborted || configurationIndex() !== before) return;
     }
