@@ -8,13 +8,12 @@ import { withBackup } from './backup-commands.js';
 import { type Elected, electedOf, VOTER } from './elected-federation.js';
 import { destroy } from './emptied-datacenters.js';
 
-/** In some seeds, the datacenters find each other only after 110 s. */
-const RETURN_MS = 180_000;
+/** The emptied hub has no address of dc2, and must wait for its dials. Some seeds need 110 s. */
+const LISTED_MS = 180_000;
 
 /** Backs dc1 up, deletes a management token, writes a newer key, and erases the disks of dc1. */
 async function loseHub(scenario: Elected) {
-  const { federation, dc1, dc2, status } = scenario;
-  const until: Elected['until'] = (condition) => scenario.until(condition, RETURN_MS);
+  const { federation, dc1, dc2, status, until } = scenario;
   const Policies = [{ Name: 'global-management' }];
   const token = await dc1.ok<api.AclToken>('PUT acl/token', { Policies });
   const { bytes } = await dc1.ask('GET snapshot');
@@ -28,13 +27,12 @@ async function loseHub(scenario: Elected) {
     }).run(...line.split(' '));
   return {
     ...scenario,
-    until,
     run,
     bytes,
     start: await destroy(scenario, 'dc1'),
     explain: async () => JSON.parse((await run('dc1', 'explain -format=json')).stdout),
     untilBootstrapped: () => until(async () => (await status('dc1'))?.Role === 'primary'),
-    untilListed: () => until(async () => (await status('dc1'))?.Reason === 'data-lost'),
+    untilListed: () => until(async () => (await status('dc1'))?.Reason === 'data-lost', LISTED_MS),
     async restore() {
       const line = 'backup restore -yes dc1.tgz';
       const { code, stdout, stderr } = await withBackup(federation, { at: 'dc1', bytes, line });
