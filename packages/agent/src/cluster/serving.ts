@@ -18,6 +18,8 @@ const LOOK_INTERVAL_MS = 250;
 const SEARCH_MS = 1000;
 /** A restarted server has this many election timeouts to find its leader, as a running one has. */
 const START_TIMEOUT_COUNT = 4;
+/** Where all links are equally slow, a follower's read takes only twice as long as the leader's. */
+const FASTER_FACTOR = 4;
 
 const CANNOT_SERVE = 'this server cannot serve, so callers prefer the other servers';
 
@@ -43,6 +45,10 @@ export class Serving {
   #isFailing = false;
   #isPeerServing = false;
   #searchAtMs = 0;
+  /** Whether this server's reads are slow, and those of another server are much faster. */
+  #isSlowAlone = false;
+  #isComparing = false;
+  #compareAtMs = 0;
   #service = new Cancellation();
 
   constructor(options: ServingOptions) {
@@ -54,7 +60,7 @@ export class Serving {
     return servingStateOf({
       isLeaderKnown: consensus.isLeaderKnown,
       dataAgeMs: group.dataAge.ms,
-      measuringMs: group.dataAge.readMs,
+      measuringMs: this.#isSlowAlone ? 0 : group.dataAge.readMs,
       electionTimeoutMs: electionTimeoutMsOf(context.config),
     });
   }
@@ -113,6 +119,7 @@ export class Serving {
   #look(): void {
     const { context, group, consensus } = this.#options;
     const { logger, metrics, clock } = context;
+    this.#compare();
     const isServing = this.state !== 'not-serving';
     metrics.gauge('server.serving', isServing ? 1 : 0);
     if (isServing) this.#dueAtMs = Number.NEGATIVE_INFINITY;
@@ -131,6 +138,25 @@ export class Serving {
     if (!isFailing || clock.nowMs() < this.#searchAtMs) return;
     this.#searchAtMs = clock.nowMs() + SEARCH_MS;
     this.#search();
+  }
+
+  /** Slow reads excuse the age of the data only while the other servers are slow, too. */
+  #compare(): void {
+    const { context, group } = this.#options;
+    const { clock, config } = context;
+    const ownMs = group.dataAge.leaderDelay?.minMs ?? 0;
+    if (ownMs < electionTimeoutMsOf(config)) {
+      this.#isSlowAlone = false;
+      return;
+    }
+    if (this.#isComparing || clock.nowMs() < this.#compareAtMs) return;
+    this.#isComparing = true;
+    const poll = this.#pollServers();
+    void poll.ended.then(() => {
+      this.#isSlowAlone = FASTER_FACTOR * poll.fastestReadMs() <= ownMs;
+      this.#isComparing = false;
+      this.#compareAtMs = clock.nowMs() + SEARCH_MS;
+    });
   }
 
   #search(): void {
@@ -163,15 +189,23 @@ export class Serving {
   }
 
   /** Pings the other servers. `hasMajority` counts this server and the answers so far. */
-  #pollServers(): { readonly ended: Promise<unknown>; readonly hasMajority: () => boolean } {
+  #pollServers(): {
+    readonly ended: Promise<unknown>;
+    readonly hasMajority: () => boolean;
+    readonly fastestReadMs: () => number;
+  } {
     const { context, group, router } = this.#options;
     const { datacenter } = context.config;
     let serverCount = 1;
     let answerCount = 1;
+    let fastestReadMs = Number.POSITIVE_INFINITY;
     const ask = async (address: string): Promise<void> => {
       serverCount += 1;
       const isTried = ({ endpoint }: RouterServer): boolean => formatEndpoint(endpoint) !== address;
-      if (await router.findRoute(datacenter, { isTried }).isAlive()) answerCount += 1;
+      const route = router.findRoute(datacenter, { isTried });
+      if (await route.isAlive()) answerCount += 1;
+      if (route.servingState?.() !== 'serving') return;
+      fastestReadMs = Math.min(fastestReadMs, route.leaderDelay?.()?.medianMs ?? fastestReadMs);
     };
     const others = allMembers(group.raft.configuration()).filter(
       ({ address }) => address !== group.address,
@@ -179,6 +213,7 @@ export class Serving {
     return {
       ended: Promise.allSettled(others.map(({ address }) => ask(address))),
       hasMajority: () => answerCount * 2 > serverCount,
+      fastestReadMs: () => fastestReadMs,
     };
   }
 

@@ -1,4 +1,5 @@
-import { afterEach, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, test, vi } from 'vitest';
+import { Serving } from '../../src/cluster/serving.js';
 import { PeerCalls } from '../../src/request/peer-calls.js';
 import { type SimulatedAgent, simulateFederation } from '../../src/testing/index.js';
 import { requireOk, rolesIn } from './datacenter.js';
@@ -7,7 +8,7 @@ const SEEDS = Array.from({ length: Number(process.env['SIM_SEEDS'] ?? 1) }, (_, 
 const MINUTE_MS = 60_000;
 /** The first periodic check of the servers, after 2 min, gives each agent its lasting server. */
 const SETTLE_MS = 125_000;
-/** A slow leader gives way once. In that election a single call may fail, or go to another server. */
+/** A slow leader gives way once. In that election one call of each agent may fail, or go to another server. */
 const ELECTIONS_MS = 30_000;
 
 interface Move {
@@ -38,6 +39,7 @@ type Heal = () => void;
 const { send } = PeerCalls.prototype;
 afterEach(() => {
   PeerCalls.prototype.send = send;
+  vi.restoreAllMocks();
 });
 
 /** Each client agent reads a new key every 3 s. */
@@ -54,7 +56,8 @@ async function inScene(
   const clients = agents.filter(({ isServer }) => !isServer);
   const serverOf = new Map<string, string>();
   const moves: Move[] = [];
-  const failuresAtMs: number[] = [];
+  const failures: { readonly client: string; readonly atMs: number }[] = [];
+  let isLeaderSlowed = false;
   let beganAtMs = 0;
   PeerCalls.prototype.send = async function (call, server, attempt) {
     const answer = await send.call(this, call, server, attempt);
@@ -69,7 +72,7 @@ async function inScene(
   const read = async (client: SimulatedAgent): Promise<number> => {
     const askedAtMs = nowMs();
     const { status } = await client.request('GET', `/v1/kv/${client.name}/${askedAtMs}`);
-    if (status !== 404) failuresAtMs.push(askedAtMs - beganAtMs);
+    if (status !== 404) failures.push({ client: client.name, atMs: askedAtMs - beganAtMs });
     return nowMs() - askedAtMs;
   };
   const agentsAt = (server: string): string[] =>
@@ -116,12 +119,17 @@ async function inScene(
       moves,
       agentsAt,
       sleep,
-      slow,
+      slow: (some, others, ...roundTrip) => {
+        isLeaderSlowed ||= some.includes(leader.name);
+        return slow(some, others, ...roundTrip);
+      },
       slowestReadMs: async () => Math.max(...(await Promise.all(clients.map(read)))),
     });
     isOver = true;
     await Promise.all(readers);
-    expect(failuresAtMs.filter((atMs) => atMs > ELECTIONS_MS)).toEqual([]);
+    expect(failures.filter(({ atMs }) => !isLeaderSlowed || atMs > ELECTIONS_MS)).toEqual([]);
+    const failed = failures.map(({ client }) => client);
+    expect(failed).toEqual([...new Set(failed)]);
   }, 30 * MINUTE_MS);
 }
 
@@ -136,20 +144,37 @@ async function inWaves(scene: Scene, forMs: number, slow: () => Heal): Promise<v
 }
 
 describe.each(SEEDS)('with seed %i', (seed) => {
-  test.each<[string, (scene: Scene) => readonly string[]]>([
-    ['the leader', ({ leader }) => [leader]],
-    ['the other servers', ({ leader, near }) => [leader, near]],
-    ['everybody', ({ leader, near, clients }) => [leader, near, ...clients]],
-  ])('agents leave a follower that is far from %s within a minute', async (_, othersOf) => {
+  test.each<[number, string, number, (scene: Scene) => readonly string[]]>([
+    [600, 'the leader', 60, ({ leader }) => [leader]],
+    [600, 'the other servers', 60, ({ leader, near }) => [leader, near]],
+    [600, 'everybody', 60, ({ leader, near, clients }) => [leader, near, ...clients]],
+    [1500, 'the other servers', 30, ({ leader, near }) => [leader, near]],
+  ])(
+    'agents leave a follower that is %i ms from %s within %i s',
+    async (ms, _, seconds, othersOf) => {
+      await inScene(
+        seed,
+        async (scene) => {
+          const affected = scene.agentsAt(scene.far);
+          expect(affected).not.toEqual([]);
+          scene.slow([scene.far], othersOf(scene), ms);
+          await scene.sleep(seconds * 1000);
+          expect(await scene.slowestReadMs()).toBeLessThan(50);
+          expect(scene.moves.map(({ client }) => client).sort()).toEqual(affected.sort());
+        },
+        10_000,
+      );
+    },
+  );
+
+  test('a follower that alone is 1.5 s away stops serving, which moves agents of 0.10', async () => {
     await inScene(
       seed,
-      async (scene) => {
-        const affected = scene.agentsAt(scene.far);
-        expect(affected).not.toEqual([]);
-        scene.slow([scene.far], othersOf(scene));
-        await scene.sleep(MINUTE_MS);
-        expect(await scene.slowestReadMs()).toBeLessThan(50);
-        expect(scene.moves.map(({ client }) => client).sort()).toEqual(affected.sort());
+      async ({ far, near, leader, slow, sleep }) => {
+        const states = vi.spyOn(Serving.prototype, 'state', 'get');
+        slow([far], [leader, near], 1500);
+        await sleep(25_000);
+        expect(states.mock.results.map(({ value }) => value)).toContain('not-serving');
       },
       10_000,
     );

@@ -1,6 +1,6 @@
 import { type Rng, randomBetween, seededRng } from '@konsul/runtime/core';
 import { describe, expect, test } from 'vitest';
-import { LeaderDelayMeter } from './leader-delay.js';
+import { type LeaderDelay, LeaderDelayMeter } from './leader-delay.js';
 import { RouterCore } from './router-core.js';
 import type { RouterEffect, RouterInput } from './router-messages.js';
 import { type ServingState, servingStateOf } from './serving.js';
@@ -26,6 +26,8 @@ interface Network {
   readonly stateOf?: (name: Name) => ServingState;
   /** A server that tells no delay. */
   readonly silent?: Name;
+  /** The answer of all servers, in place of their measurements. */
+  readonly leaderDelay?: LeaderDelay;
 }
 
 const FAR_FOLLOWER: Network = { readMs: (name) => (name === 'far' ? 600 : 1) };
@@ -104,7 +106,8 @@ class Fleet {
       const { pingId } = effect;
       const name = effect.server.name as Name;
       const { meter } = this.#servers.find((one) => one.name === name) ?? {};
-      const leaderDelay = name === silent ? undefined : meter?.delay(nowMs);
+      const leaderDelay =
+        name === silent ? undefined : (this.#network.leaderDelay ?? meter?.delay(nowMs));
       const serving = stateOf?.(name) ?? 'serving';
       this.pingCount += 1;
       nowMs += pingMs?.(name) ?? 1;
@@ -202,6 +205,40 @@ test('late answers of a near server cost one ping in 8 s', () => {
   const fleet = new Fleet();
   fleet.run(MINUTE_MS, {}, 'call-answered-late');
   expect(fleet.pingCount).toBeLessThanOrEqual(CALLER_COUNT * 8);
+});
+
+test.each<[string, LeaderDelay, number]>([
+  ['busy', { minMs: 5, medianMs: 250, recentFarMs: 0 }, 1],
+  ['healed', { minMs: 1, medianMs: 1, recentFarMs: 600 }, 1],
+  ['far', { minMs: 600, medianMs: 600, recentFarMs: 600 }, 3],
+])('an early check pings the others only if its server is far: %s', (_, leaderDelay, count) => {
+  const fleet = new Fleet();
+  fleet.run(STEP_MS, { leaderDelay }, 'call-answered-late');
+  expect(fleet.pingCount).toBe(CALLER_COUNT * count);
+});
+
+test('callers that begin their early checks together repeat them at different times', () => {
+  const fleet = new Fleet();
+  fleet.run(STEP_MS, {}, 'call-answered-late');
+  for (let step = 0; step < 5; step += 1) {
+    fleet.pingCount = 0;
+    fleet.run(STEP_MS, {}, 'call-answered-late');
+    expect(fleet.pingCount).toBeLessThan(0.7 * CALLER_COUNT);
+  }
+});
+
+test.each([
+  [200, 16],
+  [600, 12],
+  [1500, 7],
+  [9000, 4],
+])('a server whose reads take %i ms is far after %i of them', (readMs, count) => {
+  const meter = new LeaderDelayMeter();
+  const minima = Array.from({ length: count }, (_, at) => {
+    meter.add(readMs, at * (readMs + 500));
+    return meter.delay(0)?.minMs;
+  });
+  expect(minima.slice(-2)).toEqual([0, readMs]);
 });
 
 test('slow measurements put off the state not-serving, by four timeouts each at most', () => {

@@ -24,7 +24,7 @@ interface Answer extends ServingReport {
  */
 export class ListCheck {
   readonly candidates: readonly RouterServer[];
-  /** False for an early check, which only asks whether to leave the present server. */
+  /** False for an early check, which ends at the present server unless that is far. */
   readonly isPeriodic: boolean;
   /** The ping under way. */
   ping: { readonly id: number; readonly sentAtMs: number } | undefined;
@@ -54,8 +54,10 @@ export class ListCheck {
     }
     const [first] = this.#answers;
     // An early check leaves a failing server to the search, which moves nobody in an election.
-    const isOver = first === undefined ? !this.isPeriodic : !isSlow(first);
-    if (isOver) this.#position = this.candidates.length;
+    const goesOn = this.isPeriodic
+      ? first === undefined || isSlow(first)
+      : isFar(first?.leaderDelay);
+    if (!goesOn) this.#position = this.candidates.length;
   }
 
   /** The position of the candidate that takes the first place; undefined if the list stays as it is. */

@@ -1,4 +1,10 @@
-import { type ProtocolCore, type Rng, randomRatio, unreachable } from '@konsul/runtime/core';
+import {
+  type ProtocolCore,
+  type Rng,
+  randomBetween,
+  randomRatio,
+  unreachable,
+} from '@konsul/runtime/core';
 import { AreaTable, type ListedDatacenter } from './area-table.js';
 import type { Breaker } from './breaker.js';
 import { isFar, ListCheck } from './list-check.js';
@@ -47,8 +53,9 @@ const PINGS_PER_SECOND = 500;
 const PING_INTERVAL_MS_MIN = 1000;
 /** It limits the time for which a call waits at a frozen server. */
 const PING_INTERVAL_MS_MAX = 4000;
-/** While its server is slow, a caller compares it with the others once in this many ping intervals. */
-const EARLY_CHECK_INTERVAL_COUNT = 8;
+/** The ping intervals between two early checks. They vary, since all callers of a server begin together. */
+const EARLY_CHECK_INTERVAL_COUNT_MIN = 6;
+const EARLY_CHECK_INTERVAL_COUNT_MAX = 10;
 
 /**
  * Decides which server, in which area, gets a call for a datacenter.
@@ -295,8 +302,13 @@ export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
       return [];
     const { callable } = list;
     if (callable.length < 2 || callable[0]?.name !== name) return [];
-    const pauseMs = EARLY_CHECK_INTERVAL_COUNT * this.pingIntervalMs(areaId, datacenter);
-    list.nextEarlyCheckAtMs = nowMs + pauseMs;
+    const { rng } = this.#options;
+    const count = randomBetween(
+      rng,
+      EARLY_CHECK_INTERVAL_COUNT_MIN,
+      EARLY_CHECK_INTERVAL_COUNT_MAX,
+    );
+    list.nextEarlyCheckAtMs = nowMs + count * this.pingIntervalMs(areaId, datacenter);
     return this.#ping(areaId, list, new ListCheck(callable, false), nowMs);
   }
 

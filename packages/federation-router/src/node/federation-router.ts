@@ -19,7 +19,7 @@ import { type RouterConfig, resolveRouterConfig } from '../config.js';
 import { type RouteResult, RouterCore } from '../core/router-core.js';
 import type { RouterEffect, RouterInput } from '../core/router-messages.js';
 import type { IsDelayed, RouterServer } from '../core/router-server.js';
-import type { ServingState } from '../core/serving.js';
+import type { ServingReport } from '../core/serving.js';
 import { RouterError, refuseOption } from '../errors.js';
 import { ROUTER_EVENT_NAMES, type RouterEvents } from '../events.js';
 import { reportFault } from './core-fault.js';
@@ -220,7 +220,7 @@ function routeTo(
   server: RouterServer,
 ): Route {
   const key = { areaId, ...keyOf(server) };
-  let reported: ServingState | undefined;
+  let reported: ServingReport | undefined;
   const servedAtMs = (): number => served.get(server) ?? Number.NEGATIVE_INFINITY;
   return {
     areaId,
@@ -228,7 +228,8 @@ function routeTo(
     isLastResort: core.isLastResort(key, clock.nowMs()),
     reportFailure: () => apply({ type: 'call-failed', ...key }),
     pingIntervalMs: () => core.pingIntervalMs(areaId, server.datacenter),
-    servingState: () => reported,
+    servingState: () => reported?.serving,
+    leaderDelay: () => reported?.leaderDelay,
     servedAtMs,
     reportServed: (sentAtMs) => void served.set(server, Math.max(sentAtMs, servedAtMs())),
     reportLate: () => apply({ type: 'call-answered-late', ...key }),
@@ -236,7 +237,7 @@ function routeTo(
     async isAlive() {
       apply({ type: 'call-slow', ...key });
       const report = await pings.result(areaId, server);
-      reported = report === false ? undefined : report.serving;
+      reported = report === false ? undefined : report;
       return reported !== undefined;
     },
     findServing() {

@@ -1,3 +1,4 @@
+import type { LeaderDelay } from '../core/leader-delay.js';
 import type { RouterServer } from '../core/router-server.js';
 import type { ServingReport, ServingState } from '../core/serving.js';
 
@@ -32,6 +33,8 @@ export interface Route {
   isAlive(): Promise<boolean>;
   /** The state that the server has reported to the last `isAlive` of this route, if it answered. */
   servingState?(): ServingState | undefined;
+  /** The server's delay to its leader in that answer, if it told one. */
+  leaderDelay?(): LeaderDelay | undefined;
   /**
    * Call this when the server has said that it cannot serve. Pings the other servers of its
    * datacenter and area, and resolves with the first that can, or with undefined. Further calls go
