@@ -19,7 +19,7 @@ const CLIENT = { server: false };
  * telemetry. Definitions are left out as well, since `validate` runs the checks of their start.
  */
 const OUTSIDE =
-  /(file|dir|directory|path|command|args|handler)$|^telemetry\..*(addr|address|endpoint)$/;
+  /(file|dir|directory|path|command|args|handler)$|^telemetry\..*(addr|address|endpoint)$|stats\w+_addr$/;
 const DEFINITIONS = /^(services?|checks?|watches)\./;
 
 const DURATIONS = ['0s', '1ns', '1ms', '10ms', '1s', '5s', '1m', '8h', '24h', '8760h', '2500000h'];
