@@ -176,8 +176,10 @@ function report(name, figures, holds) {
   if (!holds) process.exitCode = 1;
 }
 
-const haveResumed = ({ resumedS }) => resumedS <= RESUME_S;
-const haveExpired = ({ expiryS, isRenewedKept }) => expiryS !== null && isRenewedKept;
+const haveResumed = ({ resumedS, elections }) => resumedS <= RESUME_S && elections > 0;
+// After an election, the pauses would hit a follower, and prove nothing.
+const haveExpired = ({ expiryS, isRenewedKept, elections }) =>
+  expiryS !== null && isRenewedKept && elections === 0;
 
 const PARTS = {
   link: (links) =>

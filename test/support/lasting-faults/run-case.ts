@@ -68,7 +68,7 @@ async function judgeProgress(
   return {
     // Each server may try once to lead, and each election may cost one call.
     findings: found({
-      'calls-fail': failedCount > electionCount,
+      'calls-fail': failedCount > Math.min(electionCount, names.length),
       'elections-go-on': electionCount > names.length,
     }),
     figures: `${electionCount} late; ${failedCount} of ${calls.length} calls fail, median ${medianMs} ms`,

@@ -2,7 +2,9 @@ import { type Clock, sleep } from '@konsul/runtime';
 import { found, seconds, type Verdict, type Watch } from './product.js';
 
 const EXPIRY_MS = 60_000;
-const OUTDATED_MS_MAX = 1_100;
+/** The configured timeout, for which any replaced leader may answer, and a heartbeat. */
+const OUTDATED_MS_MAX = 550;
+const LAST_WRITE_MS = 2_000;
 const READS_MS = 10_000;
 const READ_GAP_MS = 100;
 
@@ -67,7 +69,11 @@ export async function watchReads(clock: Clock, { write, reads }: Register): Prom
   return {
     look() {},
     end: () => ({
-      findings: found({ 'outdated-reads': outdatedMs > OUTDATED_MS_MAX }),
+      findings: found({
+        'outdated-reads': outdatedMs > OUTDATED_MS_MAX,
+        // Without writes of a successor, no read could be outdated.
+        'calls-fail': (acknowledgedAtMs.at(-1) ?? 0) < endMs - LAST_WRITE_MS,
+      }),
       figures: `${answerCount} reads, outdated for ${Math.round(outdatedMs)} ms`,
     }),
   };
