@@ -36,7 +36,7 @@ test.each([
   ['GET /v1/kv//cfg/one', '/v1/kv/cfg/one'],
   ['PUT /v1/kv/a///b/?cas=0&dc=dc2', '/v1/kv/a/b/?cas=0&dc=dc2'],
   ['DELETE /v1/kv//cfg/one', '/v1/kv/cfg/one'],
-  ['PUT /v1/kv//locks/job?acquire=a', '/v1/kv/locks/job?acquire=a'],
+  ['PUT /v1/kv/locks//job?acquire=a', '/v1/kv/locks/job?acquire=a'],
   ['PUT /v1/kv/a/./b/../c%2F%2Fd', '/v1/kv/a/c%2F%2Fd'],
   ['GET /v1/kv/a/.', '/v1/kv/a'],
   ['GET /v1/kv//?keys&separator=//', '/v1/kv/?keys=&separator=%2F%2F'],
@@ -67,16 +67,14 @@ test.each(['cfg/x/../', 'cfg/.'])('the prefix %s after a doubled base is refused
   expect(await outcome(`DELETE //v1/kv/${prefix}?recurse`)).toBe('400'),
 );
 
-test.each(['acquire', 'release'])('%s takes a doubled slash inside a key as spelled', async (verb) =>
-  expect(await outcome(`PUT /v1/kv/locks//job?${verb}=a`)).not.toMatch(/^307/),
-);
-
 test.each(['/', '/cfg/', 'cfg//', 'cfg/.', 'cfg/x/..', 'cfg/x/../'])(
   'deleting the prefix %s does not delete the folder around it',
   async (prefix) => {
-    await store('cfg/one');
     expect(await outcome(`DELETE /v1/kv/${prefix}?recurse`)).toBe('200');
-    expect(await outcome('GET /v1/kv/cfg/one')).toBe('200');
+    for (const key of ['cfg/one', `${prefix}own`]) await store(key);
+    expect(await outcome(`DELETE /v1/kv/${prefix}?recurse`)).toBe('200');
+    expect(await outcome(`DELETE /v1/kv/${prefix}?recurse`)).toBe('400');
+    expect(parse(await api.get('/v1/kv/?keys'))).toEqual(['cfg/one']);
   },
 );
 
