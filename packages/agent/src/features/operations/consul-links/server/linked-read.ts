@@ -1,6 +1,6 @@
 import type { HttpResponse } from '@konsul/client/fetch';
-import { isCleanPath } from '../../../../kit/http/url-path.js';
 import { type Clock, paceOf } from '@konsul/runtime';
+import { isCleanPath } from '../../../../kit/http/url-path.js';
 import type { Call } from '../../../../request/call.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { packedOf } from '../../snapshots/consul/consul-records.js';
