@@ -46,6 +46,10 @@ export class Datacenter {
       const synced = nodes.filter(({ TaggedAddresses }) => TaggedAddresses?.lan);
       if (synced.length < 2) throw new Error('a first sync is outstanding');
     });
+    // A server with the block `agentless` opens its HTTP port only once it can serve.
+    await eventually(`the server of ${this.name} listens`, () =>
+      callApi('GET', `http://${this.hosts.server}:8500/v1/status/leader`, { headers: AS_ROOT }),
+    );
   }
 
   put(path, body) {

@@ -64,7 +64,7 @@ const EARLY_CHECK_INTERVAL_COUNT_MAX = 10;
  * its list if it was the first. A failed call has the same effect. A server is only excluded from
  * calls if it does not answer a ping or the host's heartbeats, and only until it answers or joins
  * again. A server that cannot serve loses its place to one that says it can, and is never excluded.
- * So does one that is far from its leader, to one that is near; see {@link ListCheck}.
+ * So does one that is far from its leader, to one that is near; see `list-check.ts`.
  */
 export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
   readonly #options: RouterCoreOptions;
