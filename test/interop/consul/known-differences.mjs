@@ -121,7 +121,7 @@ const laterReleases = [
 const nulls = [
   {
     reason: 'empty metadata is {}, which Consul also gives if it was registered so',
-    kind: /^(catalog |health |txn |query execute|unusual|odd value)/,
+    kind: /^(catalog |health |txn |query execute|unusual|odd value|lookup)/,
     path: /\.(Node)?Meta$/,
     when: isPair(null, {}),
   },
