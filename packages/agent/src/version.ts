@@ -17,3 +17,6 @@ export const CONSUL_VERSION = '1.21.0';
  * the command's `format`. Such entries are refused until every server can read them.
  */
 export const LOG_FORMAT = 10;
+
+/** The log format that every peer reads: the `LOG_FORMAT` of the oldest release that may run beside this one. */
+export const PEER_LOG_FORMAT = 10;

@@ -1,5 +1,6 @@
 import type { Configuration } from '@konsul/raft';
 import { formatOfEntry } from '../store/command-set.js';
+import { PEER_LOG_FORMAT } from '../version.js';
 import { withoutFormerNames } from './gossip/former-names.js';
 import { decodeServerTags } from './gossip/member-tags.js';
 import type { PoolMember } from './gossip/pool-member.js';
@@ -50,15 +51,15 @@ export function entryBlocker(entry: Uint8Array, readers: LogReaders): string | u
 
 /**
  * Returns the reason why no entry or restored backup in this log format may be written yet, or
- * undefined if it may. A format that the log already contains is always allowed, since servers that
- * cannot read it are useless to the group anyway. So after a restart, the group need not wait to
- * hear from a server that never returns.
+ * undefined if it may. A format that every peer reads is always allowed. So is one that the log
+ * already contains, since servers that cannot read it are useless to the group anyway. After a
+ * restart, the group thus need not wait to hear from a server that never returns.
  */
 export function logFormatBlocker(
   needed: number,
   { writtenFormat, servers, formats }: LogReaders,
 ): string | undefined {
-  if (needed <= writtenFormat) return undefined;
+  if (needed <= Math.max(writtenFormat, PEER_LOG_FORMAT)) return undefined;
   const group = [...servers.voters, ...servers.votersOutgoing, ...servers.learners];
   const known = group.flatMap(({ id }) => formats.get(id) ?? []);
   const behind = known.filter(({ format }) => format < needed);
@@ -66,17 +67,11 @@ export function logFormatBlocker(
     const names = behind.map(({ name, format }) => `${name} (${format})`).join(', ');
     return `this needs servers that read log format ${needed}; upgrade or remove first: ${names}`;
   }
-  // Also refuse while a server has not announced its format, since it may run any release. After a
-  // restart, the announcements take some seconds.
+  // Also refuse while a server has not announced its format, since it may run the last release.
+  // After a restart, the announcements take some seconds.
   const unheard = group.filter(({ id }) => !formats.has(id)).map(({ address }) => address);
   if (unheard.length === 0) return undefined;
   return `this needs servers that read log format ${needed}; not heard from yet: ${unheard.join(', ')}`;
-}
-
-/** Whether a server of the Raft group has announced an older format. Unheard servers do not count. */
-export function hasServerBelow(format: number, { servers, formats }: LogReaders): boolean {
-  const group = [...servers.voters, ...servers.votersOutgoing, ...servers.learners];
-  return group.some(({ id }) => (formats.get(id)?.format ?? format) < format);
 }
 
 /**

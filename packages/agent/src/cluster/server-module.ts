@@ -58,8 +58,6 @@ export interface ServerParts extends ClusterChecks {
    * be written.
    */
   readonly formatBlocker: (format: number) => string | undefined;
-  /** Whether a server of this datacenter is known to read only older log formats than this one. */
-  readonly hasServerBelow: (format: number) => boolean;
   /** Returns why full disks allow no writes, or undefined if they do. */
   readonly whyNoSpace: () => string | undefined;
   /** The heaps of the voters, as a leader knows them. Absent if this server's host has no heap. */

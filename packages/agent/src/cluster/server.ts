@@ -13,7 +13,6 @@ import { Consensus } from './consensus.js';
 import { createServerRole } from './create-role.js';
 import {
   entryBlocker,
-  hasServerBelow,
   type LogReaders,
   learnFormats,
   logFormatBlocker,
@@ -181,7 +180,6 @@ export class Server {
       isBelieved: (member) => !isLiving(member) || isCredible(member),
       ...this.#clusterChecks,
       formatBlocker: (format) => logFormatBlocker(format, this.#logReaders),
-      hasServerBelow: (format) => hasServerBelow(format, this.#logReaders),
       whyNoSpace: () => this.#fullDisks.blocker,
       heaps: this.#heaps,
       requester: () => {

@@ -5,7 +5,7 @@ import type { StateTransaction } from './state-transaction.js';
 import { defineTable, type Table } from './table.js';
 
 /** The log format of a state that has an offset. Older releases would compute other indexes. */
-export const INDEX_OFFSET_FORMAT = 4;
+const INDEX_OFFSET_FORMAT = 4;
 
 /** The only row of {@link indexOffsetTable}. */
 export interface IndexOffset {

@@ -170,7 +170,6 @@ test('a link to Consul refuses the isolation', async () => {
   await federation.run(async () => {
     const server = {
       holder: { state: await dc1.state() },
-      formatBlocker: () => undefined,
       context: { config: { datacenter: 'dc1', consulLinks: [{ datacenter: 'old' }] } },
     } as unknown as ServerParts;
     expect(() => requireIsolable(server)).toThrow('is in a consul_link with old');

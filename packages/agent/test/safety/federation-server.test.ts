@@ -48,8 +48,6 @@ function partsOf(holder: Datacenter, settings: object, modules: object = {}) {
     lan: { localMember: () => ({ tags: {} }), setTags: async () => {} },
     listener: {},
     widePools: () => [],
-    formatBlocker: () => undefined,
-    hasServerBelow: () => false,
     whyNoSpace: () => undefined,
     requester: () => ({ serve }),
     use: () => ({

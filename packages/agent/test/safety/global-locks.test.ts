@@ -40,7 +40,6 @@ function primary(holder = new Datacenter({})) {
     holder,
     context: holder.context(),
     consensus: { leaderClock: holder.clock, verifyLeadership },
-    formatBlocker: () => undefined,
     use: () => ({ federation }),
   } as never);
   keeper.begin();

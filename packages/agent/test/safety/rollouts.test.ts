@@ -69,7 +69,6 @@ function leaderInDoubt(log: DatacenterLog) {
     context: { config, clock, logger: silentLogger, metrics: silentMetrics },
     consensus: { leaderClock, propose: write },
     federation: { writeAsPrimary: write },
-    formatBlocker: () => undefined,
   });
   return { parts, clock, leaderClock, write };
 }

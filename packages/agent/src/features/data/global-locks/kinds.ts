@@ -17,7 +17,7 @@ import { lockTable } from '../kv/table.js';
 import { lockDelayTable } from '../sessions/lock-delays.js';
 
 /** The first log format with global locks. */
-export const LOCK_FORMAT = 5;
+const LOCK_FORMAT = 5;
 
 /** The veto against a global lock on a key that a session holds, or has just lost. */
 export const HELD_BY_SESSION = 'a session has locked the key';

@@ -2,9 +2,6 @@ import { homeOf } from '@konsul/replicator/core';
 import type { State } from '../../../store/state.js';
 import { roleOf } from './table.js';
 
-/** The first log format of releases that know a federation's home. The home itself needs none. */
-export const HOME_FORMAT = 5;
-
 /**
  * The datacenter whose rights count for global data: the one that an operator last made the
  * primary. Undefined outside a federation.

@@ -5,7 +5,7 @@ import type { StateTransaction } from '../../../store/state-transaction.js';
 import { defineTable, type Table } from '../../../store/table.js';
 
 /** The log format of an isolated state. An older release would link it with production. */
-export const ISOLATION_FORMAT = 8;
+const ISOLATION_FORMAT = 8;
 
 /** Has one row in a cluster that was restored with `-isolated`, and otherwise none. */
 export const isolationTable: Table<{ readonly isIsolated: boolean }> = defineTable({

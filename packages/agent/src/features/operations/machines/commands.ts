@@ -13,7 +13,7 @@ import { enrolmentTable, listingTable, type Machine, machineTable } from './tabl
 export const MACHINES_FORMAT = 6;
 
 /** The log format of a former enrolment secret that stays valid. */
-export const FORMER_SECRET_FORMAT = 7;
+const FORMER_SECRET_FORMAT = 7;
 
 const format = (): number => MACHINES_FORMAT;
 

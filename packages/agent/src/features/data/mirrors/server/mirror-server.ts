@@ -26,13 +26,7 @@ import {
   type SourceCheck,
 } from '../endpoints.js';
 import { copyBlocker } from '../ownership.js';
-import {
-  ADOPTION_FORMAT,
-  MIRROR_FORMAT,
-  type Mirror,
-  type MirrorDefinition,
-  mirrorTable,
-} from '../table.js';
+import { type Mirror, type MirrorDefinition, mirrorTable } from '../table.js';
 import { checkSources, sourcesOf } from './ask-source.js';
 import { Copies } from './copies.js';
 import { createPublisher, reportMirrors } from './report.js';
@@ -110,9 +104,6 @@ function requireDefinable(server: ServerParts, mirror: MirrorDefinition, mayAdop
   const problem = definitionProblem(mirror, server.context.config.datacenter);
   if (problem !== undefined) throw new RequestError('INVALID', problem);
   requireShortToken(mirror.token);
-  const upgrade = server.formatBlocker(mayAdopt ? ADOPTION_FORMAT : MIRROR_FORMAT);
-  if (upgrade !== undefined)
-    throw new RequestError('INVALID', upgrade, { reason: 'UPGRADE_REQUIRED' });
   const twin = refuseTwin(server.holder.state, mirror);
   if (twin !== undefined) throw commandError(twin);
   for (const source of sourcesOf(server, mirror)) {

@@ -2,7 +2,6 @@ import { isOpen, type WriteOperation } from '@konsul/replicator';
 import { createOccasionalLog } from '@konsul/runtime';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
-import { REQUEST_FORMAT } from '../replace-items.js';
 import { canExecute, isMarked, MARK_KEY, setMark } from '../requests/execution-mark.js';
 import { roleOf } from '../table.js';
 import type { Federation } from './federation.js';
@@ -10,14 +9,14 @@ import { federationSubject } from './federation-subject.js';
 
 const INTERVAL_MS = 1000;
 
-type Parts = Pick<ServerParts, 'context' | 'holder' | 'consensus' | 'formatBlocker'>;
+type Parts = Pick<ServerParts, 'context' | 'holder' | 'consensus'>;
 
 /**
  * Applies `global_data.primary_executes` while this server leads the primary: `on` sets the
  * federation's mark, `off` deletes it, and `auto` leaves it as it is.
  */
 export function followExecutionSetting(server: Parts, federation: Federation): Repeater {
-  const { context, holder, consensus, formatBlocker } = server;
+  const { context, holder, consensus } = server;
   const { config, logger } = context;
   const log = createOccasionalLog(context);
   const warn = (error: unknown): void =>
@@ -26,8 +25,6 @@ export function followExecutionSetting(server: Parts, federation: Federation): R
     const { primaryExecutes: setting } = config.globalData;
     if (setting === 'auto' || isMarked(holder.state) === (setting === 'on')) return;
     if (!consensus.isReadyLeader || !isOpen(roleOf(holder.state), config.datacenter)) return;
-    const blocker = setting === 'on' ? formatBlocker(REQUEST_FORMAT) : undefined;
-    if (blocker !== undefined) return warn(blocker);
     const change: WriteOperation = setting === 'on' ? setMark : { type: 'delete', key: MARK_KEY };
     const { refusal } = await federation.writeAsPrimary([change]);
     if (refusal === undefined) logger.info('global_data.primary_executes was applied', { setting });
@@ -38,7 +35,7 @@ export function followExecutionSetting(server: Parts, federation: Federation): R
 
 /** Why this leader plans global writes on its own copy. Undefined if the primary executes them. */
 export function fallbackReason(
-  { context: { config }, holder: { state }, formatBlocker }: Parts,
+  { context: { config }, holder: { state } }: Parts,
   federation: Federation,
 ): string | undefined {
   const isPrimary = roleOf(state).record?.primary === config.datacenter;
@@ -46,7 +43,7 @@ export function fallbackReason(
   if (!isWanted) return 'global_data.primary_executes is not "on" in the primary';
   if (isPrimary) {
     if (canExecute(state)) return undefined;
-    return formatBlocker(REQUEST_FORMAT) ?? 'the setting is not applied yet';
+    return 'the setting is not applied yet';
   }
   if (!federation.requests.wasRefused) return undefined;
   return 'the last request met a server of an older release, in the primary or in a relay';

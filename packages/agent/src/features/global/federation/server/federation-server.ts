@@ -12,8 +12,6 @@ import {
   federationWrite,
   federationWriteBack,
 } from '../endpoints.js';
-import { HOME_FORMAT } from '../home.js';
-import { REQUEST_FORMAT } from '../replace-items.js';
 import { federationExecute } from '../requests/endpoint.js';
 import { diallersServer } from './diallers.js';
 import { fallbackReason, followExecutionSetting } from './execution-setting.js';
@@ -51,9 +49,7 @@ export function federationServer(server: ServerParts): FederationModule {
     wideMembers: () => widePools().flatMap((pool) => pool.members()),
     reached: () => use(reachServer).reach.routes.map(({ datacenter }) => datacenter),
     isTenant: (datacenter) => isTenant(server.holder.state, datacenter),
-    startsExecuting: () =>
-      context.config.globalData.primaryExecutes !== 'off' &&
-      server.formatBlocker(REQUEST_FORMAT) === undefined,
+    startsExecuting: () => context.config.globalData.primaryExecutes !== 'off',
     elections: {
       part: () => electionPartOf(server),
       confirmLeadership: () => server.consensus.verifyLeadership(),
@@ -132,17 +128,15 @@ export function federationServer(server: ServerParts): FederationModule {
   };
 }
 
-function reportFactsOf({ use, hasServerBelow }: ServerParts): Partial<Reporter> {
+function reportFactsOf({ use }: ServerParts): Partial<Reporter> {
   return {
-    hasOlderServers: hasServerBelow(HOME_FORMAT),
     hasConflictWith: (datacenter) => use(nameHooks).hasConflictWith(datacenter),
     unlinkedDiallers: use(diallersServer).unlinked(),
   };
 }
 
-function electionPartOf({ context, formatBlocker }: ServerParts): ElectionPart {
+function electionPartOf({ context }: ServerParts): ElectionPart {
   const { automaticFailover, witness } = context.config.globalData;
-  if (formatBlocker(REQUEST_FORMAT) !== undefined) return 'unsupported';
   if (witness === true) return 'witness';
   return automaticFailover === true ? 'voter' : 'non-voter';
 }

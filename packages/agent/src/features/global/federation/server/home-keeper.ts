@@ -2,7 +2,6 @@ import { assumedHome, drawId, type Home, homeOf, isOpen } from '@konsul/replicat
 import { createOccasionalLog } from '@konsul/runtime';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
-import { HOME_FORMAT } from '../home.js';
 import { roleOf } from '../table.js';
 import type { Federation } from './federation.js';
 import { federationSubject } from './federation-subject.js';
@@ -10,7 +9,7 @@ import { type ReturnWait, waitForHome } from './return-rule.js';
 
 const INTERVAL_MS = 1000;
 
-type Parts = Pick<ServerParts, 'context' | 'holder' | 'consensus' | 'hasServerBelow'>;
+type Parts = Pick<ServerParts, 'context' | 'holder' | 'consensus'>;
 
 /**
  * Does the leader's duties for the federation's home. The primary gives a federation its first
@@ -21,8 +20,6 @@ export class HomeKeeper {
   readonly #federation: Federation;
   readonly #act: Federation['act'];
   readonly #repeater: Repeater;
-  /** Whether a server of this datacenter may have dropped the home, as older releases do. */
-  #mayBeDropped = false;
   #wait: ReturnWait | undefined;
 
   /** @param act executes a request with all the checks of an operator's. */
@@ -45,20 +42,17 @@ export class HomeKeeper {
   }
 
   async #keep(): Promise<void> {
-    const { consensus, context, holder, hasServerBelow } = this.#server;
+    const { consensus, context, holder } = this.#server;
     const { record } = roleOf(holder.state);
-    const hasOlderServers = hasServerBelow(HOME_FORMAT);
-    this.#mayBeDropped ||= hasOlderServers;
     if (!consensus.isLeading) {
       this.#wait = undefined;
       return;
     }
     const home = this.#wantedHome();
-    if (home !== undefined && (home !== record?.home || (this.#mayBeDropped && !hasOlderServers))) {
-      // Every release applies this action as a change of nothing.
+    if (home !== undefined && home !== record?.home) {
+      // The action changes nothing, and only carries the home.
       const action = { type: 'reap', keys: [] } as const;
       await this.#federation.store.commit({ action, home, random: drawId(context.rng), pool: [] });
-      this.#mayBeDropped = hasOlderServers;
     }
     await this.#returnIfDue();
   }

@@ -99,7 +99,7 @@ class Stamper {
   }
 
   beforeCommit(author: Author): readonly WriteOperation[] {
-    const { holder, context, formatBlocker } = this.#server;
+    const { holder, context } = this.#server;
     const { history, historyBytes: bytesMax } = context.config.globalData;
     const { state } = holder;
     if (history === 'off' || this.#isOfBackup) {
@@ -110,7 +110,7 @@ class Stamper {
       ];
     }
     const isWanted = history === 'on' || this.#isFounder || writtenFormat(state) >= HISTORY_FORMAT;
-    if (!isWanted || formatBlocker(HISTORY_FORMAT) !== undefined) return [];
+    if (!isWanted) return [];
     const { token = '', datacenter = context.config.datacenter, rolloutId = '' } = author;
     const accessorId = author.accessorId ?? tokensOf(state).bySecret(token)?.accessorId ?? '';
     const timeMs = Math.round(context.clock.wallMs());

@@ -8,7 +8,7 @@ import type { Federation } from '../../../global/federation/server/federation.js
 import type { BoundsModule } from '../../global-bounds/server/bounds-server.js';
 
 /** The parts of a server that rollouts use. */
-export interface RolloutParts extends Pick<ServerParts, 'holder' | 'formatBlocker' | 'requester'> {
+export interface RolloutParts extends Pick<ServerParts, 'holder' | 'requester'> {
   readonly context: AgentContext;
   readonly consensus: Pick<Consensus, 'propose' | 'leaderClock'>;
   readonly federation: Federation;

@@ -9,7 +9,7 @@ import { takeBackCommand } from '../commands.js';
 import { damageOf } from '../damage.js';
 import { SILENCE_MS } from '../limits.js';
 import type { DatacenterReport } from '../reports.js';
-import { localStatusTable, ROLLOUT_FORMAT } from '../table.js';
+import { localStatusTable } from '../table.js';
 import { WatchdogCore, type WatchdogEffect } from '../watchdog-core.js';
 import { Alarm } from './alarm.js';
 import type { RolloutParts } from './rollout-parts.js';
@@ -49,7 +49,7 @@ export class Watchdog {
 
   /** This datacenter's answer to the primary, from its present state. */
   report(): DatacenterReport {
-    const { context, holder, formatBlocker } = this.#parts;
+    const { context, holder } = this.#parts;
     this.#look();
     const all = Array.from(treeOf(holder.state, localStatusTable).entries(), ({ value }) => value);
     const takenBack = all
@@ -59,8 +59,6 @@ export class Watchdog {
       });
     const { datacenter } = context.config;
     const statuses = [...this.#core.reports(), ...takenBack];
-    const obstacle = formatBlocker(ROLLOUT_FORMAT);
-    if (obstacle !== undefined) return { datacenter, readiness: 'older', obstacle, statuses };
     if ((this.#lagMs() ?? 0) < SILENCE_MS) {
       return { datacenter, readiness: 'ready', obstacle: '', statuses };
     }

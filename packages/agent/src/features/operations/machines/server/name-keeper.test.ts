@@ -47,7 +47,6 @@ beforeEach(async () => {
     lan: { member: () => ({ ...member, status: isAlive ? 'alive' : 'failed' }) },
     segments: new Map(),
     lanServers: () => [],
-    formatBlocker: () => undefined,
   } as unknown as ServerParts;
   names = new NameKeeper(server);
   names.begin();

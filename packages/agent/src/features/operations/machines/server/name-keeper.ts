@@ -8,7 +8,7 @@ import { tableKey } from '../../../../store/byte-string.js';
 import { treeOf } from '../../../../store/state.js';
 import { conditionOf } from '../../../../telemetry/conditions.js';
 import { catalogViewOf } from '../../../data/catalog/server/catalog-reconciler.js';
-import { askMachines, barName, MACHINES_FORMAT, releaseName, type SeenName } from '../commands.js';
+import { askMachines, barName, releaseName, type SeenName } from '../commands.js';
 import { type Machine, machineNamed, machineTable } from '../table.js';
 import { enrollingFile, write, writeEnrolment } from './machine-log.js';
 import { isEnrolling, isSameMachine } from './member-rule.js';
@@ -216,7 +216,7 @@ export class NameKeeper {
     const { clock } = server.context;
     const names = [...this.#changedNames];
     this.#changedNames.clear();
-    if (enrollingFile(server) === undefined || server.formatBlocker(MACHINES_FORMAT)) return;
+    if (enrollingFile(server) === undefined) return;
     await writeEnrolment(server);
     await this.#barServers();
     const { state } = server.holder;

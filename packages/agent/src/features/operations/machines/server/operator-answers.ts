@@ -2,7 +2,7 @@ import { type BoundEndpoint, bind, type ServerParts } from '../../../../cluster/
 import { RequestError } from '../../../../request/request-error.js';
 import { tableKey } from '../../../../store/byte-string.js';
 import { treeOf } from '../../../../store/state.js';
-import { barName, FORMER_SECRET_FORMAT, liftBar, listServices, rotateSecret } from '../commands.js';
+import { barName, liftBar, listServices, rotateSecret } from '../commands.js';
 import {
   machineAllow,
   machineCheckRoots,
@@ -49,9 +49,6 @@ export function operatorAnswers(
       return {};
     }),
     bind(machineRotateSecret, async ({ secret, keepFormerMs }) => {
-      const blocker = server.formatBlocker(FORMER_SECRET_FORMAT);
-      if (blocker !== undefined)
-        throw new RequestError('INVALID', blocker, { reason: 'UPGRADE_REQUIRED' });
       const fileSecretHash = hashOfSecret(requireFile(server).enrolment_secret ?? '');
       const secretHash = hashOfNewSecret(secret);
       await writeEnrolment(server);

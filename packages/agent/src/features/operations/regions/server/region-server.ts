@@ -4,7 +4,6 @@ import { dataLossServer } from '../../../global/federation/server/data-loss-serv
 import { regionWrite } from '../../../mesh/config-entries/region-entry.js';
 import { regionCheck, regionList, regionPin } from '../endpoints.js';
 import { wakeAtRemovals } from '../forbidden-places.js';
-import { REGION_FORMAT } from '../table.js';
 import { Pins } from './pins.js';
 import { regionRule } from './region-rule.js';
 import { writeRegion } from './write-region.js';
@@ -21,7 +20,7 @@ export function regionServer(server: ServerParts): ServerModule & { readonly cal
     }),
     answers: [
       bind(regionWrite, (change, caller) => writeRegion(server, change, caller)),
-      bind(regionCheck, () => server.formatBlocker(REGION_FORMAT) ?? ''),
+      bind(regionCheck, () => ''),
       bind(regionPin, (request, { route = [] }) => pins.replace(request, route)),
       bind(regionList, () => pins.enforced),
     ],

@@ -6,15 +6,12 @@ import { type State, treeOf } from '../../../../store/state.js';
 import { membersOf } from '../../../federation-members.js';
 import { type Area, areaTable } from '../../../links/areas/table.js';
 import { wanPeers } from '../../../links/isolation/server/isolation-server.js';
-import { ISOLATION_FORMAT, isIsolated } from '../../../links/isolation/table.js';
+import { isIsolated } from '../../../links/isolation/table.js';
 
-/** @throws RequestError if a server cannot keep an isolation, or the cluster may be in production. */
+/** @throws RequestError if the cluster may be in production. */
 export function requireIsolable(server: ServerParts): void {
   const { state } = server.holder;
   if (isIsolated(state)) return;
-  const blocker = server.formatBlocker(ISOLATION_FORMAT);
-  if (blocker !== undefined)
-    throw new RequestError('INVALID', blocker, { reason: 'UPGRADE_REQUIRED' });
   const { datacenter } = server.context.config;
   const links = Object.entries({
     'a federation': membersOf(state).filter((name) => name !== datacenter),

@@ -192,33 +192,26 @@ describe('restoring a backup', () => {
     expect(write(second, 'a')).toBe(saved + 2);
   });
 
-  it('into a longer log stays readable for older releases', async () => {
+  it('into a longer log needs no offset', async () => {
     const state = await restore(holderOf([set('a')], 20), holderOf([set('x')], 50));
     expect([writtenFormat(state), indexOffset(state)]).toEqual([1, 0]);
   });
 
   it.each([
-    ['with higher indexes', 'own', 5, 4, 20],
-    ['of another cluster', 'other', 50, 4, 20],
-    ['of the same log', 'own', 50, 4, 0],
-    ['through an agent of 0.8', undefined, 50, 4, 0],
-    ['among servers of 0.1', 'other', 50, 3, 0],
-  ])(
-    '%s records its index if it is from another log',
-    async (_, saver, ownIndex, formatMax, recorded) => {
-      const parts = {
-        clusterId: () => 'own',
-        formatBlocker: (format: number) => (format > formatMax ? 'upgrade first' : undefined),
-      };
-      const state = await restore(
-        holderOf([set('a')], 20),
-        holderOf([set('x')], ownIndex),
-        parts,
-        saver,
-      );
-      expect([backupIndexOf(state), writtenFormat(state)]).toEqual([recorded, recorded ? 4 : 1]);
-    },
-  );
+    ['with higher indexes', 'own', 5, 20],
+    ['of another cluster', 'other', 50, 20],
+    ['of the same log', 'own', 50, 0],
+    ['that names no cluster', undefined, 50, 0],
+  ])('%s records its index if it is from another log', async (_, saver, ownIndex, recorded) => {
+    const parts = { clusterId: () => 'own' };
+    const state = await restore(
+      holderOf([set('a')], 20),
+      holderOf([set('x')], ownIndex),
+      parts,
+      saver,
+    );
+    expect([backupIndexOf(state), writtenFormat(state)]).toEqual([recorded, recorded ? 4 : 1]);
+  });
 
   it('in place keeps the index of the backup that the cluster has begun with', async () => {
     const into = holderOf([set('x')]);
@@ -227,16 +220,14 @@ describe('restoring a backup', () => {
     expect(backupIndexOf(await restore(into, into))).toBe(20);
   });
 
-  it('among older servers lowers its indexes, so that it hides no later change', async () => {
+  it('lowers indexes that leave too few exact integers, so that it hides no later change', async () => {
     const into = holderOf([set('x')]);
-    await restore(holderOf([set('a/1'), set('a/2')], 100_000), into, {
-      formatBlocker: (format) => (format > 3 ? 'upgrade beta first' : undefined),
-    });
-    expect(writtenFormat(into.state)).toBe(1);
+    await restore(holderOf([set('a/1'), set('a/2')], 2 ** 52 + 100_000), into);
     const index = (): number => listKv(into.state, 'a/', ignoredWatches).index;
     expect(index()).toBeLessThanOrEqual(into.appliedIndex);
-    into.apply(encodeCommand(set('a/1/new')), 10);
-    expect(index()).toBe(10);
+    expect(index()).toBe(2 ** 52);
+    write(into, 'a/1/new');
+    expect(index()).toBe(2 ** 52 + 2);
   });
 
   it('that is interrupted discards its data, so a further part is refused', async () => {

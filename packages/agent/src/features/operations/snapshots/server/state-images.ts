@@ -11,12 +11,7 @@ import {
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { CommandResult } from '../../../../store/command-failure.js';
-import {
-  backupIndexOf,
-  INDEX_OFFSET_FORMAT,
-  indexOffset,
-  setIndexOffset,
-} from '../../../../store/index-offset.js';
+import { backupIndexOf, indexOffset, setIndexOffset } from '../../../../store/index-offset.js';
 import { noteFormat, writtenFormat } from '../../../../store/log-format.js';
 import { encodeSnapshot } from '../../../../store/snapshot.js';
 import { SnapshotReader } from '../../../../store/snapshot-reader.js';
@@ -209,14 +204,10 @@ export class StateImages {
     last: RestorePiece,
   ): Promise<Pick<AdaptedImage, 'lowered'> & Rehearsal> {
     const { datacenter, holder, formatBlocker, awaitMember, clusterId } = this.#options;
-    // Lower the indexes while an older server cannot continue above them. A refusal would leave the
-    // operator without the data.
-    const reason = formatBlocker(INDEX_OFFSET_FORMAT);
-    const indexMax = reason === undefined ? INDEX_MAX : holder.appliedIndex;
-    const restored = await this.#read(pieces, indexMax);
+    const restored = await this.#read(pieces);
     pieces.length = 0;
     const highestIndex = Math.max(restored.highestIndex, last.index);
-    const index = Math.min(highestIndex, indexMax);
+    const index = Math.min(highestIndex, INDEX_MAX);
     // Isolation belongs to the cluster: no later restore ends it, and no backup carries it elsewhere.
     const isolates = last.isIsolated === true || isIsolated(holder.state);
     const members = formerMembers({ backup: restored.state, running: holder.state }, datacenter);
@@ -224,25 +215,23 @@ export class StateImages {
     // Servers with fixed node ids keep the id of their cluster, but not their log.
     const isOtherLog =
       index > holder.appliedIndex || (!!last.clusterId && last.clusterId !== clusterId());
-    const backupIndex = isOtherLog && reason === undefined ? index : backupIndexOf(restored.state);
+    const backupIndex = isOtherLog ? index : backupIndexOf(restored.state);
     const moved = await this.#moved(restored.state, index);
     const state = this.#continued(moved, { highestIndex: index, backupIndex }, isolates);
     const blocker = formatBlocker(writtenFormat(state));
     if (blocker !== undefined)
       throw new RequestError('INVALID', blocker, { reason: 'UPGRADE_REQUIRED' });
-    const lowered =
-      highestIndex > indexMax ? { from: highestIndex, to: indexMax, reason } : undefined;
+    const lowered = highestIndex > INDEX_MAX ? { from: highestIndex, to: INDEX_MAX } : undefined;
     return { state, lowered, savedFederation: roleOf(restored.state).record };
   }
 
   async #read(
     pieces: readonly Uint8Array[],
-    indexMax: number,
   ): Promise<{ readonly state: State; readonly highestIndex: number }> {
     const { turns, heaps } = this.#options;
     const imageBytes = pieces.reduce((sum, { length }) => sum + length, 0);
     const checkRoom = await heaps?.measureRestore(imageBytes);
-    const reader = new SnapshotReader(this.#options.schema, { indexMax });
+    const reader = new SnapshotReader(this.#options.schema, { indexMax: INDEX_MAX });
     for (const piece of pieces) {
       for (let at = 0; at < piece.length; at += CHUNK_BYTES) {
         const failure = reader.push(piece.subarray(at, at + CHUNK_BYTES));
