@@ -16,7 +16,7 @@ import { step } from './peers/peer-test.mjs';
 
 const HOST = '127.0.0.20';
 const address = `${HOST}:8500`;
-const connect = (token = ROOT_TOKEN) => createClient({ address, token, env: {} });
+const connect = (token = ROOT_TOKEN) => createClient({ agent: address, token, env: {} });
 
 async function instancesOf(client) {
   const call = { params: { name: 'orders' }, query: { passing: true } };

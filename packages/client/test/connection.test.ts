@@ -54,11 +54,11 @@ test('options win over variables, those of Konsul over those of Consul, and a fi
 
 test('an address may have a path and a password, which no message shows', async () => {
   const address = await listen(createServer(echo));
-  const client = clientOf({ address: `HTTP://ann:s%40cret@${address}/konsul/v1/` });
+  const client = clientOf({ agent: `HTTP://ann:s%40cret@${address}/konsul/v1/` });
   expect(await client.call(LEADER)).toBe(`/konsul/v1/status/leader Basic ${btoa('ann:s@cret')}`);
   const port = await freePort();
   await expect(
-    clientOf({ address: `ann:secret@127.0.0.1:${port}` }).call(LEADER),
+    clientOf({ agent: `ann:secret@127.0.0.1:${port}` }).call(LEADER),
   ).rejects.toMatchObject({
     code: 'UNREACHABLE',
     detail: `the agent at http://127.0.0.1:${port} does not answer: connect ECONNREFUSED 127.0.0.1:${port}`,
@@ -68,21 +68,21 @@ test('an address may have a path and a password, which no message shows', async 
 test.each(['ann:secret@a:99999', 'ftp://ann:secret@a', 'ann:se/cret@a', 'ann:100%secret@a'])(
   'the refusal of the address %s names the cause, and not the password',
   (address) => {
-    expect(() => clientOf({ address })).toThrow(/^\[INVALID_ARGUMENT\] address (?!.*cret)/);
+    expect(() => clientOf({ agent: address })).toThrow(/^\[INVALID_ARGUMENT\] agent (?!.*cret)/);
   },
 );
 
 test('a password without a user is sent, and no message shows it', async () => {
   const address = await listen(createServer(echo));
-  expect(await clientOf({ address: `:secret@${address}` }).call(LEADER)).toContain(btoa(':secret'));
-  const call = clientOf({ address: `:secret@127.0.0.1:${await freePort()}` }).call(LEADER);
+  expect(await clientOf({ agent: `:secret@${address}` }).call(LEADER)).toContain(btoa(':secret'));
+  const call = clientOf({ agent: `:secret@127.0.0.1:${await freePort()}` }).call(LEADER);
   await expect(call).rejects.toThrow('the agent at http://127.0.0.1:');
 });
 
 test('a Unix socket and fetch get a key with dots escaped, and fetch refuses one of dots alone', async () => {
   const path = await listen(createServer(echo), join(folder, 'agent.sock'));
   const call = { params: { key: 'a/../b' } };
-  const client = clientOf({ address: `unix://${path}`, token: 't' });
+  const client = clientOf({ agent: `unix://${path}`, token: 't' });
   expect(await client.call('DELETE /v1/kv/*key', call)).toBe('/v1/kv/a%2F..%2Fb t');
   const address = `http://${await listen(createServer(echo))}`;
   const byFetch = new ApiClient(fetchTransport({ address, token: () => 't' }));
@@ -125,21 +125,21 @@ test('TLS verifies the agent, and shows the certificate of the caller', async ()
 });
 
 test.each<[ClientOptions, string]>([
-  [{ address: 'ftp://a' }, 'address must be like'],
-  [{ address: 'http://127.0.0.1:1', tls: {} }, 'tls has no effect'],
-  [{ address: 'unix:///a.sock', tls: {} }, 'tls has no effect'],
+  [{ agent: 'ftp://a' }, 'agent must be like'],
+  [{ agent: 'http://127.0.0.1:1', tls: {} }, 'tls has no effect'],
+  [{ agent: 'unix:///a.sock', tls: {} }, 'tls has no effect'],
   [{ tls: { ca: 'ca.pem' } }, 'tls.ca holds no certificate in PEM form'],
   [{ tls: { cert: 'x' } }, "the client's key is missing"],
   [{ tls: { cert: 'x', key: 'y' } }, 'a certificate or key cannot be used'],
   [{ env: { CONSUL_HTTP_TOKEN_FILE: join(folder, 'none') } }, 'CONSUL_HTTP_TOKEN_FILE: ENOENT'],
-  [{ adress: 'a' } as ClientOptions, 'did you mean address?'],
+  [{ agnet: 'a' } as ClientOptions, 'did you mean agent?'],
 ])('%j is refused', (options, text) => {
   expect(() => clientOf(options)).toThrow(text);
 });
 
 test('a call ends with its signal, its time limit, an error of onData, or the client', async () => {
   const server = createServer((_, response) => response.write('x'));
-  const client = clientOf({ address: await listen(server) });
+  const client = clientOf({ agent: await listen(server) });
   const controller = new AbortController();
   const reason = new Error('enough');
   server.once('request', () => controller.abort(reason));
@@ -174,7 +174,7 @@ test('fetch passes on an error of onData, ends that stream, and shows no token',
 
 test('a time limit is a number of milliseconds, and may be infinite', async () => {
   const address = `http://${await listen(createServer(echo))}`;
-  for (const client of [clientOf({ address }), new ApiClient(fetchTransport({ address }))]) {
+  for (const client of [clientOf({ agent: address }), new ApiClient(fetchTransport({ address }))]) {
     for (const timeoutMs of [-1, Number.NaN, '5s' as never])
       await expect(client.call(LEADER, { timeoutMs })).rejects.toThrow('timeoutMs must be');
     for (const timeoutMs of [0, 60_000.5, 2 ** 40, Number.POSITIVE_INFINITY])
@@ -184,19 +184,19 @@ test('a time limit is a number of milliseconds, and may be infinite', async () =
 
 test('a token function that hangs or gives no text ends only its call', async () => {
   const address = await listen(createServer(echo));
-  const client = clientOf({ address, token: () => new Promise(() => undefined) });
+  const client = clientOf({ agent: address, token: () => new Promise(() => undefined) });
   await expect(client.call(LEADER, { timeoutMs: 20 })).rejects.toThrow('no token within 20 ms');
   const closed = expect(client.call(LEADER)).rejects.toMatchObject({ code: 'CLOSED' });
   await Promise.all([client.close(), closed]);
-  await expect(clientOf({ address, token: () => undefined as never }).call(LEADER)).rejects.toThrow(
-    '[INVALID_ARGUMENT] the token must be a string',
-  );
+  await expect(
+    clientOf({ agent: address, token: () => undefined as never }).call(LEADER),
+  ).rejects.toThrow('[INVALID_ARGUMENT] the token must be a string');
 });
 
 test('a watch outlasts a token function that fails once', async () => {
   let count = 0;
   const client = clientOf({
-    address: await listen(createServer((_, response) => response.end(`{"web":["${count}"]}`))),
+    agent: await listen(createServer((_, response) => response.end(`{"web":["${count}"]}`))),
     token: () => (++count === 2 ? Promise.reject(new Error('the vault is sealed')) : 't'),
   });
   const errors: unknown[] = [];
@@ -213,7 +213,7 @@ test('an answer that is cut off or is no JSON counts as a failure', async () => 
     if (url === '/v1/status/leader') response.end('<html>');
     else response.write('[', () => response.destroy());
   });
-  const client = clientOf({ address: await listen(server) });
+  const client = clientOf({ agent: await listen(server) });
   await expect(client.call(LEADER)).rejects.toMatchObject({ code: 'UNEXPECTED_RESPONSE' });
   await expect(client.call('GET /v1/status/peers')).rejects.toMatchObject({ code: 'UNREACHABLE' });
 });
@@ -222,7 +222,7 @@ test('many calls share few connections', async () => {
   const server = createServer(echo);
   let count = 0;
   server.on('connection', () => (count += 1));
-  const client = clientOf({ address: await listen(server) });
+  const client = clientOf({ agent: await listen(server) });
   await Promise.all(Array.from({ length: 500 }, () => client.call(LEADER)));
   expect(count).toBeLessThanOrEqual(32);
 });

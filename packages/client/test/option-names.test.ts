@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { type Client, createClient, type HttpRequest } from '../src/index.js';
+import { type Client, createClient, createHttpTransport, type HttpRequest } from '../src/index.js';
 
 /** A client as JavaScript sees it, and the requests that it has sent. */
 // biome-ignore lint/suspicious/noExplicitAny: these calls are the ones that the types forbid.
@@ -91,7 +91,7 @@ test('another option gets one warning', async () => {
 test.each<[object, string]>([
   [{ host: 'a', port: 8500 }, 'use agent'],
   [{ dc: 'dc2' }, 'give datacenter to each call'],
-  [{ agent: 'a', address: 'b' }, 'give agent or address, not both'],
+  [{ address: 'b' }, 'no option address; use agent'],
   [{ token: 'a', tokenFile: 'b' }, 'give token or tokenFile, not both'],
   [{ tokenFile: '6a1253d2-1785-24fd-91c2-f8e78c745511' }, 'the path of a file, not its content'],
   [{ TLS: { CAFile: 'none.pem' } }, 'tls.caFile: ENOENT'],
@@ -118,4 +118,8 @@ test('a datacenter and a condition also count if the options inherit them', asyn
     '/v1/kv/a?cas=7&dc=dc2',
     '/v1/kv/a?recurse=true&dc=dc2',
   ]);
+});
+
+test('createHttpTransport refuses an address that it would not call', () => {
+  expect(() => createHttpTransport({ address: 'b' } as never)).toThrow('use agent');
 });

@@ -54,7 +54,7 @@ describe('a call', () => {
     };
     const { peer } = await cluster.server({ greet: handler });
     const { pool } = cluster.pool();
-    const answer = await pool.call(peer, 'greet', text('world'), { deadlineMs: 1_000 });
+    const answer = await pool.call(peer, 'greet', text('world'), { timeoutMs: 1_000 });
     expect(read(answer)).toBe('hello world');
     expect(caller).toEqual({
       name: 'beta',
@@ -192,7 +192,7 @@ describe('cancelling a call', () => {
     const held = gate();
     const { peer } = await cluster.server({ wait: held.handler });
     const { pool, clock } = cluster.pool();
-    const call = failure(pool.call(peer, 'wait', text(''), { deadlineMs: 500 }));
+    const call = failure(pool.call(peer, 'wait', text(''), { timeoutMs: 500 }));
     await held.arrived(1);
     clock.advanceBy(500);
     expect(await call).toMatchObject({ code: 'DEADLINE_EXCEEDED', mayHaveRun: true });
@@ -203,7 +203,7 @@ describe('cancelling a call', () => {
     const held = gate();
     const { peer, clock } = await cluster.server({ wait: held.handler });
     const { pool } = cluster.pool();
-    const call = failure(pool.call(peer, 'wait', text(''), { deadlineMs: 500 }));
+    const call = failure(pool.call(peer, 'wait', text(''), { timeoutMs: 500 }));
     await held.arrived(1);
     clock.advanceBy(500);
     await held.aborted(0);
@@ -392,7 +392,7 @@ describe('the end of a peer', () => {
   test('if it is silent without closing, the keep-alive detects it', async () => {
     const mute = await cluster.mutePeer();
     const { pool, clock, metrics } = cluster.pool();
-    const call = failure(pool.call(mute.peer, 'any', text(''), { deadlineMs: 0 }));
+    const call = failure(pool.call(mute.peer, 'any', text(''), { timeoutMs: 0 }));
     await mute.receivedFrames(1);
     clock.advanceBy(30_000);
     await mute.receivedFrames(2);

@@ -155,7 +155,7 @@ describe('keeping connections', () => {
       keepAliveIntervalMs: 80_000_000,
       idleTimeoutMs: 1_000,
     });
-    const call = pool.call(peer, 'wait', text(''), { deadlineMs: 0 });
+    const call = pool.call(peer, 'wait', text(''), { timeoutMs: 0 });
     await isRunning;
     clock.advanceBy(500_000);
     expect(metrics.value('rpc.pool.reaped')).toBe(0);

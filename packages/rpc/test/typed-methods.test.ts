@@ -142,7 +142,7 @@ describe('a call by name from JavaScript', () => {
     expect(metrics.value('rpc.pool.dials{rpc}')).toBe(1);
   });
 
-  test.each(['timeoutMs', 'timeout', 'deadlineMs'])('ends at its %s', async (name) => {
+  test.each(['timeoutMs', 'timeout'])('ends at its %s', async (name) => {
     const { pool, peer, clock } = await connect(echo, hang);
     const error = failure(pool.call(peer, 'hang', '', { [name]: 400 }));
     await pool.call(peer, 'echo', '');
@@ -151,7 +151,8 @@ describe('a call by name from JavaScript', () => {
   });
 
   test.each([
-    [{ timeoutMs: 1, deadlineMs: 2 }, 'give only one'],
+    [{ timeoutMs: 1, timeout: 2 }, 'give only one'],
+    [{ deadlineMs: 2 }, 'give a duration as timeoutMs'],
     [{ timeoutMs: '5s' }, 'timeoutMs must be'],
     [{ datacenter: 'dc2' }, 'name the datacenter in the peer'],
   ])('is refused with %j', async (options, reason) => {

@@ -57,7 +57,7 @@ export class StandIn {
   /** Calls an endpoint. @returns the fields of the answer's envelope, with the whole body. */
   async call(endpoint, fields = {}) {
     const request = encode(REQUEST, { endpoint, token: this.#token, takesLong: 1, ...fields });
-    const options = { deadlineMs: 0, isUnordered: true };
+    const options = { timeoutMs: 0, isUnordered: true };
     const answer = decode(
       ANSWER,
       await this.#pool.call(this.#peer, 'konsul.request', request, options),

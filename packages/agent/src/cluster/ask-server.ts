@@ -8,7 +8,7 @@ import { isMalformed } from '../store/codec.js';
 
 interface Question<Request> {
   readonly request: Request;
-  readonly deadlineMs: number;
+  readonly timeoutMs: number;
   readonly token?: string;
 }
 
@@ -32,7 +32,7 @@ export async function askServerInFull<Request, Response>(
   endpoint: ServerEndpoint<Request, Response>,
   options: Question<Request>,
 ): Promise<{ readonly answer: Response; readonly metadata: AnswerMetadata }> {
-  const { request, deadlineMs, token = '' } = options;
+  const { request, timeoutMs, token = '' } = options;
   const question = requestEnvelopeCodec.encode({
     endpoint: endpoint.name,
     datacenter: '',
@@ -48,7 +48,7 @@ export async function askServerInFull<Request, Response>(
     labelBody(question, { text: endpoint.name, kind: isPing ? 'heartbeat' : undefined });
   }
   const bytes = await connections.call(peer, REQUEST_METHOD, question, {
-    deadlineMs,
+    timeoutMs,
     isUnordered: true,
   });
   const envelope = answerEnvelopeCodec.decode(bytes);

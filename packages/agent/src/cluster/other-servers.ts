@@ -38,9 +38,9 @@ export function askOther<Response>(
   { connections, context }: ServerParts,
   peer: Peer,
   endpoint: ServerEndpoint<NoRequest, Response>,
-  options: { readonly deadlineMs: number; readonly token?: string },
+  options: { readonly timeoutMs: number; readonly token?: string },
 ): Promise<Response> {
-  return answerWithin(options.deadlineMs, context.clock, () =>
+  return answerWithin(options.timeoutMs, context.clock, () =>
     askServer(connections, peer, endpoint, { request: {}, ...options }),
   );
 }

@@ -63,7 +63,7 @@ export async function askForParts(
   attempt?.addEventListener('abort', onAbort, { once: true });
   const isFar = peer.datacenter !== connections.identity.datacenter;
   const options = {
-    deadlineMs: 0,
+    timeoutMs: 0,
     cancellation: end,
     isUnordered: true,
     onProgress,

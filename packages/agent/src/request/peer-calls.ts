@@ -20,6 +20,8 @@ import { longestWaitMs } from './wait-time.js';
 
 /** The method by which agents pass requests on to each other. */
 export const REQUEST_METHOD = 'konsul.request';
+/** The longest timeout that a pool accepts. The configuration allows longer ones. */
+const TIMEOUT_MS_MAX = 2 ** 31 - 1;
 
 /** The default of `limits.rpc_client_timeout`. Any other value is the operator's, and holds. */
 const DEFAULT_CALL_TIMEOUT_MS = 60_000;
@@ -97,7 +99,7 @@ export class PeerCalls {
     const { connections, callTimeoutMs, holdTimeoutMs } = this.#options;
     const turns = call.job ?? this.#options.turns;
     const { minIndex, waitMs } = call.options;
-    const deadlineMs = minIndex > 0 ? longestWaitMs(waitMs) + holdTimeoutMs : callTimeoutMs();
+    const timeoutMs = minIndex > 0 ? longestWaitMs(waitMs) + holdTimeoutMs : callTimeoutMs();
     const question = call.envelope(isLastResort === false);
     const request = requestEnvelopeCodec.encode(question);
     if (wantsLabels()) labelBody(request, { text: question.endpoint });
@@ -116,8 +118,8 @@ export class PeerCalls {
       }
     }
     const bytes = await connections.call(peer, REQUEST_METHOD, request, {
-      deadlineMs,
-      isExtendedByProgress: minIndex > 0 || deadlineMs === DEFAULT_CALL_TIMEOUT_MS,
+      timeoutMs: Math.min(timeoutMs, TIMEOUT_MS_MAX),
+      isExtendedByProgress: minIndex > 0 || timeoutMs === DEFAULT_CALL_TIMEOUT_MS,
       isUnordered: true,
       trafficClass: trafficClassOf(call),
       onProgress,

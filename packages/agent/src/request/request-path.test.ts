@@ -89,13 +89,13 @@ type Reply = (
 ) => Uint8Array | Error | 'silence' | 'no-connection';
 
 class FakePool {
-  readonly calls: { peer: Peer; envelope: RequestEnvelope; deadlineMs: number }[] = [];
+  readonly calls: { peer: Peer; envelope: RequestEnvelope; timeoutMs: number }[] = [];
   reply: Reply = () => new RpcError('DIAL_FAILED', 'connect: connection refused');
 
   call(peer: Peer, _: string, body: Uint8Array, options: CallOptions = {}): Promise<Uint8Array> {
     const envelope = requestEnvelopeCodec.decode(body);
     if (isMalformed(envelope)) return Promise.reject(new Error(envelope.reason));
-    this.calls.push({ peer, envelope, deadlineMs: options.deadlineMs ?? 0 });
+    this.calls.push({ peer, envelope, timeoutMs: options.timeoutMs ?? 0 });
     const reply = this.reply(envelope, peer);
     if (reply === 'silence') options.onSent?.();
     if (reply === 'silence' || reply === 'no-connection') {
@@ -729,7 +729,7 @@ describe('a request to a client agent', () => {
     const path = createPath({ isServer: false });
     await path.read(kvGet, { key: 'k' }, { minIndex: 5, waitMs: 160_000 });
     await path.read(kvGet, { key: 'k' });
-    expect(connections.calls.map(({ deadlineMs }) => deadlineMs)).toEqual([177_000, 60_000]);
+    expect(connections.calls.map(({ timeoutMs }) => timeoutMs)).toEqual([177_000, 60_000]);
   });
 
   test('may take as long as the reloaded configuration allows', async () => {
@@ -738,7 +738,7 @@ describe('a request to a client agent', () => {
     const path = createPath({ isServer: false });
     callTimeoutMs = 5000;
     await path.read(kvGet, { key: 'k' });
-    expect(connections.calls[0]?.deadlineMs).toBe(5000);
+    expect(connections.calls[0]?.timeoutMs).toBe(5000);
   });
 
   test.each([

@@ -69,7 +69,7 @@ export async function startTestAgent(options: TestAgentOptions = {}): Promise<Te
   const agent = await startOnFreePorts(token, options);
   const { ports, nodeName } = agent.config;
   const address = `http://${HOST}:${ports.http}`;
-  const client = createClient({ address, token, env: {} });
+  const client = createClient({ agent: address, token, env: {} });
   const stop = (): Promise<void> => client.close().then(() => agent.stop());
   try {
     await untilHealthy(client, nodeName);

@@ -20,7 +20,7 @@ test('several test agents run side by side, and are ready at once', async () => 
 
 test('with acl, only its token may write', async () => {
   const { address, env } = await started({ acl: true });
-  const anonymous = createClient({ address, env: {} });
+  const anonymous = createClient({ agent: address, env: {} });
   await expect(anonymous.kv.put('a', '')).rejects.toMatchObject({ code: 'DENIED' });
   expect(await createClient({ env }).kv.put('a', '')).toBe(true);
 });
@@ -41,7 +41,9 @@ test('a wrong configuration is refused, and a stopped agent frees its port', asy
   await expect(startTestAgent({ config: 'colour = 1' })).rejects.toThrow(/colour/);
   const { address, stop } = await startTestAgent();
   await stop();
-  await expect(createClient({ address, env: {} }).kv.get('a')).rejects.toThrow('ECONNREFUSED');
+  await expect(createClient({ agent: address, env: {} }).kv.get('a')).rejects.toThrow(
+    'ECONNREFUSED',
+  );
 });
 
 test('a global lock is a session’s lock in a datacenter that stands alone', async () => {

@@ -206,7 +206,7 @@ export class RelayWorld {
     readonly options: CallOptions;
   }): Promise<Uint8Array> {
     const { own, link, slot, host, method, body, options } = call;
-    const { deadlineMs = 10_000, cancellation, signal = cancellation, onSent } = options;
+    const { timeoutMs = 10_000, cancellation, signal = cancellation, onSent } = options;
     const { error: change = (error: RpcError) => error } = this.#options.tampering ?? {};
     return new Promise((resolve, reject) => {
       let connection: Connection | undefined;
@@ -221,7 +221,7 @@ export class RelayWorld {
       const giveUp = (code: 'CANCELLED' | 'DEADLINE_EXCEEDED'): void =>
         fail(new RpcError(code, 'given up', { mayHaveRun: connection !== undefined }));
       const onAbort = (): void => giveUp('CANCELLED');
-      const untilMs = own.clock.nowMs() + deadlineMs;
+      const untilMs = own.clock.nowMs() + timeoutMs;
       const cancelTimer = own.clock.schedule(untilMs, () => giveUp('DEADLINE_EXCEEDED'));
       signal?.addEventListener('abort', onAbort, { once: true });
       slot.acquire().then((acquired) => {

@@ -36,8 +36,6 @@ export interface ConnectionOptions {
    * `CONSUL_HTTP_ADDR`, else `127.0.0.1:8500`.
    */
   readonly agent?: string | undefined;
-  /** The same as `agent`. */
-  readonly address?: string | undefined;
   /**
    * The caller's token, or a function that gives it for each call. Default: the file
    * `CONSUL_HTTP_TOKEN_FILE`, else `CONSUL_HTTP_TOKEN`. If the function fails, the call is
@@ -103,9 +101,7 @@ export function tokenOf(options: ConnectionOptions): ConnectionOptions['token'] 
 /** @throws ApiError `INVALID_ARGUMENT` for an address or a file that cannot be read. */
 export function connectionSettings(options: ConnectionOptions): ConnectionSettings {
   const variables = agentVariables(options.env ?? process.env);
-  if (options.agent !== options.address)
-    refuseBoth('agent', options.agent, 'address', options.address);
-  const address = (options.agent ?? options.address)?.trim() || variables.address;
+  const address = options.agent?.trim() || variables.address;
   const { auth } = variables;
   const usesTls = options.tls !== undefined || variables.usesTls;
   const { socketPath, url, login } = parseAgentAddress(address, usesTls, (shown) => {

@@ -41,7 +41,6 @@ const TLS_RULES: OptionRules<TlsOptions> = {
 };
 const RULES: OptionRules<ConnectionOptions>['optional'] = {
   agent: anyText,
-  address: anyText,
   token: secret('a string or a function', (value) => /^(string|function)$/.test(typeof value)),
   tokenFile: option.text,
   tls: nestedOptions(TLS_RULES),
@@ -53,7 +52,7 @@ const ALIASES = { baseUrl: 'agent', url: 'agent', httpAddr: 'agent', tokenPath: 
 const WHOLE_ADDRESS = 'use agent, such as "https://10.0.0.1:8501"';
 const REFUSED = {
   ...{ host: WHOLE_ADDRESS, port: WHOLE_ADDRESS, secure: WHOLE_ADDRESS, scheme: WHOLE_ADDRESS },
-  ...{ authorityPem: 'use tls.ca', tlsConfig: 'use tls' },
+  ...{ address: WHOLE_ADDRESS, authorityPem: 'use tls.ca', tlsConfig: 'use tls' },
   defaults: 'use token, and give datacenter to each call',
 };
 const TLS_NAMES = {
@@ -105,7 +104,7 @@ export function openConnection(
   const { transport, clock = systemClock } = options;
   const unused =
     transport &&
-    (['agent', 'address', 'tls', 'env', 'watchConnectionCountMax'] as const).find(
+    (['agent', 'tls', 'env', 'watchConnectionCountMax'] as const).find(
       (name) => options[name] !== undefined,
     );
   if (unused) throw new ApiError('INVALID_ARGUMENT', `${unused} has no effect with transport`);
@@ -121,6 +120,7 @@ const TRANSPORT_NAMES = {
   call: 'createHttpTransport',
   known: [...Object.keys(RULES), 'answerBytesMax', 'connectionCountMax'],
   aliases: ALIASES,
+  refused: REFUSED,
 };
 
 /**

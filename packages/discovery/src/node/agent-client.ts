@@ -20,8 +20,6 @@ import { DiscoveryError } from '../errors.js';
 export interface AgentOptions extends ConnectionOptions {
   /** A client whose connection and token are used, in place of all other options of the connection. */
   readonly client?: Pick<Client, 'connection'> | undefined;
-  /** The same as `tls.ca`, but it does not make `https://` the default. */
-  readonly authorityPem?: string;
 }
 
 /** A request to the agent's HTTP API. */
@@ -69,7 +67,6 @@ const ANSWER_BYTES_MAX = 64 * 1024 * 1024;
 
 const RULES = {
   token: option.anything,
-  authorityPem: option.text,
   client: option.rule(
     'a client of @konsul/client',
     (value) => typeof (value as Partial<Client> | null)?.connection?.send === 'function',
@@ -77,7 +74,7 @@ const RULES = {
 };
 
 const CONNECTION_NAMES = [
-  ...['agent', 'address', 'token', 'tokenFile', 'tls', 'authorityPem', 'env'],
+  ...['agent', 'token', 'tokenFile', 'tls', 'env'],
   'watchConnectionCountMax',
 ] as readonly (keyof AgentOptions)[];
 
@@ -167,23 +164,17 @@ function connectionOf(options: AgentOptions, env: Variables): Connection {
   return connection;
 }
 
-/** Differs from the client: the token's variable wins over its file, and an authority does not turn TLS on. */
+/** Differs from the client: the token's variable wins over its file. */
 function connect(options: AgentOptions, env: Variables): Connection {
-  const { agent, address, tokenFile, tls, authorityPem, watchConnectionCountMax } = options;
+  const { agent, tokenFile, tls, watchConnectionCountMax } = options;
   const variables = agentVariables(env);
-  const place = agent ?? address ?? variables.address;
-  const usesTls = place.includes('://') ? /^https:/i.test(place) : variables.usesTls;
   const token = options.token ?? (tokenFile === undefined ? variables.token : undefined);
-  if (authorityPem && (tls?.ca ?? tls?.caFile) !== undefined)
-    throw new DiscoveryError('INVALID_CONFIG', 'give authorityPem or tls.ca, not both');
   try {
     return openConnection({
-      ...{ agent: agent ?? (address === undefined ? place : undefined), address },
-      ...{ env, tokenFile, watchConnectionCountMax, answerBytesMax: ANSWER_BYTES_MAX },
+      ...{ agent, env, tls, tokenFile, watchConnectionCountMax, answerBytesMax: ANSWER_BYTES_MAX },
       // Reads of a datacenter that is down would fill a pool, and delay all other calls.
       connectionCountMax: Number.POSITIVE_INFINITY,
       token: token === undefined || typeof token === 'function' ? token : String(token),
-      tls: usesTls || tls ? { ...tls, ca: tls?.ca ?? (authorityPem || undefined) } : undefined,
     });
   } catch (cause) {
     if (!isApiError(cause)) throw cause;

@@ -30,8 +30,6 @@ export interface FollowedPath {
   /** The path after `/v1/`. */
   readonly path: string;
   readonly query?: Readonly<Record<string, string>>;
-  /** @deprecated Has no effect: an index that goes back is followed like any other. */
-  readonly isIndexUnordered?: boolean;
   /** The longest pause between two reads that fail. Default 30 s. */
   readonly retryMsMax?: number;
   /** The shortest time between the starts of two reads. Default 0. */

@@ -18,11 +18,11 @@ const failsWith =
 
 /** A router in dc1, and a fake server for each reply. */
 function createBench(replies: Readonly<Record<string, readonly Reply[]>>) {
-  const sent: { readonly body: string; readonly deadlineMs: number | undefined }[] = [];
+  const sent: { readonly body: string; readonly timeoutMs: number | undefined }[] = [];
   const pool: CallPool = {
     async call({ datacenter = '', port }, method, body, options = {}) {
       if (method === 'ping') return body;
-      sent.push({ body: Buffer.from(body).toString(), deadlineMs: options.deadlineMs });
+      sent.push({ body: Buffer.from(body).toString(), timeoutMs: options.timeoutMs });
       return await (replies[datacenter]?.[port - 1] ?? expect.unreachable())(body, options);
     },
   };
@@ -43,10 +43,12 @@ const show = defineMethod({ name: 'show', isRepeatable: true });
 
 test('a call sends a text as UTF-8, and honours each name of its time limit', async () => {
   const { router, sent } = createBench({ dc2: [echo] });
-  for (const name of ['timeoutMs', 'timeout', 'deadlineMs']) {
+  for (const name of ['timeoutMs', 'timeout']) {
     await router.call('dc2', 'deploy', 'v1.2', { [name]: 400 });
   }
-  expect(sent).toEqual(Array(3).fill({ body: 'v1.2', deadlineMs: 400 }));
+  expect(sent).toEqual(Array(2).fill({ body: 'v1.2', timeoutMs: 400 }));
+  const refused = router.call('dc2', 'deploy', 'v1.2', { ['deadlineMs' as string]: 400 });
+  await expect(refused).rejects.toThrow('give a duration as timeoutMs');
 });
 
 test('a typed method says whether it is repeated, unless the call does', async () => {
@@ -89,7 +91,7 @@ test('callAll reports each datacenter at once, and ends at its signal', async ()
     { datacenter: 'dc2', status: 'rejected', reason: { code: 'CANCELLED' } },
     { datacenter: 'dc3', status: 'fulfilled', value: 'v1' },
   ]);
-  expect(sent.map(({ deadlineMs }) => deadlineMs)).toEqual([10_000, 10_000, 10_000]);
+  expect(sent.map(({ timeoutMs }) => timeoutMs)).toEqual([10_000, 10_000, 10_000]);
   expect(logger.error).toHaveBeenCalledOnce();
 });
 

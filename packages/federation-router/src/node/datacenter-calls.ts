@@ -80,7 +80,6 @@ const ALL_TIMEOUT_MS = 10_000;
 const REPORT: OptionReport = { fail: refuseOption, warn: warnOnce };
 const KNOWN = [
   'timeoutMs',
-  'deadlineMs',
   'signal',
   'cancellation',
   'isRepeatable',
@@ -95,7 +94,8 @@ const ALIASES = {
   repeatable: 'isRepeatable',
   idempotent: 'isRepeatable',
 };
-const REFUSED = { deadline: 'give a duration as timeoutMs' };
+const AS_TIMEOUT = 'give a duration as timeoutMs';
+const REFUSED = { deadline: AS_TIMEOUT, deadlineMs: AS_TIMEOUT };
 const CALL: OptionNames = {
   call: 'router.call',
   known: [...KNOWN, 'datacenter'],
@@ -147,8 +147,8 @@ export function datacenterCalls(parts: DatacenterCallParts): DatacenterCalls {
     const { signal = options.cancellation } = options;
     check('datacenters', datacenters, option.texts);
     check('onResult', onResult, option.callback);
-    const { deadlineMs = options.timeoutMs ?? ALL_TIMEOUT_MS } = options;
-    const send = prepare(method, value, { ...options, deadlineMs });
+    const { timeoutMs = ALL_TIMEOUT_MS } = options;
+    const send = prepare(method, value, { ...options, timeoutMs });
     // One listener serves all calls, since Node warns of a signal with more than ten.
     const cancellation = new Cancellation();
     const cancel = (): void => cancellation.abort();

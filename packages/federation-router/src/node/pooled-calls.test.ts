@@ -91,19 +91,19 @@ describe('router.call', () => {
   test('has one deadline for all attempts', async () => {
     const deadlines: unknown[] = [];
     const bench = createBench(
-      async (method, { deadlineMs }) => {
+      async (method, { timeoutMs }) => {
         if (method === 'ping') return bytes('');
-        deadlines.push(deadlineMs);
+        deadlines.push(timeoutMs);
         bench.clock.advanceBy(400);
         throw new RpcError('DIAL_FAILED', 'connection refused');
       },
-      async (_, { deadlineMs }) => {
-        deadlines.push(deadlineMs);
+      async (_, { timeoutMs }) => {
+        deadlines.push(timeoutMs);
         throw new RpcError('DEADLINE_EXCEEDED', 'no answer');
       },
       answers,
     );
-    const call = bench.router.call('dc2', 'version', BODY, { isRepeatable: true, deadlineMs: 900 });
+    const call = bench.router.call('dc2', 'version', BODY, { isRepeatable: true, timeoutMs: 900 });
     expect(await codeOf(call)).toBe('DEADLINE_EXCEEDED');
     expect(deadlines).toEqual([900, 500]);
   });

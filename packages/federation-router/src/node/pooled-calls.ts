@@ -33,8 +33,6 @@ export interface DatacenterCallOptions extends TransferOptions {
   readonly isRepeatable?: boolean;
   /** The time limit for the answer, all attempts together, in milliseconds; 0 for none. Default 60 s. */
   readonly timeoutMs?: number;
-  /** Another name of `timeoutMs`. */
-  readonly deadlineMs?: number;
   /** Texts for the handler's `context.metadata`, as for `pool.call`. Every attempt carries them. */
   readonly metadata?: CallMetadata | undefined;
   /** Cancels the call. */
@@ -97,7 +95,7 @@ export async function callOverPool(
       const options = {
         signal: attempt.signal,
         onSent: attempt.onSent,
-        deadlineMs: leftMs,
+        timeoutMs: leftMs,
         metadata,
         isExtendedByProgress,
         isUnordered,
@@ -132,7 +130,7 @@ export function pingOverPool(pool: CallPool | undefined): ServingPing {
     if (wantsLabels()) labelBody(NOTHING, { text: 'router heartbeat', kind: 'heartbeat' });
     try {
       await pool.call(peerOf(server), PING_METHOD, NOTHING, {
-        deadlineMs: PING_DEADLINE_MS,
+        timeoutMs: PING_DEADLINE_MS,
         isUnordered: true,
       });
       return true;

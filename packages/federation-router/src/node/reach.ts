@@ -313,7 +313,7 @@ class ReachDriver extends HubSource<ReachEvents> implements Reach {
     if (wantsLabels()) labelBody(body, { text: 'router heartbeat', kind: 'heartbeat' });
     try {
       const answer = await this.#options.pool.call(this.#peerOf(neighbour), REACH_METHOD, body, {
-        deadlineMs: HEARTBEAT_DEADLINE_MS,
+        timeoutMs: HEARTBEAT_DEADLINE_MS,
         isUnordered: true,
         isExtendedByProgress: true,
       });

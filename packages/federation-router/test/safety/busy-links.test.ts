@@ -20,13 +20,13 @@ async function readAroundStall({ bytesPerMs, isStalled }: Link) {
   const clock = new VirtualClock();
   let readCount = 0;
   const pool = {
-    async call(_: unknown, method: string, __: unknown, { deadlineMs = 0 }: CallOptions = {}) {
+    async call(_: unknown, method: string, __: unknown, { timeoutMs = 0 }: CallOptions = {}) {
       const nowMs = clock.nowMs();
       readCount += Number(method === 'read');
       const waits = method === 'read' || (nowMs >= STALL.fromMs && isStalled(method));
       const waitMs = waits ? Math.max(0, STALL.untilMs - nowMs) : 0;
-      await sleep(clock, Math.min(waitMs, deadlineMs));
-      if (waitMs <= deadlineMs) return NOTHING;
+      await sleep(clock, Math.min(waitMs, timeoutMs));
+      if (waitMs <= timeoutMs) return NOTHING;
       throw new RpcError('DEADLINE_EXCEEDED', 'late', { mayHaveRun: true });
     },
     renew: async () => false,

@@ -63,13 +63,13 @@ const connectRules: OwnRules<ConnectOptions> = {
   optional: { ...common, as: option.text, datacenter: datacenters, subset: option.anything },
 };
 
-/** Other functions take `address` for the agent. */
+/** A URL, or a host with a port, is meant as the agent's address. */
 const ownAddress: OptionRule = (value, key) =>
   typeof value === 'string' && /:\/\/|^[^:]+:\d+$/.test(value)
     ? `${key} is the service's own, without a port; name the agent with the option agent`
     : option.text(value, key);
 
-const serveRules: OptionRules<Omit<ServeOptions, Exclude<keyof AgentOptions, 'address'>>> = {
+const serveRules: OwnRules<ServeOptions> = {
   required: { onConnection: option.callback },
   optional: { ...common, port, host: option.text, register: option.flag, address: ownAddress },
 };

@@ -10,13 +10,13 @@ import { refuseOption } from '../errors.js';
 
 const REPORT: OptionReport = { fail: refuseOption, warn: warnOnce };
 const IN_PEER = 'name the datacenter in the peer';
+const AS_TIMEOUT = 'give a duration as timeoutMs';
 const TIMEOUT_RULE = option.number(0, 2 ** 31 - 1);
 
 const CALL: OptionNames = {
   call: 'pool.call',
   known: [
     'timeoutMs',
-    'deadlineMs',
     'signal',
     'cancellation',
     'onSent',
@@ -27,7 +27,7 @@ const CALL: OptionNames = {
     'trafficClass',
   ],
   aliases: { timeout: 'timeoutMs', abortSignal: 'signal' },
-  refused: { datacenter: IN_PEER, dc: IN_PEER, deadline: 'give a duration as timeoutMs' },
+  refused: { datacenter: IN_PEER, dc: IN_PEER, deadline: AS_TIMEOUT, deadlineMs: AS_TIMEOUT },
 };
 const OPEN: OptionNames = {
   call: 'pool.open',
@@ -56,18 +56,15 @@ export function optionsOf<Options extends object>(
 }
 
 /**
- * The time limit of a call under either of its names; 0 for none.
+ * The timeout of a call; 0 for none.
  *
  * @param fail - throws the caller's own error. Default: RpcError `INVALID_CONFIG`.
  */
 export function callTimeoutMs(
-  { timeoutMs, deadlineMs }: { readonly timeoutMs?: number; readonly deadlineMs?: number },
+  { timeoutMs }: { readonly timeoutMs?: number },
   fail: (problem: string) => never = refuseOption,
 ): number {
-  if (timeoutMs === undefined) return deadlineMs ?? DEFAULT_CALL_DEADLINE_MS;
-  if (deadlineMs !== undefined && deadlineMs !== timeoutMs) {
-    fail('timeoutMs and deadlineMs are the same option; give only one');
-  }
+  if (timeoutMs === undefined) return DEFAULT_CALL_DEADLINE_MS;
   const problem = TIMEOUT_RULE(timeoutMs, 'timeoutMs');
   return problem === undefined ? timeoutMs : fail(problem);
 }

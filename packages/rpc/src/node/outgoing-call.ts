@@ -27,12 +27,7 @@ export interface CallOptions extends TransferOptions {
    * s.
    */
   readonly timeoutMs?: number;
-  /** Another name of `timeoutMs`. */
-  readonly deadlineMs?: number;
-  /**
-   * Texts for the handler's `context.metadata`, such as the context of a trace; at most 16 KiB. A
-   * server of release 0.3 or older runs the call without them.
-   */
+  /** Texts for the handler's `context.metadata`, such as the context of a trace; at most 16 KiB. */
   readonly metadata?: CallMetadata | undefined;
   /** Cancels the call. */
   readonly signal?: AbortSignal;

@@ -81,7 +81,7 @@ export const tlsChecks = {
     await once(server.listen(0, host), 'listening');
     const address = `https://${host}:${server.address().port}`;
     const clients = ['authority.pem', 'other.pem'].map((file) =>
-      createClient({ address, tls: { caFile: pathOf(file) } }),
+      createClient({ agent: address, tls: { caFile: pathOf(file) } }),
     );
     try {
       assert.equal(await clients[0].call('GET /v1/status/leader'), 'leader');

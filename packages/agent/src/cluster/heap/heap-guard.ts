@@ -239,7 +239,7 @@ export class HeapGuard {
       const endpoint = parseEndpoint(address, config.ports.server);
       if (endpoint === undefined) return;
       const peer = { ...endpoint, datacenter: config.datacenter, useTls: dialsWithTls(config) };
-      const options = { deadlineMs: CALL_TIMEOUT_MS };
+      const options = { timeoutMs: CALL_TIMEOUT_MS };
       const bytes = await connections.call(peer, HEAP_METHOD, NO_BYTES, options);
       const report = heapReportCodec.decode(bytes);
       if (!isMalformed(report) && report.limitBytes > 0) {

@@ -95,7 +95,7 @@ export class Diallers implements ServerModule {
       if (endpoint === undefined) continue;
       const peer = { datacenter: config.datacenter, useTls: dialsWithTls(config), ...endpoint };
       this.#server.connections
-        .call(peer, DIALS_METHOD, body, { deadlineMs: CALL_TIMEOUT_MS })
+        .call(peer, DIALS_METHOD, body, { timeoutMs: CALL_TIMEOUT_MS })
         .catch((error) => logger.debug('failed to tell a server of dials', { address, error }));
     }
   }

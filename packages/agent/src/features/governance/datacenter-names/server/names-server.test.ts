@@ -25,7 +25,7 @@ test('an idle link carries no records, and a receiver refuses a duplicate until 
     const errorFor = (nodeId: string): Promise<string> => {
       const identity = { datacenter: 'dc2', nodeName: 'older', nodeId };
       const pool = createConnectionPool({ identity, clock, rng, network });
-      const question = { request: { from: 'dc2', message: new Uint8Array() }, deadlineMs: 1000 };
+      const question = { request: { from: 'dc2', message: new Uint8Array() }, timeoutMs: 1000 };
       const peer = { host: dc1.address, port: 8300 };
       return askServer(pool, peer, federationCall, question).then(() => '', String);
     };

@@ -109,7 +109,7 @@ export class RecordExchange {
     const { datacenter, server, clusterId = '' } = announced;
     const node = nodeOf(announced);
     const peer = peerOf(this.#server, datacenter, server);
-    const limits = { deadlineMs: PROBE_TIMEOUT_MS };
+    const limits = { timeoutMs: PROBE_TIMEOUT_MS };
     const body = this.#messages.write(node, [], QUESTION);
     const answer = await connections.call(peer, NAMES_METHOD, body, limits);
     const report = this.#take(node, this.#messages.read(node, answer, true), clusterId);
@@ -210,7 +210,7 @@ export class RecordExchange {
       const told = isOlder ? this.#messages.forOlder(node, records) : records;
       const body = this.#messages.write(node, told, { wantsAll, isQuestion: false });
       const peer = peerOf(this.#server, datacenter, server);
-      const answer = await connections.call(peer, NAMES_METHOD, body, { deadlineMs: DEADLINE_MS });
+      const answer = await connections.call(peer, NAMES_METHOD, body, { timeoutMs: DEADLINE_MS });
       const received = this.#messages.read(node, answer, true);
       this.#take(node, received, wantsAll ? announced.clusterId : undefined);
       contact.failureCount = 0;

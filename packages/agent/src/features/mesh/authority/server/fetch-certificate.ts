@@ -82,7 +82,7 @@ export async function callUnauthenticated<Request, Response>(
     for (const { endpoint } of servers) {
       const peer = { host: endpoint.host, port: endpoint.port, datacenter };
       try {
-        const options = { deadlineMs: TIMEOUT_MS, signal };
+        const options = { timeoutMs: TIMEOUT_MS, signal };
         const bytes = await connections.call(peer, REQUEST_METHOD, envelope, options);
         return responseOf(bytes, asked.response);
       } catch (error) {

@@ -23,7 +23,7 @@ export function autopilotServer(server: ServerParts): AutopilotModule {
     servingReports: new ServingPoll(server.router, context.config.datacenter),
     async askOpinion(name) {
       const peer = otherServers(server).find((other) => other.name === name)?.peer;
-      const options = { deadlineMs: OPINION_TIMEOUT_MS };
+      const options = { timeoutMs: OPINION_TIMEOUT_MS };
       return peer && (await askOther(server, peer, statusOpinion, options).catch(() => undefined));
     },
     lagMs: () => server.use(loadServer).lag.frequentMs,

@@ -275,7 +275,7 @@ export class Prober {
       : { backNode: '', backDatacenter: '' };
     const ask = async (): Promise<ServerFinding> => {
       const askedAtMs = clock.nowMs();
-      const question = { request: back, deadlineMs: ANSWER_TIMEOUT_MS };
+      const question = { request: back, timeoutMs: ANSWER_TIMEOUT_MS };
       const condition = await askServer(connections, peer, statusCondition, question);
       const tookMs = clock.nowMs() - askedAtMs;
       const aheadMs = condition.wallMs + tookMs / 2 - clock.wallMs();

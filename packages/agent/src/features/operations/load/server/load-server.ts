@@ -41,7 +41,7 @@ export function loadServer(server: ServerParts): LoadModule {
     };
   };
   const allLoads = async (caller: RequestCaller): Promise<readonly ServerLoad[]> => {
-    const asking = { token: caller.token, deadlineMs: ASK_TIMEOUT_MS };
+    const asking = { token: caller.token, timeoutMs: ASK_TIMEOUT_MS };
     const others = otherServers(server).map(({ name, peer }) =>
       askOther(server, peer, operatorLoad, asking).catch(
         (error: unknown): ServerLoad => ({ server: name, ...NO_LOAD, error: reasonOf(error) }),

@@ -39,7 +39,7 @@ async function ping(
 ): Promise<{ readonly answer: PingAnswer; readonly metadata: AnswerMetadata }> {
   const { endpoint, datacenter, useTls } = server;
   const peer = { ...endpoint, datacenter, useTls: useTls ?? usesTls };
-  const question = { request: {}, deadlineMs: PING_TIMEOUT_MS };
+  const question = { request: {}, timeoutMs: PING_TIMEOUT_MS };
   const answered = await askServerInFull(connections, peer, statusPing, question);
   onSize?.(server, answered.answer.memberCount);
   return answered;
@@ -91,6 +91,6 @@ export async function pingServer(
 
 /** The number of members of a server's Raft group. Rejects if the server does not answer. */
 export async function countPeers(connections: ConnectionPool, peer: Peer): Promise<number> {
-  const question = { request: {}, deadlineMs: PEERS_TIMEOUT_MS };
+  const question = { request: {}, timeoutMs: PEERS_TIMEOUT_MS };
   return (await askServer(connections, peer, statusPeers, question)).length;
 }

@@ -37,7 +37,7 @@ export function opinionAnswers(server: ServerParts): readonly BoundEndpoint[] {
 
 function poll(server: ServerParts): Promise<readonly Opinion[]> {
   const others = otherServers(server).map(({ name, peer }) =>
-    askOther(server, peer, statusOpinion, { deadlineMs: OPINION_TIMEOUT_MS }).catch(
+    askOther(server, peer, statusOpinion, { timeoutMs: OPINION_TIMEOUT_MS }).catch(
       (error: unknown) => {
         return { observer: name, error: reasonOf(error), leader: '', others: [] };
       },
@@ -53,7 +53,7 @@ async function ownOpinion(server: ServerParts): Promise<Opinion> {
   const ping = async ({ name, gossip, peer }: OtherServer): Promise<SeenServer> => {
     const sentAtMs = clock.nowMs();
     try {
-      await askOther(server, peer, statusPing, { deadlineMs: PING_TIMEOUT_MS });
+      await askOther(server, peer, statusPing, { timeoutMs: PING_TIMEOUT_MS });
       return { name, gossip, callMs: clock.nowMs() - sentAtMs, failure: '' };
     } catch (error) {
       const failure = `${peer.host}, port ${peer.port}: ${reasonOf(error)}`;

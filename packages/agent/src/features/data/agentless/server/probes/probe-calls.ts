@@ -104,7 +104,7 @@ export class ProbeCalls {
       index,
     });
     const options = {
-      deadlineMs: Math.ceil(timeoutMsOf(definition)) + GRACE_MS,
+      timeoutMs: Math.ceil(timeoutMsOf(definition)) + GRACE_MS,
       isUnordered: true,
     };
     try {
