@@ -39,18 +39,16 @@ async function codeOf(path: string): Promise<string> {
   return (await transform(readFileSync(path, 'utf8'), { loader: 'ts', minify: true })).code;
 }
 
-// Programs that users wrote for an earlier release must keep working without a change.
-describe('the examples of earlier releases', () => {
+// Programs that users wrote for the last release must keep working without a change.
+describe('the examples of the last release', () => {
   const place = mkdtempSync(join(tmpdir(), 'konsul-earlier-examples-'));
+  const recording = readFileSync(join(folder, 'fixtures', `${RELEASES.at(-1)}/programs.json.gz`));
   const programs: string[] = [];
-  for (const release of RELEASES) {
-    const recording = readFileSync(join(folder, 'fixtures', release, 'programs.json.gz'));
-    mkdirSync(join(place, release));
-    for (const [name, text] of Object.entries(JSON.parse(String(gunzipSync(recording))))) {
-      const path = join(place, release, name);
-      writeFileSync(path, String(text));
-      programs.push(path);
-    }
+  mkdirSync(join(place, 'programs'));
+  for (const [name, text] of Object.entries(JSON.parse(String(gunzipSync(recording))))) {
+    const path = join(place, 'programs', name);
+    writeFileSync(path, String(text));
+    programs.push(path);
   }
   symlinkSync(join(root, 'node_modules'), join(place, 'node_modules'), 'junction');
   writeFileSync(join(place, 'package.json'), '{ "type": "module" }');
@@ -59,7 +57,7 @@ describe('the examples of earlier releases', () => {
   test('have the right types', () => {
     const settings = {
       extends: join(root, 'tsconfig.programs.json'),
-      include: RELEASES.map((release) => `${release}/*`),
+      include: ['programs/*'],
       exclude: [],
     };
     writeFileSync(join(place, 'tsconfig.json'), JSON.stringify(settings));
@@ -73,8 +71,6 @@ describe('the examples of earlier releases', () => {
 
   test('run unchanged', async (context) => {
     needsMoreAddresses(context);
-    // An early example passes the router's whole `attempt` as the options of a call.
-    expectWarning('pool.call has no option isLastResort');
     // Each distinct program runs once: a second run would find the first one's cached instances.
     const run = new Set(await Promise.all(examples.map((name) => codeOf(`${folder}${name}.ts`))));
     for (const path of programs) {

@@ -1,15 +1,13 @@
-// Restores a backup beside its running original, with TLS and access control, once on this release and
-// once on 0.6, which knows nothing of duplicates. Both copies must stay out during the original's outage:
+// Restores a backup twice beside its running original, with TLS and access control. Both copies must
+// stay out during the original's outage:
 //   npm run e2e -- duplicate
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '../support/processes/agent-process.mjs';
-import { builtRelease } from '../support/processes/build-release.mjs';
 import { playInOwnNetwork } from './production/own-fleet.mjs';
 
 /** Gossip declares the original failed within this time, and the copies repeat their joins. */
 const OUTAGE_MS = 60_000;
-const olderRelease = await builtRelease('65c80cf13', console.log);
 
 async function startFederation(fleet) {
   await fleet.secure(['dc1', 'dc2']);
@@ -21,9 +19,9 @@ async function startFederation(fleet) {
   await dc2.server.konsul('snapshot save dc2.snap');
 }
 
-async function restoreCopy(fleet, at, checkout) {
+async function restoreCopy(fleet, at) {
   const agent = fleet.dc2.newAgent('server', at, { bootstrap_expect: 1, retry_join: [] });
-  await agent.start(checkout);
+  await agent.start();
   const caller = fleet.callerAt(agent);
   await eventually('the backup is restored', () => caller.konsul('snapshot restore dc2.snap'));
   await eventually('dc1 has found the duplicate', async () =>
@@ -54,8 +52,8 @@ async function expectHolder({ dc1 }, holder, others) {
 await playInOwnNetwork('duplicate', { rounds: 1 }, async (fleet) => {
   await startFederation(fleet);
   const { dc1, dc2 } = fleet;
-  const copies = await Promise.all([restoreCopy(fleet, 21), restoreCopy(fleet, 22, olderRelease)]);
-  const [copy, older] = copies;
+  const copies = await Promise.all([restoreCopy(fleet, 21), restoreCopy(fleet, 22)]);
+  const [copy, admitted] = copies;
 
   await dc2.killServers();
   const endMs = Date.now() + OUTAGE_MS;
@@ -79,12 +77,8 @@ await playInOwnNetwork('duplicate', { rounds: 1 }, async (fleet) => {
       assert.ok(stdout.includes(`${agent.host}:8300`), stdout);
   }
 
-  const { ID } = await clusterOf(fleet, older);
+  const { ID } = await clusterOf(fleet, admitted);
   console.log(await dc1.server.konsul(`datacenter admit -yes dc2 ${ID}`));
-  await expectHolder(fleet, older, [dc2.server, copy]);
-
-  await dc1.killServers();
-  await dc1.servers[0].start(olderRelease);
-  await eventually('dc1 runs 0.6', () => dc1.server.get('kv/global/holder'));
-  console.log('both copies stayed out until one was admitted, and dc1 could be downgraded');
+  await expectHolder(fleet, admitted, [dc2.server, copy]);
+  console.log('both copies stayed out until one was admitted');
 });

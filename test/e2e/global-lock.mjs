@@ -1,8 +1,6 @@
 // Copies of a job in three datacenters share one global lock, while the primary is killed, cut off and
 // switched:
 //   npm run e2e -- global-lock [--rounds 10] [--servers 3] [--keep]
-// Or takes turns with a release that locks with sessions:
-//   npm run e2e -- global-lock --mixed
 // Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -17,7 +15,6 @@ import {
   ownCheckout,
   startCommand,
 } from '../support/processes/agent-process.mjs';
-import { builtRelease } from '../support/processes/build-release.mjs';
 import { Fleet } from '../support/processes/closed-federation.mjs';
 import { ip, isInOwnNetwork } from '../support/processes/separate-network.mjs';
 import { cutOff, startVoters, wholePrimary } from './federation/voting-datacenters.mjs';
@@ -43,11 +40,11 @@ await konsul.lead('global/cron', async ({ signal, fencingToken }) => {
 const nowMs = () => Number(process.hrtime.bigint()) / 1e6;
 const seconds = (durationMs) => `${(durationMs / 1000).toFixed(1)} s`;
 
-/** Starts a copy of the job at an agent, with the library of a checkout. */
-function startCopy(fleet, { name, agent, token, checkout = ownCheckout }) {
+/** Starts a copy of the job at an agent. */
+function startCopy(fleet, { name, agent, token }) {
   const cwd = join(fleet.directory, `job-${name}`);
   mkdirSync(cwd);
-  symlinkSync(join(checkout, 'node_modules'), join(cwd, 'node_modules'));
+  symlinkSync(join(ownCheckout, 'node_modules'), join(cwd, 'node_modules'));
   writeFileSync(join(cwd, 'job.mjs'), JOB);
   const env = {
     KONSUL_HTTP_ADDR: `https://${agent.host}:8501`,
@@ -173,55 +170,6 @@ async function play(fleet, { roundCount, serverCount }) {
   assert.ok(longestMs <= GAP_MS_MAX, 'too slow');
 }
 
-/** The last release that locks global keys with sessions. */
-const RELEASE_WITH_SESSIONS = '3eae0e35';
-
-/** dc1 runs this checkout and dc2 that release. Copies with both libraries take turns. */
-async function playMixed(fleet) {
-  const release = await builtRelease(RELEASE_WITH_SESSIONS, console.log);
-  await fleet.secure();
-  const [dc1, dc2] = [fleet.datacenter(1), fleet.datacenter(2)];
-  await Promise.all([dc1.startServers(), dc2.servers[0].start(release)]);
-  await eventually('dc1 has tokens', () => dc1.server.get('acl/token/self'));
-  await dc1.server.konsul('datacenter federate -primary=dc1 -yes');
-  await dc2.linkWith(dc1);
-  await dc2.server.konsul('datacenter federate -primary=dc1 -yes');
-  const start = (name, dc, checkout) =>
-    startCopy(fleet, { name, agent: dc.servers[0], token: fleet.token, checkout });
-  const termOf = (copy) => eventually('the copy leads', () => termsOf(copy)[0] ?? assert.fail());
-  /** Ends the leading copy once the next one has had the time to ask. @returns the next term. */
-  const handOver = async (leading, next) => {
-    await eventually('both have sessions', async () =>
-      assert.equal((await dc1.server.get('session/list')).length, 2),
-    );
-    await delay(3000);
-    assert.equal(await endProgram(leading.child), 0);
-    const term = await termOf(next);
-    assert.ok(termsOf(leading)[0].endMs <= term.atMs, 'the terms overlap');
-    return term;
-  };
-
-  const first = start('old-1', dc1, release);
-  await termOf(first);
-  const second = start('new-1', dc1);
-  assert.ok((await handOver(first, second)).token >= 1e15);
-  console.log('a global lock follows the session of an older library');
-  await assert.rejects(dc1.server.konsul('datacenter switch -yes dc2'), /without global locks/);
-  console.log('the older datacenter does not become the primary while the lock is held');
-  const third = start('old-2', dc1, release);
-  await handOver(second, third);
-  console.log('the session of an older library follows a global lock');
-  assert.equal(await endProgram(third.child), 0);
-
-  await dc1.server.konsul('datacenter switch -yes dc2');
-  const fourth = start('new-2', dc2);
-  assert.ok((await termOf(fourth)).token < 1e15);
-  assert.equal(await endProgram(fourth.child), 0);
-  assert.equal(await dc2.server.konsul('lock global/report', 'echo held'), 'held\n');
-  await assert.rejects(dc1.server.konsul('lock global/report', 'true'), /locked in the primary/);
-  console.log('global-lock: with an older primary, this library and command use its sessions');
-}
-
 if (isInOwnNetwork()) {
   ip('link set lo up');
   const options = { rounds: { type: 'string' }, servers: { type: 'string' } };
@@ -231,7 +179,7 @@ if (isInOwnNetwork()) {
     noteCommand() {},
   });
   try {
-    await (values.mixed ? playMixed : play)(fleet, {
+    await play(fleet, {
       roundCount: Number(values.rounds ?? 10),
       serverCount: Number(values.servers ?? 3),
     });

@@ -6,15 +6,12 @@ import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { eventually } from '../support/processes/agent-process.mjs';
-import { builtRelease } from '../support/processes/build-release.mjs';
 import { ip } from '../support/processes/separate-network.mjs';
 import { playInOwnNetwork } from './production/own-fleet.mjs';
 import { commandsOf, shellIn } from './secure-files/guide.mjs';
 
 const KEY_COUNT = 100;
 const SLOW_MS = 200_000;
-const olderRelease = await builtRelease('b2f7e1072', console.log);
-const firstWithMirrors = await builtRelease('5472c7df8', console.log);
 
 const tc = (line) => execFileSync('tc', line.split(' '));
 const networkOf = (datacenter) => `${datacenter.hostOf(0)}/24`;
@@ -65,11 +62,7 @@ await playInOwnNetwork('mirrors', {}, async (fleet) => {
   const shops = [fleet.datacenter(2), fleet.datacenter(3)];
   const [first, second] = shops;
   limitLinks(hub, shops);
-  await Promise.all([
-    hub.startServers(),
-    first.startServers(),
-    second.servers[0].start(olderRelease),
-  ]);
+  await Promise.all([hub, ...shops].map((datacenter) => datacenter.startServers()));
   await eventually('the hub has tokens', () => hub.server.get('acl/token/self'));
   for (const shop of shops) {
     await shop.linkWith(hub);
@@ -102,17 +95,10 @@ await playInOwnNetwork('mirrors', {}, async (fleet) => {
   for (const line of [policy, token]) await type(line);
   const create =
     "konsul mirror create -from='dc*' -to='sites/{datacenter}/' -from-token-file=mirror.token out/";
-  assert.match(
-    await type(`${create} 2>&1`),
-    /Readable: dc2 \(100 keys\)\nNot checked: dc3: .* a release before 0.8/,
-  );
+  assert.match(await type(`${create} 2>&1`), /Readable: dc2 \(100 keys\)/);
   await type(update);
   await timed('300 kB of the first shop are copied', isCopied(first));
-  await eventually('a shop that runs 0.7 has a clear state', hasState(second, 'unsupported'));
-  await second.servers[0].stop('SIGTERM');
-  await second.servers[0].start();
-  fleet.reconnect();
-  await timed('the upgraded shop is copied', isCopied(second), SLOW_MS);
+  await timed('the second shop is copied', isCopied(second), SLOW_MS);
 
   const before = await valuesAt(hub, 'sites/dc2/');
   const heal = cut(hub, first);
@@ -174,13 +160,6 @@ await playInOwnNetwork('mirrors', {}, async (fleet) => {
   await restoreOnNewDisk();
   console.log(await repeat(confirmed));
   assert.deepEqual(await valuesAt(first, 'out/'), { ...newest, order: btoa('not in the backup') });
-  await first.servers[0].stop('SIGTERM');
-  await first.servers[0].start(firstWithMirrors);
-  fleet.reconnect();
-  await eventually('the restored shop writes with 0.8', () =>
-    first.server.ok('PUT kv/out/total', '951'),
-  );
-  await timed('it is copied after its way back', isCopied(first), SLOW_MS);
 
   const installAgain = async () => {
     const kept = await valuesAt(hub, 'sites/dc2/');

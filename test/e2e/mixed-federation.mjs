@@ -2,12 +2,12 @@
 //   npm run e2e -- mixed-federation [--from COMMIT]
 // Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { eventually, ownCheckout } from '../support/processes/agent-process.mjs';
-import { builtRelease, LAST_RELEASE, logFormatOf } from '../support/processes/build-release.mjs';
+import { builtRelease, LAST_RELEASE } from '../support/processes/build-release.mjs';
 import { Fleet } from '../support/processes/closed-federation.mjs';
 import { openLoopback } from '../support/processes/firewall.mjs';
 import { isInOwnNetwork } from '../support/processes/separate-network.mjs';
@@ -44,9 +44,8 @@ class Pair {
   /** Starts dc1 with the program of a checkout, and dc2 with the release. dc1 is the primary. */
   async found(checkout) {
     const { own, old } = this;
-    // Since log format 4 a new federation has the setting on. The story turns it on later.
-    if (checkout === this.release && logFormatOf(checkout) >= 4)
-      own.globalData.primary_executes = 'off';
+    // A federation without the mark, which the upgraded primary must set.
+    if (checkout === this.release) own.globalData.primary_executes = 'off';
     await Promise.all([own.agent.start(checkout), old.agent.start(this.release)]);
     await this.#until('dc1 founds the federation', () => own.ok(`PUT ${FEDERATION}/found`), own);
     await this.#until('dc2 joins it', () => old.ok(`PUT ${FEDERATION}/join?name=dc1`), old);
@@ -64,17 +63,9 @@ class Pair {
   async restartOwn(checkout) {
     const { Primary } = await this.own.get(FEDERATION);
     await this.own.agent.stop();
+    delete this.own.globalData.primary_executes;
     await this.own.agent.start(checkout);
     await this.settles(Primary === 'dc1' ? this.own : this.old);
-  }
-
-  async upgradeWithExecution() {
-    const { agent } = this.own;
-    this.own.globalData.primary_executes = 'on';
-    await this.restartOwn(ownCheckout);
-    const isApplied = async () =>
-      assert.match(await readFile(agent.logPath, 'utf8'), /primary_executes was applied/);
-    await eventually('the setting is applied', isApplied, WAIT_MS_MAX);
   }
 
   async switchTo(next) {
@@ -136,10 +127,8 @@ if (isInOwnNetwork()) {
       'an upgraded primary': (pair) => pair.restartOwn(ownCheckout),
       [`a primary of ${from}`]: (pair) => pair.switchTo(pair.old),
       'the upgraded primary again': (pair) => pair.switchTo(pair.own),
-      [`without the setting, it goes back to ${from}`]: (pair) => pair.restartOwn(release),
-      'upgraded again, with primary_executes on': (pair) => pair.upgradeWithExecution(),
-      [`with the setting, a primary of ${from}`]: (pair) => pair.switchTo(pair.old),
-      'with the setting, the upgraded primary again': (pair) => pair.switchTo(pair.own),
+      [`it goes back to ${from}`]: (pair) => pair.restartOwn(release),
+      'it is upgraded again': (pair) => pair.restartOwn(ownCheckout),
     },
   });
   await play(release, {

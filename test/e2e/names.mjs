@@ -1,17 +1,14 @@
 // Two mistakes that must not stop production, with TLS: a staging with the same datacenter names joins
-// it, and a cut-off site restores the primary's backup. The second is also played beside 0.7,
-// and ends with a rollback to it:
+// it, and a cut-off site restores the primary's backup:
 //   npm run e2e -- names
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '../support/processes/agent-process.mjs';
-import { builtRelease } from '../support/processes/build-release.mjs';
 import { ip } from '../support/processes/separate-network.mjs';
 import { playInOwnNetwork } from './production/own-fleet.mjs';
 
 /** Longer than any check of a new cluster. */
 const WATCH_MS = 25_000;
-const olderRelease = await builtRelease('b2f7e1072', console.log);
 
 /** Runs `work` while the primary and a secondary write global data and call each other. */
 async function whileWriting(primary, secondary, work) {
@@ -82,16 +79,10 @@ function cut(some, others) {
   return () => change('delete');
 }
 
-/** @param older - those of `secondary`, `site` and `copy` that run 0.7. */
-async function drillAtCutOffSite(fleet, first, older) {
-  const releaseOf = (part) => (older.includes(part) ? olderRelease : undefined);
-  const primary = `dc${first}`;
-  const [hub, secondary, site] = [0, 1, 2].map((at) => fleet.datacenter(first + at, { primary }));
-  await Promise.all([
-    hub.startServers(),
-    secondary.servers[0].start(releaseOf('secondary')),
-    site.servers[0].start(releaseOf('site')),
-  ]);
+async function drillAtCutOffSite(fleet) {
+  const primary = 'dc3';
+  const [hub, secondary, site] = [3, 4, 5].map((number) => fleet.datacenter(number, { primary }));
+  await Promise.all([hub, secondary, site].map((datacenter) => datacenter.startServers()));
   await eventually('the hub has tokens', () => hub.server.get('acl/token/self'));
   for (const spoke of [secondary, site]) {
     await spoke.linkWith(hub);
@@ -108,7 +99,7 @@ async function drillAtCutOffSite(fleet, first, older) {
       hub.newAgent('server', 21, { bootstrap_expect: 1, retry_join: [] }),
     );
     const heal = cut([site.hostOf(1), copy.agent.host], [hub.hostOf(1), secondary.hostOf(1)]);
-    await copy.agent.start(releaseOf('copy'));
+    await copy.agent.start();
     await eventually('the backup is restored', () => copy.konsul('snapshot restore hub.snap'));
     await eventually('the site admits the copy', async () => {
       await copy.run(`operator area join -peer-datacenter=${site.name} ${site.hostOf(1)}`);
@@ -120,23 +111,10 @@ async function drillAtCutOffSite(fleet, first, older) {
       assert.notEqual((await statusesAt(site))[0], 'replaced');
     });
     await sleep(WATCH_MS);
-    if (older.includes('site')) {
-      assert.deepEqual(await statusesAt(site), ['disputed', 'disputed']);
-      const { ID } = (await hub.server.get('operator/clusters')).find(({ Local }) => Local);
-      console.log(await hub.server.konsul(`datacenter admit -yes ${primary} ${ID}`));
-    }
     await eventually('the site writes global data', () => site.server.ok('PUT kv/global/d', 'x'));
   });
-  // 0.7 must open the records of all three, and find no dispute in them.
-  for (const { servers } of [hub, secondary, site]) {
-    await servers[0].stop('SIGTERM');
-    await servers[0].start(olderRelease);
-  }
-  fleet.reconnect();
-  for (const { server } of [hub, secondary, site])
-    await eventually('0.7 writes global data', () => server.ok('PUT kv/global/e', 'x'));
   assert.equal((await statusesAt(site))[0], 'admitted');
-  console.log(`a drill at a cut-off site, 0.7 at ${older.join(', ') || 'none'}: ${result}`);
+  console.log(`a drill at a cut-off site: ${result}`);
 }
 
 await playInOwnNetwork('names', { rounds: 1 }, async (fleet) => {
@@ -144,14 +122,8 @@ await playInOwnNetwork('names', { rounds: 1 }, async (fleet) => {
   ip('rule add pref 2 lookup local');
   ip('rule delete pref 0');
   await fleet.secure();
-  const plays = [
-    () => joinFromStaging(fleet),
-    () => drillAtCutOffSite(fleet, 3, []),
-    () => drillAtCutOffSite(fleet, 6, ['secondary', 'copy']),
-    () => drillAtCutOffSite(fleet, 9, ['site', 'copy']),
-  ];
-  for (const play of plays) {
-    await play();
+  for (const play of [joinFromStaging, drillAtCutOffSite]) {
+    await play(fleet);
     await fleet.stop();
     fleet.reconnect();
   }

@@ -59,8 +59,7 @@ async function check(title, run) {
 
 /** Starts two datacenters as the security guide says, and links them by an area alone. */
 async function startFederation(fleet) {
-  // Client agents of earlier releases read only the files that all datacenters share.
-  const isShared = values['shared-files'] === true || fleet.clientCheckout !== undefined;
+  const isShared = values['shared-files'] === true;
   await fleet.secure(isShared ? [] : ['dc1', 'dc2', 'dc3', 'dc4', 'dc5']);
   const dc1 = fleet.datacenter(1, { serverCount: 3 });
   const dc2 = fleet.datacenter(2);

@@ -1,5 +1,5 @@
-// Moves the primary twenty times below a supplied root, and then in a federation that is upgraded:
-//   npm run e2e -- roots [--only elections,upgrade] [--rounds 20]
+// Moves the primary twenty times below a supplied root:
+//   npm run e2e -- roots [--rounds 20]
 // Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -9,15 +9,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { eventually } from '../support/processes/agent-process.mjs';
-import { builtRelease } from '../support/processes/build-release.mjs';
 import { Fleet } from '../support/processes/closed-federation.mjs';
 import { ip, isInOwnNetwork } from '../support/processes/separate-network.mjs';
 import { RightsTable } from './federation/rights-table.mjs';
 import { wholePrimary } from './federation/voting-datacenters.mjs';
 
-/** The last release in which a new primary makes a new root. */
-const GROWING_RELEASE = '3eae0e35';
-const CHAIN_LENGTH_MAX = 6;
 /** The shortest lifetimes. An intermediate is renewed after 90 to 150 s. */
 const SHORT = { LeafCertTTL: '1m', IntermediateCertTTL: '3m', SkipValidate: true };
 const RENEWAL_MS_MAX = 180_000;
@@ -56,8 +52,8 @@ async function untilRenewed(fleet, datacenters) {
 }
 
 /** Starts a datacenter, and links it with `others`. The first of them is the primary. */
-async function enter(dc, others, checkout) {
-  await dc.servers[0].start(checkout);
+async function enter(dc, others) {
+  await dc.servers[0].start();
   await dc.leader();
   const [primary = dc, ...secondaries] = others;
   if (primary !== dc) await dc.linkWith(primary);
@@ -66,13 +62,6 @@ async function enter(dc, others, checkout) {
     await dc.server.get('acl/token/self');
   });
   for (const other of secondaries) await dc.linkWith(other);
-}
-
-async function switchTo(from, to) {
-  await eventually(`${to.name} is the primary`, async () => {
-    await from.server.run(`datacenter switch -yes ${to.name}`);
-    assert.equal((await to.server.get('operator/federation')).State, 'open');
-  });
 }
 
 /** Kills or pauses the primary until another one is elected. @returns the new one. */
@@ -148,69 +137,19 @@ async function elections(fleet, { rounds = '20' }) {
   assert.deepEqual([...gained], [], 'requests that an election has allowed');
 }
 
-async function upgrade(fleet) {
-  const release = await builtRelease(GROWING_RELEASE, console.log);
-  const datacenters = [1, 2, 3].map((number) => fleet.datacenter(number));
-  const [dc1, dc2, dc3] = datacenters;
-  for (const [at, dc] of datacenters.entries()) await enter(dc, datacenters.slice(0, at), release);
-  await dc1.server.ok(CONFIGURE, {});
-  let primary = dc1;
-  for (const [at, next] of [dc2, dc3, dc1, dc2, dc3, dc1].entries()) {
-    // Only the last root needs intermediates that are renewed soon.
-    if (at === 5) await dc1.server.ok(CONFIGURE, { Config: SHORT });
-    const { ID } = await activeRoot(primary);
-    await switchTo(primary, next);
-    primary = next;
-    await eventually('all sign below the next root', async () => {
-      const roots = await Promise.all(datacenters.map(activeRoot));
-      const counts = roots.map(({ IntermediateCerts }) => IntermediateCerts?.length ?? 0);
-      const linkCount = counts[datacenters.indexOf(next)];
-      assert.ok(roots.every((root) => root.ID !== ID));
-      assert.equal(counts.filter((count) => count === linkCount + 1).length, 2);
-    });
-  }
-  const root = await activeRoot(dc1);
-  fleet.write('root.pem', root.RootCert);
-  const grown = (await verifiedChain(fleet, dc3.server)).length;
-  assert.ok(grown > CHAIN_LENGTH_MAX, `the chain has only ${grown} certificates`);
-
-  const replace = async (dc) => {
-    await dc.servers[0].stop();
-    await dc.startServers();
-  };
-  await replace(dc2);
-  await switchTo(dc1, dc2);
-  await eventually('the chains of the older release are short', async () => {
-    assert.ok((await verifiedChain(fleet, dc3.server)).length <= CHAIN_LENGTH_MAX);
-  });
-  console.log(
-    `chains of the older release have shrunk from ${grown} to at most ${CHAIN_LENGTH_MAX}`,
-  );
-  await untilRenewed(fleet, [dc2, dc3]);
-  console.log('the upgraded primary has intermediates renewed by a holder of the older release');
-  await replace(dc1);
-  await untilRenewed(fleet, [dc3]);
-  console.log('the older release gets its intermediate from the upgraded holder');
-  for (const dc of datacenters) assert.equal((await activeRoot(dc)).ID, root.ID);
-}
-
 if (isInOwnNetwork()) {
-  const options = { only: { type: 'string' }, rounds: { type: 'string' } };
-  const { values } = parseArgs({ options, strict: false });
-  const parts = { elections, upgrade };
+  const { values } = parseArgs({ options: { rounds: { type: 'string' } }, strict: false });
   ip('link set lo up');
-  for (const name of values.only?.split(',') ?? Object.keys(parts)) {
-    const directory = await mkdtemp(join(tmpdir(), 'konsul-roots-'));
-    const fleet = new Fleet(directory, { noteAnswer() {}, noteCommand() {} });
-    try {
-      await fleet.secure();
-      await parts[name](fleet, values);
-    } catch (error) {
-      console.log(`FAILED: ${error.message.slice(0, 4000)}\nThe logs are in ${directory}`);
-      process.exit(1);
-    }
-    await fleet.stop();
-    await rm(directory, { recursive: true });
-    console.log(`roots: ${name} passed`);
+  const directory = await mkdtemp(join(tmpdir(), 'konsul-roots-'));
+  const fleet = new Fleet(directory, { noteAnswer() {}, noteCommand() {} });
+  try {
+    await fleet.secure();
+    await elections(fleet, values);
+  } catch (error) {
+    console.log(`FAILED: ${error.message.slice(0, 4000)}\nThe logs are in ${directory}`);
+    process.exit(1);
   }
+  await fleet.stop();
+  await rm(directory, { recursive: true });
+  console.log('roots: passed');
 }

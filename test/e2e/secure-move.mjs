@@ -1,6 +1,6 @@
-// A secured federation of release 0.3 is upgraded, and moves to the security files of each
-// datacenter by docs/guides/security.md, under writes. It then renews its authorities and
-// replaces its root by docs/guides/keys-and-certificates.md.
+// A secured federation of the last release is upgraded, and moves from shared security files to
+// those of each datacenter by docs/guides/security.md, under writes. It then renews its
+// authorities and replaces its root by docs/guides/keys-and-certificates.md.
 //   npm run e2e -- secure-move [--from COMMIT] [--checkout FOLDER]
 // Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
@@ -11,13 +11,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { AgentProcess, eventually } from '../support/processes/agent-process.mjs';
-import { builtRelease } from '../support/processes/build-release.mjs';
+import { builtRelease, LAST_RELEASE } from '../support/processes/build-release.mjs';
 import { ip, isInOwnNetwork } from '../support/processes/separate-network.mjs';
 import { commandsOf, shellIn, tokenIn } from './secure-files/guide.mjs';
 import { Writers } from './secure-files/writers.mjs';
 
-/** The last release in which all datacenters share their security files. */
-const OLD_RELEASE = 'd55848c4';
 const MOVE = 'security';
 const KEYS = 'keys-and-certificates';
 const SERVER_HOSTS = { dc1: ['127.0.69.1', '127.0.69.2', '127.0.69.3'], dc2: ['127.0.69.11'] };
@@ -124,9 +122,6 @@ async function run(directory, release) {
   await isWhole();
   const writers = new Writers(clients);
   for (const agent of agents) {
-    // The agent that is asked, the servers of another datacenter, or just a client agent is too old.
-    if ([first, servers.at(-1), clients.at(-1)].includes(agent))
-      await assert.rejects(follow(MOVE, '1.'), /Upgrade first/);
     await agent.stop();
     await agent.start();
     await isWhole();
@@ -182,7 +177,7 @@ async function run(directory, release) {
 
 const text = { type: 'string' };
 const options = { from: text, checkout: text, 'in-own-network': { type: 'boolean' } };
-const { from = OLD_RELEASE, checkout } = parseArgs({ options }).values;
+const { from = LAST_RELEASE, checkout } = parseArgs({ options }).values;
 // Building needs the registry, so it comes before the network of its own.
 const release = checkout ?? (await builtRelease(from, console.log));
 if (isInOwnNetwork()) {

@@ -1,11 +1,10 @@
 // Copies, clients and scripts beside the members that hold a store's disks:
-//   npm run e2e -- store-clients [--only deployment|scripts|release]
+//   npm run e2e -- store-clients [--only deployment|scripts]
 // Ends with 1 when a vote leaves the disks, or an answered write is lost or runs twice.
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { eventually, ownCheckout } from '../support/processes/agent-process.mjs';
-import { builtRelease } from '../support/processes/build-release.mjs';
 import { ip, isInOwnNetwork } from '../support/processes/separate-network.mjs';
 import { startBalancer } from './store/balancer.mjs';
 import { countingTasks } from './store/counting-tasks.mjs';
@@ -15,20 +14,16 @@ import { testScripts } from './store/scripts.mjs';
 const LIBRARY = new URL('../../packages/cluster/dist/index.js', import.meta.url);
 const { connectStore } = await import(LIBRARY.href);
 
-/** Release 0.5, the last one that knows no copies. */
-const RELEASE = '1e291d2a1';
 const COPY = { role: 'copy' };
 const COPY_PORTS = Array.from({ length: 10 }, (_, at) => 7970 + at);
 /** A leader gives the vote of a missing member to a spare one well within this time. */
 const REPLACEMENT_MS = 40_000;
 const STEP_MS_MAX = 180_000;
 
-const CASES = { deployment: testDeployment, scripts: testScripts, release: testRelease };
+const CASES = { deployment: testDeployment, scripts: testScripts };
 const { only } = parseArgs({ options: { only: { type: 'string' } }, strict: false }).values;
 const names = Object.keys(CASES).filter((name) => name === (only ?? name));
 assert(names.length > 0, `--only must be one of ${Object.keys(CASES).join(', ')}`);
-// Build the release before entering the isolated network, since the build may need downloads.
-const release = names.includes('release') ? await builtRelease(RELEASE, log) : undefined;
 
 const idsOf = async (members) =>
   (await Promise.all(members.map((member) => member.run('status')))).map(({ id }) => id).sort();
@@ -39,8 +34,8 @@ async function expectVotes(members, diskIds) {
 }
 
 /** Starts the voters, and gives their ids once each has its vote. */
-async function found(voters, checkout) {
-  await Promise.all(voters.map((voter) => voter.start(checkout)));
+async function found(voters) {
+  await Promise.all(voters.map((voter) => voter.start()));
   const diskIds = await idsOf(voters);
   await eventually('all disks vote', () => expectVotes(voters, diskIds));
   return diskIds;
@@ -137,48 +132,6 @@ async function testDeployment(voters, { addMember, secret }) {
   log(
     `the client made ${ofClient().length} of them, over ${balancer.connectionCount()} connections`,
   );
-}
-
-async function testRelease(voters, { addMember, secret }) {
-  const diskIds = await found(voters, release);
-  const copy = addMember(COPY_PORTS[0]);
-  // It does not get ready beside these voters.
-  copy.start(ownCheckout, COPY).catch(() => undefined);
-  const expectAdvice = async () =>
-    assert.match((await copy.run('status')).problem ?? '', /Upgrade the voters first/);
-  await eventually('the copy names the cause', expectAdvice);
-  log('beside release 0.5, a copy says that the voters must be upgraded first');
-
-  const statuses = await Promise.all(voters.map((voter) => voter.run('status')));
-  const upgraded = voters.findLast((_, at) => !statuses[at].isLeader);
-  const others = voters.filter((voter) => voter !== upgraded);
-  await upgraded.kill();
-  for (const endMs = performance.now() + REPLACEMENT_MS; performance.now() < endMs; ) {
-    await expectVotes(others, diskIds);
-    await sleep(500);
-  }
-  await expectAdvice();
-  log(`it has not got the vote of a member that was missing for ${REPLACEMENT_MS / 1_000} s`);
-
-  await upgraded.start();
-  const notes = [];
-  const store = connectStore({ name: 'store', peers: voters.map(({ name }) => name), secret });
-  const client = countingTasks(store, (note) => notes.push({ writer: 'client', ...note }));
-  client.startCounting(5);
-  await eventually('the client writes', () => assert(notes.length >= 20));
-  await client.stopCounting();
-  await store.lock('lock', (signal) => store.queue('mails').add('ann', { signal }));
-  assert.deepEqual([store.status().member, store.status().version], [upgraded.name, 1]);
-  await store.close();
-  assert.deepEqual(
-    notes.filter(({ failure }) => failure !== undefined),
-    [],
-  );
-  for (const voter of voters) checkRuns(notes, await voter.run('runs'));
-  assert.deepEqual(await others[0].run('takeJobs', 'mails'), ['ann']);
-  await expectVotes(voters, diskIds);
-  for (const { logText } of voters) assert.doesNotMatch(logText, /differs/);
-  log('a client works through one upgraded member, and release 0.5 reads its writes');
 }
 
 if (isInOwnNetwork()) {

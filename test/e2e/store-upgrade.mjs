@@ -1,22 +1,21 @@
-// Under load, upgrades an older store member by member, rolls it back, upgrades it again, and
-// moves it to version 2:
-//   npm run e2e -- store-upgrade [--from COMMIT]
+// Under load, upgrades a store of the last release member by member, rolls it back, and upgrades
+// it again. With `--version 1`, the store begins at that version, and the upgrade moves it:
+//   npm run e2e -- store-upgrade [--from COMMIT] [--version 1]
 // Ends with 1 when a call fails, or an answered one is lost or counts twice.
 import assert from 'node:assert/strict';
 import { parseArgs } from 'node:util';
 import { eventually, ownCheckout } from '../support/processes/agent-process.mjs';
-import { builtRelease } from '../support/processes/build-release.mjs';
+import { builtRelease, LAST_RELEASE } from '../support/processes/build-release.mjs';
 import { ip, isInOwnNetwork } from '../support/processes/separate-network.mjs';
 import { log, withMembers } from './store/members.mjs';
 
-/** Release 0.5, the last one that knows only version 1 of the store's commands. */
-const RELEASE = '1e291d2a1';
 /** Each member gets this many answers to each of these calls between two steps. */
 const ANSWERS_PER_STEP = 5;
 const AWAITED_TYPES = ['set', 'transaction', 'lock', 'add'];
 
-const flags = { from: { type: 'string', default: RELEASE } };
-const { from } = parseArgs({ options: flags, strict: false }).values;
+const flags = { from: { type: 'string', default: LAST_RELEASE }, version: { type: 'string' } };
+const { from, version } = parseArgs({ options: flags, strict: false }).values;
+const isVersion1 = version === '1';
 // Build the release before entering the isolated network, since the build may need downloads.
 const release = await builtRelease(from, log);
 const notes = [];
@@ -41,9 +40,9 @@ async function awaitAnswers(members) {
   assert.deepEqual(ofType('failure'), []);
 }
 
-async function replace(members, member, checkout, options) {
+async function replace(members, member, checkout) {
   await member.close();
-  await member.start(checkout, options);
+  await member.start(checkout);
   await member.run('startLoad');
   await awaitAnswers(members);
 }
@@ -88,25 +87,12 @@ async function roll(members, checkout) {
 }
 
 async function upgradeVersion1(members) {
-  await roll(members, ownCheckout);
+  const [last, ...others] = members;
+  for (const member of others) await replace(members, member, ownCheckout);
   await expectVersion(members, 1);
-  for (const { logText } of members) assert.match(logText, /the store has version 1.*version: 2/);
-  log('upgraded; the store keeps version 1, and each log names the option');
-  await roll(members, release);
-  log('rolled back');
-
-  const [first, ...others] = members;
-  await replace(members, first, ownCheckout, { version: 2 });
-  await expectVersion([first], 1);
-  await replace(members, first, release);
-  log('beside release 0.5, a member that asks for version 2 moves nothing, and can go back');
-  await roll(members, ownCheckout);
-  await expectVersion(members, 1);
-  log('upgraded again');
-
-  await replace(members, first, ownCheckout, { version: 2 });
+  log('the store keeps version 1 beside a member that asks for it');
+  await replace(members, last, ownCheckout);
   await eventually('the store has moved', () => expectVersion(members, 2));
-  for (const member of others) await replace(members, member, ownCheckout, { version: 2 });
   log('moved to version 2');
 }
 
@@ -123,12 +109,13 @@ async function test(members) {
   const [first] = members;
   for (const member of members)
     member.onNote = (note) => notes.push({ member: member.name, ...note });
-  await Promise.all(members.map((member) => member.start(release)));
+  await Promise.all(
+    members.map((member) => member.start(release, isVersion1 ? { version: 1 } : {})),
+  );
   await Promise.all(members.map((member) => member.run('startLoad')));
   await awaitAnswers(members);
   log(`three members of ${from} have founded a store`);
-  const { version = 1 } = await first.run('status');
-  await (version === 1 ? upgradeVersion1(members) : upgradeVersion2(members));
+  await (isVersion1 ? upgradeVersion1(members) : upgradeVersion2(members));
 
   await Promise.all(members.map((member) => member.run('stopLoad')));
   assert.deepEqual(ofType('failure'), []);

@@ -1,6 +1,6 @@
-// Upgrades three servers from an earlier release to this checkout, one by one, while services call each other
+// Upgrades three servers from the last release to this checkout, one by one, while services call each other
 // through proxies that get their certificates and intentions from these servers:
-//   npm run e2e -- traffic-upgrade [--from 63a8915a]
+//   npm run e2e -- traffic-upgrade [--from COMMIT]
 // Ends with 1 when a call fails, or when an intention does not end an open connection afterwards.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -18,7 +18,7 @@ import {
   ownCheckout,
   startProgram,
 } from '../support/processes/agent-process.mjs';
-import { builtRelease } from '../support/processes/build-release.mjs';
+import { builtRelease, LAST_RELEASE } from '../support/processes/build-release.mjs';
 
 const HOSTS = ['127.0.27.11', '127.0.27.12', '127.0.27.13'];
 const UPSTREAM = { host: HOSTS[0], port: 9191 };
@@ -26,7 +26,7 @@ const UPSTREAM = { host: HOSTS[0], port: 9191 };
 const CALLS_WITHOUT_IT = 20;
 const PAUSE_MS = 50;
 
-const { values } = parseArgs({ options: { from: { type: 'string', default: '63a8915a' } } });
+const { values } = parseArgs({ options: { from: { type: 'string', default: LAST_RELEASE } } });
 
 /** Runs `web` beside the first server and `db` beside the two others, each with its proxy. */
 async function startServices(servers, directory) {

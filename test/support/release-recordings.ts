@@ -14,7 +14,7 @@ export function releasesAmong(names: readonly string[]): string[] {
 
 /** The names of all recorded releases. A new recording joins the tests by itself. */
 export const RELEASES: readonly string[] = releasesAmong(
-  readdirSync(new URL('../../examples/fixtures', import.meta.url)),
+  readdirSync(new URL('../../packages/agent/test/fixtures', import.meta.url)),
 );
 
 function decompress(name: string, bytes: Buffer): Buffer {

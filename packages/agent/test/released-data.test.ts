@@ -144,6 +144,12 @@ const recordedServers = ['federation', 'failover'].flatMap((part) =>
   ),
 );
 
+test('no recorded release is missing', () => {
+  expect(RELEASES.length).toBeGreaterThanOrEqual(12);
+  expect(releasesWith('federation').length).toBeGreaterThanOrEqual(11);
+  expect(recordedServers.length).toBeGreaterThanOrEqual(49);
+});
+
 describe.each(recordedServers)('in %s of the recorded %s of %s', (datacenter, part, release) => {
   const recordings = new ReleaseRecordings('agent', release);
   const contents = (): Promise<Contents> =>

@@ -69,7 +69,13 @@ async function openFilesIn(folder) {
   return open;
 }
 
-describe.each(releasesWith('memory-ids.json', 'cluster'))('the directories of %s', (release) => {
+const releases = releasesWith('memory-ids.json', 'cluster');
+
+test('no recorded release is missing', () => {
+  expect(releases.length).toBeGreaterThanOrEqual(7);
+});
+
+describe.each(releases)('the directories of %s', (release) => {
   const recordings = new ReleaseRecordings('cluster', release);
 
   test.each([

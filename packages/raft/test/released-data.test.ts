@@ -101,6 +101,10 @@ function textsTo(count: number): string[] {
   return Array.from({ length: count }, (_, number) => `text ${number} ${'ö'.repeat(number % 50)}`);
 }
 
+test('no recorded release is missing', () => {
+  expect(RELEASES.length).toBeGreaterThanOrEqual(12);
+});
+
 describe.each(RELEASES)('the data of %s', (release) => {
   const recordings = new ReleaseRecordings('raft', release);
 

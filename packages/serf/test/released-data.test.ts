@@ -20,6 +20,10 @@ afterEach(async () => {
   await rm(directory, { recursive: true, force: true });
 });
 
+test('no recorded release is missing', () => {
+  expect(RELEASES.length).toBeGreaterThanOrEqual(12);
+});
+
 describe.each(RELEASES)('the files of an agent of %s', (release) => {
   test('contain its tags, its keys with the one in use first, its clocks and its members', async () => {
     const recordings = new ReleaseRecordings('serf', release);

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
 
-export const TTL_MS = 6000;
+const TTL_MS = 6000;
 /** A silent instance would have expired after two TTLs and a second. The rest is a margin. */
 export const PAST_EXPIRY_MS = 2 * TTL_MS + 3000;
 /** The block `agentless` for the test's own connections. */

@@ -100,8 +100,7 @@ export async function commandCases(fleet, check) {
   });
   const reads = [
     ...OF_DATACENTER.map(([line, ...rest]) => [
-      // A client agent of an earlier release lacks this command's route.
-      line === 'operator top' && fleet.clientCheckout ? dc2.server : dc2.client,
+      dc2.client,
       withFlag(line, '-datacenter=dc1', coverage),
       ...rest,
     ]),

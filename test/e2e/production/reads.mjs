@@ -13,7 +13,6 @@ const NOTHING = {};
  * A read. An expected value is the number of the test's items in the answer, a pattern that the
  * answer matches, or a status. `options.items` finds the list in the answer; `options.isOfAgent`
  * says that the agent answers for itself, so that other datacenters cannot ask;
- * `options.isNew` says that the last release lacks the route;
  * `options.shows` matches classified names that the answer may contain.
  */
 const read = (path, manager, narrow, nobody, options = {}) => ({
@@ -115,13 +114,13 @@ function ruleReads(ids) {
   return [
     read('config/service-defaults', 50, 25, 0),
     read('config/service-intentions', 50, 25, 0),
-    forAll('exported-services', /^\[\]/, { isNew: true }),
-    forAll('peerings', /^\[\]/, { isNew: true }),
+    forAll('exported-services', /^\[\]/),
+    forAll('peerings', /^\[\]/),
     forOperators('config/service-defaults/open-svc-1', /"tcp"/),
     forManagers('config/service-intentions/classified-svc-1', /"deny"/),
     forOperators('connect/ca/configuration', /"LeafCertTTL"/),
     forAll('connect/ca/roots', /BEGIN CERTIFICATE/),
-    forManagers('connect/access/classified-svc-1', /"deny"/, { isNew: true }),
+    forManagers('connect/access/classified-svc-1', /"deny"/),
     forAll('connect/region/open-svc-1?target=dc2', /"Allowed": ?true/),
     read('connect/intentions', 500, 250, 0),
     forOperators(`connect/intentions/check?${pair('open')}`, /"Allowed": ?false/),
@@ -162,7 +161,7 @@ function keyReads() {
     forManagers('global/history/global/classified/0', /"Revision"/),
     forOperators('global/lock/global/app/0', /"Held"/),
     forOperators('global/usage', /"Items"/),
-    forOperators('mirror', /^\[\]/, { isNew: true }),
+    forOperators('mirror', /^\[\]/),
     read('rollout-prefixes', 2, 2, 0, ofRollouts),
     forOperators('rollout/open-rollout', /global\/app\/0/),
     forOperators('rollout/open-rollout/datacenters', /"dc2"/),
@@ -176,7 +175,7 @@ function operatorReads(ids) {
     forOperators('internal/explain/open-svc-1', /open-svc-1 on open-node-0/),
     classified('internal/explain/classified-svc-1', /classified-svc-1 on open-node-0/),
     classified('internal/explain/classified-node-0', /disk is critical/),
-    read('internal/sidecars/open-svc-2', /^\[/, /^\[/, REFUSED, { isNew: true }),
+    read('internal/sidecars/open-svc-2', /^\[/, /^\[/, REFUSED),
     read('internal/ui/all-services', /classified-svc-1/, /open-svc-1/, NOTHING),
     read('internal/ui/changes', /classified/, /^\[/, 0, ofRollouts),
     forOperators('internal/ui/datacenters', /"dc2"/),
@@ -185,14 +184,12 @@ function operatorReads(ids) {
       /classified-node-/,
       /open-node-/,
       /"Nodes": ?\[\]/,
-      { isNew: true },
     ),
     read('internal/ui/instances/open-svc-1', 100, 50, 0),
     read('internal/ui/keys?search=99', /"classified\/99"/, /"open\/99"/, NOTHING),
     forOperators('internal/ui/map', /"dc2"/),
-    read('internal/ui/node/open-node-1', 50, 25, MISSING, { isNew: true, ...itemsOf('Services') }),
+    read('internal/ui/node/open-node-1', 50, 25, MISSING, itemsOf('Services')),
     read('internal/ui/nodes', 100, 50, 0, {
-      isNew: true,
       items: (nodes) => nodes.map(({ Node }) => Node),
     }),
     read('internal/ui/now', /classified-node-0/, /open-node-0/, NOTHING, ofRollouts),
@@ -206,7 +203,7 @@ function operatorReads(ids) {
     read('internal/ui/services', 52, 26, 0),
     read('internal/ui/short-node/open-node-1', 50, 25, 0, itemsOf('Instances')),
     read('internal/ui/short-nodes', 100, 50, 0),
-    read('internal/ui/short-services', 52, 26, 0, { isNew: true }),
+    read('internal/ui/short-services', 52, 26, 0),
     forOperators('operator/area', /"dc2"/),
     forOperators(`operator/area/${ids.area}`, /"dc2"/),
     forOperators(`operator/area/${ids.area}/members`, /dc2-server-1/),
@@ -217,15 +214,15 @@ function operatorReads(ids) {
     forManagers('operator/federation/check?action=switch&name=dc9', /"Refusal": ?"\w/),
     forManagers('operator/federation/set-aside', /^\[\]/),
     forManagers('operator/keyring', /"WAN": ?true/),
-    forOperators('operator/machines', /^\[/, { isNew: true }),
-    forOperators('operator/machines/services', /^\[\]/, { isNew: true }),
+    forOperators('operator/machines', /^\[/),
+    forOperators('operator/machines/services', /^\[\]/),
     forOperators('operator/raft/configuration', /(?:"Voter": ?true.*){3}/s),
     forOperators('operator/raft/recover', /leader/, { ...ofAgent, isOfServer: true }),
     forOperators('operator/clusters', /"dc2"/),
     forOperators('operator/reach', /"dc2"/),
     forOperators('operator/regions', /^\[\]/),
     forOperators('operator/segment', /^\[\s*""\s*\]/),
-    forOperators('operator/top', /"AccessorID": ?"[0-9a-f-]{36}"/, { isNew: true }),
+    forOperators('operator/top', /"AccessorID": ?"[0-9a-f-]{36}"/),
     forOperators('operator/usage', /"Nodes": ?104/),
     forManagers('snapshot', { status: 200 }),
     forManagers('snapshot/check', { status: 200 }),
@@ -306,11 +303,9 @@ export async function readCases(fleet, check) {
   for (const one of reads) {
     const { path, expected, isOfAgent, isOfServer } = one;
     const abroad = path.includes('dc=') ? path : `${path}${path.includes('?') ? '&' : '?'}dc=dc1`;
-    // A client agent of an earlier release lacks the routes that are new.
-    const role = one.isNew && fleet.clientCheckout ? 'server' : 'client';
     const places = [
-      [isOfServer ? dc1.server : dc1[role], path],
-      ...(isOfAgent ? [] : [[dc2[role], abroad]]),
+      [isOfServer ? dc1.server : dc1.client, path],
+      ...(isOfAgent ? [] : [[dc2.client, abroad]]),
     ];
     for (const [caller, asked] of places) {
       for (const [who, token] of Object.entries(tokens)) {

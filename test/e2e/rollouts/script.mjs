@@ -1,4 +1,4 @@
-// Helpers that ../rollout.mjs and ../rollout-upgrade.mjs share.
+// Helpers of ../rollout.mjs.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';

@@ -1,6 +1,5 @@
 // Rolling deployments under load to this checkout and back, from the last release or the commit in `FROM`.
 
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { builtRelease, LAST_RELEASE } from '../../support/processes/build-release.mjs';
 import { isInOwnNetwork } from '../../support/processes/separate-network.mjs';
@@ -11,10 +10,7 @@ import { ledgerTest } from './ledgers.mjs';
 const revision = process.env.FROM ?? LAST_RELEASE;
 // The build needs the registry, so it comes before the test's own network.
 const release = await builtRelease(revision, console.log);
-// Releases up to 0.6 have `interop` in their root.
-const releasedProgram = ['test/interop', 'interop']
-  .map((folder) => join(release, folder, 'cluster/member-program.mjs'))
-  .find(existsSync);
+const releasedProgram = join(release, 'test/interop/cluster/member-program.mjs');
 
 async function test(parts) {
   const deployment = new Deployment(parts, 4);

@@ -116,7 +116,13 @@ async function expectWhole(sim, facts) {
   expect(sim.log.filter(({ message }) => /differ|repair/.test(message))).toEqual([]);
 }
 
-describe.each(releasesWith('store-facts.json', 'cluster'))('the store of %s', (release) => {
+const releases = releasesWith('store-facts.json', 'cluster');
+
+test('no recorded release is missing', () => {
+  expect(releases.length).toBeGreaterThanOrEqual(6);
+});
+
+describe.each(releases)('the store of %s', (release) => {
   const recordings = new ReleaseRecordings('cluster', release);
 
   test('opens whole from the directories that a crash has left', async () => {
