@@ -29,6 +29,6 @@ test("a federation that begins while a server stays down after a restart has loc
     expect([usage.PrimaryExecutes, lock.status, history.json()]).toMatchObject([
       true,
       200,
-      [{ Datacenter: 'dc1' }],
+      [{ Revision: 1, Recording: true }, { State: 'absent' }],
     ]);
   }));
