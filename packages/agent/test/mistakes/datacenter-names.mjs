@@ -42,13 +42,6 @@ export const mistakes = [
     test: 'src/features/governance/datacenter-names/own-name.test.ts',
   },
   {
-    name: 'release 0.7 closes a cluster',
-    file: 'features/governance/datacenter-names/own-name.ts',
-    text: '!view.isOlder && ',
-    replacement: '',
-    test: 'src/features/governance/datacenter-names/names-core.test.ts',
-  },
-  {
     name: 'a choice in a test network takes production',
     file: 'features/governance/datacenter-names/told-records.ts',
     text: '!covers(choice, holderId) || ',

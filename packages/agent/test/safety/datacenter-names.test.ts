@@ -5,8 +5,12 @@ import { expect, test } from 'vitest';
 import { messageCodec, text } from '../../src/store/message.js';
 import { inFederation } from '../federation/simulated-calls.js';
 
-/** The message in which servers of release 0.7 exchange their records. */
-const records = messageCodec<{ json: string; nodeId: string }>({ json: text(1), nodeId: text(4) });
+/** The required fields of the message in which servers exchange their records. */
+const records = messageCodec<{ json: string; nodeId: string; report: string }>({
+  json: text(1),
+  nodeId: text(4),
+  report: text(5),
+});
 
 test("a client agent that calls in a server's name cannot shut a datacenter out", () =>
   inFederation({ acl: false, serverCount: 2 }, async ({ federation, dc1 }) => {
@@ -28,7 +32,8 @@ test("a client agent that calls in a server's name cannot shut a datacenter out"
     const rejected = listed.map(({ ID }) => ID);
     const choice = { clusterId: other.id, atMs: clock.wallMs() + 1, rejected };
     const json = JSON.stringify([{ datacenter: 'dc2', clusters: [other], choice, freedMs: 0 }]);
-    const body = records.encode({ json, nodeId: receiver.ID });
+    const report = JSON.stringify({ clusterId: other.id, federationId: '', hasLeader: true });
+    const body = records.encode({ json, nodeId: receiver.ID, report });
     const pool = createConnectionPool({ identity, clock, rng, network });
     // The call must succeed: a refusal of a malformed one would show nothing.
     await pool.call({ host: receiver.Address, port: 8300 }, 'konsul.names', body);

@@ -119,7 +119,7 @@ function beats(cluster: Cluster, facts: Case): boolean {
   const [rivalMs, holderMs] = [admittedElsewhereMs(report, facts), holderSinceMs(facts)];
   if (rivalMs === Number.POSITIVE_INFINITY) return false;
   if (rivalMs < holderMs) return ledSinceMs(report, facts) < holderMs;
-  // An older release does not say whether it has stopped.
+  // Without a period, the holder's report does not say whether it has stopped.
   return held.period !== undefined && ledSinceMs(held, facts) >= rivalMs;
 }
 
@@ -171,7 +171,7 @@ function wasBeside(cluster: Cluster, record: NameRecord): boolean {
   return (cluster.besideMs ?? 0) >= replacedMsOf(cluster, record);
 }
 
-/** A dispute that release 0.7 has begun lasts while both clusters answer. */
+/** A dispute in a file of release 0.7 lasts while both clusters answer. */
 function wasDisputed({ returnedMs }: Cluster, { holder, record }: Case): boolean {
   return returnedMs > Math.max(holder.check?.atMs ?? 0, record.choice?.atMs ?? 0);
 }

@@ -251,7 +251,7 @@ describe('a replaced cluster', () => {
   test.each([
     ['runs', { a1: 'disputed', rebuilt: 'disputed' }],
     ['is gone', { a1: 'admitted', rebuilt: 'duplicate' }],
-  ])('with a dispute of release 0.7, whose replacement %s', (fate, statuses) => {
+  ])('with a dispute in a file of release 0.7, whose replacement %s', (fate, statuses) => {
     const { network, dc1, dc2, rebuilt } = recovered(stop);
     const { record } = dc2.core.names.get('dc1');
     const clusters = record.clusters
@@ -391,23 +391,17 @@ test('a copy that restarts before its first answer does not count as admitted', 
   expect(copy.isClosed).toBe(true);
 });
 
-test('release 0.7 cannot close a cluster that was ever admitted', () => {
+test('a report of a running rival closes a cluster that no other member admits', () => {
   const { network, dc1, dc2, dc3, copy } = drillAtCutOffSite();
   const { view } = dc3.reportFor(dc1);
   for (const site of [dc2, dc3, copy]) stop(site);
   network.run(31_000);
   const report = { clusterId: 'a3', federationId: '', hasLeader: true };
-  const closesBy = (isOlder: boolean): boolean => {
-    const refusal = view && { ...view, isHolderRunning: true };
-    dc1.step({
-      type: 'reported',
-      datacenter: 'dc3',
-      report: { ...report, view: refusal, isOlder },
-    });
-    network.run(2000);
-    return dc1.isClosed;
-  };
-  expect([closesBy(true), closesBy(false)]).toEqual([false, true]);
+  const refusal = view && { ...view, isHolderRunning: true };
+  expect(dc1.isClosed).toBe(false);
+  dc1.step({ type: 'reported', datacenter: 'dc3', report: { ...report, view: refusal } });
+  network.run(2000);
+  expect(dc1.isClosed).toBe(true);
 });
 
 test('a datacenter outside of the federation cannot close a member', () => {

@@ -147,10 +147,7 @@ export class NamesCore {
       if (rival.isForeign) {
         rival.unrecorded = cluster;
         this.#put({ record: name.record });
-      } else if (
-        rival.unrecorded &&
-        (cluster.isMet || isRelated(report, this.#facts, this.names.records.length === 0))
-      ) {
+      } else if (rival.unrecorded && (cluster.isMet || isRelated(report, this.#facts))) {
         this.#record(datacenter, [cluster]);
       }
     }

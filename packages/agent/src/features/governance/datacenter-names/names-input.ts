@@ -22,7 +22,7 @@ export type NamesInput =
     }
   /** A record from the disk, or from another server of this datacenter. */
   | { readonly type: 'learned'; readonly record: NameRecord }
-  /** A record from another datacenter, or from a server of release 0.7. */
+  /** A record from another datacenter. */
   | {
       readonly type: 'heard';
       readonly record: NameRecord;

@@ -111,7 +111,6 @@ export class OwnName {
   /** The members that admit this cluster at present, those that have done so longest first. */
   admittedBy(nowMs: number): NonNullable<Report['admittedBy']> {
     return this.#admitting(nowMs, JUST_HEARD_MS)
-      .filter(({ isOlder }) => !isOlder)
       .map(({ datacenter, clusterId, admittedForMs, receivedMs }) => {
         return { datacenter, clusterId, forMs: admittedForMs + nowMs - receivedMs };
       })
@@ -176,11 +175,7 @@ export class OwnName {
     return STATES[this.#state].isClosed ? this.#stateByViews(nowMs) : this.#state;
   }
 
-  #reported(
-    datacenter: string,
-    { clusterId, view, isOlder = false }: Report,
-    nowMs: number,
-  ): State {
+  #reported(datacenter: string, { clusterId, view }: Report, nowMs: number): State {
     const status = view && this.#statusIn(view);
     this.#doubted.delete(datacenter);
     if (view === undefined || status === undefined) {
@@ -189,7 +184,7 @@ export class OwnName {
     }
     const isFirstSight = view.record === undefined && view.admittedForMs < FIRST_SIGHT_MS;
     if (this.isCopy && isFirstSight) return this.#state;
-    const heard = { ...view, datacenter, clusterId, receivedMs: nowMs, isOlder, status };
+    const heard = { ...view, datacenter, clusterId, receivedMs: nowMs, status };
     this.#views.set(datacenter, heard);
     if (status !== 'admitted') this.#doubt(datacenter, nowMs);
     if (!this.#hasSay(datacenter)) return this.#state;
@@ -213,7 +208,7 @@ export class OwnName {
         ? [this.#decidedStatusIn({ record: this.#judgement.record })]
         : refusals.map(({ status }) => status);
     const isCopy = !this.#wasAdmitted && statuses.some(isDuplicate);
-    const isAdmitted = this.#admitting(nowMs, FRESH_MS).length > 0 || this.#isReachedByOlder;
+    const isAdmitted = this.#admitting(nowMs, FRESH_MS).length > 0 || this.#isReachedWithoutView;
     if (isAdmitted) return isCopy ? 'admitted-copy' : 'open';
     if (isCopy) return 'copy';
     if (refusals.some((view) => showsRunningRival(view, nowMs))) return 'contested';
@@ -225,7 +220,7 @@ export class OwnName {
     const views = this.#members;
     const isAdmitted =
       !this.isClosed &&
-      (views.some(({ status }) => status === 'admitted') || this.#isReachedByOlder);
+      (views.some(({ status }) => status === 'admitted') || this.#isReachedWithoutView);
     const { record, rivalId } = combinedRecord(this.#cluster, views, isAdmitted);
     return { record: { ...record, wasAdmitted: this.#wasAdmitted }, rivalId };
   }
@@ -248,8 +243,8 @@ export class OwnName {
     );
   }
 
-  /** A member before release 0.7 has no view, and admits every cluster. */
-  get #isReachedByOlder(): boolean {
+  /** A member that is reached, and has not reported yet, still admits a cluster that was admitted. */
+  get #isReachedWithoutView(): boolean {
     const members = this.#wasAdmitted ? (this.#facts.federation()?.members ?? []) : [];
     return members.some((name) => !this.#views.has(name) && this.#facts.isReached(name));
   }
@@ -278,6 +273,5 @@ function isDuplicate(status: ClusterStatus | undefined): boolean {
 
 function showsRunningRival(view: HeardView, nowMs: number): boolean {
   const isFresh = nowMs - view.receivedMs < FRESH_MS;
-  // Release 0.7 refuses healthy clusters on hearsay.
-  return isFresh && !view.isOlder && Boolean(view.isHolderRunning || view.rivalId);
+  return isFresh && Boolean(view.isHolderRunning || view.rivalId);
 }

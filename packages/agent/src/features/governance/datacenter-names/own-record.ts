@@ -18,7 +18,6 @@ export interface HeardView extends NameView {
   readonly datacenter: string;
   readonly clusterId: string;
   readonly receivedMs: number;
-  readonly isOlder: boolean;
   /** The status of this cluster in that view. */
   readonly status: ClusterStatus;
 }

@@ -11,7 +11,7 @@ import {
   withClusters,
   withDuplicates,
 } from './record.js';
-import { forOlderRelease, withDecisions } from './told-records.js';
+import { withDecisions } from './told-records.js';
 
 const cluster = (id: string, firstSeenMs: number, check?: Cluster['check']): Cluster => ({
   id,
@@ -69,14 +69,6 @@ test('many drills do not push the holder out of the record', () => {
   const record = withClusters(claimed(false, 3), copies);
   expect(record.clusters).toHaveLength(CLUSTER_COUNT_MAX);
   expect(statuses(record)).toMatchObject({ ...RECOVERED, copy19: 'duplicate' });
-});
-
-test('release 0.7 hears of choices and relayed holders, and of no replacement', () => {
-  expect(forOlderRelease(claimed(false, 3), false)).toBeUndefined();
-  expect(statuses(forOlderRelease(claimed(false, 3), true))).toEqual({ b: 'admitted' });
-  const chosen = { ...claimed(true, 3), choice: { clusterId: 'a', atMs: 4, rejected: ['b'] } };
-  const replaced = withClusters(chosen, [cluster('c', 5, { isDuplicate: false, atMs: 6 })]);
-  expect(statuses(forOlderRelease(replaced, false))).toEqual({ a: 'admitted', b: 'rejected' });
 });
 
 test('records merge alike in any order, and admit one cluster at most', () => {

@@ -16,21 +16,12 @@ export function isForeign(
   return isOtherHeld && view.isHolderRunning !== false;
 }
 
-/**
- * Whether a cluster is of this federation, or has recorded this cluster.
- *
- * @param isNew - whether this cluster knows no other datacenter yet.
- */
-export function isRelated(
-  { federationId, view, isOlder }: Report,
-  own: OwnFacts,
-  isNew: boolean,
-): boolean {
+/** Whether a cluster is of this federation, or has recorded this cluster. */
+export function isRelated({ federationId, view }: Report, own: OwnFacts): boolean {
   if (federationId === own.federation()?.id) return true;
   const id = own.clusterId();
   const isListed = view?.holderId === id || view?.record?.clusters.some((one) => one.id === id);
-  // Release 0.7 records every cluster that it sees, so its word counts only for a new cluster.
-  return isListed === true && (!isOlder || isNew);
+  return isListed === true;
 }
 
 /** Whether a cluster is the first of its name, or runs on a machine of the holder. */

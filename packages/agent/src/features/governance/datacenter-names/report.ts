@@ -14,8 +14,6 @@ export interface Report {
   readonly isCopy?: boolean | undefined;
   /** The sender's view of the receiver's name; absent if it knows no cluster of that name. */
   readonly view?: NameView | undefined;
-  /** Whether the receiver has put this report together, for a release that sends none. */
-  readonly isOlder?: boolean | undefined;
 }
 
 /** One datacenter's view of another one's name. */

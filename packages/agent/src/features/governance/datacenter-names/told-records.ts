@@ -9,7 +9,6 @@ import {
   mergeRecords,
   type NameRecord,
   statusesOf,
-  withClusters,
   withDuplicates,
 } from './record.js';
 
@@ -76,16 +75,6 @@ export function withConclusions(
   const statuses = statusesOf(mine);
   const isOpen = ({ id }: Cluster): boolean => (statuses.get(id) ?? 'checking') === 'checking';
   return withDuplicates(mine, clustersWith(theirs, 'duplicate').filter(isOpen));
-}
-
-/**
- * The part of a record that a server of release 0.7 gets. It merges all that it hears, and would shut
- * itself or others out for a replacement that only this datacenter has made.
- */
-export function forOlderRelease(record: NameRecord, isRelayed: boolean): NameRecord | undefined {
-  const holders = isRelayed ? clustersWith(record, 'admitted') : [];
-  const part = withClusters(decisionsOf(record), holders.map(unchecked));
-  return part.clusters.length > 0 || part.freedMs > 0 ? part : undefined;
 }
 
 function isNewer({ atMs }: Choice, { choice, freedMs }: NameRecord): boolean {

@@ -18,7 +18,7 @@ const OF_MEMBERS = [federationCall, federationWrite, federationExecute].map(({ n
 
 /**
  * Lets calls pass only between admitted clusters. Each call is judged, since a connection outlasts a
- * decision. A peer is known by the node id in its hello, which every release sends.
+ * decision. A peer is known by the node id in its hello.
  */
 export class CallGate {
   readonly #server: ServerParts;
@@ -77,7 +77,7 @@ export class CallGate {
     if (isTenant(this.#server.holder.state, datacenter)) return undefined;
     const envelope = requestEnvelopeCodec.decode(body);
     if (isMalformed(envelope) || !OF_MEMBERS.includes(envelope.endpoint)) return undefined;
-    // The first release announces no cluster.
+    // Gossip can list a server before its tags name a cluster.
     if (linkedServers(this.#server).some(({ server }) => server.id === nodeId)) return undefined;
     return `gossip has yet to tell which cluster of "${datacenter}" the caller belongs to`;
   }

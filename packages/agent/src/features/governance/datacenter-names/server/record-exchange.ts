@@ -1,12 +1,10 @@
-import { isRpcError, methodError } from '@konsul/rpc';
+import { methodError } from '@konsul/rpc';
 import { backoffMs } from '@konsul/runtime';
-import { askServer } from '../../../../cluster/ask-server.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { treeOf } from '../../../../store/state.js';
 import { membersOf } from '../../../federation-members.js';
 import { areaTable } from '../../../links/areas/table.js';
 import { NAMES_METHOD } from '../../../links/tenants/server/tenant-port-guard.js';
-import { statusLeader } from '../../../status-leader.js';
 import type { Confirmations } from '../endpoints.js';
 import { isSameRecord, mergeRecords, type NameRecord } from '../record.js';
 import type { Report, TimedReport } from '../report.js';
@@ -26,7 +24,6 @@ const RETRY = { minMs: 500, maxMs: 10_000 };
 /** A server that no pool lists is told of changes for this long. It repeats its join sooner. */
 const UNLISTED_MS = 90_000;
 const UNLISTED_COUNT_MAX = 1024;
-/** Release 0.7 knows no questions, and answers with its records. */
 const QUESTION = { wantsAll: true, isQuestion: true };
 
 interface Contact {
@@ -39,8 +36,8 @@ interface Contact {
   readonly choices: Map<string, number | undefined>;
   trust: string | undefined;
   wantsAll: boolean;
-  /** Whether it runs release 0.7; undefined until its first message. */
-  isOlder: boolean | undefined;
+  /** Whether a report of it was believed. It gets no records before that. */
+  hasReported: boolean;
   /** While a call or the pause after a failure lasts. */
   isBusy: boolean;
   failureCount: number;
@@ -113,14 +110,11 @@ export class RecordExchange {
     const body = this.#messages.write(node, [], QUESTION);
     const answer = await connections.call(peer, NAMES_METHOD, body, limits);
     const report = this.#take(node, this.#messages.read(node, answer, true), clusterId);
-    if (report?.clusterId !== clusterId) throw new Error('the server has another cluster');
+    if (report.clusterId !== clusterId) throw new Error('the server has another cluster');
     const receivedMs = context.clock.nowMs();
     // No pool may list this server, and it must still hear of an operator's choice.
     if (this.#names.core.names.get(datacenter).statusOf(clusterId)) this.meet(announced);
-    if (!report.isOlder) return { receivedMs, ...report };
-    const asking = askServer(connections, peer, statusLeader, { request: {}, ...limits });
-    const leader = await asking.catch(() => undefined);
-    return { ...report, receivedMs, hasLeader: leader !== '' };
+    return { receivedMs, ...report };
   }
 
   /** Answers a call of {@link NAMES_METHOD}. */
@@ -128,7 +122,7 @@ export class RecordExchange {
     const { datacenter, nodeId } = node;
     const contact = this.#contacts.get(keyOf(node));
     const received = this.#messages.read(node, body, false);
-    const { report, isQuestion } = received;
+    const { isQuestion } = received;
     // A datacenter that refuses this cluster is in none of its pools, and must be able to ask it.
     if (contact === undefined && !isQuestion) {
       this.#reviewSoon();
@@ -145,8 +139,7 @@ export class RecordExchange {
     const records = (isQuestion ? [] : this.#messages.recordsFor(datacenter)).filter(
       (record) => received.wantsAll || sent.has(record.datacenter),
     );
-    const told = report ? records : this.#messages.forOlder(node, records);
-    return this.#messages.write(node, told, { wantsAll: false, isQuestion });
+    return this.#messages.write(node, records, { wantsAll: false, isQuestion });
   }
 
   /** Which of these datacenters hold the present choice for a name, in their admitted cluster. */
@@ -172,7 +165,7 @@ export class RecordExchange {
       choices: new Map(),
       trust: undefined,
       wantsAll: false,
-      isOlder: undefined,
+      hasReported: false,
       isBusy: false,
       failureCount: 0,
     };
@@ -191,8 +184,7 @@ export class RecordExchange {
       offered.clear();
     }
     if (!contact.wantsAll && contact.upToDateFor === this.#inputs) return;
-    const all =
-      contact.isOlder === undefined ? [] : this.#messages.recordsFor(announced.datacenter);
+    const all = contact.hasReported ? this.#messages.recordsFor(announced.datacenter) : [];
     const records = all.filter((record) => offered.get(record.datacenter) !== record);
     if (records.length > 0 || contact.wantsAll) void this.#call(contact, records);
     else contact.upToDateFor = this.#inputs;
@@ -200,23 +192,20 @@ export class RecordExchange {
 
   async #call(contact: Contact, records: readonly NameRecord[]): Promise<void> {
     const { connections, context } = this.#server;
-    const { announced, wantsAll, offered, isOlder } = contact;
+    const { announced, wantsAll, offered } = contact;
     const { datacenter, server } = announced;
     Object.assign(contact, { isBusy: true, wantsAll: false });
     for (const record of records) offered.set(record.datacenter, record);
     let pauseMs = 0;
     try {
       const node = nodeOf(announced);
-      const told = isOlder ? this.#messages.forOlder(node, records) : records;
-      const body = this.#messages.write(node, told, { wantsAll, isQuestion: false });
+      const body = this.#messages.write(node, records, { wantsAll, isQuestion: false });
       const peer = peerOf(this.#server, datacenter, server);
       const answer = await connections.call(peer, NAMES_METHOD, body, { timeoutMs: DEADLINE_MS });
       const received = this.#messages.read(node, answer, true);
       this.#take(node, received, wantsAll ? announced.clusterId : undefined);
       contact.failureCount = 0;
     } catch (error) {
-      // An older release asks for all records once it is upgraded.
-      if (isRpcError(error, 'UNKNOWN_METHOD')) return;
       context.logger.debug('failed to exchange the known clusters', { server: server.name, error });
       for (const record of records) offered.delete(record.datacenter);
       contact.wantsAll ||= wantsAll;
@@ -231,27 +220,23 @@ export class RecordExchange {
   }
 
   /** @param askedId - the sender's cluster, if it was asked for all its records. */
-  #take(node: Node, received: Received, askedId?: string): Report | undefined {
+  #take(node: Node, received: Received, askedId?: string): Report {
     const { names } = this.#names.core;
     const contact = this.#contacts.get(keyOf(node));
     const isOwn = node.datacenter === this.#names.facts.datacenter;
-    const isOlder = received.report === undefined;
-    if (contact && contact.isOlder !== isOlder && (isOlder || received.isReportBelieved)) {
-      Object.assign(contact, { isOlder, upToDateFor: undefined });
+    if (contact && !contact.hasReported && received.isReportBelieved) {
+      Object.assign(contact, { hasReported: true, upToDateFor: undefined });
       contact.offered.clear();
       this.#reviewSoon();
     }
     const senderId = askedId ?? names.get(node.datacenter).clusterOfNode(node.nodeId);
-    const report =
-      received.report ?? this.#messages.olderReport(senderId, received, askedId !== undefined);
-    if (report !== undefined) this.#takeReport(node, report, received.isReportBelieved);
+    const { report } = received;
+    this.#takeReport(node, report, received.isReportBelieved);
     const isAdmitted = this.#names.isAdmitted(node);
     const isRecorded = isOwn || names.get(node.datacenter).statusOf(senderId) !== undefined;
-    // Release 0.7 merges the records of a test network with those of production.
-    const isHeard = isOlder ? isAdmitted : isRecorded;
-    for (const record of isHeard ? received.believed : []) {
-      const isOfCopy = record.datacenter === node.datacenter && report?.isCopy === true;
-      if (isOwn && !isOlder) this.#names.step({ type: 'learned', record });
+    for (const record of isRecorded ? received.believed : []) {
+      const isOfCopy = record.datacenter === node.datacenter && report.isCopy === true;
+      if (isOwn) this.#names.step({ type: 'learned', record });
       else this.#names.step({ type: 'heard', record, isAdmitted, isOfCopy });
       const merged = names.get(record.datacenter).record;
       if (isSameRecord(merged, record)) contact?.offered.set(record.datacenter, merged);

@@ -5,7 +5,7 @@ import { parseRecords } from './record-json.js';
 
 const FILE = 'datacenter-names.json';
 
-/** Keeps the records outside of Raft, so that a restore leaves them and older releases ignore them. */
+/** Keeps the records outside of Raft, so that a restore leaves them. */
 export class RecordFile {
   readonly #server: ServerParts;
   readonly #records: () => readonly NameRecord[];

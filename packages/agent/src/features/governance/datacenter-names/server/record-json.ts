@@ -36,7 +36,7 @@ const record = z
     wasAdmitted: maybe,
   })
   .transform(({ datacenter, clusters, choice, ...rest }): NameRecord => {
-    // Release 0.7 does not list the clusters that a choice rejects.
+    // A file of release 0.7 does not list the clusters that a choice rejects.
     const earlier = clusters.filter(
       ({ id, firstSeenMs }) => choice && id !== choice.clusterId && firstSeenMs <= choice.atMs,
     );

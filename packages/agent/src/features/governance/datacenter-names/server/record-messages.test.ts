@@ -61,5 +61,5 @@ test.each<[string, Partial<typeof USUAL>, string[], boolean]>([
   const from = { datacenter: 'peer', nodeId: 'peer' };
   const received = messagesAt('own', receiver).read(from, bytes, receiver.isDialled);
   expect(received.believed.map(({ datacenter }) => datacenter)).toEqual(names);
-  expect(received.isReportBelieved && received.report?.view !== undefined).toBe(isViewBelieved);
+  expect(received.isReportBelieved && received.report.view !== undefined).toBe(isViewBelieved);
 });

@@ -7,9 +7,8 @@ import { isByMember, proveMember } from '../../../global/federation/server/membe
 import { roleOf } from '../../../global/federation/table.js';
 import { isTenant } from '../../../links/areas/trust.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
-import { hasHistory, holderOf, type NameRecord } from '../record.js';
+import { hasHistory, type NameRecord } from '../record.js';
 import type { Report } from '../report.js';
-import { forOlderRelease } from '../told-records.js';
 import type { Node } from './cluster-servers.js';
 import type { Names } from './names.js';
 import { ADMITTING_COUNT_MAX, parseRecords, parseReport } from './record-json.js';
@@ -22,7 +21,7 @@ interface Message {
   readonly seals: readonly string[];
   /** Asks for all records. Otherwise the answer has only those of the sent names. */
   readonly wantsAll: boolean;
-  /** JSON. Release 0.7 sends neither this field nor the next two. */
+  /** JSON. */
   readonly report: string;
   readonly reportSeals: readonly string[];
   /** Asks for a full report and no records. */
@@ -50,12 +49,9 @@ export interface Wants {
 export interface Received extends Wants {
   readonly records: readonly NameRecord[];
   readonly believed: readonly NameRecord[];
-  /** Undefined from release 0.7. */
-  readonly report: Report | undefined;
+  readonly report: Report;
   /** Whether the receiver has dialled the sender, or the sender has proven its membership. */
   readonly isReportBelieved: boolean;
-  /** Whether the records prove that the sender is of this federation. */
-  readonly isSealed: boolean;
 }
 
 /** Writes and reads the messages about names, with the rules on who may learn and say what. */
@@ -92,18 +88,6 @@ export class RecordMessages {
     });
   }
 
-  /** The parts of these records that a server of release 0.7 gets. */
-  forOlder(node: Node, records: readonly NameRecord[]): readonly NameRecord[] {
-    const peer = node.datacenter;
-    const isAdmitted = this.#names.isAdmitted(node);
-    return records.flatMap((record) => {
-      const { datacenter } = record;
-      if (peer === this.#own && datacenter !== peer) return record;
-      if (!isAdmitted && datacenter !== peer) return [];
-      return forOlderRelease(record, this.#isRelayed(peer, datacenter)) ?? [];
-    });
-  }
-
   /** A string that changes whenever messages that either side has ignored may have begun to count. */
   trustIn(node: Node): string {
     if (node.datacenter === this.#own) return String(this.#server.group.contact.periodCount);
@@ -136,13 +120,12 @@ export class RecordMessages {
       throw methodError('INVALID', 'the records are meant for another server');
     const { wantsAll, isQuestion } = message;
     const records = parseRecords(message.json);
-    const report = message.report === '' ? undefined : parseReport(message.report);
+    const report = parseReport(message.report);
     const isProven = (subject: string, seals: readonly string[]): boolean => {
       const proofs = seals.map((seal) => Buffer.from(seal, 'base64'));
       return isByMember(holder.state, { from: datacenter, to: this.#own, subject }, proofs);
     };
-    const isSealed = isProven(`names ${message.json}`, message.seals);
-    const read = { records, report, wantsAll, isQuestion, isSealed };
+    const read = { records, report, wantsAll, isQuestion };
     // Any client agent can call in a server's name. Only a dial checks the server's certificate.
     if (datacenter === this.#own)
       return { believed: isDialled ? records : [], isReportBelieved: isDialled, ...read };
@@ -150,34 +133,16 @@ export class RecordMessages {
     const isReportBelieved =
       isDialled || isOpen || isProven(`report ${message.report}`, message.reportSeals);
     if (isTenant(holder.state, datacenter)) {
-      const own = report && { ...report, view: undefined };
+      const own = { ...report, view: undefined };
       return { ...read, believed: [], report: own, isReportBelieved };
     }
     // A mere link gives no say about the members of a federation, or about third parties.
     const isOutsider = !membersOf(holder.state).includes(datacenter);
+    const isSealed = isProven(`names ${message.json}`, message.seals);
     const believed = records.filter(
       (record) => isOpen || isSealed || (isOutsider && record.datacenter === datacenter),
     );
     return { believed, isReportBelieved, ...read };
-  }
-
-  /**
-   * Makes a report of the answer of an older release.
-   *
-   * @param hasAll - whether all records were asked for. A name without a conflict has none.
-   */
-  olderReport(
-    clusterId: string | undefined,
-    { records, isSealed }: Received,
-    hasAll: boolean,
-  ): Report | undefined {
-    const { holder, clusterId: ownId } = this.#server;
-    const record = records.find(({ datacenter }) => datacenter === this.#own);
-    if (clusterId === undefined || (record === undefined && !hasAll)) return undefined;
-    const holderId = (record ? holderOf(record)?.id : ownId()) ?? '';
-    const federationId = isSealed ? (roleOf(holder.state).record?.id ?? '') : '';
-    const view = { holderId, admittedForMs: 0, record, rivalId: disputerIn(record) };
-    return { clusterId, federationId, hasLeader: true, view, isOlder: true };
   }
 
   #reportFor(peer: string, isFull: boolean): Report {
@@ -206,11 +171,4 @@ export class RecordMessages {
   #isRelayed(peer: string, datacenter: string): boolean {
     return datacenter !== peer && this.#server.use(reachServer).reach.mayRelay(peer, datacenter);
   }
-}
-
-/** The replaced cluster for which release 0.7 disputes a name. */
-function disputerIn(record: NameRecord | undefined): string | undefined {
-  const holder = record && holderOf(record);
-  const sinceMs = Math.max(holder?.check?.atMs ?? 0, record?.choice?.atMs ?? 0);
-  return record?.clusters.find((one) => one !== holder && one.returnedMs > sinceMs)?.id;
 }
