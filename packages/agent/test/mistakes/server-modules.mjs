@@ -16,8 +16,8 @@ export const mistakes = [
   {
     name: 'a revocation is overwritten although its report has failed',
     file: 'features/governance/revocations/server/revocation-server.ts',
-    text: "hasReason(error, 'UNSUPPORTED')",
-    replacement: 'true',
+    text: 'await send(server, report, primary)',
+    replacement: 'await send(server, report, primary).catch(() => false)',
     test: 'test/safety/server-modules.test.ts',
   },
   {

@@ -1,13 +1,8 @@
-import {
-  mergeModeOf,
-  newestLostWrite,
-  type RoleAction,
-  type WriteOperation,
-} from '@konsul/replicator';
+import { mergeModeOf, type RoleAction, type WriteOperation } from '@konsul/replicator';
 import { paceOf } from '@konsul/runtime';
 import { createRepeater } from '../../../../cluster/repeater.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
-import { hasReason, RequestError } from '../../../../request/request-error.js';
+import { RequestError } from '../../../../request/request-error.js';
 import { byteStringOf, fromByteString } from '../../../../store/byte-string.js';
 import { isMalformed } from '../../../../store/codec.js';
 import type { State } from '../../../../store/state.js';
@@ -80,23 +75,18 @@ export function revocationServer(server: ServerParts): ServerModule {
   };
 }
 
-/** @returns whether the primary has changed an item; undefined if it knows no revocations. */
+/** @returns whether the primary has changed an item. */
 async function send(
   { holder, context, requester }: ServerParts,
   part: RevocationReport,
   to: string,
-): Promise<boolean | undefined> {
+): Promise<boolean> {
   const from = context.config.datacenter;
   const report = reportCodec.encode(part);
   const seals = proveMember(holder.state, { from, to, subject: subjectOf(report) });
-  try {
-    const call = { from, report, seals };
-    const keys = await requester().serve(federationRevoke, call, { datacenter: to, token: '' });
-    return keys.length > 0;
-  } catch (error) {
-    if (hasReason(error, 'UNSUPPORTED')) return undefined;
-    throw error;
-  }
+  const call = { from, report, seals };
+  const keys = await requester().serve(federationRevoke, call, { datacenter: to, token: '' });
+  return keys.length > 0;
 }
 
 /** @returns whether the primary has changed an item, which makes its answer outdated. */
@@ -109,14 +99,7 @@ async function sendRevocations(
   let isChanged = false;
   for (const report of reportsBefore(state, answer)) {
     const hasChanged = await send(server, report, primary);
-    isChanged ||= hasChanged === true;
-    if (hasChanged !== undefined) continue;
-    if (newestLostWrite(roleOf(state).line, answer.line) === undefined) break;
-    server.context.logger.warn(
-      'the primary, or a hub on the way to it, runs an older release, so revoked permissions may be back; see "konsul datacenter set-aside"',
-      { primary },
-    );
-    break;
+    isChanged ||= hasChanged;
   }
   return isChanged;
 }
