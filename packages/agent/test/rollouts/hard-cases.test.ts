@@ -38,7 +38,7 @@ test('a second rollout of the same key is refused, also when both start at once'
     expect(refusals).toEqual([expect.stringContaining('is changing key "global/app"')]);
   }));
 
-// The refusal must not depend on the primary, which may run an older release.
+// The refusal must not depend on the primary, where the rollout may have ended.
 test('the first wave itself refuses to write back a value that was read there', () =>
   play(async ({ dc2, values, open, cut }) => {
     await open(LONG);

@@ -9,6 +9,7 @@ import { isExempt } from '../../src/features/governance/global-bounds/exemptions
 import { damageOf } from '../../src/features/governance/rollouts/damage.js';
 import { convertWrite } from '../../src/features/governance/rollouts/plain-writes.js';
 import {
+  rivalOf,
   startOperations,
   updateOperation,
 } from '../../src/features/governance/rollouts/records.js';
@@ -23,6 +24,7 @@ import {
   PREFIX_KEYS,
   prefixSettingCodec,
 } from '../../src/features/governance/rollouts/table.js';
+import { WaveCore } from '../../src/features/governance/rollouts/wave-core.js';
 import type { AclDemand } from '../../src/request/access-rule.js';
 import { type State, treeOf } from '../../src/store/state.js';
 import { ignoredWatches } from '../../src/store/watch-set.js';
@@ -135,4 +137,20 @@ test('only a pause of an open rollout and an abort are exempt from the write lim
 
 test('a long reason is cut after a word', () => {
   expect(shorten('look whether\nits agent runs', 20)).toBe('look whether its...');
+});
+
+test('10: a staged value gives way to any other version, and the rollout ends', () => {
+  const { dc1, dc2 } = openedLogs();
+  expect([dc2.value(), dc2.value('global/b')]).toEqual(['new', 'new']);
+  dc1.kinds = dc1.kinds.map(({ writeBlocker: _, ...kind }) => kind);
+  expect(dc1.write(keyWrite('global/app', 'rival')).refusal).toBeUndefined();
+  dc2.follow(dc1);
+  for (const log of [dc1, dc2]) {
+    expect([log.value(), log.value('global/b')]).toEqual(['rival', undefined]);
+  }
+  const members = ['dc1', 'dc2', 'dc3', 'dc4'];
+  const active = [{ rollout: dc1.rollout, rival: rivalOf(dc1.state, dc1.rollout) }];
+  expect(new WaveCore().step({ type: 'look', members, active }, 0)[0]).toMatchObject({
+    decision: { type: 'halt', reason: 'key "global/app" was written by somebody else' },
+  });
 });

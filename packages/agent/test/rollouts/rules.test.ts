@@ -1,5 +1,5 @@
-// One test for each rule of docs/guides/rollouts.md, on simulated agents. Rule 10 needs an older
-// primary (`older-releases.test.ts`), and rule 15 a look at the tables (`inner-state.test.ts`).
+// One test for each rule of docs/guides/rollouts.md, on simulated agents. Rules 10 and 15 need a
+// look at the tables (`inner-state.test.ts`).
 import { expect, test } from 'vitest';
 import { contentOf, type PairJson } from './datacenter.js';
 import { keys } from './rollout-json.js';

@@ -126,8 +126,6 @@ export interface RolloutSchedule {
    * Default: that of the rollout prefix over all changes, or else one minute.
    */
   readonly Hold?: Duration;
-  /** Accepts datacenters of a release without rollouts, which get the values at the end. */
-  readonly AllowOlder?: boolean;
 }
 
 /** The request that starts a rollout. */

@@ -46,7 +46,7 @@ export interface Evidence {
  * | 7 | `checkHolds` |
  * | 8 | `checkWatched` |
  * | 9 | `checkRivals`, `checkReason`, `checkEnd` |
- * | 10 | needs an older primary: `test/rollouts/older-releases.test.ts` |
+ * | 10 | needs a write that no primary accepts: `test/rollouts/inner-state.test.ts` |
  * | 11 | `checkAbort`, `checkEnd` |
  * | 12, 13 | `checkRivals` |
  * | 14 | `checkIndexes`, `checkFinalWrite` |

@@ -68,7 +68,7 @@ export const rolloutMistakes = [
     breaks: 'rollouts: a restored datacenter',
   },
   {
-    // Only an older primary accepts such a write, so the first two edits imitate one.
+    // A primary refuses such a write, so the first two edits remove its checks.
     name: 'a rival write of one item leaves the others staged',
     ...NO_CLAIMS_ON_SUBJECTS,
     also: [

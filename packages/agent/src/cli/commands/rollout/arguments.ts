@@ -1,7 +1,6 @@
 import type * as api from '@konsul/client/api';
 import { parseGoDuration } from '@konsul/runtime';
 import {
-  booleanFlags,
   type FlagSpec,
   type FlagValues,
   listFlags,
@@ -16,10 +15,6 @@ export const scheduleFlags: readonly FlagSpec[] = [
     wave: 'Datacenters of the next wave, separated by commas; * is a wildcard. Repeatable. All other datacenters form a last wave.',
   }),
   ...valueFlags({ hold: 'How long each wave must be healthy before the next opens. Default 1m.' }),
-  ...booleanFlags({
-    'allow-older':
-      'Proceed even if some datacenters run a release that does not support rollouts. They get the values after the last wave.',
-  }),
 ];
 
 /** The fields of a request that {@link scheduleFlags} set. */
@@ -32,7 +27,6 @@ export function scheduleOf(flags: FlagValues): api.RolloutSchedule {
   return {
     Waves: flags.list('wave'),
     ...(hold === undefined ? {} : ({ Hold: hold } satisfies api.RolloutSchedule)),
-    AllowOlder: flags.isOn('allow-older'),
   };
 }
 

@@ -55,7 +55,7 @@ export function changesOfEntry(
 /**
  * Returns the number of an entry's current revision. If the current value does not match the last
  * recorded change, it counts as one more revision. This happens if the value predates the history,
- * or was written while the primary ran an older release.
+ * or was written while the history was off.
  */
 export function presentNumber(changes: readonly Change[], value: Uint8Array | undefined): number {
   const { revision = 0, fingerprint = '' } = changes.at(-1) ?? {};

@@ -5,6 +5,7 @@ import {
   decodeError,
   durationMs,
   flag,
+  ignored,
   type JsonReader,
   list,
   optional,
@@ -71,7 +72,6 @@ export interface ChangeBody {
 export interface ScheduleBody {
   readonly Waves: readonly (readonly string[])[];
   readonly Hold: number | undefined;
-  readonly AllowOlder: boolean;
 }
 
 /** The request that starts a rollout. */
@@ -81,7 +81,8 @@ export interface StartBody extends ScheduleBody {
   readonly Changes: readonly ChangeBody[];
 }
 
-const scheduleFields = { Waves: list(wave), Hold: optional(hold), AllowOlder: flag };
+// The commands of 0.10 always send `AllowOlder`.
+const scheduleFields = { Waves: list(wave), Hold: optional(hold), AllowOlder: ignored };
 
 /** Reads the body that sets a rollout prefix. */
 export const scheduleBody: JsonReader<ScheduleBody> = record(scheduleFields);

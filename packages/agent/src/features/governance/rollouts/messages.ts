@@ -31,15 +31,11 @@ export interface StartRequest extends Schedule {
   readonly id: string;
   readonly description: string;
   readonly writes: readonly RequestedWrite[];
-  /**
-   * Whether to start even if some datacenters have servers whose release does not support rollouts.
-   */
-  readonly allowsOlder: boolean;
   /** Check everything and answer, but record nothing. */
   readonly isDryRun: boolean;
 }
 
-/** Codec of {@link StartRequest}. */
+/** Codec of {@link StartRequest}. Number 7 is reserved. */
 export const startRequestCodec: Codec<StartRequest> = messageCodec<StartRequest>({
   ...scheduleFields,
   hasHold: flag(3),
@@ -49,7 +45,6 @@ export const startRequestCodec: Codec<StartRequest> = messageCodec<StartRequest>
     6,
     messageCodec<RequestedWrite>({ endpoint: text(1), request: nested(2, ownBytesCodec) }),
   ),
-  allowsOlder: flag(7),
   isDryRun: flag(8),
 });
 
@@ -77,16 +72,13 @@ export const steerRequestCodec: Codec<SteerRequest> = messageCodec<SteerRequest>
 /** The request to set or delete a rollout prefix. */
 export interface PrefixRequest extends PrefixSetting {
   readonly isDeletion: boolean;
-  /** See {@link StartRequest.allowsOlder}. */
-  readonly allowsOlder: boolean;
 }
 
-/** Codec of {@link PrefixRequest}. */
+/** Codec of {@link PrefixRequest}. Number 5 is reserved. */
 export const prefixRequestCodec: Codec<PrefixRequest> = messageCodec<PrefixRequest>({
   ...scheduleFields,
   prefix: text(3),
   isDeletion: flag(4),
-  allowsOlder: flag(5),
 });
 
 /** A question from the leader of one datacenter to the leader of another. */

@@ -73,7 +73,7 @@ export function convertWrite(
 /**
  * Returns why a write must not be sent to the primary, if this datacenter is serving a rollout's
  * staged value for one of its items. The writer may have read that value. The check cannot be left
- * to the primary: it may run an older release, or the rollout may have just ended.
+ * to the primary, where the rollout may have just ended.
  */
 export function stagedBlocker(
   state: State,

@@ -23,8 +23,8 @@ import { rolloutKey, rolloutRecordCodec, rolloutTable } from './table.js';
 import type { Decision } from './wave-core.js';
 
 /**
- * Finds a rollout by id. This also works while the record is stored undecoded because a server in
- * this datacenter runs an older release.
+ * Finds a rollout by id. This also works while the record is stored undecoded, as a log of
+ * format 2 leaves it.
  */
 export function findRollout(state: State, id: string): RolloutRecord | undefined {
   const key = rolloutKey(id);

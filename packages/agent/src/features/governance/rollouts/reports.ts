@@ -20,11 +20,10 @@ export interface LocalStatusReport extends RolloutName {
  * Whether the primary can monitor a datacenter's health during a rollout:
  *
  * - `ready`: it can.
- * - `older`: some of the datacenter's servers run a release without rollouts.
  * - `behind`: the datacenter answers, but lacks recent global data.
  * - `silent`: the datacenter does not answer.
  */
-export type Readiness = 'ready' | 'older' | 'behind' | 'silent';
+export type Readiness = 'ready' | 'behind' | 'silent';
 
 /**
  * A datacenter's report to the primary about rollouts. If the datacenter did not answer, the report

@@ -117,7 +117,6 @@ async function start(
       waves: body.Waves,
       holdMs: body.Hold ?? 0,
       hasHold: body.Hold !== undefined,
-      allowsOlder: body.AllowOlder,
       isDryRun,
     },
     options,
@@ -127,7 +126,7 @@ async function start(
 
 function prefixRoutes(context: RouteContext): readonly TypedRoute[] {
   const { requester } = context;
-  const deletion = { waves: [], holdMs: 0, allowsOlder: false, isDeletion: true };
+  const deletion = { waves: [], holdMs: 0, isDeletion: true };
   return [
     {
       path: '/v1/rollout-prefixes',
@@ -151,7 +150,6 @@ function prefixRoutes(context: RouteContext): readonly TypedRoute[] {
             prefix: request.tailBytes,
             waves: body.Waves,
             holdMs: body.Hold ?? HOLD_MS_DEFAULT,
-            allowsOlder: body.AllowOlder,
             isDeletion: false,
           };
           return json(await requester.serve(rolloutPrefixApply, setting, request.options));

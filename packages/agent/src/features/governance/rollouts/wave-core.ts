@@ -250,7 +250,7 @@ export class WaveCore implements ProtocolCore<WaveInput, WaveEffect> {
       if (contact?.last === undefined) return undefined;
       const { readiness, obstacle } = contact.last.report;
       if (readiness === 'ready') watched.push(datacenter);
-      else if (readiness === 'older' || nowMs - contact.readyAtMs >= UNWATCHABLE_MS) {
+      else if (nowMs - contact.readyAtMs >= UNWATCHABLE_MS) {
         unwatched.push({ datacenter, reason: obstacle });
       } else return undefined;
     }

@@ -1,7 +1,6 @@
 import type { WriteOperation } from '@konsul/replicator';
 import type { AgentContext } from '../../../../cluster/agent-context.js';
 import type { Consensus } from '../../../../cluster/consensus.js';
-import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import type { RequestCaller } from '../../../../request/server-role.js';
 import type { Federation } from '../../../global/federation/server/federation.js';
@@ -13,8 +12,6 @@ export interface RolloutParts extends Pick<ServerParts, 'holder' | 'requester'> 
   readonly consensus: Pick<Consensus, 'propose' | 'leaderClock'>;
   readonly federation: Federation;
   readonly quotaUse?: BoundsModule['quotaUse'];
-  /** The servers of other datacenters that are known through gossip. */
-  readonly wideMembers: () => readonly PoolMember[];
 }
 
 /** The caller of an endpoint that writes global data. */

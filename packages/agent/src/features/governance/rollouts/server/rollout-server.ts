@@ -25,7 +25,6 @@ export function rolloutServer(server: ServerParts): ServerModule {
     ...server,
     federation: server.use(federationServer).federation,
     quotaUse: () => server.use(boundsServer).quotaUse(),
-    wideMembers: () => server.widePools().flatMap((pool) => pool.members()),
   });
 }
 

@@ -57,7 +57,7 @@ export class Starter implements WriteGate {
     const id = request.id || rolloutIdOf(drawId(context.rng));
     const origin = { ...this.#originOf(id, writer.token), description: request.description };
     const rollout = planRollout(holder.state, request, origin);
-    const reports = await this.#survey(request);
+    const reports = await this.#surveyor.survey();
     const firstWave = reports.filter(({ datacenter }) => waveOf(rollout.waves, datacenter) === 1);
     if (!firstWave.some(({ readiness }) => readiness === 'ready')) {
       refuse(`no datacenter of the first wave can be watched: ${obstaclesOf(firstWave)}`);
@@ -88,7 +88,6 @@ export class Starter implements WriteGate {
       );
     }
     refuse(settingProblem(request) ?? membersProblem(request, members));
-    await this.#survey(request);
     const value = prefixSettingCodec.encode(request);
     const operation = { type: 'set', key, kind: itemKinds.rolloutPrefix, value } as const;
     return await writeFor(this.#parts, [operation], writer);
@@ -114,25 +113,6 @@ export class Starter implements WriteGate {
     const startedBy =
       token === '' ? '' : (tokensOf(holder.state).bySecret(token)?.accessorId ?? '');
     return { id, description: '', startedBy, startedAtMs: Math.round(context.clock.wallMs()) };
-  }
-
-  /**
-   * Collects the reports of all datacenters.
-   * @throws RequestError that names the datacenters whose servers run an older release. With
-   * `allowsOlder`, it throws only if the primary is one of them.
-   */
-  async #survey({ allowsOlder }: { allowsOlder: boolean }): Promise<readonly DatacenterReport[]> {
-    const reports = await this.#surveyor.survey();
-    const primary = roleOf(this.#parts.holder.state).record?.primary;
-    const older = reports.filter(({ readiness }) => readiness === 'older');
-    if (older.some(({ datacenter }) => datacenter === primary)) {
-      refuse(`the primary datacenter cannot run rollouts yet: ${obstaclesOf(older)}`);
-    }
-    if (older.length > 0 && !allowsOlder) {
-      const choice = 'With -allow-older they get the values unwatched, after the last wave';
-      refuse(`not all datacenters can read rollouts yet: ${obstaclesOf(older)}. ${choice}`);
-    }
-    return reports;
   }
 }
 

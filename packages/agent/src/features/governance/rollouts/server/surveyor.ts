@@ -1,7 +1,6 @@
-import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
 import { answerWithin } from '../../../../cluster/promises.js';
 import type { ServerEndpoint } from '../../../../request/endpoint.js';
-import { hasReason, RequestError } from '../../../../request/request-error.js';
+import { RequestError } from '../../../../request/request-error.js';
 import { isByMember, proveMember } from '../../../global/federation/server/member-proof.js';
 import { roleOf } from '../../../global/federation/table.js';
 import { linkCauses } from '../../../links/reach/link-causes.js';
@@ -9,7 +8,6 @@ import { rolloutReport, rolloutSurvey } from '../endpoints.js';
 import type { MemberQuestion } from '../messages.js';
 import type { DatacenterReport } from '../reports.js';
 import { shorten } from '../shorten.js';
-import { ROLLOUT_FORMAT } from '../table.js';
 import type { RolloutParts } from './rollout-parts.js';
 
 const ANSWER_TIMEOUT_MS = 2000;
@@ -82,18 +80,9 @@ export class Surveyor {
   }
 
   #failure(datacenter: string, error: unknown): DatacenterReport {
-    if (!hasReason(error, 'UNSUPPORTED')) {
-      const detail = error instanceof RequestError ? error.detail : String(error);
-      const obstacle = `not reachable: ${shorten(withoutCure(detail), OBSTACLE_LENGTH_MAX)}`;
-      return { datacenter, readiness: 'silent', obstacle, statuses: [] };
-    }
-    const older = this.#parts.wideMembers().filter(({ tags, status }) => {
-      const server = status === 'alive' ? decodeServerTags(tags) : undefined;
-      return server?.datacenter === datacenter && server.logFormat < ROLLOUT_FORMAT;
-    });
-    const names = [...new Set(older.map(({ name }) => name))].sort().join(', ');
-    const obstacle = `servers run a release without rollouts${names && `; upgrade first: ${names}`}`;
-    return { datacenter, readiness: 'older', obstacle, statuses: [] };
+    const detail = error instanceof RequestError ? error.detail : String(error);
+    const obstacle = `not reachable: ${shorten(withoutCure(detail), OBSTACLE_LENGTH_MAX)}`;
+    return { datacenter, readiness: 'silent', obstacle, statuses: [] };
   }
 }
 
