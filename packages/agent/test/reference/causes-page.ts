@@ -75,8 +75,7 @@ request cannot reach another datacenter, its error text also names the cause and
 In the table, "it" is the \`Subject\` of the cause: an agent, server, gateway, address, node, service or datacenter. "Here"
 and "this side" mean the agent or server that made the test, and "there" means the subject's side.
 
-The cause of a failed connection or join comes from the codes of its error. Only the errors of a relay of release 0.4 or
-earlier are recognised by their text. An error without a known code is \`unexplained\`.
+The cause of a failed connection or join comes from the codes of its error. An error without a known code is \`unexplained\`.
 `;
 
 const NOTES = `## Notes

@@ -65,7 +65,7 @@ describe('network areas', () => {
     });
   });
 
-  it('keep the datacenters to which they relay, which older releases would drop', () => {
+  it('keep the datacenters to which they relay', () => {
     const relayTo = ['dc3', 'dc4'];
     const change = { type: 'area-change', id: 'one', useTls: false, retryJoin: [] } as const;
     const areasOf = (after: typeof state): readonly unknown[] =>

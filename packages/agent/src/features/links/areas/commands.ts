@@ -74,10 +74,7 @@ function relaysOf({ relayTo = [] }: Pick<Area, 'relayTo'>): Pick<Area, 'relayTo'
   return relayTo.length === 0 ? {} : { relayTo };
 }
 
-/**
- * The log format that an area needs: 3 if it has a relay policy, which older releases would drop,
- * and else `otherwise`.
- */
+/** The log format that an area needs: 3 if it has a relay policy, and else `otherwise`. */
 function formatOf({ relayTo = [] }: Pick<Area, 'relayTo'>, otherwise: number): number {
   return relayTo.length === 0 ? otherwise : 3;
 }
@@ -172,10 +169,7 @@ export const createArea: Command<'area-create', AreaDefinition> = defineCommand(
   reduce: addArea,
 });
 
-/**
- * Creates an area with settings of trust. It has its own operation, so that an older leader refuses
- * the request instead of dropping the settings.
- */
+/** Creates an area with settings of trust, which logs before format 6 do not have. */
 export const createAreaWithTrust: Command<'area-create-with-trust', AreaDefinition & AreaTrust> =
   defineCommand({
     type: 'area-create-with-trust',
@@ -215,8 +209,6 @@ export const changeArea: Command<'area-change', AreaChange> = defineCommand({
   number: NUMBER,
   operation: 4,
   growth: 'reserve',
-  // This operation needs at least log format 2: a server of the first release does not know it, and
-  // would stop on reading it.
   format: (input) => formatOf(input, 2),
   body: bodyOf(4, changeOf),
   reduce: (transaction, change) =>
@@ -251,7 +243,7 @@ export const deleteArea: Command<'area-delete', Pick<Area, 'id'>> = defineComman
     transaction.table(areaTable).delete(tableKey(id)) ? undefined : areaMissing(id),
 });
 
-/** Replaces an area's `lastSeenAt`. Its index stays, since older servers skip the command. */
+/** Replaces an area's `lastSeenAt`. The area's index stays. */
 export const noteAreaAddresses: Command<
   'area-note-addresses',
   { readonly id: string; readonly addresses: readonly string[] }

@@ -13,7 +13,7 @@ import {
   text as textField,
 } from '../../../kit/http/json-decode.js';
 import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
-import { hasReason, RequestError } from '../../../request/request-error.js';
+import { RequestError } from '../../../request/request-error.js';
 import { describeFindings } from '../../agent-findings.js';
 import type { RouteContext } from '../../route-context.js';
 import { areaApply, areaCheckTls, areaGet, areaJoin, areaList, areaMembers } from './endpoints.js';
@@ -162,18 +162,12 @@ async function refuseCutOff(
   peerDatacenter: string,
   options: ApiRequest['options'],
 ): Promise<readonly string[]> {
-  const findings = await requester
-    .serve(areaCheckTls, { name: peerDatacenter }, options)
-    .catch((error: unknown) => {
-      if (!hasReason(error, 'UNSUPPORTED')) throw error;
-      const reason = 'the asked server is too old to check it';
-      return [{ name: '', datacenter: peerDatacenter, status: 'unchecked', reason }];
-    });
+  const findings = await requester.serve(areaCheckTls, { name: peerDatacenter }, options);
   const cutOff = describeFindings(findings, 'cut-off');
   if (cutOff.length === 0) return describeFindings(findings, 'unchecked');
   throw new RequestError(
     'INVALID',
-    `UseTLS would cut off ${cutOff.join('; ')}. First give the servers of both datacenters certificates that the others trust, and restart them. If "${peerDatacenter}" runs release 0.4 or older, then turn UseTLS on there, and here last. Nothing was changed; -force (?force) changes it anyway`,
+    `UseTLS would cut off ${cutOff.join('; ')}. First give the servers of both datacenters certificates that the others trust, and restart them. Nothing was changed; -force (?force) changes it anyway`,
     { reason: 'CONFLICT' },
   );
 }

@@ -30,7 +30,7 @@ export interface Area extends Indexed, AreaTrust {
   readonly relayTo?: readonly string[] | undefined;
   /**
    * The addresses at which a leader last saw the peer's servers, for servers that have never met
-   * them. Older releases drop the field.
+   * them.
    */
   readonly lastSeenAt?: readonly string[] | undefined;
 }

@@ -14,7 +14,7 @@ export const trustFlags: readonly FlagSpec[] = booleanFlags({
     "Overviews, such as the web pages and datacenter list, send the caller's token over this area, also outside of the federation.",
 });
 
-/** The fields for {@link trustFlags}; undefined for a flag that is not given, since older agents refuse them. */
+/** The fields for {@link trustFlags}; undefined for a flag that is not given. */
 export function trustOf({ flags }: CommandContext): Trust {
   const given = (name: string): boolean | undefined =>
     flags.text(name) === undefined ? undefined : flags.isOn(name);

@@ -41,10 +41,7 @@ export interface AreaMemoryOptions {
 }
 
 const FILE = 'areas.json';
-/**
- * The key in the stored file for the servers that accept no incoming connections. Older releases
- * skip it.
- */
+/** The key in the stored file for the servers that accept no incoming connections. */
 const DIAL_ONLY_KEY = 'dial_only';
 /** The key in the stored file for the addresses of gateways. */
 const GATEWAYS_KEY = 'gateways';

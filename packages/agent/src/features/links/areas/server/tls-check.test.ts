@@ -6,7 +6,7 @@ import { createAuthority } from '../../../../../../../test/support/certificate-a
 import type { AgentContext } from '../../../../cluster/agent-context.js';
 import { checkTls } from './tls-check.js';
 
-test('a server that serves its area only without TLS, as release 0.4 does, is cut off unless it is ours', async () => {
+test('a server that serves its area only without TLS is cut off', async () => {
   const authority = await createAuthority('Areas CA');
   const tlsOf = async (datacenter: string) =>
     createTlsCredentials(await authority.issue({ dnsName: `server.${datacenter}.consul` }));
@@ -31,7 +31,7 @@ test('a server that serves its area only without TLS, as release 0.4 does, is cu
   const context = { config: identity } as unknown as AgentContext;
   const pool = { members: () => members, localMember: () => ({ name: 'new.dc1' }) as SerfMember };
   expect(await checkTls({ context, connections }, 'dc2', pool)).toMatchObject([
-    { name: 'old', datacenter: 'dc1', status: 'ready' },
+    { name: 'old', datacenter: 'dc1', status: 'cut-off' },
     { name: 'old', datacenter: 'dc2', status: 'cut-off' },
   ]);
 });

@@ -26,8 +26,6 @@ export async function checkTls(
       return ready;
     } catch (error) {
       const code = isRpcError(error) ? error.refusalCode : undefined;
-      // Release 0.4 refuses TLS until its own area has it, and in this datacenter that is this change.
-      if (code === 'TLS_REFUSED' && datacenter === own) return ready;
       const isRefused = isRpcError(error, 'HANDSHAKE_FAILED') && code !== 'UNKNOWN_PROTOCOL';
       return { ...ready, status: isRefused ? 'cut-off' : 'unchecked', reason: reasonOf(error) };
     }

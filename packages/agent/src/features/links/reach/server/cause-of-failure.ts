@@ -3,7 +3,6 @@ import { errorCodesOf } from '@konsul/runtime';
 import { sentLinkCause } from '../../../../request/remote-failure.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { isLinkCause, type LinkCause } from '../link-causes.js';
-import { causeInRelayText } from './older-relays.js';
 
 /**
  * The causes by their codes; the first line that has a code of the error counts. The codes come from
@@ -63,8 +62,7 @@ export function causeOfFailure(error: unknown): LinkCause {
     if (error.cause instanceof Error) return causeOfFailure(error.cause);
   }
   if (!isRpcError(error) || error.remote === undefined) return causeOfCodes(errorCodesOf(error));
-  const sent = sentLinkCause(error.remote);
-  return sent === undefined ? causeInRelayText(error.remote) : known(sent);
+  return known(sentLinkCause(error.remote));
 }
 
 /** A newer release may name a cause that this one does not have. */

@@ -18,7 +18,7 @@ const join = (...codes: readonly string[]): SerfError =>
       { peer: { host: '10.2.0.1', port: 8302 }, reason: 'rejected', detail: '', codes },
     ],
   });
-/** The error of a relay, as the datacenter before it gets it. Release 0.4 sends no `linkCause`. */
+/** The error of a relay, as the datacenter before it gets it. */
 const relayed = (text: string, linkCause?: string): RequestError =>
   fromRpcError(toMethodError(new RequestError('DATACENTER_UNREACHABLE', text, { linkCause })));
 
@@ -50,9 +50,7 @@ test.each([
   ['interrupted', join('unanswered')],
   ['interrupted', found('CLOSED_AFTER_HELLO')],
   ['dial-only', relayed('connection refused', 'dial-only')],
-  ['relay-denied', relayed('through "hub": it passes on no calls from "dc1"')],
-  ['dial-only', relayed('it can only be reached by connections that it opens, and has none open')],
-  ['refused', relayed('(s1.dc3: dial tcp 10.3.0.1:8300: connect: connection refused)')],
+  ['unexplained', relayed('connection refused')],
   ['unexplained', relayed('connection refused', 'of-a-later-release')],
   ['unexplained', refused('UNEXPECTED_PEER')],
   ['unexplained', join('vetoed')],
