@@ -92,10 +92,7 @@ const applyEntry = writeEndpoint(setEntry, {
   response: outcomeCodec,
 });
 
-/**
- * Converts the field names of a received entry: agents of other releases may spell them
- * differently.
- */
+/** Converts the field names of a received entry to the spelling in which they are stored. */
 function spelled({ entry, ...condition }: EntryChange): EntryChange {
   return {
     entry: { ...entry, content: canonicalContent(entry.kind, entry.content) },

@@ -176,7 +176,7 @@ export function intentionsTo(
 
 /**
  * The stored intentions that the caller may see, by precedence. The request only saves work: the
- * answer may have further intentions, and older servers list all.
+ * answer may have further intentions.
  */
 export const intentionList: ReadEndpoint<
   MatchRequest,

@@ -45,7 +45,7 @@ export function authorityServer(
       bind(caFound, () => authority.found()),
       bind(caConfigure, (change, { may }) => authority.configure(change, may)),
       bind(caSign, (request) => authority.signing.sign(request)),
-      bind(caSignIntermediate, (request, { token }) => authority.signIntermediate(request, token)),
+      bind(caSignIntermediate, (request) => authority.signIntermediate(request)),
       bind(caSignWithRoot, (call) => authority.rootSigning.take(call)),
       bind(autoEncryptSign, (request) => authority.signing.signClient(request)),
       bind(agentCertify, (request) => certifyClient(server, request)),

@@ -86,7 +86,7 @@ export function isHalfOver({ certificatePem }: SignerDefinition, nowMs: number):
 
 /**
  * Whether programs can verify a signing certificate against its root. That may fail for
- * certificates of older releases, which computed their own identifier for the root's key: OpenSSL
+ * stored certificates of early releases, which computed an identifier for the root's key: OpenSSL
  * refuses the certificate if the root states a different identifier.
  */
 export function isFoundBelow(

@@ -1,7 +1,6 @@
 import { timeoutSignal } from '@konsul/runtime';
 import type { CertificateLife } from '../../../../certificates/certificate-life.js';
 import { readCertificate } from '../../../../certificates/read-certificate.js';
-import { hasReason } from '../../../../request/request-error.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
 import { roleOf } from '../../../global/federation/table.js';
 import { caRoots, rootsOf } from '../endpoints.js';
@@ -12,7 +11,6 @@ import type { AuthorityOptions } from './authority-options.js';
 const ANSWER_MS_MAX = 5000;
 /** Requests within this time after a search share its result. */
 const FRESH_MS = 2000;
-const NO_ROOTS: Roots = { roots: [], signingKeyId: '', signingRootId: '' };
 
 /** The result of a search for the key of a root. */
 export type KeyPlace =
@@ -109,14 +107,8 @@ export class KeySearch {
   async #ask(datacenter: string): Promise<Roots> {
     const { requester, clock } = this.#options;
     const signal = timeoutSignal(clock, ANSWER_MS_MAX);
-    try {
-      const options = { datacenter, signal, consistency: 'consistent' } as const;
-      return (await requester().read(caRoots, {}, options)).value;
-    } catch (error) {
-      // The first release has no certificate authority.
-      if (hasReason(error, 'UNSUPPORTED')) return NO_ROOTS;
-      throw error;
-    }
+    const options = { datacenter, signal, consistency: 'consistent' } as const;
+    return (await requester().read(caRoots, {}, options)).value;
   }
 }
 

@@ -11,8 +11,8 @@ export const LINK_COUNT_MAX = 4;
 const GENERATED = /^CN=(Konsul CA [0-9a-f]{8}|Consul CA( Primary)? \d+|pri-\w+\.consul\.ca\..*)$/;
 
 /**
- * Whether an operator has supplied a root or its key. The certificate itself must tell, since older
- * releases cannot read a root whose record has a further field.
+ * Whether an operator has supplied a root or its key. The certificate itself must tell, since the
+ * stored record of a root does not.
  */
 export function isSupplied({ certificatePem }: Pick<Root, 'certificatePem'>): boolean {
   return !GENERATED.test(new X509Certificate(certificatePem).subject);

@@ -93,7 +93,7 @@ export class RootChanges {
 
   /**
    * Takes expired and surplus links from the active root, and so from the chains of all
-   * datacenters. Older releases added two links whenever the primary moved.
+   * datacenters. A root that an early release has stored has two links for each move of the primary.
    */
   async shortenChain(): Promise<void> {
     const { state, clock, logger } = this.#options;

@@ -1,9 +1,9 @@
 import { timeoutSignal } from '@konsul/runtime';
 import { withLibrary } from '../../../../certificates/load-library.js';
-import { hasReason, RequestError } from '../../../../request/request-error.js';
+import { RequestError } from '../../../../request/request-error.js';
 import { isByMember, proveMember } from '../../../global/federation/server/member-proof.js';
 import { otherPrimary, roleOf } from '../../../global/federation/table.js';
-import { caSignIntermediate, caSignWithRoot } from '../endpoints.js';
+import { caSignWithRoot } from '../endpoints.js';
 import type { RootSigningCall, RootSigningRequest, SigningRequest } from '../messages.js';
 import { authoritySettings } from '../settings.js';
 import type { Root } from '../table.js';
@@ -42,13 +42,9 @@ export class RootSigning {
     return [...this.#refusedAtMs.keys()];
   }
 
-  /**
-   * Issues the signing certificate of a datacenter.
-   *
-   * @param token - has `operator:write`. Only a holder of an older release needs it.
-   */
-  async signIntermediate(request: SigningRequest, token: string): Promise<string> {
-    const { state, config, clock, requester } = this.#options;
+  /** Issues the signing certificate of a datacenter. */
+  async signIntermediate(request: SigningRequest): Promise<string> {
+    const { state, config, clock } = this.#options;
     const root = activeRoot(state());
     if (root === undefined) throw lacksKey();
     const wanted = { ...request, rootId: root.id, successorPem: '' };
@@ -62,28 +58,18 @@ export class RootSigning {
       throw new RequestError('NOT_READY', absenceText(place));
     }
     this.#refusedAtMs.delete(request.name);
-    return await this.#forward(holder, wanted)
-      .catch((error: unknown) => {
-        if (!hasReason(error, 'UNSUPPORTED')) throw error;
-        const signal = timeoutSignal(clock, ANSWER_MS_MAX);
-        return requester().serve(caSignIntermediate, request, {
-          datacenter: holder,
-          token,
-          signal,
-        });
-      })
-      .catch((cause: unknown) => {
-        // The code of a failed route would make the caller blame its own route to the primary.
-        const detail = cause instanceof RequestError ? cause.detail : String(cause);
-        const text = `"${holder}" has the key of the root, and does not sign: ${detail}`;
-        throw new RequestError('INTERNAL', text, { cause });
-      });
+    return await this.#forward(holder, wanted).catch((cause: unknown) => {
+      // The code of a failed route would make the caller blame its own route to the primary.
+      const detail = cause instanceof RequestError ? cause.detail : String(cause);
+      const text = `"${holder}" has the key of the root, and does not sign: ${detail}`;
+      throw new RequestError('INTERNAL', text, { cause });
+    });
   }
 
   /**
    * Has another datacenter cross-sign the successor of a root.
    *
-   * @returns undefined if the key's holder is away, runs an older release, or cannot sign.
+   * @returns undefined if the key's holder is away or cannot sign.
    */
   async crossSignElsewhere(root: Root, successorPem: string): Promise<string | undefined> {
     const { holder } = await this.#search.findAnew(root);

@@ -110,7 +110,7 @@ export class SigningHandler {
         ttlMs: authoritySettings(state).leafTtlMs,
       }),
     };
-    // A primary of an older release lets the links grow without a bound.
+    // A stored root can have more links, until the primary has shortened its chain.
     const links = root.intermediatePems.slice(0, LINK_COUNT_MAX);
     return { state, root, place, chain: [...between, ...links] };
   }

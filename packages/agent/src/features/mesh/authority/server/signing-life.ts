@@ -6,7 +6,7 @@ import type { Root, SignerDefinition } from '../table.js';
 
 /**
  * The life of a certificate that the authority for services issues. The root counts beside the
- * signer, since an intermediate of an older release or of Consul can outlive its root.
+ * signer, since an intermediate that Consul or an early release has stored can outlive its root.
  *
  * @throws RequestError with the cure if one of the two has expired.
  */
