@@ -51,7 +51,6 @@ test('a name is found in any letter case', () => {
 
 test.each([
   ['client', livingRoleOf, {}],
-  ['older', reportingOf, {}],
   ['announcing', reportingOf, { failing: 'denied' }],
 ])('a leaving member keeps the key %s, since no event tells that it stays', (key, keyOf, tags) => {
   const statuses = ['alive', 'leaving', 'left', 'failed'] as const;

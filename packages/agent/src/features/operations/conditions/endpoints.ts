@@ -16,10 +16,7 @@ export interface NodeCondition extends Condition {
 }
 
 export interface ReportAnswer {
-  /**
-   * The size of the datacenter, by which the leader keeps the report. It is 0 from older leaders,
-   * which keep it by the size of the agent's pool.
-   */
+  /** The size of the datacenter, by which the leader keeps the report. */
   readonly memberCount: number;
 }
 

@@ -4,12 +4,9 @@ import { LocalRig } from '../../../../../test/local/local-rig.js';
 import { defaultSettings } from '../../../../config/defaults.js';
 import { ConditionReporter, type ReporterParts } from './condition-reporter.js';
 
-test.each([
-  ['the size of the datacenter', 100_000, 2000],
-  ['the size of the segment for an older leader, which forgets it sooner', 0, 200],
-])('a report is repeated by %s', async (_, memberCount, seconds) => {
+test('a report is repeated by the size of the datacenter', async () => {
   const rig = new LocalRig();
-  const serve = vi.fn(async () => ({ memberCount }));
+  const serve = vi.fn(async () => ({ memberCount: 100_000 }));
   rig.conditions.raise('restart-needed', { evidence: '' });
   const reporter = new ConditionReporter({
     clock: rig.clock,
@@ -24,7 +21,7 @@ test.each([
   await rig.pass(2_001_000);
   serve.mockClear();
   await rig.pass(4_000_000);
-  expect(serve).toHaveBeenCalledTimes(4000 / seconds);
+  expect(serve).toHaveBeenCalledTimes(2);
   reporter.stop();
 });
 

@@ -1,6 +1,4 @@
 import { paceOf } from '@konsul/runtime';
-import { REPORTS_TAG } from '../../../../cluster/gossip/agent-tags.js';
-import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
 import { isLiving } from '../../../../cluster/gossip/merge-rule.js';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import { LeaderWork } from '../../../../cluster/leader-work.js';
@@ -40,7 +38,7 @@ import {
   reportIntervalMs,
   reportLifetimeMs,
 } from '../reporting-rules.js';
-import { type ConditionScope, forOutsiders, selectConditions } from '../select-conditions.js';
+import { forOutsiders, selectConditions } from '../select-conditions.js';
 import { ReportStore } from './report-store.js';
 
 const MEASURE_INTERVAL_MS = 10_000;
@@ -113,7 +111,7 @@ class ConditionServer implements ServerModule {
         neighbour === undefined
           ? conditions
           : conditions.map((one) => forOutsiders(one, this.#server.context.config.datacenter)),
-      unchecked: [...unchecked, ...this.#gaps(members, scope)],
+      unchecked: [...unchecked, ...this.#gaps(members)],
     };
   }
 
@@ -134,7 +132,7 @@ class ConditionServer implements ServerModule {
     return Array.from(counts, ([service, count]) => ({ service, count }));
   }
 
-  #gaps(members: readonly PoolMember[], scope: ConditionScope): readonly string[] {
+  #gaps(members: readonly PoolMember[]): readonly string[] {
     const nowMs = this.#server.context.clock.nowMs();
     const intervalMs = reportIntervalMs(this.#server.datacenterSize());
     const gaps: string[] = [];
@@ -144,11 +142,6 @@ class ConditionServer implements ServerModule {
     if (this.#reports.isCut(nowMs)) gaps.push('reports for which the leader has no room');
     if (members.filter(isAnnouncing).length >= ANNOUNCING_COUNT_MAX)
       gaps.push(`further agents that cannot report; gossip names about ${ANNOUNCING_COUNT_MAX}`);
-    for (const older of this.#server.members.namesWith(reportingOf, 'older')) {
-      if (!isInScope(older, scope)) continue;
-      gaps.push(`agents of older releases, such as ${older}, which report no failures`);
-      break;
-    }
     return gaps;
   }
 
@@ -192,16 +185,7 @@ class ConditionServer implements ServerModule {
   }
 }
 
-/** Sorts the living members that send no reports: by gossip instead, or not at all. */
-export function reportingOf(member: PoolMember): 'announcing' | 'older' | undefined {
-  const { tags } = member;
-  if (!isLiving(member)) return undefined;
-  if (tags[FAILING_TAG] !== undefined) return 'announcing';
-  const isOlderClient = tags[REPORTS_TAG] === undefined && decodeServerTags(tags) === undefined;
-  return isOlderClient ? 'older' : undefined;
-}
-
-function isInScope(node: string, { name, isDatacenter, hosts, may }: ConditionScope): boolean {
-  const isAsked = isDatacenter || node.toLowerCase() === name || hosts.has(node.toLowerCase());
-  return isAsked && may({ resource: 'node', name: node, access: 'read' });
+/** Sorts out the living members that announce their failures by gossip instead of a report. */
+export function reportingOf(member: PoolMember): 'announcing' | undefined {
+  return isLiving(member) && member.tags[FAILING_TAG] !== undefined ? 'announcing' : undefined;
 }
