@@ -62,10 +62,3 @@ test('explain names the cause if no agent runs', async () => {
   const { stdout } = await host.run('explain');
   expect(stdout).toMatch(/^agent does not work\.\n\nthe agent does not run: .*\(agent-down\)/);
 });
-
-test('explain limits the claim of an agent of 0.5, which lists no checks', async () => {
-  const Headline = 'dc2 works, and no fault was found';
-  const answer = { Name: 'dc2', Kinds: ['service'], Working: true, Headline, Causes: [] };
-  const { stdout } = await new FakeHost({ [ROUTE]: answer }).run('explain', 'dc2');
-  expect(stdout).toBe('dc2 works, as far as its checks tell.\n');
-});

@@ -47,9 +47,9 @@ export interface Explanation {
    * many.
    */
   readonly Working: boolean;
-  /** The outcome in one sentence, without its full stop. Agents of earlier releases give none. */
+  /** The outcome in one sentence, without its full stop. */
   readonly Headline?: string;
-  /** One verdict for each kind. Agents of earlier releases give none. */
+  /** One verdict for each kind. */
   readonly Verdicts?: readonly Verdict[];
   /** If nothing has the name, a similar one that the token may read. */
   readonly Suggestion?: string;
@@ -57,7 +57,7 @@ export interface Explanation {
   readonly Causes: readonly ExplanationCause[];
   /** Findings that can be intended, such as an instance without a port. Missing if there are none. */
   readonly Notes?: readonly ExplanationCause[];
-  /** The things that were examined; the verdicts claim no more. Agents of earlier releases give none. */
+  /** The things that were examined; the verdicts claim no more. */
   readonly Checked?: readonly string[];
   /** The things that could not be examined, and in which a fault may hide. */
   readonly Unchecked?: readonly string[];

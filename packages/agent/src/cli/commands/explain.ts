@@ -2,8 +2,7 @@ import type * as api from '@konsul/client/api';
 import { booleanFlags, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../errors.js';
 import { type CauseName, causeTable, causeText } from '../../features/operations/explain/causes.js';
-import { withBasis } from '../../features/operations/explain/headline.js';
-import { stateOf } from '../../features/operations/explain/verdict.js';
+import { type Outcome, stateOf } from '../../features/operations/explain/verdict.js';
 import { apiErrorOf, refuseMore } from '../attempt.js';
 import { serverFlags } from '../client-flags.js';
 import type { CliCommand } from '../command.js';
@@ -68,34 +67,22 @@ function causeOf(error: AgentError, isLate: boolean): CauseName {
   return status === 404 ? 'version' : 'agent-unreachable';
 }
 
-/** Agents of earlier releases list no checks, and say "works" without a limit. */
-function headlineOf({
-  Name,
-  Kinds = [],
-  Working,
-  Causes,
-  Headline,
-  Checked,
-}: api.Explanation): string {
-  if (Headline !== undefined && Checked !== undefined) return Headline;
-  const outcome = { isWorking: Working, causes: Causes.map(({ Cause }) => ({ cause: Cause })) };
-  const sent = Headline?.slice(Name.length + 1) ?? 'works';
-  const isBare = sent === 'works' || sent === 'works, and no fault was found';
-  return `${Name} ${withBasis(isBare ? stateOf(outcome) : sent, Kinds)}`;
+function outcomeOf({ Working, Causes }: api.Explanation): Outcome {
+  return { isWorking: Working, causes: Causes.map(({ Cause }) => ({ cause: Cause })) };
 }
 
 function linesOf(found: api.Explanation): readonly string[] {
   const { Causes: causes, Verdicts = [], Suggestion, Checked = [], Unchecked = [] } = found;
-  const state = headlineOf(found);
+  const headline = found.Headline ?? `${found.Name} ${stateOf(outcomeOf(found))}`;
   const scope = [
     ...Checked.map((what) => `Checked: ${what}.`),
     ...Unchecked.map((what) => `Not checked: ${what}.`),
   ];
   const sidecars = Object.entries(found.Sidecars ?? {}).map(([one, count]) => `${count} ${one}`);
   return [
-    `${state}.`,
-    ...Verdicts.filter(({ Title }) => Title !== (found.Headline ?? state)).map(
-      ({ Title, Detail }) => `${Title}. ${Detail}`.trim(),
+    `${headline}.`,
+    ...Verdicts.filter(({ Title }) => Title !== headline).map(({ Title, Detail }) =>
+      `${Title}. ${Detail}`.trim(),
     ),
     ...(Suggestion === undefined ? [] : [`Did you mean ${Suggestion}?`]),
     ...(sidecars.length === 0 ? [] : [`Sidecars: ${sidecars.join(', ')}.`]),

@@ -31,11 +31,11 @@ test('the rarest value comes first, and hidden names are only counted', async ()
   ]);
 });
 
-test('values of older and newer releases, and those that may be left out, are no difference', async () => {
+test('missing values, those of newer releases, and those that may be left out, are no difference', async () => {
   const reports = [
     await server('s1', 'bootstrap_expect = 3'),
     await server('s2', 'acl { default_policy = "deny", enabled = false }'),
-    { names: ['older'], count: 1, settings: [] },
+    { names: ['untold'], count: 1, settings: [] },
     clients('consul', 1),
     clients('consul/false//newer', 1),
   ];

@@ -21,7 +21,7 @@ export interface SettingsDiagnosis {
   readonly notes: readonly SentCause[];
 }
 
-/** Compares the reports. A value that a report lacks, as that of an older release does, is no difference. */
+/** Compares the reports. A value that a report lacks is no difference. */
 export function differencesIn(reports: readonly SettingsReport[]): readonly Difference[] {
   return agreedSettings.flatMap(({ key }) => {
     const byValue = new Map<string, { names: string[]; count: number }>();

@@ -58,8 +58,7 @@ function secondsLeft({ bytesLeft = 0, bytesPerSecond }: TransferReport): number 
 
 function restText(transfer: TransferReport, primary: string): string {
   const { bytesLeft } = transfer;
-  if (bytesLeft === undefined)
-    return `${primary} runs an older release, which does not say how much is left`;
+  if (bytesLeft === undefined) return `${primary} does not say how much is left`;
   return `about ${withPrefix(bytesLeft)}B are left, which takes ${timeText(secondsLeft(transfer))} at this rate`;
 }
 

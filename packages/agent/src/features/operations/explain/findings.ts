@@ -23,7 +23,7 @@ export interface ServerCondition {
   readonly leader: string;
   readonly voterCount: number;
   readonly isDiskFull: boolean;
-  /** Whether a write to its Raft log hangs. Like the next two, older releases do not report it. */
+  /** Whether a write to its Raft log hangs. */
   readonly isDiskStalled?: boolean | undefined;
   /** Describes two servers with one node name, as long as this one is in no Raft group. */
   readonly nameConflict?: string | undefined;

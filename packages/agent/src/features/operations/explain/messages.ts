@@ -51,7 +51,7 @@ export const serverConditionCodec: Codec<ServerCondition> = messageCodec<ServerC
 export interface ExplainRequest {
   /** The name of a datacenter, a service or a node. */
   readonly name: string;
-  /** The prepared query that has led to the name. Servers of earlier releases ignore it. */
+  /** The prepared query that has led to the name. */
   readonly query?: ResolveRequest | undefined;
 }
 
@@ -98,17 +98,17 @@ export interface Explanation {
   readonly kinds: readonly string[];
   readonly isWorking: boolean;
   readonly causes: readonly SentCause[];
-  /** One verdict for each kind. Servers of earlier releases send none. */
+  /** One verdict for each kind. */
   readonly verdicts: readonly Verdict[];
   /** If nothing has the name, a similar one that the caller may read; otherwise empty. */
   readonly suggestion: string;
-  /** The things that were examined, after the word "Checked:". Servers of earlier releases send none. */
+  /** The things that were examined, after the word "Checked:". */
   readonly checked: readonly string[];
   /** The things that could not be examined. Each continues the words "Not checked:". */
   readonly unchecked: readonly string[];
   /** A port or address that no check has probed, in the same form. Dialling it is a check, too. */
   readonly otherPort?: string | undefined;
-  /** Findings that can be intended. Servers of earlier releases send none. */
+  /** Findings that can be intended. */
   readonly notes: readonly SentCause[];
 }
 

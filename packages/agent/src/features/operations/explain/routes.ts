@@ -113,7 +113,7 @@ async function explain(
   ]);
   const isUnknown = explanation.kinds.length === 0;
   const ofAgents = isUnknown ? told : told.map(withoutAbsences);
-  const evidence = [...ofAgents, lookup, intentions, nodes, ofPeer, olderServers(explanation)];
+  const evidence = [...ofAgents, lookup, intentions, nodes, ofPeer];
   // An agent has told of a service that the catalogue lacks, so the name is not unknown.
   const isUnregistered =
     (isUnknown || (isElsewhere(explanation) && !isDatacenter)) &&
@@ -164,13 +164,6 @@ function resolved(explanation: Explanation, dnsName: string | undefined): Explan
 function dialModeOf(request: ApiRequest): DialMode | undefined {
   const weaker = request.isOn('try-dial') ? 'trial' : undefined;
   return request.isOn('dial') ? 'required' : weaker;
-}
-
-/** Servers of this release list what they have checked whenever they say that something works. */
-function olderServers({ isWorking, checked }: Explanation): Evidence {
-  const gap =
-    "the names that it refers to, and the age of its checks' results: the server runs an earlier release";
-  return isWorking && checked.length === 0 ? { unchecked: [gap] } : {};
 }
 
 /** Follows the lookup of a name that has a working instance according to the servers. */

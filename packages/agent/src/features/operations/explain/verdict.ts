@@ -71,8 +71,7 @@ export function plainVerdict(name: string, kind: string, outcome: Outcome): Verd
  * Completes a verdict with the outcome of a search for causes. Probes see faults that checks and
  * Raft do not, so they can make a verdict worse, but never better.
  */
-export function finalVerdict(name: string, sent: Verdict, outcome: DescribedOutcome): Verdict {
-  const verdict = withoutWrites(sent);
+export function finalVerdict(name: string, verdict: Verdict, outcome: DescribedOutcome): Verdict {
   const status = statusOf(outcome);
   if (status === 'unknown' || (status === 'critical' && verdict.status !== 'critical'))
     return plainVerdict(name, verdict.kind, outcome);
@@ -89,13 +88,6 @@ export function finalVerdict(name: string, sent: Verdict, outcome: DescribedOutc
 function firstFault({ causes }: DescribedOutcome): string | undefined {
   const first = causes.find((one) => !isHiding(one));
   return first && ('text' in first ? first.text : causeText(first));
-}
-
-/** Servers of release 0.5 say that writes work if there is a leader, and try none. */
-function withoutWrites(verdict: Verdict): Verdict {
-  const reword = (text: string): string =>
-    text.replace(/^Writes (still )?work\b/, 'There is $1a leader');
-  return { ...verdict, title: reword(verdict.title), detail: reword(verdict.detail) };
 }
 
 function statusOf({ isWorking, causes }: Outcome): string {

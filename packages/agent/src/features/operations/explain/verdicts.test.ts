@@ -166,17 +166,3 @@ test('the answer of a server that sends no verdict still has one', () => {
     { Kind: 'service', Status: 'critical', Title: 'web does not work' },
   ]);
 });
-
-test.each([
-  ['passing', 'There is a leader, but a has a full disk'],
-  ['warning', 'There is a leader'],
-])('a %s verdict of release 0.5 does not promise writes', (status, title) => {
-  const texts = { title: 'Writes work', detail: 'Writes still work: 2 of 3.' };
-  const sent = { kind: 'datacenter', status, steps: [], ...texts };
-  const causes = ['a', 'b'].map((name) => ({
-    cause: 'disk-full',
-    text: `${name} has a full disk`,
-  }));
-  const shown = finalVerdict('dc1', sent, { isWorking: true, causes });
-  expect(shown).toMatchObject({ title, detail: 'There is still a leader: 2 of 3.' });
-});
