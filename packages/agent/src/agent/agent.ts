@@ -146,7 +146,7 @@ class RunningAgent implements AgentRun {
     const { dataDirectory, certificate } = this.#options;
     const connections = createAgentConnections(this.#context, tls, () => this.#parts.member);
     const usesTls = dialsWithTls(config);
-    const pings = { usesTls, config, onSize: sizeLearner(config, () => this.#parts.member) };
+    const pings = { usesTls, onSize: sizeLearner(config, () => this.#parts.member) };
     const router = createRouter(this.#context, (server) => pingServer(connections, server, pings));
     this.#parts = { connections, router };
     const member = config.isServer

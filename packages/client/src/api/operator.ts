@@ -44,7 +44,7 @@ export interface RaftRecoveryPlan {
   readonly Lost: readonly Pick<RaftServer, 'ID' | 'Node' | 'Address'>[];
   /** The other voters that are still alive. */
   readonly Alive: readonly Pick<RaftServer, 'ID' | 'Node' | 'Address'>[];
-  /** Standbys and read replicas, whose logs may be longer. Older servers leave this field out. */
+  /** Standbys and read replicas, whose logs may be longer. */
   readonly AliveWithoutVote?: readonly Pick<RaftServer, 'ID' | 'Node' | 'Address'>[];
   /** Why a recovery would be refused; empty if it is possible. */
   readonly Refusal: string;

@@ -89,7 +89,6 @@ export interface AutopilotReport {
   /** The phase of an automated upgrade; empty without `upgrade_version_tag`. */
   readonly upgradeStatus: string;
   readonly targetVersion: string;
-  /** Empty if the leader's release does not measure them. */
   readonly brokenLinks: readonly BrokenLink[];
 }
 

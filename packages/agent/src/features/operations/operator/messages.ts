@@ -13,13 +13,13 @@ import {
 
 /** The answer of a server to a ping. */
 export interface PingAnswer {
-  /** Milliseconds since 1970 on the server's clock; 0 from releases that do not send it. */
+  /** Milliseconds since 1970 on the server's clock. */
   readonly wallMs: number;
-  /** The server's `ServingState`; empty from releases that do not send it. */
+  /** The server's `ServingState`. */
   readonly serving: string;
-  /** The members of all segments; 0 without segments, and from releases that do not send it. */
+  /** The members of all segments; 0 without segments. */
   readonly memberCount: number;
-  /** Absent until the server has had a leader, and from releases that do not send it. */
+  /** Absent until the server has had a leader. */
   readonly leaderDelay?: LeaderDelay | undefined;
 }
 

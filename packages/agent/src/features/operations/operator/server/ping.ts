@@ -1,16 +1,8 @@
-import {
-  type RouterServer,
-  type ServingReport,
-  type ServingState,
-  servingStateOf,
-} from '@konsul/federation-router';
+import type { RouterServer, ServingReport, ServingState } from '@konsul/federation-router';
 import type { ConnectionPool, Peer } from '@konsul/rpc';
 import type { Clock } from '@konsul/runtime';
-import { askServer, askServerInFull } from '../../../../cluster/ask-server.js';
-import { electionTimeoutMsOf } from '../../../../cluster/serving.js';
-import type { AgentConfig } from '../../../../config/agent-config.js';
+import { askServer } from '../../../../cluster/ask-server.js';
 import { isCertificateRefused } from '../../../../request/call-outcome.js';
-import type { AnswerMetadata } from '../../../../request/envelope.js';
 import { statusPeers, statusPing } from '../endpoints.js';
 import type { PingAnswer } from '../messages.js';
 
@@ -36,18 +28,18 @@ async function ping(
   connections: ConnectionPool,
   server: RouterServer,
   { usesTls, onSize }: PingOptions,
-): Promise<{ readonly answer: PingAnswer; readonly metadata: AnswerMetadata }> {
+): Promise<PingAnswer> {
   const { endpoint, datacenter, useTls } = server;
   const peer = { ...endpoint, datacenter, useTls: useTls ?? usesTls };
   const question = { request: {}, timeoutMs: PING_TIMEOUT_MS };
-  const answered = await askServerInFull(connections, peer, statusPing, question);
-  onSize?.(server, answered.answer.memberCount);
-  return answered;
+  const answer = await askServer(connections, peer, statusPing, question);
+  onSize?.(server, answer.memberCount);
+  return answer;
 }
 
 /**
- * How far a server's clock is ahead of this machine's; undefined if the server does not send its
- * time or answers too slowly. Rejects if the server does not answer.
+ * How far a server's clock is ahead of this machine's; undefined if the server answers too
+ * slowly. Rejects if the server does not answer.
  */
 export async function askAheadMs(
   connections: ConnectionPool,
@@ -55,11 +47,9 @@ export async function askAheadMs(
   { clock, ...options }: PingOptions & { readonly clock: Clock },
 ): Promise<number | undefined> {
   const startedMs = clock.nowMs();
-  const { answer: reported } = await ping(connections, server, options);
+  const reported = await ping(connections, server, options);
   const tookMs = clock.nowMs() - startedMs;
-  // Give no estimate if the server sent no time, as older releases do, or if it answered too
-  // slowly.
-  if (reported.wallMs === 0 || tookMs > CLOCK_ANSWER_MS_MAX) return undefined;
+  if (tookMs > CLOCK_ANSWER_MS_MAX) return undefined;
   return reported.wallMs + tookMs / 2 - clock.wallMs();
 }
 
@@ -70,17 +60,12 @@ export async function askAheadMs(
 export async function pingServer(
   connections: ConnectionPool,
   server: RouterServer,
-  options: PingOptions & { readonly config: Pick<AgentConfig, 'performance'> },
+  options: PingOptions,
 ): Promise<ServingReport> {
   try {
-    const { answer, metadata } = await ping(connections, server, options);
-    const said = SERVING_STATES.find((state) => state === answer.serving);
-    if (said !== undefined) return { serving: said, leaderDelay: answer.leaderDelay };
-    // Older releases only tell the age of their data, which is 0 if they never had a leader.
-    const { isLeaderKnown, lastContactMs } = metadata;
-    const dataAgeMs = isLeaderKnown || lastContactMs > 0 ? lastContactMs : undefined;
-    const electionTimeoutMs = electionTimeoutMsOf(options.config);
-    return { serving: servingStateOf({ isLeaderKnown, dataAgeMs, electionTimeoutMs }) };
+    const answer = await ping(connections, server, options);
+    const serving = SERVING_STATES.find((state) => state === answer.serving) ?? 'uncertain';
+    return { serving, leaderDelay: answer.leaderDelay };
   } catch (error) {
     // A server that refuses this agent's certificate is alive; the next real call reports the
     // refusal.
