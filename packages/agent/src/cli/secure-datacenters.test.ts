@@ -179,18 +179,14 @@ describe('secure federate', () => {
 });
 
 describe('secure move', () => {
-  it.each([
-    ['this agent or a server of dc1', { status: 404, text: '' }],
-    ['security_file: web-1.', [{ Name: 'web-1', Status: 'outdated' }]],
-  ])('asks for an upgrade first: %s', async (reason, machines) => {
+  it('names the agents that have no security file', async () => {
     const host = new FakeHost({
       'GET /v1/operator/federation': { Datacenter: 'dc1', Role: 'none', Members: [] },
-      'GET /v1/operator/machines?dc=dc1': machines,
+      'GET /v1/operator/machines?dc=dc1': [{ Name: 'web-1', Status: 'outdated' }],
     });
     host.files = { ...(await secured()).files };
     const { code, stderr } = await host.run('secure', 'move', 'konsul-server-security.json');
-    expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringContaining(reason) });
-    expect(stderr).toContain('Upgrade first');
+    expect([code, stderr]).toEqual([1, expect.stringContaining('no security_file: web-1.')]);
     expect(host.files[ROOT]).toBeUndefined();
   });
 });
@@ -286,7 +282,7 @@ describe('secure renew', () => {
 
 it.each([
   [403, 1, 'Use a token with operator:read'],
-  [404, 0, 'Not checked: dc1: the agent or its server is too old'],
+  [500, 0, 'Not checked: dc1: '],
 ])('secure renew -finish at an agent that answers %i exits with %i', async (status, code, text) => {
   const made = await secured('-datacenter=dc1');
   await made.run('secure', 'renew', '-new-root', SERVER);

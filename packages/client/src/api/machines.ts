@@ -7,7 +7,7 @@ export interface Machine {
   /**
    * `enrolled`; `silent`: enrolled, and has not answered the leader's question for a sign of life;
    * `refused`: asks to enrol, and does not get in; `revoked` or `server`: the name is barred;
-   * `outdated`: a running agent that cannot read the security files of a datacenter.
+   * `outdated`: a running client agent without a security file.
    */
   readonly Status: string;
   /** Empty for a barred name, like `Address`. */

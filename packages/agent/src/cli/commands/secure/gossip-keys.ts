@@ -17,22 +17,15 @@ export async function ownPools(
   const query = pool === 'lan' ? { 'local-only': true } : { pool };
   const call = client.call('GET /v1/operator/keyring', { query });
   const pools = await attempt('Error asking for the gossip key', call);
-  if (pool === 'lan') return pools.filter(({ WAN }) => !WAN);
-  if (pools.every(({ WAN }) => WAN)) return pools;
-  // Release 0.3 ignores `pool`, and would change the keys of all pools.
-  throw new AgentError(
-    'UNEXPECTED_RESPONSE',
-    'The agent is too old to tell pools apart; upgrade it',
-  );
+  return pool === 'lan' ? pools.filter(({ WAN }) => !WAN) : pools;
 }
 
-/** @throws AgentError if the datacenter has no such pool, or if the agent would ignore `pool`. */
+/** @throws AgentError if the datacenter has no such pool. */
 export async function refuseAbsentPool(
   client: CommandContext['client'],
   pool: Pool,
 ): Promise<void> {
-  const wanPools = await ownPools(client, 'wan');
-  if (pool === 'wan' && wanPools.length === 0) {
+  if (pool === 'wan' && (await ownPools(client, pool)).length === 0) {
     throw new AgentError('INVALID_USAGE', 'The servers of this datacenter have no WAN pool');
   }
 }

@@ -133,7 +133,7 @@ async function refuseUsedVolumes(
 ): Promise<void> {
   const installation = flags.text('name') ?? 'konsul';
   const claims = await usedClaims(api, installation, host.wallMs()).catch((error: unknown) => {
-    // The role of an earlier release lacks these rights.
+    // An operator's own role may lack these rights.
     if (!isForbidden(error)) throw error;
     say(`Warning: the setup cannot look for volumes of earlier servers: ${error.detail}`);
     return [];

@@ -1,7 +1,7 @@
 // Asks a datacenter whether its agents are ready for the next step of `secure move`.
 import type * as api from '@konsul/client/api';
 import { listNames } from '../../../features/agent-findings.js';
-import { apiErrorOf, attempt } from '../../attempt.js';
+import { attempt } from '../../attempt.js';
 import type { CommandContext } from '../../command.js';
 import { refuseUnlessForced } from './cut-off.js';
 import { refuse } from './file-options.js';
@@ -13,7 +13,7 @@ export async function refuseOutdated(context: CommandContext, dc: string): Promi
   const names = machines.filter(({ Status }) => Status === 'outdated').map(({ Name }) => Name);
   if (names.length === 0) return;
   refuse(
-    `Upgrade first: these agents of ${dc} cannot read the new files, or have no security_file: ${listNames(names)}. Nothing was changed`,
+    `These agents of ${dc} could not read the new files, since they have no security_file: ${listNames(names)}. Nothing was changed`,
   );
 }
 
@@ -71,11 +71,5 @@ function hasNewFile({ Status, Reason, AccessorID }: api.Machine): boolean {
 
 async function machinesOf({ client }: CommandContext, dc: string): Promise<readonly api.Machine[]> {
   const call = client.call('GET /v1/operator/machines', { query: { dc } });
-  return await attempt(`Error asking ${dc} for its agents`, call).catch((error: unknown) => {
-    const { status, code } = apiErrorOf(error) ?? {};
-    if (status !== 404 && code !== 'UNSUPPORTED') throw error;
-    return refuse(
-      `Upgrade first: this agent or a server of ${dc} cannot read the new files. Nothing was changed`,
-    );
-  });
+  return await attempt(`Error asking ${dc} for its agents`, call);
 }

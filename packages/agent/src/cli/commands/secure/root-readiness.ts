@@ -97,9 +97,7 @@ function unchecked(datacenter: string, reason: string): AgentFinding {
 
 function reasonOf(error: unknown): string {
   if (!(error instanceof AgentError)) throw error;
-  const { status, code } = apiErrorOf(error) ?? {};
-  const isOlder = status === 404 || code === 'UNSUPPORTED';
-  return isOlder ? 'the agent or its server is too old for this check' : error.detail;
+  return error.detail;
 }
 
 function merged(findings: readonly AgentFinding[]): readonly AgentFinding[] {

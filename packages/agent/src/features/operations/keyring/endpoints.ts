@@ -52,7 +52,7 @@ export interface KeyringResult {
   readonly datacenter: string;
   /** The name of the LAN segment; empty if the pool is not a segment. */
   readonly segment: string;
-  /** The datacenters that have members in the WAN pool. Earlier releases name none. */
+  /** The datacenters that have members in the WAN pool. */
   readonly datacenters: readonly string[];
   readonly memberCount: number;
   readonly keys: readonly KeyCount[];

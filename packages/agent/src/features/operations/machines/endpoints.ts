@@ -123,7 +123,7 @@ export const machineReplaceSecret: ServerEndpoint<string, NoRequest> = {
   isRepeatable: false,
 };
 
-/** Replaces the secret, and keeps the former one valid for a time. Servers of release 0.4 lack it. */
+/** Replaces the secret, and keeps the former one valid for a time. */
 export const machineRotateSecret: ServerEndpoint<SecretRotation, NoRequest> = {
   name: 'Machine.RotateSecret',
   kind: 'server',

@@ -4,7 +4,6 @@ import { type ApiResponse, done, json } from '../../../kit/http/api-response.js'
 import { HttpError } from '../../../kit/http/http-error.js';
 import { durationMs, list as listOf, record, text } from '../../../kit/http/json-decode.js';
 import type { TypedRoute } from '../../../kit/http/typed-route.js';
-import { hasReason, RequestError } from '../../../request/request-error.js';
 import type { AgentFinding } from '../../agent-findings.js';
 import type { RouteContext } from '../../route-context.js';
 import {
@@ -77,10 +76,7 @@ export function machineRoutes({ requester }: RouteContext): readonly TypedRoute[
           }
           const rotation = { secret, keepFormerMs: Math.ceil(keptMs) };
           if (keptMs === 0) await requester.serve(machineReplaceSecret, secret, request.options);
-          else
-            await requester
-              .serve(machineRotateSecret, rotation, request.options)
-              .catch(nameUpgrade);
+          else await requester.serve(machineRotateSecret, rotation, request.options);
           return done();
         },
       },
@@ -110,12 +106,6 @@ export function machineRoutes({ requester }: RouteContext): readonly TypedRoute[
       methods: { PUT: list(true), DELETE: list(false) },
     },
   ];
-}
-
-function nameUpgrade(error: unknown): never {
-  if (!hasReason(error, 'UNSUPPORTED')) throw error;
-  const detail = 'the leader is too old to keep an old secret; upgrade the servers first';
-  throw new RequestError('INVALID', detail, { reason: 'UPGRADE_REQUIRED' });
 }
 
 function findingView({ name, datacenter, status, reason }: AgentFinding): api.RootFinding {

@@ -4,8 +4,7 @@ import { outdatedOf } from './file-tags.js';
 const server = { role: 'consul', dc: 'dc1', port: '8300' };
 
 test.each<[Record<string, string>, string | undefined]>([
-  [{ ...server, log_format: '5' }, 'outdated'],
-  [{ ...server, log_format: '6' }, undefined],
+  [server, undefined],
   [{ role: 'node' }, 'outdated'],
   [{ role: 'node', reads_files: '1' }, undefined],
 ])('a living member with the tags %j counts as %s', (tags, expected) => {

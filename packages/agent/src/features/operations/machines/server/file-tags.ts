@@ -4,15 +4,12 @@ import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
 import { isLiving } from '../../../../cluster/gossip/merge-rule.js';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
-import { MACHINES_FORMAT } from '../commands.js';
 import type { ListedMachine } from '../messages.js';
 import { enrollingFile } from './machine-log.js';
 
-/** Sorts out the living members that could not take the security file of their datacenter. */
+/** Sorts out the living client agents that have no security file, and so could not take a new one. */
 export function outdatedOf(member: PoolMember): 'outdated' | undefined {
-  const server = decodeServerTags(member.tags);
-  const readsFiles =
-    server === undefined ? READS_FILES_TAG in member.tags : server.logFormat >= MACHINES_FORMAT;
+  const readsFiles = READS_FILES_TAG in member.tags || decodeServerTags(member.tags) !== undefined;
   return isLiving(member) && !readsFiles ? 'outdated' : undefined;
 }
 
@@ -26,7 +23,7 @@ export function outdatedRows({ context, members }: ServerParts): readonly Listed
     address: members.get(name)?.endpoint.host ?? '',
     accessorId: '',
     sinceMs: context.clock.wallMs(),
-    reason: 'its release cannot read the files of a datacenter, or it has no security_file',
+    reason: 'it has no security_file',
   }));
 }
 

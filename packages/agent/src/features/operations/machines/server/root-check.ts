@@ -25,7 +25,7 @@ const VERDICTS: Readonly<Record<RootAnswer, Verdict>> = {
 const FAILED: Verdict = { status: 'unchecked', reason: 'not running' };
 const SILENT: Verdict = {
   status: 'unchecked',
-  reason: 'no answer, as from release 0.4 or from an agent without a security_file',
+  reason: 'no answer, as from an agent without a security_file',
 };
 
 /**
