@@ -55,7 +55,7 @@ export interface UiServiceSummary {
   readonly ConnectedWithGateway: boolean;
 }
 
-/** A service in the list for consoles. Agents of earlier releases give no summary. */
+/** A service in the list for consoles. */
 export interface UiSummarizedService extends UiService, Partial<UiServiceSummary> {}
 
 /** A node with everything that is registered on it. */
@@ -145,9 +145,9 @@ export interface UiInstance {
   readonly Output: string;
   /** Whether that check tests the node and not the instance. */
   readonly IsOfNode: boolean;
-  /** Servers of earlier releases give neither tags nor metadata. */
+  /** The tags of the instance. */
   readonly Tags?: readonly string[];
-  /** The metadata of the instance. Servers of earlier releases give none. */
+  /** The metadata of the instance. */
   readonly Meta?: TextMap;
 }
 
@@ -179,7 +179,7 @@ export interface UiNode {
   readonly CheckName: string;
   /** The number of instances of all services on the node. */
   readonly InstanceCount: number;
-  /** Servers of earlier releases give none. */
+  /** The metadata of the node. */
   readonly Meta?: TextMap;
 }
 
@@ -209,7 +209,7 @@ export interface UiNodeDetail {
   readonly Checks: readonly UiCheck[];
   /** Those on the node that the token may read. */
   readonly Instances: readonly UiInstance[];
-  /** Servers of earlier releases give none. */
+  /** The metadata of the node. */
   readonly Meta?: TextMap;
 }
 

@@ -1,5 +1,4 @@
 import type * as api from '@konsul/client/api';
-import { isApiError } from '@konsul/client/fetch';
 import { client, reasonOf, storedToken } from '../data/api';
 import { caveatOf } from '../data/follow';
 import { useOnce, useRound, useSettled } from '../data/once';
@@ -47,9 +46,6 @@ async function ask(
     return { answer: answer.json(), gap };
   } catch (error) {
     const where = question.dc === undefined ? '' : ` of ${question.dc}`;
-    const reason = isApiError(error, 'UNSUPPORTED')
-      ? 'a server is of an older release.'
-      : reasonOf(error as Error);
-    return { gap: `The instances${where} were not searched: ${reason}` };
+    return { gap: `The instances${where} were not searched: ${reasonOf(error as Error)}` };
   }
 }

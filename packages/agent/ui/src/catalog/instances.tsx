@@ -64,10 +64,7 @@ export function Instances(props: InstancesProps): JSX.Element | null {
           foundCount={found.length}
           allCount={instances.length}
           candidates={findInstances(instances, withoutKind(sought, 'health'))}
-        >
-          {instances[0]?.Tags === undefined &&
-            'Tags and metadata were not searched, since a server is of an older release.'}
-        </ListSearch>
+        />
       )}
       <Rows
         label="Instances"

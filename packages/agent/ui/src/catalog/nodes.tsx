@@ -93,9 +93,7 @@ export function Nodes(): JSX.Element {
             allCount={all.length}
             candidates={find(withoutKind(sought, 'health'))}
           >
-            {gap}{' '}
-            {all[0]?.Meta === undefined &&
-              'Metadata was not searched, since a server is of an older release.'}
+            {gap}
           </ListSearch>
           <Rows
             label="Nodes"

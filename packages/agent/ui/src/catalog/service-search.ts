@@ -60,7 +60,7 @@ export function findServices<Service extends Pick<api.UiService, 'Name' | 'Verdi
   const terms = termsOf(sought);
   const isWhole = countIn !== undefined && gap === '';
   const needsInstance = terms.some(({ kind }) => kind === 'meta' || (isWhole && kind === 'tag'));
-  // Links of earlier releases have a tag with spaces and without quotes.
+  // A search for one tag needs no quotes around its spaces.
   const wholeTag = /^\s*tag:(.*)/i.exec(sought)?.[1]?.trim().toLowerCase();
   return services.filter(({ Name, Verdict }) => {
     if (countIn?.(Name) || tagsOf(Name).some((tag) => tag.toLowerCase() === wholeTag)) return true;

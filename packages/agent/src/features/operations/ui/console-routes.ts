@@ -91,7 +91,7 @@ function listServices(
   });
 }
 
-/** Empty if the caller may see only a part of the catalog, or an agent on the way has an older release. */
+/** Empty if the caller may see only a part of the catalog. */
 async function sumsOfServer(
   context: RouteContext,
   request: ApiRequest,

@@ -106,7 +106,7 @@ export const causesCodec: Codec<Causes> = messageCodec<Causes>({
   ),
 });
 
-/** Tags and metadata. A message of their own tells an older server's silence from having none. */
+/** Tags and metadata. */
 export interface Labels {
   readonly tags: readonly string[];
   readonly meta: TextMap;

@@ -120,8 +120,8 @@ function checkChange(before: State, after: State, key: ByteString): Untimed | un
 
 /**
  * Describes the removal of a service's last instance, and the arrival of its first. No check needs
- * to change in these cases. The arrival has a kind of its own, because the pages of older agents
- * show every change of the kind `service` as a loss.
+ * to change in these cases. The arrival has a kind of its own, because the pages show every change
+ * of the kind `service` as a loss.
  */
 function serviceChange(before: State, after: State, key: ByteString): readonly Untimed[] {
   const onlyIn = (state: State, other: State, kind: string, word: string): readonly Untimed[] => {

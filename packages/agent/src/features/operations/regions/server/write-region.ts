@@ -3,7 +3,7 @@ import type { ServerParts } from '../../../../cluster/server-module.js';
 import { denial } from '../../../../request/access-rule.js';
 import { commandError } from '../../../../request/command-error.js';
 import type { ServerEndpoint } from '../../../../request/endpoint.js';
-import { hasReason, RequestError } from '../../../../request/request-error.js';
+import { RequestError } from '../../../../request/request-error.js';
 import type { RequestCaller } from '../../../../request/server-role.js';
 import { roleOf } from '../../../global/federation/table.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
@@ -133,6 +133,5 @@ async function problemsAt<Request>(
 }
 
 function failureText(error: unknown): string {
-  if (hasReason(error, 'UNSUPPORTED')) return 'its servers run a release without regions';
   return error instanceof RequestError ? error.detail : String(error);
 }

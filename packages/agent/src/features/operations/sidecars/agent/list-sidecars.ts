@@ -1,6 +1,6 @@
 import type * as api from '@konsul/client/api';
 import { answerWithin } from '../../../../cluster/promises.js';
-import { hasReason, RequestError } from '../../../../request/request-error.js';
+import { RequestError } from '../../../../request/request-error.js';
 import type { RequestOptions } from '../../../../request/requester.js';
 import { tableKey } from '../../../../store/byte-string.js';
 import { CONNECT_PROXY } from '../../../data/catalog/mesh.js';
@@ -14,8 +14,7 @@ import {
 import type { SidecarContext } from './own-sidecars.js';
 
 const LEADER_TIMEOUT_MS = 3000;
-const NO_REPORT =
-  'the leader has no report from its agent, which may be down, cut off or of an older release';
+const NO_REPORT = 'the leader has no report from its agent, which may be down or cut off';
 
 interface Reports {
   readonly reports: readonly SidecarReport[];
@@ -66,10 +65,7 @@ async function askLeader(
     return { reports, gap: NO_REPORT };
   } catch (error) {
     if (!(error instanceof RequestError)) throw error;
-    const gap = hasReason(error, 'UNSUPPORTED')
-      ? 'the servers do not collect the states of sidecars'
-      : `the leader cannot be asked: ${error.detail}`;
-    return { reports: [], gap };
+    return { reports: [], gap: `the leader cannot be asked: ${error.detail}` };
   }
 }
 
