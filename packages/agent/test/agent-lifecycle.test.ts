@@ -81,12 +81,6 @@ test('an agent needs no options', async () => {
   expect((await ask('/status/peers')).status).toBe(200);
 });
 
-test('`gateway` is another name for the requester', async () => {
-  agent = await startAgent(await config(), { logger });
-  expect(agent.gateway).toBeDefined();
-  expect(agent.gateway).toBe(agent.requester);
-});
-
 test('a stopped agent can be started again at once, and a second stop does no harm', async () => {
   agent = await startAgent(await config(), { logger });
   await Promise.all([agent.stop(), agent.stop()]);

@@ -80,8 +80,6 @@ export interface Agent extends AsyncDisposable {
   readonly config: AgentConfig;
   /** Sends requests to the servers. Undefined while the agent starts. */
   readonly requester: Requester | undefined;
-  /** @deprecated Use `requester`. */
-  readonly gateway: Requester | undefined;
   /**
    * Tells the other members that the agent leaves, then stops. A server first answers requests for
    * `performance.leave_drain_time`, unless `stop` is called.

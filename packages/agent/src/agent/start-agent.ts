@@ -177,10 +177,6 @@ class LastingAgent implements Agent {
     return this.#running.requester;
   }
 
-  get gateway(): Agent['gateway'] {
-    return this.requester;
-  }
-
   async leave(): Promise<void> {
     this.#end();
     await this.#recovering;
