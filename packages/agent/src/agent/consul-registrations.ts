@@ -88,7 +88,7 @@ export function persistedCheckOf(file: Packed): PersistedCheck {
   } catch (error) {
     if (!(error instanceof HttpError)) throw error;
     const notes = `Konsul cannot run this check of Consul: ${error.text}`;
-    // The TTL keeps the check critical in releases that do not read `problem`.
+    // A check needs a type, and a TTL runs nothing.
     return { ...stored({ ttlMs: 1000, notes }), problem: error.text };
   }
 }

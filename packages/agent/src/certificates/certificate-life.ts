@@ -1,11 +1,7 @@
 const DAY_MS = 86_400_000;
 const ALLOWANCE_MIN_MS = 60_000;
 const ALLOWANCE_MAX_MS = DAY_MS;
-/**
- * The fraction of a certificate's lifetime by which its start is backdated. It must be small
- * because of agents of older releases. They count the lifetime from the backdated start, and may
- * renew only when nine tenths of it have passed. The certificate must still be valid then.
- */
+/** The fraction of a certificate's lifetime by which its start is backdated. */
 const ALLOWANCE_RATIO = 1 / 10;
 
 /** The period in which a certificate is valid. */

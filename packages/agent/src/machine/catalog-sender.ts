@@ -87,7 +87,7 @@ export class CatalogSender {
 
   /**
    * Sends one batch of the outputs that are due. Those that the servers do not take are left to
-   * ordinary registrations, which handle refused tokens and reach servers of older releases.
+   * ordinary registrations, which handle refused tokens.
    *
    * @returns false if the batch was refused because of load; its outputs are then still due.
    * @throws as {@link send} does.
@@ -260,10 +260,8 @@ function lostBy(error: RequestError): Omit<Refusal, 'error'> {
   if (hasReason(error, 'HEAP_FULL')) {
     return { health: 'lost', whyLost: `a new check is refused, because ${error.detail}` };
   }
-  const cause = hasReason(error, 'UNSUPPORTED')
-    ? "the servers must be upgraded to take its status with the agent's token"
-    : `so is the agent's token: ${error.detail}`;
-  return { health: 'lost', whyLost: `the token of a check is refused, and ${cause}` };
+  const whyLost = `the token of a check is refused, and so is the agent's token: ${error.detail}`;
+  return { health: 'lost', whyLost };
 }
 
 function registerCommand(

@@ -10,7 +10,7 @@ import {
   writePersisted,
 } from './persisted-files.js';
 
-/** Releases without this file ignore it, since its name does not end in `.json`. */
+/** Its name does not end in `.json`, so it is not taken for the file of a check. */
 const DEADLINES_NAME = 'deadlines';
 
 /** A TTL check with its last report. */
@@ -42,7 +42,7 @@ export interface CheckFilesOptions {
 /**
  * Reads and writes the files of checks, and spares a heartbeat that repeats the saved report the
  * syncs of a new file. Its deadline goes to the {@link DeadlineFile}, with the digest of the check's
- * file, so it applies to no other version of that file, whichever release writes one.
+ * file, so it applies to no other version of that file.
  *
  * The deadlines of one version never decrease, so a lost record can only shorten a check's time.
  */
@@ -160,7 +160,7 @@ export class CheckFiles {
   }
 
   /**
-   * Moves the deadlines into the checks' own files, where earlier releases read them. The file of
+   * Moves the deadlines into the checks' own files, which are synced. The file of
    * deadlines is removed unless one of these writes fails. Never rejects.
    */
   async close(): Promise<void> {

@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest';
 import { LocalRig, localConfig } from '../../test/local/local-rig.js';
 import { writeOutputs } from '../features/data/health/server/write-outputs.js';
-import { leaderOverloaded, RequestError, unknownEndpoint } from '../request/request-error.js';
+import { leaderOverloaded, RequestError } from '../request/request-error.js';
 
 const BATCH = 'Health.CheckOutputs';
 const LONGEST_MS = 450_000;
@@ -50,13 +50,13 @@ test('long outputs are cut into several writes', async () => {
   expect([outputs(), writeCount()]).toEqual([[long], 3]);
 });
 
-test('an older leader gets a write for each service, and a new status goes between them', async () => {
+test('a refused batch becomes a write for each service, and a new status goes between them', async () => {
   const { requester, local, pass, outputs, stored } = await holding(10);
   let registerCount = 0;
   requester.failure = (name) => {
     if (name === 'Catalog.Register' && ++registerCount === 1)
       void local.updateTtl('c9', { status: 'critical', output: 'two' });
-    return name === BATCH ? unknownEndpoint(name) : undefined;
+    return name === BATCH ? new RequestError('DENIED', 'Permission denied') : undefined;
   };
   await pass(LONGEST_MS + 10_000);
   expect(outputs()).toEqual(['two']);

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { serviceWith } from '../../test/support/definitions.js';
-import { readPersistedCheck, readPersistedService, writePersisted } from './persisted-files.js';
+import { readPersistedCheck, readPersistedService } from './persisted-files.js';
 
 const bytesOf = (content: unknown): Uint8Array => new TextEncoder().encode(JSON.stringify(content));
 
@@ -35,22 +35,4 @@ describe('files of other releases', () => {
     expect(() => readPersistedService(bytesOf({ service: { port: 80 } }))).toThrow('service.id');
     expect(() => readPersistedCheck(bytesOf({ registration: {} }))).toThrow('registration.id');
   });
-});
-
-test('a service without new settings is written in the format of the first release', () => {
-  const service = serviceWith({ id: 'web', service: 'web' });
-  const text = new TextDecoder().decode(writePersisted({ service, token: '' }));
-  expect(Object.keys(JSON.parse(text).service).sort()).toEqual([
-    'address',
-    'enableTagOverride',
-    'id',
-    'kind',
-    'meta',
-    'port',
-    'service',
-    'socketPath',
-    'taggedAddresses',
-    'tags',
-    'weights',
-  ]);
 });

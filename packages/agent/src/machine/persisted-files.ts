@@ -1,11 +1,10 @@
 import { z } from 'zod';
 import { checkFields } from '../config/check-fields.js';
 import type { CheckRegistration } from '../config/definitions.js';
-import { eachField, fieldsOf, type PlainField } from '../config/plain-fields.js';
+import { eachField, type PlainField } from '../config/plain-fields.js';
 import { type ServiceFields, serviceFields } from '../config/service-fields.js';
 import type { RegistrationOrigin } from '../features/data/catalog/local/records.js';
 import type { CheckStatus, ServiceDefinition } from '../features/data/catalog/model.js';
-import { isSame } from '../store/structural-equality.js';
 
 /**
  * The version of the file format. The agent does not load a file with a newer version, and keeps it
@@ -110,16 +109,6 @@ const service: z.ZodType<ServiceDefinition> = z.object({
   failover: z.exactOptional(z.array(z.object({ datacenter: z.string(), instanceCount: count }))),
 });
 
-/**
- * The fields of a service that Konsul's first release does not know, with their empty values. That
- * release refuses a file that contains them, so they are omitted when they are empty.
- */
-const laterFields: Readonly<Partial<ServiceDefinition>> = Object.fromEntries(
-  fieldsOf(serviceFields)
-    .filter(({ format }) => format > 1)
-    .map(({ name, empty }) => [name, empty]),
-);
-
 const optionalTypes: Readonly<Record<PlainField['type'], z.ZodType>> = {
   text: optionalText,
   flag: optionalFlag,
@@ -162,10 +151,7 @@ const checkFile: z.ZodType<PersistedCheck> = z.object({
 
 /** The bytes of a file for a service or a check. */
 export function writePersisted(content: PersistedService | PersistedCheck): Uint8Array {
-  const said =
-    'service' in content
-      ? { ...content, service: withoutSilent(content.service) }
-      : ownerFirst(content);
+  const said = 'service' in content ? content : ownerFirst(content);
   const text = JSON.stringify({ formatVersion: FORMAT_VERSION, ...said }, undefined, 2);
   return new TextEncoder().encode(`${text}\n`);
 }
@@ -174,15 +160,6 @@ export function writePersisted(content: PersistedService | PersistedCheck): Uint
 function ownerFirst({ registration, ...rest }: PersistedCheck): object {
   const { id, serviceId, ...settings } = registration;
   return { registration: { id, serviceId, ...settings }, ...rest };
-}
-
-function withoutSilent(definition: ServiceDefinition): Partial<ServiceDefinition> {
-  const silent = new Map(Object.entries(laterFields));
-  return Object.fromEntries(
-    Object.entries(definition).filter(
-      ([key, value]) => !silent.has(key) || !isSame(value, silent.get(key)),
-    ),
-  );
 }
 
 /** Reads the file of a service. @throws Error that says why the file cannot be read. */

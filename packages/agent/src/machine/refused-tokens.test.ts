@@ -3,7 +3,7 @@ import { LocalRig, localConfig, registrationOf } from '../../test/local/local-ri
 import { catalogRegister } from '../features/data/catalog/endpoints.js';
 import type { CheckDefinition } from '../features/data/catalog/model.js';
 import { applyReport } from '../features/data/health/server/health-server.js';
-import { RequestError, unknownEndpoint } from '../request/request-error.js';
+import { RequestError } from '../request/request-error.js';
 import { silentConditions } from '../telemetry/conditions.js';
 
 const checks = [{ id: 'c', ttlMs: 3_600_000, status: 'passing' as const }];
@@ -101,26 +101,6 @@ test('an alias that fails because its token is refused does not turn its instanc
   await rig.pass(130_000);
   expect(local.checks().get('c')?.status).toBe('critical');
   expect(stored()).toMatchObject([{ status: 'passing' }]);
-});
-
-test('under older servers the health is out of date, until they are upgraded', async () => {
-  const replace = vi.fn();
-  const local = await rig.start({ config, conditions: { ...silentConditions, replace } });
-  rig.requester.failure = (name, _request, token) => {
-    if (name === 'Health.NodeReport') return unknownEndpoint(name);
-    return token === 'web!' ? denied : undefined;
-  };
-  await local.updateTtl('c', { status: 'critical', output: '' });
-  await rig.pass(1);
-  expect(replace).toHaveBeenCalledWith('health-out-of-date', [
-    { evidence: expect.stringContaining('upgraded') },
-  ]);
-  expect(replace).toHaveBeenLastCalledWith('registration-refused', [
-    expect.objectContaining({ service: 'web' }),
-  ]);
-  deny('web!');
-  await rig.pass(30_000);
-  expect(stored()).toMatchObject([{ status: 'critical' }]);
 });
 
 test('a refusal of the node ends, also if the catalog has the node by then', async () => {

@@ -150,8 +150,8 @@ export function isDue(current: string | undefined, file: SecurityFile, nowMs: nu
   try {
     const certificate = new X509Certificate(current);
     // Servers sign their own certificates, so renew a server's certificate if the signing key in
-    // its security file has changed. Also renew it if its authority key identifier is wrong. An
-    // older release issued such certificates, and other programs refuse them.
+    // its security file has changed. Also renew it if its authority key identifier is wrong. The
+    // data directory of an early release can hold such a certificate, and other programs refuse them.
     const signer = file.role === 'server' ? new X509Certificate(file.certificate) : undefined;
     if (signer && !(certificate.checkIssued(signer) && certificate.verify(signer.publicKey)))
       return true;

@@ -23,7 +23,7 @@ const COMPARE_MS = 250;
 const SAVE_WAIT_MS_MAX = 250;
 const REASON_LENGTH_MAX = 300;
 const SILENT_LISTENER =
-  "a program listens on its port but has never called the agent, such as an Envoy with Consul's bootstrap or a proxy of an older release";
+  "a program listens on its port but has never called the agent, such as an Envoy with Consul's bootstrap";
 
 export interface SidecarStatesOptions extends Pick<OwnProxiesOptions, 'local'> {
   readonly clock: Clock;

@@ -13,16 +13,13 @@ export function requireAnswered(
   { onSilence, trace }: Pick<ServiceLookup, 'onSilence' | 'trace'>,
 ): void {
   if (outcome === undefined) return;
-  const { service, datacenter, isIncomplete = false, unreachable = [] } = outcome;
+  const { service, isIncomplete = false, unreachable = [] } = outcome;
   if (trace !== undefined) {
     trace.places.push({ service, datacenter: GLOBAL_NAME });
     trace.isIncomplete = isIncomplete;
   }
-  if (!isIncomplete && unreachable.length === 0) return;
-  // A server of release 0.7 does not name the datacenters.
-  const isKnown = onSilence?.((one) =>
-    unreachable.length > 0 ? unreachable.includes(one) : one !== datacenter,
-  );
+  if (unreachable.length === 0) return;
+  const isKnown = onSilence?.((one) => unreachable.includes(one));
   if (!isIncomplete && isKnown !== true) return;
   const text = `a datacenter that had "${service}" does not answer`;
   throw new RequestError('DATACENTER_UNREACHABLE', text);

@@ -32,7 +32,7 @@ export const KEEPALIVE_MARK = '+keepalive';
 
 /**
  * Whether an Envoy may get {@link LISTENER_KEEPALIVE}. It refuses new socket options for an open port,
- * so one that an older release has configured gets none until it starts anew.
+ * so one whose listeners were configured without them gets none until it starts anew.
  *
  * @param version - that of the listeners which it has from an earlier stream; empty if it has none.
  */
