@@ -157,7 +157,7 @@ test('a service with its own addresses is found in the same ways', async () => {
 test('other datacenters get the `wan` address of a service, even if `wan_ipv4` repeats the LAN address', async () => {
   const own = { address: '10.0.0.9', port: 80 };
   const wide = { address: '192.0.2.9', port: 8080 };
-  // Consul's agents register these addresses, and so do older releases of Konsul.
+  // Consul's agents register these addresses.
   const taggedAddresses = { wan: wide, lan_ipv4: own, wan_ipv4: own };
   await register({ node: 'n1', datacenter: 'dc2' }, { address: own.address, taggedAddresses });
   const lookup = { service: 'web', tag: undefined, datacenter: 'dc2' };

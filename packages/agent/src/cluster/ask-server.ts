@@ -1,7 +1,6 @@
 import type { ConnectionPool, Peer } from '@konsul/rpc';
 import { labelBody, wantsLabels } from '@konsul/runtime';
 import type { ServerEndpoint } from '../request/endpoint.js';
-import type { AnswerMetadata } from '../request/envelope.js';
 import { answerEnvelopeCodec, requestEnvelopeCodec } from '../request/envelope-codec.js';
 import { REQUEST_METHOD } from '../request/peer-calls.js';
 import { isMalformed } from '../store/codec.js';
@@ -22,16 +21,6 @@ export async function askServer<Request, Response>(
   endpoint: ServerEndpoint<Request, Response>,
   options: Question<Request>,
 ): Promise<Response> {
-  return (await askServerInFull(connections, peer, endpoint, options)).answer;
-}
-
-/** Like {@link askServer}, with the answer's metadata. */
-export async function askServerInFull<Request, Response>(
-  connections: ConnectionPool,
-  peer: Peer,
-  endpoint: ServerEndpoint<Request, Response>,
-  options: Question<Request>,
-): Promise<{ readonly answer: Response; readonly metadata: AnswerMetadata }> {
   const { request, timeoutMs, token = '' } = options;
   const question = requestEnvelopeCodec.encode({
     endpoint: endpoint.name,
@@ -55,5 +44,5 @@ export async function askServerInFull<Request, Response>(
   if (isMalformed(envelope)) throw new RangeError(envelope.reason);
   const answer = endpoint.response.decode(envelope.body);
   if (isMalformed(answer)) throw new RangeError(answer.reason);
-  return { answer, metadata: envelope };
+  return answer;
 }

@@ -160,7 +160,7 @@ test('a stop on a full disk keeps the file of deadlines', async () => {
   await expectExpiryAt(await start(), deadlineMs);
 });
 
-test('a deadline does not apply to a file that release 0.8 has written since', async () => {
+test('a deadline does not apply to a later file in the form of 0.8', async () => {
   const deadlineMs = rig.clock.nowMs() + 1 + TTL_MS;
   await (await startWith(['up'])).updateTtl('up', PASSING);
   const bytes = writePersisted(await ownFile('up'));

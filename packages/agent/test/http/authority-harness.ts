@@ -56,7 +56,7 @@ export class AuthorityHarness extends HttpHarness {
       this.authority.configure(change, openAuthorizer.permissionsOf('')),
     );
     requester.served.set(caSignIntermediate.name, (request: never) =>
-      this.authority.signIntermediate(request, ''),
+      this.authority.signIntermediate(request),
     );
     requester.served.set(caSign.name, (request: never) => this.authority.signing.sign(request));
   }

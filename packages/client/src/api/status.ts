@@ -122,9 +122,9 @@ export interface RestorePlan {
   readonly Silent: readonly string[];
   /** The reason why the restore needs `force`; empty if it does not. */
   readonly NeedsForce: string;
-  /** Whether the cluster is isolated afterwards. Absent from older releases. */
+  /** Whether the cluster is isolated afterwards. */
   readonly Isolated?: boolean;
-  /** The addresses of other datacenters that the servers dial afterwards. Absent from older releases. */
+  /** The addresses of other datacenters that the servers dial afterwards. */
   readonly Dialled?: readonly string[];
   /**
    * The other members of the backup's federation, if the datacenter stays out of it because none of
@@ -153,19 +153,19 @@ export interface StatusRoutes {
     query: {
       /** Restore even if the loss of this datacenter's vote stops the global writes of the federation. */
       readonly force?: boolean;
-      /** Refused, since older releases would ignore it. Use `PUT /v1/snapshot/isolated`. */
+      /** Refused. Use `PUT /v1/snapshot/isolated`. */
       readonly isolated?: boolean;
     };
     body: Uint8Array;
   };
-  /** Refused if the cluster is linked with another datacenter, or has a server of an older release. */
+  /** Refused if the cluster is linked with another datacenter. */
   'PUT /v1/snapshot/isolated': { body: Uint8Array };
   /** Answers 403 if the caller may not restore a snapshot. */
   'GET /v1/snapshot/check': Record<never, never>;
   /** Takes the same archive as `PUT /v1/snapshot`, and changes nothing. */
   'PUT /v1/snapshot/plan': {
     query: {
-      /** Plan `PUT /v1/snapshot/isolated`. Older releases ignore it, so check `Isolated`. */
+      /** Plan `PUT /v1/snapshot/isolated`. */
       readonly isolated?: boolean;
     };
     body: Uint8Array;

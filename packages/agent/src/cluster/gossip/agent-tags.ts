@@ -16,8 +16,8 @@ import {
 
 const RAFT_PROTOCOL_VERSION = 3;
 
-/** Marks a client agent that reports its conditions, so that its silence means that it has none. */
-export const REPORTS_TAG = 'reports';
+/** Tells a leader of 0.10 that this client agent reports its conditions. */
+const REPORTS_TAG = 'reports';
 
 /** Marks a client agent that enrols. The leader registers its node only once it has. */
 export const ENROLS_TAG = 'enrols';

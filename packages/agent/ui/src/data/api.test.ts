@@ -27,7 +27,7 @@ test.each([200, 401, 403, 404, 502])(
   },
 );
 
-test("the agent's own 404 means that there is no such key, also from an older release", async () => {
+test("the agent's own 404 means that there is no such key, with or without a code", async () => {
   expect(await readKey(404, { 'X-Konsul-Error': 'NOT_FOUND' })).toBeUndefined();
   expect(await readKey(404, { 'X-Consul-Index': '7' })).toBeUndefined();
 });

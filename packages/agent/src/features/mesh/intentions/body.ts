@@ -36,7 +36,7 @@ const body = record({
   DestinationNS: onlyDefault,
   DestinationPartition: onlyDefault,
   DestinationAddr: ignored,
-  // Older clients always send these two, empty.
+  // Consul's older clients always send these two, empty.
   DefaultAddr: unsupported,
   DefaultPort: unsupported,
   Precedence: ignored,

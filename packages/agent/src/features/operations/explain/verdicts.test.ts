@@ -166,3 +166,16 @@ test('the answer of a server that sends no verdict still has one', () => {
     { Kind: 'service', Status: 'critical', Title: 'web does not work' },
   ]);
 });
+
+test.each([
+  ['passing', 'There is a leader, but a has a full disk'],
+  ['warning', 'There is a leader'],
+])('a fault gives a %s verdict the title "%s"', (status, title) => {
+  const sent = { kind: 'datacenter', status, steps: [], title: 'There is a leader', detail: '' };
+  const causes = ['a', 'b'].map((name) => ({
+    cause: 'disk-full',
+    text: `${name} has a full disk`,
+  }));
+  const shown = finalVerdict('dc1', sent, { isWorking: true, causes });
+  expect(shown).toMatchObject({ status: 'warning', title });
+});

@@ -53,14 +53,14 @@ export interface RestorePiece {
   readonly offset: number;
   /** Size of the whole image. Once this many bytes have arrived, the image replaces the state. */
   readonly sizeBytes: number;
-  /** The index at which the image was saved; 0 from an agent that does not send it. */
+  /** The index at which the image was saved. */
   readonly index: number;
-  /** The cluster that has saved the image; absent from an agent of 0.8. */
+  /** The cluster that has saved the image, if the archive names it. */
   readonly clusterId?: string | undefined;
   readonly bytes: Uint8Array;
   /** Whether to restore even if that stops the global writes of the federation. */
   readonly isForced?: boolean | undefined;
-  /** Whether to isolate the cluster. Older releases drop the field; see {@link snapshotRestoreIsolated}. */
+  /** Whether to isolate the cluster. See {@link snapshotRestoreIsolated}. */
   readonly isIsolated?: boolean | undefined;
 }
 
@@ -126,7 +126,7 @@ export const snapshotRestore: ServerEndpoint<RestorePiece, NoRequest> = {
   isRepeatable: false,
 };
 
-/** Has its own name, so that an older leader refuses instead of restoring without isolation. */
+/** Like {@link snapshotRestore}, and isolates the cluster. */
 export const snapshotRestoreIsolated: ServerEndpoint<RestorePiece, NoRequest> = {
   ...snapshotRestore,
   name: 'Snapshot.RestoreIsolated',

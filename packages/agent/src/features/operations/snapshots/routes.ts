@@ -74,7 +74,7 @@ async function save(
   const last = pieces.at(-1);
   // The archive's hashes are computed here, so they would vouch for an incomplete state, too.
   if (last === undefined || !hasTrailer(last.bytes)) {
-    throw new HttpError(500, 'the server sent a state that is cut off; upgrade the servers');
+    throw new HttpError(500, 'the server sent a state that is cut off');
   }
   const { datacenter, clusterId, index, term } = last;
   const madeAt = new Date(clock.wallMs()).toISOString();

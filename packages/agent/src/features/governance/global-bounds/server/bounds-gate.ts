@@ -30,7 +30,7 @@ export interface BoundsGateOptions {
 /**
  * Refuses writes that exceed the quota or the rate limit, except for those that {@link isExempt}
  * allows, such as deletions. It runs on the primary's leader, which sees the writes from all
- * datacenters, whatever their release. Replication bypasses this gate, so replicated data is never
+ * datacenters. Replication bypasses this gate, so replicated data is never
  * refused.
  */
 export class BoundsGate implements WriteGate {

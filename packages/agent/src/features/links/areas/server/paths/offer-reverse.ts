@@ -14,13 +14,13 @@ import {
 } from '@konsul/runtime';
 import type { Serf } from '@konsul/serf';
 import type { AgentContext } from '../../../../../cluster/agent-context.js';
-import {
-  acceptsReverseConnections,
-  isDialOnly,
-} from '../../../../../cluster/gossip/member-tags.js';
+import { isDialOnly } from '../../../../../cluster/gossip/member-tags.js';
 import type { Area } from '../../table.js';
 import type { AreaMemory } from '../area-memory.js';
 import { type ReverseEffect, type ReverseInput, ReversePlan } from './reverse-plan.js';
+
+const BOTH_DIAL_ONLY =
+  'both have dial_only = true, so neither reaches the other: remove it where servers can be dialled';
 
 const DIAL_TIMEOUT_MS = 5_000;
 
@@ -113,8 +113,8 @@ export function offerReverseConnections(options: ReverseOptions): () => void {
       .filter(({ tags, status }) => tags['dc'] === peerDatacenter && status !== 'left');
     const names: string[] = [];
     for (const { name, tags } of others) {
-      if (acceptsReverseConnections(tags) && !isDialOnly(tags)) names.push(name);
-      else log.warn(name, 'a server cannot call this one', { name, reason: whyNot(tags) });
+      if (!isDialOnly(tags)) names.push(name);
+      else log.warn(name, 'a server cannot call this one', { name, reason: BOTH_DIAL_ONLY });
     }
     driver.input({ type: 'servers', names });
   };
@@ -134,10 +134,4 @@ export function offerReverseConnections(options: ReverseOptions): () => void {
     driver.stop();
     for (const name of [...idle.keys()]) close(name);
   };
-}
-
-function whyNot(tags: Readonly<Record<string, string>>): string {
-  return isDialOnly(tags)
-    ? 'both have dial_only = true, so neither reaches the other: remove it where servers can be dialled'
-    : 'its release cannot use the connections of a server with dial_only = true: upgrade it';
 }
