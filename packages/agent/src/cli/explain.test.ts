@@ -3,6 +3,7 @@ import { AgentError } from '../errors.js';
 import { FakeHost } from './testing/fake-host.js';
 
 const ROUTE = 'GET /v1/internal/explain/dc2?try-dial=true';
+const WORKS = 'dc2 works, as far as was checked';
 
 test('explain shows each cause with its cure, and exits with 1 if there is one', async () => {
   const cause = { Cause: 'refused', Text: 's1.dc2 refuses connections', Cure: 'Start it.' };
@@ -15,7 +16,7 @@ s1.dc2 refuses connections (refused).
   Cure: Start it.
   Seen: port 8300
 `);
-  const good = { [ROUTE]: { Name: 'dc2', Working: true, Causes: [] } };
+  const good = { [ROUTE]: { Name: 'dc2', Working: true, Headline: WORKS, Causes: [] } };
   expect(await new FakeHost(good).run('explain', 'dc2')).toMatchObject({
     code: 0,
     stdout: 'dc2 works, as far as was checked.\n',
@@ -27,7 +28,7 @@ test("explain prints the agent's verdict and its suggestion", async () => {
     (await new FakeHost({ [ROUTE]: { Name: 'dc2', Causes: [], ...answer } }).run('explain', 'dc2'))
       .stdout;
   const Verdicts = [{ Title: 'Writes work', Detail: 'The datacenter has a leader.' }];
-  expect(await outputOf({ Working: true, Verdicts })).toBe(
+  expect(await outputOf({ Working: true, Headline: WORKS, Verdicts })).toBe(
     'dc2 works, as far as was checked.\nWrites work. The datacenter has a leader.\n',
   );
   const unknown = { Verdicts: [{ Title: 'dc2 does not work', Detail: '' }], Suggestion: 'dc1' };

@@ -19,11 +19,11 @@ test('an idle link carries no records, and a receiver refuses a duplicate until 
   const dc1 = federation.agent('dc1');
   await federation.run(async () => {
     const { clock, rng, network } = await new Promise<SimulatedHost>((resolve) => {
-      world.addNode('caller', resolve, { address: '10.9.0.1' });
+      world.addNode('stranger', resolve, { address: '10.9.0.1' });
     });
     /** Calls like a server that does not hold itself back. */
     const errorFor = (nodeId: string): Promise<string> => {
-      const identity = { datacenter: 'dc2', nodeName: 'caller', nodeId };
+      const identity = { datacenter: 'dc2', nodeName: 'stranger', nodeId };
       const pool = createConnectionPool({ identity, clock, rng, network });
       const question = { request: { from: 'dc2', message: new Uint8Array() }, timeoutMs: 1000 };
       const peer = { host: dc1.address, port: 8300 };
