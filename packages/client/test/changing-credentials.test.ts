@@ -30,7 +30,7 @@ test.each(['option', 'variable'])('the token file of the %s is followed', async 
     kind === 'option' ? { tokenFile: path } : { env: { CONSUL_HTTP_TOKEN_FILE: path } },
   );
   const seen = [await client.call(LEADER)];
-  for (const text of ['two', '', undefined, Buffer.from('\ufeffthree\r\n', 'utf16le')]) {
+  for (const text of ['two', '', undefined, Buffer.from('\ufeffthree\r\n')]) {
     if (text === undefined) rmSync(path);
     else writeFileSync(path, text);
     seen.push(await client.call(LEADER));

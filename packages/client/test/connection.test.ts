@@ -42,7 +42,7 @@ test('options win over variables, those of Konsul over those of Consul, and a fi
   };
   const withFile = {
     ...env,
-    CONSUL_HTTP_TOKEN_FILE: file('token', Buffer.from('\ufefffile\r\n', 'utf16le')),
+    CONSUL_HTTP_TOKEN_FILE: file('token', Buffer.from('\ufefffile\r\n')),
   };
   expect(await clientOf({ env }).call(LEADER)).toBe('/v1/status/leader variable');
   expect(await clientOf({ env: withFile }).call(LEADER)).toBe('/v1/status/leader file');

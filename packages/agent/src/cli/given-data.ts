@@ -21,7 +21,7 @@ export async function readData(text: string, host: CliHost): Promise<Uint8Array>
 }
 
 /**
- * Reads a text file that the user names, or standard input for `-`, in any common encoding.
+ * Reads a text file that the user names, or standard input for `-`.
  *
  * @throws AgentError `INVALID_USAGE` that names the file.
  */
@@ -46,16 +46,23 @@ export function refuseReplaced(what: string, word: string): void {
 }
 
 /**
- * Decodes data as text. @throws AgentError `INVALID_USAGE` that names the encoding if it is not
- * supported.
+ * Decodes the data of an argument as text.
+ *
+ * @throws AgentError `INVALID_USAGE` that names the file, unless the data is UTF-8.
  */
-export function textOf(data: Uint8Array): string {
+export function textOf(data: Uint8Array, argument: string): string {
   try {
     return decodeText(data);
   } catch (cause) {
+    const source = argument.startsWith('@') ? argument.slice(1) : 'The data';
     const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new AgentError('INVALID_USAGE', `Error! The data cannot be read: ${reason}`, { cause });
+    throw new AgentError('INVALID_USAGE', `Error! ${source} cannot be read: ${reason}`, { cause });
   }
+}
+
+/** Like {@link readData}, for text. */
+export async function readDataText(argument: string, host: CliHost): Promise<string> {
+  return textOf(await readData(argument, host), argument);
 }
 
 /**

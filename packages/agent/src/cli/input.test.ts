@@ -14,7 +14,6 @@ describe('kv import', () => {
   test.each([
     ['UTF-8', Buffer.from(EXPORTED)],
     ['UTF-8 with a mark', Buffer.from(`\uFEFF${EXPORTED}`)],
-    ['UTF-16 as PowerShell writes it', Buffer.from(`\uFEFF${EXPORTED}`, 'utf16le')],
   ])('reads %s', async (_, bytes) => {
     const host = new FakeHost(answers);
     host.files['dump.json'] = bytes;
@@ -24,14 +23,12 @@ describe('kv import', () => {
     });
   });
 
-  test('names the other encoding of the file, and writes nothing', async () => {
+  test.each(['latin1', 'utf16le'] as const)('refuses %s, and writes nothing', async (encoding) => {
     const host = new FakeHost(answers);
-    host.files['dump.json'] = Buffer.from(EXPORTED, 'latin1');
+    host.files['dump.json'] = Buffer.from(EXPORTED, encoding);
     const { code, stderr, sent } = await host.run('kv', 'import', '@dump.json');
     expect([code, sent.length]).toEqual([1, 0]);
-    expect(stderr).toMatch(
-      /The data cannot be read: line 1, column 18 is not UTF-8 text \("ö" in Windows-1252\); save/,
-    );
+    expect(stderr).toMatch(/dump\.json cannot be read: it is not UTF-8 text; save/);
   });
 
   test('suggests the @ that is missing before a file name', async () => {
@@ -141,13 +138,8 @@ test('a namespace or partition is sent to the agent, which says what it supports
   expect(requests).toEqual(['GET /v1/kv/a?ns=team&partition=default']);
 });
 
-test.each([
-  [
-    'UTF-16 as Windows saves it',
-    Buffer.from('\uFEFFKind = "service-defaults"\nName = "käse"', 'utf16le'),
-  ],
-  ['UTF-8 with a mark', Buffer.from('\uFEFFKind = "service-defaults"\nName = "käse"')],
-])('config write takes %s', async (_case, bytes) => {
+test('config write takes a byte order mark', async () => {
+  const bytes = Buffer.from('\uFEFFKind = "service-defaults"\nName = "käse"');
   const host = new FakeHost({ 'PUT /v1/config': true });
   host.files['entry.hcl'] = bytes;
   const { code, sent } = await host.run('config', 'write', 'entry.hcl');
@@ -155,10 +147,10 @@ test.each([
   expect(JSON.parse(String(sent[0]?.body))).toMatchObject({ Name: 'käse' });
 });
 
-test('config write refuses a file in another encoding', async () => {
+test.each(['latin1', 'utf16le'] as const)('config write refuses %s', async (encoding) => {
   const host = new FakeHost();
-  host.files['entry.hcl'] = Buffer.from('Kind = "service-defaults"\nName = "käse"', 'latin1');
+  host.files['entry.hcl'] = Buffer.from('Kind = "service-defaults"\nName = "käse"', encoding);
   const { code, stderr, requests } = await host.run('config', 'write', 'entry.hcl');
   expect([code, requests]).toEqual([1, []]);
-  expect(stderr).toMatch(/entry\.hcl cannot be read: line 2, column 10 .*"ä" in Windows-1252/);
+  expect(stderr).toMatch(/entry\.hcl cannot be read: it is not UTF-8 text/);
 });

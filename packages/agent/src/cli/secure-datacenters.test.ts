@@ -199,10 +199,12 @@ describe('secure renew', () => {
     expect(stdout).not.toContain('Copy the changed files');
   });
 
-  it('reads a root file that was saved as UTF-16', async () => {
+  it('names a root file that was saved as UTF-16', async () => {
     const host = await secured('-datacenter=dc1');
     host.files[ROOT] = Buffer.from(`\ufeff${host.files[ROOT]}`, 'utf16le');
-    expect(await host.run('secure', 'renew', SERVER)).toMatchObject({ code: 0 });
+    const { code, stderr } = await host.run('secure', 'renew', SERVER);
+    expect(code).toBe(1);
+    expect(stderr).toContain(`${ROOT} cannot be read: it is not UTF-8 text`);
   });
 
   it('replaces the authority, and nothing else', async () => {

@@ -44,5 +44,5 @@ test('an empty token file leads to a warning, and a file that is not text is ref
   expect((await ask(env, '\n')).err).toContain('Warning: no token in token; asking without one');
   const { sent, err } = await ask(env, Uint8Array.of(0x61, 0xd0, 0x61));
   expect(sent).toEqual([]);
-  expect(err).toMatch(/^token: line 1, column 2 is not UTF-8 text/);
+  expect(err).toMatch(/^token: it is not UTF-8 text/);
 });

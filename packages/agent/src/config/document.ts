@@ -85,8 +85,7 @@ export function readConfigText(path: string, options: FileOptions): ConfigText {
 
 function readText(path: string, host: ConfigHost): string {
   try {
-    // Remove the byte order mark that some editors put in front of UTF-8.
-    return host.readText(path).replace(/^\uFEFF/, '');
+    return host.readText(path);
   } catch (cause) {
     const isAbsent = (cause as NodeJS.ErrnoException).code === 'ENOENT';
     const reason = cause instanceof Error ? cause.message : String(cause);

@@ -18,6 +18,7 @@ const SHOWN_LENGTH_MAX = 20;
 export function parseHcl(text: string): HclObject {
   // A carriage return ends a line only in a text without other line ends.
   const lines = text.trimEnd().includes('\n') ? text : text.replaceAll('\r', '\n');
+  // The rules of a policy arrive inside JSON, so no decoder has dropped their byte order mark.
   const source = lines.replace(/^\ufeff/, '');
   const parser = new HclParser(source);
   try {

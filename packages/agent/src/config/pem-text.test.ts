@@ -15,7 +15,7 @@ test.each([
   ['without line ends', Buffer.from(whole.replaceAll('\n', ''))],
   ['with blanks for line ends', Buffer.from(whole.replaceAll('\n', ' '))],
   ['with line ends as JSON has them', Buffer.from(whole.replaceAll('\n', '\\n'))],
-  ['in UTF-16', Buffer.from(`\uFEFF${whole}`, 'utf16le')],
+  ['with a byte order mark', Buffer.from(`\uFEFF${whole}`)],
   ['below a comment in another encoding', Buffer.from(`# Zürich\n${whole}`, 'latin1')],
 ])('PEM %s is read', (_, bytes) => {
   const read = readPem(bytes);
@@ -26,6 +26,7 @@ test.each([
 
 test.each([
   ['nothing', Buffer.alloc(0), 'the file is empty'],
+  ['UTF-16', Buffer.from(`\uFEFF${whole}`, 'utf16le'), 'ASCII or UTF-8'],
   ['other text', Buffer.from('hello'), 'neither a certificate nor a key'],
   ['a certificate in DER', certificate.raw, 'openssl x509 -inform der'],
   ['a key in DER', key.export({ type: 'pkcs8', format: 'der' }), 'openssl pkey -inform der'],

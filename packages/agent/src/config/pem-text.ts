@@ -11,7 +11,7 @@ export interface PemBlocks {
 
 /**
  * Reads a file of certificates and keys, and returns them as PEM that TLS can read. It tolerates
- * comments in any encoding, UTF-16, missing line ends, and line ends written as `\n`.
+ * comments in any encoding, missing line ends, and line ends written as `\n`.
  *
  * @throws Error that says why the file is unusable: it is empty or binary, its key has a password,
  * or it holds no certificate and no key.
@@ -20,8 +20,7 @@ export function readPem(bytes: Uint8Array): PemBlocks {
   if (bytes.length === 0) throw new Error('the file is empty');
   const binary = binaryProblem(bytes);
   if (binary !== undefined) throw new Error(binary);
-  // PEM is ASCII, so removing the zeros also decodes UTF-16.
-  const text = Buffer.from(bytes).toString('latin1').replaceAll('\0', '');
+  const text = Buffer.from(bytes).toString('latin1');
   const certificates: string[] = [];
   const keys: string[] = [];
   for (const [whole, kind = '', body = ''] of text.matchAll(BLOCK)) {
@@ -35,7 +34,7 @@ export function readPem(bytes: Uint8Array): PemBlocks {
     else if (kind.endsWith('CERTIFICATE')) certificates.push(tidy(whole, kind, body));
   }
   if (certificates.length + keys.length > 0) return { certificates, keys };
-  throw new Error('the file holds neither a certificate nor a key in PEM');
+  throw new Error('the file holds neither a certificate nor a key in PEM, saved as ASCII or UTF-8');
 }
 
 /** Whether a certificate in PEM is undamaged. */

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { crc32 } from '@konsul/runtime';
+import { crc32 } from 'node:zlib';
 
 /**
  * A record is the digest of a check's file, a deadline as a 64-bit float, and the CRC-32 of both.

@@ -1,3 +1,5 @@
+import { encodeUtf8 } from '@konsul/runtime/core';
+
 /**
  * A text in which every code unit is one byte (0 to 255).
  *
@@ -21,26 +23,10 @@ const needsChange = /[A-Z\x80-\uffff]/;
 
 /** The UTF-8 form of a text. A lone surrogate becomes U+FFFD. */
 export function toByteString(text: string): ByteString {
-  if (!notPlain.test(text)) return text;
-  let bytes = '';
-  for (const character of text) {
-    const point = character.codePointAt(0) ?? 0;
-    bytes += encodePoint(point >= 0xd800 && point <= 0xdfff ? 0xfffd : point);
-  }
-  return bytes;
+  return notPlain.test(text) ? byteStringOf(encodeUtf8(text)) : text;
 }
 
-function encodePoint(point: number): ByteString {
-  if (point < 0x80) return String.fromCharCode(point);
-  const last = 0x80 | (point & 0x3f);
-  if (point < 0x800) return String.fromCharCode(0xc0 | (point >> 6), last);
-  const second = 0x80 | ((point >> 6) & 0x3f);
-  if (point < 0x10000) return String.fromCharCode(0xe0 | (point >> 12), second, last);
-  const third = 0x80 | ((point >> 12) & 0x3f);
-  return String.fromCharCode(0xf0 | (point >> 18), third, second, last);
-}
-
-/** Decodes a byte string as UTF-8. Each invalid byte becomes U+FFFD. */
+/** Decodes a byte string as UTF-8. Each invalid byte becomes U+FFFD, where `TextDecoder` merges some. */
 export function fromByteString(bytes: ByteString): string {
   if (!notPlain.test(bytes)) return bytes;
   let text = '';

@@ -130,7 +130,7 @@ describe('keys', () => {
     inDatacenter(async ({ konsul, other, until }) => {
       const schema = z.object({ limit: z.number() });
       await expect(konsul.kv.live('c', schema)).rejects.toThrow('the key "c" does not exist');
-      await other.kv.put('c', Buffer.from('\ufeff{"limit": 1}\r\n', 'utf16le'));
+      await other.kv.put('c', Buffer.from('\ufeff{"limit": 1}\r\n'));
       const live = await konsul.kv.live('c', schema);
       const { seen, ended } = gather(live);
       await other.kv.put('c', '{"limit": "many"}');

@@ -95,7 +95,7 @@ test('konsul join asks the provider itself, also if the shell has split the quer
   const folder = await mkdtemp(join(tmpdir(), 'konsul clouds '));
   onTestFinished(() => rm(folder, { recursive: true }));
   const path = join(folder, 'servers');
-  await writeFile(path, '\ufeff10.0.0.1\r\n', 'utf16le');
+  await writeFile(path, '\ufeff10.0.0.1\r\n');
   for (const words of [
     [`provider=file path="${path}" port=7301`],
     ['provider=file', `path=${path}`, 'port=7301'],

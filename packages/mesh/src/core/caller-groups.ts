@@ -3,7 +3,6 @@ import type { AccessDecision } from './http-permissions.js';
 import type { AccessPlan } from './mesh-plan.js';
 import { foldCase, isAmong } from './plan-access.js';
 import { quotePattern } from './rule-pattern.js';
-import { wellFormed } from './utf8.js';
 
 /** Callers about which the rules decide alike. */
 export interface CallerGroup {
@@ -59,7 +58,7 @@ export function callerGroupsOf(plan: AccessPlan, trustDomain: string): readonly 
 }
 
 function encoded(name: string): string {
-  return encodeURIComponent(wellFormed(name));
+  return encodeURIComponent(name.replace(/\p{Surrogate}/gu, '\ufffd'));
 }
 
 function spelled(name: string): string {

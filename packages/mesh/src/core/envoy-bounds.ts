@@ -1,13 +1,14 @@
 // Keeps the values of config entries within Envoy's bounds. Envoy refuses a whole response for one
 // bad value, and the owner of one service writes values for the Envoys of all its callers.
 // Source: the validation rules in Envoy's API v3.
+
+import { utf8Length } from '@konsul/runtime/core';
 import { itemsOf } from './config-lookup.js';
 import type { BalancingPlan, RequestMatch, RoutePlan } from './mesh-plan.js';
 import { re2SizeOf } from './re2-size.js';
 import { routeSettingsOf, type StoredRoute } from './request-routes.js';
 import { quotePattern } from './rule-pattern.js';
 import { balancingOf } from './upstream-tuning.js';
-import { utf8Of } from './utf8.js';
 
 /** Gets a text about each value that is changed or left out. The text quotes no stored text. */
 export type Warn = (warning: string) => void;
@@ -105,9 +106,7 @@ function matchProblem({ path, headers, queryParameters }: RequestMatch): string 
   if (!headers.every(({ name }) => isHeaderName(name))) {
     return 'the Name of a Header is empty, or has a line end or NUL';
   }
-  if (
-    queryParameters.some(({ name }) => name === '' || utf8Of(name).length > QUERY_NAME_BYTES_MAX)
-  ) {
+  if (queryParameters.some(({ name }) => name === '' || utf8Length(name) > QUERY_NAME_BYTES_MAX)) {
     return `the Name of a QueryParam must have 1 to ${QUERY_NAME_BYTES_MAX} bytes`;
   }
   const isEmpty = [path, ...headers, ...queryParameters].some(

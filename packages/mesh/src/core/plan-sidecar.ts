@@ -1,3 +1,4 @@
+import { utf8Length } from '@konsul/runtime/core';
 import { firstPositive, firstProtocol, itemsOf, readDefaults } from './config-lookup.js';
 import { exposedPathsOf } from './exposed-paths.js';
 import type {
@@ -21,7 +22,6 @@ import {
 } from './registered-proxy.js';
 import { isTranslatable } from './request-condition.js';
 import { tuningOf } from './upstream-tuning.js';
-import { utf8Of } from './utf8.js';
 
 /** The bound of Linux. For a longer path, Envoy refuses the update of its listeners or clusters. */
 const SOCKET_PATH_BYTES_MAX = 107;
@@ -161,7 +161,7 @@ function exposedBy(
 }
 
 function isTooLong(place: LocalPlace): boolean {
-  return 'path' in place && utf8Of(place.path).length > SOCKET_PATH_BYTES_MAX;
+  return 'path' in place && utf8Length(place.path) > SOCKET_PATH_BYTES_MAX;
 }
 
 function socketWarnings({ inbound, upstreams }: ProxyPlan): readonly string[] {

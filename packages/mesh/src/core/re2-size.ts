@@ -1,7 +1,8 @@
 // Tells whether RE2 compiles a pattern. `compilePattern` cannot: it lacks parts of RE2's syntax, has
 // lower limits, and takes some patterns that RE2 refuses. Source: RE2's page "Syntax".
+
+import { decodeUtf8, encodeUtf8 } from '@konsul/runtime/core';
 import { POSIX_CLASSES, UNICODE_CLASSES, unicodeClassSizeOf } from './re2-classes.js';
-import { utf8Of, wellFormed } from './utf8.js';
 
 /** RE2 gives up at about 700,000 instructions. */
 const SIZE_MAX = 650_000;
@@ -38,7 +39,9 @@ type Group = (Part | undefined)[];
  * RE2's default is UTF-8. The pattern must be valid in both.
  */
 export function re2SizeOf(source: string): number {
-  const readings = new Set([wellFormed(source), utf8Of(source)]);
+  const bytes = encodeUtf8(source);
+  const latin1 = Array.from(bytes, (byte) => String.fromCharCode(byte)).join('');
+  const readings = new Set([decodeUtf8(bytes) ?? source, latin1]);
   const size = Math.max(...Array.from(readings, (text) => new PatternReader(text).read()));
   return size <= SIZE_MAX ? size : Number.POSITIVE_INFINITY;
 }

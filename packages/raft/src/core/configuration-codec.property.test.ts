@@ -1,8 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeConfiguration, encodeConfiguration } from './configuration-codec.js';
-import type { LearnerAddress, ServerAddress } from './membership.js';
-import { pushUtf8, readUtf8 } from './utf8.js';
+import { emptyConfiguration, type LearnerAddress, type ServerAddress } from './membership.js';
 
 const text = fc.string({ unit: 'grapheme', minLength: 1, maxLength: 20 });
 const server: fc.Arbitrary<ServerAddress> = fc.record({ id: text, address: text });
@@ -36,25 +35,10 @@ describe('the bytes of a configuration', () => {
     fc.assert(fc.property(fc.uint8Array(), (junk) => void decodeConfiguration(junk)));
   });
 
-  it('contain text as valid UTF-8', () => {
-    fc.assert(
-      fc.property(fc.string({ unit: 'binary' }), (value) => {
-        const bytes: number[] = [];
-        pushUtf8(bytes, value);
-        expect(Uint8Array.from(bytes)).toEqual(new TextEncoder().encode(value));
-      }),
-    );
-    fc.assert(
-      fc.property(fc.uint8Array({ maxLength: 8 }), (bytes) => {
-        let expected: string | undefined;
-        try {
-          expected = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
-        } catch {
-          expected = undefined;
-        }
-        expect(readUtf8(bytes)).toBe(expected);
-      }),
-      { numRuns: 3_000 },
-    );
+  it('keep a byte order mark in an id, and refuse bytes that are not UTF-8', () => {
+    const voters = [{ id: '\uFEFFa', address: 'b' }];
+    const bytes = encodeConfiguration({ ...emptyConfiguration, voters });
+    expect(decodeConfiguration(bytes)?.voters).toEqual(voters);
+    expect(decodeConfiguration(bytes.map((byte) => (byte === 0xef ? 0xff : byte)))).toBeUndefined();
   });
 });

@@ -1,6 +1,6 @@
+import { decodeUtf8, encodeUtf8 } from '@konsul/runtime/core';
 import type { Configuration, LearnerAddress, ServerAddress } from './membership.js';
 import { serversMax } from './membership-bounds.js';
-import { pushUtf8, readUtf8 } from './utf8.js';
 
 /** The first byte of an encoded configuration. */
 const formatVersion = 1;
@@ -29,8 +29,7 @@ function pushUint16(bytes: number[], value: number): void {
 }
 
 function pushText(bytes: number[], text: string): void {
-  const encoded: number[] = [];
-  pushUtf8(encoded, text);
+  const encoded = encodeUtf8(text);
   pushUint16(bytes, encoded.length);
   for (const byte of encoded) bytes.push(byte);
 }
@@ -83,7 +82,7 @@ function readText(cursor: Cursor): string | undefined {
   if (length === undefined || length > textBytesMax) return undefined;
   const end = cursor.position + length;
   if (end > cursor.data.length) return undefined;
-  const text = readUtf8(cursor.data.subarray(cursor.position, end));
+  const text = decodeUtf8(cursor.data.subarray(cursor.position, end));
   cursor.position = end;
   return text;
 }

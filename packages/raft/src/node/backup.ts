@@ -1,4 +1,5 @@
-import { type Clock, crc32, option } from '@konsul/runtime';
+import { crc32 } from 'node:zlib';
+import { type Clock, option } from '@konsul/runtime';
 import { releaseChunks, requireBytes, requireChunks } from '../bytes.js';
 import type { RaftConfig } from '../config.js';
 import type { SnapshotMetadata } from '../core/entry.js';

@@ -1,4 +1,4 @@
-import { crc32 } from '@konsul/runtime';
+import { crc32 } from 'node:zlib';
 import type { Entry } from '../core/entry.js';
 import { decodeRestorePiece } from './restore-piece.js';
 

@@ -1,4 +1,5 @@
-import { crc32, type Disk, type DiskFile, seededRng } from '@konsul/runtime';
+import { crc32 } from 'node:zlib';
+import { type Disk, type DiskFile, seededRng } from '@konsul/runtime';
 import { VirtualDisk } from '@konsul/simulation';
 import { describe, expect, it } from 'vitest';
 import type { Configuration } from '../core/membership.js';

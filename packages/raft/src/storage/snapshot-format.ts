@@ -1,4 +1,4 @@
-import { crc32 } from '@konsul/runtime';
+import { crc32 } from 'node:zlib';
 import { ByteReader } from '../wire/byte-reader.js';
 import { ByteWriter } from '../wire/byte-writer.js';
 import { readSnapshotMetadata, writeSnapshotMetadata } from '../wire/snapshot-metadata-codec.js';

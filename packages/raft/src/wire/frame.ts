@@ -1,4 +1,4 @@
-import { crc32 } from '@konsul/runtime';
+import { crc32 } from 'node:zlib';
 import { ByteReader } from './byte-reader.js';
 import type { ByteWriter } from './byte-writer.js';
 

@@ -1,5 +1,5 @@
 import { createReadStream } from 'node:fs';
-import { crc32 } from '@konsul/runtime';
+import { crc32 } from 'node:zlib';
 import { describe, expect, it, vi } from 'vitest';
 import {
   createMemorySnapshotStore,

@@ -1,3 +1,5 @@
+import { utf8Length } from '@konsul/runtime/core';
+
 /** Texts that travel beside the body of a call, such as the context of a trace. */
 export type CallMetadata = Readonly<Record<string, string>>;
 
@@ -12,18 +14,7 @@ export function metadataBytes(metadata: CallMetadata | undefined): number {
   if (metadata === undefined) return 0;
   let bytes = 0;
   for (const name of Object.keys(metadata)) {
-    bytes += utf8Bytes(name) + utf8Bytes(metadata[name] ?? '') + METADATA_ENTRY_BYTES;
-  }
-  return bytes;
-}
-
-function utf8Bytes(text: string): number {
-  let bytes = 0;
-  for (let at = 0; at < text.length; at += 1) {
-    const point = text.codePointAt(at) ?? 0;
-    if (point < 0x800) bytes += point < 0x80 ? 1 : 2;
-    else if (point < 0x10000) bytes += 3;
-    else [bytes, at] = [bytes + 4, at + 1];
+    bytes += utf8Length(name) + utf8Length(metadata[name] ?? '') + METADATA_ENTRY_BYTES;
   }
   return bytes;
 }

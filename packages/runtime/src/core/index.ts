@@ -27,3 +27,4 @@ export { SHARED_WAKE_LATE_MS_MAX } from './shared-wake.js';
 export { TokenBucket } from './token-bucket.js';
 export type { TurnLimits } from './turn-budget.js';
 export { defaultTurnLimits, TurnBudget } from './turn-budget.js';
+export { decodeUtf8, encodeUtf8, isAscii, utf8Length } from './utf8.js';

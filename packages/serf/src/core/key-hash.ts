@@ -1,5 +1,6 @@
 // The hash functions of the placement of keys. Members of all releases must agree on them, so they
 // never change; docs/adr/0043-keys-are-placed-by-rendezvous.md specifies them.
+import { encodeUtf8, isAscii } from '@konsul/runtime/core';
 
 /** A key of a hash ring. A text stands for its bytes in UTF-8. */
 export type RingKey = string | Uint8Array;
@@ -29,38 +30,18 @@ export function drawOf(keyHash: number, mask: number, factor: number): number {
  * `TextEncoder`. Source: Austin Appleby's MurmurHash3_x86_32.
  */
 export function murmur3(key: RingKey, seed: number): number {
-  const isText = typeof key === 'string';
+  const bytes = typeof key === 'string' && !isAscii(key) ? encodeUtf8(key) : key;
   let hash = seed;
   let block = 0;
-  let length = 0;
-  for (let at = 0; at < key.length; at += 1) {
-    let bytes = isText ? key.charCodeAt(at) : (key[at] as number);
-    if (isText && bytes >= 0x80) {
-      const point = key.codePointAt(at) as number;
-      if (point > 0xffff) at += 1;
-      bytes = utf8Of(point);
+  for (let at = 0; at < bytes.length; at += 1) {
+    const byte = typeof bytes === 'string' ? bytes.charCodeAt(at) : (bytes[at] as number);
+    block |= byte << (8 * (at & 3));
+    if ((at & 3) === 3) {
+      hash = (Math.imul(rotate(hash ^ scramble(block), 13), 5) + 0xe6546b64) | 0;
+      block = 0;
     }
-    // No byte of a longer sequence is 0, so the loop ends with the sequence.
-    do {
-      block |= (bytes & 0xff) << (8 * (length & 3));
-      length += 1;
-      if ((length & 3) === 0) {
-        hash = (Math.imul(rotate(hash ^ scramble(block), 13), 5) + 0xe6546b64) | 0;
-        block = 0;
-      }
-      bytes >>>= 8;
-    } while (bytes !== 0);
   }
-  return avalanche(hash ^ scramble(block) ^ length);
-}
-
-/** The bytes of a code point above 127, the first one in the lowest bits. */
-function utf8Of(point: number): number {
-  const tail = (shift: number): number => 0x80 | ((point >> shift) & 0x3f);
-  if (point < 0x800) return 0xc0 | (point >> 6) | (tail(0) << 8);
-  if (point >= 0xd800 && point <= 0xdfff) return utf8Of(0xfffd);
-  if (point <= 0xffff) return 0xe0 | (point >> 12) | (tail(6) << 8) | (tail(0) << 16);
-  return 0xf0 | (point >> 18) | (tail(12) << 8) | (tail(6) << 16) | (tail(0) << 24);
+  return avalanche(hash ^ scramble(block) ^ bytes.length);
 }
 
 function scramble(block: number): number {

@@ -80,11 +80,12 @@ test.each([
 });
 
 test.each(['utf16le', 'latin1'] as const)(
-  'a table of latencies may be saved as %s',
+  'a table of latencies that was saved as %s is named',
   async (encoding) => {
     writeFileSync(join(folder, 'rtt.txt'), '\tköln\toslo\nköln\t0\t20\noslo\t20\t0\n', encoding);
     const { code, error } = await call('check', write('table.sim', 'members 2\nmatrix rtt.txt'));
-    expect([code, error]).toEqual([0, '']);
+    expect(code).toBe(2);
+    expect(error).toContain('rtt.txt: it is not UTF-8 text');
   },
 );
 

@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import process from 'node:process';
 import { decodeText, suggestion, systemClock } from '@konsul/runtime';
 import { commandProcess, type FlagSpec, parseArguments } from '@konsul/runtime/command-line';
@@ -211,14 +211,9 @@ function attempt<Result>(subject: string, work: () => Result): Result {
   }
 }
 
-/** Reads UTF-8 or UTF-16. Other encodings differ only in comments and names, so they pass, too. */
 function readText(path: string): string {
   const bytes = readFileSync(path);
-  try {
-    return decodeText(bytes);
-  } catch {
-    return bytes.toString('latin1');
-  }
+  return attempt(basename(path), () => decodeText(bytes));
 }
 
 function readDescription({ file, seed, memberCount }: Call): SimulationDescription {

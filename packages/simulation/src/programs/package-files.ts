@@ -25,7 +25,7 @@ export function isFile(path: string): boolean {
 
 /** A file's text without a byte order mark. */
 export function readText(path: string): string {
-  return outsideNodes(() => readFileSync(path, 'utf8')).replace(/^\uFEFF/, '');
+  return outsideNodes(() => new TextDecoder().decode(readFileSync(path)));
 }
 
 /** A folder and all folders above it, the nearest one first. */

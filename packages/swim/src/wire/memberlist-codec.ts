@@ -1,6 +1,6 @@
+import { crc32 } from 'node:zlib';
 import {
   checkOptions,
-  crc32,
   nestedOptions,
   type OptionRule,
   type OptionRules,

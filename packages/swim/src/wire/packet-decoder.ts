@@ -1,4 +1,4 @@
-import { crc32 } from '@konsul/runtime';
+import { crc32 } from 'node:zlib';
 import type { PacketDecoding, RejectReason } from '../core/codec.js';
 import type { PacketMessage } from '../core/messages.js';
 import type { CodecLimits } from './codec-limits.js';

@@ -1,3 +1,4 @@
+import { decodeText } from '@konsul/runtime';
 import type { ConfigHost } from '../config-host.js';
 
 /** A machine with two interfaces and the files in `files`. */
@@ -30,7 +31,7 @@ export class FakeConfigHost implements ConfigHost {
 
   readText = (path: string): string => {
     const text = this.files[path];
-    if (text !== undefined) return text;
+    if (text !== undefined) return decodeText(new TextEncoder().encode(text));
     throw Object.assign(new Error('ENOENT: no such file'), { code: 'ENOENT' });
   };
 

@@ -1,4 +1,4 @@
-import { crc32 } from '@konsul/runtime';
+import { crc32 } from 'node:zlib';
 import type { Entry, HardState } from '../../core/entry.js';
 import { ByteReader } from '../../wire/byte-reader.js';
 import type { ByteWriter } from '../../wire/byte-writer.js';

@@ -1,4 +1,5 @@
-import { crc32, type OptionRule, option } from '@konsul/runtime';
+import { crc32 } from 'node:zlib';
+import { type OptionRule, option } from '@konsul/runtime';
 import { ByteReader } from '../../wire/byte-reader.js';
 import { ByteWriter } from '../../wire/byte-writer.js';
 

@@ -41,7 +41,7 @@ async function readIfThere(
     return await host.readFile(path);
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
-    throw new SerfError('INVALID_CONFIG', `Failed to read tags file: ${reasonOf(error)}`);
+    throw new SerfError('INVALID_CONFIG', `Failed to read tags file: ${reasonOf(error)} (${path})`);
   }
 }
 

@@ -3,7 +3,7 @@ import { booleanFlags, type FlagSpec, valueFlags } from '@konsul/runtime/command
 import { AgentError } from '../../../errors.js';
 import { attempt } from '../../attempt.js';
 import type { CliCommand, CommandContext } from '../../command.js';
-import { readData, textOf } from '../../given-data.js';
+import { readDataText } from '../../given-data.js';
 import { authMethodNames } from '../../name-lists.js';
 import { sortedEntries } from '../../sorted-entries.js';
 import {
@@ -53,7 +53,7 @@ const content: readonly FlagSpec[] = valueFlags({
 
 async function dataOf({ flags, host }: CommandContext, name: string): Promise<string | undefined> {
   const text = flags.text(name);
-  return text === undefined ? undefined : textOf(await readData(text, host));
+  return text === undefined ? undefined : await readDataText(text, host);
 }
 
 /** The fields of an auth method that flags set. @throws AgentError `INVALID_USAGE` */

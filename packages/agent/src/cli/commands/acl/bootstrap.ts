@@ -17,7 +17,7 @@ export const aclBootstrap: CliCommand = {
     refuseMore(positionals, 1);
     checkFormat(context);
     const [from] = positionals;
-    const secret = from === undefined ? '' : textOf(await readSecret(from, host)).trim();
+    const secret = from === undefined ? '' : textOf(await readSecret(from, host), from).trim();
     const body =
       secret === ''
         ? undefined

@@ -3,7 +3,7 @@ import { booleanFlags, type FlagSpec, listFlags, valueFlags } from '@konsul/runt
 import { readRules } from '../../../features/access/acl/rules/read-rules.js';
 import { attempt } from '../../attempt.js';
 import type { CliCommand, CommandContext } from '../../command.js';
-import { readData, textOf } from '../../given-data.js';
+import { readDataText } from '../../given-data.js';
 import { idOrName } from './lookup.js';
 import {
   type AccessObjects,
@@ -42,7 +42,7 @@ const content: readonly FlagSpec[] = [
 ];
 
 async function rulesOf({ flags, host }: CommandContext): Promise<string> {
-  return textOf(await readData(flags.text('rules') ?? '', host));
+  return await readDataText(flags.text('rules') ?? '', host);
 }
 
 /**

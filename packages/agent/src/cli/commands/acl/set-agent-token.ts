@@ -3,7 +3,7 @@ import { AgentError } from '../../../errors.js';
 import { attempt } from '../../attempt.js';
 import { clientFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
-import { readData, textOf } from '../../given-data.js';
+import { readDataText } from '../../given-data.js';
 
 const NOT_FORWARDED = 'Has no effect: the token is for the agent that is asked.';
 
@@ -37,7 +37,7 @@ export const setAgentToken: CliCommand = {
     if (more.length > 0) {
       throw usage(`Error! Too many arguments: expected 2 got ${positionals.length}`);
     }
-    const token = textOf(await readData(given, host)).trim();
+    const token = (await readDataText(given, host)).trim();
     const call = client.request('PUT /v1/agent/token/*name', {
       params: { name },
       body: { Token: token },

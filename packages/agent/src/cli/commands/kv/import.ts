@@ -6,7 +6,7 @@ import { copyInRefusal } from '../../../features/data/mirrors/refusal.js';
 import { apiErrorOf, attempt, refuseMore } from '../../attempt.js';
 import { writeFlags } from '../../client-flags.js';
 import type { CliCommand, CliHost } from '../../command.js';
-import { decodeBase64, readData, textOf } from '../../given-data.js';
+import { decodeBase64, readDataText } from '../../given-data.js';
 import { oneLine } from '../../printable.js';
 import { type KeyWrite, KeyWriter } from './key-writer.js';
 import { letterCaseWarning, scopedKey } from './pair.js';
@@ -30,7 +30,7 @@ export const kvImport: CliCommand = {
     refuseMore(positionals, 1);
     const [data] = positionals;
     if (data === undefined) throw new AgentError('INVALID_USAGE', 'Error! Missing DATA argument');
-    const text = textOf(await readData(data, host));
+    const text = await readDataText(data, host);
     if (!/^\s*[[{]/.test(text) && (await isFile(data, host))) {
       throw unusable(`it is the name of a file; to read the file, write @${data}`);
     }

@@ -36,8 +36,9 @@ export const kvPut: CliCommand = {
     requireSession(flags);
     refuseReplaced('KEY', key);
     refuseReplaced('DATA', positionals[1] ?? '');
-    const data = await readData(positionals[1] ?? '', host);
-    const body = flags.isOn('base64') ? decodeBase64(textOf(data), 'The data') : data;
+    const argument = positionals[1] ?? '';
+    const data = await readData(argument, host);
+    const body = flags.isOn('base64') ? decodeBase64(textOf(data, argument), 'The data') : data;
     const session = flags.text('session');
     const call = client.request('PUT /v1/kv/*key', {
       params: { key },

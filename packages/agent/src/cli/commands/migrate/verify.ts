@@ -114,7 +114,10 @@ async function consulSide({ flags, host, positionals }: CommandContext): Promise
   }
   const record = recordIn(await readBytes(host, path));
   if (record !== undefined) return record;
-  throw new AgentError('INVALID_USAGE', `${path} was not written by "konsul migrate record"`);
+  throw new AgentError(
+    'INVALID_USAGE',
+    `${path} was not written by "konsul migrate record", or not saved as UTF-8`,
+  );
 }
 
 /** The objects in a file of `migrate record`; undefined for any other file. */

@@ -4,7 +4,7 @@ import { type FlagSpec, listFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
 import { attempt, unchecked } from '../../attempt.js';
 import type { CommandContext } from '../../command.js';
-import { readData, refuseReplaced, textOf } from '../../given-data.js';
+import { readData, readDataText, refuseReplaced } from '../../given-data.js';
 import { readEntryFile } from '../config/entry-text.js';
 import { isGlobalKey } from '../kv/pair.js';
 
@@ -87,7 +87,7 @@ async function namedObject(
   }
   const call = client.find(`GET /v1/acl/${kind}/name/*name`, { params: { name } });
   const fields = (await attempt(`Error reading the ${kind} ${name}`, call)) ?? { Name: name };
-  return { fields, data: textOf(await readData(data, host)) };
+  return { fields, data: await readDataText(data, host) };
 }
 
 function split(word: string, separator: string): readonly [string, string | undefined] {

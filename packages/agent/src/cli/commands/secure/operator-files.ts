@@ -1,10 +1,10 @@
 // The files in the operator's folder, by the names that `secure init -datacenter` gives them.
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { decodeText } from '@konsul/runtime';
 import type { Days } from '../../../certificates/agent-certificates.js';
 import { inspectSecurityFile } from '../../../config/security-file.js';
 import type { SecurityFile } from '../../../config/security-file-fields.js';
 import type { CliHost } from '../../command.js';
+import { readText } from '../../given-data.js';
 import { isFile, type NewFile } from '../tls/new-file.js';
 import { clientFileOf, createRootFile, type RootFile } from './datacenter-files.js';
 import { refuse } from './file-options.js';
@@ -23,7 +23,7 @@ export async function readRootFile(
 ): Promise<RootFile | undefined> {
   if (!(await isFile(host, path))) return undefined;
   return (
-    parseRoot(await host.readFile(path)) ??
+    parseRoot(await readText(path, host)) ??
     refuse(`${path} is damaged: it needs the role "root", a domain, and a certificate with its key`)
   );
 }
@@ -66,9 +66,9 @@ export function newFilesOf(
   return [...ofRoot, ...named].map((file) => ({ ...file, isSecret: true }));
 }
 
-function parseRoot(bytes: Uint8Array): RootFile | undefined {
+function parseRoot(text: string): RootFile | undefined {
   try {
-    const root = JSON.parse(decodeText(bytes)) as RootFile;
+    const root = JSON.parse(text) as RootFile;
     const isPair = new X509Certificate(root.certificate).checkPrivateKey(
       createPrivateKey(root.key),
     );

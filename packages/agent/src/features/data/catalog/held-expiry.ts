@@ -1,3 +1,4 @@
+import { utf8Length } from '@konsul/runtime/core';
 import { isAgentlessNode } from './agentless-nodes.js';
 import type { CheckDefinition, NodeDefinition } from './model.js';
 
@@ -34,7 +35,7 @@ export function withHeldNote(output: string, bytesMax: number): string {
   let room = bytesMax - NOTE.length;
   let end = 0;
   for (const character of output) {
-    room -= utf8Length(character.codePointAt(0) ?? 0);
+    room -= utf8Length(character);
     if (room < 0) break;
     end += character.length;
   }
@@ -49,10 +50,4 @@ export function withoutHeldNote(output: string): string {
 /** A caller's output in a form that cannot be taken for the note. */
 export function escapeHeldNote(output: string): string {
   return hasHeldNote(output) ? ` ${output}` : output;
-}
-
-function utf8Length(codePoint: number): number {
-  if (codePoint < 0x80) return 1;
-  if (codePoint < 0x800) return 2;
-  return codePoint < 0x10000 ? 3 : 4;
 }

@@ -55,8 +55,9 @@ export async function bootstrap(
   if (last === undefined)
     return await writeEverywhere(options, bootstrapWrite, { token, resetIndex: 0 });
   const path = dataDirectory === undefined ? undefined : join(dataDirectory, RESET_FILE);
-  const text = path && (await disk.readFile(path).then(decodeText, () => undefined));
-  if (path === undefined || text === undefined) return { token: undefined, resetIndex: last };
+  const bytes = path && (await disk.readFile(path).catch(() => undefined));
+  if (!path || !bytes) return { token: undefined, resetIndex: last };
+  const text = resetText(bytes);
   const resetIndex = Number(text.trim() || Number.NaN);
   if (resetIndex !== last) {
     const indexes = `specified ${JSON.stringify(text.trim().slice(0, 20))}, reset index: ${last}`;
@@ -98,4 +99,12 @@ function isBootstrappedElsewhere({
     (secret) => secret && tokensOf(state).bySecret(secret)?.isLocal === false,
   );
   return treeOf(state, tokenTable).count(GLOBAL_TOKENS) > builtIn.length;
+}
+
+function resetText(bytes: Uint8Array): string {
+  try {
+    return decodeText(bytes);
+  } catch (error) {
+    throw new RequestError('INTERNAL', `${RESET_FILE}: ${(error as Error).message}`);
+  }
 }
