@@ -160,7 +160,7 @@ export interface GroupStatus {
   /**
    * The largest loss that the group would survive at this moment, whichever member, zone or region it hits.
    * The leader computes it from the voters that answer, their places and their links. Undefined while this
-   * member hears no leader, or members of release 0.5 keep it from knowing.
+   * member hears no leader, or the leader lacks the reports of two voters.
    */
   readonly survives: 'nothing' | 'member' | 'zone' | 'region' | undefined;
   /** The leader's findings, such as a zone with a majority, or a name in `home` that no member has. */

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { recoverValueOf } from './recover-value.js';
 import { simulatedCluster } from './simulated-cluster.js';
 
 const SEEDS = Array.from({ length: Number(process.env['SIM_SEEDS'] ?? 4) }, (_, at) => at + 1);
@@ -196,25 +197,22 @@ describe('copied and restored directories', () => {
 });
 
 describe('recover', () => {
-  test.each(['printed', 'of release 0.4'])(
-    'a value %s that had no effect is spent',
-    async (kind) => {
-      const sim = await working();
-      for (const name of ['n2', 'n3']) sim.world.crash(name);
-      await sim.until(() => recoverAt(sim, 'n1'));
-      const recover = kind === 'printed' ? recoverAt(sim, 'n1') : sim.at('n1').group.status().id;
-      restart(sim, sim.names, { recover });
-      await sim.settle();
-      await sim.close('n1');
-      await add(sim, 'n2', 'b');
-      await sim.closeTogether(['n2', 'n3']);
-      sim.world.restart('n1');
-      await sim.sleep(40_000);
-      restart(sim, ['n2', 'n3'], { recover });
-      expect(await itemsAt(await sim.settle(), 'n1')).toEqual(['a', 'b']);
-      expect(logged(sim, 'recover has no effect')).toHaveLength(2);
-    },
-  );
+  test.each(['printed', 'guessed'])('a value %s that had no effect is spent', async (kind) => {
+    const sim = await working();
+    for (const name of ['n2', 'n3']) sim.world.crash(name);
+    await sim.until(() => recoverAt(sim, 'n1'));
+    const recover = kind === 'printed' ? recoverAt(sim, 'n1') : sim.at('n1').group.status().id;
+    restart(sim, sim.names, { recover });
+    await sim.settle();
+    await sim.close('n1');
+    await add(sim, 'n2', 'b');
+    await sim.closeTogether(['n2', 'n3']);
+    sim.world.restart('n1');
+    await sim.sleep(40_000);
+    restart(sim, ['n2', 'n3'], { recover });
+    expect(await itemsAt(await sim.settle(), 'n1')).toEqual(['a', 'b']);
+    expect(logged(sim, 'recover has no effect')).toHaveLength(2);
+  });
 
   /** Two of five voters survive with their own values, and only `n2` has the item `b`. */
   async function twoSurvivors() {
@@ -224,7 +222,7 @@ describe('recover', () => {
     await itemsAt(sim, 'n2');
     for (const name of ['n3', 'n4', 'n5']) sim.world.loseDisk(name);
     for (const name of ['n1', 'n2'])
-      restart(sim, [name], { recover: sim.at(name).group.status().id });
+      restart(sim, [name], { recover: recoverValueOf(sim.at(name).group) });
     return sim;
   }
 

@@ -1,6 +1,7 @@
 import { rollOut } from '@konsul/simulation';
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
+import { recoverValueOf } from './recover-value.js';
 import { simulatedCluster } from './simulated-cluster.js';
 
 const add = (sim, process, item, options?) =>
@@ -290,7 +291,7 @@ describe('repair', () => {
     await itemsAt(sim, sim.at('n2'));
     const heal = sim.world.partition([['n2', 'n3'], ['n1']]);
     const endSplit = sim.world.dns.omit('app', ['n2', 'n3']);
-    sim.options.replicate.n1 = { recover: sim.at('n1').group.status().id };
+    sim.options.replicate.n1 = { recover: recoverValueOf(sim.at('n1').group) };
     sim.world.restart('n1');
     for (const name of ['n4', 'n5']) sim.add(name);
     const healNew = sim.world.partition([

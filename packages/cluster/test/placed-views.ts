@@ -24,4 +24,3 @@ export function placedView(text, { home = undefined, servers = {}, reports = {},
 
 export const silent = (ms) => ({ lastContactMs: ms, lastProgressMs: ms });
 export const COPY = { expect: 0 };
-export const RELEASE_05 = { heardVoters: undefined, place: undefined };

@@ -1,5 +1,4 @@
-import { expect, onTestFinished, test, vi } from 'vitest';
-import { Observer } from '../src/node/group/observer.js';
+import { expect, test } from 'vitest';
 import { runZonesSeed } from './campaign/zones/run-zones-seed.js';
 import { inRegions, inZones, placedStore } from './placed-store.js';
 
@@ -52,26 +51,6 @@ test('a copy that is cut from the leader moves nothing, and names the link', asy
   expect(sim.log).toContainEqual(
     expect.objectContaining({ problem: expect.stringContaining(link) }),
   );
-});
-
-test('beside reports of release 0.5 the claim is unknown, and a cut member names its link', async () => {
-  const { report } = Observer.prototype;
-  const spy = vi.spyOn(Observer.prototype, 'report').mockImplementation(function () {
-    const { place, heardVoters, lastMove, leaderId, survives, placementWarnings, ...old } =
-      report.call(this);
-    return old;
-  });
-  onTestFinished(() => spy.mockRestore());
-  const sim = await placedStore(inZones('abc'));
-  await sim.sleep(3_000);
-  expect(sim.stores().filter((store) => store.status().survives !== undefined)).toHaveLength(0);
-  const [leader, [cut]] = [sim.storeLeader(), sim.storeFollowers()];
-  const heal = sim.world.partition([[leader.name], [cut.name]]);
-  await sim.sleep(10_000);
-  expect(cut.store.status().problem).toContain(`and ${leader.cluster.name}`);
-  heal();
-  spy.mockRestore();
-  await sim.untilSurvives('zone');
 });
 
 test.each([

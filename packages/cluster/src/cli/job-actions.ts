@@ -18,7 +18,7 @@ import {
 const QUEUES_AT_ONCE = 100;
 
 const VERSION_1 =
-  'The store has version 1: it shows only failed jobs, and counts delayed ones as waiting. A member moves it with the option version: 2.';
+  'The store has version 1: it shows only failed jobs, and counts delayed ones as waiting. The logs of its members say why it has not moved to version 2.';
 
 /** The outcome of an action. Its texts are escaped. */
 export interface Answer {

@@ -1,4 +1,3 @@
-import { isRpcError } from '@konsul/rpc';
 import type { ListedMember } from '../node/status-service.js';
 import type { Client } from './client.js';
 import { CommandError } from './context.js';
@@ -16,18 +15,13 @@ export async function listMembers(
 ): Promise<readonly ListedMember[]> {
   const members = new Map<string, ListedMember>();
   const failures: string[] = [];
-  const hasAnswered = (name: string): boolean =>
-    ['answered', 'old-release'].includes(members.get(name)?.state ?? '');
+  const hasAnswered = (name: string): boolean => members.get(name)?.state === 'answered';
   for (const { name, at } of found) {
     if (hasAnswered(name)) continue;
     try {
       for (const member of await client.statusOfAll(at))
         if (!hasAnswered(member.name)) members.set(member.name, member);
     } catch (error) {
-      if (isRpcError(error, 'UNKNOWN_METHOD')) {
-        members.set(name, { name, state: 'old-release' });
-        continue;
-      }
       const reason = client.explain(at, error);
       failures.push(reason);
       members.set(name, { name, state: 'silent', reason });

@@ -55,9 +55,7 @@ export interface Findings {
 }
 
 const FAILED = 'it has failed. If it was replaced, give the number of members with -members';
-const OLD_RELEASE = 'it runs release 0.4, which does not report its status';
 const STORE_AWAITED = 'The store is bootstrapped once every member has opened it.';
-const INCOMPLETE = 'this list may lack members; give a peer of a later release than 0.4';
 
 /** Puts the members' answers together, and judges them. An unknown status is a problem. */
 export function reportOf({ clusterName, members, wantedCount }: Findings): StatusReport {
@@ -86,7 +84,6 @@ export function reportOf({ clusterName, members, wantedCount }: Findings): Statu
       ? [`only ${livingCount} of ${wantedCount} members run`]
       : []),
     ...memberProblems(rows.filter(({ state }) => state !== 'failed' || wantedCount === undefined)),
-    ...(statuses.length === 0 ? [INCOMPLETE] : []),
   ];
   return {
     cluster: clusterName,
@@ -183,7 +180,7 @@ function serverReport(
 
 function problemOf(member: ListedMember, livingCount: number): string | undefined {
   if (member.state === 'silent') return `it does not answer: ${member.reason}`;
-  if (member.state !== 'answered') return member.state === 'failed' ? FAILED : OLD_RELEASE;
+  if (member.state !== 'answered') return FAILED;
   const { problem, isReady, memberCount } = member.status;
   if (problem !== undefined) return problem;
   if (!isReady) return 'it is not ready';

@@ -71,7 +71,7 @@ describe('an address that was never reached', () => {
     expect(thrice(reachedBy(), [], { hasMoved: true, nextHost: 'fdaa::2' })).toEqual(FINE);
   });
 
-  test.each(['nobody', 'other-run', 'unknown'])('is wrong at the first report of %s', (found) => {
+  test.each(['nobody', 'other-run'])('is wrong at the first report of %s', (found) => {
     expect(thrice(reachedBy(), [missed(peer, found)])).toEqual(Array(3).fill(UNREACHED));
   });
 
@@ -135,7 +135,7 @@ describe('an address that another process announces', () => {
     expect(check(proof, [])).toBeUndefined();
   });
 
-  test.each(['this-run', 'nobody', 'unknown'])('is fine if that process finds %s', (found) => {
+  test.each(['this-run', 'nobody'])('is fine if that process finds %s', (found) => {
     expect(check(reachedBy(peer, 10_000), [missed(double, found)])).toBeUndefined();
   });
 

@@ -18,8 +18,7 @@ export interface Witness {
 
 /** The answer of an authenticated witness. */
 export interface DialReport extends Witness {
-  /** `unknown` comes from a member of 0.4, which dials only for its gossip. */
-  readonly found: 'this-run' | 'other-run' | 'nobody' | 'unknown';
+  readonly found: 'this-run' | 'other-run' | 'nobody';
 }
 
 /** The facts about this member's machine at the end of a check. */

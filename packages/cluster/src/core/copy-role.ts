@@ -1,13 +1,10 @@
 import { type GroupChoice, isRestored, rivalProblem, workingGroupOf } from './founding.js';
 import { type GroupView, reportOf } from './group-view.js';
-import { isAlive, type Member, serversOf, someOf, withoutCopies } from './member.js';
+import { isAlive, type Member, serversOf, withoutCopies } from './member.js';
 
 // The rules for a member with the role `copy`: a learner of Raft that keeps its log in memory. Nothing counts
 // on what it holds, so it has a new id at each start, and may drop its data at any time. The `members` below
 // are those with directories.
-
-/** The first version of the store's commands whose release takes copies. */
-const FIRST_VERSION = 2;
 
 /** A copy enters a group only once that works, and so has no part in a founding. */
 export function chooseGroupOfCopy(members: readonly Member[]): GroupChoice {
@@ -15,7 +12,7 @@ export function chooseGroupOfCopy(members: readonly Member[]): GroupChoice {
   if (group !== undefined) return { type: 'enter', group };
   const reason =
     'this copy waits for the members with directories, which bootstrap and hold the store';
-  return { type: 'wait', reason: olderVotersProblem(members) ?? reason };
+  return { type: 'wait', reason };
 }
 
 /** Says why a copy must drop its data and join again; undefined if it need not. */
@@ -48,14 +45,4 @@ export function withoutDeadGroups(members: readonly Member[]): readonly Member[]
   const dead = new Set(working.map(({ server }) => server?.group));
   for (const { server } of members.filter(isAlive)) dead.delete(server?.group);
   return members.filter(({ server }) => !dead.has(server?.group));
-}
-
-/** A leader of release 0.5 adds no copy, and a founder of that release waits for it. */
-export function olderVotersProblem(members: readonly Member[]): string | undefined {
-  const older = members.filter(
-    (member) => isAlive(member) && (member.storeVersion ?? FIRST_VERSION) < FIRST_VERSION,
-  );
-  if (older.length === 0) return undefined;
-  const names = someOf(older.map(({ name }) => name));
-  return `release 0.5 takes no copies, and runs at ${names}. Upgrade the voters first`;
 }

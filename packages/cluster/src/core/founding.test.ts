@@ -141,10 +141,9 @@ test('recover gives a group up only while no living member holds its log', () =>
 describe('with restoreFrom', () => {
   const FILE = { backup: 'f1' };
   const NO_FILE = { backup: 'none' };
-  const OLD = { comparesCopies: false };
 
-  test('the member with the file founds, whatever its id, and without release 0.4', () => {
-    const members = [empty('a', FILE), empty('1', NO_FILE), empty('2', OLD), empty('3')];
+  test('the member with the file founds, whatever its id', () => {
+    const members = [empty('a', FILE), empty('1', NO_FILE), empty('3')];
     expect(choose(members)).toEqual({ type: 'found', group: '+a.+1.+3' });
   });
 
@@ -153,7 +152,6 @@ describe('with restoreFrom', () => {
     ['is missing at c:1', [empty('ab'), empty('c', NO_FILE)]],
     ['is at d:1, which is gone', [empty('abc'), empty('d', { ...FILE, ...FAILED })]],
     ['different backups at a:1, c:1', [empty('a', FILE), empty('b'), empty('c', { backup: 'f2' })]],
-    ['c:1 must be upgraded from 0.4', [empty('ab', FILE), empty('c', OLD)]],
   ])('no group is founded: %s', (reason, members) => {
     expect(choose(members)).toEqual({ type: 'wait', reason: expect.stringContaining(reason) });
   });

@@ -17,8 +17,8 @@ import {
 export const STILL_MS = 2_000;
 export const ABANDON_PREFIX = 'empty-';
 /**
- * Stands before each id in the name of a restored group. Release 0.4 then finds no first voter in it,
- * and writes no first entry. It sorts before the digits, so a restored group wins against an empty one.
+ * Stands before each id in the name of a restored group, which directories store. It sorts before the
+ * digits, so a restored group wins against an empty one.
  */
 const RESTORED = '+';
 
@@ -159,8 +159,6 @@ function found({ own, members, silentPeers, stillForMs }: FoundingView): GroupCh
   if (firstOnMachine.size < expect) {
     const notes = [`${firstOnMachine.size} of ${expect} expected machines are here`, silence];
     if (servers.length > firstOnMachine.size) notes.push('processes at one address count once');
-    const older = all.filter((member) => !servers.includes(member)).map(({ name }) => name);
-    if (older.length > 0) notes.push(`${someOf(older)} must be upgraded from 0.4 for a restore`);
     return wait(notes.filter((note) => note !== '').join('; '));
   }
   if (silence !== '')
@@ -174,11 +172,9 @@ function found({ own, members, silentPeers, stillForMs }: FoundingView): GroupCh
   return { type: 'found', group: voters.map((id) => mark + id).join('.') };
 }
 
-/** The servers that can be first voters of a restored group, those with the file first. */
+/** The candidates for the first voters of a restored group, those with the file first. */
 function restorers(servers: readonly ServerMember[]): ServerMember[] {
-  return servers
-    .filter(({ server }) => server.comparesCopies !== false)
-    .sort((a, b) => Number(hasFile(b)) - Number(hasFile(a)));
+  return [...servers].sort((a, b) => Number(hasFile(b)) - Number(hasFile(a)));
 }
 
 function backupProblem(restoring: readonly ServerMember[]): string | undefined {

@@ -79,8 +79,7 @@ export interface LeaderMove {
   /** The term that it was to end. */
   readonly term: number;
   readonly attempt: number;
-  /** Release 0.6 leaves it out. */
-  readonly reason?: 'reach' | 'place' | undefined;
+  readonly reason: 'reach' | 'place';
   readonly ageMs: number;
 }
 
@@ -92,7 +91,6 @@ export interface Report {
   readonly startedAtMs: number;
   readonly last: LogPosition;
   readonly hasLeader: boolean;
-  /** Release 0.5 does not name its leader. */
   readonly leaderId?: string | undefined;
   readonly isClosing: boolean;
   /** The server has its own value of `recover`, and has not yet decided on it. */
@@ -103,10 +101,10 @@ export interface Report {
   /** Its replica is known to differ from the one that counts. */
   readonly differs: boolean;
   /**
-   * The reason why its replica, whose outcomes differ, cannot be repaired; otherwise null. Release 0.5
-   * does not check its repairs, and leaves the field out.
+   * The reason why its replica, whose outcomes differ, cannot be repaired; otherwise null. Release 0.10
+   * sends no samples of an image to a server that leaves the field out.
    */
-  readonly unrepaired?: string | null;
+  readonly unrepaired: string | null;
   /** The value of `recover` for a command that it cannot apply. */
   readonly failedAt?: string | undefined;
   readonly skipped: readonly string[];
@@ -115,8 +113,8 @@ export interface Report {
   readonly shortDisks?: readonly ShortDisk[] | undefined;
   /** Gossip's tags have no room for it. */
   readonly place?: Place | undefined;
-  /** The voters from which it has had a report in the last seconds. Release 0.5 leaves the field out. */
-  readonly heardVoters?: readonly string[];
+  /** The voters from which it has had a report in the last seconds. */
+  readonly heardVoters: readonly string[];
   /** The move of the last minute. Every server passes it on, so that any later leader knows it. */
   readonly lastMove?: LeaderMove | undefined;
   /** Only from a leader, as are the next fields. */
@@ -129,8 +127,7 @@ export interface Report {
 
 /** The last that was heard from one server. */
 export interface Contact {
-  /** A member of release 0.4 sends no report, and only its `health` can be asked for. */
-  readonly report: Partial<Report>;
+  readonly report: Report;
   readonly ageMs: number;
   /** The time since it first said that it closes; 0 if it has not. */
   readonly closingMs: number;
@@ -160,7 +157,7 @@ export interface GroupView {
 const REPORT_AGE_MS_MAX = 3_000;
 
 /** The report of a server, if it is recent. */
-export function reportOf({ contacts }: GroupView, id: string): Partial<Report> | undefined {
+export function reportOf({ contacts }: GroupView, id: string): Report | undefined {
   const contact = contacts.get(id);
   return contact !== undefined && contact.ageMs <= REPORT_AGE_MS_MAX ? contact.report : undefined;
 }

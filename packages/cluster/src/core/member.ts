@@ -21,8 +21,6 @@ export interface Server {
   readonly stage: Stage;
   /** The last recovery of the group that this server has followed. */
   readonly recovery: Recovery | undefined;
-  /** False for a member of release 0.4. */
-  readonly comparesCopies?: boolean;
   /** With `restoreFrom`, until it has entered a group: the start of its file's checksum. */
   readonly backup?: string | undefined;
 }
@@ -33,10 +31,7 @@ export const COPY_EXPECT = 0;
 /** The `backup` of a server that has the option, but not the file. */
 export const NO_BACKUP_FILE = 'none';
 
-/**
- * The group that a server announces while it waits for a restore. Members of release 0.4 enter it, and
- * so found no empty group. It has no voters and the highest name, so they leave it for any other.
- */
+/** The group that a server announces while it waits for a restore. */
 export const AWAITED_GROUP = 'restore';
 
 /** The facts that a server keeps in its directory. */
@@ -72,7 +67,7 @@ export interface Recovery {
   readonly count: number;
   /** Every entry of this or a later term comes after the recovery. */
   readonly term: number;
-  /** The end of the log that was taken. Release 0.4 does not record it. */
+  /** The end of the log that was taken. Directories of release 0.4 lack it. */
   readonly from?: LogPosition | undefined;
   /** The group has had enough voters since, so it may have taken commands. */
   readonly isComplete?: boolean | undefined;
@@ -96,13 +91,13 @@ export interface Member {
   readonly isCopy?: boolean | undefined;
   /** With a server in the store: the newest version of its commands that it applies. */
   readonly storeVersion?: number | undefined;
-  /** It has opened the store with `version: 1`, so no member may move the store. */
+  /** It runs release 0.10 with the option `version: 1`, so no member may move the store. */
   readonly pinsVersion?: boolean | undefined;
   /** Its program has turned the typed codec on. */
   readonly isTyped?: boolean;
   /** It runs `konsul-cluster serve`, so it owns no keys, has no methods, and never calls `replicate`. */
   readonly isStoreOnly?: boolean;
-  /** It needs to learn of commits at once. A member of release 0.4 does not say, and counts as true. */
+  /** It needs to learn of commits at once. */
   readonly hasWatchers?: boolean;
 }
 

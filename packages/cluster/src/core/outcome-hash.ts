@@ -6,7 +6,7 @@ const KEPT_COUNT = 32_768;
 /** The hash of the outcomes of the entries after `origin`, up to `index`. */
 export interface Checkpoint {
   readonly index: number;
-  /** 0, unless the hash began on a state of release 0.4, which kept none. */
+  /** 0, unless the hash began on a stored state of release 0.4, which has none. */
   readonly origin: number;
   readonly hash: number;
 }

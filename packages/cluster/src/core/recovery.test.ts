@@ -36,8 +36,6 @@ describe('chooseRecovery', () => {
 
   test.each([
     ['it is alone', {}, VALUE],
-    ['the value is of release 0.4', {}, 'a'],
-    ['that is for a second recovery', { own: { recovery: { count: 1 } } }, 'a-2'],
     ['another log is longer, but of an older term', beside(logAt(1, 99)), VALUE],
     ['a higher id wants the same', beside(wants), VALUE],
     ['a lower id has the same log, but no value', lower({}), VALUE],
@@ -59,11 +57,11 @@ describe('chooseRecovery', () => {
     ['the group has a leader', { leaderId: 'b', leaderlessMs: 0 }, 'a'],
     ['the group has a leader', { reports: { a: { fault: 'diverged' } } }, VALUE],
     ["this server's log has changed since the value was printed", logAt(2, 11), VALUE],
-    ['this server has no log', { last: EMPTY }, 'a'],
+    ['this server has no log', { last: EMPTY }, 'a-t0-i0'],
     ['d:1 has a leader', beside({ hasLeader: true }), VALUE],
     ['d:1 has a leader', beside({ hasLeader: true }, { expect: 0 }), VALUE],
     ['a majority of the voters is here', { servers: { b: {} } }, VALUE],
-    ['d:1 has a newer log', beside(logAt(2, 11)), 'a'],
+    ['d:1 has a newer log', beside(logAt(2, 11)), VALUE],
     ['0:1 recovers the group', lower(wants), VALUE],
   ])('refuses since %s', (reason, facts, value) => {
     expect(chooseRecovery(survivorView(facts), value)).toEqual({ type: 'refuse', reason });
@@ -71,7 +69,6 @@ describe('chooseRecovery', () => {
 });
 
 describe('lastResort', () => {
-  const release04 = { last: undefined };
   const OWN = `restart this server with the option recover: '${VALUE}'. Writes that this server never received are then lost (its log: term 2, index 10)`;
 
   test.each([
@@ -80,15 +77,8 @@ describe('lastResort', () => {
     beside(logAt(2, 9)),
     beside(null, FAILED),
     beside(null, { group: 'x' }),
-    beside(release04, { stage: 'new' }),
   ])('names the value on a server with the newest log: %#', (facts) => {
     expect(lastResort(survivorView(facts))).toBe(`If those are permanently lost, ${OWN}`);
-  });
-
-  test('leaves the comparison with a member of release 0.4 to a person', () => {
-    expect(lastResort(survivorView(beside(release04)))).toContain(
-      `and d:1 prints no newer log, ${OWN}`,
-    );
   });
 
   test('says nothing while members may still be starting', () => {
@@ -105,7 +95,6 @@ describe('lastResort', () => {
       { servers: { d: {}, e: {} }, reports: { d: logAt(2, 11), e: logAt(3, 4) } },
     ],
     ['the status of d:1', { last: EMPTY, ...beside(logAt(2, 2)) }],
-    ['the status of d:1', { last: EMPTY, ...beside(release04) }],
   ])('names no value while commands are within reach: %s', (text, facts) => {
     expect(lastResort(survivorView(facts))).toContain(text);
     expect(lastResort(survivorView(facts))).not.toContain('recover');

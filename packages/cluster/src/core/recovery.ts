@@ -47,7 +47,7 @@ export function chooseRecovery(view: GroupView, value: string): RecoveryChoice {
   const refuse = (reason: string): RecoveryChoice => ({ type: 'refuse', reason });
   const isDiverged = reportOf(view, own.id)?.fault === 'diverged';
   if (log.leaderId !== undefined || isDiverged) return refuse('the group has a leader');
-  if (value !== recoverValue(own, log.last) && value !== valueOfRelease04(own))
+  if (value !== recoverValue(own, log.last))
     return refuse("this server's log has changed since the value was printed");
   if (log.last.index === 0) return refuse('this server has no log');
   const { newer, equal, following, unheard } = surveyOf(view);
@@ -78,25 +78,21 @@ function adviceFromLogs(view: GroupView): string | undefined {
   if (reportOf(view, own.id)?.wantsRecovery === true)
     return 'This server looks for newer logs before it continues with its own';
   if (view.leaderlessMs < MEETING_MS) return undefined;
-  const { newer, following, unheard, unknown } = surveyOf(view);
+  const { newer, following, unheard } = surveyOf(view);
   if (following !== undefined)
     return `${nameOf(view, following)} has a leader, so check this member's links`;
   if (unheard.length > 0)
     return `A newer log may be at ${someOf(unheard)}, which runs but has not reported its log. Fix that member, or stop it if its disk is lost`;
   const lost = 'If those are permanently lost';
-  const isEmpty = log.last.index < FIRST_LED_INDEX;
-  const better = newer ?? (isEmpty ? unknown[0] : undefined);
-  if (better !== undefined) return `${lost}, the status of ${nameOf(view, better)} says what to do`;
-  if (isEmpty) {
+  if (newer !== undefined) return `${lost}, the status of ${nameOf(view, newer)} says what to do`;
+  if (log.last.index < FIRST_LED_INDEX) {
     return (
       `No running member holds the group's data. ${lost}, restart all members with the option ` +
       `recover: '${abandonValue(own.group)}', which bootstraps a new group with an empty state, or from the backup of restoreFrom`
     );
   }
-  const others = someOf(unknown.map((id) => nameOf(view, id)));
-  const unless = unknown.length > 0 ? `, and ${others} prints no newer log` : '';
   return (
-    `${lost}${unless}, restart this server with the option recover: '${recoverValue(own, log.last)}'. ` +
+    `${lost}, restart this server with the option recover: '${recoverValue(own, log.last)}'. ` +
     `Writes that this server never received are then lost (its log: term ${log.last.term}, index ${log.last.index})`
   );
 }
@@ -109,8 +105,6 @@ interface Survey {
   readonly equal: readonly string[];
   /** A server or a copy that has a leader. */
   readonly following: string | undefined;
-  /** The servers of release 0.4 that hold a log, and cannot say where it ends. */
-  readonly unknown: readonly string[];
   /** The names of living members that have not answered, or have not opened their directories. */
   readonly unheard: readonly string[];
 }
@@ -118,11 +112,10 @@ interface Survey {
 function surveyOf(view: GroupView): Survey {
   const { own, log, servers, members } = view;
   const withLogs = [...servers].filter(([, { server }]) => !isCopy(server)).map(([id]) => id);
-  const heard = withLogs.sort().flatMap((id) => {
+  const logs = withLogs.sort().flatMap((id) => {
     const report = reportOf(view, id);
-    return id === own.id || report === undefined ? [] : [{ ...report, id }];
+    return id === own.id || report === undefined ? [] : [{ id, last: report.last }];
   });
-  const logs = heard.flatMap(({ id, last }) => (last === undefined ? [] : [{ id, last }]));
   const [newest] = logs
     .filter(({ last }) => last.index >= FIRST_LED_INDEX && compareLogs(last, log.last) > 0)
     .sort((a, b) => compareLogs(b.last, a.last));
@@ -136,13 +129,6 @@ function surveyOf(view: GroupView): Survey {
     following: [...servers.keys()]
       .sort()
       .find((id) => id !== own.id && reportOf(view, id)?.hasLeader),
-    unknown: heard
-      .filter(({ id, last }) => last === undefined && servers.get(id)?.server.stage !== 'new')
-      .map(({ id }) => id),
     unheard: unheard.map(({ name }) => name),
   };
-}
-
-function valueOfRelease04({ id, recovery }: OwnServer): string {
-  return recovery === undefined ? id : `${id}-${recovery.count + 1}`;
 }

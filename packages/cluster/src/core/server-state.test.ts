@@ -15,10 +15,6 @@ const DIVERGED = { reports: { a: { fault: 'diverged' } } };
 
 test.each([
   ['all are well', {}],
-  [
-    'it differs under a leader of release 0.4',
-    { leaderId: 'b', servers: { b: { comparesCopies: false } }, reports: { a: { differs: true } } },
-  ],
   ['it is a spare', { leaderId: 'b', voters: [...'bc'] }],
   ["one voter's disk hangs", { reports: { c: HANGS } }],
   ['the leader has sent no report', { leaderId: 'b' }],

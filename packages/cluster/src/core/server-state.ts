@@ -1,11 +1,9 @@
-import { olderVotersProblem } from './copy-role.js';
 import { rivalProblem } from './founding.js';
 import { allVoters, type GroupView, isMajority, nameOf, reportOf } from './group-view.js';
 import { healthOf, isUnheard } from './health.js';
 import {
   compareLogs,
   isAlive,
-  isCopy,
   isRivalRecovery,
   type Recovery,
   START_ANEW,
@@ -73,7 +71,6 @@ export function conditionOf(view: GroupView): Condition {
     otherRecovery(view) ??
     ownFault(view) ??
     commandFails(view) ??
-    underOlderVoters(view) ??
     noLink(view) ??
     notAdded(view) ??
     noLeader(view) ??
@@ -147,12 +144,6 @@ function commandFails(view: GroupView): Condition | undefined {
   return { state: 'command-fails', problem };
 }
 
-function underOlderVoters(view: GroupView): Condition | undefined {
-  if (!isCopy(view.own) || reportOf(view, view.own.id)?.hasLeader === true) return undefined;
-  const problem = olderVotersProblem(view.members);
-  return problem === undefined ? undefined : { state: 'not-added', problem };
-}
-
 function noLink(view: GroupView): Condition | undefined {
   const problem = leaderLinkProblem(view);
   return problem === undefined ? undefined : { state: 'no-link', problem };
@@ -216,10 +207,8 @@ function noProgress(view: GroupView): Condition | undefined {
 }
 
 function differs(view: GroupView): Condition | undefined {
-  const { own, log, servers } = view;
+  const { own, log } = view;
   if (reportOf(view, own.id)?.differs !== true) return undefined;
-  // Nothing could repair a copy under a leader of release 0.4.
-  if (servers.get(log.leaderId ?? '')?.server.comparesCopies === false) return undefined;
   const reason = reportOf(view, own.id)?.unrepaired;
   if (typeof reason === 'string') {
     const wayOut =

@@ -54,7 +54,7 @@ export function chooseSkip(view: GroupView, failed: FailedCommand): SkipChoice {
     };
   const living = [...servers].filter(([, member]) => isAlive(member)).map(([id]) => id);
   const open = [
-    ...living.filter((id) => reportOf(view, id)?.appliedIndex === undefined),
+    ...living.filter((id) => reportOf(view, id) === undefined),
     ...(failed.waitedMs < ABSENT_VOTER_MS ? [...allVoters(log), ...living] : []),
   ].filter((id) => !hasFailed(id));
   if (open.length === 0) return { type: 'skip' };

@@ -8,7 +8,7 @@ export function olderServers(view: GroupView, version: number): string[] {
     .map((id) => nameOf(view, id));
 }
 
-/** The names of the other servers that have the option `version: 1`. */
+/** The names of the other servers that run release 0.10 with the option `version: 1`. */
 export function pinningServers(view: GroupView): string[] {
   return otherServers(view)
     .filter((id) => view.servers.get(id)?.pinsVersion === true)

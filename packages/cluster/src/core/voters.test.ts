@@ -159,13 +159,3 @@ describe('a closing server', () => {
     expect(isStillNeeded(withSpare(facts))).toBe(isNeeded);
   });
 });
-
-test.each([
-  ['+a.+b.+c', 'led', 'add-learner e'],
-  ['+a.+b.+c', 'working', 'add-learner d, add-learner e'],
-  ['a.b.c', 'led', 'add-learner d, add-learner e'],
-])('a server of 0.4 joins no restored group before that works: %s, %s', (group, stage, changes) => {
-  const all = Object.fromEntries([...'abcde'].map((id) => [id, { group, stage }]));
-  const servers = { ...all, d: { ...all.d, comparesCopies: false } };
-  expect(plan(viewOf({ servers, learners: [] }))).toBe(changes);
-});

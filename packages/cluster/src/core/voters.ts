@@ -1,4 +1,3 @@
-import { isRestored } from './founding.js';
 import {
   FIRST_LED_INDEX,
   type GroupView,
@@ -97,12 +96,7 @@ function planVotes(view: GroupView): readonly VotersChange[] | undefined {
 function planLearners(view: GroupView): readonly VotersChange[] {
   const { voters, learners } = view.log;
   const known = new Set([...voters, ...learners]);
-  const isRestoring = isRestored(view.own.group) && view.own.stage !== 'working';
-  // Release 0.4 takes a snapshot as proof that the group works, and would tell the others so.
-  const fresh = [...view.servers]
-    .filter(([, { server }]) => !isRestoring || server.comparesCopies !== false)
-    .map(([id]) => id)
-    .filter((id) => stays(view, id) && !known.has(id));
+  const fresh = [...view.servers.keys()].filter((id) => stays(view, id) && !known.has(id));
   return [
     // The log holds no addresses: gossip says where an id is.
     ...fresh.map((id): VotersChange => ({ type: 'add-learner', id, address: id })),

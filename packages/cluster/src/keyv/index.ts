@@ -9,7 +9,7 @@ import { checkStore, DURATION_MS_MAX } from '../store/api/limits.js';
 import type { MapCalls, ReadOptions, StoreCalls } from '../store/api/store.js';
 import { spaceOf } from '../store/core/keys.js';
 import type { WaitOptions } from '../wait-options.js';
-import { fitsUnchanged, originalOf, shortFormOf } from './stored-text.js';
+import { originalOf, shortFormOf } from './stored-text.js';
 
 const PAGE_LENGTH = 200;
 
@@ -19,7 +19,7 @@ export interface KeyvStoreOptions extends AdapterTimeout {
   readonly name?: string | undefined;
   /**
    * The memory of the map, at which it evicts the keys that expire first. All adapters with one `name`
-   * share that room. It moves a store of release 0.5 to version 2. Default: no eviction.
+   * share that room. Default: no eviction.
    */
   readonly bytesMax?: number | string | undefined;
   /**
@@ -45,8 +45,6 @@ export interface KeyvStoreParts {
   readonly maxAgeMs?: number;
   /** Gets the reason why a value was not stored. */
   readonly onFailure?: (error: unknown) => void;
-  /** Whether no member of release 0.5 can read the map. */
-  readonly isUpgraded?: () => boolean;
 }
 
 /**
@@ -95,7 +93,11 @@ export class KeyvStore extends EventEmitter {
     const own = this.#prefix + key;
     // Keyv 5 takes 0 for no expiry, and a negative time for one that has passed.
     const options = { ttlMs: ttlMs ? Math.max(1, ttlMs) : undefined, ...this.#limits };
-    const write = this.#map.set(own, this.#storedOf(value), options);
+    const write = this.#map.set(
+      own,
+      typeof value === 'string' ? shortFormOf(value) : value,
+      options,
+    );
     this.#writes.set(own, write);
     try {
       return await write;
@@ -140,13 +142,6 @@ export class KeyvStore extends EventEmitter {
     }
   }
 
-  #storedOf(value: unknown): unknown {
-    if (typeof value !== 'string') return value;
-    return this.#parts.isUpgraded?.() === true || !fitsUnchanged(value)
-      ? shortFormOf(value)
-      : value;
-  }
-
   get #prefix(): string {
     return spaceOf(this.namespace ?? '');
   }
@@ -165,14 +160,11 @@ export function keyvStore(store: StoreCalls, options?: KeyvStoreOptions): KeyvSt
   const given = checked(options, RULES);
   const { name = 'keyv', bytesMax } = given;
   const log = logOf(store);
-  let isUpgraded = false;
   return new KeyvStore(store.map(name, { bytesMax }), {
     limits: limitsOf(given),
     maxAgeMs: Number(given.maxAgeMs ?? 0),
     // Keyv hides errors from a program that has no listener for them.
     onFailure: (error) =>
       log.warn('set', 'a value could not be cached', { map: name, reason: reasonOf(error) }),
-    // A program's wrapper of the store may lack `status`.
-    isUpgraded: () => (isUpgraded ||= (store.status?.().version ?? 1) > 1),
   });
 }

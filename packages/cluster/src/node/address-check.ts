@@ -1,4 +1,3 @@
-import { isRpcError } from '@konsul/rpc';
 import {
   Cancellation,
   type Endpoint,
@@ -25,7 +24,7 @@ import { Changes, sleep } from './waiting.js';
 const DIAL_BACK = `${OWN_PREFIX}dial-back`;
 const FOUND: readonly DialReport['found'][] = ['nobody', 'this-run', 'other-run'];
 const PAUSE_MS = 2_000;
-/** The time that a member of 0.4 gets for its first gossip. */
+/** A check that no witness has confirmed waits this long for gossip, which proves the address, too. */
 const GOSSIP_WAIT_MS = 3_000;
 /** Of the peers that discovery has met, and as many of the living members. */
 const ASKED_COUNT = 2;
@@ -172,8 +171,8 @@ export class AddressCheck {
       const limits = { timeoutMs: 2 * DIAL_TIMEOUT_MS, cancellation: this.#stopping };
       const [index = 0] = await port.pool.call(peer, DIAL_BACK, new Uint8Array(0), limits);
       return FOUND[index];
-    } catch (error) {
-      return isRpcError(error, 'UNKNOWN_METHOD') ? 'unknown' : undefined;
+    } catch {
+      return undefined;
     }
   }
 

@@ -36,8 +36,6 @@ export interface GroupMembers {
   announceWatchers(hasWatchers: boolean): void;
   /** Tells a founder that it need not wait for this member's server. */
   announceCopy(isCopy: boolean): void;
-  /** Tells whether this member keeps the store at version 1. */
-  announcePin(pinsVersion: boolean): void;
 }
 
 type Traits = Required<Pick<Member, 'isTyped' | 'isStoreOnly'>>;
@@ -182,9 +180,6 @@ export class Membership {
       announce: (server) => announce({ server, hasStopped: server === undefined }),
       announceCopy: (isCopy) => {
         if (isCopy !== (this.#own[kind].isCopy === true)) announce({ isCopy });
-      },
-      announcePin: (pinsVersion) => {
-        if (pinsVersion !== (this.#own[kind].pinsVersion === true)) announce({ pinsVersion });
       },
       announceFailure: (failedAt) => announce({ failedAt }),
       announceWatchers: (hasWatchers) => {

@@ -35,7 +35,6 @@ export interface PortOptions extends OwnAddress {
 interface Listening {
   readonly clusterName: string;
   readonly memberName: string;
-  /** Empty for a member of 0.4. */
   readonly run: string;
 }
 

@@ -30,9 +30,7 @@ export interface MemberStatus extends ClusterStatus {
 }
 
 /** A member's part in its group. */
-export interface ServerSummary extends Omit<GroupStatus, 'raft' | 'placementWarnings'> {
-  /** Release 0.5 leaves it out. */
-  readonly placementWarnings?: readonly string[];
+export interface ServerSummary extends Omit<GroupStatus, 'raft'> {
   readonly expect: number | undefined;
   readonly term: number | undefined;
   readonly commitIndex: number | undefined;
@@ -43,7 +41,7 @@ export interface ServerSummary extends Omit<GroupStatus, 'raft' | 'placementWarn
 export type ListedMember = { readonly name: string } & (
   | { readonly state: 'answered'; readonly status: MemberStatus }
   | { readonly state: 'silent'; readonly reason: string }
-  | { readonly state: 'failed' | 'old-release' }
+  | { readonly state: 'failed' }
 );
 
 export interface StatusParts {
@@ -141,7 +139,6 @@ async function ask(links: Links, member: Member, timeoutMs: number): Promise<Lis
     const answer = await links.call(member, STATUS_METHOD, new Uint8Array(0), { timeoutMs });
     return { name, state: 'answered', status: JSON.parse(textOfBytes(answer)) };
   } catch (error) {
-    if (isRpcError(error, 'UNKNOWN_METHOD')) return { name, state: 'old-release' };
     if (isRpcError(error, 'CANCELLED')) return { name, state: 'failed' };
     const isLate = isRpcError(error, 'DEADLINE_EXCEEDED');
     const reason = isLate ? `timed out after ${timeoutMs / 1000} s` : reasonOf(error);

@@ -32,7 +32,7 @@ import { Changes } from './waiting.js';
 const METHOD = `${OWN_PREFIX}topic`;
 const SEND_TIMEOUT_MS = 5_000;
 const FLUSH_MS = 3_000;
-/** The answer to a batch. Release 0.4 answers with nothing, since it takes no streams. */
+/** The answer to a batch. Release 0.10 opens no stream to a member that answers with nothing. */
 const TAKES_STREAMS = Uint8Array.of(1);
 const NAME_RULE = shortText(256);
 const SUBSCRIBE_RULES = { required: {}, optional: { onGap: option.callback } };
@@ -208,8 +208,7 @@ export class Topics {
     if (this.#receivers.get(to.run) !== to) return;
     this.#sender.input({ type: answer === undefined ? 'not-sent' : 'sent', run: to.run });
     const isDirect = relay === undefined && to.name !== from.name;
-    if (isDirect && this.#state === 'running' && answer?.[0] === TAKES_STREAMS[0])
-      this.#streams.noteCall(to);
+    if (isDirect && this.#state === 'running' && answer !== undefined) this.#streams.noteCall(to);
   }
 
   async #onBatch(body: Uint8Array): Promise<Uint8Array> {

@@ -13,7 +13,10 @@ const COMMON_RULES = {
   clientCountMax: option.integer(0, CLIENT_COUNT_MAX),
   drainMs: option.integer(0, 2 ** 31 - 1),
   stallMs: option.integer(LEASE_MS, 2 ** 31 - 1),
-  version: option.integer(1, STORE_VERSION),
+  version: option.rule(
+    `${STORE_VERSION} or left out, since every store moves to version ${STORE_VERSION}`,
+    (value) => Number(value) === STORE_VERSION,
+  ),
 };
 const STORE_RULES: OptionRules<GivenStoreOptions> = {
   required: PLACE_RULES.required,

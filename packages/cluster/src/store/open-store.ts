@@ -1,4 +1,3 @@
-import { STORE_VERSION } from '../core/group-kind.js';
 import type { ClusterError } from '../errors.js';
 import type { Replica, ReplicaParts } from '../node/group/replica.js';
 import { Changes } from '../node/waiting.js';
@@ -68,7 +67,6 @@ export interface OpenStore {
 interface Connected {
   readonly access: MemberAccess;
   readonly route: MemberRoute;
-  readonly version: StoreVersion;
   readonly fullness: Fullness;
   readonly disk: DiskBound;
   readonly bound: () => Bound;
@@ -84,7 +82,6 @@ export async function openStore(options: GivenStoreOptions, given: StoreParts): 
   const { clock } = host;
   const parts = { ...given, host };
   const heapBytes = oldHeapBytes();
-  membership.announcePin(Number(options.version) === 1);
   const server = await openStoreServer(options, parts, heapBytes);
   const { replica, storage } = server;
   const connected = connect(server, options, parts, heapBytes);
@@ -151,7 +148,6 @@ function connect(
   const bound = (): Bound => disk.lowered(memory.bound);
   const container = new ContainerBound(parts);
   const version = new StoreVersion({
-    isPinned: Number(options.version) === 1,
     lackOfRoom: () => lackOfRoomForMove(local.state, bound()),
     ...parts,
   });
@@ -196,25 +192,21 @@ function connect(
   });
   fullness.check();
   storage.onChange(() => fullness.check());
-  if (Number(options.version) === STORE_VERSION)
-    version.ask(`the option version: ${STORE_VERSION}`);
-  if (options.stallMs) version.ask('the option stallMs');
   void version.run(() => sender.send({ type: 'sweep' }));
   if (!isCopy) void memory.run(sender);
   container.start(Math.min(memory.bound.bytes, ownBytesMax), isCopy ? undefined : sender);
   timekeeper.run(replica, access, version);
   new QueueMetrics({ access, closing, isLeading: () => replica.server.status.isLeading }).start();
-  return { access, route, version, fullness, disk, bound };
+  return { access, route, fullness, disk, bound };
 }
 
-function mapsOf({ access, version, fullness }: Connected, work: RunningWork): Maps {
+function mapsOf({ access, fullness }: Connected, work: RunningWork): Maps {
   const watches = new Watches(access, work.ended);
   return new Maps(access, {
     closing: work.closing,
     peekRow: (key) => living(access.local.state.rows.get(key), access.nowMs()),
     localCalls: (map) => watches.localCalls(map),
     boundOf(name, bytesMax) {
-      version.ask(`the bytesMax of the map ${JSON.stringify(name)}`);
       fullness.checkMap(name, bytesMax);
       return () => bytesMax;
     },

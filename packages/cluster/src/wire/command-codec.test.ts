@@ -14,7 +14,7 @@ test.each([undefined, z.json()])('a command may be nested 1,000 deep: %#', (sche
   }
 });
 
-test('only a typed command has an entry and a line that release 0.4 refuses', () => {
+test('only a typed command has an entry of format 2 and a line with a prefix', () => {
   const lineOf = (command) =>
     encodeLine(7, 'id', encodeCommand(undefined, encodeTyped(command), true));
   const entryOf = (command) => encodeEntry({ sender: 's', floor: 1 }, lineOf(command), 5);

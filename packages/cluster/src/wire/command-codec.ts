@@ -16,9 +16,9 @@ import { revive, VALUE_MARK } from './typed-json.js';
 
 // An entry of the log is the JSON [format, nowMs, sender, floor, number, id, [command]]. A member
 // sends the leader one line with the JSON of a head, and a line with the last three items of each
-// entry. The leader answers with lists of outcomes. Release 0.4 ignores an eighth item: the number of
+// entry. The leader answers with lists of outcomes. An eighth item, if any, is the number of
 // keys that the sender's schema drops, or an audit. A ninth says that the sender takes typed answers.
-// The line of a typed command has a prefix, and its entry has format 2; release 0.4 refuses both.
+// The line of a typed command has a prefix, and its entry has format 2.
 
 const FORMAT = 1;
 const TYPED_FORMAT = 2;
@@ -31,15 +31,15 @@ export interface BatchHead {
 }
 
 export interface CommandBatch extends BatchHead {
-  /** The recoveries that the sender has followed. Releases up to 0.6 leave it out. */
-  readonly recoveryCount?: number;
+  /** The recoveries that the sender has followed. */
+  readonly recoveryCount: number;
   readonly lines: readonly string[];
 }
 
 export interface DecodedEntry extends CommandIdentity {
   readonly nowMs: number;
   readonly command: unknown;
-  /** Undefined if the sender has no schema, or is of release 0.4. */
+  /** Undefined if the sender has no schema, and in logs of release 0.4. */
   readonly droppedCount: number | undefined;
   readonly audit: Audit | undefined;
   readonly hasMarks: boolean;
@@ -66,7 +66,7 @@ export interface CommandFailure {
   readonly remote?: RemoteFailure;
 }
 
-/** Release 0.4 gets one if it repeats the id of another member's command, and sees a failure. */
+/** It is stored in the table of answers. A caller that takes no typed answers sees a failure. */
 interface TypedAnswer extends CommandFailure {
   readonly typed: unknown;
 }
@@ -117,7 +117,7 @@ export function encodeCommands({ lines, ...head }: CommandBatch): Uint8Array {
 
 export function decodeCommands(bytes: Uint8Array): CommandBatch {
   const [head = '', ...lines] = textOfBytes(bytes).split('\n');
-  return { ...(JSON.parse(head) as BatchHead), lines };
+  return { ...(JSON.parse(head) as Omit<CommandBatch, 'lines'>), lines };
 }
 
 export function encodeEntry({ sender, floor }: BatchHead, line: string, nowMs: number): string {

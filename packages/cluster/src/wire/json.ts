@@ -5,7 +5,7 @@ import { describeKind, hasToJson, kindOf, Marker, revive, VALUE_MARK } from './t
 export const VALUE_BYTES_MAX: number = 1024 * 1024;
 /** Schemas, snapshots and audits walk a value by recursion, on every member. */
 export const DEPTH_MAX = 1_000;
-/** No JSON begins with it, so a member of release 0.4 refuses a text that does. */
+/** No JSON begins with it. */
 export const TYPED_PREFIX = '!';
 
 /** A value as text. */

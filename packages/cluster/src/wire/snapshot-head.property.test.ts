@@ -11,7 +11,7 @@ const record = fc
     `7 ${JSON.stringify(['x'.repeat(length), [answer], [answer]])}`,
   ]);
 
-test('a head in pieces is the JSON that release 0.4 writes and reads', () => {
+test('a head in pieces is the JSON that snapshots of release 0.4 hold', () => {
   fc.assert(
     fc.property(fc.array(record), fc.constantFrom(undefined, '$mark'), (records, mark) => {
       const whole = JSON.stringify({ format: 1, mark, records });

@@ -15,11 +15,10 @@ const BETWEEN = '"],["';
 
 type StoredRecord = readonly [key: string, value: string];
 
-/** Release 0.4 writes no `hash`, and ignores it. */
+/** Snapshots of release 0.4 have no `hash`. */
 export interface SnapshotHead {
   readonly mark: string | undefined;
   readonly hash: SavedHash | undefined;
-  /** Releases 0.4 and 0.5 ignore it. */
   readonly hasDroppedMost?: true | undefined;
   /** Can be read once. */
   readonly records: Iterable<StoredRecord>;

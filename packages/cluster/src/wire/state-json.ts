@@ -12,7 +12,7 @@ export interface EncodedState {
 }
 
 /**
- * Encodes a state so that release 0.4 reads it, too. An instance of a class becomes the result of its
+ * Encodes a state as JSON for a snapshot. An instance of a class becomes the result of its
  * `toJSON`, or a plain object.
  *
  * @param mark - a random text, so that no key of the state equals it.

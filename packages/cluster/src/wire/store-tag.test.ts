@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import manifest from '../../package.json' with { type: 'json' };
 import { serverId, VOTER_COUNT_MAX } from '../core/group-kind.js';
 import { decodeStoreTag, decodeStoreVersion, encodeStoreTag } from './store-tag.js';
 import { encodeTags } from './tags.js';
@@ -15,7 +16,6 @@ function oldServer(kind, expect) {
     backup: undefined,
     stage: 'working',
     recovery: { id, count: 12, term: 3_000_001, from, isComplete: true },
-    comparesCopies: true,
   };
 }
 
@@ -32,7 +32,7 @@ test('a tag gives its server back, also with the fields of a later release', () 
   }
 });
 
-test('release 0.5 reads the tags of a copy as a server that has stopped', () => {
+test('the tags of a copy give its part back', () => {
   const part = {
     server: { ...oldServer('store', 3), expect: 0 },
     hasWatchers: false,
@@ -40,18 +40,30 @@ test('release 0.5 reads the tags of a copy as a server that has stopped', () => 
   };
   const tags = encodeStoreTag(part, 2);
   expect([decodeStoreTag(tags), decodeStoreVersion(tags)]).toEqual([part, 2]);
-  expect(decodeStoreTag({ store: tags.store })).toMatchObject({
-    server: undefined,
-    hasStopped: true,
-  });
   expect(decodeStoreTag(encodeStoreTag({ isCopy: true }, 2))).toMatchObject({
     server: undefined,
     isCopy: true,
   });
 });
 
-test.each([3, 5, 7, 9])('the tags of both groups fit into gossip: %i voters', (count) => {
-  const failedAt = 'skip-+abcde-t3000001-i90000000001';
+test('the pin of release 0.10 is read', () => {
+  expect(decodeStoreTag({ store: '2,sabcdef,1,3,2,0,sabcdef,,,1' }).pinsVersion).toBe(true);
+});
+
+test('every member announces its release, with or without a server', () => {
+  const [major, minor] = manifest.version.split('.');
+  for (const server of [undefined, oldServer('state', 3)])
+    expect(encodeTags({ run: 'r', server }).v).toBe(`${major}.${minor}`);
+});
+
+const FAILED_AT = 'skip-+abcde-t3000001-i90000000001';
+
+test.each(
+  [3, 5, 7, 9].flatMap((count) => [
+    [count, FAILED_AT],
+    [count, undefined],
+  ]),
+)('the tags of both groups fit into gossip: %i voters, failed at %s', (count, failedAt) => {
   const tags = {
     ...encodeTags({
       run: 'abcdef012345',

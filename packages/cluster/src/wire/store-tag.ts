@@ -5,8 +5,8 @@ import type { GroupPart } from './tags.js';
 // The store's server has one tag, since tags have little room. Its fields are separated by commas,
 // and later releases may append some. The first is the newest version of commands that the server
 // can apply, so that members can hold newer commands back until all servers know them.
-// The tag is empty once the server has stopped. A copy has its fields in a tag `copy`, beside an empty
-// one: release 0.5 then sees a server that has stopped, and has no id that it could promote.
+// The tag is empty once the server has stopped. A copy has its fields in a tag `copy`, beside an empty one.
+// A tenth field of 1 is the option `version: 1` of release 0.10, so a new field takes the eleventh place.
 
 export function encodeStoreTag(part: GroupPart, version: number): Tags {
   const text = encodeFields(part, version);
@@ -18,7 +18,7 @@ export function decodeStoreTag({ store, copy }: Tags): GroupPart {
   return copy === undefined ? decodeFields(store) : { isCopy: true, ...decodeFields(copy) };
 }
 
-function encodeFields({ server, hasWatchers, pinsVersion }: GroupPart, version: number): string {
+function encodeFields({ server, hasWatchers }: GroupPart, version: number): string {
   if (server === undefined) return '';
   const { id, startCount, expect, stage, group, backup, recovery } = server;
   const fields = [
@@ -32,7 +32,6 @@ function encodeFields({ server, hasWatchers, pinsVersion }: GroupPart, version: 
     group === undefined ? backup : undefined,
     recovery && encodeRecovery(recovery),
   ];
-  if (pinsVersion === true) fields.push(1);
   return fields.join(',');
 }
 
@@ -49,7 +48,6 @@ function decodeFields(store: string | undefined): GroupPart {
     backup: backup || undefined,
     stage: STAGES[Number(stage)] ?? 'new',
     recovery: recovery ? decodeRecovery(recovery) : undefined,
-    comparesCopies: true,
   };
   const part = { server, failedAt: undefined, hasWatchers: watchers === '1' };
   return pin === '1' ? { pinsVersion: true, ...part } : part;

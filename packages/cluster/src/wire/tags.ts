@@ -1,4 +1,5 @@
 import type { SerfMember, Tags } from '@konsul/serf';
+import manifest from '../../package.json' with { type: 'json' };
 import {
   AWAITED_GROUP,
   type Member,
@@ -14,14 +15,21 @@ export type GroupPart = Pick<
   'server' | 'failedAt' | 'hasWatchers' | 'hasStopped' | 'isCopy' | 'pinsVersion'
 >;
 
-/** The hash ring reads this tag itself, so members of older releases name the same owners. */
+/** The hash ring reads this tag itself, and gives such a member no keys. */
 export const STORE_ONLY_TAGS: Tags = { weight: '0' };
+
+/**
+ * This release as `MAJOR.MINOR`, so that a later one can tell whether it may run beside this member.
+ * Members of 0.10 announce none.
+ */
+const RELEASE = manifest.version.split('.', 2).join('.');
 
 /** The gossip tags of a member, without those of its store. */
 export function encodeTags(own: Pick<Member, 'run' | 'isTyped'> & GroupPart): Tags {
   const { run, server, failedAt, isTyped, hasWatchers } = own;
   const codec = isTyped === true ? 'typed' : 'json';
-  const common = failedAt === undefined ? { run, codec } : { run, codec, failedAt };
+  // With two large groups, gossip has no room for both `failedAt` and the release.
+  const common = failedAt === undefined ? { run, codec, v: RELEASE } : { run, codec, failedAt };
   if (server === undefined) return common;
   const { id, startCount, expect, stage, backup } = server;
   const isAwaiting = server.group === undefined && backup !== undefined;
@@ -34,6 +42,7 @@ export function encodeTags(own: Pick<Member, 'run' | 'isTyped'> & GroupPart): Ta
     ...(isAwaiting && { backup }),
     stage,
     recovery,
+    // Release 0.10 takes a member without this tag for one that compares no replicas.
     audits: '1',
     watchers: hasWatchers === true ? '1' : '0',
     ...common,
@@ -42,7 +51,7 @@ export function encodeTags(own: Pick<Member, 'run' | 'isTyped'> & GroupPart): Ta
 
 export function decodeMember({ name, endpoint, status, tags }: SerfMember): Member {
   const { run = '', failedAt, codec, watchers, weight } = tags;
-  const { id, starts, expect, group, stage, recovery, audits, backup } = tags;
+  const { id, starts, expect, group, stage, recovery, backup } = tags;
   const isAwaiting = group === AWAITED_GROUP;
   const server = (id: string): Server => ({
     id,
@@ -52,7 +61,6 @@ export function decodeMember({ name, endpoint, status, tags }: SerfMember): Memb
     backup: isAwaiting ? (backup ?? NO_BACKUP_FILE) : undefined,
     stage: STAGES.find((known) => known === stage) ?? 'new',
     recovery: recovery ? (JSON.parse(recovery) as Recovery) : undefined,
-    comparesCopies: audits !== undefined,
   });
   return {
     name,

@@ -117,16 +117,6 @@ test('a snapshot treats functions and toJSON as JSON does', () => {
   expect(digestOf(state.user)).toBe(digestOf({ name: 'ann' }));
 });
 
-test('release 0.4 reads the kinds of a snapshot that it does not know', () => {
-  // Its decoder, with the one kind that this state needs.
-  const revivers = { Map: (entries) => new Map(entries) };
-  const revive = (_, item) => (item?.$mark ? revivers[item.$mark[0]]?.(item.$mark[1]) : item);
-  const users = Object.assign(Object.create(null), { ann: new Map([[1, 2]]), bob: undefined });
-  expect(JSON.parse(encodeState({ users }, '$mark').text, revive)).toStrictEqual([
-    { users: { ann: new Map([[1, 2]]) } },
-  ]);
-});
-
 test('a snapshot of release 0.4 opens at its greatest depth', () => {
   const text = `[${'{"a":'.repeat(4_400)}{"$mark":["Date",7]}${'}'.repeat(4_400)}]`;
   let state = decodeState({ text, mark: '$mark' });

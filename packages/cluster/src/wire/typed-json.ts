@@ -6,10 +6,7 @@ import { types } from 'node:util';
 /** The mark of values. An object that has this key itself is written as the kind `Object`. */
 export const VALUE_MARK = '$';
 
-/**
- * The kind of an object without a prototype. Release 0.4 drops the unknown kinds of a snapshot, but
- * looks them up in a plain object. Under this name it finds `Object`, which returns the content.
- */
+/** The kind of an object without a prototype. Snapshots and logs hold this name. */
 const NO_PROTOTYPE = 'constructor';
 
 type Marked = readonly [kind: string, content: never];

@@ -60,45 +60,27 @@ describe.each([
   });
 });
 
-/** The store as an adapter sees it before or after its move from the version of release 0.5. */
-const atVersion = (version) => ({ ...store, status: () => ({ ...store.status(), version }) });
-
-/** Keyv on the adapter of release 0.5, which returns the stored value as it is. */
-function olderKeyv(Keyv, name) {
-  const adapter = keyvStore(store, { name });
-  adapter.get = async (key) => store.map(name).get(`3:own${key}`);
-  return new Keyv({ store: adapter, namespace: 'own' });
-}
-
 describe.each([
   ['Keyv 4', Keyv4],
   ['Keyv 5', Keyv5],
   ['Keyv 6', Keyv6],
 ])('the stored values of %s', (_, Keyv) => {
-  function open(version) {
+  function open() {
     const name = newName();
-    const cache = new Keyv({ store: keyvStore(atVersion(version), { name }), namespace: 'own' });
+    const cache = new Keyv({ store: keyvStore(store, { name }), namespace: 'own' });
     return { cache: cache.on('error', () => undefined), name };
   }
   const rows = (count) => Array(count).fill({ a: 'b', c: '"' });
   const mixed = { rows: rows(20), text: ':\'`\\"\ud83d', bytes: Buffer.of(0, 255) };
 
-  test.each([1, 2])('come back unchanged from a store of version %i', async (version) => {
-    const { cache } = open(version);
+  test('come back unchanged', async () => {
+    const { cache } = open();
     expect(await cache.set('b', mixed)).toBe(true);
     expect([await cache.get(['b']), await entriesOf(cache)]).toEqual([[mixed], [['b', mixed]]]);
   });
 
-  test('are read by release 0.5, or missed if it could not have stored them', async () => {
-    const { cache, name } = open(1);
-    await cache.set('small', mixed);
-    await cache.set('large', `${'x'.repeat(1_000_000)}${'"'.repeat(20_000)}`);
-    const older = olderKeyv(Keyv, name);
-    expect([await older.get('small'), await older.get('large')]).toEqual([mixed, undefined]);
-  });
-
-  test('take their shorter form in a store of version 2', async () => {
-    const { cache, name } = open(2);
+  test('take their shorter form', async () => {
+    const { cache, name } = open();
     for (const value of [rows(100), "'".repeat(2_000)]) {
       await cache.set('a', value);
       const [[, stored]] = await store.map(name).list();
@@ -107,7 +89,7 @@ describe.each([
   });
 
   test('are removed by a new value that the store refuses, with a warning', async () => {
-    const { cache, name } = open(1);
+    const { cache, name } = open();
     await cache.set('a', 'old');
     expect(await cache.set('a', 'x'.repeat(2 ** 20)).catch(() => false)).toBe(false);
     expect(await cache.get('a')).toBeUndefined();
@@ -156,7 +138,7 @@ test('a cache with bytesMax evicts the values that expire first', async () => {
 });
 
 test.each([1, 2])('a value may have 1 MiB of JSON in a store of version %i', async (version) => {
-  const cache = new Keyv5({ store: keyvStore(atVersion(version), { name: newName() }) });
+  const cache = new Keyv5({ store: keyvStore(store, { name: newName() }) });
   const large = `"a":"${'b'.repeat(90)}",`.repeat(10_350);
   expect(JSON.stringify(large).length).toBeGreaterThan(1_040_000);
   expect([await cache.set('a', large), (await cache.get('a')) === large]).toEqual([true, true]);

@@ -37,7 +37,6 @@ describe.each(SEEDS)('seed %i', (seed) => {
     const all = await fiveProcesses(seed);
     const { sim, stores, below } = all;
     const options = { excessPerProcess, windowMs: 600_000, timeoutMs: 500 };
-    // Release 0.5 writes the same keys as an exact limiter.
     const exact = limiterOn(stores[0], { ...options, excessPerProcess: 0 });
     const limiters = [exact, ...stores.map((store) => limiterOn(store, options))];
     const names = [...sim.names, 'script'];

@@ -1,6 +1,6 @@
-import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { StoreVersion } from '../../src/store/sending/store-version.js';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { loneStore } from '../store/simulated-store.js';
+import { holdAtVersion1 } from '../store/version-1.js';
 import { operatorOf } from './run-command.js';
 
 let [sim, store, operator] = [];
@@ -127,8 +127,7 @@ describe('on a store of version 2', () => {
 });
 
 test('on a store of version 1, it counts jobs, shows and retries failed ones, and moves nothing', async () => {
-  const founding = vi.spyOn(StoreVersion.prototype, 'ofFirstCommand', 'get').mockReturnValue(1);
-  onTestFinished(() => founding.mockRestore());
+  holdAtVersion1();
   await start();
   await addFailed('mails', ['a', 'ab', 'c']);
   expect(await run('retry', 'mails', 'a')).toMatch(/^0 The job is queued/);
@@ -139,6 +138,6 @@ test('on a store of version 1, it counts jobs, shows and retries failed ones, an
   expect((await json('list', 'mails', '-after', 'ab')).jobs).toMatchObject([{ id: 'c' }]);
   expect(await run('get', 'mails', 'c')).toMatch(/\nError +c$/);
   for (const line of ['get mails a', 'list mails -state waiting', 'cancel mails a', 'pause mails'])
-    expect(await run(...line.split(' '))).toMatch(/^2 .*version: 2/);
+    expect(await run(...line.split(' '))).toMatch(/^2 .*needs version 2/);
   expect(store.status().version).toBe(1);
 });

@@ -1,8 +1,7 @@
-import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { jsonText } from '../../src/cli/context.js';
 import { reportOf } from '../../src/cli/status-report.js';
 import { statusText } from '../../src/cli/status-text.js';
-import { Links } from '../../src/node/links.js';
 import { simulatedCluster } from '../simulated-cluster.js';
 import { quietStore } from '../store/quiet-store.js';
 import { operatorOf } from './run-command.js';
@@ -19,16 +18,6 @@ async function settled(settings) {
     return { code, stderr, ...JSON.parse(stdout || '{}') };
   };
   return { sim, text, status, nameOf: (node) => sim.at(node).cluster.name };
-}
-
-/** Members that start before the returned function is called lack the methods, as those of 0.4 do. */
-function startAsOldRelease() {
-  const { handle } = Links.prototype;
-  const spy = vi.spyOn(Links.prototype, 'handle').mockImplementation(function (method, handler) {
-    if (!method.startsWith('$status')) handle.call(this, method, handler);
-  });
-  onTestFinished(() => spy.mockRestore());
-  return () => spy.mockRestore();
 }
 
 test('a healthy group with a spare', async () => {
@@ -153,20 +142,6 @@ describe('without replicate', () => {
     sim.world.partition([['operator'], ['n1']]);
     expect(await text()).toMatchObject({ code: 2, stderr: containing('no answer within 5 s') });
     expect((await text([], { PEERS: '' })).stderr).toContain('127.0.0.1:7950');
-  });
-
-  test('a member of release 0.4 is named, whichever member is asked', async () => {
-    const endOldRelease = startAsOldRelease();
-    const { sim, status, nameOf } = await settled({ count: 1, expect: 0 });
-    endOldRelease();
-    const problems = [containing(`${nameOf('n1')}: it runs release 0.4`)];
-    const incomplete = containing('this list may lack members');
-    expect(await status()).toMatchObject({ code: 1, problems: [...problems, incomplete] });
-    sim.add('n2');
-    await sim.settle();
-    const members = [{ state: 'old-release', isReady: null }, { state: 'answered' }];
-    for (const PEERS of ['app', nameOf('n2')])
-      expect(await status([], { PEERS })).toMatchObject({ code: 1, problems, members });
   });
 });
 

@@ -25,12 +25,9 @@ test.each([
   expect(new Date(after(Date.parse(from)))).toEqual(new Date(to));
 });
 
-test.each(['2024-03-31', '2024-10-27'])(
-  'a member of 0.5 claims the same daily tick on %s',
-  (day) => {
-    const { rule, after } = timetableOf('30 2 * * *', 'Europe/Berlin', 0, 'report');
-    const old = new Cron('30 2 * * *', { timezone: 'Europe/Berlin' });
-    expect(new Date(after(Date.parse(day)))).toEqual(old.nextRun(new Date(day)));
-    expect(rule).toBe('30 2 * * * Europe/Berlin');
-  },
-);
+test.each(['2024-03-31', '2024-10-27'])('a daily tick is that of croner on %s', (day) => {
+  const { rule, after } = timetableOf('30 2 * * *', 'Europe/Berlin', 0, 'report');
+  const old = new Cron('30 2 * * *', { timezone: 'Europe/Berlin' });
+  expect(new Date(after(Date.parse(day)))).toEqual(old.nextRun(new Date(day)));
+  expect(rule).toBe('30 2 * * * Europe/Berlin');
+});

@@ -45,7 +45,7 @@ test.each([
   '2027-03-28T02:30:00',
   '2027-06-01 09:00',
   '2027-06-01T09:00:00.250Z',
-])('%s means the same as in 0.5', (expression) => {
+])('%s means the same as in croner', (expression) => {
   const old = new Cron(expression, { timezone: 'Europe/Berlin' });
   expect(ticksOf(expression, 'Europe/Berlin')).toEqual(old.nextRuns(COUNT, START));
 });

@@ -112,11 +112,11 @@ test('an abandoned write stays open if the attempt to use up its id gets no answ
   expect(sent().at(-1).operations).toEqual(['z']);
 });
 
-test('a recovery ends the history, and a member that tells of none does not', async () => {
+test('a recovery ends the history', async () => {
   const { connection } = await writing();
   const { ended } = connection.history;
-  for (const recoveryCount of [1, undefined]) connection.noteHello({ recoveryCount, ...HELLO });
+  connection.noteHello({ recoveryCount: 1, ...HELLO });
   expect(ended.aborted).toBe(false);
-  connection.noteHello({ recoveryCount: 2, ...HELLO });
+  connection.noteHello({ ...HELLO, recoveryCount: 2 });
   expect(ended.aborted).toBe(true);
 });

@@ -1,6 +1,7 @@
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { z } from 'zod';
 import { loneStore, simulatedStore } from './simulated-store.js';
+import { holdAtVersion1 } from './version-1.js';
 
 const MIB = 1024 * 1024;
 const { execArgv } = process;
@@ -206,14 +207,15 @@ test('small writes may take the half of the heap that an empty store leaves', as
 });
 
 test('a large store of version 1 may take half of the heap, also after its move', async () => {
-  const options = { expect: 1, version: 1 };
+  const options = { expect: 1 };
+  const release = holdAtVersion1();
   process.execArgv = ['--max-old-space-size=2'];
   const sim = await simulatedStore({ count: 1, options });
   const set = (key) => sim.at('n1').store.map('m').set(key, 'x'.repeat(200_000));
   for (const key of 'abcd') await sim.run(() => set(key));
   await sim.sleep(3_000);
   await sim.close('n1');
-  options.version = 2;
+  release();
   sim.world.restart('n1');
   await sim.until(() => sim.stores()[0]?.status().version === 2);
   await sim.run(() => set('e'));

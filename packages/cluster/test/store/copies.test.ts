@@ -1,7 +1,6 @@
 // Tests members with the role `copy`.
 import { afterEach, expect, test, vi } from 'vitest';
 import { startCluster } from '../../src/index.js';
-import { Membership } from '../../src/node/membership.js';
 import { operatorOf } from '../cli/run-command.js';
 import { addClient } from './simulated-clients.js';
 import { simulatedStore } from './simulated-store.js';
@@ -206,27 +205,5 @@ test('a copy refuses a store that its heap cannot hold, and stops when the store
       "role must be 'copy'",
       "role: 'copy' instead, or connectStore",
     ].map((text) => expect.stringContaining(text)),
-  );
-});
-
-test('without a leader of this release, a copy says that the voters must be upgraded first', async () => {
-  const { ofGroup } = Membership.prototype;
-  // The copy sees members of 0.5, which see no server in it.
-  vi.spyOn(Membership.prototype, 'ofGroup').mockImplementation(function (kind) {
-    const members = ofGroup.call(this, kind);
-    const seen = (member) => {
-      if (member.isCopy !== true) return { ...member, storeVersion: 1 };
-      return member.name === members.name ? member : { ...member, server: undefined };
-    };
-    return { ...members, all: () => members.all().map(seen) };
-  });
-  const sim = await withCopies();
-  sim.add('web');
-  await sim.sleep(5_000);
-  expect(sim.at('web').store.status().problem).toMatch(
-    /^release 0\.5 takes no copies.*Upgrade the voters first$/,
-  );
-  expect((await sim.failure(() => sim.at('web').store.map('m').get('k'))).message).toContain(
-    'Upgrade the voters first',
   );
 });

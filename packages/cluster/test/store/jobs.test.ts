@@ -414,10 +414,3 @@ test('with keepSmallResults: false, only a result that is asked for is read and 
     expect(await queue.run(0)).toEqual({ token: 'secret' });
   });
 });
-
-test('run on a new store with version: 1 names itself and the option', async () => {
-  const { sim, store } = await loneStore({ version: 1 });
-  expect((await sim.failure(() => store.queue('q').run(0))).message).toMatch(
-    /^\[INVALID_CONFIG] .*\(run\).* needs version 2.*the option version: 1/,
-  );
-});

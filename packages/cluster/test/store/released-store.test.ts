@@ -112,6 +112,7 @@ async function expectWhole(sim, facts) {
     expect(ticks[0]).toBeGreaterThan(facts[name].tickMs);
     expect(ticks[0]).toBeLessThan(calledAtMs);
   }
+  for (const one of sim.stores()) expect(one.status().version).toBe(2);
   expect(sim.log.filter(({ level }) => level === 'error')).toEqual([]);
   expect(sim.log.filter(({ message }) => /differ|repair/.test(message))).toEqual([]);
 }

@@ -2,7 +2,6 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { CommandService } from '../../src/node/group/command-service.js';
 import { DiskLimits } from '../../src/node/group/disk-limits.js';
 import { DiskRoom } from '../../src/node/group/disk-room.js';
-import { StoreVersion } from '../../src/store/sending/store-version.js';
 import {
   expectNoHarm,
   expectUsableAgain,
@@ -13,6 +12,7 @@ import {
   takeRoom,
   VALUE,
 } from './simulated-disks.js';
+import { holdAtVersion1 } from './version-1.js';
 
 test.each(SEEDS)('disks that fill together refuse data and stop nobody, seed %i', async (seed) => {
   const sim = await storeOn(6 * MIB, { seed });
@@ -201,10 +201,7 @@ test('the log of a state of its own fits itself to a small disk, too', async () 
 });
 
 test('a store at version 1 keeps to its disks, too, even with the errors of failed jobs', async () => {
-  for (const getter of ['ofCommands', 'ofFirstCommand'] as const) {
-    const version = vi.spyOn(StoreVersion.prototype, getter, 'get').mockReturnValue(1);
-    onTestFinished(() => version.mockRestore());
-  }
+  holdAtVersion1();
   const sim = await storeOn(3 * MIB);
   const { store } = sim.storeLeader();
   const queue = store.queue('jobs');

@@ -9,7 +9,6 @@ afterEach(() => vi.restoreAllMocks());
 /** A store whose third member announces version 1 for as long as `old.name` is set. */
 async function mixedStore() {
   const old = { name: undefined };
-  const options = {};
   const viewOf = Object.getOwnPropertyDescriptor(Replica.prototype, 'view').get;
   vi.spyOn(Replica.prototype, 'view', 'get').mockImplementation(function () {
     const view = viewOf.call(this);
@@ -27,10 +26,10 @@ async function mixedStore() {
     if (name === 'n3' && !('wasSet' in old))
       Object.assign(old, { name: cluster.name, wasSet: true });
   };
-  const sim = await simulatedStore({ options, onStart });
+  const sim = await simulatedStore({ onStart });
   const versions = () => sim.stores().map((store) => store.status().version);
   const warnings = () => sim.log.filter(({ message }) => message.includes('has version 1'));
-  return { sim, old, options, versions, warnings };
+  return { sim, old, versions, warnings };
 }
 
 test('a new store begins at version 2, also with a write that waits for its founding', async () => {
@@ -54,10 +53,8 @@ test('a member that waits for the founding holds no write whose caller has left'
   expect(send).toHaveBeenCalled();
 });
 
-test('an older store stays, and says once what is off, until a member asks with the option', async () => {
-  const { sim, old, options, versions, warnings } = await mixedStore();
-  await sim.sleep(2_000);
-  old.name = undefined;
+test('a store of version 1 says once what is off, and moves unasked as soon as it may', async () => {
+  const { sim, old, versions, warnings } = await mixedStore();
   const { store } = sim.at('n1');
   await sim.run(() => store.lock('l', (signal) => store.map('things').set('k', 1, { signal })));
   await sim.sleep(15_000);
@@ -67,16 +64,13 @@ test('an older store stays, and says once what is off, until a member asks with 
       .map(({ node }) => node)
       .sort(),
   ).toEqual(['n1', 'n2', 'n3']);
-  expect(warnings()[0].message).toMatch(/not fenced.*option version: 2/);
-  options.version = '2';
-  await sim.close('n2');
-  sim.world.restart('n2');
-  await sim.untilStoreWorks();
+  expect(warnings()[0].message).toMatch(/not fenced.*not known to apply version 2/);
+  old.name = undefined;
   await sim.until(() => versions().join() === '2,2,2');
   expect(await sim.run(() => sim.at('n2').store.map('things').get('k'))).toBe(1);
 });
 
-test('a map with a bound asks for the move, which waits for an old server, also one that is down', async () => {
+test('the move, and so the bound of a map, waits for an old server, also one that is down', async () => {
   const { sim, old, versions, warnings } = await mixedStore();
   await sim.sleep(2_000);
   const cache = sim.at('n1').store.map('cache', { bytesMax: 1_024 });
@@ -87,8 +81,7 @@ test('a map with a bound asks for the move, which waits for an old server, also 
   sim.world.crash('n3');
   await sim.sleep(15_000);
   expect([await sim.run(fill), versions()]).toEqual([20, [1, 1]]);
-  expect(warnings().at(-1)).toMatchObject({
-    node: 'n1',
+  expect(warnings().find(({ node }) => node === 'n1')).toMatchObject({
     message: expect.stringContaining(old.name),
   });
   sim.world.restart('n3');
@@ -98,7 +91,7 @@ test('a map with a bound asks for the move, which waits for an old server, also 
   expect(await sim.run(fill)).toBe(9);
 });
 
-test('a new call of a queue names the old members, and moves the store with its jobs', async () => {
+test('a new call of a queue names the awaited members, and the store moves with its jobs', async () => {
   const { sim, old, versions } = await mixedStore();
   const [queue, script] = [sim.at('n1').store.queue('q'), await addClient(sim, 'script')];
   const ran = [];
@@ -106,7 +99,7 @@ test('a new call of a queue names the old members, and moves the store with its 
   await sim.run(async () => {
     for (const id of 'abc') await script.queue('q').add(id, { id });
     for (const call of [(own) => own.add(0, { priority: 1 }), (own) => own.get('a')])
-      await expect(call(script.queue('q'))).rejects.toThrow(/INVALID_CONFIG.*version: 2/);
+      await expect(call(script.queue('q'))).rejects.toThrow(/INVALID_CONFIG.*needs version 2/);
     queue.work((data) => ran.push(data), { keepDone: { count: 9 } });
     await expect(queue.pause({ timeoutMs: 2_500 })).rejects.toThrow(old.name);
     expect([ran, versions()]).toEqual([[], [1, 1, 1]]);

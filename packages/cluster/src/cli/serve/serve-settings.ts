@@ -36,7 +36,7 @@ const STORE_HELP = {
   logBytesMax: 'The room for the log, in bytes.',
   drainMs:
     'The milliseconds for which a voter that the majority needs waits for jobs and locks before it stops.',
-  version: "The version of the store's commands.",
+  version: 'Has no effect, and must be 2.',
   restoreFrom:
     'The path of a backup from which a new store is bootstrapped. It has no effect if the directory already holds a store.',
   recover:

@@ -42,7 +42,7 @@ export function cutLinksAmong(view: GroupView, ids: readonly string[]): readonly
 
 function isOver(view: GroupView, [one, other]: Link): boolean {
   const hears = (from: string, to: string): boolean =>
-    reportOf(view, from)?.heardVoters?.includes(to) === true;
+    reportOf(view, from)?.heardVoters.includes(to) === true;
   return (
     !view.servers.has(one) || !view.servers.has(other) || hears(one, other) || hears(other, one)
   );

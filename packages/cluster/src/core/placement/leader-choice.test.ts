@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { COPY, placedView, RELEASE_05, silent } from '../../../test/placed-views.js';
+import { COPY, placedView, silent } from '../../../test/placed-views.js';
 import { FAILED } from '../../../test/views.js';
 import { lastMoveOf, recentMove } from './last-move.js';
 import { betterLeader, leaderCandidates } from './leader-choice.js';
@@ -57,7 +57,11 @@ test.each([
   ['a copy is silent', '- - - -', { ...CUT, servers: { d: COPY } }],
   ['a failed member is silent', '- - - -', { ...CUT, servers: { d: FAILED } }],
   ['the voters change', '- - - -', { ...CUT, outgoingVoters: ['a'] }],
-  ['the voters are unfit', '- - - -', { ...CUT, reports: { b: RELEASE_05, c: { differs: true } } }],
+  [
+    'the voters are unfit',
+    '- - - -',
+    { ...CUT, reports: { b: { failedAt: 'x' }, c: { differs: true } } },
+  ],
   ['the first of home has just returned', 'us eu ap', { home, unsteady: ['b'] }],
   ['the first of home is about to get a vote', 'ap us us eu', { home, unsteady: ['d'] }],
   [

@@ -83,10 +83,9 @@ function ableVoters(view: GroupView): readonly string[] {
   return view.log.voters.filter((id) => id !== view.own.id && canLead(view, id));
 }
 
-/** Release 0.5 cannot measure its reach, and reports no `heardVoters`. */
 function canLead(view: GroupView, id: string): boolean {
-  const { heardVoters, differs, failedAt } = reportOf(view, id) ?? {};
-  return isPresent(view, id) && heardVoters !== undefined && !differs && failedAt === undefined;
+  const report = reportOf(view, id);
+  return isPresent(view, id) && report?.differs === false && report.failedAt === undefined;
 }
 
 function isSilent({ log }: GroupView, id: string): boolean {

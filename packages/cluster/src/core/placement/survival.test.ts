@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { COPY, placedView, RELEASE_05, silent } from '../../../test/placed-views.js';
+import { COPY, placedView, silent } from '../../../test/placed-views.js';
 import { survivedLoss } from './survival.js';
 import { placementWarnings } from './warnings.js';
 
@@ -24,8 +24,8 @@ test.each([
   ['1 1 2 2 3', { ...FIVE, progress: { e: silent(1_000) } }, 'member'],
   ['1 1 2 2 3', { ...FIVE, reports: { e: hears('abc') } }, 'member'],
   ['1 1 2 2 3', { ...FIVE, reports: { e: hears('acd') } }, 'zone'],
-  ['1 2 3', { reports: { c: RELEASE_05 } }, 'member'],
-  ['1 2 3', { reports: { b: RELEASE_05, c: RELEASE_05 } }, undefined],
+  ['1 2 3', { reports: { c: null } }, 'member'],
+  ['1 2 3', { reports: { b: null, c: null } }, undefined],
   ['1 2 3', { leaderId: 'b', reports: { b: { survives: 'zone' } } }, 'zone'],
   ['1 2 3', { leaderId: 'b', reports: { b: { survives: 'zone', ageMs: 3_001 } } }, undefined],
   ['1 2 3', { leaderId: undefined }, undefined],

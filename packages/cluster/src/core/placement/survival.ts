@@ -18,8 +18,8 @@ export function survivedLoss(view: GroupView): Loss | undefined {
   const { own, log } = view;
   if (log.leaderId !== own.id) return reportOf(view, log.leaderId ?? '')?.survives;
   const present = allVoters(log).filter((id) => isPresent(view, id));
-  // Nobody measures the link between two followers of release 0.5.
-  const isUnmeasured = (id: string): boolean => reportOf(view, id)?.heardVoters === undefined;
+  // Nobody measures the link between two followers that have not reported.
+  const isUnmeasured = (id: string): boolean => reportOf(view, id) === undefined;
   if (present.filter(isUnmeasured).length > 1) return undefined;
   const broken = brokenLinks(view);
   const survivesEach = (fallTogether: (one: string, other: string) => boolean): boolean =>
@@ -38,7 +38,7 @@ export function survivedLoss(view: GroupView): Loss | undefined {
 export function brokenLinks(view: GroupView): readonly Link[] {
   const followers = allVoters(view.log).filter((id) => id !== view.own.id && isPresent(view, id));
   const misses = (one: string, other: string): boolean =>
-    reportOf(view, one)?.heardVoters?.includes(other) === false;
+    reportOf(view, one)?.heardVoters.includes(other) === false;
   return followers
     .flatMap((one, at) => followers.slice(at + 1).map((other): Link => [one, other]))
     .filter(([one, other]) => misses(one, other) || misses(other, one));

@@ -41,7 +41,7 @@ export interface CommandServiceParts {
   readonly codec: Codec;
   readonly links: GroupLinks;
   readonly entryClock: EntryClock;
-  /** The outcomes of a batch are followed by `[term, commitIndex]`, which release 0.5 ignores. */
+  /** The outcomes of a batch are followed by `[term, commitIndex]`. */
   readonly tellsCommits: boolean;
 }
 
@@ -69,8 +69,7 @@ export class CommandService {
     if (isLeading) return this.#proposeInParts(batch);
     const to = relay ?? leader;
     if (to === undefined) throw notHere(problem ?? 'no leader is known');
-    // Release 0.4, the only one that compares no replicas, lacks the method.
-    if (to === leader && leader.server.comparesCopies && batch.lines.length <= FEW_COUNT_MAX)
+    if (to === leader && batch.lines.length <= FEW_COUNT_MAX)
       return textOf(links.call(to, FEW_METHOD, encodeCommands(batch), attempt));
     const method = relay === undefined ? SUBMIT_METHOD : RELAY_METHOD;
     return textsOf(links.stream(to, method, encodeCommands(batch), attempt));
@@ -119,7 +118,7 @@ export class CommandService {
     if (!mayGoOn()) await server.changes.until(mayGoOn, FIRST_COMMAND_MS);
     const { own, view, raft } = server.status;
     if (batch.group !== own.group) throw notHere('the leader is of another group');
-    if ((batch.recoveryCount ?? Infinity) < recoveryCountOf(own))
+    if (batch.recoveryCount < recoveryCountOf(own))
       throw notHere('the group was recovered, and the sender has not caught up with that');
     const obstacle = this.#obstacle();
     if (obstacle !== undefined) throw notHere(obstacle);

@@ -1,13 +1,11 @@
 import type { Report } from '../../core/group-view.js';
 import { isAlive, type Member } from '../../core/member.js';
-import { sleep, within } from '../waiting.js';
+import { within } from '../waiting.js';
 import type { ServerParts } from './raft-node.js';
 import type { Reports } from './reports.js';
 
 /** A restart at a new address waits this long for its former address. */
 const ANSWER_MS = 1_000;
-/** Release 0.4 answers without its id, so gossip gets this long to show who has the address. */
-const GOSSIP_MS = 3_000;
 
 /**
  * Keeps a copy of a directory from starting beside the original. Raft would count the two as one
@@ -23,13 +21,7 @@ export async function requireOnlyProcess(
   const { clock } = parts.host;
   const check = async (member: Member): Promise<void> => {
     const report = await within(clock, ANSWER_MS, reports.ask(member));
-    // Release 0.4 answers also after it has given its directory to this process.
-    if (report === undefined || (report.id === undefined && !isAlive(member))) return;
-    if (report.id === undefined) await sleep(clock, GOSSIP_MS);
-    const isListed = othersWithId(id, parts)
-      .filter(isAlive)
-      .some(({ run }) => run === member.run);
-    if (report.id === undefined ? isListed : report.id === id) throw copyError(member, parts);
+    if (report?.id === id) throw copyError(member, parts);
   };
   await Promise.all(othersWithId(id, parts).map(check));
 }

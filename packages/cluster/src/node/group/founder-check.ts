@@ -1,4 +1,4 @@
-import { AWAITED_GROUP, isAlive, type Member, type Server, serversOf } from '../../core/member.js';
+import { isAlive, type Member, type Server, serversOf } from '../../core/member.js';
 import { textOfBytes } from '../../wire/json.js';
 import type { GroupLinks } from '../links.js';
 import type { GroupMembers } from '../membership.js';
@@ -6,11 +6,11 @@ import { SERVER_METHOD } from './reports.js';
 
 /**
  * A server's answer to a founder. It names the backup, so that a founder that does not know of
- * `restoreFrom`, by old tags or as release 0.4, founds nothing.
+ * `restoreFrom`, since its tags are old, founds nothing.
  */
-export function serverAnswer({ id, group, backup, comparesCopies }: Server): string {
+export function serverAnswer({ id, group, backup }: Server): string {
   if (group !== undefined || backup === undefined) return group ?? `id ${id}`;
-  return comparesCopies === false ? AWAITED_GROUP : `id ${id} backup ${backup}`;
+  return `id ${id} backup ${backup}`;
 }
 
 /**

@@ -1,4 +1,3 @@
-import { isRpcError } from '@konsul/rpc';
 import { labelPoll } from '@konsul/runtime';
 import type { Contact, GroupView, Report } from '../../core/group-view.js';
 import { isAlive, type Member } from '../../core/member.js';
@@ -26,7 +25,7 @@ const SURVEY_AFTER_MS = 3_000;
 const UNLISTED_MS = 10_000;
 
 interface Heard {
-  readonly report: Partial<Report>;
+  readonly report: Report;
   readonly atMs: number;
   readonly closingAtMs: number | undefined;
 }
@@ -77,33 +76,25 @@ export class Reports {
     for (const [id, member] of servers) {
       if (id === own.id) continue;
       if (log.isQuiet && (view.contacts.get(id)?.ageMs ?? Infinity) < VOTERS_PAUSE_MS) continue;
-      if (id === log.leaderId) this.askEvery(LEADER_PAUSE_MS, member, log.voters);
+      if (id === log.leaderId) this.askEvery(LEADER_PAUSE_MS, member);
       else if (asksAll && isAlive(member)) this.askEvery(OTHERS_PAUSE_MS, member);
       else if (isAlive(member) && triesLink(id)) this.askEvery(VOTERS_PAUSE_MS, member);
     }
   }
 
-  askEvery(pauseMs: number, member: Member, leaderOf?: readonly string[]): void {
+  askEvery(pauseMs: number, member: Member): void {
     const askedAtMs = this.#askedAtMs.get(member.run) ?? Number.NEGATIVE_INFINITY;
-    if (this.#host.clock.nowMs() - askedAtMs >= pauseMs) void this.ask(member, leaderOf);
+    if (this.#host.clock.nowMs() - askedAtMs >= pauseMs) void this.ask(member);
   }
 
-  /**
-   * @param leaderOf - the voters, if the member leads them.
-   * @returns undefined if no server answers there.
-   */
-  async ask(member: Member, leaderOf?: readonly string[]): Promise<Partial<Report> | undefined> {
+  /** @returns undefined if no server answers there. */
+  async ask(member: Member): Promise<Report | undefined> {
     const atMs = this.#host.clock.nowMs();
     this.#askedAtMs.set(member.run, atMs);
     try {
       const body = this.#ownReport === undefined ? NOTHING : encode(this.#ownReport());
       labelPoll(body);
-      const report = await this.#links
-        .call(member, REPORT_METHOD, body, ATTEMPT)
-        .then(decode, (error: unknown) => {
-          if (!isRpcError(error, 'UNKNOWN_METHOD')) throw error;
-          return this.#askRelease04(member, leaderOf);
-        });
+      const report = decode(await this.#links.call(member, REPORT_METHOD, body, ATTEMPT));
       this.#note(report, atMs);
       return report;
     } catch {
@@ -120,24 +111,10 @@ export class Reports {
     for (const run of this.#askedAtMs.keys()) if (!runs.has(run)) this.#askedAtMs.delete(run);
   }
 
-  async #askRelease04(
-    member: Member,
-    voters: readonly string[] | undefined,
-  ): Promise<Partial<Report> & Pick<Report, 'run'>> {
-    const { run } = member;
-    const method = voters === undefined ? SERVER_METHOD : VOTERS_METHOD;
-    const answer = await this.#links.call(member, method, NOTHING, ATTEMPT);
-    if (voters === undefined || answer.length > 0) return { run };
-    return {
-      run,
-      health: { voters, missing: [], stalled: [], silent: [], isSettled: true, isStalled: false },
-    };
-  }
-
-  #note(report: Partial<Report> & Pick<Report, 'run'>, atMs: number): void {
+  #note(report: Report, atMs: number): void {
     const before = this.#heard.get(report.run);
     // Calls in the two directions can overtake each other, and closing is for good.
-    if (report.isClosing === true)
+    if (report.isClosing)
       this.#heard.set(report.run, { report, atMs, closingAtMs: before?.closingAtMs ?? atMs });
     else if (before === undefined || (before.atMs <= atMs && before.closingAtMs === undefined))
       this.#heard.set(report.run, { report, atMs, closingAtMs: undefined });

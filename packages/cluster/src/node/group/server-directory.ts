@@ -100,7 +100,7 @@ export class ServerDirectory {
     if (kindOf(saved.id) !== kind)
       throw this.unusable(`it belongs to ${OPENERS[kindOf(saved.id)]}, not to ${OPENERS[kind]}`);
     const { group, stage } = saved;
-    // Release 0.4 let the owner's group read the logs and the snapshots.
+    // In directories of release 0.4, the owner's group may read the logs and the snapshots.
     for (const name of names.filter((one) => one.startsWith(LOG_PREFIX)))
       await host.disk.makeSecret?.(`${path}/${name}`);
     const isLogDue = group !== undefined && stage !== 'new';
@@ -265,7 +265,7 @@ export function unusable(path: string, reason: string, cause: unknown): ClusterE
   return new ClusterError('DIRECTORY_UNUSABLE', `cannot use ${path}: ${reason}`, { cause });
 }
 
-/** Release 0.4 writes only the fields of `Server`, and ignores the others. */
+/** Directories of release 0.4 have only the fields of `Server`. */
 type SavedServer = Omit<Server, 'expect'> & Partial<OwnServer>;
 type Saved = SavedServer & { readonly format: number; readonly cluster: string };
 

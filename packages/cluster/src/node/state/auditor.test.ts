@@ -15,9 +15,8 @@ async function leading(answers = {}, machine = sumMachine()) {
       const damaged = { ...same, finding: { ...same.finding, digest: 13 } };
       const differs = { differs: true, isUnrepaired: false };
       const unrepaired = { differs: true, isUnrepaired: true };
-      const old = { ...damaged, isUnrepaired: undefined };
       return (
-        { same, damaged, differs, unrepaired, old }[answers[id] ?? 'same'] ??
+        { same, damaged, differs, unrepaired }[answers[id] ?? 'same'] ??
         Promise.reject(new Error('absent'))
       );
     };
@@ -40,15 +39,10 @@ describe('an audit', () => {
     [{ b: 'differs' }, 'ac', ''],
     [{ b: 'damaged', c: 'differs' }, 'a', 'b'],
     [{ b: 'absent' }, 'ac', ''],
-    [{ b: 'old', c: 'old' }, 'abc', ''],
   ])('with %j finds that %s agree', async (answers, agreeing, invalidated) => {
     const { audit, called, auditor, hash } = await leading(answers);
     expect([await audit(), called('invalidate')]).toEqual([agreeing, invalidated]);
     expect([auditor.isOutvoted, hash.differs]).toEqual([invalidated === 'a', invalidated === 'a']);
-  });
-
-  test('compares a database with that of release 0.5', async () => {
-    expect(await (await leading({ b: 'old' }, diskSum())).audit()).toBe('ac');
   });
 
   test('waits a minute for a voter that could decide a tie', async () => {
@@ -120,12 +114,12 @@ describe('an audit', () => {
     expect(parts).toEqual([1, 2, 3, 1]);
   });
 
-  test('is told only for its own entry, and without the digest to release 0.5', async () => {
+  test('is told only for its own entry', async () => {
     const { copy, ask, auditor } = await leading();
     const { hash, digest } = copy.audit();
     const findingAt = async (index, more) => (await ask('finding', { index, ...more })).finding;
-    expect(await findingAt(2, { checksRepairs: true })).toEqual({ hash, digest });
-    expect([await findingAt(2), await findingAt(1)]).toEqual([{ hash }, undefined]);
+    expect(await findingAt(2)).toEqual({ hash, digest });
+    expect(await findingAt(1)).toBeUndefined();
     expect(auditor.hasFinalAudit).toBe(false);
     await findingAt(2, { isFinal: true });
     expect(auditor.hasFinalAudit).toBe(true);

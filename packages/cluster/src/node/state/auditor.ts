@@ -60,15 +60,14 @@ export class Auditor {
       });
       return this.#queued;
     });
-    handleReplicaCall(links, 'finding', async ({ index, isFinal, checksRepairs }) => {
+    handleReplicaCall(links, 'finding', async ({ index, isFinal }) => {
       // A replica that is being replaced applies nothing.
       if (!state.hash.differs && state.hash.index < index) await this.#catchUp();
       if (isFinal) this.#finalTerm = server.status.view?.log.term;
       const finding = state.lastAudit?.index === index ? state.lastAudit.finding : undefined;
-      const isShown = checksRepairs || (state.storage.form === undefined && !finding?.isKept);
       return {
         differs: state.hash.differs,
-        finding: isShown ? finding : finding && withoutDigest(finding),
+        finding,
         isUnrepaired: state.unrepaired !== undefined,
       };
     });
@@ -131,7 +130,7 @@ export class Auditor {
   }
 
   /** The followers that answer, with the states of their replicas once they have applied `index`. */
-  async findings(index: number, isFinal = false): Promise<Map<string, ReplicaReport | undefined>> {
+  async findings(index: number, isFinal = false): Promise<Map<string, ReplicaReport>> {
     const answers = this.#followers().map((member) =>
       replicaCall(this.#parts.links, member, ['finding', { index, isFinal, checksRepairs: true }], {
         timeoutMs: FINDING_MS,
@@ -158,17 +157,14 @@ export class Auditor {
     const { form } = state.storage;
     const findings = new Map<string, Finding | null>([[own.id, finding]]);
     for (const [id, answer] of await this.findings(index, isFinal)) {
-      if (answer?.differs !== false) findings.set(id, null);
-      else if (answer.finding !== undefined) {
-        const isCompared = form === undefined || answer.isUnrepaired !== undefined;
-        findings.set(id, isCompared ? answer.finding : withoutDigest(answer.finding));
-      }
+      if (answer.differs) findings.set(id, null);
+      else if (answer.finding !== undefined) findings.set(id, answer.finding);
     }
     const hasRival = [...findings.values()].some(
       (one) => one?.digest !== undefined && one.digest !== (finding.digest ?? one.digest),
     );
     if (hasRival && form !== undefined && (await state.hold(() => form.differsFromItself())))
-      findings.set(own.id, withoutDigest(finding));
+      findings.set(own.id, { hash: finding.hash, digest: undefined });
     const nowMs = host.clock.nowMs();
     const sinceMs = this.#undecided?.sinceMs ?? nowMs;
     const isPatient = nowMs - sinceMs < PATIENCE_MS;
@@ -224,12 +220,4 @@ export class Auditor {
       throw notHere('the leader has changed');
     });
   }
-}
-
-/**
- * Release 0.5 does not check its repairs, so an image of another form would erase its replica. Therefore
- * only outcomes are compared with such a member, if the program chooses the form.
- */
-function withoutDigest(finding: Finding): Finding {
-  return { hash: finding.hash, digest: undefined };
 }

@@ -75,7 +75,6 @@ describe('a state in memory', () => {
     machine.restore = (saved) => restore(machine, saved);
     const { leader, copy } = await pair(renamed(), machine);
     expect([await copy.replaceBy(leader), machine.state]).toEqual([false, { sum: 3 }]);
-    expect(copy.storage.form.hasMetOtherForm).toBe(true);
   });
 
   test('is converted at a start, and refused there if restore ignores it', async () => {
@@ -83,10 +82,6 @@ describe('a state in memory', () => {
     await leader.restore(leader);
     await copy.restore(leader);
     expect([copy.machine.state, copy.log]).toEqual([{ sum: 7 }, []]);
-    expect([leader, copy].map(({ storage }) => storage.form.hasMetOtherForm)).toEqual([
-      false,
-      true,
-    ]);
     await expect(leader.restore(copy)).rejects.toThrow(/ignored most.*"sum"/);
   });
 

@@ -85,14 +85,12 @@ describe('a read at a follower', () => {
     expect(await read()).toBeUndefined();
   });
 
-  test('is free under a leader of release 0.4, and at a leader unless it differs', async () => {
+  test('is free at a leader unless it differs', async () => {
     const { read, show, copy } = await following(sumMachine(2));
     show();
     expect(await read()).toBe(1);
     copy.contradict();
     expect(await read()).toBeUndefined();
-    show({ ...UNDER_B, servers: { b: { comparesCopies: false } } });
-    expect(await read()).toBe(1);
   });
 });
 
@@ -158,7 +156,6 @@ describe('a repair', () => {
 });
 
 describe("a leader's image", () => {
-  const CHECKS = { reports: { b: { unrepaired: null } } };
   async function serving(facts, machine = sumMachine()) {
     const copy = await copyOf(machine);
     await copy.apply(1);
@@ -173,13 +170,12 @@ describe("a leader's image", () => {
     return { copy, fetch: () => copy.run(send()) };
   }
 
-  test('is a new snapshot, with samples for a caller that checks them', async () => {
+  test('is a new snapshot, with samples', async () => {
     const machine = diskSum();
-    expect(await (await serving(CHECKS, machine)).fetch()).toEqual([
+    expect(await (await serving({}, machine)).fetch()).toEqual([
       `2 [[null,${machine.digest()}]]`,
       'image',
     ]);
-    expect(await (await serving({}, diskSum())).fetch()).toEqual(['2', 'image']);
   });
 
   test("is refused if it differs, or is ahead of the caller's log", async () => {
@@ -189,14 +185,6 @@ describe("a leader's image", () => {
     const { copy, fetch } = await serving({ progress: { b: { matchIndex: 2 } } });
     copy.contradict();
     await expect(fetch()).rejects.toThrow('own copy differs');
-  });
-
-  test('does not go to release 0.5 once the form has changed', async () => {
-    const [old, checking] = [await serving({}), await serving(CHECKS)];
-    for (const { copy } of [old, checking])
-      await copy.replaceBy(Object.assign(await copyOf(otherForm()), { index: 1 }));
-    await expect(old.fetch()).rejects.toThrow('form has changed');
-    expect(await checking.fetch()).toEqual(['2 []', 'image']);
   });
 
   test.each([

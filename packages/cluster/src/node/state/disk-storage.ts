@@ -13,7 +13,7 @@ import { type Samples, type Storage, WHOLE_STATE } from './storage.js';
 
 /** The record with the index of the last entry that the state holds. */
 const APPLIED = 'applied';
-/** The record with the outcome hash. Release 0.4 lets it go stale, so it begins with its `applied`. */
+/** The record with the outcome hash. It may be stale in a database that release 0.4 has written to, so it begins with its `applied`. */
 const HASH = 'hash';
 /** The record with the index of the newest dropped id. Rows of older ids only wait for their deletion. */
 const DROPPED = 'dropped';
@@ -180,7 +180,7 @@ export class DiskStorage implements Storage {
     return digests;
   }
 
-  /** Release 0.4 would take the rows of dropped ids for live ones, so none must reach it. */
+  /** Keeps the rows of dropped ids out of snapshots, and out of a closed database. */
   async #deleteAllDropped(): Promise<void> {
     while (this.#droppedKeys.length > 0) {
       this.#machine.transaction(() => this.#deleteRows(TURN_DELETION_COUNT));

@@ -30,7 +30,6 @@ export class MemoryState {
   readonly #form: Form;
   #differsFromItself = false;
   #hasPausedLong = false;
-  #hasMetOtherForm = false;
   #hasDroppedMost: Image['hasDroppedMost'];
 
   /** @throws ClusterError INVALID_CONFIG */
@@ -51,11 +50,6 @@ export class MemoryState {
     } catch (error) {
       refuseOption(`machine.restore must take the result of machine.snapshot: ${reasonOf(error)}`);
     }
-  }
-
-  /** Whether this process has got a snapshot that its program writes differently. */
-  get hasMetOtherForm(): boolean {
-    return this.#hasMetOtherForm;
   }
 
   encode(): Image {
@@ -92,9 +86,8 @@ export class MemoryState {
    * @throws Error if the program has ignored most of it, and kept none of its collections.
    */
   load(image: Image): void {
-    const { isExact, misreading } = this.#restore(image);
+    const { misreading } = this.#restore(image);
     this.#hasDroppedMost = misreading?.losesMost ? true : image.hasDroppedMost;
-    this.#hasMetOtherForm ||= !isExact;
     if (misreading === undefined) return;
     const advice =
       'Run a program whose restore reads this form. To drop a field on purpose, let restore delete it from its argument';
@@ -126,7 +119,7 @@ export class MemoryState {
     if (reason === undefined) {
       this.#hasDroppedMost = image.hasDroppedMost;
       onTaken();
-    } else this.#hasMetOtherForm = true;
+    }
     return reason;
   }
 

@@ -1,6 +1,5 @@
 import { isRpcError } from '@konsul/rpc';
 import { type CancelSignal, createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
-import { type Report, reportOf } from '../../core/group-view.js';
 import type { Member } from '../../core/member.js';
 import { failureOf, reasonOf } from '../../errors.js';
 import { OWN_PREFIX } from '../../options.js';
@@ -10,8 +9,8 @@ import { notHere } from '../links.js';
 import { takeFreshSnapshot } from './fresh-snapshot.js';
 
 /**
- * The request is the caller's id. The leader answers with the index of an image, and then its bytes. A
- * caller that checks its repairs gets samples of the image after the index and a space.
+ * The request is the caller's id. The leader answers with the index of an image, a space and
+ * samples of the image, and then with its bytes.
  */
 const IMAGE_METHOD = `${OWN_PREFIX}image`;
 const IMAGE_MS = 3_600_000;
@@ -143,7 +142,7 @@ export class Repair {
     }
   }
 
-  /** The replica that differs may hold the right data, as after a fork under release 0.4. */
+  /** The replica that differs may hold the right data. */
   async #keepAside(signal: CancelSignal): Promise<void> {
     const { state, directory, host } = this.#parts;
     try {
@@ -164,27 +163,11 @@ export class Repair {
     if (raft !== undefined && !this.#parts.state.hash.differs) await takeFreshSnapshot(raft);
   }
 
-  /** A follower reports to its leader twice a second. */
-  async #checksRepairs(id: string): Promise<boolean> {
-    const report = (): Partial<Report> | undefined => {
-      const view = this.#server.look();
-      return view && reportOf(view, id);
-    };
-    await this.#server.changes.until(() => report() !== undefined, CATCH_UP_MS);
-    return report()?.unrepaired !== undefined;
-  }
-
   async *#send(id: string): AsyncGenerator<Uint8Array> {
     const server = this.#server;
     const { directory, state } = this.#parts;
     const { raft, own } = server.status;
     if (raft === undefined) throw notHere('this server has no group');
-    const isChecked = await this.#checksRepairs(id);
-    const { form } = state.storage;
-    if (!isChecked && form?.hasMetOtherForm && !(await state.hold(() => form.differsFromItself())))
-      throw notHere(
-        "the snapshot's form has changed, and this member's release would not notice if it cannot read it; deploy the new program here",
-      );
     // A new index, since Raft keeps a snapshot of the present one, which may predate a repair here.
     const { index: snapshotIndex, samples } = await state
       .sampled(() => raft.barrier().then(() => takeFreshSnapshot(raft)))
@@ -200,9 +183,7 @@ export class Repair {
     if (!isLogged() || snapshot === undefined)
       throw notHere('the caller lacks entries of this leader');
     if (state.hash.differs) throw notHere("the leader's own copy differs");
-    yield Buffer.from(
-      isChecked ? `${snapshotIndex} ${JSON.stringify(samples)}` : `${snapshotIndex}`,
-    );
+    yield Buffer.from(`${snapshotIndex} ${JSON.stringify(samples)}`);
     yield* (await store.open(snapshot.id)).data;
   }
 }

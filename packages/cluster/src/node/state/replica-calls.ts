@@ -1,4 +1,3 @@
-import { isRpcError } from '@konsul/rpc';
 import { labelPoll } from '@konsul/runtime';
 import type { Finding } from '../../core/audit.js';
 import type { Member } from '../../core/member.js';
@@ -11,8 +10,8 @@ import type { Attempt, GroupLinks } from '../links.js';
 export interface ReplicaReport {
   readonly differs: boolean;
   readonly finding?: Finding | undefined;
-  /** Its outcomes differ, and a repair has failed. Release 0.5 leaves the field out. */
-  readonly isUnrepaired?: boolean;
+  /** Its outcomes differ, and a repair has failed. */
+  readonly isUnrepaired: boolean;
 }
 
 /** The calls by which members compare their replicas, each with its request and its answer. */
@@ -21,16 +20,19 @@ interface ReplicaCalls {
   checkpoint: [index: number, answer: Checkpoint | null];
   /** To the leader: runs an audit, and answers with the servers that agree. */
   audit: [nothing: null, answer: readonly string[]];
-  /** From the leader: the state of a replica once it has applied an index. */
+  /**
+   * From the leader: the state of a replica once it has applied an index. Release 0.10 tells no digest
+   * without `checksRepairs`.
+   */
   finding: [
-    request: { readonly index: number; readonly isFinal: boolean; readonly checksRepairs?: true },
+    request: { readonly index: number; readonly isFinal: boolean; readonly checksRepairs: true },
     answer: ReplicaReport,
   ];
   /** From the leader: the audit at this index has shown that the replica differs. */
   invalidate: [index: number, answer: null];
   /** From the leader: catch up, repair the replica at once if need be, and say whether it agrees. */
   agree: [timeoutMs: number, answer: boolean];
-  /** From a closing leader: answer once this closing member has ended its commands. Release 0.8 lacks it. */
+  /** From a closing leader: answer once this closing member has ended its commands. */
   drained: [timeoutMs: number, answer: null];
 }
 
@@ -44,25 +46,14 @@ export function handleReplicaCall<Name extends keyof ReplicaCalls>(
   );
 }
 
-/**
- * Rejects with an RpcError.
- *
- * @returns undefined from a member of release 0.4, which compares nothing.
- */
+/** Rejects with an RpcError. */
 export async function replicaCall<Name extends keyof ReplicaCalls>(
   links: GroupLinks,
   member: Member,
   [name, request]: readonly [Name, ReplicaCalls[Name][0]],
   attempt: Attempt,
-): Promise<ReplicaCalls[Name][1] | undefined> {
-  try {
-    const body = Buffer.from(JSON.stringify(request));
-    if (name === 'checkpoint' || name === 'finding') labelPoll(body);
-    return JSON.parse(textOfBytes(await links.call(member, `${OWN_PREFIX}${name}`, body, attempt)));
-  } catch (error) {
-    // A process that has just started at the member's address knows no method either.
-    if (isRpcError(error, 'UNKNOWN_METHOD') && member.server?.comparesCopies !== true)
-      return undefined;
-    throw error;
-  }
+): Promise<ReplicaCalls[Name][1]> {
+  const body = Buffer.from(JSON.stringify(request));
+  if (name === 'checkpoint' || name === 'finding') labelPoll(body);
+  return JSON.parse(textOfBytes(await links.call(member, `${OWN_PREFIX}${name}`, body, attempt)));
 }

@@ -19,7 +19,6 @@ export type Samples = readonly (readonly [part: unknown, digest: number])[];
 
 /** The form of an image that the program chooses, and that a deployment can therefore change. */
 export interface ProgramForm {
-  readonly hasMetOtherForm: boolean;
   /** Whether images change without a command. Nothing may be applied meanwhile. */
   differsFromItself(): Promise<boolean>;
 }

@@ -136,10 +136,8 @@ export class Succession {
     const answers = await this.#auditor.findings(state.hash.index);
     const view = this.#server.look();
     if (view?.log.leaderId !== this.#server.status.own.id || !state.hash.differs) return;
-    const idsWith = (differs: false | undefined): string[] =>
-      [...answers].filter(([, answer]) => answer?.differs === differs).map(([id]) => id);
-    // A voter of release 0.4 cannot tell, which is better than a replica that is known to differ.
-    const id = successorOf(view, idsWith(false)) ?? successorOf(view, idsWith(undefined));
+    const agreeing = [...answers].filter(([, { differs }]) => !differs).map(([id]) => id);
+    const id = successorOf(view, agreeing);
     if (id !== undefined) return raft?.transferLeadership(id);
     const others = allVoters(view.log).filter((voter) => voter !== view.own.id);
     if (state.unrepaired !== undefined) {

@@ -109,7 +109,7 @@ test('dropped ids leave a disk bit by bit, and do not return at a restart', asyn
   expect(await last.apply(3_750, ['new', ids[0]])).toEqual(['[1]', '[1]']);
 });
 
-test('a snapshot holds no dropped id, which release 0.4 would take for a live one', async () => {
+test('a snapshot holds no dropped id', async () => {
   const ids = idsOf(3_700, 10_000);
   const machine = diskMachine();
   const { apply, stateMachine } = await open(machine);

@@ -86,8 +86,8 @@ export class MemberRoute implements CommandRoute {
     ofCommands: number,
     bytesMax: number,
   ): readonly string[] {
-    const { version, container, local } = this.#parts;
-    if (ofCommands === 1) return version.isAsked ? withMapBounds(texts, withoutMapBounds) : texts;
+    const { container, local } = this.#parts;
+    if (ofCommands === 1) return withMapBounds(texts, withoutMapBounds);
     if (container.bytes > bytesMax) return texts;
     return withMapBounds(texts, (operation) => evictingWithin(operation, local.state, bytesMax));
   }

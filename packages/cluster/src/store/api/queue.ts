@@ -157,8 +157,8 @@ export interface JobCounts {
 
 /**
  * Jobs that each run at least once, on any member, by their priority and then in the order in which they
- * are due. A call or an option that release 0.5 lacks moves a store of that release to version 2. In a
- * client it fails instead, with `INVALID_CONFIG`.
+ * are due. Until a store of version 1 has moved to version 2, most calls wait for the move. In a
+ * client they fail instead, with `INVALID_CONFIG`.
  */
 export interface QueueCalls<Input = unknown> {
   /**

@@ -32,15 +32,10 @@ export interface GivenStoreOptions {
   readonly drainMs?: number | string | undefined;
   /**
    * The time for which this process keeps its jobs while its event loop is blocked. Default 5 minutes; at
-   * least 10 s. A process that is dead or cut off loses them after about 10 s. The option moves a store of
-   * release 0.5 to version 2.
+   * least 10 s. A process that is dead or cut off loses them after about 10 s.
    */
   readonly stallMs?: number | string | undefined;
-  /**
-   * With 2, a store of release 0.5 moves to that version of the commands once all its members know it.
-   * Release 0.5 cannot open it afterwards. A new store needs no option, and no store moves back.
-   * With 1, no member moves the store, a new one begins at 1, and calls that need version 2 fail.
-   */
+  /** Has no effect, and must be 2: a store of version 1 moves to that version of the commands by itself. */
   readonly version?: number | string | undefined;
   /**
    * The room for the log in `directory`, besides the snapshots. A small disk lowers it. Default 128 MiB;

@@ -12,7 +12,7 @@ export interface MapOptions<Schema> {
   readonly schema?: Schema;
   /**
    * A write that would make the map take more memory than this evicts other keys of the map: those that
-   * expire first, and those without an expiry last. It moves a store of release 0.5 to version 2.
+   * expire first, and those without an expiry last.
    */
   readonly bytesMax?: number | string | undefined;
 }

@@ -14,7 +14,7 @@ import type { Sender } from '../sending/sender.js';
 
 /** A repair, and a snapshot beside new writes, hold the data twice. The last third is the program's. */
 const DEFAULT_SHARE = 1 / 3;
-/** Release 0.5 allowed half of the heap. A store that passes a quarter at version 1 keeps that share for good. */
+/** A store of version 1 may fill half of the heap. One that has passed a quarter keeps that share for good. */
 const OLD_SHARE = 1 / 2;
 const LARGE_SHARE = 1 / 4;
 /** Past this, the data alone and the open writes end the process, whatever the option says. */

@@ -131,7 +131,7 @@ function mapParts({ log }: ClientAccess, connection: Connection, work: RunningWo
     boundOf: (map, bytesMax) => () => {
       if (connection.confirmedVersion === 1) {
         const message =
-          'the bytesMax of a map has no effect until a member moves the store with the option version: 2';
+          'the bytesMax of a map has no effect until the store has moved to version 2';
         log.warn(`bound ${map}`, message, { map });
       }
       return bytesMax;

@@ -107,9 +107,7 @@ export class Connection {
   noteHello(hello: Hello): void {
     const { groupId, member } = hello;
     const former = this.hello ?? hello;
-    // A member of release 0.6 tells no recoveries.
-    const knownCount = former.groupId === groupId ? former.recoveryCount : undefined;
-    this.hello = { ...hello, recoveryCount: hello.recoveryCount ?? knownCount };
+    this.hello = hello;
     this.#noteProgress(hello);
     if (isSameHistory(former, hello)) return;
     const message = 'this client has reached another store than before, as after a restore';

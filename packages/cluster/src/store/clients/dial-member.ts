@@ -191,7 +191,7 @@ async function causeOf(
   if (error.refusalCode === 'UNKNOWN_PROTOCOL')
     return {
       code: 'TIMEOUT',
-      text: 'the member has not opened the store, closes, or runs release 0.5',
+      text: 'the member has not opened the store, or closes',
     };
   const { tls, host } = parts;
   const refusal = tlsRefusalOf('', error, tls && chainFault(chainIn(tls), host.clock.wallMs()));

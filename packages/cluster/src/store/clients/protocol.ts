@@ -19,7 +19,7 @@ export const PARTS_METHOD = 'parts';
 /** The code of the error for a request that names another store than the member's. */
 export const OTHER_STORE = 'OTHER_STORE';
 export const NEEDS_VERSION_2 =
-  'the call needs version 2 of the store, which a client does not move. Give openStore the option version: 2 at a member';
+  "the call needs version 2 of the store, which still has version 1. The members' logs give the reason";
 /** A member gives up this long before the call's deadline, so that its reason reaches the client. */
 export const ANSWER_MS = 500;
 
@@ -34,7 +34,7 @@ export interface Progress {
 /** Names a history of the store. A member refuses a request that names another than its own. */
 export interface HistoryName {
   readonly groupId: string;
-  /** Release 0.6 leaves it out. */
+  /** A request that leaves it out is for the store, whatever recoveries it has had. */
   readonly recoveryCount?: number | undefined;
 }
 

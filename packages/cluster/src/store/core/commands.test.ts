@@ -55,7 +55,7 @@ test('a tick stays taken after a later one has begun another span', () => {
   expect([claim(10, 'a'), claim(50, 'b'), claim(10, 'c')]).toEqual([true, true, false]);
 });
 
-test('version 1 keeps the whole error of a job in a full store, as release 0.5 does', () => {
+test('version 1 keeps the whole error of a job in a full store', () => {
   const store = pureStore({ version: 1 });
   const [queue, lease, error] = ['1:q', 'x', 'e'.repeat(1_000)];
   store.run('open', { lease, ttlMs: 10 });

@@ -30,7 +30,13 @@ test.each([
   ['no record, and one absent', { a: NONE, b: {} }, 0, 5, false],
   ['no answer', {}, 0, 5, true],
   ['a usual election', { a: at(OWN), b: at(OWN - 5) }, 0, 2, false],
-  ['a usual election beside release 0.5', { a: at(OWN), b: {} }, 0, 5, false],
+  [
+    'a usual election beside a process that has not opened the store',
+    { a: at(OWN), b: {} },
+    0,
+    5,
+    false,
+  ],
   ['a voter that has missed an election', { a: at(OWN + GAP, 2, 1), b: RIGHT }, GAP, 2, false],
   ['a record from before a loss of time', { a: at(1e9, 1, 1), b: AHEAD, c: RIGHT }, GAP, 5, false],
 ])('%s', (_, answers, gapMs, sinceTerm, mayRise) => {

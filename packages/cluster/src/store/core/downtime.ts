@@ -25,7 +25,7 @@ export interface Reading extends TimeSource {
 export interface VoterAnswer {
   /** Undefined if the voter has no record. */
   readonly reading?: Reading | undefined;
-  /** Undefined for a voter of release 0.5, which answers nothing. */
+  /** Undefined if the process at the voter's address has not opened the store. */
   readonly wallMs?: number | undefined;
 }
 
@@ -61,7 +61,7 @@ export function judgeDowntime(poll: Poll): Verdict {
   const [newest] = voters
     .flatMap((id) => answers.get(id)?.reading ?? [])
     .sort((a, b) => b.term - a.term);
-  // A leader that has told nobody, such as one of release 0.5, may have lost time unnoticed.
+  // A leader that has told nobody may have lost time unnoticed.
   const isRecorded = newest !== undefined && newest.term >= commandTerm;
   const timeOf = (id: string, sinceTerm: number): number => {
     const { reading, wallMs = -Infinity } = answers.get(id) ?? {};

@@ -19,7 +19,7 @@ export interface Row {
   readonly endsAt?: number;
 }
 
-/** Audits hash all of these, so a new one would differ from the replicas of an older release. */
+/** Audits hash all of these, so a new one would differ from the replicas of the previous release. */
 export interface Counters {
   /** Counts the operations, of which a command has many. */
   readonly revision: number;

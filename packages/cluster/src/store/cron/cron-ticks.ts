@@ -12,7 +12,6 @@ const YEAR_FLAGS_COUNT_MAX = 16;
  *
  * An expression that names all 24 hours ticks whenever the clocks show one of its times. Any other ticks
  * once for each time: a repeated time at its first turn, and skipped times at the moment of the change.
- * 0.5 chooses the same moment for a single daily time, so its members do not run that tick again.
  *
  * @returns a function that gives the first tick after a time, or `Infinity`.
  * @throws if the expression cannot be read.

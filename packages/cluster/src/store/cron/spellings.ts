@@ -26,8 +26,8 @@ const FIELDS: readonly Field[] = [
 ];
 
 /**
- * Rewrites the spellings that BullMQ takes and croner refuses. All others stay as they are, so they mean
- * the same to members of 0.5, and croner reports the mistakes.
+ * Rewrites the spellings that BullMQ takes and croner refuses. All others stay as they are, and
+ * croner reports the mistakes.
  *
  * @param name - of the schedule. It decides the value of `H`, on which all members and releases must agree.
  */

@@ -11,7 +11,7 @@ interface Recent {
 
 /**
  * The results of jobs that have just ended and were not kept. A short job ends before the wait of its caller
- * reaches the log. This is no part of the replicated state, which must equal that of older releases.
+ * reaches the log. This is no part of the replicated state.
  */
 export class RecentResults {
   #young = new Map<string, Recent>();

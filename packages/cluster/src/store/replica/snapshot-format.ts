@@ -6,7 +6,7 @@ import { type Counters, countersOf, rowOf, StateLoader, type StoreState } from '
 // A snapshot of the store is lines of JSON. The first has the format and the counters. Each further one
 // is a short list: "records" and pairs of the answer table, or "rows" and four items for each row.
 // The format is the store's version, so a release that cannot apply its commands refuses it.
-// A restore adds a last line with the backup's date, which release 0.5 ignores.
+// A restore adds a last line with the backup's date.
 
 const LINE_LENGTH = 32 * 1024;
 const NEWLINE = 10;

@@ -158,7 +158,7 @@ export class StoreClock implements EntryClock {
     return this.#begun?.term === term;
   }
 
-  /** Every leader, also one of release 0.5, begins by writing its wall clock. */
+  /** Every leader begins by writing its wall clock. */
   isWritable(term: number): boolean {
     return this.#state().wallTerm >= term;
   }

@@ -11,7 +11,7 @@ import type { Wakeups } from '../api/wakeups.js';
 import type { LocalStore } from '../replica/local-store.js';
 
 const LOOK_MS = 500;
-/** A rolling deployment is mostly over by then, so its old members are no news before. */
+/** A server that restarts is mostly back by then, so waiting for it is no news before. */
 const PATIENCE_MS = 10_000;
 
 const OFF =
@@ -23,8 +23,6 @@ export interface VersionParts {
   readonly wakeups: Wakeups;
   readonly host: Host;
   readonly closing: CancelSignal;
-  /** This member has the option `version: 1`. */
-  readonly isPinned: boolean;
   /** The reason if the move would fill the store. */
   readonly lackOfRoom: () => string | undefined;
 }
@@ -37,13 +35,11 @@ interface Refusal {
 
 /**
  * Chooses the version of this member's commands. The first command of a newer version moves the store for
- * good, so it is sent only if all servers know that version, and the store is new or a member has asked.
- * It is not sent while a member has `version: 1`, or while the move would fill the store.
+ * good. It is sent as soon as all servers know that version, no member of release 0.10 has the option
+ * `version: 1`, and the move would not fill the store.
  */
 export class StoreVersion {
   readonly #parts: VersionParts;
-  /** The first option or call that has asked for the move. */
-  #asker: string | undefined;
   #hasSentMove = false;
   #warnedOf: string | undefined;
 
@@ -57,33 +53,16 @@ export class StoreVersion {
     return local.hasCaughtUp ? this.#nextVersion() : local.state.version;
   }
 
-  /** Some option or call of this member wants the newest version, as each map with a bound does. */
-  get isAsked(): boolean {
-    return this.#asker !== undefined;
-  }
-
   /** The version of the command with which this member begins a term as the leader. */
   get ofFirstCommand(): number {
-    const isNew = this.#parts.local.state.revision === 0;
-    return isNew && this.#mayMove() ? STORE_VERSION : this.#nextVersion();
+    return this.#nextVersion();
   }
 
   /**
-   * Moves the store to the newest version as soon as that is allowed.
+   * Waits until this member's replica has the newest version.
    *
-   * @param asker - names the option or the call in the log.
-   */
-  ask(asker: string): void {
-    if (this.#asker !== undefined) return;
-    this.#asker = asker;
-    this.#parts.wakeups.check();
-  }
-
-  /**
-   * Asks for the newest version, and waits until this member's replica has it. A call that is refused
-   * at once leaves no request behind.
-   *
-   * @throws ClusterError INVALID_CONFIG, STORE_FULL, TIMEOUT, which names the older members, and the
+   * @param asker - names the call in a refusal.
+   * @throws ClusterError INVALID_CONFIG, STORE_FULL, TIMEOUT, which names the awaited members, and the
    * errors of a read.
    */
   async require(deadline: Deadline, asker: string): Promise<void> {
@@ -96,23 +75,19 @@ export class StoreVersion {
         const detail = `${asker} needs version ${STORE_VERSION} of the store, but ${refusal.reason}`;
         throw new ClusterError(refusal.code, detail);
       }
-      this.ask(asker);
       // The rest of the time is too short for another read.
       const waitMs = deadline.leftMs < 4 * LOOK_MS ? deadline.leftMs + 1 : 2 * LOOK_MS;
       await local.until(hasMoved, waitMs, deadline.signal);
       if (hasMoved()) return;
       const older = this.#olderServers() ?? [];
-      const reason =
-        older.length > 0
-          ? `these members run an older release: ${someOf(older)}`
-          : (replica.problem ?? 'it is moving');
+      const reason = older.length > 0 ? awaitedText(older) : (replica.problem ?? 'it is moving');
       deadline.check(`the call needs version ${STORE_VERSION}, which the store lacks`, reason);
     }
   }
 
   /** @param sendCommand - sends any command, which then has the version of `ofCommands`. */
   async run(sendCommand: () => Promise<unknown>): Promise<void> {
-    const { local, wakeups, host, closing, isPinned } = this.#parts;
+    const { local, wakeups, host, closing } = this.#parts;
     if (!(await this.#catchUp())) return;
     const startMs = host.clock.nowMs();
     const isWarningDue = (): boolean => this.#isWarningDue(host.clock.nowMs() - startMs);
@@ -124,18 +99,13 @@ export class StoreVersion {
       } else if (isWarningDue()) this.#warn();
       else await wakeups.until(() => this.ofCommands === STORE_VERSION || isWarningDue(), closing);
     }
-    if (!hasMoved()) return;
-    const moved = `the store has moved to version ${STORE_VERSION}`;
-    if (this.#hasSentMove) host.logger.info(`${moved}, which ${this.#asker} asked for`);
-    if (isPinned)
-      host.logger.warn(
-        `the option version: 1 has no effect, since the store has version ${STORE_VERSION}, and cannot move back`,
-      );
+    if (hasMoved() && this.#hasSentMove)
+      host.logger.info(`the store has moved to version ${STORE_VERSION}`);
   }
 
   #nextVersion(): number {
     const { version, revision } = this.#parts.local.state;
-    if (version === STORE_VERSION || this.#asker === undefined || !this.#mayMove()) return version;
+    if (version === STORE_VERSION || !this.#mayMove()) return version;
     this.#hasSentMove ||= revision > 0;
     return STORE_VERSION;
   }
@@ -145,8 +115,7 @@ export class StoreVersion {
   }
 
   #refusal(): Refusal | undefined {
-    const { replica, isPinned, lackOfRoom } = this.#parts;
-    if (isPinned) return { code: 'INVALID_CONFIG', reason: 'openStore has the option version: 1' };
+    const { replica, lackOfRoom } = this.#parts;
     const pinning = replica.view ? pinningServers(replica.view) : [];
     if (pinning.length > 0) {
       const reason = `these members have the option version: 1: ${someOf(pinning)}`;
@@ -178,7 +147,7 @@ export class StoreVersion {
 
   /** The kind of reason for which the store keeps its version. */
   #obstacle(): string {
-    return this.#asker === undefined ? 'unasked' : (this.#refusal()?.code ?? 'older');
+    return this.#refusal()?.code ?? 'older';
   }
 
   #isWarningDue(waitedMs: number): boolean {
@@ -189,15 +158,13 @@ export class StoreVersion {
 
   #warn(): void {
     this.#warnedOf = this.#obstacle();
-    this.#parts.host.logger.warn(`the store has version 1, so ${OFF}. ${this.#advice()}`);
+    const reason = this.#refusal()?.reason ?? awaitedText(this.#olderServers() ?? []);
+    this.#parts.host.logger.warn(
+      `the store has version 1, so ${OFF}. It does not move, since ${reason}`,
+    );
   }
+}
 
-  #advice(): string {
-    if (this.#asker === undefined)
-      return `Give openStore the option version: ${STORE_VERSION} once you need no rollback to release 0.5`;
-    const refusal = this.#refusal();
-    return refusal === undefined
-      ? `It moves once these members run this release: ${someOf(this.#olderServers() ?? [])}`
-      : `It does not move for ${this.#asker}, since ${refusal.reason}`;
-  }
+function awaitedText(names: readonly string[]): string {
+  return `these members are not known to apply version ${STORE_VERSION}: ${someOf(names)}`;
 }

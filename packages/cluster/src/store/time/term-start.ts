@@ -168,7 +168,6 @@ export class TermStart {
 
   /**
    * The command carries the new time, and opens each living lease again for the rest of its duration.
-   * Release 0.5 applies it alike.
    */
   async #writeFirstCommand({ wallMs }: Verdict): Promise<void> {
     const { replica, storage, host } = this.#parts;

@@ -44,7 +44,7 @@ export function answerTimeCalls(
 /**
  * Asks a server for the time, or tells it.
  *
- * @returns undefined if it does not answer. The answer of release 0.5 is empty.
+ * @returns undefined if it does not answer. The answer of a process that has not opened the store is empty.
  */
 export async function callTime(
   links: GroupLinks,

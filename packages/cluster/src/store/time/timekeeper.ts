@@ -26,7 +26,7 @@ export class Timekeeper {
   #start: TermStart | undefined;
   #askedAtMs = Number.NEGATIVE_INFINITY;
 
-  /** Answers calls at once, since a leader takes a server without the method for one of release 0.5. */
+  /** Answers calls at once, since a leader does not wait for the time of a server that lacks the method. */
   constructor(storage: StoreStorage, links: GroupLinks, host: Host) {
     const record = new TimeRecord(storage.entryClock, host);
     this.record = record;

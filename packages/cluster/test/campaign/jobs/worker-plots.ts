@@ -1,4 +1,4 @@
-// One fault of a worker in each plot. The first four use only the calls of release 0.5.
+// One fault of a worker in each plot. The first four use only the calls of version 1 of the store.
 import assert from 'node:assert/strict';
 import { pick, randomBelow, shuffle } from '@konsul/runtime';
 import { MEMBERS, sleepIn, VOTERS } from './fleet.js';

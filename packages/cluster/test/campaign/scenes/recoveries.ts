@@ -51,7 +51,7 @@ export async function followAdvice(operator) {
 /** The majority returns before a person applies `recover`, which then stays in the settings. */
 export async function leaveRecover(operator) {
   const [name, ...others] = (await operator.roles()).voters;
-  // Release 0.4 printed the bare id.
+  // A person may give the bare id.
   let value = operator.sim.at(name).id;
   if (operator.toss()) {
     operator.kill(others);

@@ -4,7 +4,7 @@ import { type Context, DONE, NOT_DONE, type Outcome } from '../outcome.js';
 import { bytesOf, type Draft, firstRow, type Row } from '../rows.js';
 import type { NewJob, QueueOperation, RunEnd, Work } from './operations.js';
 
-// The queues of version 1. They must write the same rows as release 0.5, which may run beside this one.
+// The queues of version 1. Logs of that version are replayed, so these rules never change.
 
 /** A job that ends the process of its worker must not do so for ever. */
 export const LOSS_COUNT_MAX = 10;
