@@ -110,6 +110,11 @@ const TESTS = [
     5,
     'Node-RED, NestJS, moleculer and pg with PGlite in the simulator, under faults',
   ],
+  [
+    'skipped-upgrade',
+    2,
+    'an upgrade from 0.9 stops at its first server, and a restart of all works',
+  ],
   ['slow-leader', 6, 'a leader with a slow link or recurring pauses, also beside the last release'],
   ['slow-machines', 7, 'three servers at the defaults, on slow disks, paused and starved'],
   ['soak', 12, 'thirty members, each in its own process, are killed, stopped and started'],

@@ -28,6 +28,7 @@ export const SIMULATION_TESTS: readonly string[] = [
   'packages/agent/test/federation/{former-servers,kv-export,mirror-advice,unheard-server}.test.ts',
   'packages/agent/test/life-cycle/{isolated-restore,outages,promoted-copy,rebuilt-datacenter,runbook}.test.ts',
   'packages/agent/test/rollouts/{hard-cases,inner-state,prefixes,rules,thirteen}.test.ts',
+  'packages/agent/test/sim/skipped-upgrade.test.ts',
   'packages/agent/test/sim/thin-replication.test.ts',
   'packages/cluster/test/adapters/write-behind-faults.test.ts',
   'packages/cluster/test/addresses.test.ts',

@@ -3,6 +3,9 @@ import manifest from '../package.json' with { type: 'json' };
 /** The version of this release, which people see and gossip announces. */
 export const VERSION: string = manifest.version;
 
+/** The oldest release whose agents run beside this one, as `MAJOR.MINOR`. */
+export const OLDEST_PEER_RELEASE = '0.10';
+
 /**
  * The Consul release whose API this agent implements. Answers report it wherever clients look for
  * Consul's version, because some clients demand a minimum. For example, Nomad places no service on

@@ -1,4 +1,4 @@
-// Helpers of ../rollout.mjs.
+// Helpers that ../rollout.mjs and ../skipped-upgrade.mjs share.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';

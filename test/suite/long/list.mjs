@@ -81,6 +81,7 @@ const REAL_TIME = [
   'npm run e2e -- soak',
   'npm run e2e -- production --shared-files',
   'npm run e2e -- upgrade',
+  'npm run e2e -- skipped-upgrade',
   'npm run e2e -- traffic-upgrade',
   'npm run e2e -- store-upgrade',
   'npm run e2e -- store-upgrade --version 1',

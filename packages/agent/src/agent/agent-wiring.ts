@@ -9,6 +9,7 @@ import { watchPoolSizes } from '../cluster/gossip/pool-size-watch.js';
 import { LAN_AREA_ID } from '../cluster/gossip/pools.js';
 import { reportLeadership } from '../cluster/raft-metrics.js';
 import { Server, type ServerOptions } from '../cluster/server.js';
+import { upgradeCheck } from '../cluster/upgrade-check.js';
 import type { DataDirectory } from '../config/data-directory.js';
 import { agentTokenOf } from '../config/own-tokens.js';
 import { dialsWithTls } from '../config/tls-material.js';
@@ -219,7 +220,7 @@ export function createServer(
     ...options,
     rules: stateRules,
     countPeers: (peer) => countPeers(options.connections, peer),
-    modules: features.flatMap(({ server }) => server ?? []),
+    modules: [upgradeCheck, ...features.flatMap(({ server }) => server ?? [])],
     services: (use) => ({
       callRules: callRulesOf(use),
       strangerObjection: use(authorityServer).strangerObjection,

@@ -33,6 +33,7 @@ import { raisingLimits } from '../telemetry/condition-metrics.js';
 import { startTelemetry } from '../telemetry/start-telemetry.js';
 import type { Watches } from '../watch/watches.js';
 import { createAgentAuthorizer } from './agent-authorizers.js';
+import { takeLastSnapshot, watchFaults } from './agent-faults.js';
 import type { AgentRun, ReloadOptions, RunOptions } from './agent-options.js';
 import { type ProxyParts, reportSidecars, startOwnProxies } from './agent-proxies.js';
 import {
@@ -49,8 +50,6 @@ import { createXdsListeners } from './agent-xds.js';
 import { type AgentInsides, createLocalAgent } from './local-agent-wiring.js';
 import { reloadAgent } from './reload-agent.js';
 import { syncAtEvents } from './sync-at-events.js';
-
-const DIRECTORY_LOST = 'another process has used the data directory';
 
 /**
  * Builds an agent from its configuration and starts it.
@@ -211,10 +210,8 @@ class RunningAgent implements AgentRun {
     await http.start();
     await this.#startServing({ requester, shown, local }, sidecars);
     this.#joinPools(member);
-    if (member instanceof Server) member.group.raft.on('fault', (error) => this.#onFault(error));
-    for (const pool of member.pools) pool.on('fault', (error) => this.#onFault(error));
+    watchFaults(member, dataDirectory, (event, error) => this.#onFault(event, error));
     dataDirectory?.writes?.started();
-    void dataDirectory?.writes?.lost.then((error) => this.#onFault(error, DIRECTORY_LOST));
   }
 
   /** Starts the parts that serve the programs of this machine, besides HTTP. */
@@ -334,7 +331,7 @@ class RunningAgent implements AgentRun {
       [
         // Take the final Raft snapshot first, while the server still answers, so that it adds no
         // downtime.
-        { name: 'snapshot', stop: () => member instanceof Server && member.group.lastSnapshot() },
+        { name: 'snapshot', stop: () => takeLastSnapshot(member) },
         { name: 'sidecars', stop: () => this.#parts.sidecars?.stop() },
         { name: 'xDS', stop: () => this.#parts.xds?.stop() },
         { name: 'watches', stop: () => watches?.stop() },
@@ -373,7 +370,7 @@ class RunningAgent implements AgentRun {
     this.#cancellations.push(...joins);
   }
 
-  #onFault(error: unknown, event = 'a part of the agent has stopped permanently'): void {
+  #onFault(event: string, error: unknown): void {
     this.#context.logger.error(`${event}; exiting`, { error });
     void this.#end(1);
   }

@@ -151,6 +151,21 @@ test('a directory of an earlier release, which stored neither name nor role, lea
   await later.release();
 });
 
+test('a new directory needs no check of its upgrade, and an older one keeps it beside its cluster', async () => {
+  const first = await open();
+  await first.release();
+  const { nodeId } = first;
+  const older = { formatVersion: 1, nodeId, datacenter: 'dc1' };
+  await writeFile(join(path, 'konsul.json'), JSON.stringify(older));
+  const second = await open();
+  expect([first.isUpgradeChecked, second.isUpgradeChecked]).toEqual([true, false]);
+  await Promise.all([second.keepUpgradeChecked(), second.keepClusterId('0123456789abcdef')]);
+  await second.release();
+  const third = await open();
+  await third.release();
+  expect([third.isUpgradeChecked, third.clusterId]).toEqual([true, '0123456789abcdef']);
+});
+
 test('a peers.json, by which other programs recover a cluster, leads to a warning that it has no effect', async () => {
   await (await open()).release();
   await mkdir(join(path, 'raft'));

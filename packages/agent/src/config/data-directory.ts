@@ -9,6 +9,7 @@ import {
   writeFileAtomically,
 } from '@konsul/runtime';
 import { AgentError } from '../errors.js';
+import { OLDEST_PEER_RELEASE } from '../version.js';
 import { ClientWrites, type ClientWritesOptions } from './client-writes.js';
 import { digestOfEntries } from './directory-digest.js';
 
@@ -64,6 +65,8 @@ interface Identity {
   readonly isServer?: boolean;
   /** The server's cluster, once it belongs to one. */
   readonly clusterId?: string;
+  /** The `OLDEST_PEER_RELEASE` of the release that created the directory, or last passed its check. */
+  readonly oldestPeerRelease?: string;
 }
 
 /** The data that an agent keeps on disk, locked against a second agent. */
@@ -78,6 +81,9 @@ export interface DataDirectory {
   readonly writes?: ClientWrites | undefined;
   /** Stores the cluster's id permanently. */
   keepClusterId(clusterId: string): Promise<void>;
+  /** False until this release has made sure that its upgrade skips none. True for a new directory. */
+  readonly isUpgradeChecked: boolean;
+  keepUpgradeChecked(): Promise<void>;
   /** Warnings to log, one line each, about changes that are allowed but seldom intended. */
   readonly warnings: readonly string[];
   release(): Promise<void>;
@@ -141,6 +147,7 @@ class OpenDirectory implements DataDirectory {
   readonly #options: DataDirectoryOptions;
   readonly #lock: DiskLock;
   #identity: Identity;
+  #writing: Promise<unknown> = Promise.resolve();
 
   constructor(parts: {
     readonly identity: Identity;
@@ -164,13 +171,31 @@ class OpenDirectory implements DataDirectory {
     return this.#identity.clusterId;
   }
 
-  async keepClusterId(clusterId: string): Promise<void> {
-    const former = { ...this.#identity, clusterId };
-    this.#identity = await writeIdentity(this.disk, former, this.#options);
+  keepClusterId(clusterId: string): Promise<void> {
+    return this.#keep({ clusterId });
   }
 
-  release(): Promise<void> {
-    return this.#lock.release();
+  get isUpgradeChecked(): boolean {
+    return this.#identity.oldestPeerRelease === OLDEST_PEER_RELEASE;
+  }
+
+  keepUpgradeChecked(): Promise<void> {
+    return this.#keep({ oldestPeerRelease: OLDEST_PEER_RELEASE });
+  }
+
+  /** Changes are written one after the other, so that none undoes another. */
+  #keep(change: Partial<Identity>): Promise<void> {
+    const written = this.#writing.then(async () => {
+      const changed = { ...this.#identity, ...change };
+      this.#identity = await writeIdentity(this.disk, changed, this.#options);
+    });
+    this.#writing = written.catch(() => undefined);
+    return written;
+  }
+
+  async release(): Promise<void> {
+    await this.#writing;
+    await this.#lock.release();
   }
 }
 
@@ -249,7 +274,12 @@ async function readIdentity(disk: Disk, path: string): Promise<Identity | undefi
 
 function newIdentity(options: DataDirectoryOptions): Identity {
   const { datacenter, rng = createSystemRng(), nodeId = randomUuid(rng) } = options;
-  return { formatVersion: FORMAT_VERSION, nodeId, datacenter };
+  return {
+    formatVersion: FORMAT_VERSION,
+    nodeId,
+    datacenter,
+    oldestPeerRelease: OLDEST_PEER_RELEASE,
+  };
 }
 
 /** Stores the identity with the node's present name and role. */

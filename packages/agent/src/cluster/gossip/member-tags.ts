@@ -46,7 +46,8 @@ export const POOL_TAG = 'pool';
 /**
  * Tags of servers in cross-datacenter pools; Consul does not have them. `dial` marks a dial-only
  * server, which accepts no connections from other datacenters. `ways` marks a server that can call
- * a dial-only server in reverse, over connections that the dial-only server has opened.
+ * a dial-only server in reverse, over connections that the dial-only server has opened. Only
+ * release 0.10 reads `ways`.
  */
 const DIAL_ONLY_TAGS = { dial: 'out' } as const;
 const ACCEPTS_REVERSE_TAGS = { ways: '1' } as const;
@@ -62,6 +63,7 @@ const PROTOCOL_TAGS = { vsn: '2', vsn_min: '2', vsn_max: '3', konsul: '1' } as c
 /**
  * Returns the version of Consul that a member runs; undefined for an agent of Konsul. Our releases
  * before the tag `konsul` have versions below 0.6, and no Consul in use is that old.
+ * An upgrade from such a release must find them, and must not refuse them as Consul's.
  */
 export function consulVersionOf(tags: Readonly<Record<string, string>>): string | undefined {
   const build = buildOf(tags);
@@ -98,14 +100,6 @@ export function encodeDialTags(isDialOnly: boolean): Readonly<Record<string, str
 /** Whether a server can dial other datacenters and cannot be dialled by them. */
 export function isDialOnly(tags: Readonly<Record<string, string>>): boolean {
   return tags['dial'] === DIAL_ONLY_TAGS.dial;
-}
-
-/**
- * Whether a server can call dial-only servers in reverse, over connections that those servers have
- * opened. Servers of older releases cannot.
- */
-export function acceptsReverseConnections(tags: Readonly<Record<string, string>>): boolean {
-  return tags['ways'] === ACCEPTS_REVERSE_TAGS.ways;
 }
 
 /** The tag that tells other datacenters through which gateways they reach a server. */

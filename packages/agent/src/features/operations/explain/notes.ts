@@ -30,6 +30,10 @@ export const noteKinds = {
     text: 'has settings that differ, although they should agree',
     cure: 'Unless a change is being rolled out, give each setting one value. Settings of global_data need a reload, and the others a restart.',
   },
+  'release-too-old': {
+    text: 'has agents of a release before 0.10, which may not work with this one',
+    cure: 'Upgrade them, servers first. They stay members meanwhile.',
+  },
   'failover-off-at-primary': {
     text: 'has no automatic failover, because it is off at the primary',
     cure: 'Unless failover is meant to be off, set global_data.automatic_failover on the servers of the primary, and reload them.',

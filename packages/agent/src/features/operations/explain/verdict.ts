@@ -53,6 +53,7 @@ export function stateOf({ isWorking, causes, notes = [] }: Outcome): string {
           'areas-waiting',
           'dialled-without-area',
           'settings-differ',
+          'release-too-old',
           'failover-off-at-primary',
         ].includes(cause),
     );

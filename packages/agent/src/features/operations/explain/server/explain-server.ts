@@ -1,4 +1,5 @@
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
+import { oldReleaseOf } from '../../../../cluster/upgrade-rule.js';
 import { settingValues, valuesForOutsiders } from '../../../../config/agreed-settings.js';
 import { dialsWithTls } from '../../../../config/tls-material.js';
 import { VERSION } from '../../../../version.js';
@@ -26,6 +27,7 @@ export function explainServer(server: ServerParts): ServerModule {
   const explainer = new Explainer(server, prober);
   const nameConflict = watchNameConflicts(server, prober);
   server.members.index(settingsOfMember);
+  server.members.index(oldReleaseOf);
   let stopWatching = (): void => undefined;
   return {
     start() {

@@ -37,6 +37,7 @@ import { checkNames } from './name-inquiry.js';
 import { NodeInquiry } from './node-inquiry.js';
 import type { JoinTarget, Prober } from './prober.js';
 import { RelayInquiry } from './relay-inquiry.js';
+import { oldReleaseNotes } from './release-inquiry.js';
 import { isLinkBusy, replicationCauses } from './replication-inquiry.js';
 import { DISK_IS_FULL, DISK_TAG } from './self-watch.js';
 import { lastAnswerText, serviceElsewhere } from './service-elsewhere.js';
@@ -131,6 +132,7 @@ export class Explainer {
           checked: checkedCopies(this.#server, datacenter, asker),
           notes: [
             ...(isOwn ? preparedAreaNotes(this.#server, asker.neighbour) : []),
+            ...(isOwn ? oldReleaseNotes(this.#server, asker) : []),
             ...(failover?.notes ?? []),
           ],
         },

@@ -1,6 +1,7 @@
 import { isRaftError } from '@konsul/raft';
 import { withoutFormerNames } from '../../../../cluster/gossip/former-names.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
+import { upgradeCheck } from '../../../../cluster/upgrade-check.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { isTenant } from '../../../links/areas/trust.js';
 import { residencyOf } from '../../../residency.js';
@@ -37,7 +38,9 @@ export function operatorServer(server: ServerParts): ServerModule {
         const { isReadReplica } = context.config;
         const { isStandby } = server.use(autopilotServer);
         return (
-          whyNotReady({ ...place, isReadReplica, isStandby, dataAgeMs: group.dataAge.ms }) ?? ''
+          whyNotReady({ ...place, isReadReplica, isStandby, dataAgeMs: group.dataAge.ms }) ??
+          server.use(upgradeCheck).whyNotReady ??
+          ''
         );
       }),
       bind(statusLeader, () => (raft.isInDoubt() ? '' : (raft.status().leader?.address ?? ''))),
