@@ -58,7 +58,6 @@ autopilot { redundancy_zone_tag = "zone" }
 agentless {
   callers       = {{ .Values.agentless.callers | default list | toRawJson }}
   check_targets = {{ .Values.agentless.checkTargets | default list | toRawJson }}
-  {{- /* Release 0.9 refuses these keys, so they appear only if they are set. */}}
   {{- with .Values.agentless.trustedProxies }}
   trusted_proxies = {{ toRawJson . }}
   {{- end }}
