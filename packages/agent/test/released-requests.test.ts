@@ -38,7 +38,7 @@ async function requestsIn(dialled: Uint8Array): Promise<Uint8Array[]> {
   return bodies;
 }
 
-test.each(RELEASES)(
+test.each(RELEASES.slice(-1))(
   'requests of agents of %s are decoded, and encoded in the same way',
   async (release) => {
     const recordings = new ReleaseRecordings('rpc', release);

@@ -79,7 +79,7 @@ export function errorCodeOfStatus(status: number): ResponseErrorCode {
 }
 
 /**
- * Consul and older releases of Konsul tell these reasons only by their texts. The first line that
+ * Consul tells these reasons only by their texts. The first line that
  * matches counts. A line applies only to errors with one of its general codes, since a text may
  * quote a name that the caller has chosen.
  */
@@ -104,7 +104,7 @@ const CODES_BY_TEXT: readonly (readonly [ResponseErrorCode, RegExp, ...ResponseE
 ];
 
 /**
- * The code of an error of Consul or an older release: the one that its text tells, or else the
+ * The code of an error of Consul: the one that its text tells, or else the
  * general one.
  */
 export function errorCodeOfText(general: ResponseErrorCode, text: string): ResponseErrorCode {

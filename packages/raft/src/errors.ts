@@ -83,9 +83,7 @@ export type RaftErrorReason =
   /** The state machine cannot read the backup. */
   | 'unreadable'
   /** A backup is being restored. */
-  | 'restore-in-progress'
-  /** A member runs a release that does not support restoring a backup through the log. */
-  | 'not-understood-by-all';
+  | 'restore-in-progress';
 
 /** The details that a {@link RaftError} may carry besides its message. */
 export interface RaftErrorDetails {

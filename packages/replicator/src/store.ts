@@ -70,7 +70,7 @@ export interface Peers {
    * Sends bytes to the replicator on the leader of another datacenter, and returns the answer of
    * its method `handle`. Rejects if there is no connection or no answer. The signal aborts when the
    * answer is no longer needed. A transport that sees parts of an answer arrive may call
-   * `onProgress`, so that the large answers of older releases get the time that they need. With
+   * `onProgress`, so that large answers that do not come in ranges get the time that they need. With
    * `isPaced`, it says that small calls overtake this answer, so that more is requested at once.
    */
   call(

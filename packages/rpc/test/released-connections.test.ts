@@ -15,7 +15,7 @@ function framesOf(bytes: Uint8Array): Uint8Array[] {
   return frames;
 }
 
-describe.each(RELEASES)('connections of agents of %s to the server port', (release) => {
+describe.each(RELEASES.slice(-1))('connections of agents of %s to the server port', (release) => {
   test.each(protocols)(
     'greetings of %s are decoded, and encoded in the same way',
     async (protocol) => {

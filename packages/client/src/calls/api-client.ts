@@ -65,7 +65,7 @@ export class ApiClient {
     const answer = new Answer<Body>(await this.#transport(buildRequest(name, options)));
     // Only a transaction that has written nothing tells how fresh its data is.
     const hasOnlyRead = name === 'PUT /v1/txn' && Boolean(answer.header('X-Consul-Knownleader'));
-    // Consul and older releases ignore the parameter.
+    // Consul ignores the parameter.
     if (
       answer.status === 200 &&
       isDurableWrite(name, options) &&

@@ -6,7 +6,7 @@ import type { Lease } from './lease.js';
 
 const GLOBAL_PREFIX = 'global/';
 
-/** The answers of a datacenter that stands alone, of Consul, and of older agents and servers. */
+/** The answers of a datacenter that stands alone, of Consul, and of a server of 0.10 that has not heard all others. */
 const WITHOUT_GLOBAL_LOCKS: readonly ApiErrorCode[] = [
   'NOT_FEDERATED',
   'NOT_FOUND',

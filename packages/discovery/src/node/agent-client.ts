@@ -45,7 +45,7 @@ export interface AgentAnswer {
    */
   readonly hash: string;
   readonly text: string;
-  /** The code of an error. Consul and older releases send none. */
+  /** The code of an error. Consul sends none. */
   readonly code?: string | undefined;
 }
 

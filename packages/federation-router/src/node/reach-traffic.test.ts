@@ -101,7 +101,7 @@ test('a new policy withdraws routes', async () => {
   expect(s0.datacenters()).toEqual(['hub']);
 });
 
-test('a server that goes back to release 0.6 gets only whole lists, and vouches for nothing', async () => {
+test('a server that names no cursor gets only whole lists, and vouches for nothing', async () => {
   const { hub, s0, s1, sites, pass } = createHub(4);
   s0.publish(7);
   await pass();

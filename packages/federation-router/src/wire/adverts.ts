@@ -41,7 +41,7 @@ export interface MalformedAdverts {
   readonly reason: string;
 }
 
-/** The body of a heartbeat or of its answer. Release 0.6 reads only `adverts`, as a complete list. */
+/** The body of a heartbeat or of its answer. Without `delta`, `adverts` is a complete list. */
 export interface Heartbeat extends AdvertMessage {
   readonly cursor?: AdvertCursor;
   readonly isReceiving?: boolean;

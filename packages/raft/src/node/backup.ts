@@ -3,12 +3,10 @@ import { type Clock, option } from '@konsul/runtime';
 import { releaseChunks, requireBytes, requireChunks } from '../bytes.js';
 import type { RaftConfig } from '../config.js';
 import type { SnapshotMetadata } from '../core/entry.js';
-import { allMembers, type Configuration } from '../core/membership.js';
 import { isRaftError, RaftError, refuseOption } from '../errors.js';
 import type { SnapshotStore } from '../storage/raft-storage.js';
 import { inTime } from './in-time.js';
 import type { Proposals } from './proposals.js';
-import type { RaftTransport } from './raft-transport.js';
 import { encodeRestorePiece } from './restore-piece.js';
 import { backupBytesMax, type StagingOutcome } from './restore-staging.js';
 
@@ -59,27 +57,6 @@ export async function openBackup(
     await releaseChunks(data);
     throw error;
   }
-}
-
-/**
- * Refuses to write a backup to the log unless every member is known to run a release that supports
- * such entries.
- *
- * @throws RaftError REFUSED naming the members that are not known to support them.
- */
-export function requireUnderstood(
-  configuration: Configuration,
-  { id: ownId, transport }: { readonly id: string; readonly transport: RaftTransport },
-): void {
-  const { peerProtocol } = transport;
-  if (peerProtocol === undefined) return;
-  const unable = allMembers(configuration)
-    .map(({ id }) => id)
-    .filter((id) => id !== ownId)
-    .filter((id) => !peerProtocol.call(transport, id)?.capabilities.has('restore-entries'));
-  if (unable.length === 0) return;
-  const message = `not known to understand backups in the log: ${unable.join(', ')}`;
-  throw new RaftError('REFUSED', message, { reason: 'not-understood-by-all' });
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { ByteStream, Clock } from '@konsul/runtime';
 import type { RaftMessage } from '../core/message.js';
 import { ByteWriter } from '../wire/byte-writer.js';
-import { firstProtocol, isCompatible, ownProtocol } from '../wire/capability.js';
+import { isCompatible, ownProtocol } from '../wire/capability.js';
 import { FrameDecoder, type FrameFault, writeFrame } from '../wire/frame.js';
 import { decodeHello, encodeHello, type Hello, helloBytesMax } from '../wire/hello-codec.js';
 import { type DecodeRejection, decodeMessage, groupOf } from '../wire/message-codec.js';
@@ -130,7 +130,7 @@ export class InboundConnection {
     else if (hello.clusterId !== clusterId) this.#refuse(hello, 'other-cluster');
     else if (hello.to !== nodeId) this.#refuse(hello, 'other-id');
     else if (!hasGroup(hello.group)) this.#refuse(hello, 'no-member');
-    else if (!isCompatible(hello.protocol ?? firstProtocol, ownProtocol)) {
+    else if (!isCompatible(hello.protocol, ownProtocol)) {
       this.#refuse(hello, 'other-version');
     } else {
       this.#handshake.stop();
@@ -164,7 +164,7 @@ export class InboundConnection {
 
   /**
    * Answers a hello with this node's protocol. This node writes nothing but such answers and
-   * refusals on the connection. Peers of the first release ignore them.
+   * refusals on the connection.
    */
   #answer({ from, group }: Hello): void {
     const { stream, clock, clusterId, nodeId, address } = this.#options;
@@ -182,7 +182,6 @@ export class InboundConnection {
   #confirmReceipt(): void {
     const hello = this.#hello;
     if (this.#isClosed || hello?.kind !== 'messages') return;
-    if (hello.protocol?.capabilities.has('receipts') !== true) return;
     const sinceMs = this.#options.clock.nowMs() - this.#answeredAtMs;
     if (sinceMs >= RECEIPT_INTERVAL_MS) this.#answer(hello);
   }

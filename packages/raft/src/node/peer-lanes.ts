@@ -4,8 +4,8 @@ import { PeerLink, type PeerLinkOptions } from './peer-link.js';
 export interface PeerLanesOptions extends PeerLinkOptions {
   /** The address in the configuration, or else the one that the peer has announced. */
   readonly address: string;
-  /** Whether the peer confirms the receipt of bytes. */
-  readonly hasReceipts: () => boolean;
+  /** Whether the peer has ever sent a hello, or answered one. */
+  readonly hasGreeted: () => boolean;
 }
 
 /**
@@ -13,8 +13,7 @@ export interface PeerLanesOptions extends PeerLinkOptions {
  * on a slow network thus cannot delay heartbeats, votes or answers, and so cannot cause an
  * election.
  *
- * If the peer does not confirm the receipt of bytes, everything goes over one connection: its
- * answers to heartbeats would not prove that a second connection still works.
+ * Until the peer has greeted, everything goes over one connection, so an absent peer is dialled once.
  */
 export class PeerLanes {
   readonly #options: PeerLanesOptions;
@@ -44,7 +43,7 @@ export class PeerLanes {
     // Send all appends over the same connection, so that they arrive in order: a follower refuses
     // an append that overtakes an earlier one.
     const isAppend = message.type === 'append-request';
-    const lane = isAppend && this.#options.hasReceipts() ? this.#entries : this.#main;
+    const lane = isAppend && this.#options.hasGreeted() ? this.#entries : this.#main;
     lane.send(message, group);
   }
 
@@ -55,9 +54,8 @@ export class PeerLanes {
 
   /** Notes a message from the peer. */
   heard(message: RaftMessage): void {
-    // A request does not prove that ours arrive: the peer may have moved. It must do as evidence
-    // only for a peer that sends no receipts.
-    this.#main.heard(!this.#options.hasReceipts() || message.type.endsWith('-response'));
+    // A request does not prove that ours arrive: the peer may have moved.
+    this.#main.heard(message.type.endsWith('-response'));
     if (message.type === 'append-response') this.#entries.heard(true);
   }
 

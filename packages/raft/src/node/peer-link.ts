@@ -47,10 +47,7 @@ export interface PeerLinkOptions {
   readonly onFault: (fault: LinkFault) => void;
   /** Is called once for each connection, when its messages have reached the peer. */
   readonly onReached: (address: string | undefined) => void;
-  /**
-   * The peer has answered the hello and named its protocol. Peers of the first release do not
-   * answer.
-   */
+  /** The peer has answered the hello. */
   readonly onAnswer: (hello: Hello) => void;
 }
 
@@ -101,10 +98,7 @@ export class PeerLink {
     return isProven ? this.#address : undefined;
   }
 
-  /**
-   * The group for which the connection was dialled. Peers of the first release accept no other
-   * group on it.
-   */
+  /** The group for which the connection was dialled. */
   get group(): number {
     return this.#options.hello.group;
   }

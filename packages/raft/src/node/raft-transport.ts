@@ -1,6 +1,5 @@
 import type { RaftMessage, SnapshotOffer } from '../core/message.js';
 import type { SnapshotReader } from '../storage/raft-storage.js';
-import type { PeerProtocol } from '../wire/capability.js';
 
 /** A snapshot that a leader offers. The node must call either `accept` or `refuse`, once. */
 export interface IncomingSnapshot {
@@ -81,11 +80,6 @@ export interface RaftTransport {
     open: (offsetBytes: number) => Promise<SnapshotReader>,
     options: SendSnapshotOptions,
   ): Promise<boolean>;
-  /**
-   * The protocol that a peer has announced; undefined until it has. A transport without this method
-   * connects only servers of one release.
-   */
-  peerProtocol?(peer: string): PeerProtocol | undefined;
   /** The address that a connected peer has announced, for log lines. */
   peerAddress?(peer: string): string | undefined;
   /**

@@ -11,12 +11,7 @@ import {
 import type { RaftMessage, SnapshotOffer } from '../core/message.js';
 import { RaftError } from '../errors.js';
 import type { SnapshotReader } from '../storage/raft-storage.js';
-import {
-  firstProtocol,
-  ownProtocol,
-  type PeerProtocol,
-  type RaftCapability,
-} from '../wire/capability.js';
+import { ownProtocol } from '../wire/capability.js';
 import type { ConnectionKind, Hello } from '../wire/hello-codec.js';
 import { InboundConnection, type InboundRejection } from './inbound-connection.js';
 import { PeerLanes } from './peer-lanes.js';
@@ -70,20 +65,16 @@ export class StreamRaftHost {
   readonly #isShared: boolean;
   readonly #log: TransportLog;
   readonly #groups = new Map<number, GroupPort>();
-  /**
-   * `#links` has the outgoing link to each peer. A peer that supports only one group per connection
-   * needs a further link for each other group; those are in `#extraLinks`, by peer and group.
-   */
+  /** The outgoing link to each peer. */
   readonly #links = new Map<string, PeerLanes>();
-  readonly #extraLinks = new Map<string, Map<number, PeerLanes>>();
   /**
    * Addresses that connected peers have announced. They are used for peers that no configuration
    * names.
    */
   readonly #learned = new Map<string, string>();
   readonly #inbound = new Set<InboundConnection>();
-  /** The protocol that each peer announced last. */
-  readonly #protocols = new Map<string, PeerProtocol>();
+  /** The peers that have sent a hello, or answered one. */
+  readonly #greeted = new Set<string>();
   #listening: Promise<unknown> | undefined;
 
   constructor(settings: StreamHostSettings, isShared: boolean) {
@@ -120,7 +111,6 @@ export class StreamRaftHost {
       send: (message) => this.#send(port, message),
       flush: () => this.#flush(port),
       sendSnapshot: (offer, open, options) => this.#sendSnapshot(port, { offer, open, options }),
-      peerProtocol: (peer) => this.peerProtocol(peer),
       peerAddress: (peer) => this.peerAddress(peer),
       refuseLeader: (peer) => this.refuseLeader(peer),
       close: async () => {
@@ -128,10 +118,6 @@ export class StreamRaftHost {
         this.#groups.delete(group);
       },
     });
-  }
-
-  peerProtocol(peer: string): PeerProtocol | undefined {
-    return this.#protocols.get(peer);
   }
 
   peerAddress(peer: string): string | undefined {
@@ -148,7 +134,6 @@ export class StreamRaftHost {
     this.#groups.clear();
     this.#learned.clear();
     for (const link of this.#links.values()) link.close();
-    for (const peer of this.#extraLinks.keys()) this.#closeExtraLinks(peer);
     for (const connection of this.#inbound) connection.close();
     this.#links.clear();
     await this.#settings.streams.close();
@@ -158,7 +143,7 @@ export class StreamRaftHost {
     // Send nothing once this group's transport is closed, although the connections may still be
     // open for other groups.
     if (port.handlers === undefined) return;
-    const link = this.#linkFor(message.to, port.group);
+    const link = this.#links.get(message.to) ?? this.#align(message.to, port.group);
     if (link === undefined) this.#reportUnreachable(port, message.to);
     else link.send(message, port.group);
   }
@@ -166,7 +151,6 @@ export class StreamRaftHost {
   #flush(port: GroupPort): void {
     port.unreachable.clear();
     for (const link of this.#links.values()) link.flush();
-    for (const links of this.#extraLinks.values()) for (const link of links.values()) link.flush();
   }
 
   async #sendSnapshot(
@@ -197,13 +181,12 @@ export class StreamRaftHost {
       onHello: (hello) => {
         this.#log.callerAccepted(stream.remote, hello);
         this.#learned.set(hello.from, hello.address);
-        this.#noteProtocol(hello);
+        this.#greeted.add(hello.from);
         this.#align(hello.from, hello.group);
       },
       onMessage: (message, group) => {
         this.#log.heard(message);
         this.#links.get(message.from)?.heard(message);
-        this.#extraLinks.get(message.from)?.get(group)?.heard(message);
         this.#groups.get(group)?.handlers?.message(message);
       },
       onSnapshot: (incoming, group) => {
@@ -220,25 +203,6 @@ export class StreamRaftHost {
     this.#inbound.add(connection);
   }
 
-  /** Finds or creates the connection that carries a group's messages to a peer. */
-  #linkFor(peer: string, group: number): PeerLanes | undefined {
-    const link = this.#links.get(peer) ?? this.#align(peer, group);
-    if (link === undefined || link.group === group || this.#isManyGroups(peer)) return link;
-    const extra = this.#extraLinks.get(peer) ?? new Map<number, PeerLanes>();
-    this.#extraLinks.set(peer, extra);
-    const own = extra.get(group) ?? this.#createLink(peer, group, link.address);
-    extra.set(group, own);
-    return own;
-  }
-
-  #isManyGroups(peer: string): boolean {
-    return this.#can(peer, 'many-groups');
-  }
-
-  #can(peer: string, capability: RaftCapability): boolean {
-    return this.#protocols.get(peer)?.capabilities.has(capability) === true;
-  }
-
   /**
    * Returns the link to a peer's current address. The link is created if it is missing, and
    * replaced if the address has changed. Returns undefined if no address is known.
@@ -248,7 +212,6 @@ export class StreamRaftHost {
     const current = this.#links.get(peer);
     if (current?.address === address) return current;
     current?.close();
-    this.#closeExtraLinks(peer);
     this.#links.delete(peer);
     if (address === undefined) {
       this.#log.forget(peer);
@@ -271,14 +234,9 @@ export class StreamRaftHost {
       onUnreachable: () => {
         for (const port of this.#groups.values()) this.#reportUnreachable(port, peer);
       },
-      onAnswer: (answer) => this.#noteProtocol(answer),
-      hasReceipts: () => this.#can(peer, 'receipts'),
+      onAnswer: (answer) => this.#greeted.add(answer.from),
+      hasGreeted: () => this.#greeted.has(peer),
     });
-  }
-
-  #closeExtraLinks(peer: string): void {
-    for (const link of this.#extraLinks.get(peer)?.values() ?? []) link.close();
-    this.#extraLinks.delete(peer);
   }
 
   /**
@@ -310,14 +268,6 @@ export class StreamRaftHost {
     this.#learned.delete(peer);
     const link = this.#links.get(peer);
     if (link !== undefined) this.#align(peer, link.group);
-  }
-
-  #noteProtocol({ from, protocol }: Hello): void {
-    this.#protocols.set(from, protocol ?? firstProtocol);
-    // The extra links are not needed for a peer that carries many groups on one connection.
-    // Messages that wait on them are lost, as on any lost connection, and the core sends them
-    // again.
-    if (this.#isManyGroups(from)) this.#closeExtraLinks(from);
   }
 
   #onRejected(stream: ByteStream, reason: InboundRejection, hello: Hello | undefined): void {

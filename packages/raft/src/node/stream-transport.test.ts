@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { RaftMessage, SnapshotOffer } from '../core/message.js';
 import type { SnapshotReader } from '../storage/raft-storage.js';
 import { ByteWriter } from '../wire/byte-writer.js';
+import { ownProtocol } from '../wire/capability.js';
 import { writeFrame } from '../wire/frame.js';
 import { encodeHello, type Hello, helloBytesMax } from '../wire/hello-codec.js';
 import { encodeMessage } from '../wire/message-codec.js';
@@ -23,6 +24,7 @@ const hello: Hello = {
   from: 'a',
   address: 'one:8300',
   to: 'b',
+  protocol: ownProtocol,
 };
 
 /** Transports on a memory network and virtual time, with a record of everything they report. */

@@ -128,7 +128,6 @@ export function createStreamRaftTransport(
     send: (message) => transport.send(message),
     flush: () => transport.flush(),
     sendSnapshot: (offer, open, limits) => transport.sendSnapshot(offer, open, limits),
-    peerProtocol: (peer) => host.peerProtocol(peer),
     peerAddress: (peer) => host.peerAddress(peer),
     refuseLeader: (peer) => host.refuseLeader(peer),
     close: () => host.close(),
@@ -154,8 +153,7 @@ export interface RaftTransportHost {
 /**
  * Creates a host that carries many Raft groups over shared streams. Two servers use two connections
  * in each direction for all groups that they share: one for entries and one for other messages.
- * Each snapshot gets a further connection. A peer of the first release gets a connection for each
- * group.
+ * Each snapshot gets a further connection.
  *
  * @throws RaftError INVALID_CONFIG naming the option, its value and its bound.
  */

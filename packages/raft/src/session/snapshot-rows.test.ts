@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { ByteReader } from '../wire/byte-reader.js';
 import { defaultSessionBounds, SessionTable } from './session-table.js';
 
 const codec = {
@@ -28,21 +27,4 @@ test('a snapshot keeps lost results exactly', () => {
   expect(copy.restore(table.encode(codec), codec)).toBe(true);
   expect([...copy.ids()]).toEqual([9, 7]);
   expect(copy.get(7)).toEqual(table.get(7));
-});
-
-test('the reader of release 0.3 takes lost results as confirmed', () => {
-  const reader = new ByteReader(tableWithLostResults().encode(codec));
-  const sessions = new Map();
-  reader.u64();
-  for (let count = reader.u32(); count > 0; count -= 1) {
-    const [id, lastActiveMs, answeredThrough] = [reader.u64(), reader.u64(), reader.u64()];
-    const length = reader.u32();
-    const results = Array.from({ length }, () => [reader.u64(), codec.decode(reader.bytes32())]);
-    sessions.set(id, { lastActiveMs, answeredThrough, results });
-  }
-  expect([reader.failed, reader.remaining]).toEqual([false, 0]);
-  expect([...sessions]).toEqual([
-    [9, { lastActiveMs: 1000, answeredThrough: 0, results: [] }],
-    [7, { lastActiveMs: 1000, answeredThrough: 3, results: [[4, 'four']] }],
-  ]);
 });

@@ -1,5 +1,5 @@
 /**
- * A feature that a server supports in addition to those of the first release.
+ * A feature that a server announces. Release 0.10 uses one only towards a peer that announces it.
  *
  * - `many-groups`: one connection carries the messages of any number of groups.
  * - `restore-entries`: the log may hold the pieces of a backup.
@@ -31,13 +31,6 @@ export const ownProtocol: PeerProtocol = {
   versionMin: protocolVersionMin,
   versionMax: protocolVersionMax,
   capabilities: new Set(Object.keys(bits) as RaftCapability[]),
-};
-
-/** The protocol assumed for a server that announces none: that of the first release. */
-export const firstProtocol: PeerProtocol = {
-  versionMin: 1,
-  versionMax: 1,
-  capabilities: new Set(),
 };
 
 /** True when two servers have a message format in common. */

@@ -1,11 +1,6 @@
 import { ByteReader } from './byte-reader.js';
 import type { ByteWriter } from './byte-writer.js';
-import {
-  decodeCapabilities,
-  encodeCapabilities,
-  firstProtocol,
-  type PeerProtocol,
-} from './capability.js';
+import { decodeCapabilities, encodeCapabilities, type PeerProtocol } from './capability.js';
 
 /** The purpose of a connection. */
 export type ConnectionKind = 'messages' | 'snapshot';
@@ -26,8 +21,7 @@ export interface Hello {
    * The id of the intended receiver. A different server at the same address refuses the connection.
    */
   readonly to: string;
-  /** The sender's protocol; when absent, that of the first release. */
-  readonly protocol?: PeerProtocol;
+  readonly protocol: PeerProtocol;
 }
 
 /** The largest hello. */
@@ -39,8 +33,7 @@ const KINDS: readonly ConnectionKind[] = ['messages', 'snapshot'];
 
 /**
  * Layout: magic (4), version (1), kind (1), group (4), cluster, sender, its address, receiver
- * (text); then lowest and highest version of messages (1 each) and capabilities (4), which the
- * first release neither writes nor reads.
+ * (text); then lowest and highest version of messages (1 each) and capabilities (4).
  */
 export function encodeHello(writer: ByteWriter, hello: Hello): void {
   writer.u32(MAGIC);
@@ -52,7 +45,6 @@ export function encodeHello(writer: ByteWriter, hello: Hello): void {
   writer.text16(hello.address);
   writer.text16(hello.to);
   const { protocol } = hello;
-  if (protocol === undefined) return;
   writer.u8(protocol.versionMin);
   writer.u8(protocol.versionMax);
   writer.u32(encodeCapabilities(protocol.capabilities));
@@ -68,7 +60,7 @@ export function decodeHello(bytes: Uint8Array): Hello | undefined {
   const from = reader.text16();
   const address = reader.text16();
   const to = reader.text16();
-  const protocol = reader.remaining === 0 ? firstProtocol : readProtocol(reader);
+  const protocol = readProtocol(reader);
   if (reader.failed || kind === undefined) return undefined;
   return { kind, clusterId, group, from, address, to, protocol };
 }

@@ -4,7 +4,7 @@ import type { Entry } from '../core/entry.js';
 import type { Configuration } from '../core/membership.js';
 import type { RaftMessage } from '../core/message.js';
 import { ByteWriter } from './byte-writer.js';
-import { firstProtocol } from './capability.js';
+import { ownProtocol } from './capability.js';
 import { decodeHello, encodeHello, type Hello } from './hello-codec.js';
 import { decodeMessage, encodeMessage } from './message-codec.js';
 import { decodeSnapshotSignal } from './snapshot-stream-codec.js';
@@ -186,12 +186,13 @@ describe('messages between servers', () => {
       from: text,
       address: text,
       to: text,
+      protocol: fc.constant(ownProtocol),
     });
     fc.assert(
       fc.property(hello, (value) => {
         const writer = new ByteWriter();
         encodeHello(writer, value);
-        expect(decodeHello(writer.view())).toEqual({ ...value, protocol: firstProtocol });
+        expect(decodeHello(writer.view())).toEqual(value);
       }),
     );
   });

@@ -52,7 +52,7 @@ export function encodeMessage(writer: ByteWriter, message: RaftMessage, group: n
   writeOptionalField(writer, message);
 }
 
-/** Such a field is written only if it is set. Releases up to 0.5 ignore it. */
+/** Such a field is written only if it is set. */
 function writeOptionalField(writer: ByteWriter, message: RaftMessage): void {
   if (message.type === 'heartbeat' && message.pauseMs !== undefined)
     writer.u64(Math.ceil(message.pauseMs));

@@ -53,6 +53,13 @@ async function group(): Promise<{ cluster: VirtualCluster; leader: VirtualServer
 }
 
 describe('a backup', () => {
+  it('is restored although a member has never been heard', async () => {
+    const { cluster, leader, kept } = await group();
+    await cluster.until(leader.raft.addLearner({ id: 'absent', address: 'absent:8300' }));
+    await cluster.until(leader.raft.restore(kept.metadata, pieces(kept.bytes)));
+    await level(cluster, 10);
+  });
+
   it('resets every server to the backed-up state, and the group continues from there', async () => {
     const { cluster, leader, kept } = await group();
     await cluster.until(leader.raft.restore(kept.metadata, pieces(kept.bytes)));

@@ -1,14 +1,12 @@
 import { seededRng, silentLogger } from '@konsul/runtime';
 import { MemoryNetwork } from '@konsul/simulation';
 import { expect, test, vi } from 'vitest';
-import { resolveConfig } from '../../src/config.js';
 import {
   createMemoryLogStore,
   createMemorySnapshotStore,
   createRaft,
   createStreamRaftTransport,
   type Raft,
-  type RaftConfig,
   type RaftConfigOptions,
 } from '../../src/index.js';
 import { VirtualTime } from '../virtual-time.js';
@@ -171,9 +169,4 @@ test('the log is not kept for a follower that answers heartbeats but stores no s
   await group.pass(10_000);
   expect(group.lag).toBe(0);
   await group.stop();
-});
-
-test('a full config of 0.3 is complete', () => {
-  const { laggingBytesMax: _, snapshotReplayMs: __, ...released } = resolveConfig();
-  expect(resolveConfig(released satisfies RaftConfig).snapshotReplayMs).toBe(0);
 });

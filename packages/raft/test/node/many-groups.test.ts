@@ -7,13 +7,11 @@ import {
   createMemorySnapshotStore,
   createRaft,
   createStreamRaftHost,
-  createStreamRaftTransport,
   type Raft,
   type RaftTransport,
   type RaftTransportHost,
 } from '../../src/index.js';
 import { VirtualTime } from '../virtual-time.js';
-import { asFirstRelease } from '../wire/first-release.js';
 import { command, KeyValueMachine } from './key-value-machine.js';
 
 const ids = ['a', 'b', 'c'];
@@ -35,19 +33,11 @@ class Bench extends VirtualTime {
   readonly members: Member[] = [];
   /** The number of open connections for each pair of dialling and dialled process. */
   readonly open = new Map<string, number>();
-  /** Frames that a server of the first release could not have sent or accepted. */
-  readonly faults: string[] = [];
   readonly #network = new MemoryNetwork({ clock: this.clock, rng: seededRng(1) });
   #seed = 1;
 
   host(id: string): RaftTransportHost {
     return createStreamRaftHost({ ...this.#options(id), clusterId: 'c' });
-  }
-
-  firstRelease(id: string, group: number): RaftTransport {
-    const options = this.#options(id);
-    const streams = asFirstRelease(options.streams, this.faults);
-    return createStreamRaftTransport({ ...options, streams, clusterId: 'c', group });
   }
 
   #options(id: string) {
@@ -139,25 +129,6 @@ describe('many groups in one process', () => {
     for (const { raft, group } of bench.members) if (group === 1) await bench.until(raft.stop());
     const { raft } = bench.leaderOf(2) as Member;
     expect(await bench.until(raft.propose(command('more', 'v')))).toBe(2);
-    for (const { host } of hosts) await bench.until(host.close());
-  });
-
-  it('can talk to a server of the first release, with one connection per group', async () => {
-    const bench = new Bench();
-    const hosts = ['b', 'c'].map((id) => ({ id, host: bench.host(id) }));
-    for (const group of [4, 9]) {
-      for (const { id, host } of hosts) await bench.join(id, group, host.transport(group));
-    }
-    // Server `a` runs the first release, which supports only one group per port.
-    await bench.join('a', 9, bench.firstRelease('a', 9));
-    for (const group of [4, 9]) {
-      await bench.eventually(() => bench.leaderOf(group) !== undefined);
-      const { raft } = bench.leaderOf(group) as Member;
-      await bench.until(raft.propose(command(`group-${group}`, 'v')));
-    }
-    const old = bench.members.find(({ id }) => id === 'a');
-    await bench.eventually(() => old?.machine.values.has('group-9') === true);
-    expect(bench.faults).toEqual([]);
     for (const { host } of hosts) await bench.until(host.close());
   });
 

@@ -5,7 +5,7 @@ import { FrameDecoder } from '../../src/wire/frame.js';
 import { decodeHello } from '../../src/wire/hello-codec.js';
 import { decodeMessage, encodeMessage } from '../../src/wire/message-codec.js';
 
-test.each(RELEASES)(
+test.each(RELEASES.slice(-1))(
   'messages between agents of %s are decoded, and encoded in the same way',
   async (release) => {
     const types = new Set<string>();

@@ -30,7 +30,7 @@ export interface Beat {
   readonly progress?: readonly VoterProgress[] | undefined;
   /** The sender's routes to the voters with which it has no direct link. */
   readonly relayed?: readonly RelayedRoute[] | undefined;
-  /** The sender's links with the voters. Absent without elections, and in older releases. */
+  /** The sender's links with the voters. Absent without elections. */
   readonly links?: LinkReport | undefined;
   /**
    * Only from the primary: one bit for each member, lowest first, set unless that member has

@@ -148,7 +148,7 @@ export class Puller {
   }
 
   /**
-   * Replaces a request that waits at `source`, since an older release does not end that wait. One
+   * Replaces a request that waits at `source`, since the source ends that wait only at our next heartbeat. One
    * that continues a transfer never waits, and repeating it would lose its answer and the pin.
    */
   hurry(source: string): void {

@@ -21,7 +21,7 @@ export interface FederationRecord extends Claim {
   readonly gone: readonly string[];
   /** Absent if elections were never turned on. Releases without elections drop the field. */
   readonly group?: ElectionGroup | undefined;
-  /** Absent until a command has brought one. Older releases drop the field. See {@link homeOf}. */
+  /** Absent until a command has brought one. See {@link homeOf}. */
   readonly home?: Home | undefined;
 }
 
@@ -56,7 +56,7 @@ export function compareGroups(one: FederationRecord, other: FederationRecord): n
 
 /**
  * Whether a claim comes from outside the elections that this datacenter knows: from an earlier
- * group, or from an operator at an older release. Its primary may lack durable writes, so no
+ * group, or from an operator at a datacenter that knew none. Its primary may lack durable writes, so no
  * datacenter follows it.
  */
 export function isUnelected(heard: FederationRecord, own: FederationRecord): boolean {

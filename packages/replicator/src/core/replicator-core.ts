@@ -372,7 +372,7 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
   }
 }
 
-/** The reducer does not read `unvouched`, so log entries keep the format of older releases. */
+/** The reducer does not read `unvouched`, so log entries leave it out. */
 function forLog({ unvouched: _, ...beat }: Beat): Beat {
   return beat;
 }

@@ -8,7 +8,7 @@ export interface TransferStatus {
   readonly datacenter: string;
   /** The average of the last 10 to 20 seconds. */
   readonly bytesPerSecond: number;
-  /** An estimate; undefined if the source runs an older release. */
+  /** An estimate; undefined if the source is a host with its own `ReplicatorCore`. */
   readonly bytesLeft: number | undefined;
 }
 

@@ -165,7 +165,7 @@ export interface RoleCommand {
    * ones.
    */
   readonly pool: readonly string[];
-  /** A home to record, unless a higher one is known. Older releases ignore it. */
+  /** A home to record, unless a higher one is known. */
   readonly home?: Home | undefined;
 }
 

@@ -24,7 +24,7 @@ interface PrimaryReport {
 /**
  * Decides which heartbeats a secondary without a vote leaves out. The primary vouches for the members
  * that acknowledge its heartbeats: they live and know its claim, so nobody else must call them.
- * Older releases acknowledge nothing, and so get every heartbeat.
+ * A member that acknowledges nothing gets every heartbeat.
  */
 export class Vouching {
   readonly #parts: CoreParts;

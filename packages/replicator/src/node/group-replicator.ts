@@ -20,7 +20,7 @@ const CATCH_UP_POLL_MS = 200;
 /** After a minute, a restored server logs that it is behind, and asks for the versions again. */
 const CATCH_UP_POLL_COUNT = 300;
 
-// Programs that have copied the control plane's example of release 0.9 use the same names and formats.
+// Stored logs, and peers of 0.10, have these names and formats.
 const bytes = { encode: (value: Uint8Array) => value, decode: (value: Uint8Array) => value };
 const REPLICATE = defineMethod({
   name: 'replicate',

@@ -43,16 +43,13 @@ test.each(['dc1', 'dc3'])(
   },
 );
 
-test.each(['dc1', 'dc3'])(
-  'an older release at %s hears every member each second',
-  async (older) => {
-    const network = await SlowNetwork.start(4, { older: new Set([older]) });
-    const beats = (await network.pass(5_000)).filter(
-      ({ from, to, bytes }) => from === 'dc2' && to === older && Buffer.from(bytes).includes('dc4'),
-    );
-    expect(beats).toHaveLength(5);
-  },
-);
+test.each(['dc1', 'dc3'])('a bare core at %s hears every member each second', async (bare) => {
+  const network = await SlowNetwork.start(4, { bare: new Set([bare]) });
+  const beats = (await network.pass(5_000)).filter(
+    ({ from, to, bytes }) => from === 'dc2' && to === bare && Buffer.from(bytes).includes('dc4'),
+  );
+  expect(beats).toHaveLength(5);
+});
 
 test('a second primary becomes known through a secondary that reaches both', async () => {
   const network = await SlowNetwork.start(4);

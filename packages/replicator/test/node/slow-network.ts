@@ -21,8 +21,8 @@ interface Sent {
 export class SlowNetwork {
   readonly clock: VirtualClock = new VirtualClock();
   readonly sites: Map<string, { store: MemoryStore; replicator: PacingReplicator }> = new Map();
-  /** Stand for an older release: they neither send nor read trailers. */
-  readonly older: Set<string> = new Set();
+  /** Stand for hosts with their own core: they neither send nor read trailers. */
+  readonly bare: Set<string> = new Set();
   sent: Sent[] = [];
   bytesPerMs: number = Number.POSITIVE_INFINITY;
   oneWayMs = 25;
@@ -104,8 +104,8 @@ export class SlowNetwork {
   }
 
   async #carry({ from, to, bytes: whole }: Sent): Promise<Uint8Array> {
-    const isOlder = this.older.has(from) || this.older.has(to);
-    const bytes = isOlder ? sealedCodec.encode(sealedCodec.decode(whole) as Sealed) : whole;
+    const isBare = this.bare.has(from) || this.bare.has(to);
+    const bytes = isBare ? sealedCodec.encode(sealedCodec.decode(whole) as Sealed) : whole;
     this.sent.push({ from, to, bytes });
     let atMs = this.clock.nowMs();
     for (let hop = 0; hop < this.hopCount; hop += 1) {

@@ -69,10 +69,10 @@ test('a link that slows down causes no second copy', async () => {
   expect(sizeOf(network.sent)).toBeLessThan(1_100_000);
 });
 
-test('an older release gets answers that its link carries in a short time', async () => {
+test('a bare core gets answers that its link carries in a short time', async () => {
   const { network, arrivesWithin } = await transfer(50, 10_000, {
     bytesPerMs: 32,
-    older: new Set(['dc2']),
+    bare: new Set(['dc2']),
   });
   expect(await arrivesWithin(20_000)).toBe(true);
   expect(network.longestQueueMs).toBeLessThan(1_600);
@@ -91,14 +91,14 @@ test('a range needs the seal of a member, and must lie within the answer', async
   expect(await ask(sealed, 100_000)).toHaveLength(0);
 });
 
-test('an older release gets a write of up to 256 KiB in one answer', async () => {
-  const { network } = await transfer(20, 10_000, { older: new Set(['dc2']) });
+test('a bare core gets a write of up to 256 KiB in one answer', async () => {
+  const { network } = await transfer(20, 10_000, { bare: new Set(['dc2']) });
   await network.pass(1_000);
   expect(network.sent.filter(({ bytes }) => bytes.length > 10_000)).toHaveLength(1);
 });
 
-test('an older release that lags gets all writes, in answers that end between them', async () => {
-  const network = await SlowNetwork.start(2, { older: new Set(['dc2']), bytesPerMs: 32 });
+test('a bare core that lags gets all writes, in answers that end between them', async () => {
+  const network = await SlowNetwork.start(2, { bare: new Set(['dc2']), bytesPerMs: 32 });
   const value = new Uint8Array(10_000);
   for (const prefix of 'abcd') {
     const keys = [...'1234567'].map((digit) => prefix + digit);
@@ -110,7 +110,7 @@ test('an older release that lags gets all writes, in answers that end between th
   expect(network.storeOf('dc2').get('d7')).toBeDefined();
 });
 
-test('an older release that takes over as the source answers requests for ranges without items', async () => {
+test('a bare core that takes over as the source answers requests for ranges without items', async () => {
   const { network } = await transfer(1, 100_000, { bytesPerMs: 32 });
   const { bytes } = (await network.pass(1_000)).find((one) => trailerOf(one.bytes).wanted)!;
   const withoutTrailer = sealedCodec.encode(sealedCodec.decode(bytes) as Sealed);

@@ -13,7 +13,7 @@ import type { Site } from './site.js';
 
 export interface LeaderOptions {
   readonly wholeMax?: DifferenceSize;
-  /** Default: true. A source without pins stands for an older release. */
+  /** Default: true. */
   readonly hasPins?: boolean;
   /** Default 0: a pull is answered at once, even without changes. */
   readonly waitMs?: number;

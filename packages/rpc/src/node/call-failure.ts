@@ -9,7 +9,7 @@ export interface MethodErrorOptions {
    */
   readonly isNotRun?: boolean;
   /**
-   * A finer code, which the caller finds in `remote.reason`. Callers of older releases ignore it, so
+   * A finer code, which the caller finds in `remote.reason`. A caller may ignore it, so
    * a protocol can gain reasons while its codes stay the same.
    */
   readonly reason?: string;

@@ -3,7 +3,7 @@ import type { TLSSocket } from 'node:tls';
 import { expect, test } from 'vitest';
 import { nameExpiredAuthority } from './expired-authority.js';
 
-test('names an expired CA in the words that agents of earlier releases match', () => {
+test('names an expired CA in the words that agents of 0.10 match', () => {
   const issuerCertificate = { subject: { CN: 'old' }, valid_to: 'Jan  1 00:00:00 2020 GMT' };
   const socket = Object.assign(new EventEmitter(), {
     getPeerCertificate: () => ({ issuerCertificate }),

@@ -17,7 +17,7 @@ import { hasStartedAfter, taskStatus } from './process-start.js';
 
 /**
  * The content of a lock file: the process that holds the lock. The start time distinguishes it from
- * a later process with the same id. Older releases read and write only these two.
+ * a later process with the same id. Files of older releases have only these two.
  */
 interface Holder {
   readonly pid: number;

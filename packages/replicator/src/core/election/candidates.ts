@@ -84,7 +84,7 @@ export class Candidates {
     return [...voters].sort((one, other) => compareData(lastOf(other), lastOf(one)));
   }
 
-  /** Whether a datacenter's last heartbeat named the present home. Older releases name none. */
+  /** Whether a datacenter's last heartbeat named the present home. One that names none counts as naming it. */
   knowsHome(datacenter: string): boolean {
     if (datacenter === this.#parts.datacenter) return true;
     const heard = this.#beats.get(datacenter)?.beat.record;

@@ -35,7 +35,7 @@ function homeAfter(datacenter: string, own: Partial<RoleState>, ...actions: Role
   return record && homeOf(record);
 }
 
-describe('a new primary of an older release, which sends no home,', () => {
+describe('a new primary in an old log, which names no home,', () => {
   const moved = { ...first, primary: 'dc2', epoch: 2 };
   const electing = { ...first, group: GROUP, home };
 
@@ -63,7 +63,7 @@ describe('a new primary of an older release, which sends no home,', () => {
   });
 });
 
-test('the commands of an older release make no home', () => {
+test('the commands of an old log make no home', () => {
   const found = outcomeAt('dc1', emptyRoleState, { type: 'found', secret: 'secret' }).state;
   const heard = hearing({ ...first, primary: 'dc2', epoch: 2 });
   const moved = outcomeAt('dc3', { ...emptyRoleState, record: first }, heard).state;

@@ -8,9 +8,8 @@ import { isPrimary, type RoleState } from '../role-state.js';
 /**
  * Sets the home after a command has been applied to the state `before`.
  *
- * No other part of the reducer reads the home. So a server of an older release, which drops it,
- * applies the same log to the same data, and the home needs no log format. A federation has no home
- * until a command brings one, so the logs of such a release give the states that they gave there.
+ * No other part of the reducer reads the home. A federation has no home until a command brings one,
+ * so logs from before the home give the states that they gave when they were written.
  */
 export function settleHome(change: RoleChange, before: RoleState): void {
   const { record } = change.state;
@@ -73,7 +72,7 @@ function isOperatorsChoice(change: RoleChange, before: RoleState, known: Home): 
   if (action.type === 'restore' || action.type === 'join') return false;
   if (former === undefined || record === undefined || isSameClaim(former, record)) return false;
   if (before.freeze?.to === record.primary && record.epoch === former.epoch + 1) return true;
-  // Without elections only an operator moves the primary. An older release sends no home with that news.
+  // Without elections only an operator moves the primary. In old logs, that news has no home.
   if (heardRecord(action)?.home !== undefined) return false;
   const isElected = hasElections(record) || compareGroups(former, record) !== 0;
   return !isElected && (record.primary !== former.primary || record.primary === known.datacenter);

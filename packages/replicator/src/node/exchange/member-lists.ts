@@ -21,7 +21,7 @@ export function withMembers(beat: Beat, members: readonly string[]): Beat {
 }
 
 /**
- * Lists only the two ends and the primary. An older release that has just become the receiver's
+ * Lists only the two ends and the primary. A bare `ReplicatorCore` that has just become the receiver's
  * leader takes that for an outdated list, whereas an empty one would deny its membership.
  */
 export function shortened(beat: Beat, from: string, to: string): Beat {

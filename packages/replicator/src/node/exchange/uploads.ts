@@ -49,7 +49,7 @@ export class Uploads {
     if (last?.laterBytes === 0) this.meter.note(from, 0, 0, nowMs);
     if (burstBytes === undefined) {
       const bytes = wholeBytesAfter(pull.by === undefined ? undefined : last, nowMs);
-      // Release 0.3 commits each answer by itself. A pull that does not wait may follow a failure.
+      // A write should not be split, but a pull that does not wait may follow a failure.
       const writeBytes = pull.waitMs > 0 ? SMALL_ANSWER_BYTES : 0;
       return { bytes, itemCount: ITEM_COUNT_MAX, writeBytes };
     }
