@@ -1,7 +1,6 @@
 import { silentLogger } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { errorOfOlderAgent } from '../../test/support/older-errors.js';
 import type { LookupSettings } from '../features/access/acl/known-tokens.js';
 import type { RuleSet } from '../features/access/acl/rules/rule-set.js';
 import type { TokenRights, TokenRightsRequest } from '../features/access/acl/token-rights.js';
@@ -155,7 +154,7 @@ describe('an agent without a copy of the state', () => {
   });
 
   test('that hears that access control is off believes that for half a minute', async () => {
-    answer = () => errorOfOlderAgent('DENIED', 'rpc error making call: ACL support disabled');
+    answer = () => new RequestError('DENIED', 'ACL support disabled', { reason: 'DISABLED' });
     expect((await authorizer.permissionsOf(''))(onWeb)).toBe(true);
     answer = () => notFound;
     clock.advanceBy(29_999);

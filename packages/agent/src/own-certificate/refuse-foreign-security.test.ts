@@ -1,6 +1,5 @@
 import { silentLogger, systemClock } from '@konsul/runtime';
 import { beforeAll, expect, test } from 'vitest';
-import { errorOfOlderAgent } from '../../test/support/older-errors.js';
 import { createAgentAuthority } from '../certificates/agent-certificates.js';
 import type { AgentConfig } from '../config/agent-config.js';
 import type { SecurityFile } from '../config/security-file-fields.js';
@@ -41,7 +40,8 @@ beforeAll(async () => {
 /** Fakes the servers' answer to a request with this join token: only `known` succeeds. */
 async function answer(token: string | undefined): Promise<never> {
   if (token === 'known') return { value: [] } as never;
-  if (token === 'off') throw errorOfOlderAgent('DENIED', 'ACL support disabled');
+  if (token === 'off')
+    throw new RequestError('DENIED', 'ACL support disabled', { reason: 'DISABLED' });
   if (token === 'leaderless') throw new RequestError('NO_LEADER', 'No cluster leader');
   throw new RequestError('DENIED', 'ACL not found');
 }

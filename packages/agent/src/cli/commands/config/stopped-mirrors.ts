@@ -14,7 +14,7 @@ import type { CommandClient } from '../../http-client.js';
 /** The region is written already, so a datacenter that is down is not worth a longer wait. */
 const TIMEOUT_MS = 5000;
 /** A datacenter that answers so can have no mirror of this one. */
-const WITHOUT_MIRRORS = ['UPGRADE_REQUIRED', 'RUNS_CONSUL', 'TENANT', 'CLOSED_TO_TENANTS'];
+const WITHOUT_MIRRORS = ['RUNS_CONSUL', 'TENANT', 'CLOSED_TO_TENANTS'];
 
 /**
  * Warns of the copies that a region has stopped. A source does not know its mirrors, so every

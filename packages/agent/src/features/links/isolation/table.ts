@@ -4,7 +4,7 @@ import { type State, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { defineTable, type Table } from '../../../store/table.js';
 
-/** The log format of an isolated state. An older release would link it with production. */
+/** The log format of an isolated state. */
 const ISOLATION_FORMAT = 8;
 
 /** Has one row in a cluster that was restored with `-isolated`, and otherwise none. */
