@@ -103,7 +103,7 @@ export function hasBackupCommand({ command = [] }: Partial<BackupSettings>): boo
   return command.some((word) => word !== '');
 }
 
-/** `global_data`: the quota, the history, the write path and the failover of global data. */
+/** `global_data`: the quota, the history and the failover of global data. */
 export const globalDataFields = {
   maxBytes: [
     'count',
@@ -122,13 +122,13 @@ export const globalDataFields = {
   ],
   history: [
     'text',
-    'Whether changes of global data are recorded. `auto` records them, except in an upgraded federation whose servers could still be downgraded. `off` also deletes the existing history.',
+    'Whether changes of global data are recorded. `auto` and `on` record them, but `auto` drops the history of a backup that is restored in isolation. `off` also deletes the existing history.',
     { default: 'auto', words: ['auto', 'on', 'off'], isReloaded: true },
   ],
   primaryExecutes: [
     'text',
-    'Whether the primary executes global writes in its log. `auto` does so in a new federation, and leaves an upgraded one as it is. `on` makes every datacenter write log format 4, so that its servers cannot be downgraded.',
-    { default: 'auto', words: ['auto', 'on', 'off'], isReloaded: true },
+    'Has no effect: the primary always executes global writes in its log.',
+    { default: 'auto', words: ['auto', 'on'], isReloaded: true },
   ],
   automaticFailover: [
     'flag',

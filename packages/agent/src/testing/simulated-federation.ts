@@ -49,14 +49,18 @@ export function simulateFederation(options: FederationOptions): Promise<Simulate
   return startFederation(options, () => undefined);
 }
 
-/** @param onWorld - gets the world before its first event. */
+/**
+ * @param onWorld - gets the world before its first event.
+ * @param configOf - makes the configuration of each agent.
+ */
 export async function startFederation(
   options: FederationOptions,
   onWorld: (world: World) => void,
+  configOf: typeof loadSimulatedConfig = loadSimulatedConfig,
 ): Promise<SimulatedFederation> {
   const plan = planFederation(options);
   const configured = await Promise.all(
-    plan.places.map(async (place) => ({ place, config: await loadSimulatedConfig(plan, place) })),
+    plan.places.map(async (place) => ({ place, config: await configOf(plan, place) })),
   );
   // Agents load libraries from real files, and their clients set real time limits as a last resort.
   const world = new World({ disk: DISK, warnsOfRealIo: false, ...plan.world, seed: plan.seed });

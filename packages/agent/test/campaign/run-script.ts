@@ -2,7 +2,7 @@ import { pick, randomBetween } from '@konsul/runtime';
 import { SimulationError } from '@konsul/simulation';
 import { latencyOf } from '../../src/testing/fault-script.js';
 import type { SimulatedAgent, SimulatedFederation } from '../../src/testing/index.js';
-import { simulateFederation } from '../../src/testing/index.js';
+import { simulateOnPath } from '../support/write-paths.js';
 import { type SetHeap, setHeaps } from '../support/set-heap.js';
 import { Client } from './client.js';
 import { playDiscovery } from './discovery/discovery.js';
@@ -20,7 +20,6 @@ import { workloadNamed } from './workloads/all.js';
 
 const START_MS_MAX = 100;
 const RUN_MS_MAX = 400_000;
-const FALLBACK = 'global_data { primary_executes = "off" }';
 const NO_FAILURE = 'no agent fails or hangs';
 
 export interface RunResult {
@@ -41,13 +40,14 @@ export async function runScript(script: Script, { onLine }: RunOptions = {}): Pr
   const { delayMs, isFallback, parts, isDiscovery, ...shape } = script.shape;
   const logged: Violation[] = [];
   const heapOf = setHeaps();
-  const federation = await simulateFederation({
+  const federation = await simulateOnPath({
     seed: script.seed,
     datacenters: datacentersOf(script.shape),
     ...shape,
+    path: isFallback ? 'fallback' : 'executed',
     config: ({ name, isServer, datacenter }) => {
       if (!isServer) return isDiscovery && settingsOf(name);
-      return [isFallback ? FALLBACK : '', settingOf(script.shape, datacenter)].join('\n').trim();
+      return settingOf(script.shape, datacenter);
     },
     heap: ({ name, isServer }) => (isDiscovery && isServer ? heapOf(name) : undefined),
     // The times of the calls and of the agents' log lines tell runs apart, and cost much less.

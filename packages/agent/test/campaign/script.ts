@@ -35,7 +35,7 @@ export interface Script {
 }
 
 export interface Shape extends FederationShape {
-  /** Whether global writes take the fallback path, as in a federation that was upgraded. */
+  /** Whether global writes take the fallback path, as in a federation without the mark. */
   readonly isFallback: boolean;
   /** One for each datacenter. Absent: there are three datacenters, and no elections. */
   readonly parts?: readonly Part[];

@@ -3,15 +3,12 @@ import { problemOfAnswer } from '../../../../test/support/openapi-check.mjs';
 import type { State } from '../../src/store/state.js';
 import {
   type ApiAnswer,
-  type FederationOptions,
   type SimulatedFederation,
-  simulateFederation,
 } from '../../src/testing/index.js';
 import { stateOfBackup } from '../support/backup-state.js';
+import { type PathOptions, simulateOnPath } from '../support/write-paths.js';
 
-/** The two ways of a global write: the primary executes it, or the caller's datacenter plans it. */
 export const WRITE_PATHS = ['executed', 'fallback'] as const;
-export type WritePath = (typeof WRITE_PATHS)[number];
 
 /** A key as a read shows it. */
 export interface ShownKey {
@@ -87,11 +84,10 @@ export interface Scenario {
   whileDc2Lags<Value>(work: () => Promise<Value>): Promise<Value>;
 }
 
-type ScenarioOptions = Partial<FederationOptions> & { readonly path?: WritePath };
 
 /** Runs a test in a federation of its own. */
 export async function inFederation(
-  options: ScenarioOptions,
+  options: Partial<PathOptions>,
   play: (scenario: Scenario) => Promise<void>,
 ): Promise<void> {
   const scenario = await startScenario(options);
@@ -99,14 +95,11 @@ export async function inFederation(
 }
 
 /** Starts a federation of two datacenters, unless the options name others. */
-export async function startScenario(options: ScenarioOptions = {}): Promise<Scenario> {
-  const { path, config, ...others } = options;
-  const setting = path === 'fallback' ? 'global_data { primary_executes = "off" }' : '';
-  const federation = await simulateFederation({
+export async function startScenario(options: Partial<PathOptions> = {}): Promise<Scenario> {
+  const federation = await simulateOnPath({
     seed: 1,
     datacenters: ['dc1', 'dc2'],
-    ...others,
-    config: (agent) => `${agent.isServer ? setting : ''}\n${config?.(agent) ?? ''}`,
+    ...options,
   });
   const calls = (name: string): DatacenterCalls => new DatacenterCalls(federation, name);
   return {

@@ -89,8 +89,7 @@ test('a primary delays writes while its majority is far behind, but fails none a
   }));
 
 test('the fallback is not delayed, since its writes of one name wait in line for a limited time', () => {
-  const config = () => 'global_data {\n automatic_failover = true\n primary_executes = "off"\n}';
-  return inFederation({ ...VOTERS, config }, async ({ dc1, federation, until }) => {
+  return inFederation({ ...VOTERS, path: 'fallback' }, async ({ dc1, federation, until }) => {
     const { world } = federation;
     await until(async () => {
       const { Election } = await dc1.ok<api.FederationStatus>('GET operator/federation');

@@ -1,13 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { FakeHost } from '../../src/cli/testing/fake-host.js';
+import { LEAVES_UNMARKED } from '../../src/features/global/federation/server/mark-keeper.js';
 import { writtenFormat } from '../../src/store/log-format.js';
 import type { FederationOptions } from '../../src/testing/index.js';
 import { stateOfBackup } from '../support/backup-state.js';
-import { DatacenterCalls, inFederation, kvOperation, type Scenario } from './simulated-calls.js';
+import { type DatacenterCalls, inFederation, kvOperation, type Scenario } from './simulated-calls.js';
 
 interface Usage {
   readonly PrimaryExecutes: boolean;
-  readonly FallbackReason: string;
 }
 
 const ID = '11111111-1111-4111-8111-111111111111';
@@ -39,7 +38,7 @@ async function reload({ federation }: Scenario, settings: object): Promise<void>
   }
 }
 
-describe('global_data.primary_executes', () => {
+describe("the primary's write path", () => {
   test('is on in a new federation, also behind a hub and after a move of the primary', () =>
     inFederation({ datacenters: ['dc1', 'dc2', 'dc3'], topology: 'hub' }, async (scenario) => {
       const { dc1, dc2, dc3, until } = scenario;
@@ -56,71 +55,18 @@ describe('global_data.primary_executes', () => {
       }
     }));
 
-  test('leaves every log in the older format until the primary turns it on', () => {
-    // The secondary's own setting has no effect.
-    const config = ({ datacenter }: { datacenter: string }): string =>
-      `global_data { primary_executes = "${datacenter === 'dc1' ? 'off' : 'on'}" }`;
-    return inFederation({ config }, async (scenario) => {
-      const { dc1, dc2, federation, until } = scenario;
-      const expectPath = async (path: string, format: number): Promise<void> => {
-        await until(
-          async () =>
-            (await dc2.ok<Usage>('GET global/usage')).PrimaryExecutes === (path === 'executed'),
-        );
-        await federation.sleep(1500);
-        for (const calls of [dc1, dc2]) {
-          expect([await pathOf(calls), await formatOf(calls)]).toEqual([[path], format]);
-        }
+  test('begins in a federation without the mark as soon as the primary sets marks', () =>
+    inFederation({ path: 'fallback' }, async ({ dc1, dc2, federation }) => {
+      const upgrade = async (datacenter: string): Promise<unknown[]> => {
+        const { globalData = {} } = federation.agent(datacenter).running?.config ?? {};
+        Reflect.deleteProperty(globalData, LEAVES_UNMARKED);
+        await federation.sleep(3000);
+        const { PrimaryExecutes } = await dc2.ok<Usage>('GET global/usage');
+        const paths = [...(await pathOf(dc1)), ...(await pathOf(dc2))];
+        return [PrimaryExecutes, ...paths, await formatOf(dc1), await formatOf(dc2)];
       };
-      await reload(scenario, { primaryExecutes: 'auto' });
-      await expectPath('fallback', 3);
-      expect((await dc2.ok<Usage>('GET global/usage')).FallbackReason).toContain(
-        'primary_executes',
-      );
-      await reload(scenario, { primaryExecutes: 'on' });
-      await expectPath('executed', 4);
-      await reload(scenario, { primaryExecutes: 'off' });
-      await expectPath('fallback', 4);
-    });
-  });
-
-  test('is named by "datacenter list" at a client of a secondary, until its advice is followed', () =>
-    inFederation({ path: 'fallback', clientCount: 1 }, async (scenario) => {
-      const { federation, until } = scenario;
-      const client = federation.agent(federation.namesIn('dc2').at(-1) ?? '');
-      expect(client.running?.config.isServer).toBe(false);
-      const list = (...flags: string[]) => {
-        const host = new FakeHost();
-        host.http = async ({ method, url }) => {
-          const { token } = federation;
-          const answer = await client.request(method, url.pathname + url.search, { token });
-          return { status: answer.status, headers: answer.headers, body: answer.bytes };
-        };
-        return host.run('datacenter', 'list', ...flags);
-      };
-      await scenario.inSync();
-      expect(await list()).toMatchObject({
-        code: 0,
-        stderr: expect.stringMatching(/in dc1, dc2 use the weaker fallback.*\n.*those of dc1/),
-      });
-      const noted = { FallbackReason: expect.stringContaining('primary_executes') };
-      expect(JSON.parse((await list('-format=json')).stdout)).toMatchObject([noted, noted]);
-      await reload(scenario, { primaryExecutes: 'on' });
-      await until(async () => (await list()).stderr === '');
-      expect(await pathOf(new DatacenterCalls(federation, 'dc2-server1'))).toEqual(['executed']);
-    }));
-
-  test('that was turned off unseen sends the next request to the fallback, once', () =>
-    inFederation({}, async (scenario) => {
-      const { dc1, dc2, federation, until, whileDc2Lags } = scenario;
-      const { write } = await whileDc2Lags(async () => {
-        await reload(scenario, { primaryExecutes: 'off' });
-        await until(async () => !(await dc1.ok<Usage>('GET global/usage')).PrimaryExecutes);
-        const write = dc2.ok('PUT kv/global/new?cas=0', 'v');
-        await federation.sleep(100);
-        return { write };
-      });
-      expect(await write).toBe(true);
+      expect(await upgrade('dc2')).toEqual([false, 'fallback', 'fallback', 3, 3]);
+      expect(await upgrade('dc1')).toEqual([true, 'executed', 'executed', 4, 4]);
     }));
 });
 
@@ -235,21 +181,3 @@ test('a request whose condition comes to hold on its way into the log cannot exc
     }
     expect([status, await dc1.key('global/k0')]).toEqual([413, undefined]);
   }));
-
-test('a federation stays in the older format when a datacenter joins that had a federation of its own', () => {
-  const config = ({ datacenter }: { datacenter: string }): string =>
-    datacenter === 'dc1' ? 'global_data { primary_executes = "off" }' : '';
-  return inFederation({ config }, async (scenario) => {
-    const { dc1, dc2, federation } = scenario;
-    await reload(scenario, { primaryExecutes: 'auto' });
-    const { Epoch } = await dc1.ok<{ Epoch: number }>('GET operator/federation');
-    await dc1.ok(`PUT operator/federation/remove?name=dc2&epoch=${Epoch}`);
-    await federation.sleep(10_000);
-    await dc2.ok('PUT operator/federation/found');
-    expect(await formatOf(dc2)).toBe(4);
-    await dc2.ok('PUT operator/federation/join?name=dc1');
-    await federation.sleep(10_000);
-    expect([await pathOf(dc1), await pathOf(dc2)]).toEqual([['fallback'], ['fallback']]);
-    expect(await formatOf(dc1)).toBe(3);
-  });
-});

@@ -1,6 +1,7 @@
 import type * as api from '@konsul/client/api';
 import type { FederationOptions } from '../../src/testing/index.js';
 import { DatacenterCalls, inFederation, type Scenario } from '../federation/simulated-calls.js';
+import type { PathOptions } from '../support/write-paths.js';
 
 export const VOTER = 'global_data { automatic_failover = true }';
 export const WITNESS = 'global_data { witness = true }';
@@ -20,7 +21,7 @@ export interface Elected extends Scenario {
   cutOff(...datacenters: readonly string[]): () => void;
 }
 
-type Options = Partial<FederationOptions> & { readonly voters?: readonly string[] };
+type Options = Partial<PathOptions> & { readonly voters?: readonly string[] };
 
 /** Runs a test once three datacenters, or those in `voters`, vote. */
 export function withElections(

@@ -4,6 +4,7 @@ import { federationWrite } from '../../src/features/global/federation/endpoints.
 import { writtenFormat } from '../../src/store/log-format.js';
 import { globalMethod, proofAt } from '../federation/login-proofs.js';
 import { type DatacenterCalls, WRITE_PATHS } from '../federation/simulated-calls.js';
+import type { WritePath } from '../support/write-paths.js';
 import { hostAt } from '../support/agent-commands.js';
 import { type Elected, VOTER, WITNESS, withElections } from './elected-federation.js';
 
@@ -13,10 +14,10 @@ const MANAGER = `acl = "write" operator = "write" key_prefix "" { policy = "writ
   query_prefix "" { policy = "write" }`;
 
 /** dc3 is a witness, so that dc2 wins each election without dc1. */
-function withHome(more: (datacenter: string) => string, play: (elected: Elected) => Promise<void>) {
+function withHome(more: (datacenter: string) => string, play: (elected: Elected) => Promise<void>, path?: WritePath) {
   const config = ({ datacenter }: { datacenter: string }): string =>
     `${datacenter === 'dc3' ? WITNESS : VOTER}\n${more(datacenter)}`;
-  return withElections({ config }, play);
+  return withElections({ config, path }, play);
 }
 
 const plain = (): string => '';
@@ -104,7 +105,7 @@ const EVERYTHING = Object.keys(REQUESTS).join();
 describe('an election', () => {
   test.each(WRITE_PATHS)('changes the rights of no token (%s)', (path) =>
     withHome(
-      () => (path === 'fallback' ? 'global_data { primary_executes = "off" }' : ''),
+      plain,
       async (elected) => {
         const tokens = await managersOf(elected);
         const before = await rightsOf(elected, tokens);
@@ -117,6 +118,7 @@ describe('an election', () => {
         await elect(elected, 'dc2');
         expect(await rightsOf(elected, tokens)).toEqual(before);
       },
+      path,
     ),
   );
 

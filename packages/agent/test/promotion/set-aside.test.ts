@@ -22,10 +22,10 @@ test('a large recursive delete that a promotion undoes is listed, and can be rep
   }));
 
 describe.each([
-  ['records the split', ''],
-  ['has an older log format', 'global_data { primary_executes = "off" }'],
-])('a write-back in a datacenter that %s', (_, hcl) => {
-  const options = { config: () => hcl };
+  ['records the split', 'executed'],
+  ['has an older log format', 'fallback'],
+] as const)('a write-back in a datacenter that %s', (_, path) => {
+  const options = { path };
 
   test('leaves alone what the new primary has written or deleted during the cut', () =>
     play(async ({ dc1, dc2, cutOff, world }) => {

@@ -1,10 +1,9 @@
 import { expect } from 'vitest';
 import {
   type ApiAnswer,
-  type FederationOptions,
   type SimulatedFederation,
-  simulateFederation,
 } from '../../src/testing/index.js';
+import { type PathOptions, simulateOnPath } from '../support/write-paths.js';
 
 const FEDERATION = 'operator/federation';
 const POLL_MS = 100;
@@ -141,9 +140,9 @@ export interface Scene extends Pick<SimulatedFederation, 'world' | 'sleep' | 'na
 /** Runs a test in a new federation of two datacenters, unless the options name others. */
 export async function play(
   test: (scene: Scene) => Promise<void>,
-  options: Partial<FederationOptions> = {},
+  options: Partial<PathOptions> = {},
 ): Promise<void> {
-  const federation = await simulateFederation({
+  const federation = await simulateOnPath({
     ...{ seed: 1, datacenters: ['dc1', 'dc2'], world: { tracesNetwork: false } },
     ...options,
   });

@@ -1,11 +1,11 @@
 import { expect } from 'vitest';
-import type { ApiAnswer, FederationOptions } from '../../src/testing/index.js';
+import type { ApiAnswer } from '../../src/testing/index.js';
 import {
   DatacenterCalls,
   type Scenario,
   startScenario,
-  type WritePath,
 } from '../federation/simulated-calls.js';
+import type { PathOptions } from '../support/write-paths.js';
 
 /** Only data that must stay in the region contains this word. */
 export const SECRET = 'resident';
@@ -18,7 +18,7 @@ export const EU = {
   Services: ['payments'],
 } as const;
 
-type SceneOptions = Partial<FederationOptions> & { readonly path?: WritePath };
+type SceneOptions = Partial<PathOptions>;
 
 export interface RegionScene extends Pick<Scenario, 'federation' | 'until'> {
   readonly us: DatacenterCalls;

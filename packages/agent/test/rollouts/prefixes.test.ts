@@ -43,14 +43,14 @@ async function createSession(datacenter: Datacenter): Promise<string> {
   return (await datacenter.put<{ ID: string }>('/v1/session/create', session)).ID;
 }
 
-// Older releases send the primary the items to write, as all do while it executes no requests.
+// A datacenter sends the primary the items to write while the federation has no mark.
 test.each([
   ['in the first wave', 'dc2', shared],
   ['in a later wave', 'dc3', shared],
   [
     'of items',
     'dc3',
-    sharedFederation({ config: () => 'global_data { primary_executes = "off" }' }),
+    sharedFederation({ path: 'fallback' }),
   ],
 ] as const)('a plain write %s becomes a rollout', (_, name, play) =>
   playWithPrefix(async (scene) => {

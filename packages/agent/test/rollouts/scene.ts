@@ -1,8 +1,5 @@
-import {
-  type FederationOptions,
-  type SimulatedFederation,
-  simulateFederation,
-} from '../../src/testing/index.js';
+import type { SimulatedFederation } from '../../src/testing/index.js';
+import { type PathOptions, simulateOnPath } from '../support/write-paths.js';
 import type { PairJson } from './datacenter.js';
 import { type Caller, Datacenter } from './datacenter.js';
 import type { RolloutJson } from './rollout-json.js';
@@ -57,11 +54,11 @@ export function play(
  * leave its links, its members and its primary alone, and name their policies, roles and config
  * entries differently. Keys, nodes and rollout prefixes are reset.
  */
-export function sharedFederation(options: Partial<FederationOptions> = {}): Play {
+export function sharedFederation(options: Partial<PathOptions> = {}): Play {
   let started: Promise<SimulatedFederation> | undefined;
   let testCount = 0;
   return async (test, timeoutMs = SCENE_MS_MAX) => {
-    started ??= simulateFederation({ seed: 1, world: { tracesNetwork: false }, ...options });
+    started ??= simulateOnPath({ seed: 1, world: { tracesNetwork: false }, ...options });
     const federation = await started;
     const isUsed = testCount > 0;
     const ending = new AbortController();

@@ -42,8 +42,6 @@ export interface FederationElection {
   readonly Hubs?: readonly string[];
   /** The pairs of voters that follow the leader, but do not reach each other. */
   readonly MissingLinks?: readonly VoterLink[];
-  /** The links that `FailureTolerance` takes for granted, because of a voter of an older release. */
-  readonly UncheckedLinks?: readonly VoterLink[];
   /** The voters that `FailureTolerance` leaves out, because they lack the present members or voters. */
   readonly Outdated?: readonly string[];
 }
@@ -78,11 +76,9 @@ export interface FederationStatus {
   readonly Primary: string;
   /**
    * The datacenter that an operator last made the primary. Its permissions apply to global data,
-   * and elections do not move it. Absent outside a federation, and if an older release answers.
+   * and elections do not move it. Absent outside a federation.
    */
   readonly Home?: string;
-  /** Present if the datacenter has servers of an older release, which take the primary for the home. */
-  readonly IgnoresHome?: boolean;
   /** Rises with every change of the primary. */
   readonly Epoch: number;
   /** The datacenters of the federation, with the primary and those that cannot be reached. */

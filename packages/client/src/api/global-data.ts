@@ -23,10 +23,8 @@ export interface GlobalUsage {
     /** The primary's `global_data.history_bytes`. */
     readonly MaxBytes: number;
   };
-  /** Whether the primary executes global writes. Releases without this field never do. */
+  /** Whether the primary executes global writes. */
   readonly PrimaryExecutes?: boolean;
-  /** Why the primary does not execute global writes; empty if it does. */
-  readonly FallbackReason?: string;
 }
 
 /** A revision of a global entry. A key has `Flags` and `Value`, any other entry has `Entry`. */

@@ -14,14 +14,13 @@ import { isLinkDown, leftOutState, leftOutText } from '../../left-out.js';
 import { memberOf } from '../cluster/member.js';
 import { type Union, unionsOf } from '../cluster/rival-federations.js';
 import { lastKnownStatusOf, silentState } from './federation-status.js';
-import { askFallbacks, fallbackNotes } from './write-path.js';
 
 const COLUMNS = ['Datacenter', 'Role', 'State', 'Epoch', 'Lag', 'Proven', 'Last error'];
 
 /** `datacenter list`. */
 export const datacenterList: CliCommand = {
   usage: '[options]',
-  help: 'Lists the known datacenters with their role in the federation, how far each is behind, and when it was last confirmed to be in sync with the primary. With automatic failover, it also names the home, and says who votes and how many datacenters may be lost. A note on standard error names the datacenters that use the fallback write path. The exit code is 1 if the state of no datacenter can be read.',
+  help: 'Lists the known datacenters with their role in the federation, how far each is behind, and when it was last confirmed to be in sync with the primary. With automatic failover, it also names the home, and says who votes and how many datacenters may be lost. The exit code is 1 if the state of no datacenter can be read.',
   flags: [...clientFlags, ...valueFlags({ format: 'pretty, or json for tools.' })],
   async run({ client, flags, positionals, say, complain }) {
     refuseMore(positionals, 0);
@@ -41,14 +40,12 @@ export const datacenterList: CliCommand = {
         : undefined,
     );
     const { Home: home, Primary: primary } = homeStatusOf(statuses) ?? {};
-    const fallbacks = await askFallbacks(client, federation.primary, statuses);
     if (flags.text('format') === 'json') {
       const objects = rows.map((row, place) => ({
         ...Object.fromEntries(COLUMNS.map((column, at) => [column.replaceAll(' ', ''), row[at]])),
         ...(home && { Home: row[0] === home }),
         ...failoverFields(statuses, row[0] ?? ''),
         LeftOut: gaps[place],
-        FallbackReason: fallbacks.get(row[0] ?? ''),
       }));
       say(JSON.stringify(objects, undefined, 2));
     } else {
@@ -62,8 +59,6 @@ export const datacenterList: CliCommand = {
       say(
         [formatTable([COLUMNS, ...rows]), ...(lines.length === 0 ? [] : ['', ...lines])].join('\n'),
       );
-      // Scripts read the table from standard output.
-      for (const note of fallbackNotes(federation.primary, fallbacks)) complain(note);
     }
     if (statuses.length > 0) return 0;
     complain('Error: the state of no datacenter could be read; each row gives the reason');

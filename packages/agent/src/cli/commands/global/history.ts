@@ -17,7 +17,7 @@ import {
 
 const COLUMNS = ['Revision', 'Written at', 'Accessor', 'From', 'Value'];
 const NOT_RECORDING =
-  'Changes are not recorded. The history needs a federation, and global_data.history = "on" on servers that were upgraded.';
+  'Changes are not recorded. The history needs a federation whose primary does not have global_data.history = "off".';
 
 /** `global history`. */
 export const globalHistory: CliCommand = {

@@ -26,10 +26,11 @@ export const globalUsage: CliCommand = {
         ['Writes a second for each token', '-', String(usage.WritesPerSecond || 'none')],
       ]),
     );
-    // An agent of an older release says nothing about the write path.
-    const reason = usage.FallbackReason ?? '';
-    if (usage.PrimaryExecutes) say('Global writes are executed by the primary.');
-    else if (reason !== '') say(`Global writes are planned in the caller's datacenter: ${reason}.`);
+    say(
+      usage.PrimaryExecutes
+        ? 'Global writes are executed by the primary.'
+        : "Global writes are planned in the caller's datacenter.",
+    );
     return 0;
   },
 };

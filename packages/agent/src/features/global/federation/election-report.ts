@@ -22,8 +22,6 @@ export interface ElectionReport {
   /** The hubs that lower `failureTolerance`. */
   readonly hubs: readonly string[];
   readonly missingLinks: readonly VoterLinkReport[];
-  /** The links of voters of older releases, which `failureTolerance` takes for granted. */
-  readonly uncheckedLinks: readonly VoterLinkReport[];
   /** The voters that do not count, because they lack the present members or voters. */
   readonly outdated: readonly string[];
 }
@@ -46,7 +44,7 @@ export const electionReportCodec: Codec<ElectionReport> = messageCodec({
   failureTolerance: count(4),
   hubs: texts(9),
   missingLinks: many(10, linkCodec),
-  uncheckedLinks: many(11, linkCodec),
+  // Do not reuse field number 11, which 0.10 reads as a list of links.
   outdated: texts(12),
 });
 
@@ -63,7 +61,6 @@ export function electionReportOf(status: ElectionStatus | undefined): ElectionRe
     failureTolerance: status?.failureTolerance ?? 0,
     hubs: status?.hubs ?? [],
     missingLinks: (status?.missingLinks ?? []).map((between) => ({ between })),
-    uncheckedLinks: (status?.uncheckedLinks ?? []).map((between) => ({ between })),
     outdated: status?.outdated ?? [],
   };
 }

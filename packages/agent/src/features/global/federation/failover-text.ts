@@ -5,7 +5,7 @@ export type FailoverStatus = Pick<
   api.FederationStatus,
   'Datacenter' | 'Election' | 'Offering' | 'Unheld'
 > &
-  Partial<Pick<api.FederationStatus, 'Primary' | 'Home' | 'IgnoresHome'>>;
+  Partial<Pick<api.FederationStatus, 'Primary' | 'Home'>>;
 
 /** Every write lacks a majority for a round trip, so younger ones are no news. */
 const BELOW_A_SECOND = /^(0s|[\d.]+ms)$/;
@@ -48,16 +48,11 @@ export function homeStatusOf<Status extends FailoverStatus>(
   return knowing.find(isPrimary) ?? knowing[0];
 }
 
-/** Says that the primary is away from its home, and which voters would ignore the home. */
+/** Says that the primary is away from its home. */
 function homeSentences(statuses: readonly FailoverStatus[]): readonly string[] {
   const { Home, Primary } = homeStatusOf(statuses) ?? {};
   const away = `The primary is ${Primary}; permissions on global data still come from the home, ${Home}.`;
-  const older = (electionOf(statuses)?.Voters ?? [])
-    .filter(({ Witness }) => !Witness)
-    .map(({ Datacenter }) => Datacenter)
-    .filter((name) => statuses.some((one) => one.Datacenter === name && one.IgnoresHome));
-  const ignoring = `Servers of an older release in ${older.join(', ')} know no home: if their datacenter is elected, its local tokens and policies count for global data.`;
-  return [...(Home === Primary ? [] : [away]), ...(older.length === 0 ? [] : [ignoring])];
+  return Home === Primary ? [] : [away];
 }
 
 /** Describes the writes that a majority has lacked for a second or more. */
@@ -85,12 +80,6 @@ export function missingLinkSentence({ Between }: api.VoterLink): string {
   return `The voters ${Between.join(' and ')} do not reach each other: link them, or repair their link.`;
 }
 
-function uncheckedSentences({ UncheckedLinks = [] }: api.FederationElection): readonly string[] {
-  if (UncheckedLinks.length === 0) return [];
-  const pairs = UncheckedLinks.map(({ Between }) => Between.join(' and ')).join('; ');
-  return [`Links of voters of an older release are unchecked, and count as working: ${pairs}.`];
-}
-
 function electionSentences(election: api.FederationElection): readonly string[] {
   const { Voters, Leader, FailureTolerance } = election;
   const names = Voters.map(({ Datacenter, Witness, Reachable }) => {
@@ -103,7 +92,7 @@ function electionSentences(election: api.FederationElection): readonly string[] 
     return [voters, 'No primary is elected: an election is running, or most voters are missing.'];
   }
   if (FailureTolerance === undefined) return [voters];
-  const notes = [...weaknessSentences(election), ...uncheckedSentences(election)];
+  const notes = weaknessSentences(election);
   if (FailureTolerance === 0)
     return [voters, 'The loss of one more datacenter can stop global writes.', ...notes];
   const noun = FailureTolerance === 1 ? 'datacenter' : 'datacenters';

@@ -160,10 +160,8 @@ export interface FederationReport {
   readonly offering?: readonly string[] | undefined;
   /** Absent if a majority of the datacenters holds all of this primary's writes. */
   readonly unheld?: UnheldReport | undefined;
-  /** The federation's home. Absent outside a federation, and in the report of an older release. */
+  /** The federation's home. Absent outside a federation. */
   readonly home?: string | undefined;
-  /** Whether a server of this datacenter is known to run a release without homes. */
-  readonly hasOlderServers?: boolean | undefined;
   readonly transfers?: readonly TransferReport[] | undefined;
   /** At a primary without other members: the links that may lead to its former federation. */
   readonly unanswered?: readonly string[] | undefined;
@@ -213,7 +211,7 @@ export const federationReportCodec: Codec<FederationReport> = messageCodec({
   offering: maybe(texts(20)),
   unheld: maybeNested(21, unheldReportCodec),
   home: maybe(text(30)),
-  hasOlderServers: maybe(flag(31)),
+  // Do not reuse field number 31, in which 0.10 sends a flag.
   transfers: maybe(many(32, transferCodec)),
   unanswered: maybe(texts(33)),
 });

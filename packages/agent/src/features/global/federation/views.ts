@@ -14,7 +14,7 @@ export function federationView(report: FederationReport): api.FederationStatus {
     Datacenter: datacenter,
     Role: primary === '' ? 'none' : primary === datacenter ? 'primary' : 'secondary',
     Primary: primary,
-    ...(primary === '' ? {} : homeView(report)),
+    ...(primary === '' || report.home === undefined ? {} : { Home: report.home }),
     Epoch: report.epoch,
     Members: report.members,
     State: report.state,
@@ -45,16 +45,6 @@ export function federationView(report: FederationReport): api.FederationStatus {
   };
 }
 
-function homeView({
-  home,
-  hasOlderServers,
-}: FederationReport): Pick<api.FederationStatus, 'Home' | 'IgnoresHome'> {
-  return {
-    ...(home === undefined ? {} : { Home: home }),
-    ...(home === undefined || hasOlderServers === true ? { IgnoresHome: true } : {}),
-  };
-}
-
 function electionView({
   voters,
   leader,
@@ -62,7 +52,6 @@ function electionView({
   failureTolerance,
   hubs,
   missingLinks,
-  uncheckedLinks,
   outdated,
 }: ElectionReport): api.FederationElection {
   const isLeading = voters.some(({ isReachable }) => isReachable);
@@ -77,7 +66,6 @@ function electionView({
     ...(isLeading ? { FailureTolerance: failureTolerance } : {}),
     ...(hubs.length === 0 ? {} : { Hubs: hubs }),
     ...(missingLinks.length === 0 ? {} : { MissingLinks: missingLinks.map(linkView) }),
-    ...(uncheckedLinks.length === 0 ? {} : { UncheckedLinks: uncheckedLinks.map(linkView) }),
     ...(outdated.length === 0 ? {} : { Outdated: outdated }),
   };
 }

@@ -11,9 +11,8 @@ export interface UsageReport extends Usage, Quotas {
   readonly isRecording: boolean;
   readonly historyBytes: number;
   readonly historyBytesMax: number;
-  /** Whether the primary executes this datacenter's global writes. If not, the reason follows. */
+  /** Whether the primary executes this datacenter's global writes. */
   readonly isExecuting: boolean;
-  readonly fallbackReason: string;
 }
 
 /** The size of global data in a datacenter. Only the primary's limits have an effect. */
@@ -34,7 +33,7 @@ export const globalUsage: ServerEndpoint<object, UsageReport> = {
     historyBytes: count(9),
     historyBytesMax: count(10),
     isExecuting: flag(11),
-    fallbackReason: text(12),
+    // Do not reuse field number 12, in which 0.10 sends a text.
   }),
   isLeaderOnly: true,
   isRepeatable: true,

@@ -25,7 +25,6 @@ export function boundsRoutes({ requester }: RouteContext): readonly TypedRoute[]
 }
 
 function usageView(report: UsageReport, near: UsageReport): api.GlobalUsage {
-  const fallback = [report, near].find(({ isExecuting }) => !isExecuting);
   return {
     Primary: report.primary,
     Bytes: report.bytes,
@@ -38,10 +37,6 @@ function usageView(report: UsageReport, near: UsageReport): api.GlobalUsage {
       Bytes: report.historyBytes,
       MaxBytes: report.historyBytesMax,
     },
-    PrimaryExecutes: fallback === undefined,
-    FallbackReason:
-      fallback === undefined
-        ? ''
-        : fallback.fallbackReason || `the leader of "${fallback.datacenter}" runs an older release`,
+    PrimaryExecutes: report.isExecuting && near.isExecuting,
   };
 }

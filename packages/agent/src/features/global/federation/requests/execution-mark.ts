@@ -13,7 +13,7 @@ interface Mark {
 }
 
 /** The key of the mark in the federation's data. */
-export const MARK_KEY = 'primary-executes';
+const MARK_KEY = 'primary-executes';
 
 const markCodec = messageCodec<Mark>({ isSet: flag(1) });
 
@@ -29,8 +29,8 @@ export const markTable: Table<Mark & Indexed> = defineTable({
 
 /**
  * The mark of a federation whose primary executes requests. It is global data, so it survives a
- * change of the primary, and tells each secondary which path to take. A datacenter raises its log
- * format when it decodes the mark, and so not before an operator or a new federation has set it.
+ * change of the primary, and tells each secondary which path to take. Without it, a datacenter
+ * plans its writes on its own copy.
  */
 export const executionMark: GlobalKind<Mark & Indexed> = {
   ...recordKind<Mark, never>({
@@ -53,12 +53,12 @@ export const setMark: Extract<WriteOperation, { type: 'set' }> = {
   value: markCodec.encode({ isSet: true }),
 };
 
-/** Whether this datacenter has decoded the mark, which proves that all its servers know requests. */
+/** Whether this datacenter has decoded the mark, which raises its log format to that of requests. */
 export function canExecute(state: State): boolean {
   return treeOf(state, markTable).size > 0;
 }
 
-/** Whether the federation has the mark, even if older servers keep this datacenter from decoding it. */
+/** Whether the federation has the mark, even if this datacenter has yet to decode it. */
 export function isMarked(state: State): boolean {
   return canExecute(state) || treeOf(state, unreadTable).get(MARK_KEY) !== undefined;
 }

@@ -35,7 +35,6 @@ export interface Reporter {
   readonly configured?: string | undefined;
   /** Why the datacenter is not yet in the federation that its configuration names. */
   readonly blocker: string | undefined;
-  readonly hasOlderServers?: boolean | undefined;
   /** Whether a datacenter is silent because several clusters have one name. */
   readonly hasConflictWith?: ((datacenter: string) => boolean) | undefined;
   /** The datacenters that dial this one for network areas that it lacks. */
@@ -49,7 +48,6 @@ export function reportOf(
     isJoinExplicit,
     configured,
     blocker,
-    hasOlderServers,
     hasConflictWith,
     unlinkedDiallers,
   }: Reporter,
@@ -103,7 +101,6 @@ export function reportOf(
     offering: status.offering,
     unheld: status.unheld && unheldReportOf(status.unheld),
     home: record && homeOf(record),
-    hasOlderServers,
     transfers: status.transfers,
   };
 }

@@ -14,10 +14,10 @@ import {
 } from '../endpoints.js';
 import { federationExecute } from '../requests/endpoint.js';
 import { diallersServer } from './diallers.js';
-import { fallbackReason, followExecutionSetting } from './execution-setting.js';
 import { Federation } from './federation.js';
 import type { Reporter } from './federation-report.js';
 import { HomeKeeper } from './home-keeper.js';
+import { keepMark, setsMark } from './mark-keeper.js';
 import { nameHooks, requireAdmitted, withNameHooks } from './name-hooks.js';
 import type { GlobalLog } from './write-everywhere.js';
 import { writeItemsBack } from './write-items-back.js';
@@ -28,12 +28,8 @@ import { writeItemsBack } from './write-items-back.js';
  */
 export interface FederationModule extends ServerModule {
   readonly federation: Federation;
-  /** Why this leader plans global writes on its own copy; undefined: the primary executes them. */
-  fallbackReason(): string | undefined;
   /** Sets the function that runs after each call from another datacenter's leader. */
   onCalled(listener: (from: string) => void): void;
-  /** Adds a check of the next primary, which refuses an operator's switch by rejecting. */
-  beforeSwitch(check: (to: string) => Promise<void>): void;
 }
 
 /**
@@ -49,7 +45,7 @@ export function federationServer(server: ServerParts): FederationModule {
     wideMembers: () => widePools().flatMap((pool) => pool.members()),
     reached: () => use(reachServer).reach.routes.map(({ datacenter }) => datacenter),
     isTenant: (datacenter) => isTenant(server.holder.state, datacenter),
-    startsExecuting: () => context.config.globalData.primaryExecutes !== 'off',
+    startsExecuting: () => setsMark(context.config),
     elections: {
       part: () => electionPartOf(server),
       confirmLeadership: () => server.consensus.verifyLeadership(),
@@ -57,9 +53,8 @@ export function federationServer(server: ServerParts): FederationModule {
       routesTo: (datacenter) => use(reachServer).reach.pathsTo(datacenter),
     },
   });
-  const setting = followExecutionSetting(server, federation);
+  const markKeeper = keepMark(server, federation);
   let afterCall = (_from: string): void => {};
-  const switchChecks: ((to: string) => Promise<void>)[] = [];
   const refuseTenant = (datacenter: string): void => {
     if (isTenant(server.holder.state, datacenter)) {
       throw tenantCannotFederate(datacenter, context.config.datacenter);
@@ -68,9 +63,6 @@ export function federationServer(server: ServerParts): FederationModule {
   const act: Federation['act'] = async (request, token) => {
     // A tenant that another member has let in can still be removed.
     if (request.action !== 'remove') refuseTenant(request.datacenter);
-    for (const check of request.action === 'switch' ? switchChecks : []) {
-      await check(request.datacenter);
-    }
     return await withNameHooks(server, request, () => federation.act(request, token));
   };
   const homeKeeper = new HomeKeeper(server, federation, act);
@@ -79,8 +71,6 @@ export function federationServer(server: ServerParts): FederationModule {
     onCalled(listener) {
       afterCall = listener;
     },
-    beforeSwitch: (check) => void switchChecks.push(check),
-    fallbackReason: () => fallbackReason(server, federation),
     answers: [
       bind(aclReplication, () => federation.aclReplication()),
       bind(federationCall, (call, { route }) =>
@@ -121,7 +111,7 @@ export function federationServer(server: ServerParts): FederationModule {
     begin: () => federation.begin(),
     end: () => federation.end(),
     stop() {
-      setting.stop();
+      markKeeper.stop();
       homeKeeper.stop();
       federation.stop();
     },

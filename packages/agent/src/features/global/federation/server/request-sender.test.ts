@@ -2,19 +2,19 @@ import type { WriteOperation } from '@konsul/replicator';
 import { seededRng, silentMetrics, systemClock } from '@konsul/runtime';
 import { beforeEach, expect, test } from 'vitest';
 import { sentRequest } from '../../../../../test/support/global-requests.js';
-import { errorOfOlderAgent } from '../../../../../test/support/older-errors.js';
 import { StateLog } from '../../../../../test/support/state-log.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { kvApply } from '../../../data/kv/endpoints.js';
 import type { GlobalWriteResult } from '../messages.js';
+import { NOT_EXECUTING } from '../requests/endpoint.js';
 import { setMark } from '../requests/execution-mark.js';
 import { globalRequestCodec } from '../requests/messages.js';
 import { roleOf } from '../table.js';
-import { GlobalWriter } from './global-writer.js';
+import { GlobalWriter, writeRefused } from './global-writer.js';
 import { executeRequest } from './request-executor.js';
 import { RequestSender, type RequestSenderOptions } from './request-sender.js';
 
-const UNKNOWN = errorOfOlderAgent('INVALID', "rpc: can't find method Federation.Execute");
+const UNMARKED = writeRefused(NOT_EXECUTING);
 const set = { type: 'kv-set', key: 'global/a', value: new Uint8Array(1), flags: 0n } as const;
 
 let log: StateLog;
@@ -52,25 +52,24 @@ function createSender(): RequestSender {
   } as unknown as RequestSenderOptions);
 }
 
-test('a request that an older server does not know is sent as a write of items', async () => {
-  failures = [UNKNOWN];
+test('a request that the primary does not execute is sent as a write of items', async () => {
+  failures = [UNMARKED, UNMARKED];
   const sender = createSender();
   for (const _ of [1, 2]) {
     expect(await sender.write(kvApply, set, { token: '' })).toMatchObject({ answer: true });
   }
   expect(itemWrites).toMatchObject([[{ key: 'global/a' }], [{ key: 'global/a' }]]);
-  expect(sender.wasRefused).toBe(true);
 });
 
 test('a request whose answer was lost is never sent as a write of items', async () => {
-  failures = [new RequestError('UNKNOWN_OUTCOME', 'lost'), UNKNOWN];
+  failures = [new RequestError('UNKNOWN_OUTCOME', 'lost'), UNMARKED];
   const writing = createSender().write(kvApply, set, { token: '' });
   await expect(writing).rejects.toMatchObject({ code: 'UNKNOWN_OUTCOME' });
   expect(itemWrites).toEqual([]);
 });
 
 test('in the fallback, a check-and-set that is overtaken every time answers false', async () => {
-  [failures, refusal] = [[UNKNOWN], 'conflict'];
+  [failures, refusal] = [[UNMARKED], 'conflict'];
   const creation = { ...set, type: 'kv-cas', expectedIndex: 0 } as const;
   expect(await createSender().write(kvApply, creation, { token: '' })).toMatchObject({
     answer: false,

@@ -22,9 +22,6 @@ import { executeRequest, type RequestExecutorOptions } from './request-executor.
 import type { Accept, WriteExchange } from './write-exchange.js';
 import type { Writer } from './write-gate.js';
 
-/** After a primary or a relay has refused to take requests, none is sent for this long. */
-const FALLBACK_MS = 10_000;
-
 export interface RequestSenderOptions
   extends Pick<RequestExecutorOptions, 'holder' | 'gates' | 'propose'> {
   readonly context: Pick<AgentContext, 'config' | 'clock' | 'metrics' | 'rng'>;
@@ -45,8 +42,6 @@ export class RequestSender implements GlobalRequests {
   readonly #fallback: CopyPlanner;
   readonly #execute: Accept;
   readonly #reads: ReadConfirmer;
-  /** When the last request was refused as unknown; undefined if it was executed. */
-  #refusedAtMs: number | undefined;
 
   constructor(options: RequestSenderOptions) {
     const { config, clock } = options.context;
@@ -79,15 +74,13 @@ export class RequestSender implements GlobalRequests {
     }
     const durability = this.#options.checks.durabilityOf(caller, rule.mayRevoke?.(request));
     const sending = { ...caller, durability };
-    const isPaused = context.clock.nowMs() < (this.#refusedAtMs ?? -Infinity) + FALLBACK_MS;
-    if (isMarked(holder.state) && !isPaused) {
+    if (isMarked(holder.state)) {
       try {
         return await this.#send(endpoint, request, sending);
       } catch (error) {
-        // Only writes of items get through. A request whose answer was lost has the reason
-        // `UNKNOWN_OUTCOME`, so the fallback never runs it again.
+        // The primary lacks the mark, or has yet to decode it. A request whose answer was lost has
+        // the reason `UNKNOWN_OUTCOME`, so the fallback never runs it again.
         if (!hasReason(error, 'UNSUPPORTED')) throw error;
-        this.#refusedAtMs = context.clock.nowMs();
         caller.checkAgain?.();
       }
     }
@@ -179,11 +172,6 @@ export class RequestSender implements GlobalRequests {
     return this.#options.exchange.take(call, token, this.#execute);
   }
 
-  /** Whether the primary, or a relay on the way to it, did not take the last request. */
-  get wasRefused(): boolean {
-    return this.#refusedAtMs !== undefined;
-  }
-
   async #send<Request, Response>(
     endpoint: GlobalEndpoint<Request, Response>,
     request: Request,
@@ -204,7 +192,6 @@ export class RequestSender implements GlobalRequests {
         exchange.carry(globalRequestCodec.encode({ ...sent, claim, id }), { ...options, claim }),
       { blockerOf, durability },
     );
-    this.#refusedAtMs = undefined;
     context.metrics.increment('global.requests.executed');
     if (outcome === undefined) {
       const text = 'the primary datacenter has executed the request, but its answer was lost';

@@ -4,6 +4,7 @@ import { bind, type ServerModule, type ServerParts } from '../../../../cluster/s
 import type { CallRule } from '../../../../request/call-rule.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { treeOf } from '../../../../store/state.js';
+import { isMarked } from '../../../global/federation/requests/execution-mark.js';
 import { federationServer } from '../../../global/federation/server/federation-server.js';
 import { federationSubject } from '../../../global/federation/server/federation-subject.js';
 import { isFederated, roleOf } from '../../../global/federation/table.js';
@@ -122,11 +123,10 @@ class LeaderMeter {
 }
 
 function reportOf(
-  { context: { config }, holder: { state }, use }: ServerParts,
+  { context: { config }, holder: { state } }: ServerParts,
   usage: Usage,
 ): UsageReport {
   const { maxBytes, maxItems, writesPerSecond, historyBytes } = config.globalData;
-  const reason = use(federationServer).fallbackReason();
   return {
     ...usage,
     maxBytes,
@@ -137,7 +137,6 @@ function reportOf(
     isRecording: treeOf(state, headTable).size > 0,
     historyBytes: treeOf(state, historySizeTable).get('')?.bytes ?? 0,
     historyBytesMax: historyBytes,
-    isExecuting: reason === undefined,
-    fallbackReason: reason ?? '',
+    isExecuting: isMarked(state),
   };
 }

@@ -4,7 +4,6 @@ import { denial } from '../../../../request/access-rule.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { RequestCaller } from '../../../../request/server-role.js';
 import { isFailure } from '../../../../store/apply-entry.js';
-import { writtenFormat } from '../../../../store/log-format.js';
 import { treeOf } from '../../../../store/state.js';
 import { tokensOf } from '../../../access/acl/lookup.js';
 import { federationServer } from '../../../global/federation/server/federation-server.js';
@@ -18,7 +17,7 @@ import { historyUndo } from '../endpoints.js';
 import { cannotUndo, EntryHistory } from '../entry-history.js';
 import { globalHistoryHead } from '../global-kinds.js';
 import type { UndoOutcome, UndoRequest } from '../messages.js';
-import { CHANGE_PREFIX, HEAD_KEY, HISTORY_FORMAT, headCodec, headTable } from '../table.js';
+import { CHANGE_PREFIX, HEAD_KEY, headCodec, headTable } from '../table.js';
 
 /**
  * The server part of the history: records the time and the author of the primary's writes, and
@@ -78,18 +77,10 @@ function forgetsBackup({ holder, context }: ServerParts): boolean {
   return isIsolated(holder.state) && context.config.globalData.history !== 'on';
 }
 
-/**
- * Adds the writer and the time to each write while the history is on.
- *
- * The history needs a log format that older releases cannot read. The setting `auto` therefore
- * leaves it off in a federation that was upgraded from such a release, so that its servers can
- * still be downgraded.
- */
+/** Adds the writer and the time to each write while the history is on. */
 class Stamper {
   readonly #server: ServerParts;
   #wasFederated: boolean;
-  /** Whether this server was the leader that created the federation. */
-  #isFounder = false;
   /** Whether the history is still that of a backup which was restored in isolation. */
   #isOfBackup = false;
 
@@ -109,8 +100,6 @@ class Stamper {
         { type: 'delete-prefix', prefix: CHANGE_PREFIX },
       ];
     }
-    const isWanted = history === 'on' || this.#isFounder || writtenFormat(state) >= HISTORY_FORMAT;
-    if (!isWanted) return [];
     const { token = '', datacenter = context.config.datacenter, rolloutId = '' } = author;
     const accessorId = author.accessorId ?? tokensOf(state).bySecret(token)?.accessorId ?? '';
     const timeMs = Math.round(context.clock.wallMs());
@@ -129,7 +118,6 @@ class Stamper {
     this.#wasFederated = record !== undefined;
     this.#isOfBackup &&= treeOf(holder.state, headTable).size > 0;
     if (!isDue || !consensus.isLeading || record?.primary !== context.config.datacenter) return;
-    this.#isFounder = true;
     this.#isOfBackup = isRestored && treeOf(holder.state, headTable).size > 0;
     context.clock.defer(() => {
       if (this.beforeCommit({}).length === 0) return;

@@ -1,4 +1,3 @@
-import type * as api from '@konsul/client/api';
 import { hasElections } from '@konsul/replicator';
 import { timeoutSignal } from '@konsul/runtime';
 import type { ServerParts } from '../../../../cluster/server-module.js';
@@ -15,7 +14,7 @@ import { askVoters } from './settings-inquiry.js';
 const STATUS_TIMEOUT_MS = 2000;
 
 /**
- * Asks this datacenter, its primary and the voters about the elections, with the caller's token, and
+ * Asks this datacenter and its primary about the elections, with the caller's token, and
  * compares the voters' settings. A caller from which a member is hidden learns nothing, since the answer
  * names the voters.
  */
@@ -29,16 +28,12 @@ export async function askAboutFailover(
   if (record === undefined || (record.members.length < 2 && !hasElections(record)) || !isShown)
     return { sentences: [], causes: [], notes: [] };
   const signal = timeoutSignal(context.clock, STATUS_TIMEOUT_MS);
-  const ask = async (names: readonly string[]): Promise<readonly api.FederationStatus[]> => {
-    const asking = names.map((datacenter) =>
-      requester()
-        .serve(federationStatus, {}, { datacenter, token, signal, isOverview: true })
-        .then(federationView, () => []),
-    );
-    return (await Promise.all(asking)).flat();
-  };
-  const first = [...new Set([context.config.datacenter, record.primary])];
-  const statuses = await ask(first);
+  const asking = [...new Set([context.config.datacenter, record.primary])].map((datacenter) =>
+    requester()
+      .serve(federationStatus, {}, { datacenter, token, signal, isOverview: true })
+      .then(federationView, () => []),
+  );
+  const statuses = (await Promise.all(asking)).flat();
   const reachable = (electionOf(statuses)?.Voters ?? [])
     .filter(({ Reachable }) => Reachable === true)
     .map(({ Datacenter }) => Datacenter);
@@ -46,15 +41,7 @@ export async function askAboutFailover(
   const facts = { primary: record.primary, hasElections: hasElections(record) };
   // Without elections, any member may be the one whose vote is missing.
   const candidates = offering.length === 0 ? [] : [record.primary, ...offering, ...record.members];
-  const [ofVoters, settings] = await Promise.all([
-    // Only a voter's own status says which release it runs. Its view of the elections may be outdated.
-    ask(reachable.filter((name) => !first.includes(name))),
-    askVoters(server, facts.hasElections ? reachable : candidates, facts),
-  ]);
-  const older = ofVoters.filter(({ IgnoresHome }) => IgnoresHome);
-  const { sentences, causes } = explainFailover([
-    ...statuses,
-    ...older.map(({ Datacenter }) => ({ Datacenter, IgnoresHome: true })),
-  ]);
+  const settings = await askVoters(server, facts.hasElections ? reachable : candidates, facts);
+  const { sentences, causes } = explainFailover(statuses);
   return { sentences, causes: [...causes, ...settings.causes], notes: settings.notes };
 }
