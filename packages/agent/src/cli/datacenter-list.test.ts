@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { federationStatus } from './testing/fake-answers.js';
 import { FakeHost } from './testing/fake-host.js';
 

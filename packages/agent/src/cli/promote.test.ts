@@ -182,10 +182,10 @@ describe('a plan names the members that would not reach the new primary', () => 
     expect(requests.filter((request) => !request.startsWith('GET'))).toEqual([]);
   });
 
-  test('and says nothing if all reach it, or if older releases cannot tell', async () => {
+  test('and says nothing if all reach it, or if it does not tell its routes', async () => {
     const few = { ...answers, [`GET ${PATH}?dc=dc3`]: { ...own, Members: ['dc1', 'dc3', 'hub'] } };
-    const older = { ...answers, 'GET /v1/operator/reach?dc=dc3': undefined };
-    for (const table of [few, older]) {
+    const silent = { ...answers, 'GET /v1/operator/reach?dc=dc3': undefined };
+    for (const table of [few, silent]) {
       const { stdout } = await new FakeHost(table).run('datacenter', 'promote', 'dc3');
       expect(stdout).toMatch(/dc3 becomes the primary/);
       expect(stdout).not.toContain('There is no route');

@@ -76,11 +76,7 @@ test.each([
 });
 
 test.each([
-  [
-    { status: 404, text: '' },
-    'the agent or a server runs an older release, which cannot preview a restore',
-  ],
-  [{ status: 400, text: "rpc: can't find method Snapshot.Plan" }, 'cannot preview a restore'],
+  [{ status: 404, text: '' }, '404'],
   [{ status: 403, text: 'Permission denied' }, 'Permission denied'],
 ])('a plan that fails with %j is unknown, and prevents no restore', async (answer, reason) => {
   const run = (...flags: string[]) => {
@@ -135,8 +131,8 @@ test('the token file is read once, since it may be a pipe', async () => {
 });
 
 test.each([
-  ['snapshot restore -isolated a.tgz', 'a release without -isolated'],
-  ['backup restore -isolated -yes a.tgz', 'a release without -isolated'],
+  ['snapshot restore -isolated a.tgz', 'does not support -isolated'],
+  ['backup restore -isolated -yes a.tgz', 'does not support -isolated'],
   ['snapshot restore -isolated -global=all a.tgz', 'excludes -global'],
   ['backup restore -isolated -prefix=a -yes a.tgz', 'excludes -prefix'],
 ])('%s restores nothing at an agent that ignores the flag', async (line, reason) => {

@@ -6,7 +6,7 @@ const MEMBER_COUNT_MAX = 500_000;
 
 /**
  * The number of members by which an agent paces its calls to the servers: that of its own pool, or
- * the larger one that a server has told it. Older servers tell 0.
+ * the larger one that a server has told it.
  *
  * A pool counts as at least an even share of the most pools that a datacenter can have. Smaller
  * ones send too little to matter, and a wrong number slows nobody by more than this factor.

@@ -85,8 +85,8 @@ test('a stored time counts only for a state that has the entries of that time', 
 });
 
 test.each([
-  ['of an older release counts for the whole log', -2000, LAST_INDEX, 2000],
-  ['of an older release does not count for a part of the log', -2000, LAST_INDEX - 1, YEAR_MS],
+  ['without an index counts for the whole log', -2000, LAST_INDEX, 2000],
+  ['without an index does not count for a part of the log', -2000, LAST_INDEX - 1, YEAR_MS],
   ['in the future does not count', 2000, LAST_INDEX, YEAR_MS],
 ])('a stored time %s', async (_, offsetMs, appliedIndex, ageMs) => {
   const path = await directoryOfTest();

@@ -174,7 +174,7 @@ export class LeaderContact {
       const beganMs = Math.min(Date.parse(String(stored['ledSince'])) || atMs, wallMs);
       const contactAgoMs = Math.max(0, wallMs - atMs);
       this.addPeriod({ beganAgoMs: wallMs - beganMs, contactAgoMs });
-      // A file of an older release has no index, so its time counts only for the whole log.
+      // A stored file can lack the index, and then its time counts only for the whole log.
       const last = { atMs, appliedIndex: Number(stored['appliedIndex'] ?? position().lastIndex) };
       const earlier = stored['earlier'] as Contact | undefined;
       // A time in the future tells nothing: the clock has been set back.

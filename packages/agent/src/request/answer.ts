@@ -177,7 +177,7 @@ export class Answer {
     if (use !== 'whole') return { ...this.metadata, body: new Uint8Array(0), isLong: true };
     throw new RequestError(
       'INTERNAL',
-      `the answer has more than the ${bytesMax} bytes that an agent of the first release takes`,
+      `the answer has more than the ${bytesMax} bytes that fit into one message`,
     );
   }
 

@@ -24,7 +24,7 @@ export type LongAnswerUse =
   | 'known-long'
   /** The caller wants a notice that the answer is long, and then requests the parts. */
   | 'notice'
-  /** The caller accepts only answers in one piece, as agents of Konsul's first release do. */
+  /** The caller accepts only answers in one piece, since it cannot repeat the call for the parts. */
   | 'whole';
 
 /**

@@ -37,7 +37,7 @@ export const requestEnvelopeCodec: Codec<RequestEnvelope> = messageCodec<Request
   maxStaleMs: count(7),
   body: passingBytes(8),
   takesLong: maybe(flag(9)),
-  // Do not reuse field number 10: older agents send a filter expression in it, which is ignored.
+  // Do not reuse field number 10, which once held a filter expression.
   route: maybe(texts(11)),
   traceparent: maybe(text(12)),
   subscriber: maybe(text(16)),

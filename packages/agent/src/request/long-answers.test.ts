@@ -114,17 +114,14 @@ function createPath(parts: AgentParts): RequestPath {
   );
 }
 
-/**
- * Opens the server port of an agent. An agent of Konsul's first release has only one request
- * method, and never says that an answer is long.
- */
+/** Opens the server port of an agent. With `isWholeOnly`, no request takes a notice that its answer is long. */
 async function listen(
   path: RequestPath,
   {
-    release = 'this',
+    isWholeOnly = false,
     datacenter = 'dc1',
     calls = [],
-  }: { release?: 'first' | 'this'; datacenter?: string; calls?: string[] } = {},
+  }: { isWholeOnly?: boolean; datacenter?: string; calls?: string[] } = {},
 ): Promise<{ readonly host: string; readonly port: number }> {
   const whole: RpcHandler = async (caller, body) => {
     calls.push(REQUEST_METHOD);
@@ -132,7 +129,7 @@ async function listen(
       const request = requestEnvelopeCodec.decode(body);
       if ('type' in request) throw new Error(request.reason);
       const { takesLong: _, ...known } = request;
-      const bytes = release === 'first' ? requestEnvelopeCodec.encode(known) : body;
+      const bytes = isWholeOnly ? requestEnvelopeCodec.encode(known) : body;
       return answerEnvelopeCodec.encode(await path.answerEnvelope(bytes, caller));
     } catch (error) {
       throw toMethodError(error);
@@ -142,8 +139,7 @@ async function listen(
     calls.push(LONG_REQUEST_METHOD);
     return answerInParts(path.answerLong(body, caller));
   };
-  const methods = new Map([[REQUEST_METHOD, whole]]);
-  if (release === 'this') methods.set(LONG_REQUEST_METHOD, long);
+  const methods = new Map([[REQUEST_METHOD, whole], [LONG_REQUEST_METHOD, long]]);
   const listener: PortListener = createPortListener({
     host: '127.0.0.1',
     port: 0,
@@ -274,22 +270,11 @@ test('an answer that fails before its stream is read leaves no unhandled rejecti
   await expect(chunks.next()).rejects.toThrow('overloaded');
 });
 
-describe('agents of the first release', () => {
-  test('are sent and answered in whole messages', async () => {
-    const old = await listen(createPath({ role: {} }), { release: 'first' });
-    expect((await createPath({ servers: { dc1: old } }).read(kvList, few)).value).toHaveLength(10);
-    const leader = await listen(createPath({ role: {} }));
-    const between = await listen(
-      createPath({ role: { isReadyLeader: false, leaderEndpoint: leader } }),
-      { release: 'first' },
-    );
-    const client = createPath({ servers: { dc1: between } });
-    expect((await client.read(kvList, few)).value).toHaveLength(10);
-  });
-
-  test('get an error if an answer is too long for them', async () => {
-    const leader = await listen(createPath({ role: {} }), { release: 'first' });
-    const refused = createPath({ servers: { dc1: leader } }).read(kvList, everything);
-    await expect(refused).rejects.toThrow(/the answer has more than the 16777216 bytes/);
-  });
+test('a caller that takes only whole answers gets an error for a long one', async () => {
+  const leader = await listen(createPath({ role: {} }), { isWholeOnly: true });
+  const client = createPath({ servers: { dc1: leader } });
+  expect((await client.read(kvList, few)).value).toHaveLength(10);
+  await expect(client.read(kvList, everything)).rejects.toThrow(
+    /the answer has more than the 16777216 bytes/,
+  );
 });

@@ -7,7 +7,7 @@ export const NOT_SERVING: RequestError = new RequestError('INTERNAL', 'this serv
 
 /**
  * Whether this server should leave a call to another one, because it cannot serve. A call from an
- * agent that cannot choose another server, such as one of an older release, always stays.
+ * agent that cannot choose another server always stays.
  */
 export function isForOtherServer({ origin }: Pick<Call, 'origin'>, role: ServerRole): boolean {
   if (origin === 'here') return role.isPeerServing === true;

@@ -1,5 +1,5 @@
 import type { Attempt } from '@konsul/federation-router';
-import { type CallProgress, type ConnectionPool, isRpcError, type Peer } from '@konsul/rpc';
+import { type CallProgress, type ConnectionPool, type Peer } from '@konsul/rpc';
 import {
   labelBody,
   type Endpoint as NetworkEndpoint,
@@ -108,15 +108,7 @@ export class PeerCalls {
       call.onProgress?.(progress);
     };
     const long = { connections, peer, request, turns, attempt: signal, onProgress };
-    if (call.longAnswerUse === 'known-long') {
-      try {
-        return await askForParts(call, { ...long, onSent });
-      } catch (error) {
-        // Agents of Konsul's first release lack the method for answers in parts, so fall back to
-        // requesting the whole answer.
-        if (!isRpcError(error, 'UNKNOWN_METHOD')) throw error;
-      }
-    }
+    if (call.longAnswerUse === 'known-long') return await askForParts(call, { ...long, onSent });
     const bytes = await connections.call(peer, REQUEST_METHOD, request, {
       timeoutMs: Math.min(timeoutMs, TIMEOUT_MS_MAX),
       isExtendedByProgress: minIndex > 0 || timeoutMs === DEFAULT_CALL_TIMEOUT_MS,

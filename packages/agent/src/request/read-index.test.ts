@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { stillClock } from '../../test/support/still-clock.js';
 import { Answer } from './answer.js';
 import { type Committed, ReadIndex } from './read-index.js';
-import { unknownEndpoint } from './request-error.js';
+import { leaderOverloaded } from './request-error.js';
 import type { ServerRole } from './server-role.js';
 
 const METADATA = {
@@ -85,11 +85,11 @@ test('a long log of earlier terms is not current, and later reads do not wait fo
   expect(index.check()).toBeInstanceOf(Promise);
 });
 
-test('a leader of an older release is asked again only after a pause', async () => {
+test('a leader that refuses the question is asked again only after a pause', async () => {
   const { index, questions, pass } = createFollower();
   const checking = index.check();
   await pass();
-  questions[0]?.(unknownEndpoint('Status.ReadIndex'));
+  questions[0]?.(leaderOverloaded());
   expect(await checking).toBe('behind');
   expect(index.check()).toBe('behind');
   await pass(10_000);

@@ -6,11 +6,11 @@ import { leaderOverloaded, RequestError, unknownEndpoint } from './request-error
 
 const overOneHop = (error: unknown): RequestError => fromRpcError(toMethodError(error));
 
-/** An older release on the route passes on only the code and the text. */
-const overOlderAgent = ({ code, detail }: RequestError): RequestError =>
+/** The router's own refusals have only a code and a text. */
+const withoutReason = ({ code, detail }: RequestError): RequestError =>
   fromRpcError(methodError(code, detail));
 
-test('a reason survives several hops and a new text, and the code stays one that older releases know', () => {
+test('a reason survives several hops and a new text, and so does the code', () => {
   const arrived = overOneHop(overOneHop(unknownEndpoint('A.B')).withDetail('other words'));
   expect(arrived).toMatchObject({ code: 'INVALID', reason: 'UNSUPPORTED' });
 });
@@ -26,8 +26,8 @@ test.each([
   new RequestError('DENIED', 'ACL not found', { reason: 'UNKNOWN_TOKEN' }),
   new RequestError('UNKNOWN_OUTCOME', "its repetition failed: rpc: can't find method A.B"),
   new RequestError('DATACENTER_UNREACHABLE', 'No cluster leader'),
-])('the reason $reason is found again behind an older release', (error) => {
-  expect(overOneHop(overOlderAgent(error)).reason).toBe(error.reason);
+])('the reason $reason is found again from the text', (error) => {
+  expect(overOneHop(withoutReason(error)).reason).toBe(error.reason);
 });
 
 test('a limit of the leader has status 503, and any other one 429', () => {

@@ -8,7 +8,7 @@ import { RequestError, type RequestErrorCode } from './request-error.js';
 const HOP_PREFIX = 'rpc error making call: ';
 
 /**
- * Begins the reason in which a relay sends its `linkCause`. Senders of all releases build an error
+ * Begins the reason in which a relay sends its `linkCause`. Senders build an error
  * of their own from a relay's, so no caller gets that reason.
  */
 const LINK_PREFIX = 'LINK_';
@@ -43,12 +43,12 @@ export function toMethodError(error: unknown): RpcError {
   if (error === NOT_SERVING) return notServingError();
   const { code, detail, reason, linkCause } =
     error instanceof RequestError ? error : new RequestError('INTERNAL', messageOf(error));
-  // Always send the reason, so that its absence marks an older release.
+  // Always send the reason, so that the receiver need not guess it from the text.
   const sent = linkCause ? LINK_PREFIX + linkCause.toUpperCase().replaceAll('-', '_') : reason;
   return methodError(code, detail, { reason: sent, isNotRun: NOT_BEGUN.has(code) });
 }
 
-/** The `linkCause` that a relay has sent. Those of release 0.4 and earlier send none. */
+/** The `linkCause` that a relay has sent. */
 export function sentLinkCause({ reason }: RemoteFailure): string | undefined {
   if (!reason?.startsWith(LINK_PREFIX)) return undefined;
   return reason.slice(LINK_PREFIX.length).toLowerCase().replaceAll('_', '-');

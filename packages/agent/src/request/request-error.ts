@@ -52,7 +52,7 @@ export interface RequestErrorOptions {
  */
 export class RequestError extends Error {
   override readonly name = 'RequestError';
-  /** Decides the HTTP status, and whether agents retry. Older releases read it, so the set is fixed. */
+  /** Decides the HTTP status, and whether agents retry. Other releases read it, so the set is fixed. */
   readonly code: RequestErrorCode;
   /** The code, or a finer one. It travels between agents, and callers get it in `X-Konsul-Error`. */
   readonly reason: ResponseErrorCode;

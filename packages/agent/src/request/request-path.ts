@@ -241,7 +241,7 @@ export class RequestPath implements Requester {
     const answer = await this.#route(call);
     report(answer, options);
     if (options.isDurable === true && answer.metadata.isDurable !== true)
-      throw notDurable('a server of an older release ignored "durable"');
+      throw notDurable('the server that answered has ignored "durable"');
     if (answer.metadata.rolloutId !== undefined) options.onRollout?.(answer.metadata.rolloutId);
     return (await answer.value()) as Response;
   }

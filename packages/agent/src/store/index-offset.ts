@@ -4,7 +4,7 @@ import { type State, treeOf } from './state.js';
 import type { StateTransaction } from './state-transaction.js';
 import { defineTable, type Table } from './table.js';
 
-/** The log format of a state that has an offset. Older releases would compute other indexes. */
+/** The log format of a state that has an offset. */
 const INDEX_OFFSET_FORMAT = 4;
 
 /** The only row of {@link indexOffsetTable}. */
@@ -13,7 +13,7 @@ export interface IndexOffset {
   readonly offset: number;
   /**
    * The index of the last backup that came from another log, or 0. Every later change has a higher one.
-   * A server of 0.8 drops this field, so no reducer may decide by it.
+   * Snapshots of 0.8 lack this field, so no reducer may decide by it.
    */
   readonly backupIndex: number;
 }
@@ -48,7 +48,7 @@ export function backupIndexOf(state: State): number {
   return treeOf(state, indexOffsetTable).get('')?.backupIndex ?? 0;
 }
 
-/** Replaces the offset. A state in which both numbers are 0 stays readable for older releases. */
+/** Replaces the offset. A state in which both numbers are 0 keeps its log format. */
 export function setIndexOffset(
   transaction: StateTransaction,
   offset: number,

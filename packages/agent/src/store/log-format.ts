@@ -9,8 +9,8 @@ export interface WrittenFormat {
 }
 
 /**
- * Stores the newest log format that was applied to the state. The table is empty as long as servers
- * of the first release can read the whole state.
+ * Stores the newest log format that was applied to the state. The table is empty as long as the
+ * whole state is of format 1.
  */
 export const formatTable: Table<WrittenFormat> = defineTable({
   name: 'formats',

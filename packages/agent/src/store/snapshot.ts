@@ -7,7 +7,7 @@ import type { StateSchema } from './state-schema.js';
 /** The only snapshot format that this release writes and reads. */
 export const snapshotFormatVersion = 1;
 
-/** The lowest number for tables that were added after the first release. */
+/** The lowest number for tables that were added after log format 1. */
 const FIRST_NEW_NUMBER = 16;
 
 const CHUNK_BYTES = 65_536;
@@ -109,7 +109,7 @@ class Chunk {
 }
 
 /**
- * The index of the last change to each table, for the header. Tables of the first release are
+ * The index of the last change to each table, for the header. Tables of log format 1 are
  * always listed, later ones only if they were ever changed.
  */
 function headerIndexes(

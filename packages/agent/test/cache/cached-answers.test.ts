@@ -145,9 +145,9 @@ describe('a client agent', () => {
     expect(await reading).toMatchObject({ body: 'first' });
   });
 
-  test('forwards every read to a server of an earlier release, which tracks nothing', async () => {
+  test('forwards every read to a server that tracks nothing', async () => {
     const { cluster, surfaces, commit, warm } = setUp('client', {
-      answer: ({ session: _, ...older }) => older,
+      answer: ({ session: _, ...untracked }) => untracked,
     });
     const waiting = surfaces.get(`${KEY}&index=${await warm(KEY)}`);
     await settle();

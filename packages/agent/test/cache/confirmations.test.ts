@@ -83,14 +83,14 @@ describe('the confirmation of a default read', () => {
     },
   );
 
-  test('renews no lease at a server of an older release', async () => {
+  test('renews no lease that the server has not confirmed', async () => {
     const { cluster, surfaces } = await withBothKinds({
       answer(answer, { endpoint }) {
         if (endpoint !== CONFIRM) return answer;
-        const { isStaleConfirmed: _, ...older } = answerChanges.response.decode(
+        const { isStaleConfirmed: _, ...unconfirmed } = answerChanges.response.decode(
           answer.body,
         ) as Changes;
-        return { ...answer, body: answerChanges.response.encode(older) };
+        return { ...answer, body: answerChanges.response.encode(unconfirmed) };
       },
     });
     await surfaces.get(SERVICE);

@@ -479,13 +479,10 @@ describe('a list above 16 MiB', () => {
   });
 });
 
-test.each([
-  ['order', '&near=n1', {}],
-  ['release', '', { takesParts: false }],
-])('a list that travels whole is counted with the reason %s', async (reason, query, options) => {
-  const scene = new Scene({ request: (right) => ({ ...right, ...options }) });
-  await scene.client.get(`/v1/health/service/web?stale${query}`);
-  expect(scene.whole).toEqual([reason]);
+test('a list by distance travels whole, and is counted with the reason order', async () => {
+  const scene = new Scene({});
+  await scene.client.get('/v1/health/service/web?stale&near=n1');
+  expect(scene.whole).toEqual(['order']);
 });
 
 test('an agent counts the lists that it reads again after they had to make room', async () => {

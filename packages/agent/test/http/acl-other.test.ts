@@ -1,5 +1,4 @@
-import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { aclAuthorize } from '../../src/features/access/acl/expansion.js';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { AclHarness } from './acl-harness.js';
 import { HttpHarness, parse } from './http-harness.js';
 
@@ -107,21 +106,6 @@ describe("a request about the caller's own rights", () => {
     expect(parse(await acl.call('POST', path, [asked], secret))).toEqual([{ ...asked, Allow }]);
     const action = `/v1/kv/${encodeURI(Segment)}${/prefix/i.test(Access) ? '?recurse' : ''}`;
     expect((await acl.said('DELETE', action, undefined, secret))[0]).toBe(Allow ? 200 : 403);
-  });
-
-  test('about a prefix is refused by a server that would judge only the key', async () => {
-    const read = aclAuthorize.read;
-    const older = vi.spyOn(aclAuthorize, 'read').mockImplementation((state, asked, watch) =>
-      read(
-        state,
-        asked.map((one) => ({ ...one, isPrefix: false })),
-        watch,
-      ),
-    );
-    onTestFinished(() => older.mockRestore());
-    const ask = (Access: string) => acl.said('POST', path, [{ Resource: 'key', Access }]);
-    expect((await ask('write'))[0]).toBe(200);
-    expect(await ask('write-prefix')).toEqual([501, expect.stringContaining('later than 0.9')]);
   });
 
   test.each<[unknown, number, RegExp]>([

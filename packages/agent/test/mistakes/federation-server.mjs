@@ -37,7 +37,7 @@ export const mistakes = [
   {
     name: 'a silent datacenter counts as one without a federation',
     file: 'features/global/federation/server/membership-inquiry.ts',
-    text: "hasReason(error, 'UNSUPPORTED', 'DENIED')",
+    text: "hasReason(error, 'DENIED')",
     replacement: 'true',
     test: 'test/safety/federation-server.test.ts',
   },

@@ -35,13 +35,6 @@ export const mistakes = [
     test: 'test/safety/global-writes.test.ts',
   },
   {
-    name: 'an older writer takes a missing majority for success',
-    file: 'features/global/federation/server/primary-checks.ts',
-    text: 'durability === undefined &&',
-    replacement: 'false &&',
-    test: 'test/safety/global-writes.test.ts',
-  },
-  {
     name: 'a write without a majority counts as not executed',
     file: 'features/global/federation/server/global-writer.ts',
     text: 'isUncertain: true,',

@@ -12,8 +12,8 @@ export const mistakes = [
   {
     name: 'a failed call lets a deleted token work again',
     file: `${FOLDER}/change-follower.ts`,
-    text: "hasReason(error, 'UNSUPPORTED')",
-    replacement: 'true',
+    text: "context.logger.debug('the primary has not said which tokens have changed', { error });",
+    replacement: 'this.#clear();',
     test,
   },
   {

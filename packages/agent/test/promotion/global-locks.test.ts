@@ -21,7 +21,7 @@ async function switchTo({ at, status, primaryOf }: Elected, to: string): Promise
   await primaryOf(to);
 }
 
-/** Locks the key as programs of earlier releases do. */
+/** Locks the key with a session, as Consul's clients do. */
 async function lockBySession(dc: DatacenterCalls): Promise<string | undefined> {
   const { ID } = await dc.ok<{ ID: string }>('PUT session/create', { Checks: [] });
   const isHeld = await dc.ok(`PUT kv/${KEY}?acquire=${ID}&flags=3304740253564472344`, '');

@@ -159,4 +159,4 @@ export async function play(
 }
 
 /** The options for three datacenters. */
-export const THREE: Partial<FederationOptions> = { datacenters: ['dc1', 'dc2', 'dc3'] };
+export const THREE: Partial<PathOptions> = { datacenters: ['dc1', 'dc2', 'dc3'] };

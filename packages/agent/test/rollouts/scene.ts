@@ -44,7 +44,7 @@ export type Play = (test: (scene: Scene) => Promise<void>, timeoutMs?: number) =
 /** Runs a test in a federation of its own. Its rollout has the id `r`. */
 export function play(
   test: Parameters<Play>[0],
-  options: Partial<FederationOptions> = {},
+  options: Partial<PathOptions> = {},
 ): Promise<void> {
   return sharedFederation(options)(test);
 }

@@ -214,7 +214,7 @@ describe('the primary', () => {
     },
   );
 
-  test("checks another datacenter's write, and gives an older writer an error for a missing majority", async () => {
+  test("checks another datacenter's write, and tells it of a missing majority", async () => {
     const { facts, exchange } = leader(ELECTED, { globalData: { durableWrites: true } });
     const action = {
       type: 'write',
@@ -230,7 +230,7 @@ describe('the primary', () => {
       isDurable: true,
     });
     facts.isDurable = false;
-    await expect(exchange.take(call, '')).rejects.toMatchObject(UNKNOWN);
+    expect(await exchange.take(call, '')).toHaveProperty('notDurableBecause');
     // The writer has been removed, so its secret is not the newest.
     plain.holder.setRecord({ secrets: ['6'.repeat(32), SECRET] });
     expect(await plain.exchange.take(call, '')).toMatchObject({ refusal: 'other-claim' });

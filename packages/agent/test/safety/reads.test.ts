@@ -1,7 +1,7 @@
 import { VirtualClock } from '@konsul/simulation';
 import { expect, test } from 'vitest';
 import { finish } from '../../../../test/support/steps.js';
-import { kvApply, kvGet } from '../../src/features/data/kv/endpoints.js';
+import { kvGet } from '../../src/features/data/kv/endpoints.js';
 import { mayAnswerHere } from '../../src/request/answering-server.js';
 import { openAuthorizer } from '../../src/request/authorizer.js';
 import { LocalValidator } from '../../src/request/cache/local-validator.js';
@@ -108,11 +108,6 @@ test('a stale read keeps its bound', () => {
 test.each([
   ['a consistent read', kvGet, { verifyLeadership: deposed }],
   ['a consistent read of global data', kvGet, { callRules: [{ beforeConsistentRead: deposed }] }],
-  [
-    'a write that changes nothing',
-    { ...kvApply, answerWithoutChange: () => true },
-    { verifyLeadership: deposed },
-  ],
 ])('a deposed leader does not answer %s', async (_, endpoint, fault) => {
   const holder = new Datacenter();
   const role = {

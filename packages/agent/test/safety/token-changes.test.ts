@@ -20,7 +20,6 @@ import { type SealedMessage, tokenChanges } from '../../src/features/access/acl/
 import { globalKindsOf } from '../../src/features/global/federation/kinds.js';
 import { stageItem } from '../../src/features/global/federation/staged-items.js';
 import { versionTable } from '../../src/features/global/federation/table.js';
-import { unknownEndpoint } from '../../src/request/request-error.js';
 import { Datacenter, serveBy } from './datacenter.js';
 
 const ROUND_MS = 2000;
@@ -152,16 +151,12 @@ test('a token that is created again counts by its new secret or accessor', async
   expect(['a', 'b', 'new'].map(accessOf)).toEqual(['refused', 'read', 'read']);
 });
 
-test('a failed call changes nothing, and an older primary refuses nothing', async () => {
+test('a failed call changes nothing', async () => {
   const { primary, link, round, accessOf } = await afterDeletion();
   link.call.mockImplementation(failing(new Error('the link is down')));
   primary.write(deletion('b'));
   await round(5);
   expect(['a', 'b'].map(accessOf)).toEqual(['refused', 'read']);
-  link.call.mockClear().mockImplementation(failing(unknownEndpoint(tokenChanges.name)));
-  await round(10);
-  expect(['a', 'b'].map(accessOf)).toEqual(['read', 'read']);
-  expect(link.call).toHaveBeenCalledTimes(1);
 });
 
 test('a copy that has caught up decides alone, and asks nothing more', async () => {
@@ -509,13 +504,10 @@ test('a fetched token that was deleted without a tombstone stays refused', async
   expect(accessOf('c')).toBe('refused');
 });
 
-test('the files are secret, and end with a primary that lacks the call', async () => {
-  const { primary, link, disk, round, files } = pair();
+test('the files are secret', async () => {
+  const { primary, disk, round } = pair();
   const open = vi.spyOn(disk, 'open');
   primary.write(deletion('a'));
   await round();
   expect(open.mock.calls.map(([, options]) => options?.isSecret)).toEqual([true]);
-  link.call.mockImplementation(failing(unknownEndpoint(tokenChanges.name)));
-  await round();
-  expect(await files()).toEqual([]);
 });

@@ -33,7 +33,7 @@ scene('an adopted folder that differs waits for the command that the list prints
   const before = await s.dc1.key('in/same');
   const refused = await s.konsul('dc1', ...ADOPT.filter((word) => word !== '-adopt'));
   expect(refused.stderr).toContain('or create the mirror with -adopt');
-  expect((await s.konsul('dc1', ...ADOPT)).stderr).toContain('cannot go back to release 0.8');
+  expect((await s.konsul('dc1', ...ADOPT)).code).toBe(0);
   await s.reaches('differs', 3);
   const { stdout } = await s.konsul('dc1', 'mirror', 'list');
   expect(stdout).toContain('adopts folders');

@@ -57,7 +57,7 @@ export interface MirrorDefinition extends MirrorChange {
   readonly Prefix: string;
   /** The folder here, which must be empty without `Adopt`. `{datacenter}` stands for the source, and a pattern needs it. */
   readonly To: string;
-  /** Lets copies begin in folders that have keys, and keep them. It writes log format 10, so the datacenter cannot go back to release 0.8. */
+  /** Lets copies begin in folders that have keys, and keep them. */
   readonly Adopt?: boolean;
 }
 
@@ -97,7 +97,7 @@ export interface Mirror extends Required<Omit<MirrorDefinition, 'Token'>> {
 export interface SourceCheck {
   /** The source. */
   readonly Datacenter: string;
-  /** `unchecked`: the source did not answer within 5 s, or runs a release without mirrors. */
+  /** `unchecked`: the source did not answer within 5 s, or runs Consul. */
   readonly Result: 'readable' | 'denied' | 'too-large' | 'unchecked';
   /** The cause in words, for people; empty if the source is readable. */
   readonly Reason: string;

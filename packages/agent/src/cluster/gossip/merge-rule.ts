@@ -179,8 +179,8 @@ function consulRefusal({ name, tags }: PoolMember): MemberRefusal | undefined {
 }
 
 /**
- * Whether a server's tags are those of a pool between datacenters. Older releases have no tag that
- * says so. Their servers are recognised by the name `name.datacenter`, and by the absence of tags
+ * Whether a server's tags are those of a pool between datacenters. Consul has no tag that
+ * says so. Its servers are recognised by the name `name.datacenter`, and by the absence of tags
  * that only LAN pools contain.
  */
 function isOfWidePool({ name, tags }: PoolMember): boolean {

@@ -174,7 +174,7 @@ export class HeapGuard {
     return verdict;
   }
 
-  /** No agent of any release repeats a request after the code `INTERNAL`. */
+  /** No agent repeats a request after the code `INTERNAL`. */
   #refusal(heap: ServerHeap, growth: Growth): RequestError {
     this.#options.context.metrics.increment('heap.refused_writes');
     const figures = heapText(heap, growth === 'data' ? 'data' : 'reserve');
@@ -246,7 +246,7 @@ export class HeapGuard {
         this.#voters.note(id, report, clock.nowMs());
       }
     } catch (error) {
-      // A server of an older release lacks the method.
+      // A server whose host has no heap lacks the method.
       if (isRpcError(error) && error.code === 'UNKNOWN_METHOD') this.#voters.forget(id);
       else this.#voters.outdate(id);
     } finally {

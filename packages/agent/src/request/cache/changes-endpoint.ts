@@ -58,7 +58,7 @@ export interface ChangesRequest extends SessionPosition {
   readonly wanted?: readonly number[];
   /** The uses of leased answers since the last call. */
   readonly hits?: readonly AnswerHits[];
-  /** The agent's session for stale reads, to be confirmed, too. Release 0.9 ignores it. */
+  /** The agent's session for stale reads, to be confirmed, too. */
   readonly stalePosition?: SessionPosition | undefined;
 }
 

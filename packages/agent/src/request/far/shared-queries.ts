@@ -42,7 +42,7 @@ interface SharedQuery {
 export class SharedQueries {
   readonly #options: SharedQueriesOptions;
   readonly #queries = new Map<string, SharedQuery>();
-  /** The datacenters whose last answer did not say when it was read, as those of older releases. */
+  /** The datacenters whose last answer did not say when it was read, as Consul's do not. */
   readonly #unshared = new Set<string>();
 
   constructor(options: SharedQueriesOptions) {

@@ -26,8 +26,7 @@ export interface ListCallsOptions extends PartOptions {
 
 /**
  * Sends the calls for shared lists. The agent where a call begins names the parts that it holds, and
- * puts the list together. Agents in between pass the bytes on. An agent of an older release drops
- * the request's `takesParts`, so the answer then has the plain form.
+ * puts the list together. Agents in between pass the bytes on.
  */
 export class ListCalls {
   readonly #options: ListCallsOptions;

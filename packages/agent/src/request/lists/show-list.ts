@@ -20,9 +20,7 @@ export type WholeReason =
   /** It is sorted by distance. */
   | 'order'
   /** It is too large for the cache of the server or of the caller. */
-  | 'size'
-  /** An agent on the way has a release without parts. */
-  | 'release';
+  | 'size';
 
 export interface ShownList {
   /** Only the items that the caller gets. */
@@ -59,7 +57,7 @@ export async function showList(
   }
   const { takesParts, heldParts, partsWeightMax = LIST_WEIGHT_MAX } = call.options;
   if (takesParts !== true || sharedWeight > Math.min(partsWeightMax, PARTS_WEIGHT_MAX)) {
-    onWhole(takesParts === true ? 'size' : 'release');
+    if (takesParts === true) onWhole('size');
     return Answer.ofParts(endpoint, { values, messages: whole }, metadata);
   }
   for (const part of parts) {

@@ -1,6 +1,6 @@
 import { valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
-import { apiErrorOf, attempt } from '../../attempt.js';
+import { attempt } from '../../attempt.js';
 import { clientFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
 import { confirmFlags, isConfirmed } from '../../confirm.js';
@@ -70,15 +70,10 @@ export const backupRestore: CliCommand = {
   },
 };
 
-/**
- * Fails if the servers would refuse the restore. Servers of older releases do not support this
- * check; they only refuse when the restore is attempted.
- */
+/** Fails if the servers would refuse the restore. */
 async function checkRestore(client: CommandClient): Promise<void> {
   const call = client.find('GET /v1/snapshot/check');
-  await attempt('Error restoring snapshot', call).catch((error: unknown) => {
-    if (apiErrorOf(error)?.code !== 'UNSUPPORTED') throw error;
-  });
+  await attempt('Error restoring snapshot', call);
 }
 
 /** The prefix without leading slashes, which keys never have. */

@@ -52,7 +52,7 @@ export const datacenterAdmit: CliCommand = {
     say(`The choice is stored. Confirmed by: ${Confirmed.join(', ') || 'no other datacenter'}.`);
     if (Unconfirmed.length === 0) return 0;
     say(
-      `Not confirmed by: ${Unconfirmed.join(', ')}. Run this command in those datacenters, too. A member of the federation also gets the choice by itself once it is reachable and upgraded, unless it has admitted a cluster that is not listed here.`,
+      `Not confirmed by: ${Unconfirmed.join(', ')}. Run this command in those datacenters, too. A member of the federation also gets the choice by itself once it is reachable, unless it has admitted a cluster that is not listed here.`,
     );
     return 0;
   },

@@ -83,8 +83,7 @@ export async function change(
 }
 
 /**
- * Asks the servers whether they would refuse a {@link change}. Changes nothing. If the servers run
- * an older release without this check, it counts as passed.
+ * Asks the servers whether they would refuse a {@link change}. Changes nothing.
  *
  * @param isAboutRights ignore every reason except missing rights.
  * @throws AgentError with the reason.
@@ -96,15 +95,10 @@ export async function checkChange(
   isAboutRights: boolean = false,
 ): Promise<void> {
   const words = `Error: ${commandFor(action)} would be refused`;
-  try {
-    const call = client.call('GET /v1/operator/federation/check', { query: { ...query, action } });
-    const { Refusal: refusal } = await attempt(words, call);
-    if (refusal !== '' && !isAboutRights)
-      throw new AgentError('UNEXPECTED_RESPONSE', `${words}: ${refusal}`);
-  } catch (error) {
-    const code = apiErrorOf(error)?.code;
-    if (code !== 'NOT_FOUND' && code !== 'UNSUPPORTED') throw error;
-  }
+  const call = client.call('GET /v1/operator/federation/check', { query: { ...query, action } });
+  const { Refusal: refusal } = await attempt(words, call);
+  if (refusal !== '' && !isAboutRights)
+    throw new AgentError('UNEXPECTED_RESPONSE', `${words}: ${refusal}`);
 }
 
 /**
@@ -157,7 +151,7 @@ export function reportWithHome(
   report(context, after);
 }
 
-/** Whether the primary is another datacenter than the home. An older release names no home. */
+/** Whether the primary is another datacenter than the home. */
 export function isAway({ Primary, Home = Primary }: api.FederationStatus): boolean {
   return Home !== Primary;
 }

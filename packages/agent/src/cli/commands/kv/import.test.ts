@@ -43,7 +43,6 @@ test("a refused key is printed with the server's reason and the present state", 
 test('-skip-copies skips only the keys of a copy, and stops at any other refusal', async () => {
   const host = new FakeHost({
     'PUT /v1/txn': { status: 409, text: '{}' },
-    // The words of release 0.8.
     'PUT /v1/kv/b/1?flags=0': { status: 400, text: 'the keys below "b/" are read-only: mirror m' },
     'PUT /v1/kv/bc?flags=0': true,
     'PUT /v1/kv/d?flags=0': { status: 403, text: 'Permission denied' },

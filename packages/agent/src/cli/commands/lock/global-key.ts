@@ -20,7 +20,7 @@ const CALL_TIMEOUT_MS = 4000;
  */
 const READ_TIMEOUT_MS = 30_000;
 
-/** The answers of a datacenter that stands alone, of Consul, and of older agents and servers. */
+/** The answers of a datacenter that stands alone, of Consul, and of a leader of 0.10 that has not heard from all servers. */
 const WITHOUT_GLOBAL_LOCKS: readonly (ApiErrorCode | undefined)[] = [
   'NOT_FEDERATED',
   'NOT_FOUND',

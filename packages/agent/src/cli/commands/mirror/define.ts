@@ -2,7 +2,7 @@ import type * as api from '@konsul/client/api';
 import { booleanFlags, type FlagSpec, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
 import { asFolder } from '../../../features/data/mirrors/definition.js';
-import { apiErrorOf, attempt, refuseMore } from '../../attempt.js';
+import { attempt, refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { readText, refuseReplaced } from '../../given-data.js';
@@ -20,9 +20,6 @@ const changeFlags: readonly FlagSpec[] = valueFlags({
     'Quota of each copy, such as 500kB or 10MiB. A key counts 256 bytes more than its name and value. Default: 1MiB.',
 });
 
-const ADOPTION_NOTE =
-  'Note: adoption has written log format 10, so this datacenter cannot go back to release 0.8.';
-
 export const mirrorCreate: CliCommand = {
   usage: '-from=DATACENTER -to=FOLDER [options] PREFIX',
   help: 'Makes the servers keep a read-only copy of the keys below PREFIX in other datacenters. The sources need a link, but no federation and no set-up. The command first reads each source that answers, and creates nothing if all of them deny that.',
@@ -34,31 +31,29 @@ export const mirrorCreate: CliCommand = {
     }),
     ...booleanFlags({
       adopt:
-        'Take over the keys that are in the folder. If the source would delete or change one, the copy waits for `mirror accept`. The datacenter then cannot go back to release 0.8.',
+        'Take over the keys that are in the folder. If the source would delete or change one, the copy waits for `mirror accept`.',
     }),
     ...changeFlags,
     ...formatFlag,
   ],
   async run(context) {
-    const { client, flags, positionals, say, complain } = context;
+    const { client, flags, positionals, say } = context;
     refuseMore(positionals, 1);
     const isJson = wantsJson(flags);
     const From = required(flags.text('from'), '-from: the datacenter to copy from');
     const To = required(flags.text('to'), '-to: the folder for the copy');
     const Prefix = required(positionals[0], 'PREFIX: the folder to copy, such as out/');
-    const isAdopting = flags.isOn('adopt');
     const body = {
       From,
       Prefix,
       To,
-      ...(isAdopting && { Adopt: true }),
+      ...(flags.isOn('adopt') && { Adopt: true }),
       ...(await changeOf(context)),
     };
     const created = await attempt(
       'Error creating the mirror',
-      client.call('POST /v1/mirror', { body }).catch(nameOldAgent),
+      client.call('POST /v1/mirror', { body }),
     );
-    if (isAdopting) complain(ADOPTION_NOTE);
     if (isJson) return sayJson(say, created);
     say(
       oneLine(
@@ -94,12 +89,6 @@ export const mirrorUpdate: CliCommand = {
     return 0;
   },
 };
-
-function nameOldAgent(error: unknown): never {
-  if (!apiErrorOf(error)?.detail.includes('unknown field "Adopt"')) throw error;
-  const detail = '-adopt needs an agent and servers of release 0.9 or later; upgrade them first';
-  throw new AgentError('UNEXPECTED_RESPONSE', detail, { cause: error });
-}
 
 function required(given: string | undefined, words: string): string {
   if (!given) throw new AgentError('INVALID_USAGE', `Missing ${words}`);

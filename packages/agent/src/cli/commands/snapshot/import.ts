@@ -137,7 +137,7 @@ async function write(
       const query = { dc: target.datacenter };
       const answer = await client.find('PUT /v1/snapshot/import', { body, query });
       if (answer === undefined) {
-        throw new AgentError('INVALID_USAGE', 'this agent is too old for the import: upgrade it');
+        throw new AgentError('INVALID_USAGE', 'this agent has no import: send it to an agent of Konsul');
       }
       for (const { Position: position, LeftOut: isLeftOut, Text: text } of answer) {
         remarks.push({ position, isLeftOut, text });

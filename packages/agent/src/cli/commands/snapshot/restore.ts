@@ -1,7 +1,7 @@
 import type * as api from '@konsul/client/api';
 import { booleanFlags, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError, isAgentError } from '../../../errors.js';
-import { apiErrorOf, attempt } from '../../attempt.js';
+import { attempt } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { printDryRun } from '../../confirm.js';
@@ -101,12 +101,7 @@ export async function askPlan(
     return { plan, lines: planLines(plan, origin, flags.isOn('force')) };
   } catch (error) {
     if (!isAgentError(error) || error.code === 'INVALID_USAGE') throw error;
-    const { status, code } = apiErrorOf(error) ?? {};
-    const isOlder = status === 404 || code === 'UNSUPPORTED';
-    const reason = isOlder
-      ? 'the agent or a server runs an older release, which cannot preview a restore.'
-      : error.detail;
-    return { plan: undefined, lines: unknownPlanLines(origin, reason) };
+    return { plan: undefined, lines: unknownPlanLines(origin, error.detail) };
   }
 }
 
@@ -116,7 +111,7 @@ async function isolatedPlan(client: CommandClient, body: Uint8Array): Promise<ap
   if (plan?.Isolated === true) return plan;
   throw new AgentError(
     'INVALID_USAGE',
-    'The agent or a server runs a release without -isolated; upgrade it. Nothing was changed',
+    'The agent does not support -isolated: use an agent of Konsul. Nothing was changed',
   );
 }
 

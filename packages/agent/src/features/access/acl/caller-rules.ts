@@ -29,7 +29,7 @@ function stampOf(tree: object | undefined): object | undefined {
 
 /**
  * The rules that a token has in a datacenter: those of its policies, roles, identities and
- * templates. Returns undefined if any of them cannot be read, for example by an older release,
+ * templates. Returns undefined if any of them cannot be read, for example those of a later release,
  * because skipping an unreadable rule could allow something that it denies. A token that is in use
  * keeps its set until its own rules change.
  */

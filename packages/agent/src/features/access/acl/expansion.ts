@@ -69,7 +69,7 @@ export interface RightQuestion {
   readonly resource: string;
   readonly name: string;
   readonly access: string;
-  /** Asks about all names that begin with `name`. Release 0.9 drops it, also from its response. */
+  /** Asks about all names that begin with `name`. */
   readonly isPrefix: boolean;
   /** In responses, 1 if the caller has the right and 0 if not. Always 0 in requests. */
   readonly isAllowed: number;

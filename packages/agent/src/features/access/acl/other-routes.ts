@@ -61,9 +61,6 @@ async function authorize(
   }
   const sent = asked.map(questionOf);
   const { value } = await requester.read(aclAuthorize, sent, request.options);
-  if (sent.some(({ isPrefix }, at) => isPrefix && !value[at]?.isPrefix)) {
-    throw new HttpError(501, 'write-prefix needs servers of a release later than 0.9');
-  }
   return json(asked.map((one, at) => ({ ...one, Allow: value[at]?.isAllowed === 1 })));
 }
 

@@ -41,8 +41,8 @@ interface UniqueName {
 }
 
 /**
- * Refuses a write of items that would create a duplicate. Write-backs and datacenters of older
- * releases send such writes, which they compute from a copy that may be out of date.
+ * Refuses a write of items that would create a duplicate. Write-backs and the fallback write
+ * path send such writes, which they compute from a copy that may be out of date.
  */
 export function checkDuplicates(
   transaction: StateTransaction,

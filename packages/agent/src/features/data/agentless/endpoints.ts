@@ -20,7 +20,7 @@ export interface FromCaller {
 
 /** A request that may define checks. */
 export interface WithCheckTargets {
-  /** The `agentless.check_targets` of the server that has taken it. Release 0.9 sends none. */
+  /** The `agentless.check_targets` of the server that has taken it. */
   readonly checkTargets?: readonly string[];
 }
 

@@ -1,14 +1,13 @@
-// Agents before 0.4 send the whole request of a check to the catalogue, with its passwords. Every
+// The request of a check can hold passwords, and catalogues that were stored before 0.4 have them. Every
 // reader of the service would see them, so the leader removes them.
 import { shownUrl, withShownUrls } from '../../../config/shown-url.js';
 import { tableKey } from '../../../store/byte-string.js';
-import { withFields } from '../../../store/indexed.js';
 import { type State, treeOf } from '../../../store/state.js';
 import { isSame } from '../../../store/structural-equality.js';
 import { emptyCheckProbe } from './check-probe.js';
 import type { CheckDefinition, NodeDefinition, Registration } from './model.js';
 import { SERF_CHECK_ID } from './reserved-names.js';
-import { checkTable, nodeTable, serviceTable } from './table.js';
+import { checkTable } from './table.js';
 
 /**
  * A check of an agent's node without its secrets. A definition that was written directly to the
@@ -46,38 +45,4 @@ export function publishedChecks(
   { node, checks }: Pick<Registration, 'node' | 'checks'>,
 ): readonly CheckDefinition[] {
   return hasAgent(state, node) ? checks.map(withoutCheckSecrets) : checks;
-}
-
-/**
- * Whether a registration differs from the catalogue by its secrets alone. An older agent misses
- * them at each comparison, and sends the registration again.
- */
-export function onlyAddsSecrets(state: State, registration: Registration): boolean {
-  const { service, checks, skipNodeUpdate } = registration;
-  const published = publishedChecks(state, registration);
-  if (!skipNodeUpdate || published.every((check, at) => check === checks[at])) return false;
-  const node = treeOf(state, nodeTable).get(tableKey(registration.node.node))?.node;
-  if (node !== registration.node.node) return false;
-  const isServiceStored =
-    service === undefined ||
-    isStored(service, treeOf(state, serviceTable).get(tableKey(node, service.id)), ['node']);
-  return (
-    isServiceStored &&
-    published.every((check) => {
-      const row = treeOf(state, checkTable).get(tableKey(node, check.checkId));
-      return isStored(check, row, ['node', 'serviceName', 'serviceTags']);
-    })
-  );
-}
-
-/** @param derived - the fields that the catalogue fills in, beside the indexes. */
-function isStored<Row extends object>(
-  definition: object,
-  row: Row | undefined,
-  derived: readonly (keyof Row)[],
-): boolean {
-  if (row === undefined) return false;
-  const names = [...derived, 'createIndex', 'modifyIndex'] as (keyof Row)[];
-  const filled = Object.fromEntries(names.map((name) => [name, row[name]]));
-  return isSame(withFields(definition, filled), row);
 }

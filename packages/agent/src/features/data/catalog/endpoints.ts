@@ -18,7 +18,7 @@ import { commandFailure } from '../../../store/command-failure.js';
 import { entryCodec } from '../../../store/command-set.js';
 import { type Filtered, type filteredOut, filterMap, keep } from '../../../store/filtered.js';
 import { flag, maybe, messageCodec } from '../../../store/message.js';
-import { onlyAddsSecrets, publishedChecks } from './check-secrets.js';
+import { publishedChecks } from './check-secrets.js';
 import {
   type DeregisterCommand,
   deregisterCommand,
@@ -93,7 +93,7 @@ export const catalogListNodes: ReadEndpoint<
   },
 };
 
-/** Lists the services with their tags, sorted by name. Servers of older releases ignore a filter. */
+/** Lists the services with their tags, sorted by name. */
 export const catalogListServices: ReadEndpoint<
   NodesRequest,
   readonly ServiceTags[],
@@ -118,7 +118,7 @@ export const catalogListServices: ReadEndpoint<
   read: listSelectedServices,
 };
 
-/** The same under a name that older releases refuse, so that no filter is ignored. */
+/** The same under the name by which agents ask with a filter. */
 export const catalogFilterServices: typeof catalogListServices = {
   ...catalogListServices,
   name: 'Catalog.FilterServices',
@@ -250,7 +250,6 @@ export const catalogRegister: WriteEndpoint<RegisterCommand, boolean> = {
       ...(state === undefined ? request : withKnownName(request, state)),
       checks: (state ? publishedChecks(state, request) : request.checks).map(withoutLoweringNote),
     }),
-  answerWithoutChange: (request, state) => onlyAddsSecrets(state, request) || undefined,
   answer: outcomeOf,
 };
 
@@ -271,7 +270,7 @@ export const catalogDeregister: WriteEndpoint<DeregisterCommand, boolean> = {
 };
 
 interface DatacentersRequest {
-  /** Also lists a datacenter named `local` that is gone. Servers of release 0.6 ignore it. */
+  /** Also lists a datacenter named `local` that is gone. */
   readonly withFormerLocal?: boolean;
 }
 

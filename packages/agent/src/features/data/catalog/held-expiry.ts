@@ -4,7 +4,7 @@ import type { CheckDefinition, NodeDefinition } from './model.js';
 
 /**
  * Begins the output of a TTL check that would have expired, had the leader not suspected the load
- * balancer. Every release stores outputs, so the note needs no log format, and every cache follows it.
+ * balancer. Outputs are stored anyway, so the note needs no log format, and every cache follows it.
  * Logs, backups and `@konsul/discovery` contain these words: never change them.
  */
 const NOTE = '[expiry held: no heartbeat reaches the servers] ';

@@ -8,7 +8,7 @@ import type { TextMap } from './model.js';
 
 /**
  * Reads from the URL's query which items to list, and in what order. The route must still apply the
- * filter to the answer, which may come from Consul or from a server of an older release.
+ * filter to the answer, which may come from Consul.
  */
 export function nodesRequestOf(request: ApiRequest, config: HttpConfig): NodesRequest {
   const nodes = { nodeMeta: nodeMetaOf(request), near: nearOf(request, config) };

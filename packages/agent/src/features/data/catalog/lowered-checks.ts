@@ -5,7 +5,7 @@ const RANKS: Readonly<Record<CheckStatus, number>> = { critical: 0, warning: 1, 
 
 /**
  * Begins the output of a check that its node has made worse, and holds the status that the service's
- * token last wrote. Every release stores outputs, so this needs no new log format. Logs and backups
+ * token last wrote. Outputs are stored anyway, so this needs no new log format. Logs and backups
  * contain these words: never change them.
  */
 const NOTES = /^(?:\[lowered from (passing|warning) with the node's token\] )+/;

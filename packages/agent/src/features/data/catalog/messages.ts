@@ -24,7 +24,7 @@ export interface NodesRequest {
   readonly nodeMeta: TextMap;
   /** Sort by distance from this node; empty: sort by name. */
   readonly near: string;
-  /** The expression of `?filter=`. Servers of older releases ignore it. */
+  /** The expression of `?filter=`. */
   readonly filter?: string;
   /** Whether the filter sees WAN addresses. */
   readonly isTranslated?: boolean;

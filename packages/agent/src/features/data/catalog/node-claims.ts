@@ -6,7 +6,7 @@ import type { NodeDefinition } from './model.js';
 import { SERF_CHECK_ID } from './reserved-names.js';
 import { checkTable, nodeTable } from './table.js';
 
-/** The node metadata that holds an agent's segment. The agents of all releases send it. */
+/** The node metadata that holds an agent's segment. Every agent sends it. */
 export const SEGMENT_META_KEY = 'consul-network-segment';
 
 /**

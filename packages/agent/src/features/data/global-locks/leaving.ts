@@ -18,7 +18,7 @@ function* ending(transaction: StateTransaction): Generator<undefined> {
     const { key, flags, ttlMs } = value;
     transaction.table(globalLockTable).delete(item);
     const pair = transaction.table(kvTable).get(key);
-    // A session can have locked the key while an older release kept the lock as raw bytes.
+    // A session can have locked the key while the lock was stored as raw bytes.
     if (pair === undefined || pair.session === '') {
       if (pair?.flags === flags) deleteKv(transaction, key);
       const delayMs = Math.min(ttlMs, LOCK_DELAY_MAX_MS);

@@ -28,7 +28,7 @@ export function nextFencingToken(last: number, wallMs: number): number {
   return Math.max(last + 1, byClock, FENCING_TOKEN_MIN);
 }
 
-/** Reads an item, also one that this datacenter keeps as raw bytes until its servers are upgraded. */
+/** Reads an item, also one that this datacenter has yet to decode. */
 function readItem<Value>(state: State, key: ByteString, codec: Codec<Value>): Value | undefined {
   const bytes = globalItemsOf(state).get(key)?.value;
   const value = bytes && codec.decode(bytes);

@@ -28,7 +28,7 @@ export interface CheckOutput {
 }
 
 /**
- * Writes the outputs of many services in one registration, which servers of every release apply.
+ * Writes the outputs of many services in one registration.
  * Answers with the ids of the checks that it has left out. Each check is judged by its own token,
  * so the token of the request needs no right: it names the caller, for whom the cost counts.
  */

@@ -34,7 +34,7 @@ export interface PrefixSummary extends Position {
   /** Counted like a quota. */
   readonly bytes: number;
   readonly checksum: number;
-  /** The index of the backup that the source was restored from; 0 if there is none, and from 0.8. */
+  /** The index of the backup that the source was restored from; 0 if there is none. */
   readonly backupIndex: number;
 }
 

@@ -131,7 +131,7 @@ export const mirrorCreate: ServerEndpoint<MirrorDefinition, readonly SourceCheck
   response: checksCodec,
 };
 
-/** Creates a mirror that adopts folders. It is no field of the request, which release 0.8 would ignore. */
+/** Creates a mirror that adopts folders. */
 export const mirrorAdopt: typeof mirrorCreate = { ...mirrorCreate, name: 'Mirror.Adopt' };
 
 /** Like {@link mirrorCreate}, for another token or quota. Stopped copies are tried again at once. */

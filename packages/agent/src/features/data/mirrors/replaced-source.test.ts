@@ -130,20 +130,6 @@ describe('a source that is restored from an older backup', () => {
     await pair.settle();
     expect(sight(pair)).toEqual(['current', OLD]);
   });
-
-  test.each([
-    ['backupIndex', 'summary', 0],
-    ['isFromBackup', 'change', false],
-  ] as const)('and runs 0.8 is followed, since it sends no %s', async (field, part, absent) => {
-    const { pair, restore } = await pastBackup();
-    restore('second');
-    for (let count = 0; count < 2; count += 1) {
-      await pair.answer((items) =>
-        items.map((item) => (item[part] ? { [part]: { ...item[part], [field]: absent } } : item)),
-      );
-    }
-    expect(sight(pair)).toEqual(['current', OLD]);
-  });
 });
 
 describe('a copy continues by itself after', () => {

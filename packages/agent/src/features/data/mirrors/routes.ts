@@ -16,7 +16,6 @@ import {
 import type { TypedRoute } from '../../../kit/http/typed-route.js';
 import { commandError } from '../../../request/command-error.js';
 import type { ServerEndpoint } from '../../../request/endpoint.js';
-import { hasReason, RequestError } from '../../../request/request-error.js';
 import { fromByteString, toByteString } from '../../../store/byte-string.js';
 import type { RouteContext } from '../../route-context.js';
 import { mirrorMissing } from './commands.js';
@@ -59,10 +58,7 @@ export function mirrorRoutes({ requester, rng }: RouteContext): readonly TypedRo
     endpoint: ServerEndpoint<Request, Response>,
     asked: Request,
     { options }: ApiRequest,
-  ): Promise<Response> =>
-    requester
-      .serve(endpoint, asked, options)
-      .catch((error: unknown) => nameUpgrade(endpoint.name, error));
+  ): Promise<Response> => requester.serve(endpoint, asked, options);
   const remove = async (request: ApiRequest, datacenter: string): Promise<ApiResponse<never>> => {
     const isDeletingKeys = request.isOn('delete-keys');
     await serve(mirrorDelete, { id: request.parameter('id'), datacenter, isDeletingKeys }, request);
@@ -130,16 +126,6 @@ function sourceOf(request: ApiRequest): string {
   const source = request.parameter('source');
   if (source === '') throw new HttpError(400, 'Missing the datacenter whose copy is meant');
   return source;
-}
-
-function nameUpgrade(endpoint: string, error: unknown): never {
-  if (!hasReason(error, 'UNSUPPORTED')) throw error;
-  const need =
-    endpoint === mirrorAdopt.name
-      ? 'adoption needs servers of release 0.9 or later'
-      : 'mirrors need servers of release 0.8 or later';
-  const detail = `${need}; upgrade the servers first`;
-  throw new RequestError('INVALID', detail, { reason: 'UPGRADE_REQUIRED' });
 }
 
 function checkedView(id: string, checks: readonly SourceCheck[]): api.CheckedMirror {

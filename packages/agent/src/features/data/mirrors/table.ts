@@ -19,7 +19,7 @@ import type { KvWrite } from '../kv/pairs.js';
 
 /** The log format of the commands of mirrors. Sources write none. */
 export const MIRROR_FORMAT = 9;
-/** The log format of a mirror that adopts folders, whose commits release 0.8 would refuse. */
+/** The log format of a mirror that adopts folders. */
 export const ADOPTION_FORMAT = 10;
 
 /** An order to copy a folder of keys from other datacenters. */
@@ -56,8 +56,8 @@ export interface CopyProgress {
   /** Whether only some pieces of an answer are committed, so that the source may never have had these keys. */
   readonly isPartial: boolean;
   /**
-   * Whether this datacenter was restored since the source has last confirmed the copy. A server of 0.9
-   * drops this field, so no reducer may decide by it.
+   * Whether this datacenter was restored since the source has last confirmed the copy. Snapshots of 0.9
+   * lack this field, so no reducer may decide by it.
    */
   readonly isFromBackup: boolean;
   /** The source's index up to which the copy has all changes; 0 asks for all keys. */
@@ -122,10 +122,7 @@ export const mirrorTable: Table<Mirror> = defineTable({
   keys: {},
 });
 
-/**
- * The mirrors that adopt folders. Release 0.8 refuses a snapshot with this table. It would drop a field
- * of the mirror, and then overwrite adopted keys unasked.
- */
+/** The mirrors that adopt folders. */
 export const adoptingTable: Table<Pick<Mirror, 'id'>> = defineTable({
   name: 'adoptingMirrors',
   number: 152,

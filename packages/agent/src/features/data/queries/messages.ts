@@ -103,7 +103,7 @@ export interface QueryOutcome {
   readonly isIncomplete?: boolean;
   /** If no instance was found, the datacenters of the failover that gave no answer. */
   readonly unreachable?: readonly string[];
-  /** Whether the caller's token has read the instances, and not one of the query. Older servers do not say. */
+  /** Whether the caller's token has read the instances, and not one of the query. */
   readonly usesCallerToken?: boolean;
 }
 

@@ -155,8 +155,8 @@ export const forgetSetAsideCommand: Command<'forget-set-aside', ForgetSetAside> 
 
 /**
  * The input of the command that records when items were set aside. It is a separate command because
- * the log entry that sets items aside cannot get a new field: all releases must be able to read
- * that entry.
+ * the log entry that sets items aside is of log format 2,
+ * and has no field for the time.
  */
 export interface DateSetAside {
   /** Log index at which the items were set aside. */

@@ -40,7 +40,7 @@ export interface FederationWriteCall {
   readonly seals: readonly Uint8Array[];
   /** Whether an operator writes set-aside items back. */
   readonly isWriteBack?: boolean | undefined;
-  /** A {@link Durability}; absent: the caller runs a release without durable writes. */
+  /** A {@link Durability}. */
   readonly durability?: string | undefined;
   /**
    * Set by the home if it has checked the caller's rights, and the primary cannot: the accessor id of
@@ -171,7 +171,7 @@ export interface FederationReport {
 export interface TransferReport {
   readonly datacenter: string;
   readonly bytesPerSecond: number;
-  /** Undefined if the source runs an older release. */
+  /** Undefined if the source has not told it. */
   readonly bytesLeft: number | undefined;
 }
 
@@ -264,7 +264,7 @@ export interface GlobalWriteResult {
   readonly isDurable?: boolean | undefined;
   /** Set if the write was applied and had to be durable, but is not: the reason. */
   readonly notDurableBecause?: string | undefined;
-  /** A finer reason for the refusal `closed`, which older releases would not retry. */
+  /** A finer reason for the refusal `closed`, which the caller retries. */
   readonly cause?: string | undefined;
 }
 

@@ -97,7 +97,7 @@ export function reduceFederation(
   const vetoing = wanted.skipsBlockers === true ? [] : kinds;
   const blocker = blockerOf(transaction, vetoing, { command, refusal: outcome.refusal });
   if (blocker !== undefined) return { ...refused('unfit'), objection: blocker };
-  // Use only the kinds that all servers know, so that older servers set the same items aside.
+  // Use only the kinds of the written format, so that every replay of the log sets the same items aside.
   const commonKinds = kinds.filter((kind) => kind.format <= rules.format);
   const setAside = outcome.setAside.filter(({ item }) => isUsersItem(commonKinds, item.key));
   const setAsideCount = transaction.table(setAsideTable).count() + setAside.length;

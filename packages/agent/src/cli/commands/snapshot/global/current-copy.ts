@@ -59,7 +59,6 @@ async function progressOf(
   const answer = await client.request('GET /v1/acl/replication', { query, accepts: [401] });
   if (answer.status === 200) {
     const { Enabled, SourceDatacenter, Running, ReplicatedIndex } = answer.json();
-    // Agents of release 0.3 do not send the header, so the primary's index counts as 0.
     const heldIndex = Enabled
       ? ReplicatedIndex
       : Number(answer.headers[HELD_INDEX_HEADER.toLowerCase()] ?? 0);

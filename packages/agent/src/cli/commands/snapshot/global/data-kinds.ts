@@ -99,10 +99,7 @@ async function writeQuery(
     await client.call('PUT /v1/query/:id', { params, body });
     return true;
   }
-  // Agents of older releases lack the import.
-  const accepts = [404];
-  const { status } = await client.request('PUT /v1/query/:id/import', { params, body, accepts });
-  if (status === 404) await client.call('POST /v1/query', { body });
+  await client.call('PUT /v1/query/:id/import', { params, body });
   return true;
 }
 

@@ -127,7 +127,7 @@ export class LoginHandler {
     const reason =
       result.type === 'failure'
         ? result.message
-        : 'the leader does not know logins; upgrade the servers';
+        : 'the log has not applied the login';
     throw new RequestError('INTERNAL', reason);
   }
 

@@ -21,8 +21,8 @@ const BATCH_COUNT = 64;
 const TXN_FORMAT = 2;
 
 /**
- * Removes the secrets from the stored checks of agents. Only a leader of an older release and a
- * backup can bring such checks, so it looks once after each election and each restore.
+ * Removes the secrets from the stored checks of agents. Data from before 0.4 has such checks,
+ * also in a backup, so it looks once after each election and each restore.
  */
 export class SecretSweeper {
   readonly #server: ServerParts;

@@ -88,7 +88,7 @@ export function failureOf(
   );
   if (hasReason(failure, 'UNSUPPORTED', 'RUNS_CONSUL')) {
     const reason =
-      'the source, or a datacenter on the route to it, runs Consul or a release before 0.8';
+      'the source runs Consul';
     return { type: 'refused', state: 'unsupported', reason };
   }
   const isLeftOut =

@@ -107,7 +107,7 @@ function createSite(datacenter: string): Site {
     requester: () => requester,
     use: () => ({
       mayLearn: () => true,
-      // No route carries a revision, as behind a hub of release 0.6.
+      // No route carries a revision, so the sources are polled.
       reach: { routesTo: () => [], silenceMsOf: () => undefined, onRevised() {} },
       dataLossGuard: { regionsBlocker: () => undefined },
     }),

@@ -46,7 +46,7 @@ export function summaryServer(server: ServerParts): SummaryModule {
     }
     const { withheld } = may;
     // A cursor is valid only while the same services are withheld. Another id starts a full listing,
-    // from which callers of any release learn which services to drop or to add.
+    // from which callers learn which services to drop or to add.
     const view = withheld ? `/${createHash('sha256').update(withheld.id).digest('base64url')}` : '';
     const id = `${clusterId() ?? ''}${view}`;
     const revisionOf = revision.underPresentRules();

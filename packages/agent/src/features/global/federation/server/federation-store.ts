@@ -112,8 +112,8 @@ export class FederationStore implements ReplicationTarget {
   }
 
   /**
-   * Records when items were set aside, for operators who read the list. Until every server reads
-   * log format 3, the log refuses this entry, and the list shows no time.
+   * Records when items were set aside, for operators who read the list.
+   * If the entry is lost, the list shows no time.
    */
   #noteTime(atIndex: number): void {
     const { propose, clock } = this.#options;

@@ -83,9 +83,8 @@ export class MembershipInquiry {
       const { primary } = await requester().serve(aclReplication, {}, { datacenter, signal });
       if (primary === '') this.#unfederated.add(datacenter);
     } catch (error) {
-      // The first release lacks the question. It calls within a second if it lists this datacenter.
       // A hub denies the question to its tenants, which it never lists.
-      if (hasReason(error, 'UNSUPPORTED', 'DENIED')) this.#unfederated.add(datacenter);
+      if (hasReason(error, 'DENIED')) this.#unfederated.add(datacenter);
     } finally {
       this.#asking.delete(datacenter);
     }

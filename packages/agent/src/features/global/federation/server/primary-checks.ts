@@ -52,13 +52,12 @@ export class PrimaryChecks {
   }
 
   /**
-   * @param durability - undefined for a writer of an older release.
    * @param mayDelay - whether the write may wait for a majority that is far behind.
    * @param from - the secondary that has sent the write. It waits for its copy, so that is not batched.
    */
   async around(
     write: () => Promise<GlobalWriteResult>,
-    durability: string | undefined,
+    durability: string,
     mayDelay = false,
     from?: string,
   ): Promise<GlobalWriteResult> {
@@ -68,8 +67,7 @@ export class PrimaryChecks {
     const blocker = hasElections(store.state.record) ? logBlocker?.() : undefined;
     const cause = blocker ?? replicator.refusalOf(ANY_WRITE);
     if (cause !== undefined) return { refusal: 'closed', cause, ...NO_VERSION };
-    // Durable writes wait for the majority anyway, and a revocation must not wait. With an older
-    // writer it is unknown whether the write is one.
+    // Durable writes wait for the majority anyway, and a revocation must not wait.
     const delay = mayDelay && durability === 'never' ? replicator.writeDelay() : undefined;
     if (delay !== undefined) await delay;
     const { line } = store.state;
@@ -88,10 +86,6 @@ export class PrimaryChecks {
       result.run === '' ? undefined : result,
       durability,
     );
-    const { notDurableBecause } = confirmation;
-    // An older release would take the result for a success.
-    if (durability === undefined && notDurableBecause !== undefined)
-      throw notDurable(notDurableBecause);
     return { ...result, ...confirmation };
   }
 
@@ -125,7 +119,7 @@ export class PrimaryChecks {
   async #confirm(
     replicator: PacingReplicator,
     written: Version | undefined,
-    durability: string | undefined,
+    durability: string,
   ): Promise<Confirmation> {
     const { store, config } = this.#options;
     const { record, line } = store.state;

@@ -127,7 +127,7 @@ export class WriteExchange {
     token: string,
     accept: Accept = this.#accept,
   ): Promise<GlobalWriteResult> {
-    const { from, command, seals, durability } = call;
+    const { from, command, seals, durability = 'never' } = call;
     const route = { kind: 'write', from, to: this.#options.datacenter } as const;
     const placeOfSeal = sealFinder({ content: command, seals }, route);
     const membership = membershipOf(this.#options.store.state.record?.secrets ?? [], placeOfSeal);
@@ -206,8 +206,7 @@ export class WriteExchange {
       version,
       objection,
     } = await this.commit({ ...action, operations }, author);
-    // Send an error rather than a refusal code: callers on older releases keep retrying for seconds
-    // when they get a code that they do not know.
+    // Send an error rather than a refusal code: only an error carries the objection's text.
     if (objection !== undefined) {
       // The replicator carries a veto as text alone.
       const reason = errorCodeOfText('INVALID', objection);

@@ -54,7 +54,7 @@ export interface WriteGate {
   /** Called on the leader of the writer's datacenter, once for each write. */
   beforeSend?(write: PassingWrite): void;
   /**
-   * Called on the primary's leader, also for writes from datacenters with older releases. A
+   * Called on the primary's leader, also for writes that other datacenters have planned. A
    * repeated write comes again with the same `id`. @returns undefined to leave the write as it is.
    */
   beforeAccept?(write: ArrivedWrite): AdmittedWrite | undefined;

@@ -3,7 +3,6 @@ import { type Cancel, sleep, timeoutSignal } from '@konsul/runtime';
 import { createRepeater, type Repeater } from '../../../../../cluster/repeater.js';
 import type { ServerModule, ServerParts } from '../../../../../cluster/server-module.js';
 import type { CallRule } from '../../../../../request/call-rule.js';
-import { hasReason } from '../../../../../request/request-error.js';
 import { type State, treeOf } from '../../../../../store/state.js';
 import { aclReplication } from '../../../../global/federation/acl-replication.js';
 import { otherPrimary, roleOf } from '../../../../global/federation/table.js';
@@ -31,8 +30,6 @@ const LAG_SECONDS_MAX = 2.5;
 const LEADER_TIMEOUT_MS = 1000;
 /** A call that the transfer delays must still get through. */
 const CALL_TIMEOUT_MS = 10_000;
-/** The pause after the primary, or a hub on the way to it, has shown that it lacks the call. */
-const UNSUPPORTED_MS = 30_000;
 /** A new primary has this long to confirm the answers of the former one. */
 const HANDOVER_MS = 5000;
 /** After a call with secrets that are no tokens, further secrets wait this long. */
@@ -74,7 +71,6 @@ export class ChangeFollower implements ServerModule {
   /** The datacenter that gave the last answer. */
   #source: string | undefined;
   #cancelHandover: Cancel | undefined;
-  #unsupported: { readonly primary: string; readonly untilMs: number } | undefined;
   #resolveAtMs = -Infinity;
   #isFollowing = false;
 
@@ -242,8 +238,6 @@ export class ChangeFollower implements ServerModule {
     const { context, holder } = this.#parts;
     const primary = this.#primary;
     if (primary === undefined || this.#repeater === undefined) return undefined;
-    const pause = this.#unsupported;
-    if (pause?.primary === primary && context.clock.nowMs() < pause.untilMs) return undefined;
     const { restoredIndex } = holder;
     try {
       const question = this.#overlay.question(holder.state);
@@ -258,11 +252,6 @@ export class ChangeFollower implements ServerModule {
     } catch (error) {
       // The failure of the link is reported by replication.
       context.logger.debug('the primary has not said which tokens have changed', { error });
-      if (hasReason(error, 'UNSUPPORTED')) {
-        this.#unsupported = { primary, untilMs: context.clock.nowMs() + UNSUPPORTED_MS };
-        // Nobody would report that a deletion was undone.
-        this.#clear();
-      }
       this.#wake(this.#overlay.useSpares());
       return undefined;
     }
