@@ -139,7 +139,10 @@ async function listen(
     calls.push(LONG_REQUEST_METHOD);
     return answerInParts(path.answerLong(body, caller));
   };
-  const methods = new Map([[REQUEST_METHOD, whole], [LONG_REQUEST_METHOD, long]]);
+  const methods = new Map([
+    [REQUEST_METHOD, whole],
+    [LONG_REQUEST_METHOD, long],
+  ]);
   const listener: PortListener = createPortListener({
     host: '127.0.0.1',
     port: 0,

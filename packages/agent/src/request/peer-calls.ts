@@ -1,5 +1,5 @@
 import type { Attempt } from '@konsul/federation-router';
-import { type CallProgress, type ConnectionPool, type Peer } from '@konsul/rpc';
+import type { CallProgress, ConnectionPool, Peer } from '@konsul/rpc';
 import {
   labelBody,
   type Endpoint as NetworkEndpoint,

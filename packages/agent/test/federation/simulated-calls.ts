@@ -1,10 +1,7 @@
 import { expect } from 'vitest';
 import { problemOfAnswer } from '../../../../test/support/openapi-check.mjs';
 import type { State } from '../../src/store/state.js';
-import {
-  type ApiAnswer,
-  type SimulatedFederation,
-} from '../../src/testing/index.js';
+import type { ApiAnswer, SimulatedFederation } from '../../src/testing/index.js';
 import { stateOfBackup } from '../support/backup-state.js';
 import { type PathOptions, simulateOnPath } from '../support/write-paths.js';
 
@@ -83,7 +80,6 @@ export interface Scenario {
   /** Runs `work` while nothing gets from the primary to dc2. */
   whileDc2Lags<Value>(work: () => Promise<Value>): Promise<Value>;
 }
-
 
 /** Runs a test in a federation of its own. */
 export async function inFederation(

@@ -3,7 +3,12 @@ import { LEAVES_UNMARKED } from '../../src/features/global/federation/server/mar
 import { writtenFormat } from '../../src/store/log-format.js';
 import type { FederationOptions } from '../../src/testing/index.js';
 import { stateOfBackup } from '../support/backup-state.js';
-import { type DatacenterCalls, inFederation, kvOperation, type Scenario } from './simulated-calls.js';
+import {
+  type DatacenterCalls,
+  inFederation,
+  kvOperation,
+  type Scenario,
+} from './simulated-calls.js';
 
 interface Usage {
   readonly PrimaryExecutes: boolean;

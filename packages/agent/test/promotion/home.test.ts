@@ -4,8 +4,8 @@ import { federationWrite } from '../../src/features/global/federation/endpoints.
 import { writtenFormat } from '../../src/store/log-format.js';
 import { globalMethod, proofAt } from '../federation/login-proofs.js';
 import { type DatacenterCalls, WRITE_PATHS } from '../federation/simulated-calls.js';
-import type { WritePath } from '../support/write-paths.js';
 import { hostAt } from '../support/agent-commands.js';
+import type { WritePath } from '../support/write-paths.js';
 import { type Elected, VOTER, WITNESS, withElections } from './elected-federation.js';
 
 const ALL = ['dc1', 'dc2', 'dc3'];
@@ -14,7 +14,11 @@ const MANAGER = `acl = "write" operator = "write" key_prefix "" { policy = "writ
   query_prefix "" { policy = "write" }`;
 
 /** dc3 is a witness, so that dc2 wins each election without dc1. */
-function withHome(more: (datacenter: string) => string, play: (elected: Elected) => Promise<void>, path?: WritePath) {
+function withHome(
+  more: (datacenter: string) => string,
+  play: (elected: Elected) => Promise<void>,
+  path?: WritePath,
+) {
   const config = ({ datacenter }: { datacenter: string }): string =>
     `${datacenter === 'dc3' ? WITNESS : VOTER}\n${more(datacenter)}`;
   return withElections({ config, path }, play);

@@ -1,8 +1,5 @@
 import { expect } from 'vitest';
-import {
-  type ApiAnswer,
-  type SimulatedFederation,
-} from '../../src/testing/index.js';
+import type { ApiAnswer, SimulatedFederation } from '../../src/testing/index.js';
 import { type PathOptions, simulateOnPath } from '../support/write-paths.js';
 
 const FEDERATION = 'operator/federation';

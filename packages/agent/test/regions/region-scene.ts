@@ -1,10 +1,6 @@
 import { expect } from 'vitest';
 import type { ApiAnswer } from '../../src/testing/index.js';
-import {
-  DatacenterCalls,
-  type Scenario,
-  startScenario,
-} from '../federation/simulated-calls.js';
+import { DatacenterCalls, type Scenario, startScenario } from '../federation/simulated-calls.js';
 import type { PathOptions } from '../support/write-paths.js';
 
 /** Only data that must stay in the region contains this word. */

@@ -47,11 +47,7 @@ async function createSession(datacenter: Datacenter): Promise<string> {
 test.each([
   ['in the first wave', 'dc2', shared],
   ['in a later wave', 'dc3', shared],
-  [
-    'of items',
-    'dc3',
-    sharedFederation({ path: 'fallback' }),
-  ],
+  ['of items', 'dc3', sharedFederation({ path: 'fallback' })],
 ] as const)('a plain write %s becomes a rollout', (_, name, play) =>
   playWithPrefix(async (scene) => {
     const { dc1, dc2, values, inSync } = scene;

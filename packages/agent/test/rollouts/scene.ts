@@ -42,10 +42,7 @@ export interface Scene {
 export type Play = (test: (scene: Scene) => Promise<void>, timeoutMs?: number) => Promise<void>;
 
 /** Runs a test in a federation of its own. Its rollout has the id `r`. */
-export function play(
-  test: Parameters<Play>[0],
-  options: Partial<PathOptions> = {},
-): Promise<void> {
+export function play(test: Parameters<Play>[0], options: Partial<PathOptions> = {}): Promise<void> {
   return sharedFederation(options)(test);
 }
 

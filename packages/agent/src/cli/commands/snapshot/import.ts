@@ -137,7 +137,10 @@ async function write(
       const query = { dc: target.datacenter };
       const answer = await client.find('PUT /v1/snapshot/import', { body, query });
       if (answer === undefined) {
-        throw new AgentError('INVALID_USAGE', 'this agent has no import: send it to an agent of Konsul');
+        throw new AgentError(
+          'INVALID_USAGE',
+          'this agent has no import: send it to an agent of Konsul',
+        );
       }
       for (const { Position: position, LeftOut: isLeftOut, Text: text } of answer) {
         remarks.push({ position, isLeftOut, text });

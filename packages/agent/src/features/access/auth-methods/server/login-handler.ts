@@ -124,10 +124,7 @@ export class LoginHandler {
     if (!token.isLocal) return await writeEverywhere(this.#options, loginWrite, input);
     const result = await this.#options.consensus.propose(entryOf(loginToken, input));
     if (result.type === 'value') return result.value as AclToken;
-    const reason =
-      result.type === 'failure'
-        ? result.message
-        : 'the log has not applied the login';
+    const reason = result.type === 'failure' ? result.message : 'the log has not applied the login';
     throw new RequestError('INTERNAL', reason);
   }
 

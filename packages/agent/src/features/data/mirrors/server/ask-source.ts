@@ -87,8 +87,7 @@ export function failureOf(
     REASON_LENGTH_MAX,
   );
   if (hasReason(failure, 'UNSUPPORTED', 'RUNS_CONSUL')) {
-    const reason =
-      'the source runs Consul';
+    const reason = 'the source runs Consul';
     return { type: 'refused', state: 'unsupported', reason };
   }
   const isLeftOut =

@@ -43,14 +43,7 @@ export interface Reporter {
 
 /** The state of a datacenter in its federation. */
 export function reportOf(
-  {
-    datacenter,
-    isJoinExplicit,
-    configured,
-    blocker,
-    hasConflictWith,
-    unlinkedDiallers,
-  }: Reporter,
+  { datacenter, isJoinExplicit, configured, blocker, hasConflictWith, unlinkedDiallers }: Reporter,
   state: State,
   status: ReplicatorStatus,
 ): FederationReport {
