@@ -127,8 +127,8 @@ export const globalDataFields = {
   ],
   primaryExecutes: [
     'text',
-    'Has no effect: the primary always executes global writes in its log.',
-    { default: 'auto', words: ['auto', 'on'], isReloaded: true },
+    'Whether the primary executes global writes in its log.',
+    { default: 'auto', words: ['auto', 'on'], isReloaded: true, idle: 'the primary always executes global writes', isHarmless: true, same: 'auto' },
   ],
   automaticFailover: [
     'flag',

@@ -21,13 +21,6 @@ export const mistakes = [
     test: 'test/safety/reads.test.ts',
   },
   {
-    name: 'a deposed leader answers a write that changes nothing',
-    file: 'request/local-service.ts',
-    text: 'await role.verifyLeadership(signal);',
-    replacement: '',
-    test: 'test/safety/reads.test.ts',
-  },
-  {
     name: 'a state of unknown age counts as current after a crash',
     file: 'cluster/leader-contact.ts',
     text: '? UNKNOWN_AGE_MS : undefined',

@@ -43,11 +43,12 @@ export const mirrorCreate: CliCommand = {
     const From = required(flags.text('from'), '-from: the datacenter to copy from');
     const To = required(flags.text('to'), '-to: the folder for the copy');
     const Prefix = required(positionals[0], 'PREFIX: the folder to copy, such as out/');
+    const isAdopting = flags.isOn('adopt');
     const body = {
       From,
       Prefix,
       To,
-      ...(flags.isOn('adopt') && { Adopt: true }),
+      ...(isAdopting && { Adopt: true }),
       ...(await changeOf(context)),
     };
     const created = await attempt(

@@ -10,16 +10,16 @@ import { NOT_EXECUTING } from '../requests/endpoint.js';
 import { setMark } from '../requests/execution-mark.js';
 import { globalRequestCodec } from '../requests/messages.js';
 import { roleOf } from '../table.js';
-import { GlobalWriter, writeRefused } from './global-writer.js';
+import { GlobalWriter } from './global-writer.js';
 import { executeRequest } from './request-executor.js';
 import { RequestSender, type RequestSenderOptions } from './request-sender.js';
 
-const UNMARKED = writeRefused(NOT_EXECUTING);
+const UNMARKED: GlobalWriteResult = { refusal: NOT_EXECUTING, run: '', index: 0 };
 const set = { type: 'kv-set', key: 'global/a', value: new Uint8Array(1), flags: 0n } as const;
 
 let log: StateLog;
 /** The failures of the next requests. */
-let failures: Error[];
+let failures: (Error | GlobalWriteResult)[];
 let itemWrites: (readonly WriteOperation[])[];
 let refusal: string;
 
@@ -48,7 +48,13 @@ function createSender(): RequestSender {
     gates: [],
     checks: { durabilityOf: () => 'never' },
     writer,
-    exchange: { carry: () => Promise.reject(failures.shift()) },
+    exchange: {
+      async carry() {
+        const failure = failures.shift();
+        if (failure instanceof Error) throw failure;
+        return failure;
+      },
+    },
   } as unknown as RequestSenderOptions);
 }
 
