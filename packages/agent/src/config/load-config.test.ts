@@ -499,3 +499,10 @@ test.each([
   const { http } = await load({ isDev: true, hcl: [hcl] });
   expect(http.idleTimeoutMs).toBe(idleTimeoutMs);
 });
+
+test('global_data.primary_executes may be on, but not off', async () => {
+  const loading = (value: string) =>
+    load({ isDev: true, hcl: [`global_data { primary_executes = "${value}" }`] });
+  await expect(loading('on')).resolves.toBeDefined();
+  await expect(loading('off')).rejects.toThrow(/primary_executes/);
+});

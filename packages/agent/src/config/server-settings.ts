@@ -128,7 +128,14 @@ export const globalDataFields = {
   primaryExecutes: [
     'text',
     'Whether the primary executes global writes in its log.',
-    { default: 'auto', words: ['auto', 'on'], isReloaded: true, idle: 'the primary always executes global writes', isHarmless: true, same: 'auto' },
+    {
+      default: 'auto',
+      words: ['auto', 'on'],
+      isReloaded: true,
+      idle: 'the primary always executes global writes',
+      isHarmless: true,
+      same: 'auto',
+    },
   ],
   automaticFailover: [
     'flag',
