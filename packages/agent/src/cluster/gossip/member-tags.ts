@@ -25,10 +25,7 @@ export interface ServerTags {
   readonly segment: string;
   /** The id of the server's cluster; undefined until it is known. Consul has no such tag. */
   readonly clusterId: string | undefined;
-  /**
-   * The newest format of log entries that the server can read. Without this tag: 1, the format of
-   * the first release.
-   */
+  /** The newest format of log entries that the server can read. Without this tag: 1. */
   readonly logFormat: number;
 }
 
