@@ -40,8 +40,7 @@ export interface SnapshotFooter {
 
 /**
  * Layout: metadata, cluster, node and log; their checksum (4) and length (4); magic (4). It is read
- * from the end. The first release wrote the metadata alone, and skips the other fields when it
- * reads.
+ * from the end. Files of the first release have the metadata alone.
  */
 export function encodeFooter(metadata: StoredSnapshot, owner: LogIdentity): Uint8Array {
   const writer = new ByteWriter();

@@ -115,7 +115,7 @@ export class Candidates {
     const last = this.#beats.get(datacenter);
     const sinceMs = nowMs - LINK_BEATS * this.#parts.config.beatIntervalMs;
     const beat = last?.beat.voter?.id === id && last.atMs >= sinceMs ? last.beat : undefined;
-    const links = beat === undefined ? { reached: [], unreached: [] } : beat.links;
+    const links = beat?.links ?? { reached: [], unreached: [] };
     return { datacenter, isWitness, relayed: beat?.relayed ?? [], links };
   }
 

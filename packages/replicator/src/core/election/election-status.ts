@@ -36,8 +36,6 @@ export interface ElectionStatus {
   readonly hubs?: readonly string[];
   /** The pairs of reachable voters that do not reach each other. Only the leader knows them. */
   readonly missingLinks?: readonly VoterPair[];
-  /** The links that `failureTolerance` takes for granted, because of a voter of an older release. */
-  readonly uncheckedLinks?: readonly VoterPair[];
   /** The reachable voters that do not count, because they lack the present members or voters. */
   readonly outdated?: readonly string[];
 }
@@ -75,7 +73,7 @@ export function electionStatusOf({
 
 type ToleranceStatus = Pick<
   ElectionStatus,
-  'failureTolerance' | 'hubs' | 'missingLinks' | 'uncheckedLinks' | 'outdated'
+  'failureTolerance' | 'hubs' | 'missingLinks' | 'outdated'
 >;
 
 interface LeaderFacts extends Pick<StatusFacts, 'candidates' | 'nowMs'> {
@@ -98,12 +96,10 @@ function toleranceOf(
     .map(({ id }) => candidates.linked(id, nowMs));
   const { count, hubs } = candidates.tolerance(counted, voters.length);
   const missingLinks = pairsIn('missing', counted);
-  const uncheckedLinks = pairsIn('unchecked', counted);
   return {
     failureTolerance: count,
     ...(hubs.length > 0 && { hubs }),
     ...(missingLinks.length > 0 && { missingLinks }),
-    ...(uncheckedLinks.length > 0 && { uncheckedLinks }),
     ...(outdated.length > 0 && { outdated }),
   };
 }

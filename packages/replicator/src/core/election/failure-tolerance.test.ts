@@ -27,31 +27,26 @@ test.each([
 });
 
 /** Capitals are witnesses. In `broken`, `ab` says that a reports no link with b. */
-const reporting = (names: string, broken: string, older: string = '') =>
+const reporting = (names: string, broken: string) =>
   [...names].map((datacenter) => {
     const unreached = [...names].filter((other) => broken.includes(`${datacenter}${other}`));
     const reached = [...names].filter((other) => !unreached.includes(other));
-    const links = older.includes(datacenter) ? undefined : { reached, unreached };
+    const links = { reached, unreached };
     return { datacenter, isWitness: datacenter < 'a', relayed: [], links };
   });
 
 test.each([
-  ['abW', '', '', 1],
-  ['abW', 'bW Wb', '', 0],
-  ['abW', 'Wb', '', 0],
-  ['abW', 'bW Wb', 'bW', 1],
-  ['abW', 'bW Wb', 'W', 0],
-  ['abcde', 'bc cb', '', 2],
-  ['abcde', 'bc cb bd db', '', 1],
-  ['abcdW', 'bc cb', '', 1],
-  ['abcde', 'bc bd be cd ce de', '', 0],
-])(
-  'voters %s without the links "%s", older: "%s", survive %i losses',
-  (names, broken, older, count) => {
-    const voters = reporting(names, broken, older);
-    expect(failureTolerance(voters, names.length)).toEqual({ count, hubs: [] });
-  },
-);
+  ['abW', '', 1],
+  ['abW', 'bW Wb', 0],
+  ['abW', 'Wb', 0],
+  ['abcde', 'bc cb', 2],
+  ['abcde', 'bc cb bd db', 1],
+  ['abcdW', 'bc cb', 1],
+  ['abcde', 'bc bd be cd ce de', 0],
+])('voters %s without the links "%s" survive %i losses', (names, broken, count) => {
+  const voters = reporting(names, broken);
+  expect(failureTolerance(voters, names.length)).toEqual({ count, hubs: [] });
+});
 
 test('a link that is not measured yet does not count', () => {
   const [a, b, c] = reporting('abc', '');

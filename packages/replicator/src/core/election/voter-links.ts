@@ -11,26 +11,23 @@ export type VoterPair = readonly [string, string];
 /** A voter's own account of its links. */
 export interface ReportingVoter {
   readonly datacenter: string;
-  /** Undefined: it runs a release that does not measure its links. */
-  readonly links: LinkReport | undefined;
+  readonly links: LinkReport;
 }
 
 /**
  * - `working`: both voters report that they reach each other.
  * - `missing`: one of them reports that they do not.
  * - `pending`: one of them has not measured it yet.
- * - `unchecked`: one of them runs an older release, and the other reports no fault.
  */
-export type LinkState = 'working' | 'missing' | 'pending' | 'unchecked';
+export type LinkState = 'working' | 'missing' | 'pending';
 
 export function linkState(one: ReportingVoter, other: ReportingVoter): LinkState {
   const ends = [stateAt(one, other), stateAt(other, one)];
-  const worstFirst = ['missing', 'pending', 'unchecked'] as const;
+  const worstFirst = ['missing', 'pending'] as const;
   return worstFirst.find((state) => ends.includes(state)) ?? 'working';
 }
 
 function stateAt({ links }: ReportingVoter, { datacenter }: ReportingVoter): LinkState {
-  if (links === undefined) return 'unchecked';
   if (links.reached.includes(datacenter)) return 'working';
   return links.unreached.includes(datacenter) ? 'missing' : 'pending';
 }
