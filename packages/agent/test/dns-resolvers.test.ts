@@ -2,8 +2,9 @@ import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { catalogRegister } from '../src/features/data/catalog/endpoints.js';
 import { setEntry } from '../src/features/mesh/config-entries/commands.js';
-import { configApply } from '../src/features/mesh/config-entries/endpoints.js';
+import { configApply, configGet } from '../src/features/mesh/config-entries/endpoints.js';
 import type { JsonObject } from '../src/features/mesh/config-entries/table.js';
+import { RequestError } from '../src/request/request-error.js';
 import { entryOf } from '../src/store/command-set.js';
 import type { DnsBackend } from '../src/surfaces/dns/backend.js';
 import { createCatalogBackend } from '../src/surfaces/dns/catalog-backend.js';
@@ -113,6 +114,14 @@ describe('a service-resolver entry in DNS', () => {
       await writeResolver('db', { Subsets, Redirect: { Service: 'other' } }, datacenter);
     expect(await find('db.service.dc1')).toEqual(['db-v1-dc1', 'db-v2-dc1']);
     expect(await find('v2.subset.db.service.dc2')).toEqual(['db-v2-dc2']);
+  });
+
+  test('is absent in a linked Consul, where a subset is a plain tag', async () => {
+    const read = requester.read.bind(requester);
+    const refusal = new RequestError('INVALID', 'runs Consul', { reason: 'RUNS_CONSUL' });
+    requester.read = (endpoint, ...rest) =>
+      endpoint.name === configGet.name ? Promise.reject(refusal) : read(endpoint, ...rest);
+    expect(await find('v2.subset.db.service.dc2')).toEqual([]);
   });
 
   test.each([

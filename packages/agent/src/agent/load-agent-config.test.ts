@@ -305,7 +305,7 @@ describe('TLS', () => {
     [
       'ca_file = "/tls/other.pem"',
       [
-        'ca_file: "/tls/other.pem" cannot be read: the file holds neither a certificate nor a key in PEM',
+        'ca_file: "/tls/other.pem" cannot be read: the file holds neither a certificate nor a key in PEM, saved as ASCII or UTF-8',
       ],
     ],
     [

@@ -223,7 +223,7 @@ export interface AccessPlan {
   /** The decision about a caller that no rule names. */
   readonly isAllowedByDefault: boolean;
   /**
-   * False if the agent or its servers are too old to tell the default and the regions. The plan is
+   * False if the agent does not tell the default and the regions, as with Consul. The plan is
    * then stricter than the agent: it denies by default, and admits no other datacenter.
    */
   readonly isExact: boolean;

@@ -185,10 +185,10 @@ function accessWarnings(access: AccessPlan, inbound: InboundPlan | undefined): r
     ({ decision }) =>
       typeof decision !== 'boolean' && !itemsOf(decision.permissions).every(isTranslatable),
   );
-  const old =
-    'the agent or its servers are too old to tell the default policy and the regions, so only callers of this datacenter that an intention allows are admitted';
+  const inexact =
+    'the agent does not tell the default policy and the regions, so only callers of this datacenter that an intention allows are admitted';
   return [
-    ...(access.isExact ? [] : [old]),
+    ...(access.isExact ? [] : [inexact]),
     ...unread.map(
       ({ source }) =>
         `the intention for "${source}" has Permissions, but the service's Protocol is tcp, so that caller is denied`,
