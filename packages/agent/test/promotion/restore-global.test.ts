@@ -198,7 +198,7 @@ test('entries that were created again, or written after the preview, stay', () =
     expect(await dc2.ok('GET acl/policy/name/other')).toMatchObject({ Description: 'meanwhile' });
   }));
 
-test('an agent without the import of queries gives a query a new id, and the command says so', () =>
+test('a deleted query comes back with its id, and its import needs a token', () =>
   inPair(
     async (scene) => {
       const { dc1 } = scene;
@@ -206,14 +206,8 @@ test('an agent without the import of queries gives a query a new id, and the com
       const { ID } = await dc1.ok<api.CreatedId>('POST query', definition);
       const konsul = await backUp(scene, dc1);
       await dc1.ok(`DELETE query/${ID}`);
-      const unknown = { status: 404, headers: {}, body: new Uint8Array(0) };
-      const result = await konsul(restore('-global=query -yes'), ({ http }) => ({
-        http: async (request) =>
-          request.url.pathname.endsWith('/import') ? unknown : http(request),
-      }));
-      const stderr = 'Warning: query/near came back with another ID than in the backup\n';
-      expect(result).toMatchObject({ code: 0, stderr });
-      expect(await dc1.ok('GET query')).toMatchObject([{ Name: 'near' }]);
+      expect(await konsul(restore('-global=query -yes'))).toMatchObject({ code: 0, stderr: '' });
+      expect(await dc1.ok('GET query')).toMatchObject([{ ID, Name: 'near' }]);
       expect(
         (await dc1.as('').ask(`PUT query/${ID}/import`, { Service: { Service: 'web' } })).status,
       ).toBe(403);
