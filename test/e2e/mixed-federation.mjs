@@ -45,7 +45,9 @@ class Pair {
   async found(checkout) {
     const { own, old } = this;
     // A federation without the mark, which the upgraded primary must set.
-    if (checkout === this.release) own.globalData.primary_executes = 'off';
+    if (checkout === this.release) {
+      for (const side of [own, old]) side.globalData.primary_executes = 'off';
+    }
     await Promise.all([own.agent.start(checkout), old.agent.start(this.release)]);
     await this.#until('dc1 founds the federation', () => own.ok(`PUT ${FEDERATION}/found`), own);
     await this.#until('dc2 joins it', () => old.ok(`PUT ${FEDERATION}/join?name=dc1`), old);
@@ -73,6 +75,13 @@ class Pair {
     const { Epoch } = await present.get(FEDERATION);
     await present.ok(`PUT ${FEDERATION}/switch?name=${next.name}&epoch=${Epoch}`);
     await this.settles(next);
+  }
+
+  /** Waits until the upgraded side has its writes executed by the primary, or plans them itself. */
+  async executes(isExecuting) {
+    const check = async () =>
+      assert.equal((await this.own.get('global/usage')).PrimaryExecutes, isExecuting);
+    await eventually(`PrimaryExecutes is ${isExecuting}`, check, WAIT_MS_MAX);
   }
 
   async settles(primary) {
@@ -124,9 +133,10 @@ if (isInOwnNetwork()) {
   await play(release, {
     founder: release,
     steps: {
-      'an upgraded primary': (pair) => pair.restartOwn(ownCheckout),
-      [`a primary of ${from}`]: (pair) => pair.switchTo(pair.old),
-      'the upgraded primary again': (pair) => pair.switchTo(pair.own),
+      'an upgraded primary': (pair) => pair.restartOwn(ownCheckout).then(() => pair.executes(true)),
+      [`a primary of ${from}`]: (pair) => pair.switchTo(pair.old).then(() => pair.executes(false)),
+      'the upgraded primary again': (pair) =>
+        pair.switchTo(pair.own).then(() => pair.executes(true)),
       [`it goes back to ${from}`]: (pair) => pair.restartOwn(release),
       'it is upgraded again': (pair) => pair.restartOwn(ownCheckout),
     },

@@ -43,12 +43,17 @@ export class UpgradeCheck implements ServerModule {
     if (this.#hasPassed) return;
     const { clock, rng, logger } = this.#server.context;
     this.#startedAtMs = clock.nowMs();
+    let hasWarned = false;
     this.#repeater = createRepeater({
       intervalMs: INTERVAL_MS,
       clock,
       rng,
       task: () => this.#check(),
-      onError: (error) => logger.warn('the check of the upgrade could not be saved', { error }),
+      onError: (error) => {
+        // A full disk fails every attempt, so only the first one is logged.
+        if (!hasWarned) logger.warn('the check of the upgrade could not be saved', { error });
+        hasWarned = true;
+      },
     });
     this.#repeater.trigger();
   }

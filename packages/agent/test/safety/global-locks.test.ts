@@ -173,11 +173,15 @@ describe('a lock is not granted', () => {
     },
   );
 
-  test('during the lock delay of a promotion', async () => {
-    const { holder, ask } = primary();
-    holder.edit((one) => one.table(lockDelayTable).put({ key: ALL_GLOBAL_KEYS } as never));
-    expect(await ask('acquire', A)).toBeUndefined();
-  });
+  test.each([true, false])(
+    'during the lock delay of a promotion, if its key exists: %s',
+    async (exists) => {
+      const { holder, ask } = primary();
+      if (exists) holder.write(keyWrite(KEY, 'held'));
+      holder.edit((one) => one.table(lockDelayTable).put({ key: ALL_GLOBAL_KEYS } as never));
+      expect((await ask('acquire', A)) === undefined).toBe(exists);
+    },
+  );
 
   test('while a session of a former primary may hold it', async () => {
     const { holder, clock, ask } = primary();

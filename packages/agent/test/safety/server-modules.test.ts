@@ -31,7 +31,7 @@ function serverOf(holder = new Datacenter({})) {
     serve,
     consensus: { isReadyLeader: true, isLeading: true, propose },
     requester: () => ({ serve }),
-    use: () => ({ federation: { store, writeAsPrimary }, beforeSwitch() {} }),
+    use: () => ({ federation: { store, writeAsPrimary } }),
   };
 }
 

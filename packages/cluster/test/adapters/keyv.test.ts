@@ -137,7 +137,7 @@ test('a cache with bytesMax evicts the values that expire first', async () => {
   expect(() => keyvStore(store, { bytesMax: '64mb' })).toThrow('bytesMax');
 });
 
-test.each([1, 2])('a value may have 1 MiB of JSON in a store of version %i', async (version) => {
+test('a value may have 1 MiB of JSON', async () => {
   const cache = new Keyv5({ store: keyvStore(store, { name: newName() }) });
   const large = `"a":"${'b'.repeat(90)}",`.repeat(10_350);
   expect(JSON.stringify(large).length).toBeGreaterThan(1_040_000);

@@ -15,7 +15,7 @@ const BACKOFF = { minMs: 1000, maxMs: 30_000 };
 /** `kv mirror`. */
 export const kvMirror: CliCommand = {
   usage: '[options] PREFIX...',
-  help: 'Copies the keys below the prefixes from another datacenter, or from any Consul-compatible API, and keeps copying their changes until it is stopped. It stores its progress in the KV store of the destination, so it can be restarted at any time. A key that is missing at the source is deleted at the destination only if the mirror wrote it and nobody has changed it since. Copies of keys that the source hides, or seems to have lost, are kept. A key of a region is copied only to a name that stays in the region. Between datacenters of release 0.8 or later, prefer "konsul mirror create": the servers then keep a read-only copy, and no command has to run.',
+  help: 'Copies the keys below the prefixes from another datacenter, or from any Consul-compatible API, and keeps copying their changes until it is stopped. It stores its progress in the KV store of the destination, so it can be restarted at any time. A key that is missing at the source is deleted at the destination only if the mirror wrote it and nobody has changed it since. Copies of keys that the source hides, or seems to have lost, are kept. A key of a region is copied only to a name that stays in the region. Between Konsul datacenters, prefer "konsul mirror create": the servers then keep a read-only copy, and no command has to run.',
   flags: [
     ...clientFlags,
     ...valueFlags({

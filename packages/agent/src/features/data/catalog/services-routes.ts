@@ -49,7 +49,7 @@ export async function listServices(context: RouteContext, request: ApiRequest): 
   } catch (error) {
     if (!isUnsupported(error)) throw error;
   }
-  // The filter is too costly for a server, or that cannot read it.
+  // The filter is too costly for a server.
   const addresses = { isTranslated: isTranslated(request, context.config) };
   return await answerGathered(context, request, {
     ...read,

@@ -4,7 +4,7 @@ import { roleOf } from '../../global/federation/table.js';
 import { ALL_GLOBAL_KEYS } from '../kv/global-locks.js';
 import { kvTable, lockTable } from '../kv/table.js';
 import { LOCK_DELAY_MAX_MS, lockDelayTable } from '../sessions/lock-delays.js';
-import { lastFencingToken, lockOn } from './lock-items.js';
+import { lockOn } from './lock-items.js';
 
 /**
  * How long a session of the former primary may believe that it holds a key. That primary ends its
@@ -22,11 +22,9 @@ export function maySessionHold(state: State, key: ByteString, primaryMs: number)
   if ((treeOf(state, lockTable).get(key) ?? delays.get(key)) !== undefined) return true;
   // A session lock writes its key, and the end of a global lock deletes it.
   const isLeft = treeOf(state, kvTable).get(key) !== undefined && lockOn(state, key) === undefined;
-  // Before the first global lock, the lost primary may have run a release whose session locks are
-  // not durable, so that they leave no trace here.
-  const mayHaveHeld = isLeft || lastFencingToken(state) === undefined;
-  if (mayHaveHeld && delays.get(ALL_GLOBAL_KEYS) !== undefined) return true;
+  if (!isLeft) return false;
+  if (delays.get(ALL_GLOBAL_KEYS) !== undefined) return true;
   const { record, line } = roleOf(state);
   const hasMoved = line.some(({ primary }) => primary !== record?.primary);
-  return isLeft && hasMoved && primaryMs < FORMER_SESSION_MS;
+  return hasMoved && primaryMs < FORMER_SESSION_MS;
 }
